@@ -86,13 +86,12 @@ test("a result without a matching line is given by its size, and the page asks f
   assert.match(await (await room.ada.get(`/i/${incident.slug}/hypotheses`)).text(), /Pick the lines/);
 });
 
-test("picked lines beat a whole result, and those that do not fit are counted", async () => {
+test("picked lines beat a whole result, and all of them are shown", async () => {
   const incident = await openCase(room, token, "logs");
   const whole = await search(incident, RECORDS);
   const picked = await search(incident, RECORDS);
   const proof = await incident.prove(`The pool timed out (${picked}:1-40).`, whole, picked);
-  assert.deepEqual(listFenced(proof), ["13:00:00 INFO request served", "13:00:07 ERROR pool timed out after 2167 ms", "13:00:17 ERROR pool timed out after 2177 ms"]);
-  assert.match(proof, /3 of 40 cited lines/);
+  assert.deepEqual(listFenced(proof), RECORDS.map((record) => `${record["@timestamp"].slice(11, 19)} ${record.level} ${record.message}`));
 });
 
 test("the appendix of cited lines counts those that it leaves out", async () => {
@@ -104,12 +103,43 @@ test("the appendix of cited lines counts those that it leaves out", async () => 
   assert.match(appendix, /\[12 cited lines left out for length\]/);
 });
 
-test("picked lines that repeat each other are shown once", async () => {
+test("lines that are picked from several results are all shown", async () => {
   const incident = await openCase(room, token, "logs");
-  const id = await search(incident, RECORDS);
-  const proof = await incident.prove(`All was well (${id}:1-3).`, id);
-  assert.deepEqual(listFenced(proof), ["13:00:00 INFO request served"]);
-  assert.match(proof, /First of 36 like it/);
+  const hits = await search(incident, RECORDS);
+  const settings = await incident.paste("pool_size=4");
+  const proof = await incident.prove(`The pool timed out (${hits}:8, ${settings}:1).`, hits, settings);
+  const page = await (await room.ada.get(`/i/${incident.slug}/hypotheses`)).text();
+  const file = await incident.call("/exports/post-mortem?format=html");
+  for (const text of [proof, page, file]) assert.match(text, /timed out after 2167 ms[^]*pool_size=4/);
+});
+
+/** A hunk that moves a commit below `length` other lines. Its first line is the fourth of the text. */
+const moveCommit = (length) =>
+  ["--- a/job.py", "+++ b/job.py", `@@ -1,${length + 1} +1,${length + 1} @@`, "-db.commit()", ...list(length, (index) => ` settle_payouts(batch_${index})`), "+db.commit()"].join("\n");
+
+test("a hunk is shown whole, whether one of its lines is cited or the diff", async () => {
+  for (const line of [":4", ""]) {
+    const incident = await openCase(room, token, "logs");
+    const id = await incident.paste(moveCommit(40));
+    const lines = listFenced(await incident.prove(`The job holds its locks (${id}${line}).`, id));
+    assert.equal(lines.length, 42);
+    assert.match(lines.at(-1), /^\+ 41: db\.commit/);
+  }
+});
+
+test("a hunk of several pages says where it is cut", async () => {
+  const incident = await openCase(room, token, "logs");
+  const id = await incident.paste(moveCommit(500));
+  const proof = await incident.prove(`The job holds its locks (${id}:4).`, id);
+  assert.equal(listFenced(proof).length, 61);
+  assert.match(proof, /hunk cut 60 lines from the cited ones/);
+});
+
+test("an unchanged line is not highlighted for having the claim's words", async () => {
+  const incident = await openCase(room, token, "logs");
+  await incident.prove("The job runs settle_payouts(batch_2) before db.commit().", await incident.paste(moveCommit(4)));
+  const file = await incident.call("/exports/post-mortem?format=html");
+  assert.deepEqual(file.match(/class="is-\w+ is-cited"/g), ['class="is-added is-cited"']);
 });
 
 test("of several whole results, the one with the claim's number is shown, as its row and one to compare", async () => {
@@ -162,20 +192,18 @@ test("a whole log file is searched to its end", async () => {
   assert.deepEqual(listFenced(proof), ["13:48:20 ERROR deadlock detected"]);
 });
 
-test("a whole commit is quoted from the hunk that the claim is about, without its header", async () => {
+test("a short commit is quoted whole, without its header", async () => {
   const proof = await proveWithGit("show b70c870", "discountFor() now runs after BEGIN, outside the try block.");
   const lines = listFenced(proof);
-  assert.match(proof, /Commit “checkout: record coupon redemptions with the order”.*index\.js/);
+  assert.match(proof, /Commit “checkout: record coupon redemptions with the order”[^]*schema\.sql[^]*index\.js/);
   assert.ok(lines.includes("+ 46:   await conn.query('BEGIN');") && lines.some((line) => /^\+ 47: .*discountFor\(conn/.test(line)), proof);
-  assert.ok(lines.length <= 8, proof);
-  assert.doesNotMatch(proof, /schema\.sql|@@|b70c870/);
+  assert.doesNotMatch(proof, /@@|b70c870/);
 });
 
-test("a commit without the claim's words is shown by its main hunk, with the lines between its changes", async () => {
+test("a commit without the claim's words is shown with the lines between its changes", async () => {
   const proof = await proveWithGit("show b70c870", "Something leaks.");
   const lines = listFenced(proof).map((line) => line.replace(/^[-+ ]*\d+: +/, ""));
   assert.ok(lines.includes("const conn = await db.connect();") && lines.includes("try {"), proof);
-  assert.doesNotMatch(proof, /schema\.sql/);
 });
 
 test("a file is named with its service", async () => {
@@ -185,13 +213,13 @@ test("a file is named with its service", async () => {
   assert.match(await incident.prove("The cache is a ConcurrentHashMap.", await incident.paste(diff)), /· billing\/…\/Cards\.java/);
 });
 
-test("a pasted diff is quoted from the hunk that the claim is about", async () => {
+test("a long pasted diff is quoted from the hunk that the claim is about", async () => {
   const incident = await openCase(room, token, "logs");
   const toDiff = (path, lines) => `diff --git a/${path} b/${path}\n--- a/${path}\n+++ b/${path}\n@@ -0,0 +1,${lines.length} @@\n${lines.map((line) => `+${line}\n`).join("")}`;
-  const diff = toDiff("pom.xml", list(9, (index) => `<module>part${index}</module>`)) + toDiff("src/Cards.java", ["class Cards {", "  Map cache = new ConcurrentHashMap();", "}"]);
+  const diff = toDiff("pom.xml", list(40, (index) => `<module>part${index}</module>`)) + toDiff("src/Cards.java", ["class Cards {", "  Map cache = new ConcurrentHashMap();", "}"]);
   const proof = await incident.prove("The cache is a ConcurrentHashMap.", await incident.paste(diff));
   assert.deepEqual(listFenced(proof), ["+ 1: class Cards {", "+ 2:   Map cache = new ConcurrentHashMap();", "+ 3: }"]);
-  assert.match(proof, /Cards\.java/);
+  assert.match(proof, /Cards\.java, 3 of 43 changed lines/);
 });
 
 test("a whole source file is quoted where it matches", async () => {

@@ -186,7 +186,7 @@ test("an internal version of an earlier release still has every cited line, and 
 
   await send("publish", { profile: "internal", why: "Again." });
   const current = await read("version=2");
-  assert.equal(findNumbers(current, /order (\d+) timed out/g).length, 3);
+  assert.deepEqual(findNumbers(current, /order (\d+) timed out/g), range(3, 14));
   assert.deepEqual(findNumbers(current, /pool_(\d+)=full/g), range(1, 20));
 });
 

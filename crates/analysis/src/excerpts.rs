@@ -1,6 +1,6 @@
 //! Cuts a result down to the part that is shown beneath a claim.
 //!
-//! Lines that the author picked are shown. Of a result that is cited whole, `chooser` takes the lines
+//! All lines that the author picked are shown. Of a result that is cited whole, `chooser` takes those
 //! that hold the claim's numbers and distinctive words. If none does, a result that fits is shown
 //! whole, and of any other only the size is given. A *quote* chooses nothing: it has the picked lines,
 //! or the start of a text, in order and up to a limit of its own.
@@ -22,7 +22,6 @@ pub use logs::{excerpt_hits, excerpt_log_file, repeats_field};
 pub use tables::{crop_table, excerpt_table};
 pub use text::{excerpt_list, excerpt_rows, excerpt_text_file};
 
-use crate::numbers::terms::TermSet;
 use evidence::display::{format_count, format_grouped};
 use evidence::time::Micros;
 use ledger::proof::ProofContent;
@@ -80,20 +79,10 @@ impl Selection {
         self.quoted_lines.is_some()
     }
 
-    /// The first of `picked` for a quote, and otherwise the best, up to `limit`.
-    fn keep_picked<T>(
-        &self,
-        mut picked: Vec<T>,
-        limit: usize,
-        find_terms: impl Fn(&T) -> TermSet,
-    ) -> Vec<T> {
-        match self.quoted_lines {
-            Some(quoted_lines) => {
-                picked.truncate(quoted_lines);
-                picked
-            }
-            None => chooser::keep_best(&self.terms, picked, limit, find_terms),
-        }
+    /// Only a quote has a limit.
+    fn keep_picked<T>(&self, mut picked: Vec<T>) -> Vec<T> {
+        picked.truncate(self.quoted_lines.unwrap_or(usize::MAX));
+        picked
     }
 }
 

@@ -23,7 +23,7 @@ pub type Proofs = BTreeMap<ProofRequest, Proof>;
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum ProofRequest {
-    /// The one part of its evidence that shows a claim best.
+    /// The lines that a claim cites, or else the part of its evidence that shows it best.
     Claim(Claim),
     /// A chart of the incident's course, with the trigger, the alert, the fix and the impact marked.
     KeyChart(EvidenceId),
@@ -81,11 +81,29 @@ pub struct Proof {
     /// Says which part this is, such as "First of 35 like it, until 03:29:31". May be empty.
     pub detail: String,
     pub content: ProofContent,
+    /// The cited lines that need a figure of their own, such as those of other evidence. These have no
+    /// further proofs themselves.
+    #[serde(default)]
+    pub further: Vec<Proof>,
 }
 
 impl Proof {
     pub fn new(evidence: EvidenceId, title: String, detail: String, content: ProofContent) -> Self {
-        Self { evidence, title, detail, content }
+        Self { evidence, title, detail, content, further: Vec::new() }
+    }
+
+    /// Returns the first proof, with the others as its further ones.
+    pub fn join(proofs: impl IntoIterator<Item = Self>) -> Option<Self> {
+        let mut parts = proofs.into_iter().flat_map(Self::split);
+        let first = parts.next()?;
+        Some(Self { further: parts.collect(), ..first })
+    }
+
+    /// Undoes [`Self::join`].
+    pub fn split(mut self) -> Vec<Self> {
+        let mut parts = std::mem::take(&mut self.further);
+        parts.insert(0, self);
+        parts
     }
 
     /// Dates log entries that are not from the day of `incident_start`, which a report's header

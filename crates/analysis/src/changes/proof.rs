@@ -14,7 +14,7 @@ enum Row<'a> {
     Event(&'a Event),
 }
 
-/// Measurements and events have different columns, so the best row decides which are shown.
+/// Measurements and events have different columns, so each kind gets its own table.
 pub(super) fn prove(report: &Report, wording: &Wording, cited: &CitedEvidence) -> Option<Proof> {
     let (events, signals) = report.number_rows();
     let mut rows: Vec<Row<'_>> =
@@ -43,12 +43,14 @@ pub(super) fn prove(report: &Report, wording: &Wording, cited: &CitedEvidence) -
             Row::Event(event) => changes.push(describe_event(event)),
         }
     }
+    let measurements = tabulate_shifts(cited.id, TITLE, &shifts);
+    let events = (!changes.is_empty()).then(|| {
+        let table = build_proof_table(&["Change", "First seen", "Before", "After"], changes);
+        Proof::new(cited.id, TITLE.to_owned(), String::new(), ProofContent::Table(table))
+    });
     match chosen.first() {
-        Some(Row::Shift(_)) => tabulate_shifts(cited.id, TITLE, &shifts),
-        Some(Row::Event(_)) => {
-            let table = build_proof_table(&["Change", "First seen", "Before", "After"], changes);
-            Some(Proof::new(cited.id, TITLE.to_owned(), String::new(), ProofContent::Table(table)))
-        }
+        Some(Row::Shift(_)) => Proof::join(measurements.into_iter().chain(events)),
+        Some(Row::Event(_)) => Proof::join(events.into_iter().chain(measurements)),
         None if report.is_empty() => None,
         None => Some(report_no_match(cited.id, TITLE, format_count(report.checked, "metric"))),
     }

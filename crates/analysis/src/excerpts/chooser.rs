@@ -29,7 +29,7 @@ const MIN_ADDED_WEIGHT: f64 = 2.0;
 const MIN_ADDED_SHARE: f64 = 0.3;
 
 /// How many rows of a result hold each term.
-pub(super) struct Rarity<'a> {
+struct Rarity<'a> {
     terms: &'a ClaimTerms,
     rows: u32,
     holders: [u32; MAX_TERMS],
@@ -67,11 +67,6 @@ impl<'a> Rarity<'a> {
             self.terms.weight_at(position) * share
         };
         held.positions().map(weigh_term).sum()
-    }
-
-    /// Whether a line can be the core of a relevant run of lines.
-    pub fn is_core(&self, held: TermSet) -> bool {
-        self.terms.weigh(held) >= MIN_ADDED_WEIGHT || self.is_relevant(held)
     }
 
     pub fn is_relevant(&self, held: TermSet) -> bool {
@@ -166,24 +161,4 @@ pub(super) fn choose_positions(
         chooser.add(held, order, position);
     }
     chooser.choose(limit)
-}
-
-/// Reduces what an author picked to `limit` items in their order: the relevant ones, then the first.
-pub(super) fn keep_best<T>(
-    terms: &ClaimTerms,
-    picked: Vec<T>,
-    limit: usize,
-    find_terms: impl Fn(&T) -> TermSet,
-) -> Vec<T> {
-    if picked.len() <= limit {
-        return picked;
-    }
-    let mut kept = choose_positions(terms, picked.iter().map(find_terms), limit);
-    for position in 0..limit {
-        if kept.len() < limit && !kept.contains(&position) {
-            kept.push(position);
-        }
-    }
-    let items = picked.into_iter().enumerate();
-    items.filter(|(position, _)| kept.contains(position)).map(|(_, item)| item).collect()
 }

@@ -1,28 +1,31 @@
 //! Excerpts of diffs, source files and other text whose lines are read with their neighbours.
 //!
-//! Each run of eight lines in a hunk or file is scored by the terms that it holds, and a term counts
-//! half in a line that a diff leaves unchanged. In the best run, the lines that add enough are
-//! marked, and the lines next to them fill the excerpt. If no run is relevant, a short diff is shown
-//! whole if its context fits too, and otherwise by its main run of changes.
+//! A picked line of a diff comes with its whole hunk, and any other with the lines next to it. A short
+//! diff that is cited whole is shown whole. Of a long one, the hunks that hold most of the claim are
+//! shown.
 //!
-//! For example, `The cache is keyed on the request` cites a commit that changes `pom.xml` and
-//! `Cache.java`. The run around `cache.put(request, card)` holds two words, and none in `pom.xml` does.
+//! For example, a finding picks the line that removes `db.commit()`. The excerpt also has the line that
+//! adds it again at the end of that hunk.
 
-use super::chooser::{Rarity, choose_positions};
-use super::{Excerpt, Selection, describe_count, describe_part};
+use super::chooser::choose_positions;
+use super::{Excerpt, Selection, describe_count, describe_part, join_details};
 use crate::numbers::terms::{ClaimTerms, TermSet};
 use evidence::display::shorten;
 use ledger::proof::{CodeLine, CodeLineKind, ProofContent};
-use std::cmp::Reverse;
 use std::collections::BTreeSet;
-use std::ops::Range;
 use std::rc::Rc;
 
+/// How many lines of a text or a list are shown if nobody picked any.
 const MAX_LINES: usize = 8;
+/// More marks would no longer stand out.
+const MAX_MATCHED_LINES: usize = 3;
+/// Hunks that nobody picked are added while they fit in these lines, about half a printed page.
+const MAX_DIFF_LINES: usize = 30;
 /// On each side of a marked line.
-const MAX_CONTEXT_LINES: usize = 2;
+const MAX_CONTEXT_LINES: u32 = 2;
+/// The same within a hunk: about a printed page. A new file is a single hunk of any length.
+pub(super) const MAX_HUNK_REACH: u32 = 60;
 const MAX_LINE_CHARS: usize = 300;
-const UNCHANGED_SHARE: f64 = 0.5;
 /// Folders that do not say which service or part a file belongs to.
 const GENERIC_FOLDERS: [&str; 18] = [
     "", ".", "app", "apps", "cmd", "com", "crates", "internal", "java", "kotlin", "lib", "libs",
@@ -101,61 +104,69 @@ pub(super) fn excerpt_passage(rows: &[Row], selection: &Selection) -> Option<Exc
         return excerpt_picked(rows, selection, MAX_CONTEXT_LINES);
     }
     rows.first()?;
-    let changed = list_positions(rows, Row::is_changed);
-    let is_diff = !changed.is_empty();
-    let content = if is_diff { changed } else { list_positions(rows, |row| !row.is_blank()) };
-    let noun = if is_diff { "changed line" } else { "line" };
-    let size = if is_diff { content.len() } else { rows.len() };
-    let marked = mark_best_run(rows, &selection.terms, is_diff);
-    let fits = content.len() <= MAX_LINES;
-    let span = marked.iter().min().zip(marked.iter().max());
-    let shown = if let Some((&first, &last)) = span
-        && (is_diff || !fits)
-    {
-        add_context(rows, &Vec::from_iter(first..=last), MAX_CONTEXT_LINES)
-    } else if is_diff && (fits || selection.terms.is_empty()) && !fits_with_context(rows) {
-        add_context(rows, &choose_main_changes(rows, &selection.terms), MAX_CONTEXT_LINES)
-    } else if fits || selection.terms.is_empty() {
-        let start: Vec<usize> = content.iter().copied().take(MAX_LINES).collect();
-        add_context(rows, &start, usize::from(is_diff))
+    let terms = &selection.terms;
+    if rows.iter().any(Row::is_changed) {
+        return Some(excerpt_diff(rows, terms));
+    }
+    let filled = list_positions(rows, |row| !row.is_blank());
+    let held = rows.iter().map(|row| row.find_terms(terms));
+    let marked = choose_positions(terms, held, MAX_MATCHED_LINES);
+    let shown: BTreeSet<usize> = if filled.len() <= MAX_LINES || terms.is_empty() {
+        filled.iter().copied().take(MAX_LINES).collect()
+    } else if marked.is_empty() {
+        return Some(Excerpt::without_match(describe_count(rows.len(), "line")));
     } else {
-        return Some(Excerpt::without_match(describe_count(size, noun)));
+        add_context(rows, &marked, MAX_CONTEXT_LINES).shown
     };
-    let shown_content = content.iter().filter(|position| shown.contains(position)).count();
-    let is_all = shown_content == content.len();
-    let part = if is_all { String::new() } else { describe_part(shown_content, size, noun) };
+    let is_all = filled.iter().all(|position| shown.contains(position));
+    let part = if is_all { String::new() } else { describe_part(shown.len(), rows.len(), "line") };
     Some(build(rows, &shown, &marked, part))
 }
 
-/// Whether there is room for every changed line and its neighbours.
-fn fits_with_context(rows: &[Row]) -> bool {
-    let mut needed = BTreeSet::new();
-    for (position, row) in rows.iter().enumerate().filter(|(_, row)| row.is_changed()) {
-        let is_in_block =
-            |near: &usize| rows.get(*near).is_some_and(|near| near.block == row.block);
-        needed.extend((position.saturating_sub(1)..=position + 1).filter(is_in_block));
-    }
-    needed.len() <= MAX_LINES
+/// A hunk, with the weight of the terms that it holds.
+struct RatedHunk {
+    weight: f64,
+    length: usize,
+    /// The position of its changed line that holds most of the claim.
+    centre: usize,
 }
 
-/// The run whose changed lines hold most terms, or else are most numerous, from its first change to
-/// its last.
-fn choose_main_changes(rows: &[Row], terms: &ClaimTerms) -> Vec<usize> {
-    let rank_run = |(first, start): (usize, &Row)| {
-        let run = rows.iter().enumerate().skip(first).take(MAX_LINES);
-        let changes = run.filter(|(_, row)| row.block == start.block && row.is_changed());
-        let mut held = TermSet::default();
-        let mut count = 0_usize;
-        let mut last = first;
-        for (position, row) in changes {
-            held |= row.find_terms(terms);
-            count += 1;
-            last = position;
-        }
-        (Reverse((held.positions().count(), count)), first..=last)
+/// Of a diff that is cited whole. Only added lines are marked, since a commit is cited for what it does.
+fn excerpt_diff(rows: &[Row], terms: &ClaimTerms) -> Excerpt {
+    let weigh = |row: &Row| terms.weigh(row.find_terms(terms));
+    let numbered: Vec<(usize, &Row)> = rows.iter().enumerate().collect();
+    let rate = |hunk: &[(usize, &Row)]| {
+        let changes = hunk.iter().filter(|(_, row)| row.is_changed());
+        let (centre, best) =
+            changes.min_by(|(_, one), (_, other)| weigh(other).total_cmp(&weigh(one)))?;
+        let of_file = terms.find(best.file_name());
+        let held = hunk.iter().fold(of_file, |held, (_, row)| held | row.find_terms(terms));
+        Some(RatedHunk {
+            weight: weigh(best) + terms.weigh(held),
+            length: hunk.len(),
+            centre: *centre,
+        })
     };
-    let runs = rows.iter().enumerate().filter(|(_, row)| row.is_changed()).map(rank_run);
-    runs.min_by_key(|(rank, _)| *rank).map(|(_, run)| run.collect()).unwrap_or_default()
+    let hunks = numbered.chunk_by(|(_, above), (_, below)| above.block == below.block);
+    let mut hunks: Vec<RatedHunk> = hunks.filter_map(rate).collect();
+    hunks.sort_by(|one, other| other.weight.total_cmp(&one.weight));
+    let mut centres = Vec::new();
+    let mut length = 0;
+    for hunk in hunks {
+        length += hunk.length;
+        if centres.is_empty() || length <= MAX_DIFF_LINES {
+            centres.push(hunk.centre);
+        }
+    }
+    let shown = add_context(rows, &centres, 0).shown;
+    let held = numbered.iter().map(|(position, row)| {
+        let may_be_marked = row.kind == CodeLineKind::Added && shown.contains(position);
+        if may_be_marked { row.find_terms(terms) } else { TermSet::default() }
+    });
+    let marked = choose_positions(terms, held, MAX_MATCHED_LINES);
+    let changed = list_positions(rows, Row::is_changed);
+    let count = changed.iter().filter(|position| shown.contains(position)).count();
+    build(rows, &shown, &marked, describe_part(count, changed.len(), "changed line"))
 }
 
 /// Of lines that stand alone, such as the matches of a search.
@@ -177,20 +188,17 @@ pub(super) fn excerpt_items(rows: &[Row], selection: &Selection, noun: &str) -> 
     Some(build(rows, &shown, &marked, describe_part(shown.len(), rows.len(), noun)))
 }
 
-fn excerpt_picked(rows: &[Row], selection: &Selection, context: usize) -> Option<Excerpt> {
-    let terms = &selection.terms;
-    let mut picked = list_positions(rows, |row| selection.is_picked(row.index));
+fn excerpt_picked(rows: &[Row], selection: &Selection, reach: u32) -> Option<Excerpt> {
+    let picked = list_positions(rows, |row| selection.is_picked(row.index));
     let count = picked.len();
     picked.first()?;
-    let is_blank = |position: &usize| rows.get(*position).is_some_and(Row::is_blank);
-    if count > MAX_LINES && !selection.is_quote() && !picked.iter().all(is_blank) {
-        picked.retain(|position| !is_blank(position));
-    }
-    let marked = selection.keep_picked(picked, MAX_LINES, |position| {
-        rows.get(*position).map(|row| row.find_terms(terms)).unwrap_or_default()
-    });
-    let shown = add_context(rows, &marked, context);
-    Some(build(rows, &shown, &marked, describe_part(marked.len(), count, "cited line")))
+    let marked = selection.keep_picked(picked);
+    // A long passage is its own context.
+    let reach = if count < MAX_LINES { reach } else { 0 };
+    let Passage { shown, has_cut_hunk } = add_context(rows, &marked, reach);
+    let cut = has_cut_hunk.then(|| format!("hunk cut {MAX_HUNK_REACH} lines from the cited ones"));
+    let part = describe_part(marked.len(), count, "cited line");
+    Some(build(rows, &shown, &marked, join_details([part, cut.unwrap_or_default()])))
 }
 
 /// All of `rows`, without the blank ones at either end. `None` if there are no others.
@@ -205,86 +213,30 @@ fn list_positions(rows: &[Row], is_wanted: impl Fn(&Row) -> bool) -> Vec<usize> 
     wanted.map(|(position, _)| position).collect()
 }
 
-/// A row with the terms that it holds.
-struct Match<'a> {
-    position: usize,
-    row: &'a Row,
-    held: TermSet,
+#[derive(Default)]
+struct Passage {
+    /// The positions of its rows.
+    shown: BTreeSet<usize>,
+    has_cut_hunk: bool,
 }
 
-/// Empty if no run is relevant.
-fn mark_best_run(rows: &[Row], terms: &ClaimTerms, is_diff: bool) -> Vec<usize> {
-    let mut rarity = Rarity::new(terms);
-    let mut matches = Vec::with_capacity(rows.len());
-    for (position, row) in rows.iter().enumerate() {
-        let held = row.find_terms(terms);
-        rarity.add(held);
-        matches.push(Match { position, row, held });
-    }
-    let is_main = |found: &Match<'_>| !is_diff || found.row.is_changed();
-    let mut best: Range<usize> = 0..0;
-    let mut best_score = 0.0;
-    for block in matches.chunk_by(|left, right| left.row.block == right.row.block) {
-        let of_file = block.first().map(|first| terms.find(first.row.file_name()));
-        for run in block.windows(MAX_LINES.min(block.len())) {
-            let main = unite(run.iter().filter(|found| is_main(found)));
-            let all = unite(run.iter()) | of_file.unwrap_or_default();
-            let score = rarity.weigh(main) + UNCHANGED_SHARE * rarity.weigh(all.without(main));
-            // Several lines hold a few words by chance, so one of them must hold more than one.
-            let has_core = || run.iter().any(|found| rarity.is_core(found.held));
-            if score > best_score && !main.is_empty() && rarity.is_relevant(all) && has_core() {
-                best_score = score;
-                best = run.first().map_or(0..0, |first| first.position..first.position + run.len());
-            }
+/// Adds the hunk of each marked row. Outside a hunk, it adds `reach` lines on each side.
+fn add_context(rows: &[Row], marked: &[usize], reach: u32) -> Passage {
+    let mut passage = Passage::default();
+    let mut start = 0;
+    for block in rows.chunk_by(|above, below| above.block == below.block) {
+        let end = start + block.len();
+        let is_hunk = block.iter().any(Row::is_changed);
+        let reach = if is_hunk { MAX_HUNK_REACH } else { reach } as usize;
+        for position in marked.iter().filter(|position| (start..end).contains(*position)) {
+            let first = position.saturating_sub(reach).max(start);
+            passage.shown.extend(first..end.min(position + reach + 1));
         }
+        let count = passage.shown.range(start..end).count();
+        passage.has_cut_hunk |= is_hunk && (1..block.len()).contains(&count);
+        start = end;
     }
-    let mut run: Vec<&Match<'_>> = matches.get(best).unwrap_or_default().iter().collect();
-    run.sort_by(|left, right| {
-        let by_weight = rarity.weigh(right.held).total_cmp(&rarity.weigh(left.held));
-        is_main(right).cmp(&is_main(left)).then(by_weight)
-    });
-    let mut covered = TermSet::default();
-    run.retain(|found| {
-        let adds_term = !found.held.without(covered).is_empty();
-        let is_core = rarity.is_core(found.held);
-        // Both sides of a changed line hold the same terms.
-        let is_marked =
-            if found.row.is_changed() { adds_term || is_core } else { adds_term && is_core };
-        if is_marked {
-            covered |= found.held;
-        }
-        is_marked
-    });
-    run.iter().map(|found| found.position).collect()
-}
-
-fn unite<'a>(matches: impl Iterator<Item = &'a Match<'a>>) -> TermSet {
-    matches.fold(TermSet::default(), |all, found| all | found.held)
-}
-
-/// Adds the nearest lines of the same block, while there is room. Blank ones at an end are left out.
-fn add_context(rows: &[Row], marked: &[usize], reach: usize) -> BTreeSet<usize> {
-    let mut shown: BTreeSet<usize> = marked.iter().copied().collect();
-    let block_of = |position: usize| rows.get(position).map(|row| row.block);
-    for distance in 1..=reach {
-        for &position in marked {
-            let neighbours = [position.checked_add(distance), position.checked_sub(distance)];
-            for neighbour in neighbours.into_iter().flatten() {
-                if shown.len() < MAX_LINES && block_of(neighbour) == block_of(position) {
-                    shown.insert(neighbour);
-                }
-            }
-        }
-    }
-    let is_loose = |shown: &BTreeSet<usize>, position: usize| {
-        let is_inside =
-            shown.contains(&(position + 1)) && shown.contains(&position.wrapping_sub(1));
-        !is_inside && !marked.contains(&position) && rows.get(position).is_some_and(Row::is_blank)
-    };
-    while let Some(loose) = shown.iter().copied().find(|position| is_loose(&shown, *position)) {
-        shown.remove(&loose);
-    }
-    shown
+    passage
 }
 
 /// One file is named in the detail, and several above their lines.

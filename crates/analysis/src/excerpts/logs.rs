@@ -281,9 +281,10 @@ impl<'a> Collector<'a> {
         let picked = if selection.is_whole() { 0 } else { listed.len() };
         listed.first()?;
         let mut shown = chooser.choose(MAX_ENTRIES);
-        if picked > 0 || (shown.is_empty() && (count <= MAX_ENTRIES || terms.is_empty())) {
-            let listed = if selection.is_quote() { listed } else { drop_repeats(listed) };
-            shown = selection.keep_picked(listed, MAX_ENTRIES, |candidate| candidate.held);
+        if picked > 0 {
+            shown = selection.keep_picked(listed);
+        } else if shown.is_empty() && (count <= MAX_ENTRIES || terms.is_empty()) {
+            shown = drop_repeats(listed);
         }
         shown.sort_by_key(|candidate| (candidate.entry.at, candidate.index));
         let is_complete = limit.is_none() && tallies.len() < MAX_KINDS;

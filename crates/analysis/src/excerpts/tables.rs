@@ -9,9 +9,9 @@ use evidence::time::Micros;
 use ledger::proof::{ProofContent, TableProof, TableRow};
 use std::cmp::Reverse;
 
-const MAX_CITED_ROWS: usize = 4;
-/// A table of this size takes no more room than the cited rows and the one to compare.
-const MAX_WHOLE_ROWS: usize = MAX_CITED_ROWS + 1;
+const MAX_MATCHED_ROWS: usize = 4;
+/// A table of this size takes no more room than the matched rows and the one to compare.
+const MAX_WHOLE_ROWS: usize = MAX_MATCHED_ROWS + 1;
 const MAX_COLUMNS: usize = 5;
 /// A quote may wrap its cells to keep more of a row.
 const MAX_QUOTE_COLUMNS: usize = 8;
@@ -82,9 +82,9 @@ fn crop(candidate: Candidate, selection: &Selection) -> Option<TableProof> {
     let picked: Vec<usize> = picked.map(|(position, _)| position).collect();
     let is_whole = picked.is_empty();
     let cited = if is_whole {
-        choose_positions(terms, (0..rows.len()).map(find_terms), MAX_CITED_ROWS)
+        choose_positions(terms, (0..rows.len()).map(find_terms), MAX_MATCHED_ROWS)
     } else {
-        selection.keep_picked(picked, MAX_CITED_ROWS, |position| find_terms(*position))
+        selection.keep_picked(picked)
     };
     let mut shown = cited.clone();
     if is_whole && (rows.len() <= MAX_WHOLE_ROWS || terms.is_empty()) {

@@ -1,6 +1,6 @@
 //! Excerpts of files and pasted texts that are not logs, and of plain lists.
 
-use super::code::{Row, excerpt_all, excerpt_items, excerpt_passage};
+use super::code::{MAX_HUNK_REACH, Row, excerpt_all, excerpt_items, excerpt_passage};
 use super::{ClaimTerms, Excerpt, Selection, describe_count, describe_part};
 use crate::Options;
 use crate::input::Input;
@@ -16,6 +16,8 @@ use std::rc::Rc;
 const MAX_SEARCHED_LINES: u32 = 20_000;
 /// The lines around a picked one that may be shown with it.
 const MARGIN_LINES: u32 = 2;
+/// The same within a hunk. The extra line shows whether the hunk goes on.
+const HUNK_MARGIN_LINES: u32 = MAX_HUNK_REACH + 1;
 /// A longer text is searched like any other, line by line.
 const MAX_PROSE_LINES: u32 = 200;
 const MAX_PARAGRAPH_BYTES: usize = 10_000;
@@ -43,7 +45,7 @@ pub fn excerpt_text_file(
     }
     let mut input = Input::open_verbatim(source, options)?;
     let last_needed = match selection.picked.last() {
-        Some(last) => last.saturating_add(MARGIN_LINES),
+        Some(last) => last.saturating_add(HUNK_MARGIN_LINES),
         None => MAX_SEARCHED_LINES,
     };
     let mut reader = RowReader::default();
@@ -57,7 +59,8 @@ pub fn excerpt_text_file(
             last_read = line.number;
             let text = masker.mask(line.text);
             let row = reader.read(line.number, &text, selection.is_picked(line.number));
-            if line.number <= last_needed && is_near_selection(selection, line.number) {
+            let margin = if reader.hunk.is_some() { HUNK_MARGIN_LINES } else { MARGIN_LINES };
+            if line.number <= last_needed && is_near_selection(selection, line.number, margin) {
                 rows.extend(row);
             } else {
                 reader.end_block();
@@ -155,8 +158,8 @@ fn adopt_line_numbers(rows: &mut [Row]) {
     }
 }
 
-fn is_near_selection(selection: &Selection, number: u32) -> bool {
-    let mut near = number.saturating_sub(MARGIN_LINES)..=number.saturating_add(MARGIN_LINES);
+fn is_near_selection(selection: &Selection, number: u32, margin: u32) -> bool {
+    let mut near = number.saturating_sub(margin)..=number.saturating_add(margin);
     selection.is_whole() || near.any(|number| selection.is_picked(number))
 }
 
@@ -175,10 +178,10 @@ fn excerpt_prose(mut lines: Vec<(u32, String)>, selection: &Selection) -> Option
     });
     lines.first()?;
     let mut texts: Vec<String> = lines.into_iter().map(|(_, text)| text).collect();
-    if let Some(limit) = selection.quoted_lines {
-        let quoted: Vec<String> =
-            texts.iter().take(limit).map(|text| shorten(text, MAX_QUOTED_CHARS)).collect();
-        let detail = describe_part(quoted.len(), texts.len(), "cited line");
+    if !selection.is_whole() {
+        let count = texts.len();
+        let quoted = selection.keep_picked(texts);
+        let detail = describe_part(quoted.len(), count, "cited line");
         return Some(Excerpt::new(detail, ProofContent::Reported(quoted)));
     }
     let length: usize = texts.iter().map(|text| text.chars().count()).sum();
@@ -188,15 +191,14 @@ fn excerpt_prose(mut lines: Vec<(u32, String)>, selection: &Selection) -> Option
     let sentences = texts.iter().flat_map(|text| text.split_inclusive(". "));
     texts = sentences.map(|sentence| shorten(sentence.trim(), MAX_QUOTED_CHARS)).collect();
     let mut chosen = selection.terms.choose_rows(&texts, MAX_QUOTED_LINES);
-    if chosen.is_empty() && selection.is_whole() && !selection.terms.is_empty() {
+    if chosen.is_empty() && !selection.terms.is_empty() {
         return Some(Excerpt::without_match(describe_count(texts.len(), "sentence")));
     }
     if chosen.is_empty() {
         chosen = (0..texts.len().min(MAX_QUOTED_LINES)).collect();
     }
     chosen.sort_unstable();
-    let noun = if selection.is_whole() { "sentence" } else { "cited sentence" };
-    let detail = describe_part(chosen.len(), texts.len(), noun);
+    let detail = describe_part(chosen.len(), texts.len(), "sentence");
     let quoted = chosen.iter().filter_map(|position| texts.get(*position).cloned());
     Some(Excerpt::new(detail, ProofContent::Reported(quoted.collect())))
 }
@@ -298,12 +300,8 @@ pub fn excerpt_rows(lines: &[Line], selection: &Selection) -> Option<Excerpt> {
     };
     let rows: Vec<Row> = lines.iter().map(to_row).collect();
     // A view may number what it quotes in its own way.
-    let all = match selection.quoted_lines {
-        Some(limit) => {
-            let numbers: Vec<u32> = rows.iter().map(|row| row.index).collect();
-            Selection::new(ClaimTerms::default(), &numbers, None).quote(limit)
-        }
-        None => Selection::new(ClaimTerms::default(), &[], None),
-    };
+    let numbers: Vec<u32> = rows.iter().map(|row| row.index).collect();
+    let mut all = Selection::new(ClaimTerms::default(), &numbers, None);
+    all.quoted_lines = selection.quoted_lines;
     excerpt_items(&rows, selection, "row").or_else(|| excerpt_items(&rows, &all, "line"))
 }

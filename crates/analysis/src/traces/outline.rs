@@ -19,8 +19,6 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 const MAX_ROWS: usize = 6;
-/// This leaves room for the root, the longest step and the deepest failure.
-const MAX_CITED_SPANS: usize = 3;
 /// A span within a service is shown if this part of the trace was spent in it, or below it.
 const LONG_SPAN_PARTS: i64 = 20;
 /// A span may be named after a whole SQL statement.
@@ -64,8 +62,7 @@ impl<'t, 'a> Outline<'t, 'a> {
         let Explanation { trace, timeline, parts, .. } = &self.explanation;
         let spans = || trace.spans.iter().enumerate();
         let cited = spans().filter(|(_, span)| cited.contains(&span.position));
-        let mut shown: BTreeSet<usize> =
-            cited.map(|(index, _)| index).take(MAX_CITED_SPANS).collect();
+        let mut shown: BTreeSet<usize> = cited.map(|(index, _)| index).collect();
         let longest = parts.first().map(|part| part.index);
         shown.insert(0);
         shown.extend(longest);

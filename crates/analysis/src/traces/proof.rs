@@ -11,6 +11,7 @@ use evidence::display::{format_count, format_grouped};
 use evidence::traces::Trace;
 use ledger::id::EvidenceId;
 use ledger::proof::{Proof, ProofContent};
+use std::collections::BTreeSet;
 
 const COMPARISON_TITLE: &str = "Comparison of traces";
 
@@ -18,8 +19,10 @@ const COMPARISON_TITLE: &str = "Comparison of traces";
 /// by its ID, the comparison, or a trace whose operation and duration the claim gives.
 pub(super) fn prove(dataset: &Dataset, wording: &Wording, rows: &[u32]) -> Option<Proof> {
     if !rows.is_empty() {
-        let trace = rows.iter().find_map(|row| dataset.traces.find_by_position(*row))?;
-        return Some(outline_trace(dataset.id, &trace, rows));
+        let mut seen = BTreeSet::new();
+        let traces = rows.iter().filter_map(|row| dataset.traces.find_by_position(*row));
+        let distinct = traces.filter(|trace| seen.insert(trace.id));
+        return Proof::join(distinct.map(|trace| outline_trace(dataset.id, &trace, rows)));
     }
     if let Some(trace) = dataset.find_only_trace().or_else(|| find_named_trace(dataset, wording)) {
         return Some(outline_trace(dataset.id, &trace, &[]));

@@ -74,11 +74,13 @@ async fn answer(context: ProofContext<'_>, request: &ProofRequest) -> Option<Pro
     let state = context.stored.state;
     let mut proof = match request {
         ProofRequest::Claim(claim) => {
-            let mut proof = claims::prove_claim(context, claim).await?;
-            proof.date_entries(incident_start(state));
-            add_search_window(state, &mut proof);
-            add_reply_caveat(state, &mut proof);
-            proof
+            let mut parts = claims::prove_claim(context, claim).await?.split();
+            for part in &mut parts {
+                part.date_entries(incident_start(state));
+                add_search_window(state, part);
+                add_reply_caveat(state, part);
+            }
+            Proof::join(parts)?
         }
         ProofRequest::KeyChart(id) => {
             let mut proof = hold_memory(charts::draw_key_chart(context, *id)).await?;

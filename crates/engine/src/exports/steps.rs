@@ -45,8 +45,13 @@ impl Engine {
                 ProofSize::Line => self.draw_line(ledger, state, proof).await,
                 ProofSize::Full => {
                     let incident_url = format!("/i/{slug}");
-                    let image_url = format!("{incident_url}/{}/raw", proof.evidence);
-                    proof.to_html(&incident_url, Some(&image_url))
+                    let parts = proof.split();
+                    step.proof_evidence = parts.iter().map(|part| part.evidence).collect();
+                    let render = |part: &Proof| {
+                        let image_url = format!("{incident_url}/{}/raw", part.evidence);
+                        part.to_html(&incident_url, Some(&image_url))
+                    };
+                    parts.iter().map(render).collect()
                 }
             };
         }

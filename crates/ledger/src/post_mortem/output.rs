@@ -112,6 +112,7 @@ pub(super) struct ShownProof<'a> {
     pub request: &'a ProofRequest,
     pub proof: &'a Proof,
     pub cautions: Vec<&'a EvidenceCaution>,
+    pub further: Vec<ShownProof<'a>>,
     place: &'static str,
 }
 
@@ -153,12 +154,13 @@ impl<'a> ProofSupply<'a> {
             return None;
         }
         self.shown.push(proof);
-        let cautions = cautions.iter().filter(|caution| caution.evidence == proof.evidence);
-        Some(ShownProof {
+        let show = |part: &'a Proof| ShownProof {
             request,
-            proof,
-            cautions: cautions.collect(),
+            proof: part,
+            cautions: cautions.iter().filter(|caution| caution.evidence == part.evidence).collect(),
+            further: Vec::new(),
             place: placed.explain_place(),
-        })
+        };
+        Some(ShownProof { further: proof.further.iter().map(show).collect(), ..show(proof) })
     }
 }

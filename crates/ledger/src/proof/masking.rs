@@ -7,6 +7,7 @@ impl Proof {
     /// Masks the values of passwords, tokens and keys. This sees only what the proof shows, so whoever
     /// chooses or shortens lines masks them before that too.
     pub fn mask_secrets(&mut self) {
+        self.further.iter_mut().for_each(Self::mask_secrets);
         mask_in_place(&mut self.title);
         mask_in_place(&mut self.detail);
         let mut masker = Masker::default();

@@ -59,7 +59,8 @@ pub(super) fn remove_repeated_key_chart(state: &State, proofs: &mut Proofs) {
     let summary = state.evidence.get(&id).and_then(|record| record.summary());
     if summary.is_some_and(|summary| summary.series == 1) {
         proofs.retain(|request, proof| {
-            let is_chart = matches!(proof.content, ProofContent::Chart(_));
+            let is_chart =
+                matches!(proof.content, ProofContent::Chart(_)) && proof.further.is_empty();
             !(matches!(request, ProofRequest::Claim(_)) && proof.evidence == id && is_chart)
         });
     }

@@ -1,8 +1,8 @@
-//! Chooses the one proof of a claim.
+//! Chooses the proof of a claim.
 //!
-//! The proof of the analysis that the claim was made from wins. Otherwise each piece of cited evidence
-//! offers one. Picked lines beat whole results, anything that can be shown beats a mere size, and then
-//! the proof that holds most of the claim's numbers and words wins.
+//! It has the proof of the analysis that the claim was made from, and the picked lines of all its
+//! evidence. Without either, each whole result offers a proof. Anything that can be shown beats a mere
+//! size, and then the proof that holds most of the claim's numbers and words wins.
 //!
 //! For example, `705 requests timed out` cites a chart of errors and a table of messages. Only a row of
 //! the table has the 705, so the table is shown.
@@ -15,8 +15,9 @@ use api::error::ApiError;
 use evidence::reading::Outcome;
 use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent};
 use ledger::rules::incident_start;
+use std::cmp::Ordering;
 
-/// Each candidate parses a response, and the most specific ones come first.
+/// Each whole result parses a response, and the most specific ones come first.
 const MAX_CANDIDATES: usize = 8;
 
 /// A higher one wins.
@@ -38,16 +39,15 @@ pub(super) async fn prove_claim(context: ProofContext<'_>, claim: &Claim) -> Opt
     if let Some(proof) = hold_memory(quote(context, claim)).await {
         return Some(proof);
     }
-    if let Some(proof) = hold_memory(analyses::prove_with_analysis(context, claim)).await {
-        return Some(proof);
-    }
+    let of_analysis = hold_memory(analyses::prove_with_analysis(context, claim)).await;
     let terms = ClaimTerms::new(&claim.text);
     let mut candidates: Vec<&CitedEvidence> = claim.evidence.iter().collect();
     candidates.sort_by_key(|cited| cited.lines.is_empty());
-    let mut best: Option<(Rank, Proof)> = None;
-    for cited in candidates.into_iter().take(MAX_CANDIDATES) {
-        let has_picked = best.as_ref().is_some_and(|(rank, _)| rank.standing == Standing::Picked);
-        if has_picked && cited.lines.is_empty() {
+    let mut offers: Vec<(Rank, Proof)> = Vec::new();
+    for (position, cited) in candidates.into_iter().enumerate() {
+        let has_picked = offers.iter().any(|(rank, _)| rank.standing == Standing::Picked);
+        let has_enough = has_picked || of_analysis.is_some() || position >= MAX_CANDIDATES;
+        if has_enough && cited.lines.is_empty() {
             break;
         }
         let selection = Selection::new(terms.clone(), &cited.lines, claim.at)
@@ -55,12 +55,18 @@ pub(super) async fn prove_claim(context: ProofContext<'_>, claim: &Claim) -> Opt
         let Some(proof) = hold_memory(prove_with(context, claim, cited, selection)).await else {
             continue;
         };
-        let rank = rank_proof(&proof, cited, &terms);
-        if best.as_ref().is_none_or(|(known, _)| rank > *known) {
-            best = Some((rank, proof));
+        offers.push((rank_proof(&proof, cited, &terms), proof));
+    }
+    offers.sort_by(|(one, _), (other, _)| other.partial_cmp(one).unwrap_or(Ordering::Equal));
+    let mut parts = Vec::from_iter(of_analysis);
+    for (rank, proof) in offers {
+        let has_lines = !matches!(proof.content, ProofContent::Chart(_) | ProofContent::Picture);
+        let is_new = parts.iter().all(|part| part.content != proof.content);
+        if parts.is_empty() || (rank.standing == Standing::Picked && has_lines && is_new) {
+            parts.push(proof);
         }
     }
-    best.map(|(_, proof)| proof)
+    Proof::join(parts)
 }
 
 /// `None` unless the claim asks for a quote, and its evidence has those lines.

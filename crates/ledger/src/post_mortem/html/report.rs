@@ -242,14 +242,16 @@ impl<'a> ReportWriter<'a> {
             _ => None,
         };
         let tags = shown.cautions.iter().map(|caution| render_tag(&caution.tag) + " ");
-        shown.proof.render_in(&Frame {
+        let mut html = shown.proof.render_in(&Frame {
             class: if is_key_chart { "key-chart" } else { "proof" },
             tags: &tags.collect::<String>(),
             detail: &shown.describe(),
             citation: &self.writer.render_references(&[evidence]),
             incident_url: self.writer.incident_url,
             image_url: image_url.as_deref(),
-        })
+        });
+        html.extend(shown.further.into_iter().map(|part| self.render_proof(Some(part))));
+        html
     }
 
     fn render_retracted(&self, claim: &RetractedClaim) -> String {

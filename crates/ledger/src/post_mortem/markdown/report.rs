@@ -168,7 +168,8 @@ impl<'a> ReportWriter<'a> {
             None => String::new(),
         };
         let caption = join_words(&[&caption, &tags, &citation], " ");
-        join_blocks([caption, image, proof.render_markdown_content()])
+        let further = shown.further.into_iter().map(|part| self.render_proof(Some(part)));
+        join_blocks([caption, image, proof.render_markdown_content()].into_iter().chain(further))
     }
 
     fn render_retracted(&self, claim: &RetractedClaim) -> String {
