@@ -63,28 +63,32 @@ fn evidence_and_ledger_have_no_io_dependencies() {
 }
 
 /// Each product crate below `server`, and the product crates that it may depend on.
-const LAYERS: [(&str, &[&str]); 12] = [
+const LAYERS: [(&str, &[&str]); 13] = [
     ("assets", &[]),
     ("evidence", &[]),
-    ("analysis", &["api", "charts", "evidence", "ledger"]),
+    ("analysis", &["api", "charts", "claims", "evidence", "ledger"]),
     ("traps", &["evidence"]),
     ("ledger", &["evidence"]),
     ("api", &["evidence", "ledger"]),
-    ("charts", &["evidence", "ledger"]),
+    ("claims", &["evidence"]),
+    ("charts", &["claims", "evidence", "ledger"]),
     ("store", &["evidence", "ledger"]),
     ("sources", &["evidence", "ledger", "store"]),
     (
         "engine",
-        &["analysis", "api", "assets", "charts", "evidence", "ledger", "sources", "store", "traps"],
+        &[
+            "analysis", "api", "assets", "charts", "claims", "evidence", "ledger", "sources",
+            "store", "traps",
+        ],
     ),
     (
         "automation",
         &[
-            "analysis", "api", "assets", "charts", "engine", "evidence", "ledger", "sources",
-            "store", "traps",
+            "analysis", "api", "assets", "charts", "claims", "engine", "evidence", "ledger",
+            "sources", "store", "traps",
         ],
     ),
-    ("app", &["api", "charts", "evidence", "ledger"]),
+    ("app", &["api", "charts", "claims", "evidence", "ledger"]),
 ];
 
 #[test]

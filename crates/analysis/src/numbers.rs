@@ -1,7 +1,7 @@
 //! Checks the measurements in a text against evidence.
 //!
 //! Each piece of evidence becomes an [`Index`] of its values. [`Check::new`] extracts the
-//! measurements from the text (`measurement`, `wording`), and tries these in order until one
+//! measurements from the text (the crate `claims`), and tries these in order until one
 //! confirms a number:
 //!
 //! 1. A cited finding has it, in the same sentence (`quote`) or in other words (`repeat`).
@@ -21,9 +21,7 @@ mod chance;
 mod citations;
 mod derive;
 mod index;
-mod measurement;
 mod pin;
-mod place;
 mod quote;
 mod repeat;
 mod search;
@@ -31,18 +29,14 @@ mod subject;
 pub(crate) mod terms;
 #[cfg(test)]
 mod testing;
-mod tokens;
-mod unit;
-mod wording;
-mod words;
 
 pub use citations::{Support, list_claims, list_claims_of};
 pub use index::{Index, Typed};
 pub use pin::Pin;
 
 use api::numbers::{CheckedNumber, NumberStatus, Offer, Origin, Reason, TracedNumber};
+use claims::measurement::{self, Extracted, Measurement};
 use ledger::id::EvidenceId;
-use measurement::{Extracted, Measurement};
 use quote::Quotes;
 use search::Search;
 use std::sync::Arc;
@@ -138,7 +132,21 @@ impl Entry {
 
 /// Whether a text has anything to check.
 pub fn has_measurements(text: &str) -> bool {
-    !measurement::extract(text, &Pin::list(text)).measurements.is_empty()
+    !extract(text, &Pin::list(text)).measurements.is_empty()
+}
+
+/// A pin is about one number, so it is skipped, or its words and time would describe the others.
+fn extract(text: &str, pins: &[Pin]) -> Extracted {
+    let named = pins.iter().filter(|pin| !pin.name.is_empty());
+    measurement::extract(text, &named.map(|pin| pin.place.clone()).collect::<Vec<_>>())
+}
+
+/// A value in the unit of `wanted` that is not stored as such. `how` says how it follows from the
+/// evidence.
+fn describe_value(wanted: &Measurement, evidence: EvidenceId, how: String, value: f64) -> Origin {
+    let unit = wanted.quantity.unit.symbol.trim_start().to_owned();
+    let as_written = wanted.format(value);
+    Origin { evidence, series: how, line: None, at: None, value, unit, as_written }
 }
 
 /// How many numbers can be searched for in these indexes.
@@ -205,7 +213,7 @@ impl Sources<'_> {
 impl Check {
     pub fn new(text: &str, cited: &Cited) -> Self {
         let pins = Pin::list(text);
-        let Extracted { measurements, times } = measurement::extract(text, &pins);
+        let Extracted { measurements, times } = extract(text, &pins);
         let (typed, trusted) =
             cited.indexes.iter().cloned().partition(|index| index.typed == Typed::All);
         let quotes = Quotes::find(text, cited);

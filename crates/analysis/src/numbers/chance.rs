@@ -19,7 +19,7 @@
 //! are 12, 31 and 52, so 48.2 confirms it. With 66 and 80 as well, there are five, and it is
 //! ambiguous.
 
-use super::measurement::Measurement;
+use claims::measurement::Measurement;
 use std::collections::BTreeSet;
 use std::ops::Range;
 

@@ -14,11 +14,12 @@ mod operands;
 
 use super::chance::Rivals;
 use super::index::Index;
-use super::measurement::{Measurement, NamedTime};
-use super::unit::Dimension;
 use super::{Entry, Verdict};
+use crate::numbers::describe_value;
 use api::numbers::{NumberStatus, Offer};
 use arithmetic::{Derivation, combine, combine_with_wholes};
+use claims::measurement::{Measurement, NamedTime};
+use claims::unit::Dimension;
 use gaps::list_gaps;
 use ledger::id::EvidenceId;
 use operands::{Operand, Precision, list_operands, list_wholes};
@@ -114,7 +115,7 @@ fn excuse_missing(entries: &mut [Entry], times: &[NamedTime], indexes: &[Arc<Ind
         {
             used_as_operands.extend(excuse.missing_operand);
             let value = excuse.value / entry.measurement.quantity.unit.scale;
-            let origin = entry.measurement.describe(evidence, excuse.expression, value);
+            let origin = describe_value(&entry.measurement, evidence, excuse.expression, value);
             entry.verdict = if excuse.is_reported {
                 Verdict::Reported(origin)
             } else {

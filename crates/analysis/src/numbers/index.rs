@@ -18,9 +18,9 @@ mod texts;
 pub(super) use names::{NameId, Names, Stems, WordMask};
 pub(super) use results::join;
 
-use super::unit::Unit;
 use crate::calculation::{Lineage, Provenance};
 use api::analyses::Draft;
+use claims::unit::Unit;
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use std::collections::HashMap;

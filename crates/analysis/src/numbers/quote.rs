@@ -10,10 +10,11 @@
 //! other.
 
 use super::index::Typed;
-use super::measurement::{Measurement, split_sentences};
 use super::{Check, Cited, Verdict};
+use crate::numbers::describe_value;
 use api::analyses::Draft;
 use api::numbers::NumberStatus;
+use claims::measurement::{Measurement, split_sentences};
 use regex::Regex;
 use std::ops::Range;
 use std::sync::LazyLock;
@@ -88,7 +89,8 @@ impl<'a> Quotes<'a> {
             .iter()
             .find(|quote| quote.passage.vouches_for(wanted, &is_misattributed))?;
         let exact = wanted.quantity.magnitude;
-        let mut origin = wanted.describe(draft.evidence, "Inquest's summary".to_owned(), exact);
+        let mut origin =
+            describe_value(wanted, draft.evidence, "Inquest's summary".to_owned(), exact);
         origin.line = draft.row;
         Some(match typed {
             Typed::All => Verdict::Reported(origin),

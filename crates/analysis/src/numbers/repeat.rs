@@ -8,9 +8,10 @@
 //! although no evidence has it.
 
 use super::chance::Rivals;
-use super::measurement::Measurement;
 use super::{Check, Entry, Verdict};
+use crate::numbers::describe_value;
 use api::numbers::{NumberStatus, Offer};
+use claims::measurement::Measurement;
 
 /// A number of a finding that the text could be repeating.
 struct Original<'a> {
@@ -43,7 +44,7 @@ pub(super) fn find(wanted: &Measurement, findings: &[Check]) -> Option<Verdict> 
     }
     let origin = match status {
         NumberStatus::Computed { arithmetic, evidence } => {
-            wanted.describe(*evidence.first()?, arithmetic.clone(), best.value)
+            describe_value(wanted, *evidence.first()?, arithmetic.clone(), best.value)
         }
         NumberStatus::Found { origin } => origin.clone(),
         NumberStatus::NotFound { .. } => return None,

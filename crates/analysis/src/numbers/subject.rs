@@ -6,7 +6,8 @@
 //! For example, in `Broker 3 restarted, and broker 22 led 864 partitions`, the number is about
 //! broker 22. So a value with `broker="3"` does not confirm it, whereas one without a broker may.
 
-use super::words::strip_domain;
+use claims::names::is_in_token;
+use claims::words::strip_domain;
 use evidence::telemetry::{MACHINE_NOUNS, SUBJECT_NOUNS, find_subject_noun};
 
 /// Before these, a word is usually a name, as in `the payments service`.
@@ -175,9 +176,4 @@ fn is_adjective(word: &str) -> bool {
 
 fn is_numeral(token: &str) -> bool {
     token.bytes().all(|byte| byte.is_ascii_digit())
-}
-
-/// Whether a character can be part of a name.
-pub(super) fn is_in_token(letter: char) -> bool {
-    letter.is_alphanumeric() || matches!(letter, '-' | '.' | '_' | '/')
 }

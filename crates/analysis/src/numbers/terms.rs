@@ -7,10 +7,10 @@
 //! `connection` and `timeout`, and an identifier. The line `connectionTimeoutMillis: 5000` holds the
 //! number (1), two words (2) and the identifier (1), which weigh 4 together.
 
-use super::measurement::{self, Measurement};
-use super::tokens::{Clock, Quantity, Token, tokenize};
-use super::unit::Dimension;
-use super::words::{Numerals, split_camel_case, visit_words};
+use claims::measurement::{self, Measurement};
+use claims::tokens::{Clock, Quantity, Token, tokenize};
+use claims::unit::Dimension;
+use claims::words::{Numerals, split_camel_case, visit_words};
 use evidence::code::is_hash;
 use evidence::telemetry::is_identifier;
 use evidence::time::Micros;

@@ -1,7 +1,7 @@
 //! Builds measurements and evidence for unit tests.
 
 use super::Index;
-use super::measurement::{Measurement, extract};
+use claims::measurement::{Measurement, extract};
 use evidence::query::{Ask, Query};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;

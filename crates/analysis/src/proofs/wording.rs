@@ -3,6 +3,7 @@
 use super::MAX_CITED_ROWS;
 use crate::excerpts::{ClaimTerms, crop_table};
 use crate::numbers::has_measurements;
+use claims::names::find_name;
 use ledger::proof::{Claim, TableProof};
 use ledger::state::State;
 
@@ -41,15 +42,7 @@ impl Wording {
 
     /// Whether it has the whole name: `billing-eu` does not mention `billing`.
     pub fn mentions(&self, name: &str) -> bool {
-        let is_in_name = |letter: char| letter.is_alphanumeric() || matches!(letter, '-' | '_');
-        let has_name = |text: &String| {
-            text.match_indices(name).any(|(start, _)| {
-                let (before, rest) = text.split_at(start);
-                let (_, after) = rest.split_at(name.len());
-                !before.ends_with(is_in_name) && !after.starts_with(is_in_name)
-            })
-        };
-        !name.is_empty() && self.texts.iter().any(has_name)
+        self.texts.iter().any(|text| find_name(text, name).is_some())
     }
 
     pub fn has_numbers(&self) -> bool {

@@ -8,10 +8,10 @@
 //! the other, +352% and −78%. For a plain number, they give 482, 756, 4.5 and 84,803.
 
 use super::operands::Operand;
-use crate::numbers::measurement::Measurement;
-use crate::numbers::unit::{Dimension, Unit};
-use crate::numbers::wording::{FALLS, RISES, SUM_WORDS, Wording};
-use crate::numbers::words::MEAN;
+use claims::measurement::Measurement;
+use claims::unit::{Dimension, Unit};
+use claims::wording::{FALLS, RISES, SUM_WORDS, Wording};
+use claims::words::MEAN;
 
 /// The lengths of the runs that are added up. Two operands are a pair, and a sentence seldom lists
 /// more.

@@ -5,9 +5,9 @@
 //! fractions of a second, so the gap may as well be 94 or 96 s.
 
 use super::is_result;
-use crate::numbers::measurement::{Measurement, NamedTime};
-use crate::numbers::tokens::SECS_PER_DAY;
-use crate::numbers::unit::Dimension;
+use claims::measurement::{Measurement, NamedTime};
+use claims::tokens::SECS_PER_DAY;
+use claims::unit::Dimension;
 use std::ops::RangeInclusive;
 
 /// How many times before and after the number are looked at.

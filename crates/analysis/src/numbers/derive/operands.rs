@@ -1,10 +1,10 @@
 //! Chooses the numbers that arithmetic may start from.
 
 use crate::numbers::index::{Index, Kind};
-use crate::numbers::measurement::Measurement;
-use crate::numbers::unit::{Dimension, Unit};
 use crate::numbers::{Entry, Verdict};
 use api::numbers::NumberStatus;
+use claims::measurement::Measurement;
+use claims::unit::{Dimension, Unit};
 use evidence::display::format_rounded;
 use ledger::id::EvidenceId;
 use std::sync::Arc;

@@ -4,7 +4,7 @@ use super::echoes::Echoes;
 use super::names::NamesBuilder;
 use super::{Column, Index, Kind, NameId, Typed, Value};
 use crate::calculation::Provenance;
-use crate::numbers::unit::{Unit, is_identifier};
+use claims::unit::{Unit, is_identifier};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use std::collections::HashMap;

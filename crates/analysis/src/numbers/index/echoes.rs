@@ -5,7 +5,7 @@
 //! not for `count: 500`.
 
 use super::texts::list_quantities;
-use crate::numbers::tokens::Quantity;
+use claims::tokens::Quantity;
 use std::collections::HashSet;
 
 /// By default, nothing is an echo.

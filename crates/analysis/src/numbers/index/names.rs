@@ -5,7 +5,7 @@
 //! `heap{pod="web-1"}` lacks the second. Rating a value then takes only operations on bits.
 
 use crate::numbers::subject::Subject;
-use crate::numbers::words::{MAX_DIGITS_IN_LINE_WORD, MEDIAN, Numerals, visit_words};
+use claims::words::{MAX_DIGITS_IN_LINE_WORD, MEDIAN, Numerals, visit_words};
 use memchr::memmem::Finder;
 use std::collections::HashMap;
 

@@ -8,7 +8,7 @@ use super::builder::{Builder, Field};
 use super::texts::is_unix_time;
 use super::{Kind, Value, join};
 use crate::numbers::subject::Subject;
-use crate::numbers::unit::Unit;
+use claims::unit::Unit;
 use evidence::reading::{Cell, Column, ColumnRole, Table, Total};
 use evidence::time::Micros;
 

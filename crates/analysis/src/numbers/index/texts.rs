@@ -8,12 +8,12 @@ use super::builder::{Builder, Field};
 use super::{Index, Kind, NameId, Value};
 use crate::calculation::Sheet;
 use crate::input::{Input, Line};
-use crate::numbers::place::Place;
 use crate::numbers::subject::Subject;
-use crate::numbers::tokens::{Quantity, Token, tokenize};
-use crate::numbers::unit::Unit;
 use crate::traces::{list_span_times, read_traces};
 use crate::{Analysis, Options, SectionContent};
+use claims::place::Place;
+use claims::tokens::{Quantity, Token, tokenize};
+use claims::unit::Unit;
 use ledger::id::EvidenceId;
 use std::io::{self, Read};
 

@@ -4,10 +4,10 @@ use super::statistics::Statistic;
 use crate::calculation::Provenance;
 use crate::numbers::Verdict;
 use crate::numbers::index::{Column, Index, Kind, Value, join};
-use crate::numbers::measurement::Measurement;
 use crate::numbers::pin::split_name;
-use crate::numbers::unit::Dimension;
 use api::numbers::{NumberStatus, Offer, Origin};
+use claims::measurement::Measurement;
+use claims::unit::Dimension;
 use evidence::display::format_rounded;
 
 /// Why a value does not confirm a number, even if it matches. Later variants weigh more.

@@ -10,8 +10,8 @@
 use super::CONVERSION_ERROR;
 use super::scope::Scope;
 use crate::numbers::index::{Column, Kind, NameId};
-use crate::numbers::measurement::Measurement;
-use crate::numbers::unit::{Dimension, Unit};
+use claims::measurement::Measurement;
+use claims::unit::{Dimension, Unit};
 
 /// The units that a time without one is usually recorded in, in seconds.
 const USUAL_TIME_SCALES: [f64; 3] = [1.0, 1e-3, 1e-9];

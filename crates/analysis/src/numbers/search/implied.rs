@@ -13,11 +13,12 @@ mod totals;
 
 use super::conversion::Conversion;
 use super::scope::{Scope, has_more};
+use crate::numbers::describe_value;
 use crate::numbers::index::{Column, Kind, Value, join};
-use crate::numbers::measurement::Measurement;
-use crate::numbers::unit::Unit;
-use crate::numbers::wording::Role;
 use api::numbers::Origin;
+use claims::measurement::Measurement;
+use claims::unit::Unit;
+use claims::wording::Role;
 
 /// Among more rows or series, some combination gives nearly any number.
 const MAX_COMBINED: usize = 12;
@@ -108,5 +109,5 @@ fn find_rest(scope: &Scope<'_>, column: &Column) -> Option<Origin> {
         factors.iter().flat_map(|factor| [column.lowest * factor, column.highest * factor]);
     let share = shares.find(|share| wanted.matches(100.0 - share))?;
     let how = format!("100% − {}", wanted.format(share));
-    Some(wanted.describe(scope.index.evidence, how, 100.0 - share))
+    Some(describe_value(wanted, scope.index.evidence, how, 100.0 - share))
 }

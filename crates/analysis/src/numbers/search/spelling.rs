@@ -7,9 +7,8 @@
 use super::scope::has_more;
 use crate::numbers::index::{Index, NameId};
 use crate::numbers::pin::split_name;
-use crate::numbers::subject::is_in_token;
-use crate::numbers::wording::Wording;
-use crate::numbers::words::strip_domain;
+use claims::names::{find_name, read_value};
+use claims::wording::Wording;
 use std::collections::{BTreeSet, HashMap};
 
 /// A mask has a bit for each value of a label or key that the sentence spells out.
@@ -34,7 +33,7 @@ impl Spelling {
             let subjects = index.names.list_subjects(name).map(|subject| &*subject.name);
             for value in split_name(index.names.text(name)).map(read_value).chain(subjects) {
                 let value = value.to_lowercase();
-                if !has_token(own, &value) {
+                if find_name(own, &value).is_none() {
                     continue;
                 }
                 let position = spelled.iter().position(|known| *known == value);
@@ -43,7 +42,7 @@ impl Spelling {
                 else {
                     continue;
                 };
-                if has_token(nearest, &value) {
+                if find_name(nearest, &value).is_some() {
                     spelling.nearest |= bit;
                 }
                 if position == spelled.len() {
@@ -68,27 +67,4 @@ impl Spelling {
             has_more(*sibling, own) && only_of_sibling & self.nearest != 0
         })
     }
-}
-
-/// `web-2` for `instance="web-2.example:80"`, and a key as it is.
-fn read_value(part: &str) -> &str {
-    let value = part.split_once('=').map_or(part, |(_, value)| value.trim_matches('"'));
-    match value.rsplit_once(':') {
-        Some((host, port)) if port.parse::<u16>().is_ok() => strip_domain(host),
-        _ if strip_domain(value).ends_with(|letter: char| letter.is_ascii_digit()) => {
-            strip_domain(value)
-        }
-        _ => value,
-    }
-}
-
-/// Whether `text` has `value`, and not only as a part of a longer name.
-fn has_token(text: &str, value: &str) -> bool {
-    !value.is_empty()
-        && text.match_indices(value).any(|(start, _)| {
-            let before = text.get(..start).unwrap_or_default();
-            let after = text.get(start + value.len()..).unwrap_or_default();
-            !before.ends_with(is_in_token)
-                && !after.trim_start_matches('.').starts_with(is_in_token)
-        })
 }

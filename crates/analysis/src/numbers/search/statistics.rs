@@ -9,10 +9,10 @@
 use super::candidate::Doubt;
 use super::scope::{Scope, Subset};
 use crate::numbers::index::{Column, Kind, NameId, Value, WordMask};
-use crate::numbers::measurement::Measurement;
-use crate::numbers::unit::Unit;
-use crate::numbers::wording::{Role, SUM_WORDS};
-use crate::numbers::words::{MEAN, MEDIAN};
+use claims::measurement::Measurement;
+use claims::unit::Unit;
+use claims::wording::{Role, SUM_WORDS};
+use claims::words::{MEAN, MEDIAN};
 use evidence::statistics::median;
 use std::collections::BTreeMap;
 

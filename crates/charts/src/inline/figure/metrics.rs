@@ -119,15 +119,17 @@ impl MetricLines {
     }
 
     fn adopt_size(&mut self, claim: &ClaimText) {
-        let mut units = claim.quantities.iter().filter_map(|quantity| quantity.unit);
-        let Some(unit) = units.find(|unit| BINARY_SIZES.contains(&unit.symbol())) else { return };
+        let mut units = claim.numbers.iter().map(|number| number.quantity.unit);
+        let Some(unit) = units.find(|unit| BINARY_SIZES.contains(&unit.symbol.trim_start())) else {
+            return;
+        };
         if self.unit != "bytes" {
             return;
         }
         for (_, value) in self.lines.iter_mut().flat_map(|line| &mut line.points) {
             *value = value.map(|bytes| bytes / unit.scale);
         }
-        unit.symbol().clone_into(&mut self.unit);
+        unit.symbol.trim_start().clone_into(&mut self.unit);
     }
 
     fn list_words(&self) -> BTreeSet<String> {

@@ -7,11 +7,12 @@
 //! not.
 
 use super::{find_middle, is_near, list_factors, name_column};
+use crate::numbers::describe_value;
 use crate::numbers::index::{Column, Kind};
-use crate::numbers::measurement::Measurement;
 use crate::numbers::search::scope::Scope;
-use crate::numbers::wording::{Role, Wording};
 use api::numbers::Origin;
+use claims::measurement::Measurement;
+use claims::wording::{Role, Wording};
 
 /// Nobody knows exactly where an author cut a series, so its mean may be off by this share.
 const MEAN_MARGIN: f64 = 0.05;
@@ -49,7 +50,7 @@ pub(super) fn find(scope: &Scope<'_>, column: &Column) -> Option<Origin> {
         return None;
     }
     let how = format!("Average of {part} of {}", name_column(scope, column));
-    Some(wanted.describe(scope.index.evidence, how, value))
+    Some(describe_value(wanted, scope.index.evidence, how, value))
 }
 
 /// Whether the number may be the average of a part whose limits the sentence does not give.

@@ -9,11 +9,12 @@ use super::{
     MAX_COMBINED, find_middle, is_near, list_factors, list_meant, list_meant_rows, name_cell,
     name_column,
 };
+use crate::numbers::describe_value;
 use crate::numbers::index::{Column, Kind, Value};
-use crate::numbers::measurement::Measurement;
 use crate::numbers::search::scope::Scope;
-use crate::numbers::unit::{Dimension, Unit};
 use api::numbers::Origin;
+use claims::measurement::Measurement;
+use claims::unit::{Dimension, Unit};
 use evidence::display::format_rounded;
 use evidence::statistics::median;
 use std::collections::BTreeMap;
@@ -121,7 +122,7 @@ impl Relation {
         let describe =
             |term: &Term<'_, '_>| format!("{} ({})", term.name, format_rounded(term.value));
         let how = format!("{} against {}", describe(high), describe(low));
-        Some(wanted.describe(high.scope.index.evidence, how, result))
+        Some(describe_value(wanted, high.scope.index.evidence, how, result))
     }
 }
 

@@ -4,11 +4,12 @@
 //! For example, ten minutes with a sample each minute can show anything from 30 s to 10 min. So
 //! `It rose 45 s after the deploy` is plausible, and `It rose 45 min after the deploy` is not.
 
-use crate::numbers::measurement::Measurement;
+use crate::numbers::describe_value;
 use crate::numbers::search::scope::Scope;
-use crate::numbers::unit::Dimension;
-use crate::numbers::wording::Wording;
 use api::numbers::Origin;
+use claims::measurement::Measurement;
+use claims::unit::Dimension;
+use claims::wording::Wording;
 
 /// Shorter times after `for` or `in` are usually latencies, which the evidence should have.
 const MIN_STRETCH_SECS: f64 = 10.0;
@@ -35,7 +36,7 @@ pub(super) fn find(scope: &Scope<'_>) -> Option<Origin> {
         return None;
     }
     let how = "The time that the evidence covers, of which this may be a part".to_owned();
-    Some(wanted.describe(scope.index.evidence, how, longest / quantity.unit.scale))
+    Some(describe_value(wanted, scope.index.evidence, how, longest / quantity.unit.scale))
 }
 
 /// As in `for 4 min` and `a 4 min outage`.

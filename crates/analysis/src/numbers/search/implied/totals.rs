@@ -4,12 +4,13 @@
 //! rows, and `60%` as the first row's share of all 500.
 
 use super::{MAX_COMBINED, list_factors, list_meant, list_meant_rows, name_cell, name_column};
+use crate::numbers::describe_value;
 use crate::numbers::index::{Column, Kind, Value};
-use crate::numbers::measurement::Measurement;
 use crate::numbers::search::scope::Scope;
-use crate::numbers::unit::Unit;
-use crate::numbers::wording::{Role, SUM_WORDS};
 use api::numbers::Origin;
+use claims::measurement::Measurement;
+use claims::unit::Unit;
+use claims::wording::{Role, SUM_WORDS};
 use evidence::display::format_rounded;
 use std::collections::BTreeMap;
 
@@ -57,7 +58,7 @@ fn find_sum_of_rows(scope: &Scope<'_>, column: &Column) -> Option<Origin> {
         count => format!("{count} consecutive rows"),
     };
     let how = format!("{how} of {}", name_column(scope, column));
-    Some(wanted.describe(scope.index.evidence, how, terms.iter().sum()))
+    Some(describe_value(wanted, scope.index.evidence, how, terms.iter().sum()))
 }
 
 /// Each two and each three values of a short list. With `includes_rest`, also all values but one.
@@ -93,7 +94,7 @@ fn find_share(scope: &Scope<'_>, column: &Column) -> Option<Origin> {
         let share = |row: &Value| 100.0 * row.value / whole;
         let row = rows.iter().find(|row| row.value < whole && scope.wanted.matches(share(row)))?;
         let how = format!("{} ÷ {}", name_cell(scope, column, row), format_rounded(whole));
-        Some(scope.wanted.describe(scope.index.evidence, how, share(row)))
+        Some(describe_value(scope.wanted, scope.index.evidence, how, share(row)))
     })
 }
 
@@ -114,7 +115,12 @@ fn find_sum_of_series(scope: &Scope<'_>) -> Option<Origin> {
         if wanted.text.ends_with("times") { vec![1.0] } else { list_factors(scope, first) };
     let mut converted = factors.iter().flat_map(|factor| sums.iter().map(move |sum| sum * factor));
     let sum = converted.find(|sum| wanted.matches(*sum))?;
-    Some(wanted.describe(scope.index.evidence, format!("Sum of {} series", series.len()), sum))
+    Some(describe_value(
+        wanted,
+        scope.index.evidence,
+        format!("Sum of {} series", series.len()),
+        sum,
+    ))
 }
 
 /// Adds the series up: in the role that the sentence states, at its time, or else at their end.

@@ -11,7 +11,7 @@
 use crate::numbers::index::{Column, Kind, Value};
 use crate::numbers::search::candidate::Doubt;
 use crate::numbers::search::scope::{Extremes, Scope, Subset};
-use crate::numbers::wording::Role;
+use claims::wording::Role;
 use std::collections::BTreeMap;
 
 /// A peak of a part of a series is at least as high as this many samples on each side.

@@ -10,7 +10,7 @@ use super::weight;
 use crate::numbers::index::{Column, Kind, NameId};
 use crate::numbers::search::candidate::{Candidate, Doubt};
 use crate::numbers::search::scope::Scope;
-use crate::numbers::tokens::Clock;
+use claims::tokens::Clock;
 use evidence::time::Micros;
 
 /// People read times off a chart, so a value may be this far from its stated time, or two steps.

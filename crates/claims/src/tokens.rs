@@ -12,7 +12,7 @@ use super::unit::{Dimension, Unit};
 use evidence::time::Micros;
 use evidence::units;
 
-pub(super) const SECS_PER_DAY: i64 = 86_400;
+pub const SECS_PER_DAY: i64 = 86_400;
 const GROUP_SEPARATORS: [char; 5] = [',', '_', '\u{a0}', '\u{2009}', '\u{202f}'];
 /// Seven groups of three digits with their separators, which is more than any count needs.
 const MAX_GROUPED_BYTES: usize = 28;
@@ -27,7 +27,7 @@ const MINUS_SIGNS: [char; 2] = ['-', '−'];
 
 /// A number and its unit.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Quantity {
+pub struct Quantity {
     /// Includes the sign.
     pub start: usize,
     pub end: usize,
@@ -53,7 +53,7 @@ impl Quantity {
 
 /// A time of day.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Clock {
+pub struct Clock {
     pub start: usize,
     pub end: usize,
     /// Since midnight.
@@ -77,12 +77,12 @@ impl Clock {
     }
 }
 
-pub(super) enum Token {
+pub enum Token {
     Quantity(Quantity),
     Clock(Clock),
 }
 
-pub(super) fn tokenize(text: &str) -> impl Iterator<Item = Token> {
+pub fn tokenize(text: &str) -> impl Iterator<Item = Token> {
     let mut position = 0;
     std::iter::from_fn(move || {
         loop {
@@ -153,7 +153,7 @@ fn skip_word(mut rest: &str) -> &str {
     }
 }
 
-pub(super) fn starts_with_digit(text: &str) -> bool {
+pub(crate) fn starts_with_digit(text: &str) -> bool {
     text.as_bytes().first().is_some_and(u8::is_ascii_digit)
 }
 

@@ -62,7 +62,7 @@ const SOURCE_EXTENSIONS: [&str; 13] =
     [".c", ".cc", ".cpp", ".cs", ".go", ".java", ".js", ".kt", ".mjs", ".php", ".py", ".rb", ".rs"];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Dimension {
+pub enum Dimension {
     /// No unit is stated.
     Plain,
     /// A number of things, according to its source.
@@ -97,7 +97,7 @@ impl Dimension {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct Unit {
+pub struct Unit {
     pub dimension: Dimension,
     /// In seconds, bytes, events per second or wholes.
     pub scale: f64,
@@ -231,7 +231,7 @@ impl Unit {
 }
 
 /// Whether a field holds IDs, codes, line numbers or points in time.
-pub(super) fn is_identifier(name: &str) -> bool {
+pub fn is_identifier(name: &str) -> bool {
     let words = split_name(name);
     // As in `requests by status` and `per line`.
     let is_grouped =

@@ -11,11 +11,11 @@
 use super::Measurement;
 use super::proposal::measure_proposal;
 use super::prose::overwrite;
-use crate::numbers::place::{Place, remove_names};
-use crate::numbers::tokens::{Clock, Quantity, SECS_PER_DAY, Token, tokenize};
-use crate::numbers::unit::Unit;
-use crate::numbers::wording::{Bound, FALLS, PLACEHOLDER, Wording, is_one_clause};
-use crate::numbers::words::{Numerals, visit_words};
+use crate::place::{Place, remove_names};
+use crate::tokens::{Clock, Quantity, SECS_PER_DAY, Token, tokenize};
+use crate::unit::Unit;
+use crate::wording::{Bound, FALLS, PLACEHOLDER, Wording, is_one_clause};
+use crate::words::{Numerals, visit_words};
 use std::ops::Range;
 
 /// How far the words and times that describe a number reach within its sentence, in bytes.
@@ -238,7 +238,11 @@ fn is_start_of_fall(sentence: &str, quantity: &Quantity) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use crate::numbers::testing::measure;
+    use crate::measurement::{Measurement, extract};
+
+    fn measure(text: &str) -> Measurement {
+        extract(text, &[]).measurements.remove(0)
+    }
 
     #[test]
     fn a_number_matches_what_rounds_to_it() {

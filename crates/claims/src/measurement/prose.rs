@@ -38,7 +38,7 @@ fn measure_span(text: &str) -> Option<usize> {
 }
 
 /// The parts add up to `text`.
-pub(in crate::numbers) fn split_sentences(mut text: &str) -> impl Iterator<Item = &str> {
+pub fn split_sentences(mut text: &str) -> impl Iterator<Item = &str> {
     std::iter::from_fn(move || {
         if text.is_empty() {
             return None;

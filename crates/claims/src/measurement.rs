@@ -8,19 +8,16 @@ mod proposal;
 mod prose;
 mod sentence;
 
-pub(super) use prose::split_sentences;
+pub use prose::split_sentences;
 
-use super::pin::Pin;
 use super::tokens::{Clock, Quantity, SECS_PER_DAY};
 use super::wording::Wording;
-use api::numbers::Origin;
-use ledger::id::EvidenceId;
 use prose::{mask_markup, overwrite};
 use sentence::Sentence;
 use std::ops::Range;
 
 #[derive(Clone, Debug)]
-pub(super) struct Measurement {
+pub struct Measurement {
     pub text: String,
     pub quantity: Quantity,
     /// Whether it may also be a version, an ID or a proposed setting, and so is reported only if it
@@ -74,19 +71,6 @@ impl Measurement {
         (secs - period.start).rem_euclid(SECS_PER_DAY) < period.end - period.start
     }
 
-    /// A value in its unit that is not stored as such. `how` says how it follows from the evidence.
-    pub fn describe(&self, evidence: EvidenceId, how: String, value: f64) -> Origin {
-        Origin {
-            evidence,
-            series: how,
-            line: None,
-            at: None,
-            value,
-            unit: self.quantity.unit.symbol.trim_start().to_owned(),
-            as_written: self.format(value),
-        }
-    }
-
     /// Writes a value in its unit, with one more digit than it has and at least three.
     pub fn format(&self, value: f64) -> String {
         const MAX_DECIMALS: i32 = 12;
@@ -103,7 +87,7 @@ impl Measurement {
 }
 
 /// A time of day in a text.
-pub(super) struct NamedTime {
+pub struct NamedTime {
     pub text: String,
     pub clock: Clock,
     pub sentence: usize,
@@ -111,17 +95,16 @@ pub(super) struct NamedTime {
 
 /// What a text states, in reading order.
 #[derive(Default)]
-pub(super) struct Extracted {
+pub struct Extracted {
     pub measurements: Vec<Measurement>,
     pub times: Vec<NamedTime>,
 }
 
-pub(super) fn extract(source: &str, pins: &[Pin]) -> Extracted {
-    // A pin is about one number, so it is blanked out, or its words and time would describe the
-    // others.
+/// Reads `source`, apart from the `skipped` ranges of bytes.
+pub fn extract(source: &str, skipped: &[Range<usize>]) -> Extracted {
     let mut source = source.to_owned();
-    for pin in pins.iter().filter(|pin| !pin.name.is_empty()) {
-        overwrite(&mut source, pin.place.clone(), ' ');
+    for range in skipped {
+        overwrite(&mut source, range.clone(), ' ');
     }
     let text = mask_markup(&source);
     let mut extracted = Extracted::default();

@@ -7,7 +7,7 @@
 use super::bounds::AT_MOST;
 use super::clauses::Clause;
 use super::{Bound, FILLERS, Role, is_in};
-use crate::numbers::words::{Numerals, visit_words};
+use crate::words::{Numerals, visit_words};
 
 /// How many words before a number may give it a role.
 const MAX_ROLE_DISTANCE: usize = 7;

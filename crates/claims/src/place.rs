@@ -110,7 +110,7 @@ const AMOUNT_WORDS: [&str; 12] =
     ["all", "at", "by", "exactly", "from", "least", "most", "of", "only", "peak", "reached", "to"];
 
 /// Removes numbers that identify something, including the later ones in `brokers 1, 2 and 3`.
-pub(super) fn remove_names(sentence: &str, quantities: &mut Vec<Quantity>) {
+pub(crate) fn remove_names(sentence: &str, quantities: &mut Vec<Quantity>) {
     let mut previous: Option<NamingNumber> = None;
     quantities.retain(|quantity| {
         let place = Place::of(sentence, quantity);
@@ -142,7 +142,7 @@ impl NamingNumber {
 }
 
 /// A number and the parts of its sentence around it.
-pub(super) struct Place<'a> {
+pub struct Place<'a> {
     quantity: &'a Quantity,
     pub text: &'a str,
     before: &'a str,

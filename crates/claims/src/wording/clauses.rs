@@ -25,7 +25,7 @@ impl<'a> Clause<'a> {
         Self { lead_text, trail_text, lead: split(lead_text), trail: split(trail_text) }
     }
 }
-pub(in crate::numbers) fn is_one_clause(text: &str) -> bool {
+pub(crate) fn is_one_clause(text: &str) -> bool {
     !CLAUSE_BREAKS.iter().any(|mark| text.contains(mark))
 }
 

@@ -5,15 +5,15 @@
 //! `The average of waiting requests` gives `mean`, `wait` and `request`, as `avg(waitersRequest)`
 //! does.
 
-pub(super) const MEAN: &str = "mean";
-pub(super) const MEDIAN: &str = "median";
-pub(super) const HIGHEST: &str = "max";
-pub(super) const LOWEST: &str = "min";
+pub const MEAN: &str = "mean";
+pub const MEDIAN: &str = "median";
+pub const HIGHEST: &str = "max";
+pub const LOWEST: &str = "min";
 
 /// Longer ones are hashes or encoded data.
 const MAX_WORD_BYTES: usize = 40;
 /// In a log line, a word with more digits is probably an ID, which would make the line unique.
-pub(super) const MAX_DIGITS_IN_LINE_WORD: usize = 2;
+pub const MAX_DIGITS_IN_LINE_WORD: usize = 2;
 /// A longer number in a path is an ID too.
 const MAX_RESOURCE_DIGITS: usize = 3;
 /// An ending stays if less than this would remain, so that `used` does not become `us`.
@@ -33,13 +33,13 @@ const PERCENTILES: [(&str, &str); 7] = [
 /// Whether numbers that stand alone are words. They name brokers and statuses, but would make
 /// every log line unique.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Numerals {
+pub enum Numerals {
     Keep,
     Skip,
 }
 
 /// Visits each word in its normal form. `web-3`, `web 3` and `web="3"` all give `web3`.
-pub(super) fn visit_words(text: &str, numerals: Numerals, visit: &mut dyn FnMut(&str)) {
+pub fn visit_words(text: &str, numerals: Numerals, visit: &mut dyn FnMut(&str)) {
     let is_separator = |letter: char| !letter.is_alphanumeric() && !matches!(letter, '-' | '.');
     let mut word = String::new();
     let mut previous = "";
@@ -92,14 +92,14 @@ pub(super) fn visit_words(text: &str, numerals: Numerals, visit: &mut dyn FnMut(
 }
 
 /// `web-1` for `web-1.example.com`. An IP address or a version stays whole.
-pub(super) fn strip_domain(name: &str) -> &str {
+pub fn strip_domain(name: &str) -> &str {
     match name.split_once('.') {
         Some((host, domain)) if domain.starts_with(char::is_alphabetic) => host,
         _ => name,
     }
 }
 
-pub(super) fn split_camel_case(mut text: &str) -> impl Iterator<Item = &str> {
+pub fn split_camel_case(mut text: &str) -> impl Iterator<Item = &str> {
     std::iter::from_fn(move || {
         let is_border = |pair: &[u8]| matches!(pair, [b'a'..=b'z', b'A'..=b'Z']);
         let end =

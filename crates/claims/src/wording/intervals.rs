@@ -5,7 +5,7 @@
 //! whereas `was`, `took` or `p99` give a level, which the evidence must have.
 
 use super::FILLERS;
-use crate::numbers::unit::Dimension;
+use crate::unit::Dimension;
 
 /// A duration after one of these is how long something took, even if `after the deploy` follows.
 const LEVEL_WORDS: [&str; 27] = [

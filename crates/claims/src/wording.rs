@@ -11,7 +11,7 @@ mod clauses;
 mod intervals;
 mod roles;
 
-pub(super) use clauses::is_one_clause;
+pub(crate) use clauses::is_one_clause;
 
 use super::words::{HIGHEST, LOWEST, MEAN, MEDIAN, Numerals, visit_words};
 use bounds::{AT_LEAST, read_bound};
@@ -20,7 +20,7 @@ use intervals::is_time_apart;
 use roles::{has_superlative, read_role};
 
 /// Stands for each of the sentence's measurements, so that they are not taken for names.
-pub(super) const PLACEHOLDER: char = '\u{1}';
+pub(crate) const PLACEHOLDER: char = '\u{1}';
 /// Each word is one bit of a mask.
 const MAX_WORDS: usize = 64;
 /// These limit a claim to a part of the evidence, without saying which part.
@@ -73,13 +73,13 @@ const CONTRASTS: [&str; 22] = [
 ];
 
 /// The words for a rise, a sum and a fall, in the [normal form](super::words).
-pub(super) const RISES: [&str; 7] = ["climb", "grew", "increas", "jump", "ris", "ros", "up"];
-pub(super) const SUM_WORDS: [&str; 5] = ["altogeth", "combin", "sum", "togeth", "total"];
-pub(super) const FALLS: [&str; 7] = ["decreas", "down", "drop", "dropp", "fall", "fell", "shrank"];
+pub const RISES: [&str; 7] = ["climb", "grew", "increas", "jump", "ris", "ros", "up"];
+pub const SUM_WORDS: [&str; 5] = ["altogeth", "combin", "sum", "togeth", "total"];
+pub const FALLS: [&str; 7] = ["decreas", "down", "drop", "dropp", "fall", "fell", "shrank"];
 
 /// What a number is said to be among several values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Role {
+pub enum Role {
     Mean,
     Median,
     Highest,
@@ -105,14 +105,14 @@ impl Role {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Bound {
+pub struct Bound {
     /// Whether the true value is above the number.
     pub is_lower: bool,
     pub is_inclusive: bool,
 }
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Wording {
+pub struct Wording {
     /// The distinct words of the sentence. Those of the number's own clause come first.
     pub words: Vec<String>,
     /// How many of `words` are in its own clause.
