@@ -2,7 +2,6 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { createHash } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -10,6 +9,7 @@ import { gzipSync } from "node:zlib";
 import { signIn } from "../browser/desk.mjs";
 import { startServer } from "../browser/support.mjs";
 import { createToken, restClient } from "../support/agents.mjs";
+import { replaceBlob, seal } from "../support/bundles.mjs";
 import { scratchFolder } from "../support/operator.mjs";
 import { PASSWORD, fixturePath, succeed } from "../support/released.mjs";
 
@@ -21,32 +21,10 @@ const SEARCH = "E-17";
 const TRACES = "E-38";
 const UNPACK_XZ = "import lzma, sys; sys.stdout.buffer.write(lzma.open(sys.argv[1]).read())";
 
-const hash = (...parts) => createHash("sha256").update(Buffer.concat(parts.map((part) => Buffer.from(part)))).digest("hex");
-const fromHex = (text) => Buffer.from(text, "hex");
-const encodeInteger = (value, bytes) => fromHex(BigInt(value).toString(16).padStart(2 * bytes, "0"));
-
-/** Computes the chain again, as docs/storage.md describes it. */
-function seal(bundle) {
-  let previous = bundle.records[0].prev_hash;
-  for (const record of bundle.records) {
-    if (record.nonce) record.body_digest = hash(fromHex(record.nonce), record.body);
-    const integers = [record.seq, record.at, record.wall].map((value) => encodeInteger(value, 8));
-    const fields = [fromHex(previous), record.ledger, ...integers, record.actor, record.command, record.kind, encodeInteger(record.version, 2), fromHex(record.body_digest)];
-    record.prev_hash = previous;
-    record.hash = previous = hash("inquest ledger record 1", ...fields.flatMap((field) => [encodeInteger(Buffer.byteLength(field), 8), field]));
-  }
-  bundle.head.hash = previous;
-}
-
 /** Replaces the content of a piece of evidence with what `change` makes of it. */
 function replaceContent(bundle, id, change) {
   const record = bundle.records.find(({ body }) => body && JSON.parse(body).evidence === id && JSON.parse(body).raw);
-  const event = JSON.parse(record.body);
-  const blob = bundle.bodies.find(({ body }) => body === event.raw.body);
-  const content = Buffer.from(change(Buffer.from(blob.bytes, "base64")));
-  blob.bytes = content.toString("base64");
-  Object.assign(event.raw, { digest: hash(fromHex(blob.salt), content), size_bytes: content.length });
-  record.body = JSON.stringify(event);
+  replaceBlob(bundle, record, (event) => event.raw, change);
 }
 
 function buildTraces() {

@@ -7,6 +7,7 @@ pub(crate) mod proofs;
 pub(crate) mod render;
 mod steps;
 mod titles;
+pub(crate) mod versions;
 
 pub use post_mortem::{ExportRequest, ExportedFile};
 pub use render::{ExportContent, ExportFormat};

@@ -24,6 +24,7 @@ use async_trait::async_trait;
 use futures::stream::{self, BoxStream};
 use ledger::event::{BodyRef, Event};
 use ledger::id::{BodyId, LedgerId};
+use ledger::post_mortem::published::StoredVersion;
 use serde::{Deserialize, Serialize};
 use std::collections::{HashMap, HashSet};
 use std::io;
@@ -216,6 +217,12 @@ impl BlobError {
     }
 }
 
+/// The blob that an event adds: evidence, or the content of a published version.
+pub fn find_added_blob(event: &Event) -> Option<BodyRef> {
+    referenced_blob(event).cloned().or_else(|| Some(StoredVersion::from_event(event)?.blob))
+}
+
+/// The blob of the evidence that an event adds.
 pub fn referenced_blob(event: &Event) -> Option<&BodyRef> {
     match event {
         Event::QueryAnswered { raw, .. } | Event::EvidenceAdded { raw, .. } => raw.as_ref(),

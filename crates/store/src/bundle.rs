@@ -13,7 +13,7 @@ pub use streaming::stream_bundle;
 #[doc(hidden)]
 pub use crate::compat::bundle::*;
 
-use crate::blobs::{BlobError, BlobStore, redacted_blobs, referenced_blob};
+use crate::blobs::{BlobError, BlobStore, find_added_blob, redacted_blobs};
 use crate::{Ledgers, StoreError};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -211,7 +211,7 @@ pub(crate) fn collect_redacted_blobs(records: &[Record]) -> BTreeSet<BodyId> {
 
 fn blob_ref(record: &Record) -> Option<BodyRef> {
     match decode::<Event>(record).event {
-        Content::Event(event) => referenced_blob(&event).cloned(),
+        Content::Event(event) => find_added_blob(&event),
         Content::Redacted | Content::Unreadable { .. } => None,
     }
 }

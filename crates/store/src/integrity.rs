@@ -1,6 +1,6 @@
 //! Verifies a stored ledger: its hash chain, and the blobs that its events refer to.
 
-use crate::blobs::{BlobError, redacted_blobs, referenced_blob};
+use crate::blobs::{BlobError, find_added_blob, redacted_blobs};
 use crate::{Ledgers, Storage, StoreError, is_unavailable};
 use ledger::apply::Content;
 use ledger::event::{BodyRef, Event};
@@ -76,7 +76,7 @@ impl Report {
         match decode::<Event>(record).event {
             Content::Event(event) => {
                 self.redacted_blobs.extend(redacted_blobs(&event).iter().cloned());
-                self.blobs.extend(referenced_blob(&event).map(|raw| (record.seq, raw.clone())));
+                self.blobs.extend(find_added_blob(&event).map(|raw| (record.seq, raw)));
             }
             Content::Redacted => self.redacted += 1,
             Content::Unreadable { .. } => self.unreadable += 1,

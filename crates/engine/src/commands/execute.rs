@@ -10,6 +10,7 @@ use api::error::ApiError;
 use api::services::Commands;
 use async_trait::async_trait;
 use evidence::time::Micros;
+use futures::FutureExt;
 use ledger::actor::{Actor, ActorKind, AuthMethod};
 use ledger::apply::{Content, Entry, apply};
 use ledger::command::{Command, CommandResult, SystemCommand, WatchCommand};
@@ -190,6 +191,25 @@ impl Engine {
             }
             amend(&mut events);
             record_supplies(&mut events, actor.nature, Delivery::Typed);
+            let mut stored = None;
+            let is_publishing = |event: &Event| matches!(event, Event::PostMortemPublished { .. });
+            if let Some(position) = events.iter().position(is_publishing) {
+                let seq = folded.state.seq;
+                let included = events.iter().take(position + 1).cloned().collect();
+                let drafted = Draft { events: included, ..Draft::new(&folded.state, at) }
+                    .advance(&actor.id)
+                    .clone();
+                // Building a report reads evidence, which other requests must not wait for.
+                drop(folded);
+                let version = self.store_version(ledger, drafted, seq).boxed().await?;
+                folded = incident.lock().await;
+                if folded.state.seq != seq {
+                    self.discard_versions(ledger, &folded.state, &[version]).await?;
+                    continue;
+                }
+                events.insert(position, version.to_event());
+                stored = Some(version);
+            }
             // A command that changes nothing produces no events.
             if events.is_empty()
                 || self.append(incident, &mut folded, &actor.id, command_id, at, &events).await?
@@ -198,6 +218,7 @@ impl Engine {
                 return Ok(Executed { made, repeated: false });
             }
             self.catch_up(incident, &mut folded).await?;
+            self.discard_versions(ledger, &folded.state, stored.as_slice()).await?;
         }
         Err(write_conflict().into())
     }
@@ -401,6 +422,37 @@ impl Engine {
         }
     }
 
+    /// Hashes events that follow the folded state.
+    pub(super) fn seal_events(
+        &self,
+        ledger: &LedgerId,
+        folded: &FoldedState,
+        actor: &ActorId,
+        command_id: &CommandId,
+        at: Micros,
+        events: &[Event],
+    ) -> Result<Vec<Record>, ApiError> {
+        let mut records: Vec<Record> = Vec::with_capacity(events.len());
+        let (mut prev, mut seq) = (folded.hash, folded.state.seq);
+        for event in events {
+            seq += 1;
+            let nonce = crate::ids::nonce().map_err(failed)?;
+            let envelope = Envelope {
+                prev_hash: prev,
+                ledger: ledger.clone(),
+                seq,
+                at,
+                wall: self.clock.now(),
+                actor: actor.clone(),
+                command: command_id.clone(),
+            };
+            let record = seal(envelope, event, nonce).map_err(|error| too_large(&error))?;
+            prev = record.hash;
+            records.push(record);
+        }
+        Ok(records)
+    }
+
     /// Appends events that follow the folded state; false on a conflict.
     async fn append(
         &self,
@@ -412,24 +464,7 @@ impl Engine {
         events: &[Event],
     ) -> Result<bool, ApiError> {
         let expected = folded.state.seq;
-        let mut records: Vec<Record> = Vec::with_capacity(events.len());
-        let (mut prev, mut seq) = (folded.hash, expected);
-        for event in events {
-            seq += 1;
-            let nonce = crate::ids::nonce().map_err(failed)?;
-            let envelope = Envelope {
-                prev_hash: prev,
-                ledger: incident.ledger.clone(),
-                seq,
-                at,
-                wall: self.clock.now(),
-                actor: actor.clone(),
-                command: command_id.clone(),
-            };
-            let record = seal(envelope, event, nonce).map_err(|error| too_large(&error))?;
-            prev = record.hash;
-            records.push(record);
-        }
+        let records = self.seal_events(&incident.ledger, folded, actor, command_id, at, events)?;
         match self
             .store
             .append(&incident.ledger, expected, command_id, &records)

@@ -9,13 +9,14 @@ mod derived;
 mod purge;
 mod rewrite;
 mod slug;
+mod versions;
 
 pub(crate) use caches::AppliedRedactions;
 pub(crate) use purge::PurgeStatus;
 
 use crate::backend::signed_in;
-use crate::commands::execute::{MAX_ATTEMPTS, check_command_id, too_large, write_conflict};
-use crate::incidents::incident_cache::FoldedState;
+use crate::commands::execute::{MAX_ATTEMPTS, check_command_id, write_conflict};
+use crate::exports::versions::find_content;
 use crate::parsing::{read_failed, scan_for_redaction, track_reads};
 use crate::refusal::refuse;
 use crate::{Engine, failed, raw_of};
@@ -30,7 +31,8 @@ use ledger::actor::Actor;
 use ledger::event::{Event, RewrittenEvent};
 use ledger::id::{BodyId, CommandId, EvidenceId, LedgerId, Slug};
 use ledger::may::{Act, may};
-use ledger::record::{Envelope, Record, Secret, body_sha256, seal};
+use ledger::post_mortem::published::StoredVersion;
+use ledger::record::{Record, Secret, body_sha256};
 use ledger::state::State;
 use regex::{Captures, Regex};
 use rewrite::Rewriter;
@@ -133,48 +135,34 @@ impl Engine {
             self.extend_plan(&mut plan, ledger, &folded.state, form).await?;
             check_not_empty(&plan)?;
             plan.strays = self.find_strays(ledger, &folded.state, form).await?;
-            let event = to_event(&plan, form);
-            let record = self.seal_redaction(actor, ledger, command_id, &folded, &event)?;
             // First, so that a redaction interrupted between the two steps can be repeated.
             self.redact_slug(ledger, &form.text).await?;
             self.delete_live_chart(ledger).await?;
             // A failed upload cannot be searched, nor told from one that is still running.
             self.bodies.abort_unfinished(ledger).await.map_err(failed)?;
-            let (expected, records) = (folded.state.seq, std::slice::from_ref(&record));
-            let appended = self.store.redact(ledger, expected, command_id, records, &plan.records);
+            let secret = describe_secret(&folded.state, &form.text);
+            let versions = self.rewrite_versions(ledger, &folded.state, &plan, &secret).await?;
+            let mut events = Vec::from_iter(versions.copies.iter().map(StoredVersion::to_event));
+            events.push(to_event(&plan, &versions.deleted, form));
+            let at = folded.state.at.max(self.clock.now());
+            let records = self.seal_events(ledger, &folded, &actor.id, command_id, at, &events)?;
+            let expected = folded.state.seq;
+            let appended = self.store.redact(ledger, expected, command_id, &records, &plan.records);
             if appended.await.map_err(failed)? == Appended::Written {
                 // Catching up does this too, but only if the store can still be read.
-                self.erase_copies(&record).await;
+                if let Some(redaction) = records.last() {
+                    self.erase_copies(redaction).await;
+                }
                 let caught_up = self.catch_up(&incident, &mut folded).await;
                 drop(folded);
-                self.audit_events(&actor.id, ledger, &[event]).await;
+                self.audit_events(&actor.id, ledger, &events).await;
                 self.confirm_purged().await.and(caught_up)?;
                 return Ok(summarize(&plan));
             }
             self.catch_up(&incident, &mut folded).await?;
+            self.discard_versions(ledger, &folded.state, &versions.copies).await?;
         }
         Err(write_conflict().into())
-    }
-
-    fn seal_redaction(
-        &self,
-        actor: &Actor,
-        ledger: &LedgerId,
-        command_id: &CommandId,
-        folded: &FoldedState,
-        event: &Event,
-    ) -> Result<Record, ApiError> {
-        let envelope = Envelope {
-            prev_hash: folded.hash,
-            ledger: ledger.clone(),
-            seq: folded.state.seq + 1,
-            at: folded.state.at.max(self.clock.now()),
-            wall: self.clock.now(),
-            actor: actor.id.clone(),
-            command: command_id.clone(),
-        };
-        let nonce = crate::ids::nonce().map_err(failed)?;
-        seal(envelope, event, nonce).map_err(|error| too_large(&error))
     }
 
     /// Scans the bodies and events of `state` that the plan does not cover yet.
@@ -225,7 +213,13 @@ impl Engine {
         state: &State,
         form: &RedactForm,
     ) -> Result<Vec<BodyId>, ApiError> {
-        let used: HashSet<&BodyId> = list_bodies(state).map(|(_, body)| body).collect();
+        let mut used: HashSet<BodyId> = list_bodies(state).map(|(_, body)| body.clone()).collect();
+        used.extend(
+            state
+                .published
+                .iter()
+                .filter_map(|version| Some(find_content(state, version)?.blob.body)),
+        );
         let named = list_bodies(state).find(|(id, _)| form.evidence == Some(*id));
         let mut strays = Vec::new();
         for body in self.bodies.list_finished(ledger).await.map_err(failed)? {
@@ -352,12 +346,13 @@ fn rewrite_record(record: &Record, rewriter: &Rewriter<'_>) -> Result<Option<Rec
     rewriter.rewrite(record).map_err(|error| refuse(REDACTION_FAILED, error.to_string(), hint))
 }
 
-fn to_event(plan: &RedactionPlan, form: &RedactForm) -> Event {
+fn to_event(plan: &RedactionPlan, versions: &[BodyId], form: &RedactForm) -> Event {
+    let evidence = plan.evidence.iter().map(|(_, body)| body);
     Event::TextRedacted {
         rewritten: (plan.records.iter())
             .map(|record| RewrittenEvent { seq: record.seq, digest: body_sha256(record) })
             .collect(),
-        bodies: plan.evidence.iter().map(|(_, body)| body).chain(&plan.strays).cloned().collect(),
+        bodies: evidence.chain(&plan.strays).chain(versions).cloned().collect(),
         why: form.why.trim().to_owned(),
     }
 }

@@ -2,6 +2,8 @@
 
 use super::ExportFormat;
 use super::proofs::{quote_cited_lines, write_cited_lines};
+use super::render::render_with_proofs;
+use super::versions::find_content;
 use crate::analyses::StoredEvidence;
 use crate::backend::signed_in;
 use crate::numbers::MAX_EXPORT_WAIT;
@@ -13,9 +15,12 @@ use ledger::event::Profile;
 use ledger::id::{LedgerId, Slug};
 use ledger::post_mortem::report::Report;
 use ledger::post_mortem::{Appendix, CustomerStatus, NumberPoints, build_report, published};
+use ledger::proof::Proofs;
 use ledger::rules::milestone_times;
 use ledger::state::{Published, State};
 use std::sync::Arc;
+
+const REBUILT: &str = "Rebuilt from the record, so it may differ from what was published";
 
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -99,13 +104,14 @@ impl Engine {
     ) -> Result<ExportedFile, ApiError> {
         let (ledger, current, _) = self.authorize_read(session, slug).await?;
         let version = current.published.iter().find(|known| Some(known.version) == request.version);
-        let (state, report) = match version {
+        let (state, report, proofs) = match version {
             Some(version) => {
                 let mut state = self.load_earlier_state(&ledger, &current, version.upto).await?;
                 published::restore_edition(&mut state);
                 published::restore_customer_text(&mut state);
-                let report = self.build_version(&ledger, &state, version, request).await?;
-                (Arc::new(state), report)
+                let (report, proofs) =
+                    self.load_version(&ledger, &current, &state, version, request).await?;
+                (Arc::new(state), report, proofs)
             }
             None if request.version.is_some() => return Err(ApiError::Missing),
             None => {
@@ -118,7 +124,7 @@ impl Engine {
                 let report = self
                     .build_report(&ledger, &state, request.profile, &request.appendices)
                     .await?;
-                (state, report)
+                (state, report, None)
             }
         };
         let profile = report.profile;
@@ -127,14 +133,19 @@ impl Engine {
             Profile::Management | Profile::Customer => String::new(),
         };
         let exporter = &signed_in(session)?.name.name;
-        let mut content =
-            self.render_report(&ledger, &state, &report, request.format, exporter, &head).await?;
+        let stored =
+            StoredEvidence { bodies: self.bodies.as_ref(), ledger: &ledger, state: &state };
+        let format = request.format;
+        let mut content = match &proofs {
+            Some(proofs) => {
+                render_with_proofs(stored, &report, proofs, format, exporter, &head).await?
+            }
+            None => self.render_report(&ledger, &state, &report, format, exporter, &head).await?,
+        };
         if request.has_cited_lines
             && profile == Profile::Internal
             && request.format == ExportFormat::Markdown
         {
-            let stored =
-                StoredEvidence { bodies: self.bodies.as_ref(), ledger: &ledger, state: &state };
             let quotes = require_reads(async { Ok(quote_cited_lines(stored).await) }).await?;
             content.extend(write_cited_lines(&quotes).into_bytes());
         }
@@ -162,21 +173,44 @@ impl Engine {
         Ok(report)
     }
 
-    async fn build_version(
+    /// Returns the stored report with its proofs, or else rebuilds the report from `state`.
+    async fn load_version(
+        &self,
+        ledger: &LedgerId,
+        current: &State,
+        state: &State,
+        version: &Published,
+        request: &ExportRequest,
+    ) -> Result<(Report, Option<Proofs>), ApiError> {
+        let own = published::list_appendices(state);
+        let is_as_published = request.keeps_published_appendices()
+            || version.profile != Profile::Internal
+            || published::encode_appendices(&request.appendices)
+                == published::encode_appendices(&own);
+        if is_as_published && let Some(stored) = find_content(current, version) {
+            let mut content = self.read_version(ledger, &stored).await?;
+            content.report.update_redactions(current);
+            let proofs = content.proofs.into_iter().map(|answer| (answer.request, answer.proof));
+            return Ok((content.report, Some(proofs.collect())));
+        }
+        let appendices = if is_as_published { &own } else { &request.appendices };
+        let mut report = self.build_version(ledger, state, version, appendices).await?;
+        if current.find_stored_version(version.version).is_some() {
+            report.facts.push(("Note".to_owned(), REBUILT.to_owned()));
+        }
+        Ok((report, None))
+    }
+
+    pub(super) async fn build_version(
         &self,
         ledger: &LedgerId,
         state: &State,
         version: &Published,
-        request: &ExportRequest,
+        appendices: &[Appendix],
     ) -> Result<Report, ApiError> {
-        let appendices = if request.keeps_published_appendices() {
-            published::list_appendices(state)
-        } else {
-            request.appendices.clone()
-        };
         let numbers = self.find_export_numbers(ledger, state, version.profile).await?;
         let names = self.load_incident_names(state).await?;
-        let mut report = published::build_version(state, &names, version, &appendices, &numbers)
+        let mut report = published::build_version(state, &names, version, appendices, &numbers)
             .ok_or(ApiError::Missing)?;
         self.title_references(ledger, state, &mut report).await;
         Ok(report)

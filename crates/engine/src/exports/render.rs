@@ -64,26 +64,37 @@ impl Engine {
         let proofs =
             require_reads(self.load_proofs(ledger, state, &requests, options).map(Ok)).await?;
         let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state };
-        hold_memory(async {
-            let images = if format == ExportFormat::Markdown {
-                Images::default()
-            } else {
-                let ids = list_images(report, state, &proofs);
-                require_reads(Images::load(stored, ids, format).map(Ok)).await?
-            };
-            let media = ReportMedia::new(&proofs, &images.urls);
-            let export = ReportExport::new(exporter, head, has_files);
-            match format {
-                ExportFormat::Markdown => Ok(report.to_markdown(media, export).into_bytes()),
-                ExportFormat::Html => Ok(report.to_html(media, export, STYLE).into_bytes()),
-                ExportFormat::Archive => {
-                    let markdown = report.to_markdown(media, export);
-                    pack_report(report, &markdown, &proofs, &images).map_err(failed)
-                }
-            }
-        })
-        .await
+        render_with_proofs(stored, report, &proofs, format, exporter, head).await
     }
+}
+
+pub(super) async fn render_with_proofs(
+    stored: StoredEvidence<'_>,
+    report: &Report,
+    proofs: &Proofs,
+    format: ExportFormat,
+    exporter: &str,
+    head: &str,
+) -> Result<Vec<u8>, ApiError> {
+    hold_memory(async {
+        let images = if format == ExportFormat::Markdown {
+            Images::default()
+        } else {
+            let ids = list_images(report, stored.state, proofs);
+            require_reads(Images::load(stored, ids, format).map(Ok)).await?
+        };
+        let media = ReportMedia::new(proofs, &images.urls);
+        let export = ReportExport::new(exporter, head, format == ExportFormat::Archive);
+        match format {
+            ExportFormat::Markdown => Ok(report.to_markdown(media, export).into_bytes()),
+            ExportFormat::Html => Ok(report.to_html(media, export, STYLE).into_bytes()),
+            ExportFormat::Archive => {
+                let markdown = report.to_markdown(media, export);
+                pack_report(report, &markdown, proofs, &images).map_err(failed)
+            }
+        }
+    })
+    .await
 }
 
 /// The images in the report's texts, and those that are proofs.

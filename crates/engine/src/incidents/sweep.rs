@@ -7,7 +7,7 @@ use ledger::id::{BodyId, LedgerId};
 use ledger::record::decode;
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::time::Duration;
-use store::blobs::{redacted_blobs, referenced_blob};
+use store::blobs::{find_added_blob, redacted_blobs};
 use store::bundle::{is_being_imported, read_all};
 use store::coordination::{Retention, ServerId};
 
@@ -83,7 +83,7 @@ impl Engine {
 /// Updates the set of blobs in use with a ledger's next event.
 pub(crate) fn track_blobs(blobs: &mut BTreeSet<BodyId>, entry: &Entry) {
     let Content::Event(event) = &entry.event else { return };
-    blobs.extend(referenced_blob(event).map(|raw| raw.body.clone()));
+    blobs.extend(find_added_blob(event).map(|raw| raw.body));
     // A crash can leave a redacted blob behind.
     for redacted in redacted_blobs(event) {
         blobs.remove(redacted);

@@ -21,6 +21,7 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
                 Attribute::DismissedLead | Attribute::RestoredLead => {
                     *name != Attribute::DismissedLead || old.text != *value
                 }
+                Attribute::StoredVersion => true,
                 Attribute::AgentOwner => name != attribute || old.stamp.by != stamp.by,
                 _ if attribute.links_finding() => !name.links_finding() || old.text != *value,
                 _ => name != attribute,

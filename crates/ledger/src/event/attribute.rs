@@ -102,6 +102,9 @@ pub enum Attribute {
     ReportEdition,
     /// The [`Transfers`](crate::transfers::Transfers) of alerts from and to other incidents.
     Transfers,
+    /// A [`StoredVersion`](crate::post_mortem::published::StoredVersion). Each value adds to the
+    /// earlier ones.
+    StoredVersion,
 }
 
 impl Attribute {
@@ -166,6 +169,7 @@ impl Attribute {
             Self::Assessment => "verdict",
             Self::FurtherOnset => "further onset",
             Self::ReportEdition => "edition of the report",
+            Self::StoredVersion => "content of a version",
             Self::Transfers => "list of moved alerts",
         }
     }
@@ -193,6 +197,7 @@ impl Attribute {
             | Self::Appendices
             | Self::ReportEdition
             | Self::Transfers
+            | Self::StoredVersion
             | Self::PostMortemOwner => item.is_none(),
             Self::Title => item.is_some(),
             Self::Dispute | Self::Withdrawn => matches!(item, Some(AnyId::QuestionId(_))),
@@ -241,6 +246,7 @@ impl Attribute {
         matches!(self, Self::AnalysisRun | Self::FileView | Self::Alert | Self::Supply)
             || matches!(self, Self::FirstPass | Self::FirstPassLeads | Self::PlaybookCheck)
             || matches!(self, Self::SoloStart | Self::Invitations | Self::AgentOwner)
+            || self == Self::StoredVersion
             || matches!(self, Self::Assessment | Self::ReportEdition | Self::Transfers)
     }
 

@@ -1,5 +1,6 @@
-//! Published versions. Only the sequence number of a version is stored, and it is rebuilt from the
-//! state after that event.
+//! Published versions. The engine builds a version once and stores it, as [`StoredVersion`] records.
+//! Up to release 0.4.0, only a sequence number was stored, so those versions are rebuilt from the state
+//! after that event.
 //!
 //! Publishing sets [`Attribute::Appendices`] first. A version without that attribute comes from an
 //! earlier release, and gets back the content that today's report leaves out.
@@ -10,6 +11,9 @@
 
 mod earlier;
 mod earlier_evidence;
+mod stored;
+
+pub use stored::StoredVersion;
 
 use super::report::Report;
 use super::{Appendix, CustomerDraft, NumberPoints, profile};
@@ -32,10 +36,12 @@ impl State {
         }
     }
 
-    /// The last version, if it is followed only by its signatures.
+    /// The last version, if it is followed only by its signatures, and no other release stored it.
     pub(super) fn find_current_version(&self) -> Option<&Published> {
         let last: &Published = self.published.last()?;
-        (last.stamp.seq + last.signed.len() as u64 == self.seq).then_some(last)
+        let is_latest = last.stamp.seq + last.signed.len() as u64 == self.seq;
+        let stored = self.find_stored_version(last.version);
+        (is_latest && stored.is_none_or(|stored| stored.is_from_this_release())).then_some(last)
     }
 }
 

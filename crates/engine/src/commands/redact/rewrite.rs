@@ -37,8 +37,14 @@ impl<'a> Rewriter<'a> {
 
     /// Returns `None` if the record does not change.
     pub fn rewrite(&self, record: &Record) -> Result<Option<Record>, RedactionError> {
+        let Content::Event(event) = decode::<Event>(record).event else {
+            return self.secret.redact(record);
+        };
+        // It has nobody's text, and a chance match in its digest would lose the version.
+        if matches!(event, Event::AttributeSet { attribute: Attribute::StoredVersion, .. }) {
+            return Ok(None);
+        }
         let mut changed = self.secret.redact(record)?;
-        let Content::Event(event) = decode::<Event>(record).event else { return Ok(changed) };
         // If a part is also in the event's structure, only the whole text can be replaced.
         for part in self.list_parts(&event) {
             changed = part.redact(changed.as_ref().unwrap_or(record))?.or(changed);

@@ -1,0 +1,31 @@
+// Changes a bundle into one that another release could have written.
+
+import { createHash } from "node:crypto";
+
+const hash = (...parts) => createHash("sha256").update(Buffer.concat(parts.map((part) => Buffer.from(part)))).digest("hex");
+const fromHex = (text) => Buffer.from(text, "hex");
+const encodeInteger = (value, bytes) => fromHex(BigInt(value).toString(16).padStart(2 * bytes, "0"));
+
+/** Computes the chain again, as docs/storage.md describes it. */
+export function seal(bundle) {
+  let previous = bundle.records[0].prev_hash;
+  for (const record of bundle.records) {
+    if (record.nonce) record.body_digest = hash(fromHex(record.nonce), record.body);
+    const integers = [record.seq, record.at, record.wall].map((value) => encodeInteger(value, 8));
+    const fields = [fromHex(previous), record.ledger, ...integers, record.actor, record.command, record.kind, encodeInteger(record.version, 2), fromHex(record.body_digest)];
+    record.prev_hash = previous;
+    record.hash = previous = hash("inquest ledger record 1", ...fields.flatMap((field) => [encodeInteger(Buffer.byteLength(field), 8), field]));
+  }
+  bundle.head.hash = previous;
+}
+
+/** Replaces a blob with what `change` makes of it. `findReference` takes the body of `record`, and returns its reference to the blob. */
+export function replaceBlob(bundle, record, findReference, change) {
+  const event = JSON.parse(record.body);
+  const reference = findReference(event);
+  const blob = bundle.bodies.find(({ body }) => body === reference.body);
+  const content = Buffer.from(change(Buffer.from(blob.bytes, "base64")));
+  blob.bytes = content.toString("base64");
+  Object.assign(reference, { digest: hash(fromHex(blob.salt), content), size_bytes: content.length });
+  record.body = JSON.stringify(event);
+}
