@@ -1,7 +1,7 @@
 //! The static chart beneath a claim, or on the first page of a post-mortem.
 //!
-//! A figure shows little: the lines that its claim is about, from just before the trigger, with every
-//! label beside what it names. Its shapes have no classes, so the same ones make a file.
+//! A figure shows little: the lines that its claim is about, from just before the trigger, with a
+//! legend beneath them. Its shapes have no classes, so the same ones make a file.
 
 mod bars;
 mod claim;
@@ -11,6 +11,7 @@ mod drawing;
 mod effect;
 mod labels;
 mod lanes;
+mod legend;
 mod marks;
 mod metrics;
 mod plot;

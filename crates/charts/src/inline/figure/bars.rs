@@ -3,7 +3,7 @@
 use super::claim::ClaimText;
 use super::description::capitalize;
 use super::drawing::{Drawing, escape_text};
-use super::rows::{ChosenRow, Entry, rank_entries};
+use super::rows::{ChosenRow, Entry, keep_first_and_named, rank_entries};
 use super::{Figure, FigureOptions, Omitted};
 use crate::inline::axis::{LAYOUT_WIDTHS, measure, shorten, strip_shared_words};
 use crate::inline::range_with_zero;
@@ -40,7 +40,7 @@ pub(super) fn draw_bars(
         is_flagged: row.colour.is_some(),
     });
     let mut rows = rank_entries(&entries.collect::<Vec<_>>(), claim);
-    rows.truncate(if options.is_key_chart { MAX_KEY_BARS } else { MAX_BARS });
+    keep_first_and_named(&mut rows, if options.is_key_chart { MAX_KEY_BARS } else { MAX_BARS });
     rows.sort_by_key(|row| row.position);
 
     let bars = Bars { plot, rows: &rows, unit };

@@ -4,6 +4,7 @@ use super::claim::ClaimText;
 use super::description::{TimeFormat, describe_line, format_on_axis};
 use super::drawing::Drawing;
 use super::lanes::{choose_lanes, describe_lane, draw_lanes};
+use super::legend::draw_legend;
 use super::marks::{TimeMark, list_impact_bands, list_marks};
 use super::metrics::{MetricLines, choose_metrics};
 use super::plot::{Level, LinePlot, Shade};
@@ -127,7 +128,9 @@ impl Course {
             shades,
             levels: levels.into_iter().collect(),
         };
-        plot.draw()
+        let mut drawing = plot.draw();
+        drawing.append(&draw_legend(&self.shown));
+        drawing
     }
 
     /// Only those within the time that was queried.

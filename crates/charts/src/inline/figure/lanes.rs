@@ -5,13 +5,12 @@ use super::description::{TimeFormat, describe_gaps};
 use super::drawing::{Drawing, escape_text, stretch_paths};
 use super::marks::{TimeMark, name_marks};
 use super::plot::{TIMES_HEIGHT, TOP};
-use super::selection::ShownLine;
+use super::selection::{ShownLine, find_named};
 use crate::binary::{Lanes, arrange_lanes, is_set};
 use crate::inline::axis::{LAYOUT_WIDTHS, TimeAxis, measure, shorten, strip_shared_words};
 use crate::inline::binary::{Stretch, list_stretches};
 use crate::model::Line;
 use evidence::display::format_count;
-use std::cmp::Reverse;
 
 const MAX_LANES: usize = 6;
 /// Further changes are only counted.
@@ -22,13 +21,15 @@ const BAR_HEIGHT: f64 = 14.0;
 const MAX_NAME_WIDTH: f64 = 140.0;
 const PADDING: f64 = 6.0;
 
-/// Of lanes that did the same, those that the claim names come first.
+/// Each line that the claim names has a lane of its own, above the others.
 pub(super) fn choose_lanes(lines: &[Line], claim: &ClaimText) -> Lanes {
     let names: Vec<&str> = lines.iter().map(|line| line.name.as_str()).collect();
-    let mut ranked: Vec<(&Line, usize)> = lines.iter().zip(claim.count_mentions(&names)).collect();
-    ranked.sort_by_key(|(_, mentions)| Reverse(*mentions));
-    let ranked: Vec<Line> = ranked.into_iter().map(|(line, _)| line.clone()).collect();
-    arrange_lanes(&ranked, MAX_LANES)
+    let (named, others): (Vec<_>, Vec<_>) =
+        lines.iter().cloned().zip(find_named(&names, claim)).partition(|(_, is_named)| *is_named);
+    let others: Vec<Line> = others.into_iter().map(|(line, _)| line).collect();
+    let mut lanes = arrange_lanes(&others, MAX_LANES);
+    lanes.lines.splice(..0, named.into_iter().map(|(line, _)| line));
+    lanes
 }
 
 /// `gaps` has those of each lane.

@@ -4,8 +4,8 @@ use super::description::format_on_axis;
 use super::drawing::{Drawing, draw_stroke, escape_text, stretch_paths};
 use super::labels::{Label, Layout, Outline, Position};
 use super::marks::{TimeMark, name_marks};
-use super::selection::{Extremes, ShownLine};
-use crate::inline::axis::{LAYOUT_WIDTHS, TimeAxis, measure, shorten, strip_shared_words};
+use super::selection::ShownLine;
+use crate::inline::axis::{LAYOUT_WIDTHS, TimeAxis, measure, shorten};
 use crate::inline::range_with_zero;
 use crate::inline::time::{choose_ticks, find_extremes};
 use crate::model::{LineKind, Sample};
@@ -19,10 +19,6 @@ pub(super) const TIMES_HEIGHT: f64 = 18.0;
 const TICK_PADDING: f64 = 6.0;
 /// A line is reduced to its extremes in this many intervals, about one for every two pixels.
 const BUCKETS: usize = 300;
-/// A name takes at most this share of the plot's width.
-const MAX_NAME_SHARE: f64 = 0.6;
-/// Grey lines whose extremes are this close, in pixels, look like one.
-const SAME_LINE_DISTANCE: f64 = 8.0;
 /// From zero, a change would be invisible if all values are above this share of the highest.
 const NEARLY_FLAT: f64 = 0.85;
 const GREY_INK: &str = "var(--text-secondary)";
@@ -119,10 +115,13 @@ impl LinePlot<'_> {
             )
         }));
         shapes.extend(self.marks.iter().map(|mark| mark.draw_rule(scale.bottom)));
-        // The first line is drawn last, so that it is on top.
-        let lines = self.lines.iter().zip(&runs).rev();
+        // Dashed lines lie on the first, which is solid. Its bars would be hidden there.
+        let mut lines: Vec<_> = self.lines.iter().zip(&runs).collect();
+        if self.lines.iter().all(|shown| shown.line.kind == LineKind::Bars) {
+            lines.reverse();
+        }
         let mut paths: String =
-            lines.map(|(shown, runs)| draw_line(shown, runs, scale.y(0.0))).collect();
+            lines.into_iter().map(|(shown, runs)| draw_line(shown, runs, scale.y(0.0))).collect();
         paths.extend(self.levels.iter().zip(&levels).map(|(level, ends)| draw_level(level, ends)));
         shapes.push_str(&stretch_paths(&paths, self.height));
         for shown in self.lines {
@@ -239,13 +238,6 @@ impl LinePlot<'_> {
                 self.axis.x(shade.span.end),
             );
         }
-        let names = self.name_lines(scale, MAX_NAME_SHARE * width);
-        for ((shown, name), outline) in self.lines.iter().zip(&names).zip(outlines) {
-            let ink = if shown.is_subject { &shown.line.colour } else { GREY_INK };
-            if !name.is_empty() {
-                layout.place_along(&Label { text: name, ink, is_bold: shown.is_subject }, outline);
-            }
-        }
         for (level, outline) in self.levels.iter().zip(outlines.iter().skip(self.lines.len())) {
             if level.is_threshold {
                 let label = Label { text: "Alert threshold", ink: FAINT_INK, is_bold: false };
@@ -254,41 +246,11 @@ impl LinePlot<'_> {
         }
         times + &name_marks(&self.marks, width) + &layout.markup
     }
+}
 
-    /// The label of each line. Of grey lines that look like one, the first names all.
-    fn name_lines(&self, scale: &Scale, max_width: f64) -> Vec<String> {
-        let names = self.lines.iter().map(|shown| shown.line.name.as_str()).collect();
-        let names = strip_shared_words(names, max_width);
-        let heights = |shown: &ShownLine| {
-            let extremes = Extremes::of(&shown.line)?;
-            Some([extremes.lowest, extremes.highest].map(|(_, value)| scale.y(value)))
-        };
-        let heights: Vec<Option<[f64; 2]>> = self
-            .lines
-            .iter()
-            .map(|shown| if shown.is_subject { None } else { heights(shown) })
-            .collect();
-        let find_first_alike = |position: usize| {
-            let own = (*heights.get(position)?)?;
-            let is_close = |(one, other): (f64, f64)| (one - other).abs() < SAME_LINE_DISTANCE;
-            let is_alike = |other: [f64; 2]| own.into_iter().zip(other).all(is_close);
-            heights.iter().position(|other| other.is_some_and(is_alike))
-        };
-        let mut groups: Vec<Vec<&str>> = vec![Vec::new(); names.len()];
-        for (position, name) in names.into_iter().enumerate() {
-            if let Some(group) = groups.get_mut(find_first_alike(position).unwrap_or(position)) {
-                group.push(name);
-            }
-        }
-        let name_group = |group: &Vec<&str>| {
-            let joined = group.join(" · ").replace('\n', " ");
-            if group.len() > 1 && measure(&joined) > max_width {
-                format!("{} others", group.len())
-            } else {
-                shorten(&joined, max_width)
-            }
-        };
-        groups.iter().map(name_group).collect()
+impl ShownLine {
+    pub fn draw_stroke(&self, path: &str) -> String {
+        draw_stroke(path, &self.line.colour, if self.is_subject { 2.0 } else { 1.25 }, self.dashes)
     }
 }
 
@@ -321,8 +283,7 @@ fn draw_line(shown: &ShownLine, runs: &[Vec<Position>], zero: f64) -> String {
         format!("M{points}h0")
     };
     let path: String = runs.iter().map(draw_run).collect();
-    let dashes = if shown.line.kind == LineKind::Reference { "4 4" } else { "none" };
-    draw_stroke(&path, colour, if shown.is_subject { 2.0 } else { 1.25 }, dashes)
+    shown.draw_stroke(&path)
 }
 
 fn draw_level(level: &Level, [from, to]: &[Position; 2]) -> String {

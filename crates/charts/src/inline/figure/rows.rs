@@ -3,6 +3,7 @@
 use super::claim::ClaimText;
 use super::description::{TimeFormat, capitalize};
 use super::metrics::MetricLines;
+use super::selection::find_named;
 use super::{Figure, FigureOptions, Omitted};
 use crate::inline::axis::TimeAxis;
 use evidence::display::format_value;
@@ -25,6 +26,13 @@ pub(super) struct Entry<'a> {
 pub(super) struct ChosenRow {
     pub position: usize,
     pub is_cited: bool,
+    is_named: bool,
+}
+
+/// Keeps the first `limit` rows, and all that the claim names.
+pub(super) fn keep_first_and_named(rows: &mut Vec<ChosenRow>, limit: usize) {
+    let rest = rows.split_off(limit.min(rows.len()));
+    rows.extend(rest.into_iter().filter(|row| row.is_named));
 }
 
 /// All entries: the cited ones first, then the flagged ones, then the largest. An entry is cited if the
@@ -40,7 +48,11 @@ pub(super) fn rank_entries(entries: &[Entry<'_>], claim: &ClaimText) -> Vec<Chos
     let is_cited = |(entry, mentions): (&Entry<'_>, &usize)| {
         most > 0 && *mentions == most || (most == 0 || *mentions > 0) && has_value(entry)
     };
-    let rate = |(position, is_cited)| ChosenRow { position, is_cited };
+    let named = find_named(&names, claim);
+    let rate = |(position, is_cited): (usize, bool)| {
+        let is_named = named.get(position) == Some(&true);
+        ChosenRow { position, is_cited: is_cited || is_named, is_named }
+    };
     let mut rows: Vec<(ChosenRow, &Entry<'_>)> =
         entries.iter().zip(&mentions).map(is_cited).enumerate().map(rate).zip(entries).collect();
     let size = |entry: &Entry<'_>| entry.values.first().copied().flatten().map_or(-1.0, f64::abs);
@@ -78,9 +90,9 @@ pub(super) fn tabulate(
     let common = chosen.first().and_then(format).filter(|value| {
         metrics.len() == 1
             && chosen.len() > MIN_TABLE_ROWS
-            && chosen.iter().all(|row| format(row).as_ref() == Some(value))
+            && chosen.iter().all(|row| !row.is_named && format(row).as_ref() == Some(value))
     });
-    chosen.truncate((cited + 1).clamp(MIN_TABLE_ROWS, MAX_TABLE_ROWS));
+    keep_first_and_named(&mut chosen, (cited + 1).clamp(MIN_TABLE_ROWS, MAX_TABLE_ROWS));
 
     let is_mixed = metrics.len() > 1;
     let has_names = lines.iter().any(|(_, line)| !line.name.is_empty());

@@ -1,11 +1,10 @@
 //! Chooses the lines of one metric that a figure shows, and the samples that it marks.
 //!
-//! The subjects are the lines that the claim names most fully, or else those whose extreme it cites,
-//! or else the first and those that move about as much. A subject that hardly moves beside another is
-//! grey, as are the few peers that fill the figure.
+//! The subjects are all the lines that the claim names, or else those whose extreme it cites, or else
+//! the first and those that move about as much. A few peers fill the figure, and are thinner.
 //!
 //! For example, "rating-02 climbs to 85 MiB, and rating-01 stays flat" names two of ten instances.
-//! `rating-02` is blue with a dot at 85 MiB. `rating-01` and two others are grey.
+//! Both are subjects, and `rating-02` has a dot at 85 MiB. Two others are shown as peers.
 
 use super::claim::{Cited, ClaimText};
 use super::metrics::MetricLines;
@@ -14,21 +13,28 @@ use crate::model::{Line, LineKind, Sample};
 use evidence::number::Number;
 use evidence::reading::{Point, Series, ShiftKind, rank_changes};
 use evidence::time::Micros;
+use std::collections::BTreeMap;
 
-/// More labels than these do not fit between the lines.
-const MAX_SUBJECTS: usize = 3;
+/// A result of up to this many lines needs no choice among them.
+const MAX_WHOLE_LINES: usize = 8;
+/// Of a larger one, lines that the claim does not name are added up to this many.
 const MAX_LINES: usize = 4;
+/// Label values that more series share, such as a namespace, name none of them. There are as many
+/// colours.
+const MAX_NAMESAKES: usize = 10;
+/// These tell lines apart without colour, and let equal lines show through each other. Their number
+/// shares no factor with that of the colours, so a pair repeats only after 70 lines.
+const DASHES: [&str; 7] = ["none", "8 5", "1 4", "8 4 1 4", "4 6", "14 6", "1 8"];
 const MAX_DOTS: usize = 2;
 /// Without a claim, a line is a subject if it moves at least this share as much as the first.
 const COMPARABLE_SPREAD: f64 = 0.5;
-/// A line that moves less than this share as much as another looks flat beside it.
-const FLAT_SPREAD: f64 = 0.15;
 /// A peer that is this many times as high would flatten the subjects.
 const MAX_PEER_HEIGHT: f64 = 3.0;
 
 pub(super) struct ShownLine {
     pub line: Line,
     pub is_subject: bool,
+    pub dashes: &'static str,
     /// The samples that have a dot with their value.
     pub dots: Vec<Sample>,
     /// Only that of a subject is looked for.
@@ -46,14 +52,15 @@ pub(super) struct Change {
 }
 
 impl ShownLine {
-    pub fn new_peer(line: Line) -> Self {
+    fn new_reference(line: Line) -> Self {
         let line = Line { colour: "var(--neutral-fill)".to_owned(), ..line };
-        Self { line, is_subject: false, dots: Vec::new(), change: None }
+        Self { line, is_subject: false, dashes: "4 4", dots: Vec::new(), change: None }
     }
 
     pub fn new_subject(line: Line, position: usize) -> Self {
         let line = Line { colour: colour(position).to_owned(), ..line };
-        Self { line, is_subject: true, dots: Vec::new(), change: None }
+        let dashes = DASHES.get(position % DASHES.len()).copied().unwrap_or("none");
+        Self { line, is_subject: true, dashes, dots: Vec::new(), change: None }
     }
 
     /// Marks its lowest sample if it fell, and otherwise its highest.
@@ -94,7 +101,29 @@ struct Candidate<'a> {
     line: &'a Line,
     extremes: Extremes,
     mentions: usize,
+    is_named: bool,
     has_cited_extreme: bool,
+}
+
+/// For each name of a series, whether the claim names it. "500 on /cart" does not name `200, /cart`,
+/// because another series has that label value and more of the claim's.
+pub(super) fn find_named(names: &[&str], claim: &ClaimText) -> Vec<bool> {
+    let values: Vec<&str> = names.iter().flat_map(|name| name.split(", ")).collect();
+    let mut counts = claim.count_mentions(&values).into_iter();
+    let mentioned: Vec<Vec<&str>> = (names.iter())
+        .map(|name| name.split(", ").filter(|_| counts.next() > Some(0)).collect())
+        .collect();
+    let mut namesakes: BTreeMap<&[&str], usize> = BTreeMap::new();
+    for own in mentioned.iter().filter(|own| !own.is_empty()) {
+        *namesakes.entry(own.as_slice()).or_default() += 1;
+    }
+    (mentioned.iter())
+        .map(|own| {
+            let mut longer = namesakes.keys().filter(|other| other.len() > own.len());
+            namesakes.get(own.as_slice()).is_some_and(|count| *count <= MAX_NAMESAKES)
+                && !longer.any(|other| own.iter().all(|value| other.contains(value)))
+        })
+        .collect()
 }
 
 /// Subjects come first. `incident_start` is the time from which a cited value is looked for first.
@@ -105,10 +134,16 @@ pub(super) fn choose_lines(
 ) -> Vec<ShownLine> {
     let cited = claim.list_cited(&metric.unit);
     let mut candidates = list_candidates(metric, claim, &cited);
-    candidates.sort_by_key(|one| std::cmp::Reverse((one.mentions, one.has_cited_extreme)));
+    candidates
+        .sort_by_key(|one| std::cmp::Reverse((one.is_named, one.mentions, one.has_cited_extreme)));
+    let named = candidates.iter().filter(|one| one.is_named).count();
+    let limit =
+        if candidates.len() <= MAX_WHOLE_LINES { MAX_WHOLE_LINES } else { named.max(MAX_LINES) };
     let Some(best) = candidates.first().copied() else { return Vec::new() };
     let is_subject = |one: &Candidate<'_>| {
-        if best.mentions > 0 {
+        if best.is_named {
+            one.is_named
+        } else if best.mentions > 0 {
             one.mentions == best.mentions
         } else if best.has_cited_extreme {
             one.has_cited_extreme
@@ -118,31 +153,30 @@ pub(super) fn choose_lines(
     };
     let (mut subjects, others): (Vec<Candidate<'_>>, Vec<Candidate<'_>>) =
         candidates.into_iter().partition(is_subject);
-    subjects.truncate(MAX_LINES);
-    let widest = subjects.iter().map(|one| one.extremes.spread()).fold(0.0, f64::max);
+    subjects.truncate(limit);
+    if best.is_named {
+        // The first subject is the solid line, and has its gaps shaded.
+        subjects.sort_by(|one, other| other.extremes.spread().total_cmp(&one.extremes.spread()));
+    }
     let highest = subjects.iter().map(|one| one.extremes.height()).fold(0.0, f64::max);
 
     let mut shown = Vec::new();
-    let mut peers = Vec::new();
     for one in subjects {
-        if shown.len() < MAX_SUBJECTS && one.extremes.spread() >= FLAT_SPREAD * widest {
-            let mut subject = ShownLine::new_subject(one.line.clone(), shown.len());
-            subject.change = find_change(one.line, &metric.lines);
-            shown.push(subject);
-        } else {
-            peers.push(one);
-        }
+        let change = find_change(one.line, &metric.lines);
+        shown.push(ShownLine { change, ..ShownLine::new_subject(one.line.clone(), shown.len()) });
     }
+    mark_cited(&mut shown, &cited, claim.at.or(incident_start));
     // Beside a subject that is zero throughout, the peers are the only scale.
     let fits =
         |one: &Candidate<'_>| highest == 0.0 || one.extremes.height() <= MAX_PEER_HEIGHT * highest;
-    peers.extend(others.into_iter().filter(fits));
-    mark_cited(&mut shown, &cited, claim.at.or(incident_start));
-    peers.truncate(MAX_LINES - shown.len());
+    for peer in others.into_iter().filter(fits).take(limit - shown.len()) {
+        shown.push(ShownLine {
+            is_subject: false,
+            ..ShownLine::new_subject(peer.line.clone(), shown.len())
+        });
+    }
     let references = metric.lines.iter().filter(|line| line.kind == LineKind::Reference);
-    shown.extend(
-        peers.iter().map(|one| one.line).chain(references).cloned().map(ShownLine::new_peer),
-    );
+    shown.extend(references.cloned().map(ShownLine::new_reference));
     shown
 }
 
@@ -152,14 +186,15 @@ fn list_candidates<'a>(
     cited: &[Cited],
 ) -> Vec<Candidate<'a>> {
     let names: Vec<&str> = metric.lines.iter().map(|line| line.name.as_str()).collect();
-    let rate = |(line, mentions): (&'a Line, usize)| {
+    let rate = |((line, mentions), is_named): ((&'a Line, usize), bool)| {
         let extremes = Extremes::of(line)?;
         let is_cited = |(_, value): Sample| cited.iter().any(|cited| cited.includes(value));
         let has_cited_extreme = is_cited(extremes.highest) || is_cited(extremes.lowest);
-        Some(Candidate { line, extremes, mentions, has_cited_extreme })
+        Some(Candidate { line, extremes, mentions, is_named, has_cited_extreme })
     };
-    let lines = metric.lines.iter().zip(claim.count_mentions(&names));
-    lines.filter(|(line, _)| line.kind != LineKind::Reference).filter_map(rate).collect()
+    let lines =
+        metric.lines.iter().zip(claim.count_mentions(&names)).zip(find_named(&names, claim));
+    lines.filter(|((line, _), _)| line.kind != LineKind::Reference).filter_map(rate).collect()
 }
 
 /// A sample with a cited value.

@@ -101,6 +101,35 @@ fn a_claim_chooses_its_lines_its_value_and_its_unit() {
 }
 
 #[test]
+fn every_named_series_is_shown_in_lines_lanes_and_rows() {
+    let named = ["web-3", "web-5", "web-7", "web-9", "web-11", "web-13", "web-15"];
+    let text = format!("In zone-a, {} were idle.", named.join(" and "));
+    for (query, values) in [("queued", &[2.0, 2.0][..]), ("up", &[1.0, 1.0]), ("queued", &[2.0])] {
+        let pod = |number: i32| {
+            let zone = if number < 6 { "zone-a" } else { "zone-b" };
+            series(&[("pod", &format!("web-{number}")), ("zone", zone)], values.to_vec())
+        };
+        let figure = draw(query, "", &(0..20).map(pod).collect::<Vec<_>>(), &claim(&text));
+        let shown = figure.into_proof(EvidenceId(1), String::new()).to_text();
+        assert!(named.iter().all(|name| shown.contains(name)), "{shown}");
+    }
+}
+
+#[test]
+fn equal_lines_each_have_their_own_name_colour_and_dashes() {
+    let names = ["web-1", "web-2", "web-3", "web-4", "web-5"];
+    let mut all = Vec::from(names.map(|name| series(&[("pod", name)], [0.0, 0.0, 0.0])));
+    all.push(series(&[("pod", "busy")], [3.0, 9.0, 9.0]));
+    let figure = draw("requests", "", &all, &claim("Only busy served requests."));
+    let svg = &chart(&figure).svg;
+    assert!(names.iter().all(|name| list_texts(svg).contains(name)), "{svg}");
+    for attribute in ["fill=\"none\" stroke=\"", "stroke-dasharray=\""] {
+        let values = svg.split(attribute).skip(1).map(|rest| rest.split('"').next());
+        assert_eq!(values.collect::<std::collections::BTreeSet<_>>().len(), all.len(), "{svg}");
+    }
+}
+
+#[test]
 fn a_key_chart_has_an_impact_band_only_if_both_its_ends_are_known() {
     let all = [series(&[], levels(&[(0.1, 30), (9.0, 20), (0.1, 10)]))];
     let mut options = FigureOptions { is_key_chart: true, threshold: Some(1.0), ..claim("") };
