@@ -25,6 +25,13 @@ test("a finding that contradicts the impact is in the report", async () => {
   assert.match(await exportMarkdown(incident), /Orders were lost\./);
 });
 
+test("the internal version gives the command of an action", async () => {
+  const { call } = await openCase(room, token, "prometheus");
+  await call("/actions", { text: "Stop the job.", command: "kubectl delete job payouts", done_at: "2026-09-10T13:20:00Z" });
+  assert.match(await call("/exports/post-mortem?appendices="), /`kubectl delete job payouts`/);
+  assert.doesNotMatch(await call("/exports/post-mortem?audience=management"), /kubectl/);
+});
+
 test("a cited line keeps a field whose value is part of another number", async () => {
   const incident = await openCase(room, token, stream);
   const { id } = await incident.call("/queries", { stream, query: "run {}" });

@@ -10,6 +10,7 @@ use crate::post_mortem::timeline::TimeFormat;
 use crate::post_mortem::wording::join_sentences;
 use crate::rules::{MeasurementStage, list_done_actions, list_fixes, measurement_stage};
 use crate::state::{Action, State};
+use crate::text::code_span;
 use crate::view::action_list::{
     ActionStatus, OutcomeCaveat, action_status, describe_status, find_current_assessment,
     is_better_but_failing, list_doubts, name_outcome, pending_actions,
@@ -19,7 +20,10 @@ use evidence::reading::Headline;
 
 pub(super) fn list_rows(state: &State, profile: Profile) -> [SummaryRow; 4] {
     let describe = |actions: Vec<&Action>| -> Vec<Statement> {
-        actions.into_iter().map(|action| describe_action(state, action, profile)).collect()
+        let describe = |action| {
+            [Some(describe_action(state, action, profile)), quote_command(action, profile)]
+        };
+        actions.into_iter().flat_map(describe).flatten().collect()
     };
     let in_vain =
         list_done(state, |status| matches!(status, ActionStatus::NoEffect | ActionStatus::Worse));
@@ -32,7 +36,13 @@ pub(super) fn list_rows(state: &State, profile: Profile) -> [SummaryRow; 4] {
         fixes.retain(|fix| action_status(state, fix).0 == ActionStatus::Improved);
     }
     unclear.retain(|action| fixes.iter().all(|fix| fix.id != action.id));
-    let fixes = written.map_or_else(|| describe(fixes), |text| vec![Statement::new(text)]);
+    let fixes = match written {
+        Some(text) => {
+            let commands = fixes.iter().filter_map(|fix| quote_command(fix, profile));
+            std::iter::once(Statement::new(text)).chain(commands).collect()
+        }
+        None => describe(fixes),
+    };
     let unclear_label = if fixes.is_empty() { "Actions taken" } else { "Also done" };
     [
         SummaryRow::new("resolution", heading(Part::Actions), fixes),
@@ -40,6 +50,12 @@ pub(super) fn list_rows(state: &State, profile: Profile) -> [SummaryRow; 4] {
         SummaryRow::new("no-help", "Did not help", describe(in_vain)),
         SummaryRow::new("pending", "Not done yet", describe(pending_actions(state).collect())),
     ]
+}
+
+/// Only the internal version has commands.
+fn quote_command(action: &Action, profile: Profile) -> Option<Statement> {
+    let lines: Vec<String> = action.command.lines().map(code_span).collect();
+    (profile == Profile::Internal && !lines.is_empty()).then(|| Statement::new(lines.join("\n")))
 }
 
 /// Earliest first.
