@@ -103,5 +103,5 @@ test("a conclusion says when another hypothesis still leads, and checks its numb
   const steps = [{ role: "cause", text: "Writes take 731942 ms.", finding: "F-1" }];
   const { warnings } = await lead.call("/conclusion", { hypothesis: memory.id, steps, summary: "Memory is short." });
   assert.match(warnings.join("\n"), new RegExp(`${disks.id} still leads`));
-  assert.match(warnings.join("\n"), /Not in the cited evidence: 731942 ms/);
+  assert.match(warnings.join("\n"), /Not traced to the cited evidence: 731942 ms/);
 });

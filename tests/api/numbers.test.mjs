@@ -41,20 +41,21 @@ const claim = (text, ...evidence) => agent.call("record_finding", { text, eviden
 const pasteAsAgent = async (text) => (await agent.call("attach_evidence", { title: "Output", text })).id;
 const pasteAsPerson = async (text) => (await room.ada.send("add-paste", { slug: room.slug, stream: "metrics", title: "Output", text })).ids[0];
 
-test("each kind of misquote gets a warning", async () => {
+test("each kind of misquote is named, and accused only if the evidence has another value", async () => {
   const latency = await query("histogram_quantile(0.9, sum by (le) (rate(duration_seconds_bucket[1m])))");
   const gc = await query("sum(rate(gc_pause_seconds_sum[1m]))");
   const hosts = await pasteAsPerson("host,errors\nshipment-01,53\nshipment-02,52\nrating-02,35\n");
-  for (const [text, evidence, number] of [
+  for (const [text, evidence, number, nearest] of [
     ["Booking p90 was 801 ms after the deploy.", latency, "801 ms"],
     ["Latency rose 9x.", latency, "9x"],
     ["The hosts logged 150 errors.", hosts, "150"],
-    ["rating-02 logged 53 errors.", hosts, "53"],
-    ["Time in GC peaked at 49% after the deploy.", gc, "49%"],
+    ["rating-02 logged 53 errors.", hosts, "53", "35"],
+    ["Time in GC peaked at 49% after the deploy.", gc, "49%", "80%"],
   ]) {
     const reply = await claim(text, evidence);
     assert.deepEqual(outcomes(reply), [`${number} absent`], text);
-    assert.ok(reply.warnings.some((warning) => warning.startsWith(`Not in the cited evidence: ${number}`)), text);
+    const expected = nearest ? `Differs from the cited evidence: ${number} (nearest: ${nearest})` : `Not traced to the cited evidence: ${number}`;
+    assert.ok(reply.warnings.some((warning) => warning.startsWith(expected)), `${text} ${reply.warnings}`);
   }
   const right = await claim("Booking p90 was 8.01 s after the deploy, and GC peaked at 80%.", latency, gc);
   assert.deepEqual([outcomes(right), right.warnings], [["8.01 s found", "80% found"], []]);
@@ -64,7 +65,7 @@ test("a note and a corrected finding are warned too", async () => {
   const gc = await query("sum(rate(gc_pause_seconds_sum[1m]))");
   assert.match(String((await person.call("/note", { text: `GC peaked at 95% (${gc}).` })).warnings), /95% \(nearest: 80%\)/);
   const { id } = await claim("GC peaked at 80%.", gc);
-  assert.match(String((await agent.call("update_item", { id, text: "GC peaked at 95%." })).warnings), /Not in the cited evidence: 95%/);
+  assert.match(String((await agent.call("update_item", { id, text: "GC peaked at 95%." })).warnings), /Differs from the cited evidence: 95%/);
 });
 
 test("mebibytes from a query that divides bytes are confirmed", async () => {
@@ -115,6 +116,11 @@ test("citing a calculation's row confirms its number, and no other row's", async
   assert.deepEqual([numbers[0].reason, numbers[0].candidates[0].citation, warnings], ["ambiguous", cite, []]);
   assert.deepEqual(numbers.map(({ hint }) => /`citation`/.test(hint)), [true, false]);
   assert.deepEqual(outcomes(await claim(`It was 41 (${cite}). Then it was 57.`, id)), ["41 found", "57 ambiguous"]);
+});
+
+test("every line of a cited range counts as cited", async () => {
+  const id = await pasteAsPerson("cache:\n-  ttl: 30s\n+  ttl: 0s\n");
+  assert.deepEqual(outcomes(await claim(`It is now 0s (${id}:1-3).`, id)), ["0s found"]);
 });
 
 test("of the candidates of a bound, the exact one is first", async () => {

@@ -37,10 +37,10 @@ const { id: calculated } = await agent.call("/calculations", { sql: `SELECT sum(
 const cause = await record("The cache holds 731942 rate cards.", typed, { meaning: "cause", hypothesis: "The cache never evicts." });
 const hypothesis = cause.new_hypothesis;
 await record("broker-1 leads 154 partitions.", fetched, { meaning: "supports", hypothesis });
-await record("broker-1 has 911 partitions too many.", fetched, { meaning: "effect", hypothesis });
+await record("broker-1 has 911 leaders.", fetched, { meaning: "effect", hypothesis });
 const unlinked = await record("broker-3 leads 411 partitions.", fetched);
 await person.call("/note", { text: `See ${pasted} and ${fetched}.` });
-const impact = `The cache holds 731942 rate cards (${cause.id}). broker-1 has 911 partitions too many (${fetched}). It restarted (${pasted}).`;
+const impact = `The cache holds 731942 rate cards (${cause.id}). broker-1 has 911 leaders (${fetched}). It restarted (${pasted}).`;
 await ada.send("write-impact", { slug, text: impact });
 
 test("an item says who supplied it, and fetched evidence says nothing", async () => {
@@ -104,13 +104,13 @@ test("only linked findings are proof of the cause, and the others are in the app
   assert.match(findSection(postMortem, /^Appendix: other findings$/), new RegExp(`\\| ${unlinked.id} \\| broker-3 leads`));
 });
 
-test("an absent number is marked where it stands, in every format and in the preview", async () => {
-  const marked = /has (911 (\*\*|<b>)?\(not in the cited evidence\)|<u>911<\/u> <span[^>]*>Not in the cited evidence)/;
+test("a contradicted number is marked where it stands, in every format and in the preview", async () => {
+  const marked = /has (911 (\*\*|<b>)?\(differs from the cited evidence\)|<u>911<\/u> <span[^>]*>Differs from the cited evidence)/;
   const texts = [exportAs("internal"), exportAs("internal", "format=html"), exportAs("management")];
   texts.push(person.call(`/exports/findings/${stream}`), readPage("/post-mortem"), readPage("/post-mortem?for=management"), readPage("/brief"));
   for (const text of await Promise.all(texts)) {
     assert.match(text, marked);
-    assert.doesNotMatch(text, /154 (\*\*|<b>)?\((not in|reported)|<u>154/);
+    assert.doesNotMatch(text, /154 (\*\*|<b>)?\((differs|reported)|<u>154/);
   }
 });
 

@@ -8,7 +8,7 @@ import { sample, startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 
 const LOG = "pool opened\ncheckout waited 4012 ms for token hunter2\n";
-const OPEN_POINT = /F-1 has numbers that are not in its evidence: 4 s/;
+const OPEN_POINT = /F-1 has numbers that its evidence does not confirm: 4 s/;
 let room, api, browser;
 
 const statuses = ({ numbers }) => numbers.map(({ text, status, reason }) => `${text} ${reason ?? status}`);
@@ -39,7 +39,7 @@ test("replies trace each number, and a wrong one never blocks", async (context) 
   const note = await api.call("/note", { text: "The gap is 93 (F-1), after a wait of 4,012 ms (E-2)." });
   assert.deepEqual(statuses(note), ["93 computed", "4,012 ms found"]);
   const { hypothesis } = await api.call("/hypotheses", { text: "Leaders are uneven.", tests: [{ stream: "prometheus", refuted_if: "They are even." }] });
-  const answer = await agent.call("record_test_result", { id: hypothesis.tests[0].question, result: "not_refuted", text: "One has 8,640.", evidence: ["E-1"] });
+  const answer = await agent.call("record_test_result", { id: hypothesis.tests[0].question, result: "not_refuted", text: "Broker 1 has 8,640 leaders.", evidence: ["E-1"] });
   assert.deepEqual([answer.numbers[0].status, answer.numbers[0].nearest.value], ["not_found", 864]);
 });
 
@@ -56,8 +56,9 @@ test("a claim shows its marks, and a draft its hints", async (context) => {
   await page.locator(".drawer [aria-current]", { hasText: "checkout waited" }).waitFor();
 
   await page.goto(`${room.address}/i/${room.slug}/E-1`);
-  await page.getByRole("textbox", { name: "Finding" }).fill("It led 771, then 7,710.");
-  await page.getByText("7,710 is not in the cited evidence. Nearest: 771.").waitFor();
+  await page.getByRole("textbox", { name: "Finding" }).fill("Broker 2 led 771. Broker 1 had 8,640 leaders. It took 9 s.");
+  await page.getByText("8,640 differs from the cited evidence. E-1 has 864.").waitFor();
+  await page.getByText("9 s could not be traced to the cited evidence.").waitFor();
   await page.getByText("Found in the cited evidence: 771").waitFor();
 
   await page.goto(`${room.address}/i/${room.slug}/post-mortem`);
@@ -76,7 +77,7 @@ test("an ambiguous number is no warning, and choosing a candidate confirms it", 
   const { page, context: profile, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/${finding.id}`);
   context.after(() => profile.close());
   await page.getByRole("button", { name: "41 ms, not confirmed" }).waitFor();
-  assert.match(await page.locator(".number-key").innerText(), /Confirmed\s+Not confirmed\s+Reported\s+Not in the evidence/);
+  assert.match(await page.locator(".number-key").innerText(), /Confirmed\s+Not confirmed\s+Reported\s+Differs from the evidence/);
   assert.equal(await page.locator(".number-status").count(), 0);
 
   await page.goto(`${room.address}/i/${room.slug}/${id}`);
@@ -123,7 +124,19 @@ test("a draft that cites nothing says so, instead of missing its numbers in the 
   const dialog = page.getByRole("dialog");
   await dialog.getByRole("textbox", { name: "Impact" }).fill("35% of calls fail, after 9 s.");
   await dialog.getByText("This text cites no evidence").waitFor();
-  assert.doesNotMatch(await dialog.innerText(), /not in the cited evidence/);
+  assert.doesNotMatch(await dialog.innerText(), /the cited evidence/);
+});
+
+test("a number that is merely not traced is shown only to its author, and has no mark in print", async (context) => {
+  const own = await api.call("/findings", { stream: "prometheus", text: "The restart took 17 s.", evidence: ["E-1"] });
+  const { page, context: profile } = await room.open(browser, room.ada, `/i/${room.slug}/${own.id}`);
+  context.after(() => profile.close());
+  await page.getByRole("button", { name: "17 s, not traced to the cited evidence" }).waitFor();
+  assert.equal(await page.locator(".number-status, .checked.unmatched").count(), 0);
+  await page.goto(`${room.address}/i/${room.slug}/F-1`);
+  await page.getByRole("button", { name: "93, computed" }).waitFor();
+  assert.equal(await page.locator(".checked.untraced").count(), 0);
+  assert.match(await api.call("/exports/findings/prometheus"), /The restart took 17 s\./);
 });
 
 test("actions and pass summaries are checked", async () => {
@@ -136,10 +149,10 @@ test("actions and pass summaries are checked", async () => {
 test("only the internal export lists unmatched numbers", () => {
   const exported = (profile) => inquest(["export", room.slug, "--data", room.data, "--format", "md", "--profile", profile]).stdout;
   assert.match(exported("internal"), OPEN_POINT);
-  assert.match(exported("internal"), /A-1 has numbers that are not in its evidence: 9,012 ms/);
-  assert.doesNotMatch(exported("internal"), /not in its evidence: 41 ms/);
+  assert.match(exported("internal"), /A-1 has numbers that its evidence does not confirm: 9,012 ms/);
+  assert.doesNotMatch(exported("internal"), /its evidence does not confirm: 41 ms/);
   assert.match(exported("management"), /Under test/);
-  assert.doesNotMatch(exported("management"), /not in its evidence/);
+  assert.doesNotMatch(exported("management"), /its evidence does not confirm/);
 });
 
 test("redacted evidence is no longer searched", async () => {
@@ -147,4 +160,12 @@ test("redacted evidence is no longer searched", async () => {
   assert.deepEqual((await api.call("/items/F-1")).numbers.at(-1).elsewhere, []);
   const { status, reason, unsearched } = (await api.call("/items/N-1")).numbers.at(-1);
   assert.deepEqual([status, reason, unsearched], ["not_found", "unsearched", ["E-2"]]);
+});
+
+test("a contradicted number stays marked in the heading of its hypothesis", async (context) => {
+  const text = "Broker 1 has 8,640 leaders.";
+  const finding = await api.call("/findings", { stream: "prometheus", text, evidence: ["E-1"], meaning: "cause", hypothesis: text });
+  const { page, context: profile } = await room.open(browser, room.ada, `/i/${room.slug}/${finding.new_hypothesis}`);
+  context.after(() => profile.close());
+  await page.locator("h3 .checked.unmatched", { hasText: "8,640" }).waitFor();
 });

@@ -33,6 +33,6 @@ test("the tutorial leads from the alert to a post-mortem with the true cause", a
   const report = await readFile(await (await download).path(), "utf8");
   assert.match(report, /Root cause[^]*hashes the code once per voucher[^]*ruled out[^]*The catalog release/);
   for (const proof of ["9449386", "pbkdf2Sync", "aborted due to timeout", "POST /v1/vouchers/check", "<svg"]) assert.ok(report.includes(proof), proof);
-  assert.doesNotMatch(report, /not in its evidence/);
+  assert.doesNotMatch(report, /its evidence does not confirm/);
   assert.deepEqual(complaints, []);
 });

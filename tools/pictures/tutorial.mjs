@@ -43,7 +43,7 @@ export const TUTORIAL = {
     await you.dialog.locator("[aria-current]", { hasText: "fetch" }).waitFor();
     await closeDrawer(you);
     await you.fill(FINDING, "Seating logged 133 timeouts, and each is a failed seat map.");
-    await you.see("133 is not in the cited evidence");
+    await you.see("133 differs from the cited evidence");
     await you.takePicture("numbers", you.main.getByRole("article"));
     await you.fill(FINDING, "Seating logged 331 timeouts, and each is a failed seat map.");
     await you.see("Found in the cited evidence");

@@ -11,11 +11,12 @@
 //!
 //! A match confirms a number only if it is unlikely to be chance (`chance`). Otherwise the number
 //! is ambiguous, which is neither an assurance nor a warning. Text that an agent typed confirms
-//! nothing.
+//! nothing. A number without a match is absent. It gets a warning only if the evidence contradicts
+//! it (`search::contradiction`), and is otherwise merely not traced.
 //!
 //! For example, a table has 137 failures, 619 requests and a latency of 95 ms. In `137 of 619
 //! requests failed (22%). Latency was 950 ms.`, the first two numbers are found, 22% is computed
-//! from them, and 950 ms is absent, with 95 ms as the nearest value.
+//! from them, and 950 ms is contradicted by 95 ms.
 
 mod chance;
 mod citations;
@@ -39,6 +40,7 @@ use claims::measurement::{self, Extracted, Measurement};
 use ledger::id::EvidenceId;
 use quote::Quotes;
 use search::Search;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// How many other pieces of evidence are suggested for a number.
@@ -88,7 +90,7 @@ enum Verdict {
     Reported(Origin),
     /// The cited evidence does not have it.
     Missing {
-        /// The value that the author probably meant.
+        /// The value that the evidence gives for the same thing. Only this makes the number wrong.
         nearest: Option<Origin>,
         /// Its places in evidence that is not cited.
         elsewhere: Vec<Origin>,
@@ -170,7 +172,8 @@ impl Sources<'_> {
     fn judge(&self, wanted: &Measurement) -> Verdict {
         let search = Search::new(wanted, &self.trusted, &self.cited.lines, self.pins);
         let is_misattributed = || search.is_misattributed();
-        if let Some(verdict) = self.quotes.find_in_findings(wanted, is_misattributed) {
+        let copied = self.quotes.find_in_findings(wanted, is_misattributed);
+        if let Some(verdict @ Verdict::Confirmed { .. }) = copied {
             return verdict;
         }
         let verdict = match repeat::find(wanted, &self.cited.findings) {
@@ -188,7 +191,11 @@ impl Sources<'_> {
             return verdict;
         }
         let drafted = self.quotes.find_in_drafts(wanted, is_misattributed);
-        drafted.unwrap_or_else(|| self.consult_typed(wanted, verdict))
+        match (drafted.unwrap_or_else(|| self.consult_typed(wanted, verdict)), copied) {
+            // A copy is marked like its finding, although it may cite more evidence.
+            (Verdict::Missing { .. } | Verdict::Ambiguous(_), Some(copied)) => copied,
+            (verdict, _) => verdict,
+        }
     }
 
     /// Marks a number as reported if an agent's text fits it better than the trusted evidence does.
@@ -200,13 +207,32 @@ impl Sources<'_> {
             (Verdict::Ambiguous(offers), Verdict::Missing { .. }) => {
                 offers.into_iter().next().map(|offer| offer.origin)
             }
-            // Only the agent's text can offer a nearest value.
-            (missing @ Verdict::Missing { .. }, Verdict::Missing { nearest: None, .. }) => {
-                return missing;
-            }
             _ => None,
         };
         origin.map_or(verdict, Verdict::Reported)
+    }
+}
+
+/// If the text also states the other value, its number is about something else, such as an earlier
+/// setting. Evidence that was not searched may have it too.
+fn withdraw_contradictions(entries: &mut [Entry]) {
+    let locate = |origin: &Origin| (origin.evidence, origin.value.to_bits());
+    let mut stated = BTreeSet::new();
+    for entry in entries.iter() {
+        match &entry.verdict {
+            Verdict::Confirmed { status: NumberStatus::Found { origin }, .. } => {
+                stated.insert(locate(origin));
+            }
+            Verdict::Ambiguous(offers) => {
+                stated.extend(offers.iter().map(|offer| locate(&offer.origin)))
+            }
+            _ => {}
+        }
+    }
+    for Entry { verdict, unsearched, .. } in entries {
+        if let Verdict::Missing { nearest, .. } = verdict {
+            nearest.take_if(|other| !unsearched.is_empty() || stated.contains(&locate(other)));
+        }
     }
 }
 
@@ -233,6 +259,7 @@ impl Check {
             entries.push(Entry { measurement, verdict, unsearched });
         }
         derive::derive_missing(&mut entries, &times, &sources.trusted);
+        withdraw_contradictions(&mut entries);
         Self { text: text.to_owned(), entries }
     }
 
@@ -249,10 +276,14 @@ impl Check {
     }
 
     /// Takes the results of a wider check of the same text, except where this one confirmed a
-    /// number: more evidence makes any match likelier to be chance.
+    /// number: more evidence makes any match likelier to be chance. If both miss a number, the
+    /// cited evidence itself decides whether it is contradicted.
     #[must_use]
     pub fn extend(self, wider: Self) -> Self {
-        let choose = |(own, wider): (Entry, Entry)| if own.is_confirmed() { own } else { wider };
+        let choose = |(own, wider): (Entry, Entry)| {
+            let is_absent = own.is_missing() && wider.is_missing() && wider.unsearched.is_empty();
+            if own.is_confirmed() || is_absent { own } else { wider }
+        };
         let entries = self.entries.into_iter().zip(wider.entries).map(choose).collect();
         Self { text: self.text, entries }
     }

@@ -87,7 +87,8 @@ pub enum NumberStatus {
         evidence: Vec<EvidenceId>,
     },
     NotFound {
-        /// The closest value in the cited evidence.
+        /// For an absent number, the value that the cited evidence gives for the same thing, if any.
+        /// Otherwise the first candidate.
         nearest: Option<Origin>,
         /// Where evidence that is not cited has the number.
         elsewhere: Vec<Origin>,
@@ -114,6 +115,12 @@ impl TracedNumber {
     pub fn new(number: CheckedNumber, reason: Option<Reason>, candidates: Vec<Offer>) -> Self {
         Self { number, reason, candidates }
     }
+
+    /// Whether the cited evidence gives another value for the same thing.
+    pub fn is_contradicted(&self) -> bool {
+        self.reason == Some(Reason::Absent)
+            && matches!(self.number.status, NumberStatus::NotFound { nearest: Some(_), .. })
+    }
 }
 
 impl From<CheckedNumber> for TracedNumber {
@@ -129,7 +136,7 @@ impl From<CheckedNumber> for TracedNumber {
     }
 }
 
-/// Why a number is not found. Only [`Absent`](Self::Absent) says that it is probably wrong.
+/// Why a number is not found. See [`TracedNumber::is_contradicted`] for whether it is wrong.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]

@@ -192,7 +192,7 @@ impl<'a> Place<'a> {
             || self.follows(&APPROXIMATIONS)
     }
 
-    /// As in `index.js:45`, `1:1`, `rate(x[5m])`, `le="0.5"`, or the number of a list item.
+    /// As in `index.js:45`, `1:1`, `1/3rd`, `rate(x[5m])`, `le="0.5"`, or the number of a list item.
     fn is_syntax(&self) -> bool {
         let is_location = (self.before.strip_suffix(':'))
             .is_some_and(|before| before.ends_with(char::is_alphanumeric));
@@ -202,7 +202,11 @@ impl<'a> Place<'a> {
         let is_item = self.before.trim().is_empty()
             && self.is_bare()
             && (self.after.starts_with(". ") || self.after.starts_with(") "));
-        is_location || has_location || is_range || is_label || is_item
+        let denominator = self.after.strip_prefix('/').filter(|rest| starts_with_digit(rest));
+        let ending =
+            denominator.and_then(|rest| rest.trim_start_matches(char::is_numeric).get(..2));
+        let is_fraction = matches!(ending, Some("rd" | "th"));
+        is_fraction || is_location || has_location || is_range || is_label || is_item
     }
 
     /// Whether it identifies something, as in `broker 3`, `007` and a date. `per broker 45` is an

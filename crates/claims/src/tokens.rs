@@ -195,7 +195,7 @@ fn read_clock(text: &str, start: usize) -> Option<Clock> {
 
 /// `None` if the digits only begin a longer word, as in `5xx` or `1.3.0`.
 fn read_quantity(text: &str) -> Option<(Quantity, &str)> {
-    let (mut quantity, mut rest) = read_number(text)?;
+    let (mut quantity, mut rest) = read_dotted(text).or_else(|| read_number(text))?;
     if let Some((multiple, after)) = read_multiple(rest) {
         quantity = quantity.multiply(multiple);
         rest = after;
@@ -203,6 +203,9 @@ fn read_quantity(text: &str) -> Option<(Quantity, &str)> {
     if let Some((unit, after)) = read_unit(rest) {
         quantity.unit = unit;
         rest = after;
+    } else if let Some((unit, _)) = rest.strip_prefix('+').and_then(read_unit) {
+        // The `+` of `7+ seconds` is left for the wording, which reads it as a bound.
+        quantity.unit = unit;
     }
     while let Some((sum, after)) = extend_duration(quantity, rest) {
         quantity = sum;
@@ -218,6 +221,24 @@ fn is_list(text: &str) -> bool {
     let length = text.bytes().take(MAX_GROUPED_BYTES).take_while(is_in_run).count();
     length == MAX_GROUPED_BYTES
         || (length > TWO_GROUPS_BYTES && text.as_bytes().get(length) == Some(&b']'))
+}
+
+/// Reads thousands with dots where they can be no fraction or address: `9.410.250`, and `214.000`
+/// before a plural.
+fn read_dotted(text: &str) -> Option<(Quantity, &str)> {
+    fn read_group(text: &str) -> Option<(&str, &str)> {
+        text.strip_prefix('.').map(split_digits).filter(|(group, _)| group.len() == 3)
+    }
+    let (first, rest) = split_digits(text);
+    let (second, rest) = read_group(rest).filter(|_| first.len() <= 3 && first != "0")?;
+    let (third, rest) = read_group(rest).unwrap_or(("", rest));
+    let (noun, _) = split_letters(rest.strip_prefix(' ').unwrap_or_default());
+    let is_count = noun.ends_with('s') && noun != "cores" && read_unit(rest).is_none();
+    if third.is_empty() && (second != "000" || !is_count) {
+        return None;
+    }
+    let (quantity, _) = read_number(&[first, second, third].concat())?;
+    Some((quantity, rest))
 }
 
 /// Reads digits with their groups, fraction and exponent. The caller sets the position and the unit.

@@ -108,6 +108,7 @@ pub struct Unit {
 impl Unit {
     pub const PLAIN: Self = Self::new(Dimension::Plain, 1.0, "");
     pub const COUNT: Self = Self::new(Dimension::Count, 1.0, "");
+    pub const MILLICORE: Self = Self::new(Dimension::Count, 1e-3, " millicores");
     /// A quotient, which may be a share or a multiple.
     pub const RATIO: Self = Self::new(Dimension::Percentage, 1.0, "");
     pub const SECOND: Self = Self::new(Dimension::Time, 1.0, " s");
@@ -158,6 +159,7 @@ impl Unit {
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
         let is_in_brackets = name.ends_with([')', ']']) && !name.contains('_');
         match words.as_slice() {
+            [.., "cpu" | "cores", "m"] => return Self::MILLICORE,
             ["count", ..] | [.., "count"] => return Self::COUNT,
             // Metricbeat's `.pct` and Kafka's `IdlePercent` are fractions.
             [.., "pct"] if name.ends_with(".pct") => return Self::RATIO,

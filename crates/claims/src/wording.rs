@@ -72,6 +72,26 @@ const CONTRASTS: [&str; 22] = [
     "without",
 ];
 
+/// With one of these, a number is probably calculated from the values that its clause names.
+const RELATIVE_WORDS: [&str; 16] = [
+    "added",
+    "another",
+    "each",
+    "every",
+    "except",
+    "excluding",
+    "extra",
+    "factor",
+    "gained",
+    "gap",
+    "not",
+    "other",
+    "others",
+    "remaining",
+    "rest",
+    "too",
+];
+
 /// The words for a rise, a sum and a fall, in the [normal form](super::words).
 pub const RISES: [&str; 7] = ["climb", "grew", "increas", "jump", "ris", "ros", "up"];
 pub const SUM_WORDS: [&str; 5] = ["altogeth", "combin", "sum", "togeth", "total"];
@@ -117,6 +137,10 @@ pub struct Wording {
     pub words: Vec<String>,
     /// How many of `words` are in its own clause.
     pub own_words: usize,
+    /// A bit for each of the `words` between the nearest clause breaks.
+    pub clause_words: u64,
+    /// A bit for each of those that say what it counts, as in `48 slow requests`.
+    pub counted_words: u64,
     /// Where to look for its subject, in order and in lower case: the words around it, its own
     /// clause, and then the earlier ones.
     pub clauses: Vec<String>,
@@ -164,7 +188,12 @@ impl Wording {
             read_bound(&clause.lead, &clause.trail)
         };
         let role = read_role(&lead, &clause, bound);
+        // Up to two words may describe the noun, as in `48 slow GET requests`.
+        let noun = clause.trail.iter().take(3).position(is_plural).filter(|_| word_after != "of");
+        let counted = noun.and_then(|noun| clause.trail.get(..=noun)).unwrap_or_default();
         Self {
+            clause_words: mask_words(&words, &[clause.lead_text, clause.trail_text]),
+            counted_words: mask_words(&words, counted),
             words,
             own_words,
             clauses,
@@ -211,6 +240,34 @@ impl Wording {
         self.word_before == "by" && (self.says(&RISES) || self.says(&FALLS))
     }
 
+    /// The words whose bits a mask has.
+    pub fn select(&self, mask: u64) -> impl Iterator<Item = &str> {
+        let chosen = self.words.iter().enumerate().filter(move |(bit, _)| (mask >> bit) & 1 == 1);
+        chosen.map(|(_, word)| word.as_str())
+    }
+
+    /// Whether it may be relative to something else: a change, a rest, or an amount for each part.
+    pub fn may_be_relative(&self) -> bool {
+        let names_change = self.says(&RISES) || self.says(&FALLS);
+        let words = self.clauses.first().map(|clause| split(clause)).unwrap_or_default();
+        self.is_comparison()
+            || self.is_time_apart
+            || (names_change && !words.iter().any(is_in(&["at", "to"])))
+            || self.word_before == "by"
+            || (self.bound.is_none() && words.iter().any(is_in(&["above", "below", "than"])))
+            || (words.contains(&"per") && !words.contains(&"second"))
+            || words.iter().any(is_in(&RELATIVE_WORDS))
+    }
+
+    /// Whether a duration would be the length of an event, as in `for 4 min` and `a 4 min outage`.
+    pub fn is_length(&self) -> bool {
+        matches!(
+            &*self.word_before,
+            "after" | "by" | "for" | "in" | "last" | "lasted" | "over" | "past" | "within"
+        ) || (self.word_before == "about" && self.mentions(&["last", "within"]))
+            || matches!(&*self.word_after, "outage" | "window" | "gap")
+    }
+
     /// Whether the whole sentence has one of `words`, which must be in the normal form.
     pub fn mentions(&self, words: &[&str]) -> bool {
         self.words.iter().any(|word| words.contains(&word.as_str()))
@@ -226,6 +283,15 @@ fn add_words(words: &mut Vec<String>, texts: [&str; 2]) {
             }
         });
     }
+}
+
+/// A bit for each of `words` that the texts have.
+fn mask_words(words: &[String], texts: &[&str]) -> u64 {
+    let mut mask = 0;
+    visit_words(&texts.join(" "), Numerals::Keep, &mut |word| {
+        mask |= words.iter().position(|known| known == word).map_or(0, |bit| 1 << bit);
+    });
+    mask
 }
 
 /// Whether the noun phrase before `of` names a goal. `a target latency of` does, and

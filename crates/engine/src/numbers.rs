@@ -266,16 +266,19 @@ impl<'a> Checker<'a> {
     }
 }
 
-/// Adds the absent and the reported numbers of one text.
+/// Adds the absent and the reported numbers of one text. One that is merely not traced is an open
+/// point, but gets no mark.
 fn add_points(points: &mut NumberPoints, place: Place, text: &str, check: Check) {
-    let doubt = |traced: TracedNumber| match traced.reason {
-        Some(Reason::Absent) => Some((traced.number, Doubt::Absent)),
-        Some(Reason::Reported) => Some((traced.number, Doubt::Reported)),
-        _ => None,
-    };
-    for (position, (number, doubt)) in check.into_traced().into_iter().filter_map(doubt).enumerate()
-    {
-        if position < MAX_MARKS {
+    let max_marks = points.marks.len() + MAX_MARKS;
+    for traced in check.into_traced() {
+        let doubt = match traced.reason {
+            Some(Reason::Absent) => Doubt::Absent,
+            Some(Reason::Reported) => Doubt::Reported,
+            _ => continue,
+        };
+        let is_marked = doubt == Doubt::Reported || traced.is_contradicted();
+        let number = traced.number;
+        if is_marked && points.marks.len() < max_marks {
             points.marks.push(NumberMark::new(place, text, number.offset, &number.text, doubt));
         }
         let list =

@@ -101,7 +101,7 @@ pub fn citations(source: &str) -> Vec<(AnyId, Option<u32>)> {
 }
 
 /// The lines of an item that a text cites, with ranges spelled out up to a few dozen lines each.
-pub(crate) fn cited_lines(source: &str, item: AnyId) -> Vec<u32> {
+pub fn cited_lines(source: &str, item: AnyId) -> Vec<u32> {
     const MAX_RANGE_LINES: usize = 60;
     let ranges = tokenize(source).into_iter().filter_map(|token| match token {
         Token::Citation(Cited { id, line: Some(first), last }) if id == item => {

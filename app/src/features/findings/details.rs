@@ -48,7 +48,7 @@ pub fn render_finding(finding: FindingView, chips: Signal<Chips>) -> AnyView {
     .map(|(title, text)| text.map(|text| render_section(title, view! { <Prose text chips/> })));
     view! {
         <div class="stack">
-            <div class="claim" class:is-retracted=is_retracted>{checked_prose(text, &[id.into()], chips)}</div>
+            <div class="claim" class:is-retracted=is_retracted class:is-own-claim=finding.is_mine>{checked_prose(text, &[id.into()], chips)}</div>
             {finding.fallen.map(|retraction| render_retraction(retraction, chips))}
             {(!is_retracted).then(|| view! { <p>{render_dispute(id)}</p> })}
             {retraction.and_then(render_save_trap)}

@@ -61,7 +61,7 @@ fn render_row(finding: FindingView, chips: Signal<Chips>) -> AnyView {
         <li class="row multiline" id=id.to_string()>
             <Chip id chips/>
             <div class="grow">
-                {title} <p class="excerpt">{text}</p>
+                {title} <p class="excerpt" class:is-own-claim=finding.is_mine>{text}</p>
                 <p class="cluster meta">{render_author(id)} {meta}</p>
             </div>
             {menu(&format!("Actions for {id}"), actions)}

@@ -10,26 +10,29 @@ export const OUTCOMES = {
   ambiguous: { label: "Not confirmed: a match could be chance", tone: "", icon: "ring", mark: "unconfirmed" },
   unsearched: { label: "Not confirmed: some evidence was not searched", tone: "", icon: "ring", mark: "unconfirmed" },
   reported: { label: "Reported by an agent, not confirmed", tone: "warning", icon: "ring", mark: "reported" },
-  absent: { label: "Not in the cited evidence", tone: "warning", icon: "warn", mark: "unmatched" },
+  untraced: { label: "Not traced to the cited evidence", tone: "", icon: "ring", mark: "untraced" },
+  contradicted: { label: "Differs from the cited evidence", tone: "warning", icon: "warn", mark: "unmatched" },
 };
 
-const KEY = { confirmed: "Confirmed", unconfirmed: "Not confirmed", reported: "Reported", unmatched: "Not in the evidence" };
+const KEY = { confirmed: "Confirmed", unconfirmed: "Not confirmed", reported: "Reported", unmatched: "Differs from the evidence" };
 
 /**
  * @param {CheckedNumber} number
  * @returns {keyof OUTCOMES}
  */
 export function getOutcome(number) {
-  return number.status === "not_found" ? number.reason : number.status;
+  if (number.status !== "not_found") return number.status;
+  if (number.reason !== "absent") return number.reason;
+  return number.nearest ? "contradicted" : "untraced";
 }
 
 /**
  * The numbers that are not found for one reason, each once.
  * @param {CheckedNumber[]} numbers
- * @param {NotFound["reason"]} wanted
+ * @param {keyof OUTCOMES} wanted
  */
 export function listNotFound(numbers, wanted) {
-  const missing = numbers.filter((number) => number.status === "not_found").filter(({ reason }) => reason === wanted);
+  const missing = numbers.filter((number) => number.status === "not_found").filter((number) => getOutcome(number) === wanted);
   return [...new Map(missing.map((number) => [number.text, number])).values()];
 }
 
@@ -134,7 +137,7 @@ function listFacts(slug, number) {
         return [["Could be", ...places]];
       }
       return [
-        ["Nearest", number.nearest ? create("b", {}, number.nearest.as_written) : ""],
+        ["Its value", number.nearest ? create("b", {}, number.nearest.as_written) : ""],
         ...(number.nearest ? listPlace(slug, number.nearest) : []),
         ["Same number in", ...number.elsewhere.map((origin) => renderLinkToValue(slug, origin))],
         ["Not searched", ...links(number.unsearched)],
@@ -160,5 +163,5 @@ export function explain(slug, number) {
  */
 export function suggest({ nearest, elsewhere }) {
   const others = elsewhere.map(({ evidence }) => evidence).join(", ");
-  return [nearest && `Nearest: ${nearest.as_written}.`, others && `The same number occurs in ${others}; check that it means the same.`].filter(Boolean).join(" ");
+  return [nearest && `${nearest.evidence} has ${nearest.as_written}.`, others && `The same number occurs in ${others}; check that it means the same.`].filter(Boolean).join(" ");
 }

@@ -69,9 +69,12 @@ function render(numbers, form, isCited) {
   const offers = numbers.flatMap((number) => (number.status === "not_found" && number.candidates) || []);
   const choices = [...new Map(offers.map((offer) => [offer.citation, offer])).values()].filter(({ citation }) => citation);
   if (choices.length > 0) list.push(create("div", { class: "number-choices" }, ...choices.map((offer) => renderChoice(offer, form))));
-  const absent = listNotFound(numbers, "absent");
-  if (!isCited && absent.length > 0) return [...list, create("p", { class: "meta" }, "This text cites no evidence, so its numbers are not confirmed.")];
-  for (const number of absent) list.push(renderStatus("absent", create("b", {}, number.text), ` is not in the cited evidence. ${suggest(number)}`));
+  const untraced = listNotFound(numbers, "untraced");
+  if (!isCited && untraced.length > 0) return [...list, create("p", { class: "meta" }, "This text cites no evidence, so its numbers are not confirmed.")];
+  for (const number of untraced) list.push(renderStatus("untraced", `${number.text} could not be traced to the cited evidence. ${suggest(number)}`));
+  for (const number of listNotFound(numbers, "contradicted")) {
+    list.push(renderStatus("contradicted", create("b", {}, number.text), ` differs from the cited evidence. ${suggest(number)}`));
+  }
   return list;
 }
 

@@ -37,13 +37,12 @@ export function markClaim(claim, slug, signal) {
     // The page may have replaced the content in the meantime.
     const current = readText(claim);
     if (signal.aborted || isPast() || !numbers?.length || current.text !== text || claim.querySelector(".checked")) return;
-    // Without a citation there is no evidence that could lack a number, so nothing is marked.
-    if (!citesEvidence(claim) && numbers.every((number) => getOutcome(number) === "absent")) return;
-    const marks = wrapNumbers(current, numbers);
+    const marks = wrapNumbers(current, numbers.filter((number) => isShown(number, claim)));
+    if (marks.length === 0) return;
     observer.takeRecords();
     if (!claim.closest("a, button, summary")) makeInteractive(marks, slug, signal);
     removeNotices();
-    notices = claim.matches("div") ? renderNotice(claim, numbers) : [];
+    notices = claim.matches("div") ? renderNotice(numbers) : [];
     // An item's own page has room for the key. Elsewhere it is in each number's popover.
     if (claim.matches(".claim > div")) notices.push(renderKey());
     claim.after(...notices);
@@ -130,7 +129,7 @@ function wrapNumbers({ text, parts }, numbers) {
  * @param {AbortSignal} signal
  */
 function makeInteractive(marks, slug, signal) {
-  const [first] = marks.find(([, number]) => getOutcome(number) === "absent") ?? marks[0];
+  const [first] = marks.find(([, number]) => getOutcome(number) === "contradicted") ?? marks[0];
   marks.forEach(([mark, number], position) => {
     Object.assign(mark, { role: "button", tabIndex: mark === first ? 0 : -1, ariaLabel: `${number.text}, ${OUTCOMES[getOutcome(number)].label.toLowerCase()}` });
     mark.addEventListener("focus", () => marks.forEach(([other]) => (other.tabIndex = other === mark ? 0 : -1)));
@@ -144,21 +143,23 @@ function makeInteractive(marks, slug, signal) {
   });
 }
 
-/** @param {HTMLElement} claim */
-function citesEvidence(claim) {
-  return claim.querySelector(".chip") !== null || /[EFHQ]-/.test(claim.dataset.cites ?? "");
+/**
+ * A heading or a draft shows only what is wrong, and only its author sees that a number is not traced.
+ * @param {CheckedNumber} number
+ * @param {HTMLElement} claim
+ */
+function isShown(number, claim) {
+  const outcome = getOutcome(number);
+  if (claim.closest("h3, a, .summary-draft")) return outcome === "contradicted";
+  return outcome !== "untraced" || claim.closest(".is-own-claim") !== null;
 }
 
-/**
- * @param {HTMLElement} claim
- * @param {CheckedNumber[]} numbers
- */
-function renderNotice(claim, numbers) {
-  if (!citesEvidence(claim)) return [];
-  return /** @type {const} */ (["absent", "reported"]).flatMap((reason) => {
+/** @param {CheckedNumber[]} numbers */
+function renderNotice(numbers) {
+  return /** @type {const} */ (["contradicted", "reported"]).flatMap((reason) => {
     const found = listNotFound(numbers, reason);
     if (found.length === 0) return [];
-    const detail = reason === "absent" && found.length === 1 ? `. ${suggest(found[0])}` : `: ${found.map(({ text }) => text).join(" · ")}`;
+    const detail = reason === "contradicted" && found.length === 1 ? `. ${suggest(found[0])}` : `: ${found.map(({ text }) => text).join(" · ")}`;
     return [renderStatus(reason, OUTCOMES[reason].label + detail)];
   });
 }

@@ -7,7 +7,7 @@ use ledger::linked_runs::AnalysisRequest;
 use ledger::post_mortem::Place;
 use ledger::rules::{backing_findings, explanations};
 use ledger::state::{Answer, AuthoredText, State};
-use ledger::text::citations;
+use ledger::text::{citations, cited_lines};
 use std::collections::{BTreeSet, VecDeque};
 
 /// What a claim cites, directly or through other items. Closest first.
@@ -36,7 +36,12 @@ impl Support {
                 continue;
             }
             match id {
-                AnyId::EvidenceId(id) => support.evidence.push(id),
+                AnyId::EvidenceId(evidence) => {
+                    support.evidence.push(evidence);
+                    // The queue has only the first line of a range.
+                    let lines = cited_lines(&claim.text, id).into_iter().skip(1);
+                    support.lines.extend(lines.map(|line| (evidence, line)));
+                }
                 AnyId::FindingId(finding) => {
                     support.findings.extend(list_claims_of(state, id).into_iter().next());
                     support.pages.extend(state.find_drafting_analysis(finding));

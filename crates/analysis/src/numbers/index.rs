@@ -30,6 +30,8 @@ pub struct Index {
     pub(super) evidence: EvidenceId,
     /// Whether it has all the values of the evidence.
     pub(super) is_complete: bool,
+    /// Whether the source stopped counting, so that there may be more matches than its total.
+    pub(super) has_open_total: bool,
     /// The time that the evidence covers.
     pub(super) covered: Option<Window>,
     /// The time between samples, or zero.

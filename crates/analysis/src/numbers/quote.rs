@@ -100,7 +100,7 @@ impl<'a> Quotes<'a> {
         })
     }
 
-    /// Confirms a number that was copied from a finding in which it is confirmed.
+    /// The verdict of a number that was copied from a finding in which it is confirmed or missing.
     pub fn find_in_findings(
         &self,
         wanted: &Measurement,
@@ -110,15 +110,18 @@ impl<'a> Quotes<'a> {
             .findings
             .iter()
             .find(|quote| quote.passage.vouches_for(wanted, &is_misattributed))?;
-        // The finding may have the same number again with another meaning, so all must be
-        // confirmed.
+        // The finding may have the same number again with another meaning, so all must agree.
         let mut originals = finding.entries.iter().filter(|entry| {
             entry.measurement.quantity.start >= passage.source_start
                 && entry.measurement.text == wanted.text
         });
         let first = originals.next()?;
-        let are_confirmed = first.is_confirmed() && originals.all(|entry| entry.is_confirmed());
-        if are_confirmed { Some(first.verdict.clone()) } else { None }
+        let is_agreed = if first.is_confirmed() {
+            originals.all(|entry| entry.is_confirmed())
+        } else {
+            first.is_missing() && originals.next().is_none()
+        };
+        is_agreed.then(|| first.verdict.clone())
     }
 }
 

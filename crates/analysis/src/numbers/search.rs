@@ -8,9 +8,10 @@
 //!
 //! For example, the pods `web-a` and `web-b` have a queue of 41 and 57 at 12:01.
 //! `web-b had 57 at 12:01` is confirmed. In `web-b had 41 at 12:01`, the only match is contradicted
-//! by the pod's name, so the number is missing, and 57 is the nearest value.
+//! by the pod's name, so the number is missing, and 57 contradicts it (`contradiction`).
 
 mod candidate;
+mod contradiction;
 mod conversion;
 mod implied;
 mod rater;
@@ -45,12 +46,6 @@ const MIN_SPECIFIC_DIGITS: i32 = 3;
 const MIN_FINAL_ZEROS: usize = 3;
 /// The relative error that converting a unit in floating point may cause.
 const CONVERSION_ERROR: f64 = 1e-9;
-/// The factors by which a misplaced decimal point or a wrong unit changes a number.
-const SLIPS: [f64; 6] = [1e-3, 1e-2, 0.1, 10.0, 1e2, 1e3];
-/// A value that gives the number after such a slip is as near as one that is 1% off.
-const DISTANCE_OF_SLIP: f64 = 0.01;
-/// No factor leads from zero to another number, so it comes after all that have one.
-const DISTANCE_FROM_ZERO: f64 = 1e9;
 
 pub(super) struct Search<'a> {
     wanted: &'a Measurement,
@@ -80,8 +75,11 @@ impl<'a> Search<'a> {
         {
             return best.confirm(self.wanted, &matches);
         }
-        if let Some(zero) = matches.iter().find(|candidate| self.is_fall_to_zero(candidate)) {
-            return zero.confirm(self.wanted, &matches);
+        let is_evident = |candidate: &&Candidate<'_>| {
+            self.was_shown(candidate) || self.is_fall_to_zero(candidate)
+        };
+        if let Some(evident) = matches.iter().find(is_evident) {
+            return evident.confirm(self.wanted, &matches);
         }
         if matches.is_empty() {
             matches.extend(self.find_support_for_bound());
@@ -95,7 +93,8 @@ impl<'a> Search<'a> {
         }
         let implied = implied::list(self.wanted, &self.scopes);
         if implied.is_empty() {
-            return Verdict::Missing { nearest: self.find_nearest(), elsewhere: Vec::new() };
+            let nearest = contradiction::find(self.wanted, &self.scopes);
+            return Verdict::Missing { nearest, elsewhere: Vec::new() };
         }
         let offers = implied.into_iter().take(MAX_OFFERS).map(|origin| Offer::new(origin, None));
         Verdict::Ambiguous(offers.collect())
@@ -131,8 +130,8 @@ impl<'a> Search<'a> {
         let find = |scope: &'_ Scope<'a>| {
             let scope = std::slice::from_ref(scope);
             let best = self.list_matches(scope).into_iter().next()?;
-            let is_specific =
-                best.is_named || self.wanted.count_significant_digits() >= MIN_SPECIFIC_DIGITS;
+            let is_specific = best.own_words != 0
+                || self.wanted.count_significant_digits() >= MIN_SPECIFIC_DIGITS;
             let is_quoted = best.statistic.is_none()
                 && best.column.kind.is_result()
                 && best.find_provenance() == Provenance::Read;
@@ -194,6 +193,18 @@ impl<'a> Search<'a> {
         rivals.are_few()
     }
 
+    /// Whether the author had this very value before their eyes, so that its match is no chance: in
+    /// Inquest's summary, or as a setting such as `ttl: 0s` in a line that they cite or name.
+    fn was_shown(&self, candidate: &Candidate<'_>) -> bool {
+        let quantity = &self.wanted.quantity;
+        let is_zero_setting = candidate.value.value == 0.0
+            && candidate.column.kind == Kind::Text
+            && candidate.column.unit == quantity.unit
+            && (candidate.is_cited || (candidate.own_words != 0 && quantity.unit != Unit::PLAIN));
+        candidate.doubt == Doubt::None
+            && (is_zero_setting || (self.wanted.has_several_digits() && candidate.is_displayed()))
+    }
+
     /// Whether the text says that something fell to 0, and its only evidence is one series that
     /// ends at exactly 0 and stays there. A series has one final level, so that is not chance.
     fn is_fall_to_zero(&self, candidate: &Candidate<'_>) -> bool {
@@ -244,68 +255,21 @@ impl<'a> Search<'a> {
             0.0..magnitude * (1.0 + CONVERSION_ERROR)
         };
         let distance = |value: f64| (value.abs() - magnitude).abs();
-        let lowest_rank = |value| (Doubt::None, Reverse(i32::MAX), distance(value));
-        self.find_best(&side, lowest_rank, |candidate| {
-            Some((candidate.doubt, Reverse(candidate.relevance), distance(candidate.converted())))
-        })
-    }
-
-    /// The value that the author most likely meant: one with the stated time and role, or else the
-    /// closest. A value that has the same digits at another power of ten counts as very close.
-    fn find_nearest(&self) -> Option<Origin> {
-        let distance = |value: f64| measure_distance(self.wanted, value.abs());
-        let lowest_rank = |value| (Doubt::None, !self.wanted.is_timed, distance(value));
-        let nearest = self.find_best(&(0.0..f64::INFINITY), lowest_rank, |candidate| {
-            if candidate.statistic.is_some_and(|statistic| !statistic.has_role(self.wanted)) {
-                return None;
-            }
-            if candidate.reinterprets_unit(self.wanted) || candidate.may_be_typed_in_sql() {
-                return None;
-            }
-            let is_at_stated_time = self.wanted.is_timed && candidate.is_at_own_time;
-            Some((candidate.doubt, !is_at_stated_time, distance(candidate.converted())))
-        });
-        nearest.map(|candidate| candidate.to_origin(self.wanted))
-    }
-
-    /// Of the results in `range` that the sentence may be about, the one with the lowest `rank`.
-    /// `lowest_rank` is the best that a value could get, which spares rating most of them.
-    fn find_best<Rank: PartialOrd>(
-        &self,
-        range: &std::ops::Range<f64>,
-        lowest_rank: impl Fn(f64) -> Rank,
-        rank: impl Fn(&Candidate<'_>) -> Option<Rank>,
-    ) -> Option<Candidate<'a>> {
-        let mut best: Option<(Rank, Candidate<'a>)> = None;
+        let rank = |candidate: &Candidate<'_>| {
+            (candidate.doubt, Reverse(candidate.relevance), distance(candidate.converted()))
+        };
+        let mut best: Option<Candidate<'a>> = None;
         for scope in &self.scopes {
-            scope.visit_unrated(None, range, &mut |value, rate| {
-                if best.as_ref().is_some_and(|(best, _)| lowest_rank(value) >= *best) {
-                    return;
-                }
-                let candidate = rate();
+            scope.visit(&side, &mut |candidate| {
                 if candidate.column.kind.is_result()
                     && !candidate.is_unrelated
                     && candidate.doubt != Doubt::Contradicted
-                    && let Some(rank) = rank(&candidate)
-                    && best.as_ref().is_none_or(|(best, _)| rank < *best)
+                    && best.is_none_or(|best| rank(&candidate) < rank(&best))
                 {
-                    best = Some((rank, candidate));
+                    best = Some(candidate);
                 }
             });
         }
-        best.map(|(_, candidate)| candidate)
+        best
     }
-}
-
-/// The larger of a value and the measurement divided by the smaller, minus one.
-fn measure_distance(wanted: &Measurement, value: f64) -> f64 {
-    // A single digit would be a slip of too many values.
-    if wanted.count_significant_digits() >= 2
-        && SLIPS.iter().any(|slip| wanted.matches(value * slip))
-    {
-        return DISTANCE_OF_SLIP;
-    }
-    let magnitude = wanted.quantity.magnitude;
-    let smaller = value.min(magnitude);
-    if smaller == 0.0 { DISTANCE_FROM_ZERO + value } else { value.max(magnitude) / smaller - 1.0 }
 }

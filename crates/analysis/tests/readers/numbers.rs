@@ -1,6 +1,7 @@
 //! Checked numbers.
 
 mod claims;
+mod contradictions;
 mod large;
 mod meaning;
 mod misquotes;
@@ -146,7 +147,7 @@ fn the_series_and_time_that_the_sentence_names_are_preferred() {
 #[test]
 fn a_sample_far_from_the_stated_time_is_not_a_match() {
     let cited = cite([index_series("queue", &[41.0, 12.0, 13.0, 14.0, 15.0], &[])]);
-    let status = check("The queue held 41 requests at 12:04.", &cited).remove(0).status;
+    let status = check("The queue held 41 at 12:04.", &cited).remove(0).status;
     assert!(matches!(status, NumberStatus::NotFound { nearest: Some(it), .. } if it.value == 15.0));
     assert_eq!(origin_of("It held 41 at 12:01.", &cited), None);
     for text in ["It held 41 at 12:00.", "It held 41 at 14:04.", "It fell from 41 to 15 at 12:04."]
@@ -156,7 +157,7 @@ fn a_sample_far_from_the_stated_time_is_not_a_match() {
 }
 
 #[test]
-fn a_wrong_number_gets_the_likely_value_and_other_evidence() {
+fn an_untraced_number_gets_other_evidence_and_no_nearest_value() {
     let cited = cite([index_series("wait_seconds", &[0.181, 1.5, 2.4], &[])]);
     let mut check = Check::new("The wait was 1.81 s.", &cited);
     check.search_elsewhere(&[index_file(EvidenceId(2), b"started\nwaited 1810 ms\n")]);
@@ -164,7 +165,7 @@ fn a_wrong_number_gets_the_likely_value_and_other_evidence() {
     else {
         panic!("1.81 s is not in the series");
     };
-    assert_eq!(nearest.unwrap().as_written, "0.181 s");
+    assert_eq!(nearest, None);
     assert_eq!((elsewhere[0].evidence, elsewhere[0].line), (EvidenceId(2), Some(2)));
 }
 

@@ -19,7 +19,7 @@ pub(crate) struct Measurement {
     text: String,
     /// `found`, `computed` or `not_found`.
     status: &'static str,
-    /// For `not_found`: `absent` (probably wrong), `reported` (only in text that an agent typed),
+    /// For `not_found`: `absent` (wrong if it has `nearest`), `reported` (only an agent typed it),
     /// `ambiguous` or `unsearched`.
     reason: Option<&'static str>,
     /// What an ambiguous or reported number may stand for.
@@ -37,7 +37,7 @@ pub(crate) struct Measurement {
     arithmetic: Option<String>,
     /// The evidence that has the operands.
     inputs: Option<Vec<String>>,
-    /// The closest value in the cited evidence.
+    /// What the cited evidence has instead.
     nearest: Option<EvidenceValue>,
     /// Evidence that has the number but is not cited.
     elsewhere: Option<Vec<EvidenceValue>>,
@@ -79,23 +79,30 @@ impl CheckedReceipt {
     }
 }
 
-/// One warning for the absent numbers of a reply, and one for the reported ones.
+/// One line each for the contradicted, the untraced and the reported numbers of a reply.
 pub(super) fn list_warnings(numbers: Option<&[Measurement]>) -> Vec<String> {
-    let list = |reason: Reason, describe: fn(&Measurement) -> String| {
+    let list = |reason: Reason, describe: fn(&Measurement) -> Option<String>| {
         let all = numbers.unwrap_or_default().iter();
         let chosen = all.filter(|number| number.reason == Some(reason.name()));
-        chosen.map(describe).collect::<Vec<_>>().join("; ")
+        chosen.filter_map(describe).collect::<Vec<_>>().join("; ")
     };
-    let absent = list(Reason::Absent, |number| match &number.nearest {
-        Some(nearest) => format!("{} (nearest: {})", number.text, nearest.text),
-        None => number.text.clone(),
+    let contradicted = list(Reason::Absent, |number| {
+        Some(format!("{} (nearest: {})", number.text, number.nearest.as_ref()?.text))
     });
-    let reported = list(Reason::Reported, |number| number.text.clone());
+    let untraced =
+        list(Reason::Absent, |number| number.nearest.is_none().then(|| number.text.clone()));
+    let reported = list(Reason::Reported, |number| Some(number.text.clone()));
     let mut warnings = Vec::new();
-    if !absent.is_empty() {
+    if !contradicted.is_empty() {
         warnings.push(format!(
-            "Not in the cited evidence: {absent}. Correct the text, or cite evidence or a \
-             calculation that has the number."
+            "Differs from the cited evidence: {contradicted}. Correct the text, or cite evidence \
+             that has the number."
+        ));
+    }
+    if !untraced.is_empty() {
+        warnings.push(format!(
+            "Not traced to the cited evidence: {untraced}. It may be right. To confirm it, cite \
+             evidence or a calculation that has it."
         ));
     }
     if !reported.is_empty() {

@@ -21,7 +21,7 @@ use std::ops::Range;
 /// How far the words and times that describe a number reach within its sentence, in bytes.
 const CONTEXT_BYTES: usize = 200;
 /// Two numbers with only one of these between them share a unit.
-const RANGE_WORDS: [&str; 8] = ["-", "–", "to", "and", "or", "->", "→", "/"];
+const RANGE_WORDS: [&str; 9] = ["-", "–", "to", "and", "of", "or", "->", "→", "/"];
 /// A time after one of these says when something was.
 const TIME_MARKS: [&str; 5] = ["at ", "At ", "around ", "Around ", "("];
 /// The relative error that converting a unit in floating point may cause.
@@ -206,9 +206,8 @@ fn share_units(sentence: &str, quantities: &mut [Quantity]) {
     for quantity in quantities.iter_mut().rev() {
         if let Some(next) = next
             && quantity.unit == Unit::PLAIN
-            && sentence
-                .get(quantity.end..next.start)
-                .is_some_and(|gap| RANGE_WORDS.contains(&gap.trim()))
+            && let Some(gap) = sentence.get(quantity.end..next.start).map(str::trim)
+            && RANGE_WORDS.contains(&gap)
         {
             quantity.unit = next.unit;
             // The multiple is shared if that puts the numbers in order: in `1.6 to 1.85 million` and
@@ -218,7 +217,7 @@ fn share_units(sentence: &str, quantities: &mut [Quantity]) {
             } else {
                 quantity.magnitude * next.multiple <= next.magnitude
             };
-            if quantity.multiple == 1.0 && shares_multiple {
+            if quantity.multiple == 1.0 && shares_multiple && gap != "of" {
                 *quantity = quantity.multiply(next.multiple);
             }
         }

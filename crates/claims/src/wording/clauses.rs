@@ -29,9 +29,13 @@ pub(crate) fn is_one_clause(text: &str) -> bool {
     !CLAUSE_BREAKS.iter().any(|mark| text.contains(mark))
 }
 
-/// Between two numbers, the words after the last break belong to the second.
+/// Between two numbers, the words after the last break belong to the second. Both numbers of
+/// `web-1 rose from 12 to 95` have the same words.
 pub(super) fn find_own_start(before: &str) -> &str {
-    before.rsplit_once(PLACEHOLDER).map_or(before, |(_, gap)| cut_last_clause(gap))
+    let lead =
+        before.strip_suffix(" to ").map_or(before, |lead| lead.trim_end_matches(PLACEHOLDER));
+    let own = lead.rsplit_once(PLACEHOLDER).map_or(lead, |(_, gap)| cut_last_clause(gap));
+    before.get(lead.len() - own.len()..).unwrap_or(own)
 }
 
 /// Between two numbers, the words before the first break belong to the first.

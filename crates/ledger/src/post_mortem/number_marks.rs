@@ -14,7 +14,7 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 impl NumberPoints {
-    /// Returns `state` with a remark after each absent or reported number. It is only for building
+    /// Returns `state` with a remark after each contradicted or reported number. It is only for building
     /// documents.
     pub fn mark<'a>(&self, state: &'a State) -> Cow<'a, State> {
         let mut marked = Cow::Borrowed(state);

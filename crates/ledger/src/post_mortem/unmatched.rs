@@ -14,7 +14,7 @@ pub struct NumberPoints {
     /// The numbers that only evidence from an agent has.
     #[serde(default)]
     pub reported: Vec<UnmatchedNumbers>,
-    /// Each occurrence of an unmatched or reported number. Those of one text are adjacent.
+    /// Each occurrence of a contradicted or reported number. Those of one text are adjacent.
     #[serde(default)]
     pub marks: Vec<NumberMark>,
 }
@@ -42,7 +42,7 @@ impl NumberMark {
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Doubt {
-    /// The cited evidence does not have the number.
+    /// The cited evidence has another value instead of the number.
     Absent,
     /// Only text that an agent typed has it.
     Reported,
@@ -51,7 +51,7 @@ pub enum Doubt {
 impl Doubt {
     pub(crate) fn label(self) -> &'static str {
         match self {
-            Self::Absent => "not in the cited evidence",
+            Self::Absent => "differs from the cited evidence",
             Self::Reported => "reported, not verified",
         }
     }
@@ -89,7 +89,7 @@ pub struct UnmatchedNumbers {
 impl UnmatchedNumbers {
     pub fn message(&self) -> String {
         let (place, numbers) = (self.place.label(), self.numbers.join("; "));
-        format!("{place} has numbers that are not in its evidence: {numbers}")
+        format!("{place} has numbers that its evidence does not confirm: {numbers}")
     }
 
     /// The item that contains the text, if it is not a section.

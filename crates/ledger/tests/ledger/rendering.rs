@@ -111,10 +111,11 @@ fn cited_evidence_is_a_number_without_parentheses() {
 #[test]
 fn a_doubtful_number_is_tagged_where_it_stands() {
     let html =
-        Sample::with_text("About 300 KB **(not in the cited evidence)** stays **(all)**").html();
+        Sample::with_text("About 300 KB **(differs from the cited evidence)** stays **(all)**")
+            .html();
     assert_contains(
         &html,
-        "About <u>300 KB</u> <span class=\"tag tag-doubt\">Not in the cited evidence</span> stays \
+        "About <u>300 KB</u> <span class=\"tag tag-doubt\">Differs from the cited evidence</span> stays \
          <b>(all)</b>",
     );
 }

@@ -118,8 +118,8 @@ fn only_the_doubtful_occurrence_of_a_number_is_marked() {
     let text = "Über 9 hosts, 9 failed: 3-fold.";
     assert_eq!(
         mark(text, text, &[(15, "9"), (25, "3")]),
-        "Über 9 hosts, 9 **(not in the cited evidence)** failed: \
-         3-fold **(not in the cited evidence)**."
+        "Über 9 hosts, 9 **(differs from the cited evidence)** failed: \
+         3-fold **(differs from the cited evidence)**."
     );
 }
 
@@ -167,7 +167,7 @@ fn mark_impact(text: &str) -> String {
 fn a_paragraph_says_once_that_its_numbers_are_not_verified() {
     assert_eq!(
         mark_impact("Lost 11, 22 and 33 (E-1)."),
-        "Lost 11, 22 and 33 **(not in the cited evidence)** (E-1) (not verified)."
+        "Lost 11, 22 and 33 **(differs from the cited evidence)** (E-1) (not verified)."
     );
     assert_eq!(
         mark_impact("Lost 11 and 22."),

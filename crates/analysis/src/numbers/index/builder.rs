@@ -41,6 +41,8 @@ pub(super) struct Builder {
     pub names: NamesBuilder,
     /// The time that the evidence covers.
     pub covered: Option<Window>,
+    /// See [`Index::has_open_total`].
+    pub has_open_total: bool,
     /// These are left out of text without a time.
     pub echoes: Echoes,
     /// See [`Index::expressions`].
@@ -59,6 +61,7 @@ impl Builder {
         Self {
             names: NamesBuilder::new(),
             covered: None,
+            has_open_total: false,
             echoes: Echoes::default(),
             expressions: HashMap::new(),
             columns: Vec::new(),
@@ -182,6 +185,7 @@ impl Builder {
             evidence,
             is_complete: !self.is_full,
             covered: self.covered,
+            has_open_total: self.has_open_total,
             step_secs: 0,
             query,
             expressions: self.expressions,

@@ -158,6 +158,7 @@ impl Builder {
     }
 
     pub(super) fn add_total(&mut self, total: Total) {
+        self.has_open_total |= matches!(total, Total::AtLeast(_));
         if let Total::Exact(count) | Total::AtLeast(count) = total {
             self.add_fact(Kind::Total, "Number of matches", Unit::COUNT, count as f64);
         }

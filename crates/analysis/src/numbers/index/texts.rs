@@ -5,7 +5,7 @@
 //! `node 3 sent 48 requests wait_ms=12 pid=977` adds 48 without a name, and 12 ms under `wait_ms`.
 
 use super::builder::{Builder, Field};
-use super::{Index, Kind, NameId, Value};
+use super::{Index, Kind, NameId, Value, join};
 use crate::calculation::Sheet;
 use crate::input::{Input, Line};
 use crate::numbers::subject::Subject;
@@ -57,6 +57,7 @@ impl Builder {
     /// Reads until the file ends or the index is full.
     fn add_file_lines(&mut self, input: &mut Input<'_>) -> io::Result<()> {
         let mut listed_number = None;
+        let mut header: Vec<String> = Vec::new();
         while !self.is_full() {
             let add_line = |line: &Line<'_>| {
                 let text = strip_line_number(line.text, &mut listed_number);
@@ -64,7 +65,14 @@ impl Builder {
                 if let Some(at) = at {
                     self.cover(at);
                 }
-                self.add_text(text, Value { at, line: line.number, ..Value::default() });
+                let place = Value { at, line: line.number, ..Value::default() };
+                if is_header(text) {
+                    header = split_cells(text).map(str::to_owned).collect();
+                } else if !header.is_empty() && split_cells(text).count() == header.len() {
+                    self.add_aligned_row(&header, text, place);
+                } else {
+                    self.add_text(text, place);
+                }
                 Ok(())
             };
             if !input.read_chunk(add_line)? {
@@ -72,6 +80,22 @@ impl Builder {
             }
         }
         Ok(())
+    }
+
+    /// Adds a row of a table that is aligned with spaces. The cells that are no numbers name it.
+    fn add_aligned_row(&mut self, header: &[String], text: &str, place: Value) {
+        let keys = split_cells(text).filter(|cell| !cell.starts_with(char::is_numeric));
+        let place = Value { row: self.names.add(&join(keys)), ..place };
+        for (name, cell) in header.iter().zip(split_cells(text)) {
+            let field = self.add_field(name);
+            match field.zip(list_quantities(cell).next().filter(|first| first.start == 0)) {
+                Some((field, quantity)) => {
+                    self.add_quantity(Kind::Cells, field, &read_under(name, quantity), place);
+                    self.add_text(cell.get(quantity.end..).unwrap_or_default(), place);
+                }
+                None => self.add_value(Kind::Cells, field, cell, place),
+            }
+        }
     }
 
     /// Adds the summary, tables and charts that the file's reader made.
@@ -111,7 +135,12 @@ impl Builder {
             if place.row == NameId::EMPTY {
                 place.row = self.names.add_line(text, Subject::find_labels(text));
             }
-            self.add_quantity(Kind::Text, field, &quantity, place);
+            self.add_quantity(
+                Kind::Text,
+                field,
+                &read_under(name.unwrap_or_default(), quantity),
+                place,
+            );
         }
     }
 
@@ -153,6 +182,26 @@ impl Builder {
             }
         }
     }
+}
+
+fn split_cells(line: &str) -> impl Iterator<Item = &str> {
+    line.split("  ").map(str::trim).filter(|cell| !cell.is_empty())
+}
+
+/// Whether it has several names in capitals, as `kubectl` and `docker` print them.
+fn is_header(line: &str) -> bool {
+    let is_name = |cell: &str| {
+        cell.bytes().take(2).all(|byte| byte.is_ascii_uppercase())
+            && !cell.contains(char::is_numeric)
+    };
+    is_name(line.trim_start()) && split_cells(line).all(is_name) && split_cells(line).count() > 1
+}
+
+/// Under the name `cpu`, `340m` are thousandths of a core instead of minutes.
+fn read_under(name: &str, quantity: Quantity) -> Quantity {
+    let is_cpu =
+        quantity.unit.symbol == " min" && Unit::of_name(&format!("{name} m")) == Unit::MILLICORE;
+    if is_cpu { Quantity { unit: Unit::MILLICORE, ..quantity } } else { quantity }
 }
 
 /// Whether a number is probably a timestamp in milliseconds or finer. One in seconds could as well

@@ -3,10 +3,10 @@
 use super::statistics::Statistic;
 use crate::calculation::Provenance;
 use crate::numbers::Verdict;
-use crate::numbers::index::{Column, Index, Kind, Value, join};
+use crate::numbers::index::{Column, Index, Kind, Value, WordMask, join};
 use crate::numbers::pin::split_name;
 use api::numbers::{NumberStatus, Offer, Origin};
-use claims::measurement::Measurement;
+use claims::measurement::{Measurement, extract};
 use claims::unit::Dimension;
 use evidence::display::format_rounded;
 
@@ -36,12 +36,12 @@ pub(super) struct Candidate<'a> {
     pub doubt: Doubt,
     /// Whether the text cites its line or series.
     pub is_cited: bool,
-    /// Whether the sentence has a word of its name, line or query.
-    pub is_named: bool,
+    /// The words of the number's clause that its name, line or query has.
+    pub own_words: WordMask,
     /// Whether the sentence names another series or row instead.
     pub is_other_named: bool,
     /// Whether its series, row or column fits the sentence worse than another, or nothing suggests
-    /// its unit. It is then never offered as the nearest value.
+    /// its unit.
     pub is_unrelated: bool,
     /// Whether it is at the time that belongs to the measurement.
     pub is_at_own_time: bool,
@@ -63,12 +63,23 @@ impl Candidate<'_> {
             && (self.column.kind == Kind::Parameter || self.find_provenance() != Provenance::Read)
     }
 
-    /// Whether a stored unit such as MB was taken for MiB. That may excuse a number, but would
-    /// misquote the evidence.
-    pub fn reinterprets_unit(&self, wanted: &Measurement) -> bool {
-        let stored = self.column.unit;
-        stored.to_binary().is_some()
-            && stored.factor_to(wanted.quantity.unit).is_some_and(|factor| factor != self.factor)
+    /// Whether Inquest's summary of its series shows it: in the headline, or as the highest or the
+    /// lowest of all samples.
+    pub fn is_displayed(&self) -> bool {
+        if self.column.kind != Kind::Samples || self.statistic.is_some() {
+            return false;
+        }
+        let value = self.value.value.abs();
+        let series = || self.index.columns.iter().filter(|column| column.kind == Kind::Samples);
+        let mut shown =
+            self.index.drafts.iter().flat_map(|draft| extract(&draft.text, &[]).measurements);
+        series().all(|other| other.highest <= value)
+            || series().all(|other| other.lowest >= value)
+            || shown.any(|number| {
+                number.matches(
+                    value * self.column.unit.factor_to(number.quantity.unit).unwrap_or(1.0),
+                )
+            })
     }
 
     /// Whether both are the same statistic of the same series, or of the same cell or line.

@@ -53,7 +53,7 @@ impl Conversion {
         let dimension = wanted.quantity.unit.dimension;
         let is_stated = dimension == column.unit.dimension
             || column.unit == Unit::RATIO
-            || column.unit == Unit::COUNT;
+            || column.unit.dimension == Dimension::Count;
         let is_guess = dimension != Dimension::Plain && !is_stated && !counts_repetitions(wanted);
         // After `/ 1024`, nothing says whether a size is in KiB or MiB.
         let is_scale_lost =
@@ -75,8 +75,19 @@ fn list_factors(scope: &Scope<'_>, column: &Column, is_rescaled: impl Fn() -> bo
     };
     let is_per_step =
         (f64::from(scope.index.step_secs) * unit.scale - 1.0).abs() < CONVERSION_ERROR;
+    let may_be_dotted = wanted.wording.is_count
+        && wanted.wording.role.is_none()
+        && wanted.text.split_once('.').is_some_and(|(whole, rest)| whole != "0" && rest.len() == 3)
+        && wanted.quantity.multiple == 1.0;
     match (unit.dimension, stored.dimension) {
         (Plain, Time | Size | Percentage | Factor) if wanted.wording.is_count => Vec::new(),
+        (Plain, _) if stored == Unit::MILLICORE && wanted.wording.word_after != "millicores" => {
+            vec![stored.scale]
+        }
+        // A sentence's `340m` is read as minutes.
+        (Time, _) if stored == Unit::MILLICORE && wanted.text.ends_with('m') => vec![1.0],
+        // Whole things have no fraction, so the dot in `214.380 tickets` parts the thousands.
+        (Plain, _) if column.is_whole && may_be_dotted => vec![1e-3],
         (Plain, _) => vec![1.0],
         // The count in a bucket of one minute is a rate per minute.
         (Rate, Count) if is_per_step => vec![1.0],

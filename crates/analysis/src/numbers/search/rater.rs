@@ -176,7 +176,7 @@ impl<'s, 'a> Rater<'s, 'a> {
                 + weight::CITED * i32::from(is_cited),
             doubt,
             is_cited,
-            is_named: shared_words & scope.own_words != 0,
+            own_words: shared_words & scope.own_words,
             is_other_named: (row.is_other_named || row.is_about_other) && !is_cited,
             is_unrelated: is_unrelated && !is_cited,
             is_at_own_time: false,
@@ -192,8 +192,14 @@ impl<'s, 'a> Rater<'s, 'a> {
         }
         let is_other_named = self.is_other_named(name, mask);
         let is_about_other = self.scope.is_about_other(name, self.column.name);
-        let is_suspect = is_about_other || (is_other_named && self.column.kind != Kind::Text);
+        let is_suspect = is_about_other
+            || match self.column.kind {
+                Kind::Samples => true,
+                Kind::Cells => is_other_named || name != NameId::EMPTY,
+                _ => false,
+            };
         let is_ruled_out = is_suspect && self.is_ruled_out(name);
+        let is_other_named = is_other_named || (is_ruled_out && !is_about_other);
         let rated = RatedRow { name, mask, is_other_named, is_about_other, is_ruled_out };
         self.last_row.set(Some(rated));
         rated
@@ -210,8 +216,23 @@ impl<'s, 'a> Rater<'s, 'a> {
             _ => has_more(*sibling, of_row),
         };
         self.is_other_column_named
+            || self.is_total_of_named_row()
             || (self.column.kind != Kind::Text && self.is_renumbered(row))
             || self.siblings.iter().any(fits_better)
+    }
+
+    /// Whether it is the total of a table, and the sentence is about one of the rows.
+    fn is_total_of_named_row(&self) -> bool {
+        let Self { scope, column, .. } = self;
+        let counts = scope
+            .index
+            .columns
+            .iter()
+            .filter(|other| other.kind == Kind::Cells && other.values.len() > 1);
+        let rows = counts.flat_map(|other| &other.values).map(|cell| cell.row);
+        column.kind == Kind::Total
+            && scope.wanted.wording.word_before != "of"
+            && scope.spelling().rules_out(NameId::EMPTY, &scope.spelling().list_masks(rows))
     }
 
     /// Whether the sentence says `db-3` or `p95`, and the value is of `db-1` or `p99`. The query
@@ -290,7 +311,7 @@ impl<'s, 'a> Rater<'s, 'a> {
             Kind::Samples if wording.is_change() => Doubt::Unproven,
             _ if candidate.is_cited || candidate.is_at_own_time => Doubt::None,
             Kind::Size if self.scope.own_mask(self.column.name) == 0 => Doubt::Uncited,
-            _ if is_digit && !candidate.is_named => Doubt::Uncited,
+            _ if is_digit && candidate.own_words == 0 => Doubt::Uncited,
             _ => Doubt::None,
         }
     }

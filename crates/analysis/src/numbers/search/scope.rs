@@ -167,6 +167,13 @@ impl<'a> Scope<'a> {
         self.mentions.iter().any(|mention| is_other(mention.subject.kind))
     }
 
+    /// Whether a word is a part of the name of a service, broker or host that the sentence names.
+    pub fn is_subject(&self, word: &str) -> bool {
+        self.mentions.iter().any(|Mention { subject, .. }| {
+            format!("{}{}", subject.kind, subject.name.replace('-', "")).contains(word)
+        })
+    }
+
     pub fn list_series(&self) -> impl Iterator<Item = &'a Column> + use<'a> {
         self.index.columns.iter().filter(|column| column.kind == Kind::Samples)
     }

@@ -84,14 +84,6 @@ fn a_fall_to_zero_is_confirmed_by_the_final_level_of_the_only_series() {
 }
 
 #[test]
-fn a_misplaced_point_is_nearer_than_a_similar_value() {
-    let wanted = measure("950 ms");
-    for (value, expected) in [(95.0, 0.01), (760.0, 0.25), (1_900.0, 1.0), (0.0, 1e9)] {
-        assert_eq!(measure_distance(&wanted, value), expected, "{value}");
-    }
-}
-
-#[test]
 fn a_multiple_is_plausible_within_a_tenth_of_the_ratio_of_two_levels() {
     // The usual level is 2 and the peak is 180. Other levels give 89, or less than 1.1.
     let index = || index_series("errors", &[("web-a", &[2.0, 2.0, 2.0, 70.0, 180.0, 178.0])]);

@@ -5,6 +5,7 @@ use super::rates::{DERIVED, QUOTED, Rates, find_outcome};
 use super::{cite, index_file, index_response};
 use crate::load_text;
 use analysis::numbers::{Check, Cited};
+use api::numbers::NumberStatus;
 use evidence::query::{Ask, Query};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
@@ -53,7 +54,7 @@ impl Recording {
         let mut values = words.filter_map(|word| word.parse::<f64>().ok());
         let rounds_to_it =
             |value: f64| SCALES.iter().any(|scale| (value * scale - wanted).abs() <= tolerance);
-        if values.any(rounds_to_it) { "confirmed" } else { "absent" }
+        if values.any(rounds_to_it) { "confirmed" } else { "accused" }
     }
 }
 
@@ -81,9 +82,13 @@ fn score(set: &str) -> Rates {
             let is_expected = matches!(
                 (kind, outcome),
                 (QUOTED, "confirmed") | (DERIVED, "confirmed" | "ambiguous")
-            ) || (truth, outcome) == (WRONG, "absent");
+            ) || (truth, outcome) == (WRONG, "accused");
             if !is_expected {
-                println!("{kind}, {outcome}: {text} [{}]", describe_match(&text, start, &cited));
+                println!(
+                    "{}: {kind}, {outcome}: {text} [{}]",
+                    row[0],
+                    describe_match(&text, start, &cited)
+                );
             }
         }
     }
@@ -96,25 +101,29 @@ fn score(set: &str) -> Rates {
 fn describe_match(text: &str, start: usize, cited: &Cited) -> String {
     let numbers = Check::new(text, cited).into_traced();
     let traced = numbers.iter().find(|traced| traced.number.offset == start);
-    let offer = traced.and_then(|traced| traced.candidates.first());
-    offer.map_or_else(String::new, |offer| {
-        format!("{} of {:.70}", offer.origin.as_written, offer.origin.series)
-    })
+    match traced.map(|traced| &traced.number.status) {
+        Some(
+            NumberStatus::Found { origin } | NumberStatus::NotFound { nearest: Some(origin), .. },
+        ) => {
+            format!("{} of {:.70}", origin.as_written, origin.series)
+        }
+        _ => String::new(),
+    }
 }
 
-#[track_caller]
-fn assert_targets(rates: &Rates) {
-    assert!(rates.share(&[WRONG], "absent") >= 0.75);
+/// `INQUEST_CLAIMS` names another set to score instead.
+#[test]
+#[expect(clippy::disallowed_methods, reason = "a new set is scored without another build")]
+fn misquotes_are_accused_and_true_numbers_are_not() {
+    let sets =
+        std::env::var("INQUEST_CLAIMS").unwrap_or_else(|_| "development,held-out".to_owned());
+    let mut rates = Rates::default();
+    sets.split(',').for_each(|set| rates.add(score(set)));
+    println!("Inquest, on {sets}:");
+    rates.print();
+    assert!(rates.share(&[TRUE], "accused") <= 0.01);
     assert!(rates.share(&[WRONG], "confirmed") <= 0.03);
-    assert!(rates.share(&[TRUE], "absent") <= 0.03);
-}
-
-#[test]
-fn misquotes_get_a_warning_and_true_numbers_do_not() {
-    assert_targets(&score("development"));
-}
-
-#[test]
-fn the_targets_hold_on_sentences_that_were_set_aside() {
-    assert_targets(&score("held-out"));
+    assert!(rates.share(&[WRONG], "accused") >= 0.6);
+    assert!(rates.share_unmatched(&[WRONG]) >= 0.75);
+    assert!(rates.share_unmatched(&[TRUE]) <= 0.03);
 }

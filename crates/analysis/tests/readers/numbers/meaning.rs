@@ -13,7 +13,7 @@ pub fn cite_text(text: impl AsRef<[u8]>) -> Cited {
     cite([index_file(EvidenceId(1), text.as_ref())])
 }
 
-fn cite_input(name: &str) -> Cited {
+pub fn cite_input(name: &str) -> Cited {
     cite_text(load(&format!("inputs/numbers-{name}.csv")))
 }
 

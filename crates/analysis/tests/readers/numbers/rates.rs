@@ -14,7 +14,7 @@ pub const SLIP: &str = "wrong last digit";
 #[derive(Default)]
 pub struct Rates(BTreeMap<String, BTreeMap<&'static str, u32>>);
 
-/// `confirmed`, `skipped`, or the reason why the number at `place` is not found.
+/// `confirmed`, `accused`, `skipped`, or the reason why the number at `place` is not found.
 pub fn find_outcome(text: &str, place: &Range<usize>, cited: &Cited) -> &'static str {
     let numbers = Check::new(text, cited).into_traced();
     for traced in numbers.iter().filter(|traced| traced.reason == Some(Reason::Ambiguous)) {
@@ -24,6 +24,7 @@ pub fn find_outcome(text: &str, place: &Range<usize>, cited: &Cited) -> &'static
         it.number.offset < place.end && place.start < it.number.offset + it.number.text.len()
     });
     at_place.map_or("skipped", |it| match (&it.number.status, it.reason) {
+        _ if it.is_contradicted() => "accused",
         (NumberStatus::NotFound { .. }, reason) => reason.expect("a reason").name(),
         _ => "confirmed",
     })
@@ -92,6 +93,12 @@ impl Rates {
         self.print();
         assert!(self.share(&[WRONG], "confirmed") <= 0.03);
         assert!(self.share(&[QUOTED], "confirmed") >= 0.75);
-        assert!(self.share(&[QUOTED, DERIVED], "absent") <= 0.05);
+        assert!(self.share(&[QUOTED, DERIVED], "accused") <= 0.01);
+        assert!(self.share_unmatched(&[QUOTED, DERIVED]) <= 0.05);
+    }
+
+    /// The share that becomes an open point: accused, or merely absent.
+    pub fn share_unmatched(&self, groups: &[&str]) -> f64 {
+        self.share(groups, "accused") + self.share(groups, "absent")
     }
 }

@@ -86,5 +86,5 @@ fn the_rates_on_the_agent_records_meet_their_targets() {
     rates.assert_targets();
     assert!(rates.share(&["not-a-measurement"], "skipped") >= 0.97);
     // Calling everything ambiguous would also meet the other targets.
-    assert!(rates.share(&[WRONG], "absent") >= 0.6);
+    assert!(rates.share_unmatched(&[WRONG]) >= 0.6);
 }

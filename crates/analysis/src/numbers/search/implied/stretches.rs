@@ -9,7 +9,6 @@ use crate::numbers::search::scope::Scope;
 use api::numbers::Origin;
 use claims::measurement::Measurement;
 use claims::unit::Dimension;
-use claims::wording::Wording;
 
 /// Shorter times after `for` or `in` are usually latencies, which the evidence should have.
 const MIN_STRETCH_SECS: f64 = 10.0;
@@ -26,10 +25,8 @@ pub(super) fn find(scope: &Scope<'_>) -> Option<Origin> {
     }
     let secs = quantity.magnitude * quantity.unit.scale;
     // With a stated period, the length must follow from its two times instead.
-    let is_length = is_worded_as_length(wording)
-        && !is_latency(scope)
-        && period.is_none()
-        && secs >= MIN_STRETCH_SECS;
+    let is_length =
+        wording.is_length() && !is_latency(scope) && period.is_none() && secs >= MIN_STRETCH_SECS;
     let shortest = f64::from(scope.index.step_secs) / 2.0;
     let longest = scope.index.covered?.secs() as f64;
     if !(wording.is_time_apart || is_length) || !(shortest..=longest).contains(&secs) {
@@ -37,15 +34,6 @@ pub(super) fn find(scope: &Scope<'_>) -> Option<Origin> {
     }
     let how = "The time that the evidence covers, of which this may be a part".to_owned();
     Some(describe_value(wanted, scope.index.evidence, how, longest / quantity.unit.scale))
-}
-
-/// As in `for 4 min` and `a 4 min outage`.
-fn is_worded_as_length(wording: &Wording) -> bool {
-    matches!(
-        &*wording.word_before,
-        "after" | "by" | "for" | "in" | "last" | "lasted" | "over" | "past" | "within"
-    ) || (wording.word_before == "about" && wording.mentions(&["last", "within"]))
-        || matches!(&*wording.word_after, "outage" | "window" | "gap")
 }
 
 /// As in `answered in 45 s`, if the evidence measures durations and so should have this one.
