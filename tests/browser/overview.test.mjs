@@ -147,6 +147,7 @@ test("written steps show their proof on the overview, however many charts are pi
   await page.getByRole("link", { name: "Write steps" }).click();
   const editor = dialog(page, "Steps of H-1");
   const rows = editor.getByRole("group", { name: /^Step \d/ });
+  await rows.first().waitFor();
   const last = rows.nth((await rows.count()) - 1);
   await last.getByLabel("What happened").fill("Customers retry");
   await last.getByLabel("Finding").selectOption("");

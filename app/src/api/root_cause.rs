@@ -1,4 +1,6 @@
-//! Marking a root cause together with its trigger.
+//! Marking a root cause, with the conclusion, the report's title and the trigger.
+
+#![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
 use super::codec::Text;
 use api::error::ApiError;
@@ -18,17 +20,37 @@ pub async fn list_trigger_choices(slug: Slug) -> Result<Vec<(String, String)>, A
     Ok(choices.iter().map(trigger::Choice::to_option).collect())
 }
 
-/// Like `propose-cause`. `trigger` is blank, or a value from `trigger-choices`.
+/// A blank `title` leaves the report with the incident's. `trigger` is blank, or a value from
+/// `trigger-choices`, and `trigger_at` dates a Trigger step that has no time.
+///
+/// With a `rival` and a `text` for the note, this does what `propose-cause` does, and needs no
+/// `conclusion`.
 #[server(prefix = "/rpc", endpoint = "mark-root-cause")]
 pub async fn mark_root_cause(
     slug: Slug,
     command_id: CommandId,
     hypothesis: HypothesisId,
-    rival: HypothesisId,
-    text: String,
+    #[server(default)] conclusion: String,
+    #[server(default)] title: String,
     #[server(default)] trigger: String,
+    #[server(default)] trigger_at: String,
+    #[server(default)] rival: String,
+    #[server(default)] text: String,
 ) -> Result<CommandResult, ApiError> {
-    let mark = ledger::command::Command::ProposeCause { hypothesis, rival, text };
-    let batch = self::trigger::add_trigger(mark, &slug, hypothesis, &trigger).await?;
-    super::request::execute(slug, command_id, batch).await
+    use super::request::{execute, non_blank, parse_id};
+    use ledger::{command::Command, event::Attribute};
+
+    let rival: Option<HypothesisId> = parse_id(&rival)?;
+    let mut commands =
+        Vec::from_iter(self::trigger::date_trigger(&slug, hypothesis, &trigger_at).await?);
+    if rival.is_none() || !conclusion.is_empty() || !title.is_empty() {
+        let values = vec![(Attribute::Title, title), (Attribute::Conclusion, conclusion)];
+        commands.push(Command::SetAttributes { item: Some(hypothesis.into()), values });
+    }
+    commands.extend(match rival {
+        Some(rival) => Some(Command::ProposeCause { hypothesis, rival, text }),
+        None => non_blank(text).map(|text| Command::WriteParagraph { text }),
+    });
+    let batch = self::trigger::add_trigger(commands, &slug, hypothesis, &trigger).await?;
+    execute(slug, command_id, batch).await
 }

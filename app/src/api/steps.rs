@@ -81,7 +81,7 @@ async fn draw_steps(
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct StepForm {
-    position: u8,
+    position: usize,
     role: StepRole,
     #[serde(default)]
     at: String,
@@ -101,7 +101,7 @@ pub async fn write_steps(
     hypothesis: HypothesisId,
     #[server(default)] steps: Vec<StepForm>,
 ) -> Result<CommandResult, ApiError> {
-    let mut forms: Vec<(StepForm, u8)> = steps.into_iter().zip(1..=u8::MAX).collect();
+    let mut forms: Vec<(StepForm, usize)> = steps.into_iter().zip(1..).collect();
     forms.retain(|(form, _)| !(form.text.trim().is_empty() && form.finding.is_empty()));
     // A step that was moved to an occupied position takes it, whichever way it moved.
     forms.sort_by_key(|(form, row)| (form.position, form.position.cmp(row)));

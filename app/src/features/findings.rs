@@ -1,5 +1,6 @@
 //! Findings, retractions and contradictions.
 
+pub(crate) mod answer;
 pub(crate) mod conflicts;
 pub(crate) mod contradictions;
 pub(crate) mod details;

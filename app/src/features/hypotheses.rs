@@ -1,5 +1,6 @@
 //! Hypotheses, their tests and predictions.
 
+pub(crate) mod conclusion;
 pub(crate) mod dialogs;
 pub(crate) mod list;
 pub(crate) mod matrix;

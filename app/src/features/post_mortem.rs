@@ -8,4 +8,5 @@ pub(crate) mod follow_ups;
 mod open_points;
 pub(crate) mod page;
 pub(crate) mod preview;
+mod unfinished;
 pub(crate) mod versions;

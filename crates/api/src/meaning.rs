@@ -5,12 +5,12 @@ use crate::error::ApiError;
 use evidence::time::{Micros, TimeContext};
 use ledger::command::Command;
 use ledger::event::{Attribute, Observed};
-use ledger::id::{AnyId, FindingId, HypothesisId};
+use ledger::id::{ActorId, AnyId, FindingId, HypothesisId};
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::State;
 use ledger::steps::{Step, StepRole};
 use ledger::text::{citations, skip_cited_lines};
-use ledger::view::steps::main_hypothesis;
+use ledger::view::steps::{find_own_hypothesis, main_hypothesis};
 
 /// A meaning as a client enters it. Every part may be blank.
 #[derive(Clone, Copy, Debug)]
@@ -18,13 +18,20 @@ pub struct Meaning<'a> {
     kind: &'a str,
     hypothesis: &'a str,
     at: &'a str,
+    author: Option<&'a ActorId>,
 }
 
 impl<'a> Meaning<'a> {
     /// `kind` is a [`StepRole`], `supports`, `rules_out` or `none`. `hypothesis` is the ID or text
     /// of an existing one, or the text of a new one. `at` is the time of a step.
     pub fn new(kind: &'a str, hypothesis: &'a str, at: &'a str) -> Self {
-        Self { kind, hypothesis: hypothesis.trim(), at }
+        Self { kind, hypothesis: hypothesis.trim(), at, author: None }
+    }
+
+    /// A step that names no hypothesis then joins only one of the `author`'s own.
+    #[must_use]
+    pub fn by(self, author: &'a ActorId) -> Self {
+        Self { author: Some(author), ..self }
     }
 
     /// Extends `batch` to give this meaning to `finding`, or else to the finding that the batch
@@ -55,7 +62,10 @@ impl<'a> Meaning<'a> {
             "" if test.is_some_and(|test| test.is_refuted != is_in_favour) => {
                 test.map(|test| test.hypothesis)
             }
-            "" if role.is_some() => main_hypothesis(state),
+            "" if role.is_some() => {
+                let main = main_hypothesis(state);
+                self.author.map_or(main, |author| find_own_hypothesis(state, main, author))
+            }
             "" => return Err(refuse("no hypothesis is named", "Choose one, or type a new one.")),
             name => find_hypothesis(state, name),
         };
@@ -63,7 +73,10 @@ impl<'a> Meaning<'a> {
             return Err(refuse("there is no such hypothesis", "Give its ID, such as H-1."));
         }
         let entered = if role.is_some() { times.parse_optional("at", self.at)? } else { None };
-        let at = entered.or_else(|| find_time(text, times).filter(|at| *at <= state.at));
+        // A trigger is an event. The time in any other finding may be that of a reading, not of its start.
+        let is_trigger = role == Some(StepRole::Trigger);
+        let at =
+            entered.or_else(|| find_time(text, times).filter(|at| is_trigger && *at <= state.at));
         let name = if self.hypothesis.is_empty() {
             skip_cited_lines(text.trim())
         } else {
@@ -71,7 +84,7 @@ impl<'a> Meaning<'a> {
         };
         let propose = existing.is_none().then(|| Command::NoteHunch { text: name.to_owned() });
         let mut undated = Vec::new();
-        if role == Some(StepRole::Trigger) && at.is_none() {
+        if is_trigger && at.is_none() {
             undated = list_cited_evidence(&batch, finding, text, state);
         }
         Ok(batch.and(propose, undated, move |created, cited_time| {

@@ -1,5 +1,5 @@
-//! Posts status changes, leads, the state of alerts, verdicts and retractions to a Slack-compatible
-//! webhook.
+//! Posts status changes, leads, the state of alerts, verdicts, conclusions and retractions to a
+//! Slack-compatible webhook.
 
 mod course;
 
@@ -8,8 +8,8 @@ use api::error::ApiError;
 use engine::{Change, ChangeFeed, Engine, command_line_session};
 use evidence::secrets::mask;
 use ledger::alert::{PassStatus, STEADY_SECS};
-use ledger::event::{Event, IncidentState};
-use ledger::id::LedgerId;
+use ledger::event::{Attribute, Event, IncidentState};
+use ledger::id::{AnyId, LedgerId};
 use ledger::state::State;
 use ledger::text::one_line;
 use ledger::view::chip::chip;
@@ -133,6 +133,14 @@ impl Notifier {
             && let Some(preview) = chip(&state, *claim)
         {
             news = format!("{news}: \"{}\"", preview.text);
+        }
+        if let Event::AttributeSet {
+            item: Some(AnyId::HypothesisId(id)),
+            attribute: Attribute::Conclusion,
+            ..
+        } = &change.event
+        {
+            news = format!("{news}: {}", one_line(&state.hypotheses.get(id)?.text, usize::MAX));
         }
         if let Event::IncidentClosed { .. } = change.event
             && let Some(url) = self.find_merge_url(&state).await
@@ -271,6 +279,9 @@ fn describe(event: &Event) -> Option<(String, &str)> {
         Event::IncidentClosed { why } => ("closed".to_owned(), why),
         Event::IncidentReopened { why } => ("reopened".to_owned(), why),
         Event::ClaimRetracted { claim, why, .. } => (format!("{claim} was retracted"), why),
+        Event::AttributeSet { attribute: Attribute::Conclusion, .. } => {
+            ("root cause".to_owned(), "")
+        }
         _ if PassStatus::find_end(event).is_some() => ("first pass ended".to_owned(), ""),
         // Their words come from the state.
         _ if course::concerns_alert(event) || course::find_verdict(event).is_some() => {

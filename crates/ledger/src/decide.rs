@@ -23,6 +23,7 @@ mod assignee;
 mod broad_question;
 mod check;
 mod claim;
+mod conclusion;
 mod contradiction;
 mod document;
 mod edit;

@@ -61,7 +61,9 @@ pub(crate) use meaning::{FindingLink, list_links};
 pub use meaning::{
     backing_findings, explain_ruling_out, find_flaw, linked_findings, ruling_findings,
 };
-pub use milestone::{MilestoneTime, milestone_times, missing_milestones, state_since};
+pub use milestone::{
+    MilestoneTime, may_be_mitigated, milestone_times, missing_milestones, state_since,
+};
 pub use prediction::{HitRate, already_seen, hit_rate, score_of};
 pub(crate) use relevance::{RelatedEntry, are_alike, related_entries};
 pub use relevance::{incident_start, is_change};
@@ -225,6 +227,11 @@ pub fn was_tested(state: &State, hypothesis: &Hypothesis) -> bool {
     let mut tests = hypothesis.refuters.iter().flat_map(|refuter| &refuter.looks);
     tests.any(|test| matches!(evaluate_test(state, test), TestOutcome::Seen | TestOutcome::NotSeen))
         || !ruling_findings(state, hypothesis.id).is_empty()
+}
+
+/// Whether any hypothesis other than `id` [was tested](was_tested).
+pub fn has_tested_rival(state: &State, id: HypothesisId) -> bool {
+    state.hypotheses.values().any(|other| other.id != id && was_tested(state, other))
 }
 
 /// The claims that depend on a retracted claim, directly or not, and were not reaffirmed.

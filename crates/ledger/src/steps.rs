@@ -4,9 +4,11 @@ use crate::command::Command;
 use crate::event::Attribute;
 use crate::id::{FindingId, HypothesisId};
 use crate::state::State;
+use crate::timeline::find_step_time;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
+/// The most steps that are drafted from the timeline. People may write any number.
 pub const MAX_STEPS: usize = 7;
 pub(crate) const MAX_STEP_CHARS: usize = 300;
 
@@ -78,6 +80,17 @@ impl Step {
         Self { role, at, finding, text, is_inferred: false }
     }
 
+    pub fn is_retracted(&self, state: &State) -> bool {
+        self.finding.is_some_and(|id| state.retraction_of(id).is_some())
+    }
+
+    /// Whether it is a current trigger whose time neither it nor a cited timeline entry gives.
+    pub fn is_undated_trigger(&self, state: &State) -> bool {
+        self.role == StepRole::Trigger
+            && !self.is_retracted(state)
+            && find_step_time(state, self).is_none()
+    }
+
     #[must_use]
     pub fn inferred(self, is_inferred: bool) -> Self {
         Self { is_inferred, ..self }
@@ -100,6 +113,6 @@ impl State {
     /// The written steps of a hypothesis, in order.
     pub fn steps(&self, id: HypothesisId) -> Vec<Step> {
         let text = self.attribute(Some(id.into()), Attribute::Steps).unwrap_or_default();
-        Step::read_all(text).take(MAX_STEPS).collect()
+        Step::read_all(text).collect()
     }
 }

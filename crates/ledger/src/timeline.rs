@@ -13,8 +13,8 @@ pub use category::Category;
 pub use draw::{LEGEND, Links, lane_width, svg, svg_for};
 pub use evidence::display::Tick;
 pub use layout::{Lane, Layout, Mark, layout};
+pub(crate) use trigger::find_step_time;
 pub use trigger::{Trigger, list_triggers};
-pub(crate) use trigger::{find_step_time, find_trigger_entry};
 
 use crate::actor::Names;
 use crate::event::{IncidentState, MomentKind, Occurred, Precision};

@@ -106,9 +106,25 @@ async fn load_scanned_changes(slug: &Slug, state: &State) -> Result<Vec<Event>, 
     Ok(leads.map(|leads| leads.view.events).unwrap_or_default())
 }
 
+/// Gives the first Trigger step without a time the one that was `typed`. `None` if that is blank.
+pub(super) async fn date_trigger(
+    slug: &Slug,
+    hypothesis: HypothesisId,
+    typed: &str,
+) -> Result<Option<Command>, ApiError> {
+    let state = load_snapshot(slug, None).await?.state;
+    let times = state.anchor_times(time_context(now()?));
+    let Some(at) = times.parse_optional("trigger_at", typed)? else { return Ok(None) };
+    let mut steps = state.steps(hypothesis);
+    let undated = steps.iter_mut().find(|step| step.is_undated_trigger(&state));
+    let missing = || invalid("could not date the trigger", "no Trigger step lacks a time");
+    undated.ok_or_else(missing)?.at = Some(at);
+    Ok(Some(Command::write_steps(hypothesis, &steps)))
+}
+
 /// Saves the choice with this `key` together with `mark`. A blank key adds nothing.
 pub(super) async fn add_trigger(
-    mark: Command,
+    mut mark: Vec<Command>,
     slug: &Slug,
     hypothesis: HypothesisId,
     key: &str,
@@ -126,7 +142,8 @@ pub(super) async fn add_trigger(
             let text = format!("{} ({entry})", escape_markdown(&choice.title));
             let mut steps = state.steps(hypothesis);
             steps.insert(0, Step::new(StepRole::Trigger, Some(choice.at), None, &text));
-            Ok(vec![Command::write_steps(hypothesis, &steps), mark].into())
+            mark.insert(0, Command::write_steps(hypothesis, &steps));
+            Ok(mark.into())
         }
         Origin::Scan { stream, evidence, finding } => {
             let record = Command::RecordFinding {
@@ -141,7 +158,8 @@ pub(super) async fn add_trigger(
             let at = choice.at.rfc3339();
             let times = state.anchor_times(time_context(now()?));
             let meaning = Meaning::new(StepRole::Trigger.as_str(), &name, &at);
-            meaning.add_to(vec![record, mark].into(), (None, &finding), &state, &times)
+            mark.insert(0, record);
+            meaning.add_to(mark.into(), (None, &finding), &state, &times)
         }
     }
 }

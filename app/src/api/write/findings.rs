@@ -29,6 +29,9 @@ pub struct MeaningForm {
     /// What was typed, which takes precedence over `existing`.
     hypothesis: String,
     at: String,
+    /// The question that a new finding answers, and the result if that is a test.
+    question: String,
+    observed: String,
 }
 
 #[cfg(feature = "ssr")]
@@ -43,14 +46,15 @@ impl MeaningForm {
         if self.kind.is_empty() {
             return Ok(batch);
         }
-        let state = crate::api::load_snapshot(slug, None).await?.state;
+        let snapshot = crate::api::load_snapshot(slug, None).await?;
+        let (state, author) = (snapshot.state, snapshot.frame.me.actor.id);
         let text = finding
             .and_then(|id| state.findings.get(&id))
             .map_or(text, |found| found.text.as_str());
         let times = state.anchor_times(time_context(now()?));
         let hypothesis =
             if self.hypothesis.trim().is_empty() { &self.existing } else { &self.hypothesis };
-        Meaning::new(&self.kind, hypothesis, &self.at).add_to(
+        Meaning::new(&self.kind, hypothesis, &self.at).by(&author).add_to(
             batch,
             (finding, text),
             &state,
@@ -72,8 +76,8 @@ pub async fn save_finding(
     #[server(default)] observed: String,
     #[server(default)] meaning: MeaningForm,
 ) -> Result<CommandResult, ApiError> {
-    let question: Option<QuestionId> = parse_id(&question)?;
-    let observed = parse_observed(&observed)?;
+    let question: Option<QuestionId> = parse_id(&question)?.or(parse_id(&meaning.question)?);
+    let observed = parse_observed(&observed)?.or(parse_observed(&meaning.observed)?);
     let record = Command::RecordFinding {
         stream,
         text: text.clone(),
@@ -102,9 +106,9 @@ pub async fn save_drafted_finding(
         stream,
         text: text.clone(),
         evidence: parse_evidence_ids(&evidence)?,
-        question: None,
+        question: parse_id(&meaning.question)?,
         severity: None,
-        observed: None,
+        observed: parse_observed(&meaning.observed)?,
     };
     let mut attributes = Vec::new();
     if !settings.is_empty() {

@@ -7,7 +7,7 @@ use crate::api::queue_map::TakeQueueMap;
 use crate::api::write::{AddDatedPaste, SaveDraftedFinding};
 use crate::features::charts::cards::run_status;
 use crate::features::charts::time_range::TimeRangePicker;
-use crate::features::findings::meaning::render_meaning_fields;
+use crate::features::findings::answer::render_answer_and_meaning;
 use crate::live::Live;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, Overlays};
 use crate::ui::field::{
@@ -175,12 +175,13 @@ fn record_finding(request: &DialogRequest<'_>) -> Option<Dialog> {
             fields.push(hidden(&format!("settings[{name}]"), value));
         }
     }
+    let meaning = render_answer_and_meaning(request.state);
     let form = view! {
         <DialogForm action name="kafka-finding" submit="Record finding">
             {fields}
             <TextAreaField name="text" label="Finding" value=text rows=6 required=true/>
             <p class="meta">{format!("Cites {cites}")}</p>
-            <div class="stack meaning">{render_meaning_fields(false)}</div>
+            {meaning}
         </DialogForm>
     };
     Some(Dialog::new("Record finding", form))

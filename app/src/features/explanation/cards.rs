@@ -59,7 +59,7 @@ pub(super) fn Explanation(
                 let role = reviews.read().get(&card.row.id).and_then(|review| review.role);
                 let is_done = role.is_some()
                     || card.status.is_eliminated()
-                    || card.row.cause_against.is_some();
+                    || card.status == HypothesisStatus::RootCause;
                 is_done == is_settled && Some(card.row.id) != featured.id.get()
             });
             rest

@@ -69,7 +69,7 @@ fn add_meaning(state: &State, id: FindingId) -> Option<Dialog> {
     let form = view! {
         <DialogForm action name=format!("meaning-{id}") submit="Save">
             {hidden("finding", id)} {claim}
-            <div class="stack meaning">{render_meaning_fields(true)}</div>
+            <div class="stack meaning">{render_meaning_fields()}</div>
         </DialogForm>
     };
     Some(Dialog::new(format!("Link {id} to a hypothesis"), form))

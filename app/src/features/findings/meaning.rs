@@ -4,6 +4,7 @@ use crate::layout::claims::PageClaims;
 use crate::live::live_view;
 use crate::ui::field::{options, render_options};
 use crate::ui::list::CollectView;
+use crate::ui::page::PageContext;
 use crate::ui::reactive::For;
 use crate::ui::status::{Tone, notice};
 use ledger::id::{FindingId, HypothesisId};
@@ -20,9 +21,9 @@ const STEPS: [(&str, &str); 4] = [
 ];
 const VERDICTS: [(&str, &str); 2] = [("rules_out", "Rules out…"), ("supports", "Supports…")];
 
-/// For a form that answers no test.
-pub(crate) fn render_meaning_fields(required: bool) -> AnyView {
-    render_fields(required, Signal::stored(None))
+/// For a finding that is already recorded.
+pub(crate) fn render_meaning_fields() -> AnyView {
+    render_fields(true, Signal::stored(None))
 }
 
 /// `tested` is the hypothesis whose test the finding answers without ruling it out.
@@ -39,7 +40,12 @@ pub(super) fn render_fields(required: bool, tested: Signal<Option<HypothesisId>>
         move || if choices.read().is_empty() { "New hypothesis" } else { "Or type a new one" };
     let kind = RwSignal::new(String::new());
     // The server makes the same choice when the form names no hypothesis.
-    let step_default = move || tested.get().or(claims.read(|claims| claims.main).flatten());
+    let me = use_context::<PageContext>().map(PageContext::me);
+    let own = Memo::new(move |_| {
+        let me = me.as_ref()?;
+        choices.read().iter().find(|choice| choice.default_for.contains(me)).map(|choice| choice.id)
+    });
+    let step_default = move || tested.get().or(own.get());
     let empty_label = move || match (kind.get().as_str(), tested.get(), step_default()) {
         ("rules_out", ..) | ("supports", None, _) => "Choose a hypothesis".to_owned(),
         (.., Some(id)) => format!("{id} (default)"),

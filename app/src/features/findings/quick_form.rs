@@ -182,7 +182,7 @@ fn QuestionChoice(
             <For each=sorted key=|row| row.id children=render_option/>
         </select>
         <For each=move || chosen.get() key=|(id, _)| *id let((_, tested))>
-            {tested.map(render_verdict)}
+            {tested.map(|id| render_verdict("observed", id))}
         </For>
     }
 }

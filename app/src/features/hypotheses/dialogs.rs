@@ -1,12 +1,12 @@
 //! Dialogs for hypotheses, ratings and predictions.
 
-use super::{rating, reopening, trigger};
+use super::conclusion::{conclude, is_concluded};
+use super::{rating, reopening};
 use crate::api::hypotheses::{
     AddRefuter, AnnotateItem, DemoteHypothesis, EditItem, ExpectAnswer, NoteHunch,
     ProposeHypothesis, RateEvidence, RelateHypothesis,
 };
 use crate::api::proofs::{ScorePrediction, SealPrediction};
-use crate::api::root_cause::MarkRootCause;
 use crate::features::questions::dialogs::list_recipients;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
 use crate::ui::field::{
@@ -16,10 +16,8 @@ use crate::ui::picker::ItemPicker;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use ledger::id::{AnyId, HypothesisId, PredictionId, QuestionId};
-use ledger::rules::{HypothesisState, passed_tests, root_causes, state_of, was_tested};
 use ledger::state::{Hypothesis, State};
 use ledger::text::one_line;
-use ledger::view::drafts::draft_root_cause_note;
 use ledger::view::hypothesis_board::hypothesis_summaries;
 use leptos::prelude::*;
 
@@ -37,6 +35,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     Some(match request.name {
         "new-hypothesis" => propose(request, item),
         "new-hunch" => add_hunch(),
+        "edit-hypothesis" if is_concluded(state, item?.id) => conclude(request, item?),
         "edit-hypothesis" => {
             edit_text(state, item?.id.into(), "Possible cause", item?.text.clone())
         }
@@ -44,7 +43,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         "rule-out" => rule_out(item?),
         "reopen" => reopening::reopen(request, item?)?,
         "keep-dismissed" => reopening::keep(request, item?)?,
-        "root-cause" => mark_root_cause(request, item?),
+        "root-cause" => conclude(request, item?),
         "contributing-factor" => mark_contributing(item?.id),
         "supersede" => supersede(state, item?.id),
         "dispute" => dispute(state, request.parse("item")?)?,
@@ -163,67 +162,6 @@ fn rule_out(hypothesis: &Hypothesis) -> Dialog {
         <ItemPicker name="value" label="Finding that rules it out" kinds="F" single=true required=true/>
     };
     annotate(format!("Rule out {id}"), "Rule out", (id.into(), "ruled_out_by"), fields.into_any())
-}
-
-fn mark_root_cause(request: &DialogRequest<'_>, hypothesis: &Hypothesis) -> Dialog {
-    let state = request.state;
-    let id = hypothesis.id;
-    let title = format!("Mark {id} as root cause");
-    let rivals = list_choices(state, |other| other.id != id && was_tested(state, other));
-    match state_of(state, hypothesis) {
-        HypothesisState::Surviving(_) if !rivals.is_empty() => {}
-        HypothesisState::Surviving(_) => {
-            return prerequisite(
-                &title,
-                "Rule out or test at least one other hypothesis first.",
-                new_hypothesis_button(),
-            );
-        }
-        HypothesisState::Contradicted => {
-            return prerequisite(
-                &title,
-                "Resolve its contradiction or missed prediction first.",
-                ().into_any(),
-            );
-        }
-        _ => {
-            return prerequisite(
-                &title,
-                "It needs a Cause or Trigger step, a supporting finding or a test result first.",
-                test_button(hypothesis),
-            );
-        }
-    }
-    let text = draft_root_cause_note(state, hypothesis);
-    let others: Vec<_> = root_causes(state).iter().map(|cause| cause.id.to_string()).collect();
-    let others = (!others.is_empty()).then(|| {
-        notice(Tone::Info, format!("This adds a root cause besides {}.", others.join(", ")))
-    });
-    let untested = (passed_tests(state, hypothesis) == 0).then(|| {
-        notice(
-            Tone::Warning,
-            "It fits the evidence, but has not passed a test that could have proved it wrong.",
-        )
-    });
-    let trigger = trigger::render_field(request, id);
-    let action = Submission::to::<MarkRootCause>();
-    let form = view! {
-        <DialogForm action name=format!("cause-{id}") submit="Mark as root cause">
-            {hidden("hypothesis", id)} {others} {untested}
-            {trigger}
-            <SelectField name="rival" label="Next most likely cause that was tested" options=rivals/>
-            <TextAreaField name="text" label="Update for the note" value=text required=true/>
-        </DialogForm>
-    };
-    Dialog::new(title, form)
-}
-
-fn test_button(hypothesis: &Hypothesis) -> AnyView {
-    let (text, dialog, item) = match hypothesis.refuters.iter().find(|test| test.looks.is_empty()) {
-        Some(test) => ("Record result", "answer", test.question.to_string()),
-        None => ("Add a test", "add-test", hypothesis.id.to_string()),
-    };
-    dialog_button(text, "button", dialog, &[("item", &item)])
 }
 
 /// A dialog that sets `attribute` of `item` to the `value` field in `fields`.
@@ -386,7 +324,7 @@ fn new_hypothesis_button() -> AnyView {
 }
 
 /// Replaces a form that the ledger would refuse.
-fn prerequisite(title: &str, text: &'static str, next: AnyView) -> Dialog {
+pub(super) fn prerequisite(title: &str, text: &'static str, next: AnyView) -> Dialog {
     let content =
         view! { <div class="card-body stack">{notice(Tone::Info, text)} <div>{next}</div></div> };
     Dialog::new(title, content)

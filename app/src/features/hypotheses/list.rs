@@ -158,7 +158,9 @@ fn list_shortcuts(
     use HypothesisStatus::{Active, Contradicted, Inconclusive, RootCause, Untested};
     const RULE_OUT: (&str, &str, &str) = ("Rule out", "link", "rule-out");
     match status {
-        RootCause => &[("Add action", "button", "new-action")],
+        RootCause => {
+            &[("Add action", "button", "new-action"), ("Edit the conclusion", "link", "root-cause")]
+        }
         Active => &[("Mark as root cause", "link", "root-cause"), RULE_OUT],
         Contradicted | Inconclusive | Untested => &[RULE_OUT],
         _ => &[],

@@ -53,7 +53,7 @@ pub(super) fn render_tests(
             }));
         }
         if test.looks.is_empty() || results.last() == Some(&TestResult::Disputed) {
-            rows.push(render_pending(test, chips, can_write));
+            rows.push(render_pending(card, test, chips, can_write));
         }
     }
     view! { <ul class="tests">{rows}</ul> }.into_any()
@@ -107,8 +107,15 @@ fn render_condition(test: &RefuterRow, chips: Signal<Chips>) -> AnyView {
     .into_any()
 }
 
-fn render_pending(test: &RefuterRow, chips: Signal<Chips>, can_write: bool) -> AnyView {
-    let (label, text) = if test.open && !test.looks.is_empty() {
+fn render_pending(
+    card: &HypothesisCard,
+    test: &RefuterRow,
+    chips: Signal<Chips>,
+    can_write: bool,
+) -> AnyView {
+    let (label, text) = if test.open && card.status.is_eliminated() {
+        (status(Tone::Neutral, Icon::None, "Not needed"), String::new())
+    } else if test.open && !test.looks.is_empty() {
         (
             status(Tone::Unknown, Icon::Clock, "Pending"),
             format!("Sent back to {}.", test.stream.name),

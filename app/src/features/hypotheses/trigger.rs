@@ -1,18 +1,24 @@
-//! Asks for the trigger of a root cause that has none.
+//! Asks for the trigger of a root cause that has none, or for its time.
 
 use crate::api::root_cause::list_trigger_choices;
 use crate::ui::dialog::DialogRequest;
 use crate::ui::error::describe;
-use crate::ui::field::SelectField;
+use crate::ui::field::{SelectField, TextField};
 use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, notice};
 use ledger::id::HypothesisId;
 use ledger::steps::StepRole;
 use leptos::prelude::*;
 
-/// `None` if the hypothesis has a Trigger step.
+/// `None` if the hypothesis has a Trigger step with a time.
 pub(super) fn render_field(request: &DialogRequest<'_>, id: HypothesisId) -> Option<AnyView> {
-    if request.state.steps(id).iter().any(|step| step.role == StepRole::Trigger) {
+    let (state, steps) = (request.state, request.state.steps(id));
+    if steps.iter().any(|step| step.is_undated_trigger(state)) {
+        let hint = "Optional. It places the trigger on the timeline and the charts.";
+        let field = view! { <TextField name="trigger_at" label="Time of the trigger (UTC)" hint/> };
+        return Some(field.into_any());
+    }
+    if steps.iter().any(|step| step.role == StepRole::Trigger && !step.is_retracted(state)) {
         return None;
     }
     let slug = request.page.slug();

@@ -66,7 +66,11 @@ pub(super) fn InvestigationCards(
     let hypotheses = move || render_summaries(rows.get(), &remarks.read());
     // The header changes with every event, which must not redraw the steps.
     let can_write = Memo::new(move |_| page.can_write());
-    let add_action = move || offer_action(rows.read().first()?, can_write.get());
+    let add_action = move || {
+        let rows = rows.read();
+        let cause = rows.first().filter(|first| first.status == HypothesisStatus::RootCause)?;
+        offer_action(cause, can_write.get())
+    };
     let chain = move || {
         let view = steps.get()?;
         let href = page.path(&format!("steps/{}", view.hypothesis.id));
@@ -131,12 +135,14 @@ fn link_page(page: PageContext, path: &str) -> AnyView {
     .into_any()
 }
 
-/// A root cause is followed by its fix.
+/// The leading hypothesis is followed by the conclusion, and a root cause by its fix.
 fn offer_action(hypothesis: &HypothesisSummary, can_write: bool) -> Option<AnyView> {
-    if hypothesis.status != HypothesisStatus::RootCause || !can_write {
-        return None;
-    }
-    Some(dialog_button("Add action", "link", "new-action", &[("item", &hypothesis.id.to_string())]))
+    let (text, dialog) = match hypothesis.status {
+        HypothesisStatus::Leading if can_write => ("Mark as root cause", "root-cause"),
+        HypothesisStatus::RootCause if can_write => ("Add action", "new-action"),
+        _ => return None,
+    };
+    Some(dialog_button(text, "link", dialog, &[("item", &hypothesis.id.to_string())]))
 }
 
 #[component]

@@ -1,6 +1,6 @@
 //! Draws the alert, its present and the leads of its first pass, with the parts of "What changed".
 
-use super::offers::{list_offers, offer_past_recovery};
+use super::offers::{list_offers, offer_past_recovery, offer_status};
 use super::order::{align_charts, count_others, draw_order};
 use super::present::{draw_now, draw_other_alerts};
 use crate::api::alerts::AlertScreen;
@@ -72,6 +72,7 @@ impl Scene<'_> {
             screen.current_until = Some(present.read_at.plus_secs(CURRENT_SECS));
             screen.offers = list_offers(self.state, present, self.leads.as_ref());
         }
+        screen.offers.extend(offer_status(self.state, self.present.as_ref()));
         screen.offers.extend(offer_past_recovery(self.state));
         if let Some((leads, axis)) = self.find_ordered().zip(self.find_scanned_axis()) {
             let doubt = self.draw_doubt(leads).unwrap_or_default();

@@ -8,7 +8,7 @@ use api::alerts::{FirstLeads, Present};
 use api::changes::{Event, EventKind};
 use evidence::time::Micros;
 use ledger::event::IncidentState;
-use ledger::rules::{incident_start, list_impact_periods};
+use ledger::rules::{incident_start, list_impact_periods, may_be_mitigated};
 use ledger::state::State;
 
 /// The recorded time of an action may be off by this much.
@@ -24,7 +24,6 @@ pub(super) fn list_offers(
         offer_relapse(state, present),
         leads.and_then(|leads| offer_rollback(state, leads)),
         offer_correction(present),
-        offer_status(state, present),
     ];
     offers.into_iter().flatten().collect()
 }
@@ -112,12 +111,14 @@ fn offer_correction(present: &Present) -> Option<Offer> {
     })
 }
 
-fn offer_status(state: &State, present: &Present) -> Option<Offer> {
+pub(super) fn offer_status(state: &State, present: Option<&Present>) -> Option<Offer> {
     let incident = state.incident.as_ref()?;
-    let has_relapsed = (present.outages.last())
+    let has_relapsed = present
+        .and_then(|present| present.outages.last())
         .is_some_and(|outage| outage.ended.is_none() && outage.began > incident.state_since);
+    let has_recovered = present.and_then(Present::find_recovery).is_some();
     let status = match incident.state {
-        IncidentState::Investigating if present.find_recovery().is_some() => "mitigated",
+        IncidentState::Investigating if has_recovered || may_be_mitigated(state) => "mitigated",
         IncidentState::Mitigated if has_relapsed => "investigating",
         _ => return None,
     };

@@ -150,7 +150,7 @@ impl Summary {
                 </header>
                 {self.render_warning(|drafts| drafts.stale.impact)}
                 {move || render_field(self.written.get().impact, MAX_REPORT_CHARS, chips)}
-                {self.offer_draft("impact", Submission::to::<WriteImpact>(), |drafts| drafts.impact)}
+                {self.offer_draft("impact", Submission::to::<WriteImpact>(), |drafts| drafts.impact, |summary| summary.impact)}
             </div>
         }
         .into_any()
@@ -186,7 +186,7 @@ impl Summary {
                 </header>
                 {self.render_warning(|drafts| drafts.stale.status)}
                 {text}
-                {self.offer_draft("current status", Submission::to::<WriteStand>(), |drafts| drafts.status)}
+                {self.offer_draft("current status", Submission::to::<WriteStand>(), |drafts| drafts.status, |summary| summary.status)}
             </div>
         }
         .into_any()
@@ -203,7 +203,7 @@ impl Summary {
                 </header>
                 {self.render_warning(|drafts| drafts.stale.next_step)}
                 {move || render_field(self.written.get().next_step, MAX_DECISION_CHARS, chips)}
-                {self.offer_draft("next step", Submission::to::<SetNextStep>(), |drafts| drafts.next_step)}
+                {self.offer_draft("next step", Submission::to::<SetNextStep>(), |drafts| drafts.next_step, |summary| summary.next_step)}
             </div>
         }
         .into_any()
@@ -258,10 +258,21 @@ impl Summary {
         field: &'static str,
         action: Submission<CommandResult>,
         choose: fn(Drafts) -> Option<String>,
+        written: fn(StatusSummary) -> Option<WrittenView>,
     ) -> AnyView {
         let chips = self.chips();
         let text = Memo::new(move |_| choose(self.drafts.get()));
-        (move || Some(render_draft(field, action, text.get()?, chips))).into_any()
+        let current = Memo::new(move |_| Some(written(self.written.get())?.text.0));
+        let draft = move || {
+            Some(render_draft(
+                field,
+                action,
+                &text.get()?,
+                &current.get().unwrap_or_default(),
+                chips,
+            ))
+        };
+        draft.into_any()
     }
 }
 
@@ -276,13 +287,19 @@ fn render_add_button(text: &'static str, dialog: &str) -> AnyView {
         .into_any()
 }
 
+/// An ellipsis stands for the first sentences of the draft, if the `written` text above has them.
 fn render_draft(
     field: &'static str,
     action: Submission<CommandResult>,
-    text: String,
+    draft: &str,
+    written: &str,
     chips: Signal<Chips>,
 ) -> AnyView {
-    let (name, value, text) = (field.replace(' ', "-"), hidden("text", &text), Text(text));
+    let splits = draft.match_indices(' ').filter_map(|(at, _)| draft.split_at_checked(at));
+    let shared = splits.filter(|(start, _)| start.ends_with('.') && written.starts_with(start));
+    let news = shared.min_by_key(|(_, rest)| rest.len());
+    let text = Text(news.map_or_else(|| draft.to_owned(), |(_, rest)| format!("…{rest}")));
+    let (name, value) = (field.replace(' ', "-"), hidden("text", draft));
     view! {
         <CommandForm action name class="summary-draft">
             {value}

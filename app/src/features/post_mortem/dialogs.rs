@@ -6,6 +6,7 @@ use crate::api::post_mortem::{
     AcceptForCustomers, PublishVersion, SaveFollowUp, SetKeyFigures, WriteSection,
 };
 use crate::api::read::changed_since;
+use crate::features::hypotheses::conclusion::conclude;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::error::FormError;
 use crate::ui::field::{RadioGroup, SelectField, TextAreaField, TextField, hidden, options};
@@ -16,6 +17,7 @@ use crate::ui::submission::Submission;
 use ledger::event::{Attribute, Part};
 use ledger::id::FollowUpId;
 use ledger::post_mortem::{Appendix, CustomerDraft, Difference, heading, section_text};
+use ledger::rules::root_cause;
 use ledger::state::{FollowUp, State};
 use ledger::text::{Prose, one_line};
 use leptos::prelude::*;
@@ -39,6 +41,12 @@ fn edit_section(request: &DialogRequest<'_>) -> Option<Dialog> {
     let part =
         Part::ALL.into_iter().find(|part| request.param("section") == Some(part.anchor()))?;
     let value = section_text(request.state, part).unwrap_or_default().to_owned();
+    if part == Part::Hypotheses
+        && value.is_empty()
+        && let Some(cause) = root_cause(request.state)
+    {
+        return Some(conclude(request, cause));
+    }
     let hint = describe_place(part);
     let (action, name) = (Submission::to::<WriteSection>(), format!("section-{}", part.anchor()));
     let form = view! {

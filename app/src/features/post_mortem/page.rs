@@ -7,6 +7,7 @@ use super::editor::{
 use super::follow_ups::FollowUps;
 use super::open_points::OpenPoints;
 use super::preview::PREVIEW_ID;
+use super::unfinished::render_missing_decision;
 use super::versions::render_versions;
 use crate::api::post_mortem::read_preview;
 use crate::features::timeline::detected::render_detected_changes;
@@ -78,6 +79,7 @@ fn render(context: PageContext, initial: PostMortemPreview) -> AnyView {
             <div class="with-rail">
                 {render_sheet(preview, writes)}
                 <div class="stack screen-only">
+                    {render_missing_decision(context)}
                     {render_detected_changes(context)}
                     <OpenPoints context page numbers gaps/>
                     {options}

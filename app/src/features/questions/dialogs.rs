@@ -119,22 +119,21 @@ fn answer(request: &DialogRequest<'_>, question: &Question) -> Dialog {
 
 fn render_verdict_with_claim(hypothesis: &Hypothesis) -> AnyView {
     let claim = format!("{}: {}", hypothesis.id, one_line(&hypothesis.text, usize::MAX));
-    view! { {render_verdict(hypothesis.id)} <p class="meta">{claim}</p> }.into_any()
+    view! { {render_verdict("observed", hypothesis.id)} <p class="meta">{claim}</p> }.into_any()
 }
 
 /// The result of a question that tests a hypothesis.
-pub(crate) fn render_verdict(hypothesis: HypothesisId) -> AnyView {
+pub(crate) fn render_verdict(name: &'static str, hypothesis: HypothesisId) -> AnyView {
     let label = format!("Result of the test of {hypothesis}");
     let options = options(&[
-        ("yes", &format!("Seen: rules out {hypothesis}")),
-        ("no", &format!("Not seen: {hypothesis} stands")),
+        ("yes", &format!("It rules out {hypothesis}")),
+        ("no", &format!("It agrees with {hypothesis}")),
         ("cant_tell", "Inconclusive"),
     ]);
     let rule = format!(
         "Evidence from before {hypothesis} was written can support it, but only newer evidence can pass its test."
     );
-    view! { <RadioGroup name="observed" label options/> <p class="meta verdict-rule">{rule}</p> }
-        .into_any()
+    view! { <RadioGroup name label options/> <p class="meta verdict-rule">{rule}</p> }.into_any()
 }
 
 fn reassign(request: &DialogRequest<'_>, question: &Question) -> Dialog {

@@ -8,18 +8,21 @@ use crate::ui::submission::Submission;
 use evidence::time::Micros;
 use ledger::id::HypothesisId;
 use ledger::state::State;
-use ledger::steps::{MAX_STEPS, Step, StepRole};
+use ledger::steps::{Step, StepRole};
 use ledger::text::headline;
 use ledger::view::steps::draft_steps;
 use leptos::prelude::*;
 
 const MAX_CHOICE_CHARS: usize = 50;
+/// This many steps can be added at once. CSS shows each blank row once the one above is filled.
+const BLANK_ROWS: usize = 7;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     let id: HypothesisId = request.parse("item").filter(|_| request.name == "steps")?;
     let steps = draft_steps(request.state, request.state.hypotheses.get(&id)?);
     let findings = list_findings(request.state, &steps);
-    let rows = (0..MAX_STEPS).map(|index| render_step(index, steps.get(index), &findings));
+    let count = steps.len() + BLANK_ROWS;
+    let rows = (0..count).map(|index| render_step(index, count, steps.get(index), &findings));
     let rows = rows.collect_view();
     let form = view! {
         <DialogForm action={Submission::to::<WriteSteps>()} name=format!("steps-{id}") submit="Save">
@@ -48,7 +51,12 @@ fn list_findings(state: &State, steps: &[Step]) -> Vec<(String, String)> {
     choices
 }
 
-fn render_step(index: usize, step: Option<&Step>, findings: &[(String, String)]) -> AnyView {
+fn render_step(
+    index: usize,
+    count: usize,
+    step: Option<&Step>,
+    findings: &[(String, String)],
+) -> AnyView {
     let name = |field: &str| format!("steps[{index}][{field}]");
     let select = |field: &str, label: &str, choices: Vec<(String, String)>, value: &str| {
         let choices = render_options(choices, value);
@@ -62,7 +70,7 @@ fn render_step(index: usize, step: Option<&Step>, findings: &[(String, String)])
         with_label(label.to_owned(), String::new(), control.into_any())
     };
     let number = (index + 1).to_string();
-    let positions = (1..=MAX_STEPS).map(|position| (position.to_string(), position.to_string()));
+    let positions = (1..=count).map(|position| (position.to_string(), position.to_string()));
     let roles = options(&StepRole::ALL.map(|role| (role.as_str(), role.label())));
     let role = step
         .map_or(if index == 0 { StepRole::Trigger } else { StepRole::Effect }, |step| step.role);

@@ -42,8 +42,15 @@ fn render_list(view: StepsView, credit: fn(FindingId) -> AnyView) -> AnyView {
     let chips = Signal::stored(chips);
     let mut days = steps.iter().filter_map(|step| Some(step.occurred?.at.day()));
     let has_days = days.next().is_some_and(|first| days.any(|day| day != first));
-    let rows = steps.into_iter().map(|step| render_step(step, has_days, chips, credit));
-    view! { <ol class="chain">{rows.collect_view()}</ol> }.into_any()
+    let (retracted, current): (Vec<_>, Vec<_>) =
+        steps.into_iter().partition(|step| step.is_retracted);
+    let render_rows = |steps: Vec<StepRow>| {
+        steps.into_iter().map(|step| render_step(step, has_days, chips, credit)).collect_view()
+    };
+    let ruled_out = (!retracted.is_empty()).then(|| {
+        view! { <p class="group-header">"Ruled out"</p> <ul class="chain">{render_rows(retracted)}</ul> }.into_any()
+    });
+    view! { <ol class="chain">{render_rows(current)}</ol> {ruled_out} }.into_any()
 }
 
 fn render_step(

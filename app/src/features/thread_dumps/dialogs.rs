@@ -1,7 +1,7 @@
 //! Records a finding that cites a series of dumps.
 
 use crate::api::write::SaveFinding;
-use crate::features::findings::meaning::render_meaning_fields;
+use crate::features::findings::answer::render_answer_and_meaning;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::field::{SelectField, TextAreaField, stream_choices};
 use crate::ui::picker::ItemPicker;
@@ -19,12 +19,13 @@ fn record_finding(request: &DialogRequest<'_>) -> Dialog {
         .map(|name| request.param(name).unwrap_or_default().to_owned());
     let name = format!("{FINDING}-{}", evidence.split(',').next().unwrap_or_default());
     let streams = stream_choices(request.page);
+    let meaning = render_answer_and_meaning(request.state);
     let form = view! {
         <DialogForm action={Submission::to::<SaveFinding>()} name submit="Record finding">
             <TextAreaField name="text" label="Finding" value=text required=true/>
             <ItemPicker name="evidence" label="Evidence" kinds="E" value=evidence/>
             <SelectField name="stream" label="Stream" options=streams value=stream/>
-            <div class="stack meaning">{render_meaning_fields(false)}</div>
+            {meaning}
         </DialogForm>
     };
     Dialog::new("Record finding", form)

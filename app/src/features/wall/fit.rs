@@ -16,7 +16,7 @@ const SIZES: [&str; 5] = ["0", "1", "2", "3", "4"];
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Fits the panels again whenever the window, or a signal that `track` reads, has changed.
-pub(super) fn keep_fitted(panels: [NodeRef<Section>; 6], track: impl Fn() + 'static) {
+pub(super) fn keep_fitted(panels: [NodeRef<Section>; 7], track: impl Fn() + 'static) {
     let fit_all = move || {
         for panel in panels {
             if let Some(element) = panel.try_get_untracked().flatten() {

@@ -88,7 +88,7 @@ fn render_wall(page: PageContext, data: WallData) -> AnyView {
     };
 
     let live = use_context::<Live>().unwrap_or_default();
-    let panels: [NodeRef<Section>; 6] = std::array::from_fn(|_| NodeRef::new());
+    let panels: [NodeRef<Section>; 7] = std::array::from_fn(|_| NodeRef::new());
     keep_fitted(panels, move || {
         wall.with(|_| ());
         alert.with(|_| ());
@@ -99,7 +99,7 @@ fn render_wall(page: PageContext, data: WallData) -> AnyView {
         live.warning.track();
         live.past.at.track();
     });
-    let [impact, status, chart, explanation, decision, work] = panels;
+    let [impact, status, next_step, chart, explanation, decision, work] = panels;
     let has_explanation = move || wall.read().explanation.is_some();
     let alert_failure = data.alert_failure;
     let leads = move || match &alert_failure {
@@ -117,6 +117,9 @@ fn render_wall(page: PageContext, data: WallData) -> AnyView {
                 </section>
                 <section node_ref=status aria-label="Status">
                     {move || wall.get().status.map(render_statement)}
+                </section>
+                <section node_ref=next_step aria-label="Next step">
+                    {move || wall.get().next_step.map(render_statement)}
                 </section>
             </div>
             <div class="wall-row wall-middle">

@@ -1,7 +1,7 @@
 //! The conclusion of an investigation, saved in one write.
 //!
 //! It records what the separate tools would: steps, ruled-out causes, a proposed action and the
-//! summary. A person still marks the root cause and approves the action.
+//! summary. A person still approves the action, and marks the root cause with the summary as a draft.
 
 use super::actions::{ExpectedEffect, parse_effect};
 use super::items::{Preview, describe_item};
@@ -45,12 +45,12 @@ struct RecordConclusion {
     /// The cause, such as H-1.
     #[schema(value_type = String)]
     hypothesis: HypothesisId,
-    #[schema(min_items = 1, max_items = 7)]
+    #[schema(min_items = 1)]
     steps: Vec<NewStep>,
     #[serde(default)]
     ruled_out: Vec<RuledOutCause>,
     action: Option<ConcludingAction>,
-    /// Two sentences for the war room, citing findings.
+    /// How the trigger caused the impact, in two sentences that cite findings.
     summary: String,
     /// Who was affected and how much, citing findings.
     impact: Option<String>,
@@ -122,6 +122,11 @@ async fn record_conclusion(
     commands.extend(rulings);
     commands.extend(list_supports(hypothesis, &steps));
     commands.push(Command::write_steps(hypothesis, &steps));
+    commands.push(Command::set_attribute(
+        Some(hypothesis.into()),
+        Attribute::DraftConclusion,
+        summary.clone(),
+    ));
     let action_title = action.as_ref().and_then(|action| action.title.clone());
     if let Some(action) = action {
         commands.push(build_proposal(&context, hypothesis, action).await?);

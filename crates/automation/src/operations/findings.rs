@@ -62,7 +62,7 @@ struct RecordFinding {
     result: Option<TestResult>,
     /// trigger, cause, effect, impact, supports or rules_out. Support is not a passed test.
     meaning: Option<String>,
-    /// An ID, or the text of a new one. A step defaults to the leading one.
+    /// An ID, or the text of a new one. A step defaults to your own.
     hypothesis: Option<String>,
     /// The time of a step.
     at: Option<String>,
@@ -143,7 +143,7 @@ async fn record_finding(
         has_details.then_some(details).into_iter().chain(title).collect()
     });
     let [meaning, hypothesis, at] = [meaning, hypothesis, at].map(Option::unwrap_or_default);
-    let meaning = Meaning::new(&meaning, &hypothesis, &at);
+    let meaning = Meaning::new(&meaning, &hypothesis, &at).by(&context.actor()?.id);
     let batch = meaning.add_to(batch, (None, text.as_str()), &context.state, &context.times())?;
     let saved = context.execute(batch).await?;
     if tested.is_some() {

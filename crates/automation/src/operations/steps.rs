@@ -34,7 +34,6 @@ struct WriteSteps {
     /// Such as H-1.
     #[schema(value_type = String)]
     id: HypothesisId,
-    #[schema(max_items = 7)]
     steps: Vec<NewStep>,
 }
 

@@ -106,7 +106,7 @@ async fn update_item(mut context: Context, input: UpdateItem) -> Result<UpdateRe
         let finding = finding.ok_or_else(|| Problem::invalid("only a finding has a `meaning`"))?;
         let [hypothesis, at] = [input.hypothesis, input.at].map(Option::unwrap_or_default);
         let subject = (Some(finding.id), finding.text.as_str());
-        let meaning = Meaning::new(&meaning, &hypothesis, &at);
+        let meaning = Meaning::new(&meaning, &hypothesis, &at).by(&context.actor()?.id);
         batch = meaning.add_to(batch, subject, &context.state, &context.times())?;
     } else if input.hypothesis.is_some() {
         return Err(Problem::invalid("`hypothesis` needs a `meaning`"));

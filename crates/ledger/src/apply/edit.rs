@@ -34,6 +34,11 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
                     cites: cites.clone(),
                 };
                 attributes.push((*attribute, Arc::new(value)));
+                if let (Attribute::Conclusion, Some(AnyId::HypothesisId(id))) = (attribute, item) {
+                    // Rewording a conclusion keeps the time at which the cause was marked.
+                    let concluded = get_mut(&mut state.hypotheses, id)?;
+                    concluded.cause.get_or_insert_with(|| (stamp.clone(), *id));
+                }
                 if let (Attribute::Dispute, Some(AnyId::QuestionId(id))) = (attribute, item) {
                     let reopened = get_mut(&mut state.questions, id)?;
                     (reopened.closed, reopened.seen, reopened.taken) = (None, None, None);

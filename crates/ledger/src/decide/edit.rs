@@ -2,8 +2,8 @@
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{
-    Context, Decision, assignee, incident, meaning, merge, onset, question, reopening, revision,
-    steps,
+    Context, Decision, assignee, conclusion, incident, meaning, merge, onset, question, reopening,
+    revision, steps,
 };
 use crate::command::{ActionCommand, Command};
 use crate::event::{Attribute, EntryType, Event, Pin, StatedOutcome};
@@ -17,6 +17,8 @@ use evidence::time::parse_timestamp;
 
 const MAX_KEY_FIGURES: usize = 4;
 const MAX_PINS: usize = 12;
+/// Bounds the size of one event. More than a thousand findings fit.
+const MAX_STEP_LIST_CHARS: usize = 100_000;
 
 pub(super) fn set_attributes(
     context: &Context<'_>,
@@ -47,6 +49,9 @@ pub(super) fn set_attributes(
             }
             (Attribute::ContributingFactor, Some(AnyId::HypothesisId(id))) => {
                 revision::mark_contributing(context, id, value)?
+            }
+            (Attribute::Conclusion, Some(AnyId::HypothesisId(id))) => {
+                conclusion::conclude(context, id, value)?
             }
             (Attribute::SupersededBy, Some(AnyId::HypothesisId(id))) => {
                 revision::supersede(context, id, value)?
@@ -112,10 +117,11 @@ pub(super) fn set_attribute(
 
 fn max_chars(attribute: Attribute) -> usize {
     match attribute {
+        Attribute::Steps => MAX_STEP_LIST_CHARS,
         Attribute::RootCause
         | Attribute::Resolution
         | Attribute::CustomerText
-        | Attribute::Steps
+        | Attribute::DraftConclusion
         | Attribute::AnalysisRequest => MAX_PARAGRAPH_CHARS,
         Attribute::NextStep
         | Attribute::ContributingFactor

@@ -219,6 +219,27 @@ pub(super) fn demote(
     Ok(Event::HypothesisDemoted { hypothesis, why, cites }.into())
 }
 
+/// A root cause needs support, and nothing that contradicts it.
+pub(super) fn require_support(
+    context: &Context<'_>,
+    hypothesis: &Hypothesis,
+) -> Result<(), Refusal> {
+    let id = hypothesis.id;
+    match state_of(context.state, hypothesis) {
+        HypothesisState::Surviving(_) => Ok(()),
+        HypothesisState::Contradicted => Err(context.invalid(
+            format!(
+                "{id} is contradicted: it has a missed prediction or an unexplained contradiction"
+            ),
+            "Resolve that first, citing evidence.",
+        )),
+        _ => Err(context.invalid(
+            format!("no failed attempt to refute {id} is on record"),
+            "Give it a supporting finding, or record the result of one of its tests.",
+        )),
+    }
+}
+
 /// Requires a refutation attempt on both the hypothesis and its strongest rival.
 pub(super) fn propose_cause(
     context: &Context<'_>,
@@ -240,17 +261,7 @@ pub(super) fn propose_cause(
             context.invalid(format!("{rival} is a hunch and has not been tested"), next_step)
         );
     }
-    if state_of(context.state, existing) == HypothesisState::Contradicted {
-        let why = format!(
-            "{hypothesis} is contradicted: it has a missed prediction or an unexplained contradiction"
-        );
-        return Err(context.invalid(why, "Resolve that first, citing evidence."));
-    }
-    if !matches!(state_of(context.state, existing), HypothesisState::Surviving(_)) {
-        let next_step = "Give it a supporting finding, or record the result of one of its tests.";
-        return Err(context
-            .invalid(format!("no failed attempt to refute {hypothesis} is on record"), next_step));
-    }
+    require_support(context, existing)?;
     if !was_tested(context.state, other) {
         let next_step = "Test the rival, or rule it out with a finding.";
         return Err(context

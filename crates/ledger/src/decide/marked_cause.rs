@@ -22,7 +22,6 @@ use crate::post_mortem::section_text;
 use crate::refusal::{Refusal, RefusalKind};
 use crate::rules::root_causes;
 use crate::state::{Hypothesis, State};
-use crate::timeline::find_trigger_entry;
 use crate::view::steps::list_steps;
 use crate::view::titles::{Statement, StepText};
 use std::collections::BTreeMap;
@@ -33,14 +32,13 @@ struct GivenCause {
     hypotheses: BTreeMap<HypothesisId, Account>,
     /// The text that replaces the hypotheses in the report's row "Root cause".
     written: Option<String>,
-    /// The text of the timeline entry in the report's row "Trigger".
-    trigger: Option<String>,
 }
 
 /// The words of one marked hypothesis.
 #[derive(PartialEq)]
 struct Account {
     statement: String,
+    title: Option<String>,
     steps: Vec<AccountStep>,
 }
 
@@ -98,7 +96,7 @@ pub(super) fn protect(context: &Context<'_>, decision: Decision) -> Result<Decis
     Ok(protected)
 }
 
-fn apply_draft(context: &Context<'_>, draft: &mut State, event: &Event) {
+pub(super) fn apply_draft(context: &Context<'_>, draft: &mut State, event: &Event) {
     let (seq, at) = (draft.seq + 1, context.now);
     let actor = context.permit.actor().id.clone();
     apply(draft, &Entry { seq, at, wall: at, actor, event: Content::Event(event.clone()) });
@@ -170,11 +168,9 @@ impl GivenCause {
         let mut given = Self {
             hypotheses: causes.map(|cause| (cause.id, Account::of(state, cause))).collect(),
             written: None,
-            trigger: None,
         };
         if !given.hypotheses.is_empty() {
             given.written = section_text(state, Part::Hypotheses).map(str::to_owned);
-            given.trigger = find_trigger_entry(state).map(|entry| entry.text.clone());
         }
         given
     }
@@ -201,6 +197,7 @@ impl Account {
                 depends_on_retraction: row.is_flagged,
             });
         }
-        Self { statement: Statement::of(state, hypothesis).cause, steps }
+        let title = state.title(hypothesis.id).map(str::to_owned);
+        Self { statement: Statement::of(state, hypothesis).cause, title, steps }
     }
 }

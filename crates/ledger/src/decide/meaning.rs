@@ -5,7 +5,7 @@ use crate::event::{Attribute, Event};
 use crate::id::{FindingId, HypothesisId};
 use crate::refusal::Refusal;
 use crate::rules::{find_dismissal, find_flaw, linked_findings, underlying_evidence};
-use crate::steps::{MAX_STEPS, Step, StepRole};
+use crate::steps::{Step, StepRole};
 use crate::text::skip_cited_lines;
 
 /// Decides one of the attributes that link or unlink a finding. A hunch becomes a hypothesis.
@@ -50,18 +50,6 @@ pub(super) fn add_step(
     let mut decision = check_finding(context, id, finding)?;
     warn_of_dismissal(context, id, &mut decision)?;
     let mut all = state.steps(id);
-    if all.len() >= MAX_STEPS && all.iter().all(|other| other.finding != Some(finding)) {
-        // A refusal would also discard the finding that is recorded with the step.
-        let hint = format!(
-            "{finding} is saved, but not as a step: {id} already has {MAX_STEPS}. Edit its steps \
-             to make room."
-        );
-        add_hint(&mut decision, hint);
-        if role.is_support() {
-            decision.events.push(set_link(id, Attribute::SupportedBy, finding));
-        }
-        return Ok(decision);
-    }
     decision.events.extend(rename_after_cause(context, id, &all, &step)?);
     if let Some(index) = all.iter().position(|other| other.finding == Some(finding)) {
         let old = all.remove(index);

@@ -5,7 +5,7 @@ use super::edit::set_attribute;
 use crate::event::{Attribute, Event};
 use crate::id::HypothesisId;
 use crate::refusal::{Refusal, RefusalKind};
-use crate::steps::{MAX_STEP_CHARS, MAX_STEPS, Step, StepRole};
+use crate::steps::{MAX_STEP_CHARS, Step, StepRole};
 
 /// Reads the steps of a command, which can hold only text.
 pub(super) fn read(context: &Context<'_>, value: &str) -> Result<Vec<Step>, Refusal> {
@@ -35,10 +35,6 @@ pub(super) fn write(
 fn check_step(context: &Context<'_>, step: &Step, number: usize) -> Result<(), Refusal> {
     let refuse =
         |why: String, next_step: &str| context.refuse(RefusalKind::Invalid, why, next_step);
-    if number > MAX_STEPS {
-        let why = format!("a hypothesis can have at most {MAX_STEPS} steps");
-        return Err(refuse(why, "Combine or remove some steps."));
-    }
     if step.role == StepRole::Unknown {
         return Err(refuse(format!("step {number} cannot be read"), "Edit the steps first."));
     }

@@ -102,6 +102,11 @@ pub enum Attribute {
     ReportEdition,
     /// The [`Transfers`](crate::transfers::Transfers) of alerts from and to other incidents.
     Transfers,
+    /// Marks a hypothesis as a root cause that a person has put into words. Setting it, to how the
+    /// trigger caused the impact, makes that the text of the hypothesis. Its title then heads the report.
+    Conclusion,
+    /// The words that are offered to the person who writes the [`Self::Conclusion`].
+    DraftConclusion,
     /// A [`StoredVersion`](crate::post_mortem::published::StoredVersion). Each value adds to the
     /// earlier ones.
     StoredVersion,
@@ -171,6 +176,8 @@ impl Attribute {
             Self::ReportEdition => "edition of the report",
             Self::StoredVersion => "content of a version",
             Self::Transfers => "list of moved alerts",
+            Self::Conclusion => "conclusion",
+            Self::DraftConclusion => "draft of the conclusion",
         }
     }
 
@@ -208,6 +215,8 @@ impl Attribute {
             | Self::SupersededBy
             | Self::Steps
             | Self::AddedStep
+            | Self::Conclusion
+            | Self::DraftConclusion
             | Self::SupportedBy
             | Self::RuledOutBy
             | Self::UnlinkedFinding => {

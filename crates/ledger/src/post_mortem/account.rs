@@ -123,7 +123,9 @@ fn explain(state: &State, causes: &[&Hypothesis], writer: &mut StepWriter<'_>) -
         let hypothesis = state_hypothesis(state, cause);
         let steps = writer.explain(cause);
         // The steps and tests are about the hypothesis, so a reader needs its own words once.
-        if written.is_some_and(|written| written != hypothesis) {
+        if written.is_some_and(|written| written != hypothesis)
+            && state.find_conclusion(cause.id).is_none()
+        {
             content.push(Content::Block(prose(format!("**Hypothesis:** {hypothesis}"))));
         } else if causes.len() > 1 && !steps.is_empty() {
             content.push(name_cause(state, cause));

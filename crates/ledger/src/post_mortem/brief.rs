@@ -174,7 +174,8 @@ fn list_written_steps(state: &State) -> Vec<Block> {
             1 => "How it happened".to_owned(),
             _ => format!("How it happened: {}", short_title(state, cause.id.into(), &cause.text)),
         }));
-        let steps = list_steps(state, cause);
+        let mut steps = list_steps(state, cause);
+        steps.retain(|step| !step.is_retracted);
         let rows = steps.iter().zip(1..).map(|(step, number): (_, usize)| {
             let time = step.occurred.map(|occurred| occurred.short()).unwrap_or_default();
             [format!("**{number}\\. {}**", step.label), time, describe_step(step)]
@@ -186,7 +187,6 @@ fn list_written_steps(state: &State) -> Vec<Block> {
 
 fn describe_step(step: &StepRow) -> String {
     let remark = match (step.is_flagged, step.evidence.is_empty()) {
-        _ if step.is_retracted => "**Retracted.**",
         (true, _) => DEPENDENCY_FLAG,
         _ if step.is_inferred => "*Inferred.*",
         (false, true) => "*No evidence yet.*",

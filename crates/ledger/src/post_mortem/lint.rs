@@ -13,7 +13,7 @@ use crate::id::{
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{
     Absence, HypothesisState, Unmeasured, Verdict, absence_of_finding, current_verdict,
-    missing_milestones, state_of,
+    explanations, missing_milestones, state_of,
 };
 use crate::state::State;
 use crate::text::tokens::{Element, Token, tokenize};
@@ -290,9 +290,16 @@ fn check_findings(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint
 }
 
 fn check_hypotheses(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint>) {
+    let explained = explanations(state);
     for hypothesis in state.hypotheses.values() {
         match state_of(state, hypothesis) {
             HypothesisState::Untested if state.superseded_by(hypothesis.id).is_none() => {
+                lints.push(Lint::NeverAttacked(hypothesis.id))
+            }
+            HypothesisState::Surviving(_)
+                if explained.iter().any(|cause| cause.id == hypothesis.id)
+                    && hypothesis.refuters.iter().all(|test| test.looks.is_empty()) =>
+            {
                 lints.push(Lint::NeverAttacked(hypothesis.id))
             }
             HypothesisState::Refuted if hypothesis.cause.is_some() => {
@@ -301,7 +308,11 @@ fn check_hypotheses(state: &State, impact: &RetractionImpact, lints: &mut Vec<Li
             _ => {}
         }
         let steps = state.authored_attribute(Some(hypothesis.id.into()), Attribute::Steps);
-        if steps.is_some() && list_steps(state, hypothesis).iter().any(|step| step.is_flagged) {
+        if steps.is_some()
+            && list_steps(state, hypothesis)
+                .iter()
+                .any(|step| step.is_flagged && !step.is_retracted)
+        {
             lints.push(Lint::TextRestsOnFallen(Place::Thing(hypothesis.id.into())));
         } else {
             check_dependencies(impact, hypothesis.id.into(), lints);

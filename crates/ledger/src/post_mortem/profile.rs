@@ -10,7 +10,7 @@ use super::{
 };
 use crate::actor::Names;
 use crate::event::{Attribute, Profile};
-use crate::rules::incident_start;
+use crate::rules::{incident_start, root_causes};
 use crate::state::{Incident, State};
 use crate::text::tokens::{Token, tokenize};
 use crate::text::{Prose, images, to_source};
@@ -109,7 +109,7 @@ fn start_report(state: &State, incident: &Incident, profile: Profile) -> Report 
         facts.push((STATUS.to_owned(), status_label(incident).to_owned()));
         let owner = state.attribute(None, Attribute::PostMortemOwner);
         facts.extend(owner.map(|owner| ("Owner".to_owned(), owner.to_owned())));
-        incident.title.clone()
+        find_concluded_title(state).unwrap_or(&incident.title).to_owned()
     };
     let mut report = Report {
         profile,
@@ -128,6 +128,12 @@ fn start_report(state: &State, incident: &Incident, profile: Profile) -> Report 
         report.mark_published(version);
     }
     report
+}
+
+/// The title that came with the latest conclusion.
+fn find_concluded_title(state: &State) -> Option<&str> {
+    let mut causes = root_causes(state).into_iter().rev();
+    causes.find_map(|cause| state.find_conclusion(cause.id).and(state.title(cause.id)))
 }
 
 fn build_sections(

@@ -23,7 +23,7 @@ use crate::stale::check_summary;
 use crate::state::{AuthoredText, Incident, State};
 use crate::steps::StepRole;
 use crate::text::{Prose, escape_markdown};
-use crate::view::drafts::is_unedited_draft;
+use crate::view::drafts::{is_unedited_draft, quote_root_causes};
 use evidence::time::Micros;
 use std::collections::BTreeSet;
 
@@ -213,7 +213,12 @@ fn describe_status(state: &State, incident: &Incident) -> Option<SummaryRow> {
         _ if is_before_end => ("Last status", format!("As of {time}.")),
         _ => ("Status", format!("As of {time}.")),
     };
-    let statement = Statement { remark, ..Statement::new(&status.text) };
+    // The root cause has its own row.
+    let news = status.text.strip_prefix(&quote_root_causes(state)).unwrap_or(&status.text).trim();
+    if news.is_empty() {
+        return None;
+    }
+    let statement = Statement { remark, ..Statement::new(news) };
     Some(SummaryRow::new(STATUS_ROW, label, vec![statement]))
 }
 

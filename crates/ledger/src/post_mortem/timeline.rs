@@ -5,7 +5,7 @@ mod rows;
 mod times;
 
 pub(super) use durations::list_durations;
-pub(super) use rows::{describe_trigger, list_rows};
+pub(super) use rows::list_rows;
 pub(super) use times::TimeFormat;
 
 use super::Block;

@@ -127,3 +127,16 @@ pub fn missing_milestones(state: &State) -> Vec<Milestone> {
         .map(|time| time.milestone)
         .collect()
 }
+
+/// Whether the status is still "Investigating", although the root cause is marked and an action was
+/// recorded as done since that status was set.
+pub fn may_be_mitigated(state: &State) -> bool {
+    let Some(incident) = &state.incident else { return false };
+    let actions = super::list_done_actions(state);
+    let mut done = actions.iter().filter_map(|action| action.done.as_ref());
+    incident.state == IncidentState::Investigating
+        && incident.closed.is_none()
+        && state.past_onset().is_none()
+        && super::root_cause(state).is_some()
+        && done.any(|done| done.recorded.at >= incident.state_since)
+}

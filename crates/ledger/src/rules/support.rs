@@ -76,6 +76,12 @@ pub(crate) fn list_linked_support(state: &State, hypothesis: &Hypothesis) -> Vec
         let answer = answers.rfind(|answer| answer.stamp.seq < result.stamp.seq);
         support.extend(answer.and_then(|answer| answer.finding).map(AnyId::from));
     }
+    // A person who concludes after a retraction does so without the retracted claim.
+    if let Some(concluded) = state.find_conclusion(id) {
+        support.retain(|item| {
+            state.retraction_of(*item).is_none_or(|retraction| retraction.stamp.seq > concluded.seq)
+        });
+    }
     support
 }
 

@@ -1,6 +1,6 @@
 //! Getters for optional fields.
 
-use super::{AuthoredText, Moment, Question, State};
+use super::{AuthoredText, Moment, Question, Stamp, State};
 use crate::event::{Attribute, EntryType, Milestone, StatedOutcome};
 use crate::id::{ActionId, AnyId, EvidenceId, HypothesisId, MomentId, QuestionId, StreamKey};
 use crate::text::{one_line, summarize_log_line};
@@ -85,6 +85,11 @@ impl State {
         let is_disputed = |seq| self.dispute(question.id).is_some_and(|by| seq < by.stamp.seq);
         question.closed.is_none()
             && question.answers.last().is_none_or(|answer| is_disputed(answer.stamp.seq))
+    }
+
+    /// When a person last made the text of the hypothesis their conclusion.
+    pub fn find_conclusion(&self, id: HypothesisId) -> Option<&Stamp> {
+        Some(&self.authored_attribute(Some(id.into()), Attribute::Conclusion)?.stamp)
     }
 
     pub fn superseded_by(&self, id: HypothesisId) -> Option<HypothesisId> {

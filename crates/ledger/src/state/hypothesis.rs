@@ -20,10 +20,18 @@ pub struct Hypothesis {
     pub relations: BTreeSet<(Relation, HypothesisId)>,
     /// Demoted to a trigger: when, by whom, why.
     pub demoted: Option<(Stamp, String)>,
-    /// Proposed as the cause: when, by whom, and against which rival.
+    /// Proposed as the cause: when, by whom, and against which rival. A conclusion names no rival,
+    /// and has the hypothesis's own ID here.
     pub cause: Option<(Stamp, HypothesisId)>,
     /// Who rated each piece of evidence. The values are in [`Ratings`](crate::ratings::Ratings).
     pub rated: BTreeMap<EvidenceId, BTreeSet<ActorId>>,
+}
+
+impl Hypothesis {
+    /// The rival that was named when it was marked as the cause, if one was.
+    pub(crate) fn find_rival(&self) -> Option<HypothesisId> {
+        self.cause.as_ref().map(|(_, rival)| *rival).filter(|rival| *rival != self.id)
+    }
 }
 
 /// An observation that would refute a hypothesis.

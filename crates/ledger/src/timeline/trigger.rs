@@ -10,7 +10,7 @@
 use super::{Item, Kind, Revision};
 use crate::event::{Attribute, Precision};
 use crate::id::{AnyId, MomentId};
-use crate::rules::{are_alike, explanations, is_change, root_cause};
+use crate::rules::{are_alike, explanations, is_change};
 use crate::state::{Moment, State};
 use crate::steps::{Step, StepRole};
 use crate::text::{citations, escape_markdown, headline};
@@ -93,17 +93,6 @@ pub fn list_triggers(state: &State) -> Vec<Trigger> {
         }
     }
     triggers
-}
-
-/// The timeline entry whose text stands for the first trigger. Once a person has marked the root
-/// cause and written its steps, a newer entry no longer replaces their words.
-pub(crate) fn find_trigger_entry(state: &State) -> Option<&Moment> {
-    let trigger = list_triggers(state).into_iter().next()?;
-    let entry = state.moments.get(&trigger.entry?)?;
-    let marked = root_cause(state).and_then(|cause| cause.cause.as_ref());
-    let is_newer =
-        marked.is_some_and(|(mark, _)| entry.recorded.at > mark.at.max(trigger.recorded));
-    if is_newer { None } else { Some(entry) }
 }
 
 /// When it happened. Only a trigger takes the time of an entry, since other steps cite one as context.

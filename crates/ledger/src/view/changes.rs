@@ -452,6 +452,9 @@ fn describe_edit_event(context: &ViewContext<'_>, event: &Event) -> Description 
             let name = context.person(&value.as_str().into()).name;
             row(*item, format!("assigned to {name}"), "")
         }
+        Event::AttributeSet { item, attribute: Attribute::Conclusion, .. } => {
+            row(*item, "marked as the root cause", "")
+        }
         Event::AttributeSet { item, attribute: Attribute::FurtherOnset, value, .. }
             if !value.is_empty() =>
         {

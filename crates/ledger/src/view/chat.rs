@@ -100,16 +100,11 @@ fn list_hypotheses(state: &State, impact: &RetractionImpact) -> impl Iterator<It
         .filter(|summary| matches!(summary.status, RootCause | Leading | RuledOut));
     decided.filter_map(move |summary| {
         let hypothesis = state.hypotheses.get(&summary.id)?;
-        let Statement { cause, steps, .. } = Statement::of(state, hypothesis);
+        let cause = Statement::of(state, hypothesis).cause;
         let mut line = format!("{} ({}): {}", summary.status.label(), summary.id, flatten(&cause));
         line.push_str(impact.for_item(summary.id.into()).map_or("", |_| RETRACTION_WARNING));
         line.extend(describe_objections(state, hypothesis).map(|text| format!(" ({text})")));
         line.extend(mark_dispute(state, summary.id.into()).map(|mark| format!(" ({mark})")));
-        if summary.status.is_best() {
-            line.extend(
-                steps.iter().map(|step| format!("\n  {}: {}", step.label, flatten(&step.text))),
-            );
-        }
         Some(line)
     })
 }

@@ -7,7 +7,7 @@ use crate::rules::{self, DismissalKind, SupportConflict};
 use crate::state::{Hypothesis, State};
 use crate::text::{one_line, skip_cited_lines};
 use crate::view::hypothesis_board::hypothesis_summaries;
-use crate::view::steps::main_hypothesis;
+use crate::view::steps::{find_own_hypothesis, main_hypothesis};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -23,7 +23,7 @@ pub struct ClaimContext {
     authors: Vec<Author>,
     /// In the order of their IDs, so that a list does not move while someone chooses from it.
     pub hypotheses: Vec<HypothesisChoice>,
-    /// The hypothesis that a step joins unless another is chosen.
+    /// The hypothesis that the Hypotheses page features.
     pub main: Option<HypothesisId>,
     pub conflicts: Vec<ConflictRow>,
 }
@@ -47,6 +47,9 @@ pub struct HypothesisChoice {
     pub label: String,
     /// The label of its [`DismissalKind`], if it is dismissed.
     pub dismissal: Option<String>,
+    /// The members whose steps join it unless they choose another.
+    #[serde(default)]
+    pub default_for: Vec<ActorId>,
 }
 
 /// A [`SupportConflict`] with both sides in words.
@@ -163,6 +166,11 @@ fn list_authors(state: &State, names: &Names) -> Vec<Author> {
 }
 
 fn list_choices(state: &State) -> Vec<HypothesisChoice> {
+    let main = main_hypothesis(state);
+    let mut members: BTreeMap<Option<HypothesisId>, Vec<ActorId>> = BTreeMap::new();
+    for member in state.members.keys() {
+        members.entry(find_own_hypothesis(state, main, member)).or_default().push(member.clone());
+    }
     let mut choices = Vec::new();
     for summary in hypothesis_summaries(state) {
         let Some(hypothesis) = state.hypotheses.get(&summary.id) else { continue };
@@ -172,6 +180,7 @@ fn list_choices(state: &State) -> Vec<HypothesisChoice> {
             id: summary.id,
             label: format!("{} ({}): {title}", summary.id, summary.label(state)),
             dismissal: dismissal.map(|dismissal| dismissal.kind.label().to_owned()),
+            default_for: members.remove(&Some(summary.id)).unwrap_or_default(),
         });
     }
     choices.sort_by_key(|choice| choice.id);

@@ -1,7 +1,7 @@
 //! Drafts of the summary from the record. Nothing is stored until a person accepts one.
 //!
 //! A draft quotes causes, actions and tests whole, and adds only labels and citations, as in
-//! `Root cause: The pool leaks (H-1). Trigger: Release 4.2 went out (F-1).` It is offered for a field
+//! `Root cause: Release 4.2 leaks connections, so checkouts wait (H-1).` It is offered for a field
 //! that is empty, [stale](crate::stale), or older than what the draft reports.
 
 use crate::event::{Attribute, Cite};
@@ -13,17 +13,19 @@ use crate::stale::{
 };
 use crate::state::{Action, AuthoredText, Done, Hypothesis, Question, State};
 use crate::steps::StepRole;
-use crate::text::{citations, skip_cited_lines};
+use crate::text::{citations, headline, skip_cited_lines};
 use crate::view::action_list::{
     ActionStatus, action_status, describe_status, find_current_assessment, is_better_but_failing,
     pending_actions,
 };
-use crate::view::titles::{Statement, StepText, derive_title};
+use crate::view::titles::{Statement, StepText, is_copy_of_finding};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 
 /// A status names the latest ones. The Hypotheses page has the others.
 const MAX_ELIMINATED: usize = 2;
+/// About two lines of the report's heading.
+const MAX_TITLE_CHARS: usize = 90;
 const ROOT_CAUSE: &str = "Root cause";
 const NO_EXPLANATION: &str = "No hypothesis is leading.";
 
@@ -103,19 +105,56 @@ pub(crate) fn is_unedited_draft(state: &State, text: &str) -> bool {
     rest.is_some_and(|rest| rest.is_empty() || (text.ends_with('.') && rest.starts_with(' ')))
 }
 
-/// The note that announces a hypothesis as the root cause, with its whole cause and trigger.
+/// The sentence that announces a hypothesis as the root cause.
 pub fn draft_root_cause_note(state: &State, hypothesis: &Hypothesis) -> String {
-    let Statement { cause, steps, .. } = Statement::of(state, hypothesis);
-    quote_statement(ROOT_CAUSE, hypothesis.id.into(), &cause, &steps)
+    format!("{ROOT_CAUSE}: {}", cite(&Statement::of(state, hypothesis).cause, hypothesis.id.into()))
 }
 
-fn quote_statement(label: &str, id: AnyId, cause: &str, steps: &[StepText]) -> String {
-    let mut sentences = vec![format!("{label}: {}", cite(cause, id))];
-    for step in steps {
-        let source = step.finding.map_or(id, AnyId::from);
-        sentences.push(format!("{}: {}", step.label, cite(&step.text, source)));
+/// How a status starts once there are root causes.
+pub(crate) fn quote_root_causes(state: &State) -> String {
+    let causes = root_causes(state).into_iter();
+    causes.map(|cause| draft_root_cause_note(state, cause)).collect::<Vec<_>>().join(" ")
+}
+
+/// What the dialog "Mark as root cause" starts with.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ConclusionDraft {
+    /// Markdown.
+    pub text: String,
+    /// Plain text.
+    pub title: String,
+}
+
+/// The conclusion so far, or else an agent's, or else the hypothesis with the steps up to the impact.
+pub fn draft_conclusion(state: &State, hypothesis: &Hypothesis) -> ConclusionDraft {
+    let id = hypothesis.id;
+    let title = state.title(id).map(str::to_owned);
+    if state.find_conclusion(id).is_some() {
+        return ConclusionDraft { text: hypothesis.text.clone(), title: title.unwrap_or_default() };
     }
-    sentences.join(" ")
+    let end_sentence = |text: &str| format!("{}.", text.trim_end_matches('.'));
+    let mut sentences = Vec::new();
+    if !is_copy_of_finding(state, hypothesis) {
+        sentences.push(end_sentence(&hypothesis.text));
+    }
+    for step in state.steps(id) {
+        if matches!(step.role, StepRole::Trigger | StepRole::Cause | StepRole::Effect)
+            && let Some(StepText { text, finding, .. }) = StepText::of(state, &step)
+        {
+            sentences.push(
+                finding.map_or_else(|| end_sentence(&text), |finding| cite(&text, finding.into())),
+            );
+        }
+    }
+    let suggested = state.attribute(Some(id.into()), Attribute::DraftConclusion).filter(|text| {
+        citations(text).into_iter().all(|(cited, _)| state.retraction_of(cited).is_none())
+    });
+    let claim = quote(&Statement::of(state, hypothesis).cause);
+    ConclusionDraft {
+        text: suggested.map_or_else(|| sentences.join(" "), str::to_owned),
+        title: title.unwrap_or_else(|| headline(&claim, MAX_TITLE_CHARS)),
+    }
 }
 
 fn offer(
@@ -185,18 +224,19 @@ fn describe_explanation(
     hypothesis: &Hypothesis,
 ) -> Draft {
     let id = AnyId::from(hypothesis.id);
-    let Statement { cause, steps, .. } = Statement::of(state, hypothesis);
+    let cause = Statement::of(state, hypothesis).cause;
     let label = if hypothesis.cause.is_some() { ROOT_CAUSE } else { "Leading hypothesis" };
-    let mut sentences = vec![quote_statement(label, id, &cause, &steps)];
-    let mut seq = hypothesis.cause.as_ref().map_or(hypothesis.noted.seq, |(marked, _)| marked.seq);
+    let mut sentences = vec![format!("{label}: {}", cite(&cause, id))];
+    let marked = hypothesis.cause.as_ref().map(|(stamp, _)| stamp);
+    let mut seq = state.find_conclusion(hypothesis.id).or(marked).unwrap_or(&hypothesis.noted).seq;
     // An accepted draft is replaced when another hypothesis takes its place, or when the steps give
-    // its own a new cause or trigger.
+    // its own a new name.
     if let Some(status) = state.stand.last().filter(|status| status.text.starts_with(label)) {
         let named = status.cites.iter().find(|cite| matches!(cite.id, AnyId::HypothesisId(_)));
         if named.is_some() && status.cites.iter().all(|cite| cite.id != id) {
             seq = state.seq;
         } else if let Some(edit) = state.authored_attribute(Some(id), Attribute::Steps)
-            && (!steps.is_empty() || derive_title(state, hypothesis).is_some())
+            && is_copy_of_finding(state, hypothesis)
         {
             seq = seq.max(edit.stamp.seq);
         }

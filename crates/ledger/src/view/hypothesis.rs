@@ -195,7 +195,7 @@ fn hypothesis_row(context: &ViewContext<'_>, hypothesis: &Hypothesis) -> Hypothe
             .collect(),
         relations: hypothesis.relations.iter().copied().collect(),
         demoted: hypothesis.demoted.as_ref().map(|(_, why)| Prose(why.clone())),
-        cause_against: hypothesis.cause.as_ref().map(|(_, rival)| *rival),
+        cause_against: hypothesis.find_rival(),
         fallen: context.retraction_summary(hypothesis.id),
         marked: context.impact.for_item(hypothesis.id.into()),
         is_mine: hypothesis.noted.by == *context.viewer,

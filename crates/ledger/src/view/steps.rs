@@ -1,7 +1,7 @@
 //! The steps of a hypothesis with their evidence.
 
 use crate::event::{Attribute, Cite, MomentKind, Occurred, Precision};
-use crate::id::{AnyId, EvidenceId, FindingId, HypothesisId};
+use crate::id::{ActorId, AnyId, EvidenceId, FindingId, HypothesisId};
 use crate::proof::{CitedEvidence, Claim};
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{
@@ -98,7 +98,7 @@ pub fn explanation_with_steps(state: &State) -> Option<HypothesisId> {
     ids.find(|id| state.attribute(Some((*id).into()), Attribute::Steps).is_some())
 }
 
-/// The hypothesis that new steps join by default: the first explanation, unless mere support makes
+/// The hypothesis that the Hypotheses page features: the first explanation, unless mere support makes
 /// it lead a candidate that already has steps.
 pub fn main_hypothesis(state: &State) -> Option<HypothesisId> {
     let mut all = state.hypotheses.values().map(AsRef::as_ref);
@@ -109,6 +109,20 @@ pub fn main_hypothesis(state: &State) -> Option<HypothesisId> {
         found.cause.is_some() || has_steps(found) || passed_tests(state, found) > 0
     });
     firm.or_else(|| all.rfind(has_steps)).or(best).map(|found| found.id)
+}
+
+/// The hypothesis that a step by `author` joins unless they choose one: the `main` one if it is
+/// theirs, or else their latest candidate with steps. It is never somebody else's.
+pub fn find_own_hypothesis(
+    state: &State,
+    main: Option<HypothesisId>,
+    author: &ActorId,
+) -> Option<HypothesisId> {
+    let own =
+        || state.hypotheses.values().filter(|found| state.is_same_person(&found.noted.by, author));
+    let latest =
+        || own().rfind(|found| !state.steps(found.id).is_empty() && is_candidate(state, found));
+    own().find(|found| Some(found.id) == main).or_else(latest).map(|found| found.id)
 }
 
 pub fn steps_view(state: &State, id: HypothesisId) -> Option<StepsView> {

@@ -1,13 +1,8 @@
 //! The names of hypotheses and actions.
 //!
 //! What a person wrote names an item: its title, or else its text. But a hypothesis that was made
-//! from a finding has only a copy of that finding as its text. It is named from its steps instead,
-//! without rewording them: the first cause, followed by the first trigger if both fit whole. Two
-//! shortened parts would read as fragments, so a long cause stands alone.
-//!
-//! For example, the finding `Flag retry_all was enabled.` starts a hypothesis as its trigger, and
-//! `The consumer retries each record forever.` is added as its cause. The title is then
-//! `The consumer retries each record forever. Trigger: Flag retry_all was enabled.`
+//! from a finding has only a copy of that finding as its text. Until a person concludes, its first
+//! current cause or trigger step names it, so that it follows an amendment or a retraction.
 
 use crate::id::{AnyId, FindingId};
 use crate::state::{Hypothesis, State};
@@ -15,22 +10,18 @@ use crate::steps::{Step, StepRole};
 use crate::text::{escape_markdown, headline, skip_cited_lines};
 
 const MAX_TITLE_CHARS: usize = 100;
-/// For a cause with its trigger: about four lines on a phone.
-const MAX_JOINED_CHARS: usize = 160;
 
 /// The words of a step.
 pub(crate) struct StepText {
     /// Markdown.
     pub text: String,
     pub finding: Option<FindingId>,
-    /// Such as `Trigger` or `Cause (inferred)`.
-    pub label: String,
 }
 
 impl StepText {
     /// `None` if its finding was retracted.
     pub(crate) fn of(state: &State, step: &Step) -> Option<Self> {
-        if step.finding.is_some_and(|id| state.retraction_of(id).is_some()) {
+        if step.is_retracted(state) {
             return None;
         }
         let text = if step.text.is_empty() {
@@ -40,24 +31,23 @@ impl StepText {
         } else {
             step.text.clone()
         };
-        let remark = if step.is_inferred { " (inferred)" } else { "" };
-        let label = format!("{}{remark}", step.role.label());
-        Some(Self { text, finding: step.finding, label })
+        Some(Self { text, finding: step.finding })
     }
 }
 
 /// What a hypothesis claims, whole.
 pub(crate) struct Statement {
-    /// Markdown: a person's title or text, or else the words of a step.
+    /// Markdown: a person's conclusion, title or text, or else the words of a step.
     pub cause: String,
     /// The finding whose words `cause` repeats.
     pub finding: Option<FindingId>,
-    /// The first cause step and the first trigger step, except one whose words are `cause`.
-    pub steps: Vec<StepText>,
 }
 
 impl Statement {
     pub(crate) fn of(state: &State, hypothesis: &Hypothesis) -> Self {
+        if state.find_conclusion(hypothesis.id).is_some() {
+            return Self { cause: hypothesis.text.clone(), finding: None };
+        }
         let steps = state.steps(hypothesis.id);
         let find_step = |role: StepRole| {
             let mut with_role = steps.iter().filter(|step| step.role == role);
@@ -74,9 +64,7 @@ impl Statement {
             }
             (None, None) => (hypothesis.text.clone(), None),
         };
-        let key_steps = [StepRole::Cause, StepRole::Trigger].into_iter().filter_map(find_step);
-        let steps = key_steps.filter(|step| step.text != cause).collect();
-        Self { cause, finding, steps }
+        Self { cause, finding }
     }
 }
 
@@ -99,23 +87,11 @@ pub fn derive_title(state: &State, hypothesis: &Hypothesis) -> Option<String> {
     if state.title(hypothesis.id).is_some() || !is_copy_of_finding(state, hypothesis) {
         return None;
     }
-    // The cause step has become `cause`, so only a trigger can remain.
-    let Statement { cause, steps, .. } = Statement::of(state, hypothesis);
-    if let Some(title) = steps.first().and_then(|trigger| join_whole(&cause, trigger)) {
-        return Some(title);
-    }
+    let cause = Statement::of(state, hypothesis).cause;
     if cause == hypothesis.text {
         return None;
     }
     Some(headline(&cause, MAX_TITLE_CHARS))
-}
-
-/// `None` if the two are too long for a title.
-fn join_whole(cause: &str, trigger: &StepText) -> Option<String> {
-    let cause = headline(cause, usize::MAX);
-    let stop = if cause.ends_with(['.', '!', '?', '…']) { "" } else { "." };
-    let title = format!("{cause}{stop} {}: {}", trigger.label, headline(&trigger.text, usize::MAX));
-    if title.chars().count() <= MAX_JOINED_CHARS { Some(title) } else { None }
 }
 
 /// Plain text. A title that was shortened ends in an ellipsis.

@@ -1,18 +1,19 @@
 //! The wall display. It is the same for every viewer, and all its texts are plain.
 //!
-//! A text that is too long to read across a room ends in an ellipsis. Actions are never shortened.
+//! A text that is too long to read across a room ends in an ellipsis. Actions, steps and a
+//! status that only quotes the record are not shortened.
 
 use crate::actor::Names;
-use crate::event::IncidentState;
+use crate::event::{Attribute, IncidentState};
 use crate::id::AnyId;
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{describe_objections, list_support_conflicts, root_causes};
 use crate::stale::{check_pending_action, check_summary};
 use crate::state::State;
-use crate::steps::StepRole;
 use crate::text::one_line;
+use crate::view::drafts::is_unedited_draft;
 use crate::view::hypothesis_board::{HypothesisSummary, hypothesis_summaries};
-use crate::view::inbox::{Message, find_newest_decision};
+use crate::view::inbox::{Kind, Message, find_newest_decision};
 use crate::view::steps::{StepRow, explanation_with_steps, list_steps};
 use crate::view::work::{Task, Work, list_work};
 use evidence::time::Micros;
@@ -20,7 +21,7 @@ use serde::{Deserialize, Serialize};
 
 /// About four lines of half the screen.
 const MAX_STATEMENT_CHARS: usize = 240;
-/// About two lines, for a step or a question.
+/// About two lines, for a question.
 const MAX_LINE_CHARS: usize = 130;
 /// As many as fit beside the chart.
 const MAX_HYPOTHESES: usize = 4;
@@ -31,6 +32,8 @@ pub struct Wall {
     pub impact: Option<Statement>,
     /// The incident's description stands in until there is a status.
     pub status: Option<Statement>,
+    #[serde(default)]
+    pub next_step: Option<Statement>,
     /// The root cause, or the leading hypothesis.
     pub explanation: Option<Explanation>,
     /// The first of the other hypotheses. Written steps take their place.
@@ -40,6 +43,7 @@ pub struct Wall {
     /// A sentence for each dismissed hypothesis that findings support, and for each contradicted
     /// root cause.
     pub conflicts: Vec<String>,
+    /// `None` if the explanation or the status already tells it.
     pub decision: Option<Message>,
     pub work: Vec<WorkLine>,
 }
@@ -93,12 +97,14 @@ pub fn build_wall(state: &State, names: &Names) -> Wall {
     let more_hypotheses = hypotheses.len().saturating_sub(MAX_HYPOTHESES);
     hypotheses.truncate(MAX_HYPOTHESES);
     let status = state.stand.last().map(|status| {
-        let text = match &explanation {
-            Some(shown) if stale.status.is_none() => skip_explanation(state, shown, &status.text),
-            _ => status.text.as_str(),
-        };
-        quote("Status", text, status.stamp.at, stale.status)
+        let mut shown = quote("Status", &status.text, status.stamp.at, stale.status);
+        if is_unedited_draft(state, &status.text) {
+            shown.text = one_line(&status.text, usize::MAX);
+        }
+        shown
     });
+    let next_step = state.authored_attribute(None, Attribute::NextStep);
+    let decision = find_newest_decision(state, names).filter(|decision| !is_told(state, decision));
     let is_resolved =
         state.incident.as_ref().is_some_and(|incident| incident.state == IncidentState::Resolved);
     let heading = if is_resolved { "Impact before it was resolved" } else { "Impact" };
@@ -116,7 +122,9 @@ pub fn build_wall(state: &State, names: &Names) -> Wall {
         hypotheses,
         more_hypotheses,
         conflicts: conflicts.iter().map(|conflict| conflict.describe()).chain(objections).collect(),
-        decision: find_newest_decision(state, names),
+        decision,
+        next_step: next_step
+            .map(|next| quote("Next step", &next.text, next.stamp.at, stale.next_step)),
         work: work.iter().flat_map(|work| list_lines(state, &retractions, work)).collect(),
     }
 }
@@ -126,31 +134,12 @@ fn quote(heading: &str, text: &str, at: Micros, stale: Option<String>) -> Statem
     Statement { heading: heading.to_owned(), text, at: Some(at), stale }
 }
 
-/// Drops the first sentences of a status if they quote the explanation, which has its own panel.
-/// `Root cause: a leak (H-1). Rolled back.` becomes `Rolled back.` A status that says nothing else
-/// stays whole.
-fn skip_explanation<'a>(state: &State, shown: &Explanation, status: &'a str) -> &'a str {
-    let id = shown.hypothesis.id;
-    let mut quotes = vec![("Root cause", AnyId::from(id))];
-    for step in state.steps(id) {
-        if matches!(step.role, StepRole::Trigger | StepRole::Cause) {
-            quotes.push((step.role.label(), step.finding.map_or(id.into(), AnyId::from)));
-        }
-    }
-    let is_quote = |sentence: &str| {
-        quotes.iter().any(|(label, source)| {
-            sentence.starts_with(&format!("{label}: "))
-                && sentence.trim_end_matches('.').ends_with(&format!("{source})"))
-        })
-    };
-    let mut rest = status;
-    loop {
-        match rest.split_once(". ") {
-            Some((sentence, later)) if is_quote(sentence) => rest = later,
-            None if is_quote(rest) => return status,
-            _ => return rest,
-        }
-    }
+/// The root cause has its own panel, and a later status tells what became of the items that it cites.
+fn is_told(state: &State, decision: &Message) -> bool {
+    let later = state.stand.last().filter(|status| status.stamp.seq > decision.seq);
+    decision.kind == Kind::CauseMarked
+        || later
+            .is_some_and(|status| status.cites.iter().any(|cite| Some(cite.id) == decision.item))
 }
 
 /// Drops the IDs that follow the last sentence, since nobody can open them on a wall.
@@ -195,7 +184,7 @@ fn describe_step(step: &StepRow) -> WallStep {
     };
     WallStep {
         label: step.label.clone(),
-        text: one_line(&step.text.0, MAX_LINE_CHARS),
+        text: one_line(&step.text.0, usize::MAX),
         doubt: doubt.map(str::to_owned),
     }
 }

@@ -1,4 +1,5 @@
-//! Places each retracted claim once: under the step that refuted it, or else under "Ruled out".
+//! Places each retracted claim once: under the step that refuted it, or else under "Ruled out". A claim
+//! that was a step itself always goes there.
 
 use crate::actor::Names;
 use crate::id::{AnyId, EvidenceId, FindingId};
@@ -33,16 +34,10 @@ impl<'a> Retractions<'a> {
         Self(state.retractions.values().map(AsRef::as_ref).filter_map(describe).collect())
     }
 
-    /// Removes the retraction of a finding.
-    pub fn take_of(&mut self, finding: FindingId) -> Option<RetractedClaim> {
-        let is_own = |(retraction, _): &(&Retraction, _)| retraction.claim == AnyId::from(finding);
-        let position = self.0.iter().position(is_own)?;
-        Some(self.0.remove(position).1)
-    }
-
     /// Removes the claims whose retraction cites this finding or any of this evidence.
     pub fn take_refuted_by(
         &mut self,
+        state: &State,
         finding: Option<FindingId>,
         evidence: &[EvidenceId],
     ) -> Vec<RetractedClaim> {
@@ -51,7 +46,13 @@ impl<'a> Retractions<'a> {
             cited.any(|id| Some(id) == finding.map(AnyId::from))
                 || retraction.killed_by.iter().any(|id| evidence.contains(id))
         };
-        let refuted = self.0.extract_if(.., |(retraction, _)| is_refuted(retraction));
+        let was_step = |claim: AnyId| {
+            let mut steps = state.hypotheses.keys().flat_map(|id| state.steps(*id));
+            steps.any(|step| step.finding.map(AnyId::from) == Some(claim))
+        };
+        let refuted = self.0.extract_if(.., |(retraction, _)| {
+            is_refuted(retraction) && !was_step(retraction.claim)
+        });
         refuted.map(|(_, claim)| claim).collect()
     }
 

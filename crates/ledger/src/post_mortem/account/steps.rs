@@ -1,6 +1,7 @@
 //! The steps of an explanation, each with one proof.
 //!
-//! Written steps are shown as they are. Without any, the account is the findings that somebody tied
+//! Written steps are shown as they are, except retracted ones, which go to "Ruled out".
+//! Without any, the account is the findings that somebody tied
 //! to the cause, in order of time and without roles, or else the timeline entries that relate to it.
 //! Without a cause, it is the findings that matter most.
 //!
@@ -73,13 +74,13 @@ impl<'a> StepWriter<'a> {
 
     pub fn explain(&mut self, cause: &Hypothesis) -> Vec<Content> {
         let state = self.state;
-        if !state.steps(cause.id).is_empty() {
+        if state.steps(cause.id).iter().any(|step| !step.is_retracted(state)) {
             return vec![Content::Steps(self.list_written_steps(cause))];
         }
         let mut findings = list_support(state, cause);
         findings.retain(|finding| self.used.insert(finding.id));
         let own_proofs = self.prove_hypothesis(cause, &findings);
-        let mut content = if findings.is_empty() {
+        let mut content = if findings.is_empty() && state.steps(cause.id).is_empty() {
             self.list_related_entries(cause)
         } else {
             self.list_findings(findings, "linked to it")
@@ -106,23 +107,15 @@ impl<'a> StepWriter<'a> {
         let state = self.state;
         let written = state.steps(cause.id);
         let rows = list_steps(state, cause);
-        // A retracted step takes its own retraction before another step can.
-        let mut own_retractions = Vec::new();
-        for step in &written {
-            let finding = step.finding.filter(|_| step.text.is_empty());
-            own_retractions.push(finding.and_then(|id| self.retractions.take_of(id)));
-        }
         let time_of = |step: &Step| find_step_time(state, step).map(TimeFormat::to_occurred);
         // An incident that was opened on a later day spans several, so its steps need their day.
         let opened =
             state.incident.iter().map(|incident| TimeFormat::to_occurred(incident.opened.at));
         let format = TimeFormat::choose(state, written.iter().filter_map(time_of).chain(opened));
         let mut steps = Vec::new();
-        for ((step, row), retraction) in written.iter().zip(&rows).zip(own_retractions) {
-            let mut described = match retraction {
-                Some(retraction) => strike_out(&retraction),
-                None => self.describe(quote_step(state, step, row), row.claim(), list_doubts(row)),
-            };
+        for (step, row) in written.iter().zip(&rows).filter(|(_, row)| !row.is_retracted) {
+            let mut described =
+                self.describe(quote_step(state, step, row), row.claim(), list_doubts(row));
             let has_own_words =
                 |id: &FindingId| !step.text.is_empty() || state.title(*id).is_some();
             self.quoted.extend(step.finding.filter(|id| !has_own_words(id)));
@@ -209,7 +202,7 @@ impl<'a> StepWriter<'a> {
     fn describe(&mut self, text: String, claim: Option<Claim>, tags: Vec<Tag>) -> ReportStep {
         let retracted = claim.as_ref().map(|claim| {
             let evidence: Vec<EvidenceId> = claim.evidence.iter().map(|cited| cited.id).collect();
-            self.retractions.take_refuted_by(claim.finding, &evidence)
+            self.retractions.take_refuted_by(self.state, claim.finding, &evidence)
         });
         ReportStep {
             role: String::new(),
@@ -226,18 +219,6 @@ impl<'a> StepWriter<'a> {
             return None;
         }
         Some(place_proof(self.state, self.names, Profile::Internal, ProofRequest::Claim(claim)))
-    }
-}
-
-/// A retracted step keeps its place, so that the gap in the explanation shows.
-fn strike_out(retraction: &RetractedClaim) -> ReportStep {
-    ReportStep {
-        role: String::new(),
-        time: String::new(),
-        text: Prose(format!("~~{}~~\n**Why:** {}", retraction.text.0, retraction.reason.0)),
-        tags: vec![Tag::new("Retracted", TagTone::Bad)],
-        proof: None,
-        retracted: Vec::new(),
     }
 }
 

@@ -7,12 +7,11 @@ use crate::post_mortem::account::quote_step;
 use crate::post_mortem::format::{cite, single_line};
 use crate::post_mortem::report::{Statement, SummaryRow, Tag, TagTone};
 use crate::post_mortem::sections::heading;
-use crate::post_mortem::timeline;
 use crate::post_mortem::verdicts::choose_result;
 use crate::post_mortem::wording::{cite_remaining, count_of, join_sentences};
 use crate::rules::{
-    HypothesisState, TestResult, contributing_factors, evidence_behind, explanations, is_candidate,
-    root_causes, state_of, supporting_findings, test_result,
+    HypothesisState, TestResult, contributing_factors, evidence_behind, explanations,
+    has_tested_rival, is_candidate, root_causes, state_of, supporting_findings, test_result,
 };
 use crate::state::{Hypothesis, State};
 use crate::steps::StepRole;
@@ -102,13 +101,6 @@ fn mark_if_unconfirmed(state: &State, statements: &mut [Statement]) {
 
 fn describe_triggers(state: &State, quoted: &mut BTreeSet<FindingId>) -> Vec<Statement> {
     let mut statements = quote_steps(state, StepRole::Trigger, quoted);
-    // One change cannot stand for several steps.
-    if let Some(change) = timeline::describe_trigger(state)
-        && statements.len() <= 1
-    {
-        let tag = statements.pop().and_then(|step| step.tag);
-        statements.push(Statement { tag, ..Statement::new(change) });
-    }
     mark_if_unconfirmed(state, &mut statements);
     if !statements.is_empty() {
         return statements;
@@ -143,7 +135,10 @@ fn describe_causes(state: &State, profile: Profile) -> Vec<Statement> {
     let causes = explanations(state);
     let mut statements: Vec<Statement> =
         causes.iter().map(|cause| describe_cause(state, cause, profile)).collect();
-    if let Some(written) = section_text(state, Part::Hypotheses) {
+    let written = section_text(state, Part::Hypotheses);
+    if causes.iter().any(|cause| state.find_conclusion(cause.id).is_some()) {
+        statements.extend(written.map(Statement::new));
+    } else if let Some(written) = written {
         // The counts are those of a hypothesis, which a written text need not be about unless
         // it is the one that was marked.
         let statement = match (statements.pop(), root_causes(state).len()) {
@@ -155,7 +150,10 @@ fn describe_causes(state: &State, profile: Profile) -> Vec<Statement> {
         statements.push(Statement::new(UNKNOWN_CAUSE));
     }
     if let Some(last) = statements.last_mut() {
-        let remarks = [last.remark.clone(), count_alternatives(state, &causes)];
+        let mut remarks = vec![last.remark.clone(), count_alternatives(state, &causes)];
+        if root_causes(state).iter().any(|cause| !has_tested_rival(state, cause.id)) {
+            remarks.push("No other cause was tested.".to_owned());
+        }
         last.remark = join_sentences(remarks);
     }
     statements
@@ -167,7 +165,8 @@ fn describe_cause(state: &State, cause: &Hypothesis, profile: Profile) -> Statem
     if !is_marked {
         remarks.push("The leading hypothesis.".to_owned());
     }
-    let steps = state.steps(cause.id).len();
+    let written = state.steps(cause.id);
+    let steps = written.iter().filter(|step| !step.is_retracted(state)).count();
     if steps > 1 && profile == Profile::Internal {
         remarks.push(format!("Explained in {steps} steps."));
     }

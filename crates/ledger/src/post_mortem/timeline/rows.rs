@@ -8,6 +8,7 @@ use super::times::TimeFormat;
 use crate::actor::Names;
 use crate::event::{EntryType, IncidentState, Milestone, MomentKind, Occurred, Profile};
 use crate::id::AnyId;
+use crate::post_mortem::account::quote_step;
 use crate::post_mortem::format::{single_line, with_citations};
 use crate::post_mortem::references::place_proof;
 use crate::post_mortem::report::{Tag, TagTone, TimelineRow};
@@ -22,7 +23,8 @@ use crate::solo::is_notification;
 use crate::state::{Action, LifecycleChange, Moment, State};
 use crate::steps::StepRole;
 use crate::text::{Prose, escape_markdown};
-use crate::timeline::{Trigger, find_trigger_entry, list_triggers};
+use crate::timeline::{Trigger, list_triggers};
+use crate::view::steps::list_steps;
 use crate::view::titles::StepText;
 use evidence::time::Micros;
 
@@ -68,13 +70,27 @@ pub(in crate::post_mortem) fn list_rows(
         is_minor: row.is_minor,
         proof: row.effect.map(|request| place_proof(state, names, profile, request)),
     };
-    rows.into_iter().map(to_timeline_row).chain(count_omitted(omitted)).collect()
+    let dated = rows.into_iter().map(to_timeline_row);
+    list_undated_triggers(state).into_iter().chain(dated).chain(count_omitted(omitted)).collect()
 }
 
-/// The text of the timeline entry that is the first trigger, as Markdown.
-pub(in crate::post_mortem) fn describe_trigger(state: &State) -> Option<String> {
-    let entry = find_trigger_entry(state)?;
-    Some(with_citations(&entry.text, &entry.cites))
+/// These rows come first, since a trigger precedes its impact.
+fn list_undated_triggers(state: &State) -> Vec<TimelineRow> {
+    let mut rows = Vec::new();
+    for cause in explanations(state) {
+        for (step, row) in state.steps(cause.id).iter().zip(list_steps(state, cause)) {
+            if step.is_undated_trigger(state) && !row.is_flagged {
+                rows.push(TimelineRow {
+                    time: "Undated".to_owned(),
+                    text: Prose(quote_step(state, step, &row)),
+                    tags: vec![tag_trigger(state)],
+                    is_minor: false,
+                    proof: None,
+                });
+            }
+        }
+    }
+    rows
 }
 
 struct Selection<'a> {

@@ -1,0 +1,65 @@
+//! Decides a person's conclusion: how the trigger caused the impact.
+//!
+//! The conclusion becomes the text of its hypothesis, so every page, export and message that names
+//! the root cause has those words. The earlier text stays in the history of edits.
+
+use super::check::MAX_SENTENCE_CHARS;
+use super::hypothesis::require_support;
+use super::marked_cause::apply_draft;
+use super::{Context, edit, note, revision};
+use crate::command::Command;
+use crate::event::{Attribute, Event};
+use crate::id::HypothesisId;
+use crate::may::{Act, may};
+use crate::refusal::Refusal;
+use crate::rules::root_causes;
+use crate::view::drafts::quote_root_causes;
+
+pub(super) fn conclude(
+    context: &Context<'_>,
+    id: HypothesisId,
+    text: &str,
+) -> Result<Vec<Event>, Refusal> {
+    let state = context.state;
+    let hypothesis = context.active_hypothesis(id)?;
+    let is_marked = root_causes(state).iter().any(|cause| cause.id == id);
+    if !is_marked {
+        if state.incident.as_ref().is_some_and(|incident| incident.closed.is_some()) {
+            return Err(context.conflict("the incident is closed", "Reopen the incident first."));
+        }
+        require_support(context, hypothesis)?;
+    }
+    let text = context.text("the conclusion", text, MAX_SENTENCE_CHARS)?;
+    let mut events = revision::clear_roles(context, id)?;
+    events.extend(edit::edit_text(context, id.into(), &text)?.events);
+    if events.is_empty() && state.find_conclusion(id).is_some() {
+        return Ok(events);
+    }
+    events.push(Event::AttributeSet {
+        item: Some(id.into()),
+        attribute: Attribute::Conclusion,
+        value: true.to_string(),
+        cites: Vec::new(),
+    });
+    if let Some(status) = word_status(context, &events, is_marked) {
+        events.extend(note::write_status_summary(context, &status)?.events);
+    }
+    Ok(events)
+}
+
+/// A new root cause replaces the status, and a reworded one only its own quote there. `None` if the
+/// author may not write the status. The coordinator is then offered a draft.
+fn word_status(context: &Context<'_>, events: &[Event], is_reworded: bool) -> Option<String> {
+    let state = context.state;
+    let write = Command::WriteStand { text: String::new() };
+    may(state, context.permit.actor(), Act::Write(&write)).ok()?;
+    let mut concluded = state.clone();
+    for event in events {
+        apply_draft(context, &mut concluded, event);
+    }
+    let mut status = quote_root_causes(&concluded);
+    if is_reworded {
+        status.push_str(state.stand.last()?.text.strip_prefix(&quote_root_causes(state))?);
+    }
+    Some(status)
+}
