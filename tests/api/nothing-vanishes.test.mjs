@@ -26,7 +26,7 @@ test("a finding that contradicts the impact is in the report", async () => {
 });
 
 test("the internal version gives the command of an action", async () => {
-  const { call } = await openCase(room, token, "prometheus");
+  const { call } = await openCase(room, token, stream);
   await call("/actions", { text: "Stop the job.", command: "kubectl delete job payouts", done_at: "2026-09-10T13:20:00Z" });
   assert.match(await call("/exports/post-mortem?appendices="), /`kubectl delete job payouts`/);
   assert.doesNotMatch(await call("/exports/post-mortem?audience=management"), /kubectl/);

@@ -494,6 +494,25 @@ async fn an_interrupted_import_stays_hidden_keeps_its_blobs_and_can_be_repeated(
 }
 
 #[tokio::test]
+async fn a_sweep_keeps_the_content_of_a_published_version() {
+    use ledger::{command::DocumentCommand, event::Profile};
+    let fixture = Fixture::new().await;
+    let publish = Command::Document(DocumentCommand::Publish {
+        profile: Profile::Internal,
+        why: String::new(),
+    });
+    fixture
+        .engine
+        .execute(fixture.actor(), &fixture.ledger, &ids::command(), &publish)
+        .await
+        .unwrap();
+
+    let restarted = start_engine(&fixture.data).await;
+    assert!(restarted.state(&fixture.ledger).await.unwrap().find_stored_version(1).is_some());
+    assert_eq!(restarted.sweep_blobs().await.unwrap(), 0);
+}
+
+#[tokio::test]
 async fn a_watch_that_may_no_longer_run_records_a_failure() {
     let restricted = "[sign_in.oidc]\nissuer = 'https://id.example'\nclient_id = 'inquest'\n\
                       source_groups.metrics = ['sre']";

@@ -18,6 +18,8 @@ use std::collections::BTreeSet;
 /// A step must stay small enough to share its page.
 const MAX_METRICS_OF_CLAIM: usize = 2;
 const MAX_METRICS: usize = 3;
+/// Of those that a claim names. One word can name hundreds, and this many fill a page.
+const MAX_NAMED_METRICS: usize = 8;
 const BINARY_SIZES: [&str; 4] = ["KiB", "MiB", "GiB", "TiB"];
 /// Factors that differ by less are the same, apart from rounding.
 const FACTOR_TOLERANCE: f64 = 1e-9;
@@ -159,11 +161,12 @@ pub(super) fn choose_metrics(metrics: Vec<MetricLines>, claim: &ClaimText) -> Ve
         (mentions + usize::from(metric.has_cited_value(claim)), metric)
     };
     let mut rated: Vec<(usize, MetricLines)> = metrics.into_iter().zip(&words).map(rate).collect();
+    let mut limit = if claim.is_empty() { MAX_METRICS } else { MAX_METRICS_OF_CLAIM };
     if rated.iter().any(|(score, _)| *score > 0) {
         rated.retain(|(score, _)| *score > 0);
+        limit = MAX_NAMED_METRICS;
     }
     rated.sort_by_key(|(score, _)| std::cmp::Reverse(*score));
-    let limit = if claim.is_empty() { MAX_METRICS } else { MAX_METRICS_OF_CLAIM };
     rated.into_iter().take(limit).map(|(_, metric)| metric).collect()
 }
 
