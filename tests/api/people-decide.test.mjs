@@ -84,6 +84,22 @@ for (const [name, object] of Object.entries(objections)) {
   });
 }
 
+test("an agent disputes a step of the root cause, which is marked until a person upholds it", async () => {
+  const { agent, ada, slug, read } = await markRootCause();
+  const readReport = () => ada.call("/exports/post-mortem?format=markdown");
+  const { item } = await agent.call("/items/F-2", { dispute: "No <b>backup</b> ran." });
+  assert.equal(item.warning, "F-2 is disputed in X-1: No <b>backup</b> ran.");
+  const [markup] = (await read("/hypotheses")).split("</main>");
+  assert.match(markup, /disputes your finding/);
+  assert.doesNotMatch(markup, /<b>backup/);
+  const quotes = (await readReport()).split("\n").filter((line) => line.includes(TRIGGER));
+  assert.ok(quotes.length > 0);
+  for (const line of quotes) assert.match(line, /disputed/i);
+
+  await room.ada.send("explain-with-evidence", { slug, contradiction: "X-1", text: "It ran.", evidence: "E-2" });
+  assert.doesNotMatch(await readReport(), /disputed/i);
+});
+
 test("an agent cannot reword the root cause, its steps or their findings", async () => {
   const incident = await markRootCause();
   for (const id of ["H-1", "F-1", "F-2"]) {

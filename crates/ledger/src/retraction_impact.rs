@@ -2,7 +2,7 @@
 
 use crate::event::{CitationKind, Cite};
 use crate::id::{AnyId, EvidenceId};
-use crate::rules::list_linked_support;
+use crate::rules::{backing_findings, list_linked_support};
 use crate::state::{Retraction, State};
 use crate::view::action_list::pending_actions;
 use crate::view::parts::{RetractedDependency, RetractionWarning, count};
@@ -31,7 +31,10 @@ impl RetractionImpact {
                 let citing = state.cited_by.get(&cited).into_iter().flatten();
                 let dependents = citing.filter(|citing| depends_on(state, **citing, cited));
                 for citing in dependents.chain(supported.get(&cited).into_iter().flatten()) {
-                    if is_affirmed(state, *citing, retraction) || !visited.insert(*citing) {
+                    if is_affirmed(state, *citing, retraction)
+                        || is_independent(state, *citing, cited, retraction)
+                        || !visited.insert(*citing)
+                    {
                         continue;
                     }
                     dependencies
@@ -133,6 +136,29 @@ fn is_affirmed(state: &State, id: AnyId, retraction: &Retraction) -> bool {
         .into_iter()
         .flatten()
         .any(|affirmation| affirmation.despite.contains(&retraction.id))
+}
+
+/// Whether the author of `citing` evidently did not rely on the retracted claim behind `cited`.
+fn is_independent(state: &State, citing: AnyId, cited: AnyId, retraction: &Retraction) -> bool {
+    match (citing, cited) {
+        // The action was proposed for what remained of the hypothesis after the retraction.
+        (AnyId::ActionId(action), AnyId::HypothesisId(hypothesis)) => {
+            let proposed = state.actions.get(&action).map_or(0, |action| action.proposed.seq);
+            proposed > retraction.stamp.seq && !backing_findings(state, hypothesis).is_empty()
+        }
+        // The note is about an objection to the claim: it names one, or its author had raised one.
+        (AnyId::ParagraphId(note), _) if cited == retraction.claim => {
+            let written = state.paragraphs.get(&note).and_then(|note| note.versions.last());
+            let Some(written) = written else { return false };
+            state.contradictions.values().any(|objection| {
+                let is_named = written.cites.iter().any(|cite| cite.id == objection.id.into());
+                let is_own = objection.noted.by == written.stamp.by
+                    && objection.noted.seq < written.stamp.seq;
+                objection.sides.contains(&cited) && (is_named || is_own)
+            })
+        }
+        _ => false,
+    }
 }
 
 /// Whether `citing` is unretracted and cites `cited` as support.

@@ -35,7 +35,7 @@ mod test_result;
 pub use absence::{Absence, absence_of, absence_of_finding};
 pub use corroboration::{Corroboration, corroboration_of};
 pub use dispute::find_dispute;
-pub(crate) use dispute::{list_disputes, list_disputes_of, mark_dispute};
+pub(crate) use dispute::{DISPUTED_BASIS, list_disputes, list_disputes_of, mark_dispute};
 pub(crate) use duplicates::find_similar;
 pub use duplicates::likely_duplicate;
 pub use effect::{

@@ -8,7 +8,9 @@ use crate::ui::field::{TextAreaField, TextField, hidden};
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use ledger::id::HypothesisId;
-use ledger::rules::{HypothesisState, has_tested_rival, passed_tests, root_causes, state_of};
+use ledger::rules::{
+    HypothesisState, find_dispute, has_tested_rival, passed_tests, root_causes, state_of,
+};
 use ledger::state::{Hypothesis, State};
 use ledger::view::drafts::{ConclusionDraft, draft_conclusion};
 use leptos::prelude::*;
@@ -88,6 +90,9 @@ fn render_cautions(state: &State, hypothesis: &Hypothesis) -> Option<AnyView> {
         others.map(|cause| format!("{} is a root cause too.", cause.id)).collect();
     if passed_tests(state, hypothesis) == 0 {
         sentences.push(format!("{id} has not passed a test that could have proved it wrong."));
+    }
+    if let Some(finding) = find_dispute(state, id.into()).and_then(|open| open.disputed_finding()) {
+        sentences.push(format!("{finding} is disputed, and the report will say so."));
     }
     let mut offer = None;
     if !has_tested_rival(state, id) {

@@ -3,7 +3,7 @@
 mod retractions;
 mod steps;
 
-pub(super) use steps::quote_step;
+pub(super) use steps::{quote_step, tag_dispute};
 
 use super::report::{Content, Placement, ReportSection};
 use super::sections::{heading, prose, prose_blocks};

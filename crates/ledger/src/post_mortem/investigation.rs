@@ -1,7 +1,7 @@
 //! Tables of hypotheses, retractions, predictions, contradictions and actions.
 
 use super::Block;
-use super::format::{cite, format_time, single_line, stream_name};
+use super::format::{cite, format_time, join_ids, single_line, stream_name};
 use super::sections::{prose, table};
 use crate::event::{Attribute, Score};
 use crate::rules::{
@@ -140,7 +140,9 @@ pub(super) fn list_contradictions(state: &State) -> Vec<Block> {
     let rows = state.contradictions.values().map(|contradiction| {
         let explanation =
             contradiction.explained.as_ref().map_or("Not explained", |explained| &explained.text);
-        let text = format!("{}{}", single_line(&contradiction.text), cite(&contradiction.sides));
+        // In brackets, the sides would read as the support of the text that objects to them.
+        let sides = join_ids(&contradiction.sides);
+        let text = format!("About {sides}: {}", single_line(&contradiction.text));
         [contradiction.id.to_string(), text, single_line(explanation)]
     });
     table(["ID", "Contradiction", "Explanation"], rows.collect())

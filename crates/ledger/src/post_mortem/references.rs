@@ -116,8 +116,11 @@ impl Rewriter<'_> {
     }
 
     fn rewrite_text(&self, Prose(text): &mut Prose, scope: Scope) {
-        let scope =
-            Scope { is_flagged: scope.is_flagged || text.contains(DEPENDENCY_FLAG), ..scope };
+        let scope = Scope {
+            is_flagged: scope.is_flagged || text.contains(DEPENDENCY_FLAG),
+            is_cleared: self.is_cleared(text),
+            ..scope
+        };
         // In a post-mortem, even citations that stay may repeat each other.
         let may_change = |id: AnyId| match self.listed {
             Some(_) => self.state.has(id),

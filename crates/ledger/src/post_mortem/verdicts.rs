@@ -9,7 +9,7 @@ use super::wording::{cite_remaining, join_sentences, to_sentence};
 use crate::id::{EvidenceId, FindingId};
 use crate::rules::{
     CausalRole, HypothesisState, TestResult, causal_role, evidence_behind, explanations,
-    ruling_findings, state_of, test_result,
+    find_dispute, ruling_findings, state_of, test_result,
 };
 use crate::state::{Finding, Hypothesis, Refuter, RefuterTest, State};
 use crate::text::Prose;
@@ -185,6 +185,9 @@ pub(super) fn list_undecided(state: &State) -> Option<Content> {
             (HypothesisStatus::TriggerOnly, _) => "A trigger, but not the cause",
             (HypothesisStatus::Hunch, _) if causes.is_empty() => "Not investigated",
             _ if !is_still_open(state, &causes, hypothesis) => return None,
+            (HypothesisStatus::Active, _) if find_dispute(state, summary.id.into()).is_some() => {
+                "Undecided"
+            }
             (HypothesisStatus::Active, _) => "Fits the evidence",
             (status, _) => status.label(),
         };

@@ -8,6 +8,8 @@ use super::supporting_findings;
 use crate::id::{AnyId, FindingId};
 use crate::state::{Contradiction, State};
 
+pub(crate) const DISPUTED_BASIS: &str = "based on a disputed finding";
+
 impl Contradiction {
     /// `None` unless this contradiction is a dispute.
     pub fn disputed_finding(&self) -> Option<FindingId> {
@@ -51,9 +53,5 @@ pub fn find_dispute(state: &State, item: AnyId) -> Option<&Contradiction> {
 /// The mark of a finding or hypothesis in a text for any audience, so it has no name or ID.
 pub(crate) fn mark_dispute(state: &State, item: AnyId) -> Option<&'static str> {
     find_dispute(state, item)?;
-    Some(if matches!(item, AnyId::FindingId(_)) {
-        "disputed"
-    } else {
-        "based on a disputed finding"
-    })
+    Some(if matches!(item, AnyId::FindingId(_)) { "disputed" } else { DISPUTED_BASIS })
 }

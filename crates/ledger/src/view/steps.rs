@@ -166,7 +166,15 @@ pub(crate) fn list_steps(state: &State, hypothesis: &Hypothesis) -> Vec<StepRow>
         let cites = cites.map_or(&[][..], |steps| steps.cites.as_slice());
         return written
             .into_iter()
-            .map(|step| describe_step(state, &impact, step, cites))
+            .map(|step| {
+                let mut row = describe_step(state, &impact, step, cites);
+                // A step is confirmed with its hypothesis, unless its finding has a flag of its own.
+                if state.affirmed.contains_key(&hypothesis.id.into()) && !row.is_retracted {
+                    let mut owners = row.source.into_iter().chain([hypothesis.id.into()]);
+                    row.is_flagged &= owners.any(|id| impact.for_item(id).is_some());
+                }
+                row
+            })
             .collect();
     }
     let linked = supporting_findings(state, hypothesis);

@@ -7,7 +7,7 @@ use crate::actor::Names;
 use crate::event::{Attribute, IncidentState};
 use crate::id::AnyId;
 use crate::retraction_impact::RetractionImpact;
-use crate::rules::{describe_objections, list_support_conflicts, root_causes};
+use crate::rules::{describe_objections, find_dispute, list_support_conflicts, root_causes};
 use crate::stale::{check_pending_action, check_summary};
 use crate::state::State;
 use crate::text::one_line;
@@ -167,14 +167,20 @@ fn take_explanation(state: &State, hypotheses: &mut Vec<HypothesisSummary>) -> O
         return Some(Explanation { hypothesis: hypotheses.remove(position), steps: Vec::new() });
     };
     let rows = list_steps(state, state.hypotheses.get(&id)?);
-    let steps = rows.iter().filter(|step| !step.is_retracted).map(describe_step).collect();
+    let steps = rows
+        .iter()
+        .filter(|step| !step.is_retracted)
+        .map(|step| describe_step(state, step))
+        .collect();
     let position = hypotheses.iter().position(|summary| summary.id == id)?;
     Some(Explanation { hypothesis: hypotheses.remove(position), steps })
 }
 
-fn describe_step(step: &StepRow) -> WallStep {
+fn describe_step(state: &State, step: &StepRow) -> WallStep {
     let doubt = if step.is_flagged {
         Some("Depends on a retracted claim")
+    } else if step.finding.is_some_and(|id| find_dispute(state, id.into()).is_some()) {
+        Some("Disputed")
     } else if step.is_inferred {
         Some("Inferred")
     } else if step.evidence.is_empty() {

@@ -17,6 +17,7 @@ mod completeness;
 mod contradictions;
 mod corroboration;
 mod decisions;
+mod disputes;
 mod documents;
 mod every_kind;
 mod evidence_titles;

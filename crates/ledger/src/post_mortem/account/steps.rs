@@ -21,7 +21,7 @@ use crate::post_mortem::timeline::TimeFormat;
 use crate::post_mortem::wording::{cite_remaining, count_of, to_sentence};
 use crate::proof::{CitedEvidence, Claim, ProofRequest};
 use crate::retraction_impact::RetractionImpact;
-use crate::rules::{TestResult, evidence_behind, supporting_findings, test_result};
+use crate::rules::{TestResult, evidence_behind, find_dispute, supporting_findings, test_result};
 use crate::state::{Finding, Hypothesis, State};
 use crate::steps::Step;
 use crate::text::{Prose, citations, escape_markdown};
@@ -115,7 +115,7 @@ impl<'a> StepWriter<'a> {
         let mut steps = Vec::new();
         for (step, row) in written.iter().zip(&rows).filter(|(_, row)| !row.is_retracted) {
             let mut described =
-                self.describe(quote_step(state, step, row), row.claim(), list_doubts(row));
+                self.describe(quote_step(state, step, row), row.claim(), list_doubts(state, row));
             let has_own_words =
                 |id: &FindingId| !step.text.is_empty() || state.title(*id).is_some();
             self.quoted.extend(step.finding.filter(|id| !has_own_words(id)));
@@ -172,7 +172,8 @@ impl<'a> StepWriter<'a> {
         let text = cite_remaining(state, &to_sentence(&finding.text), evidence);
         let doubt = self.impact.for_item(finding.id.into()).map(|_| tag_dependency());
         let time = occurred.map(|occurred| format.format(occurred)).unwrap_or_default();
-        ReportStep { time, ..self.describe(text, Some(claim), Vec::from_iter(doubt)) }
+        let tags = doubt.into_iter().chain(tag_dispute(state, Some(finding.id))).collect();
+        ReportStep { time, ..self.describe(text, Some(claim), tags) }
     }
 
     /// Nobody chose these entries, so they are introduced as what they are.
@@ -226,8 +227,15 @@ fn tag_dependency() -> Tag {
     Tag::new("Depends on a retracted claim", TagTone::Bad)
 }
 
-fn list_doubts(row: &StepRow) -> Vec<Tag> {
-    let mut tags = Vec::new();
+pub(in crate::post_mortem) fn tag_dispute(
+    state: &State,
+    finding: Option<FindingId>,
+) -> Option<Tag> {
+    find_dispute(state, finding?.into()).map(|_| Tag::new("Disputed", TagTone::Bad))
+}
+
+fn list_doubts(state: &State, row: &StepRow) -> Vec<Tag> {
+    let mut tags = Vec::from_iter(tag_dispute(state, row.finding));
     if row.is_flagged {
         tags.push(tag_dependency());
     }

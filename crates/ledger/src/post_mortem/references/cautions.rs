@@ -1,11 +1,12 @@
-//! What a reader must know about a cited item: that it was retracted, that it depends on a
-//! retracted claim, or that somebody supplied its evidence.
+//! What a reader must know about a cited item: that it is retracted or disputed, that it depends on
+//! such a claim, or that somebody supplied its evidence.
 
-use super::Rewriter;
+use super::{Rewriter, find_text};
 use crate::actor::Names;
 use crate::event::Profile;
 use crate::id::{AnyId, EvidenceId};
-use crate::post_mortem::format::{DEPENDENCY_FLAG, join_ids};
+use crate::post_mortem::format::{DEPENDENCY_FLAG, join_ids, single_line};
+use crate::rules::{DISPUTED_BASIS, mark_dispute};
 use crate::solo::is_notification;
 use crate::supply::{Delivery, Sourcing, Supplier, Supply};
 use crate::text::{Prose, citations, escape_markdown};
@@ -17,6 +18,8 @@ pub(super) struct Scope {
     pub lists_retractions: bool,
     /// Whether the text already says that it depends on a retracted claim.
     pub is_flagged: bool,
+    /// Whether the text holds despite the retracted claims behind its citations.
+    pub is_cleared: bool,
     /// Whether the proof beneath the text says who supplied its evidence.
     pub shows_supplier: bool,
 }
@@ -54,7 +57,13 @@ impl Rewriter<'_> {
         let marks_numbers = printed.iter().any(is_reported) && !ids.iter().any(is_by_agent);
         let supplied = if marks_numbers { printed } else { ids };
         let mut cautions = self.describe_supplies(supplied, is_in_sentence, scope);
-        if !scope.lists_retractions {
+        if let Some(mark) = ids.iter().find_map(|id| mark_dispute(self.state, *id))
+            && !scope.lists_retractions
+        {
+            let names_item = is_in_sentence && ids.len() == 1;
+            cautions.push(if names_item { mark } else { DISPUTED_BASIS }.to_owned());
+        }
+        if !scope.lists_retractions && !scope.is_cleared {
             // An ID in a sentence is printed, so the renderer marks it if it is retracted.
             let mut unmarked = ids.to_vec();
             unmarked.retain(|id| !(is_in_sentence && self.is_retracted(*id)));
@@ -65,7 +74,7 @@ impl Rewriter<'_> {
 
     /// An ID that starts a row must stay alone in its cell, so its cautions join the row's text.
     pub(super) fn caution_row(&self, id: AnyId, cells: &mut [Prose], scope: Scope) {
-        let mut cautions = Vec::new();
+        let mut cautions = Vec::from_iter(mark_dispute(self.state, id).map(str::to_owned));
         // Other rows cite their evidence, and have the caution there.
         if matches!(id, AnyId::EvidenceId(_)) {
             cautions.extend(self.describe_supplies(&[id], true, scope));
@@ -81,6 +90,25 @@ impl Rewriter<'_> {
         for caution in cautions {
             text.push_str(&format!("\n({})", escape_markdown(&caution)));
         }
+    }
+
+    /// Whether each citation that would get a warning belongs to an item that `text` quotes, and
+    /// that has no flag on screen: a person confirmed it, or it is an action that came later.
+    pub(super) fn is_cleared(&self, text: &str) -> bool {
+        let is_quoted = |item: AnyId| {
+            let words = find_text(self.state, item).map(|words| single_line(&words));
+            words.is_some_and(|words| single_line(text).contains(words.trim_end_matches('.')))
+        };
+        let mut cited_ids = citations(text).into_iter().map(|(id, _)| id);
+        cited_ids.all(|cited| {
+            let holds = |item: &AnyId| {
+                let is_vouched_for = self.state.affirmed.contains_key(item)
+                    || (matches!(item, AnyId::ActionId(_)) && !self.is_retracted(cited));
+                is_vouched_for && !self.is_affected(*item) && is_quoted(*item)
+            };
+            !self.is_affected(cited)
+                || self.state.cited_by.get(&cited).into_iter().flatten().any(holds)
+        })
     }
 
     pub(super) fn needs_caution(&self, id: AnyId, scope: Scope) -> bool {

@@ -3,7 +3,7 @@
 use super::section_text;
 use crate::event::{Part, Profile};
 use crate::id::FindingId;
-use crate::post_mortem::account::quote_step;
+use crate::post_mortem::account::{quote_step, tag_dispute};
 use crate::post_mortem::format::{cite, single_line};
 use crate::post_mortem::report::{Statement, SummaryRow, Tag, TagTone};
 use crate::post_mortem::sections::heading;
@@ -78,6 +78,7 @@ pub(super) fn quote_steps(
             if step.is_inferred {
                 statement.tag = Some(Tag::new("Inferred", TagTone::Doubtful));
             }
+            statement.tag = tag_dispute(state, step.finding).or(statement.tag.take());
             if !statements.contains(&statement) {
                 statements.push(statement);
             }

@@ -8,7 +8,7 @@ use super::times::TimeFormat;
 use crate::actor::Names;
 use crate::event::{EntryType, IncidentState, Milestone, MomentKind, Occurred, Profile};
 use crate::id::AnyId;
-use crate::post_mortem::account::quote_step;
+use crate::post_mortem::account::{quote_step, tag_dispute};
 use crate::post_mortem::format::{single_line, with_citations};
 use crate::post_mortem::references::place_proof;
 use crate::post_mortem::report::{Tag, TagTone, TimelineRow};
@@ -83,7 +83,9 @@ fn list_undated_triggers(state: &State) -> Vec<TimelineRow> {
                 rows.push(TimelineRow {
                     time: "Undated".to_owned(),
                     text: Prose(quote_step(state, step, &row)),
-                    tags: vec![tag_trigger(state)],
+                    tags: std::iter::once(tag_trigger(state))
+                        .chain(tag_dispute(state, step.finding))
+                        .collect(),
                     is_minor: false,
                     proof: None,
                 });
