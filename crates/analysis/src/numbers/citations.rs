@@ -118,6 +118,11 @@ pub fn list_claims_of(state: &State, id: AnyId) -> Vec<Claim> {
 pub fn list_claims(state: &State) -> Vec<(Place, Claim)> {
     let mut claims = list_section_claims(state);
     for hypothesis in explanations(state) {
+        if state.find_conclusion(hypothesis.id).is_some() {
+            let id = AnyId::from(hypothesis.id);
+            claims
+                .push((Place::Thing(id), Claim { text: hypothesis.text.clone(), cites: vec![id] }));
+        }
         for step in state.steps(hypothesis.id) {
             let cites = Vec::from_iter(step.finding.map(AnyId::from));
             claims.push((Place::Thing(hypothesis.id.into()), Claim { text: step.text, cites }));

@@ -96,6 +96,10 @@ impl MarkedText<'_> {
                 let finding = state.findings.get_mut(&id).map(Arc::make_mut);
                 finding.into_iter().map(|finding| &mut finding.text).collect()
             }
+            AnyId::HypothesisId(id) => {
+                let hypothesis = state.hypotheses.get_mut(&id).map(Arc::make_mut);
+                hypothesis.into_iter().map(|hypothesis| &mut hypothesis.text).collect()
+            }
             AnyId::QuestionId(id) => {
                 let question = state.questions.get_mut(&id).map(Arc::make_mut);
                 let latest = question.and_then(|question| question.answers.last_mut());

@@ -1,8 +1,8 @@
 //! The steps of an explanation, each with one proof.
 //!
 //! Written steps are shown as they are, except retracted ones, which go to "Ruled out".
-//! Without any, the account is the findings that somebody tied
-//! to the cause, in order of time and without roles, or else the timeline entries that relate to it.
+//! Without any, the account is the findings that somebody tied to the cause, in order of time and
+//! without roles, or else the timeline entries that relate to it.
 //! Without a cause, it is the findings that matter most.
 //!
 //! For example, a hypothesis without steps cites a diff, and the answer to its passed test cites the
