@@ -105,7 +105,7 @@ test("an incident whose creator is among the chosen members opens", async () => 
 
 test("a finding is saved together with its meaning", async () => {
   const record = (text, meaning) => script.call("/findings", { ...finding, text, ...meaning });
-  const { id, new_hypothesis: cause } = await record("Writes began to wait at 2026-09-10T13:02:00Z.", { meaning: "effect" });
+  const { id, new_hypothesis: cause } = await record("Writes began to wait.", { meaning: "effect", at: "2026-09-10T13:02:00Z" });
   const reason = await record("E-1:1 The journal is on a slow disk.", { meaning: "cause" });
   const explained = await script.call(`/items/${cause}`);
   assert.deepEqual([explained.text, explained.rank, explained.supported_by], ["The journal is on a slow disk.", "leading", [reason.id]]);

@@ -105,3 +105,23 @@ test("a conclusion says when another hypothesis still leads, and checks its numb
   assert.match(warnings.join("\n"), new RegExp(`${disks.id} still leads`));
   assert.match(warnings.join("\n"), /Not traced to the cited evidence: 731942 ms/);
 });
+
+test("an agent's summary is the draft of the person's conclusion", async () => {
+  const page = await (await room.ada.get(`/i/${room.slug}/hypotheses?dialog=root-cause&item=${disks.id}`)).text();
+  assert.equal(page.match(/<textarea[^>]*name="conclusion"[^>]*>([^<]*)/)[1].trim(), conclusion.summary);
+});
+
+test("one form saves the conclusion, the report's title and the time of the trigger, or nothing", async () => {
+  await lead.call(`/hypotheses/${disks.id}/steps`, { steps: [{ role: "trigger", text: "A backup started." }, { role: "cause", finding: "F-1" }] });
+  const form = { slug: room.slug, hypothesis: disks.id, conclusion: "The backup kept the disks busy.", title: "A backup <b>stalled</b> checkout", trigger_at: "2026-09-10T12:58:07Z" };
+  const events = await countEvents();
+  for (const change of [{ conclusion: "" }, { conclusion: "See F-99." }, { title: "long ".repeat(100) }, { trigger_at: "at dawn" }]) {
+    await assert.rejects(room.ada.send("mark-root-cause", { ...form, ...change }), JSON.stringify(change));
+  }
+  assert.equal(await countEvents(), events);
+  await room.ada.send("mark-root-cause", form);
+  const report = await (await room.ada.get(`/i/${room.slug}/post-mortem.html`)).text();
+  assert.match(report, /<h1[^>]*>A backup &lt;b&gt;stalled/);
+  assert.match(report, /id="root-cause"[^]*The backup kept the disks busy[^]*id="timeline"[^]*12:58:07[^]*A backup started/);
+  assert.equal((await lead.send(`/items/${disks.id}`, { title: "Another title" })).status, 403);
+});

@@ -1,4 +1,4 @@
-// The hypothesis that the finding form uses when it names none.
+// The hypothesis that the finding form uses when it names none, and the time of a step.
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
@@ -28,4 +28,37 @@ test("a step or support that answers a test belongs to the tested hypothesis", a
     const { state } = await (await ada.get(`/i/${slug}/state`)).json();
     assert.match(JSON.stringify(state.item_attributes[expected]), new RegExp(ids[0]), kind);
   }
+});
+
+const readSteps = async (id) => (await call(`/items/${id}`)).steps;
+
+test("a step joins somebody else's hypothesis only if its author names that", async () => {
+  const record = async (text, fields) => (await room.ben.send("record-finding-with-meaning", { slug, stream, text, evidence: "E-1", "meaning[kind]": "cause", ...fields })).ids;
+  const [first, own] = await record("The pool is empty.");
+  const [second] = await record("A job holds the connections.");
+  assert.deepEqual((await readSteps(own)).map(({ finding }) => finding), [first, second]);
+  const [chosen] = await record("Packets are lost.", { "meaning[existing]": "H-2" });
+  assert.equal((await readSteps("H-2")).at(-1).finding, chosen);
+});
+
+test("the time of a reading does not date the impact, but that of an event dates the trigger", async () => {
+  const record = (meaning, text) => call("/findings", { stream, text, evidence: ["E-1"], meaning, hypothesis: "A job ran." });
+  const { new_hypothesis: id } = await record("trigger", "The job started at 2026-09-10T13:01:00Z.");
+  await record("impact", "Half of the calls failed at 2026-09-10T13:04:00Z.");
+  assert.deepEqual((await readSteps(id)).map(({ at }) => at), ["2026-09-10T13:01:00Z", undefined]);
+});
+
+test("a finding that an analysis drafted can answer a test", async () => {
+  const { hypothesis } = await call("/hypotheses", { text: "A target is down.", tests: [{ stream, refuted_if: "All targets answer." }] });
+  const answer = { "meaning[question]": hypothesis.tests[0].question, "meaning[observed]": "yes" };
+  await ada.send("record-drafted-finding", { slug, stream, text: "All targets answer.", evidence: "E-1", ...answer });
+  assert.equal((await call(`/items/${hypothesis.id}`)).status, "refuted");
+});
+
+test("a test of a hypothesis that a finding ruled out is no longer pending", async () => {
+  const { hypothesis } = await call("/hypotheses", { text: "Scrapes fail.", tests: [{ stream, refuted_if: "Scrapes succeed." }] });
+  await call("/findings", { stream, text: "Scrapes succeed.", evidence: ["E-1"], meaning: "rules_out", hypothesis: hypothesis.id });
+  const [markup] = (await (await ada.get(`/i/${slug}/${hypothesis.id}`)).text()).match(/<main.*<\/main>/s);
+  assert.match(markup, /Not needed/);
+  assert.doesNotMatch(markup, /Pending/);
 });

@@ -36,11 +36,20 @@ async function investigate(title) {
 const listDrafts = (html) => [...html.matchAll(/class="summary-draft".*?name="text" value="([^"]*)"/gs)].map(([, text]) => text);
 const stripTags = (html) => html.replaceAll(/<[^>]*>/g, "");
 
-test("the title and the drafted status name the cause and the trigger", async () => {
+test("the title and the drafted status name the cause", async () => {
   const { readPage } = await investigate("Titled");
   const page = await readPage();
-  assert.equal(listDrafts(page)[1], `Leading hypothesis: ${CAUSE} (H-1). Trigger: ${TRIGGER} (F-1).`);
-  assert.ok(stripTags(page.slice(page.indexOf("<main"), page.indexOf("</main>"))).includes(`${CAUSE}. Trigger: ${TRIGGER}.`));
+  assert.equal(listDrafts(page)[1], `Leading hypothesis: ${CAUSE} (H-1).`);
+  assert.ok(stripTags(page.slice(page.indexOf("<main"), page.indexOf("</main>"))).includes(`H-1${CAUSE}.`));
+});
+
+test("a draft that extends the status shows only what it adds", async () => {
+  const { readSummary, send } = await investigate("Extended");
+  await send("mark-root-cause", { hypothesis: "H-1", conclusion: "The drain left no broker." });
+  await send("record-action", { text: "Attached the volume" });
+  const summary = await readSummary();
+  assert.match(listDrafts(summary)[1], /^Root cause: The drain left no broker \(H-1\)\. Done: Attached the volume/);
+  assert.match(stripTags(summary), /Draft\s*… Done: Attached the volume/);
 });
 
 test("one form accepts every draft, with the whole action", async () => {

@@ -109,7 +109,7 @@ async function ruleOutDatabase({ ada, ben }) {
   await ada.getByText(`Check whether: ${TEST}`).waitFor();
   const card = await runQuery(ben, "database_cpu_percent", "E-2");
   await card.getByLabel("Question it answers").selectOption("Q-2");
-  await card.getByLabel("Seen: rules out").check();
+  await card.getByLabel("It rules out").check();
   await recordFinding(card, "Database CPU stayed at 12%.");
   await ada.getByRole("region", { name: "Hypotheses" }).getByText("Ruled out").waitFor();
   await chooseFromMenu(ada, "Actions for F-2", "Retract");
@@ -146,7 +146,7 @@ async function confirmCause({ ada, ben }) {
   await chooseFromMenu(ben, "Actions for Q-3", "Answer");
   await pickItem(dialog(ben), "E-1");
   assert.equal(await dialog(ben).locator("[name=observed]:invalid").count(), 3, "a verdict is required");
-  await dialog(ben).getByLabel("Not seen").check();
+  await dialog(ben).getByLabel("It agrees with").check();
   await submit(ben, "Answer", { Answer: "Errors stopped with the rollback." });
   await ada.getByRole("region", { name: "Hypotheses" }).getByText("Leading").waitFor();
   await navigate(ada, "Hypotheses");

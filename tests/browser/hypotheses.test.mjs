@@ -25,7 +25,7 @@ test("a new hypothesis needs a test, whose verdict rules it out in a second brow
   const { context, page, complaints } = await demo.open(browser, "demo-metrics", path);
   await row(page, "H-7").getByRole("link", { name: "Record result" }).click();
   await pickItem(dialog(page), "E-72");
-  const verdict = dialog(page).getByLabel("Seen: rules out");
+  const verdict = dialog(page).getByLabel("It rules out");
   assert.ok(await verdict.evaluate((field) => field.validity.valueMissing));
   await verdict.check();
   await submitDialog(dialog(page), "Answer");
@@ -65,7 +65,7 @@ test("a result is disputed, answered again from an earlier finding, and becomes 
   await submitDialog(dialog(page), "Dispute and reopen");
   await hypothesis.getByRole("link", { name: "Record result" }).click();
   await pickItem(dialog(page), "F-16");
-  await dialog(page).getByLabel("Not seen").check();
+  await dialog(page).getByLabel("It agrees with").check();
   await submitDialog(dialog(page), "Answer");
   await hypothesis.getByText("Fits the evidence, but has not passed a test").waitFor();
 
@@ -85,7 +85,7 @@ test("a finding in a drawer rules out a typed hypothesis, and is confirmed there
   await drawer.getByRole("textbox", { name: "Finding" }).fill("The network was idle.");
   const picked = drawer.getByRole("combobox", { name: "Hypothesis" }).locator(":checked");
   await drawer.getByLabel("Meaning").selectOption("effect");
-  assert.match(await picked.textContent(), /^H-\d+ \(default\)$/);
+  assert.match(await picked.textContent(), /^A new hypothesis$/);
   await drawer.getByLabel("Meaning").selectOption("supports");
   await drawer.getByText("not a passed test").waitFor();
   await drawer.getByLabel("Meaning").selectOption("rules_out");

@@ -111,7 +111,7 @@ test("an incident is opened, investigated and exported by keyboard alone", async
     await row.getByRole("link", { name: "Record result" }).waitFor();
     await follow(page, "Record result");
     await inDialog(page, async () => {
-      await tabTo(page, "Seen");
+      await tabTo(page, "It rules out");
       await page.keyboard.press(index === 0 ? "Space" : "ArrowDown");
       await into(page, "Evidence", "E-1");
       await page.keyboard.press("Enter");
@@ -120,7 +120,7 @@ test("an incident is opened, investigated and exported by keyboard alone", async
   }
   await follow(page, "Actions for H-2");
   await follow(page, "Mark as root cause");
-  await inDialog(page, () => into(page, "Update for the note", "slow disks hold the lock. "));
+  await inDialog(page, () => into(page, "How did the trigger cause the impact?", "slow disks hold the lock. "));
 
   await follow(page, "Post-mortem");
   await page.getByRole("heading", { name: "Post-mortem", level: 1 }).waitFor();
@@ -128,14 +128,14 @@ test("an incident is opened, investigated and exported by keyboard alone", async
     await tabTo(page, appendix);
     await page.keyboard.press("Space");
   }
-  await page.locator(".sheet").getByText("slow disks hold the lock.").waitFor();
+  await page.locator(".sheet").getByText("slow disks hold the lock.").first().waitFor();
   await follow(page, "Export");
   await tabTo(page, "HTML");
   const [file] = await Promise.all([page.waitForEvent("download"), page.keyboard.press("Enter")]);
   const text = await readFile(await file.path(), "utf8");
   await context.close();
-  const inReport = ["Requests stall on one broker", "The disks are slow", "A stall with idle disks", "The network drops packets"];
-  const inAppendices = ["Every target answers throughout", "slow disks hold the lock."];
+  const inReport = ["slow disks hold the lock.", "The disks are slow", "A stall with idle disks", "The network drops packets"];
+  const inAppendices = ["Every target answers throughout"];
   for (const part of [...inReport, ...inAppendices]) assert.ok(text.includes(part), `the file lacks: ${part}`);
   assert.deepEqual(complaints, []);
 });

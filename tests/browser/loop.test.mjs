@@ -94,7 +94,7 @@ test("a finding answers the question being worked on, and a test requires a verd
   const result = await runWithKey(page, "Control+Enter");
   await result.getByLabel("Finding", { exact: true }).fill("All eight are up.");
   assert.equal(await result.getByLabel("Question it answers").inputValue(), "Q-2");
-  const verdict = result.getByRole("group", { name: "Result of the test of H-1" }).getByLabel("Seen: rules out H-1");
+  const verdict = result.getByRole("group", { name: "Result of the test of H-1" }).getByLabel("It rules out H-1");
   assert.ok(await verdict.evaluate((radio) => radio.validity.valueMissing));
   assert.deepEqual(await findBarriers(page), []);
 

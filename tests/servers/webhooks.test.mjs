@@ -53,6 +53,12 @@ test("status changes and retractions reach the chat in order, as plain text", as
   assert.deepEqual(messages, news.map((text) => `<${room.address}/i/${room.slug}|Under test>: ${text}`));
 });
 
+test("a conclusion reaches the chat in its author's words", async () => {
+  await api.call(`/incidents/${room.slug}/findings`, { stream: "metrics", text: "The disk is empty.", evidence: ["E-2"], meaning: "cause" });
+  await room.ada.send("mark-root-cause", { slug: room.slug, hypothesis: "H-1", conclusion: "A cleanup removed the queue." });
+  await until("the conclusion", () => messages.some((text) => text.endsWith(": root cause: A cleanup removed the queue.")));
+});
+
 test("a real Alertmanager opens an incident and ends the alert on its timeline", async (context) => {
   const webhook = { url: `${room.address}/api/v1/webhooks/alertmanager`, http_config: { authorization: { credentials: token } } };
   const address = await startAlertmanager(context, room.data, webhook);

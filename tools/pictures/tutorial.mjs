@@ -75,7 +75,7 @@ export const TUTORIAL = {
     await you.main.getByRole("article").getByText("nodejs_eventloop_delay_max").first().waitFor({ state: "attached" });
     await you.fill(FINDING, "The event loop of pricing stalls for seconds.");
     await you.choose("Question it answers", "Answers Q-1", you.main);
-    await you.check("Not seen");
+    await you.check("It agrees with H-1");
     await you.choose("Meaning", "Effect", you.main);
     await you.takePicture("streams", you.main, you.main.getByRole("article"));
     await recordFinding(you, "F-4");
@@ -89,8 +89,14 @@ export const TUTORIAL = {
     await you.choose("Meaning", "Rules out", you.main);
     await you.fill("New hypothesis", "The catalog release slowed the shop.");
     await recordFinding(you, "F-5");
+  },
+
+  async Conclude(you) {
     await you.click("Hypotheses", you.sidebar);
     await you.click("Mark as root cause");
+    const conclusion = "Pricing 3.5.0 hashes the code once per voucher, so each voucher check blocked pricing for seconds. Seat maps need prices, and timed out.";
+    await you.fill("How did the trigger cause the impact?", conclusion, you.dialog);
+    await you.fill("Title of the report", "Voucher checks blocked pricing, and seat maps failed", you.dialog);
     await you.submit("Mark as root cause");
     await you.main.getByRole("heading", { name: "Root cause", exact: true }).waitFor();
     await you.main.locator(".proof").nth(3).waitFor();

@@ -496,6 +496,9 @@ coordinator by demo-coordinator
 2026-09-11T09:14:00Z question Q-29 to metrics metric cluster:messages_in:rate1m
     Does raising linger reduce requests?
 
+2026-09-11T09:16:30Z set H-4
+    conclusion A migration concentrated leadership (F-16), so wide reads by a replication job made request handlers queue on one lock (F-20). Batches timed out, and re-sending them added load (F-23).
+
 2026-09-11T09:16:30Z summary
     **No failures overnight.** Stopping the replication job cleared the lock convoy. F-27
 
@@ -530,9 +533,6 @@ coordinator by demo-coordinator
     - From 3 to 7 September, 1.6 to 1.85 million batches failed each day (E-6, E-4).
     - Downstream consumers ran 2 to 40 hours behind (E-10, E-8).
     - About 36 hours of events never reached Kafka and were re-sent from the database (E-15).
-
-2026-09-11T09:18:00Z set
-    root_cause Wide reads by a replication job made request handlers queue on one lock (F-20), and re-sent batches added load (F-23). The brokers logged no errors (F-4), so it took eight days to find.
 
 2026-09-11T09:18:00Z set
     resolution On 10 September we rebalanced leadership, and the last batch failed at 16:48 (F-21, F-26). We stopped the replication consumers at 17:41: throughput rose 2.8× and p99 latency fell from 354 to 55 ms (F-27). A rewritten producer has run without errors since 11 September (F-30).

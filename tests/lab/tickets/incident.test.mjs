@@ -19,6 +19,7 @@ const findMetric = (text) => truth.figures.metrics.find(({ promql }) => promql.i
 const [checks, loop] = [findMetric("vouchers/check"), findMetric("eventloop")];
 
 const CAUSE = "Voucher checks block the event loop of pricing";
+const CONCLUSION = "A release made each voucher check hash for seconds, which kept pricing from serving seat maps";
 const STEPS = {
   cause: "Pricing hashes the entered code against each voucher of its campaign",
   trigger: "From 19:03:48 voucher checks took seconds, probably for a large campaign",
@@ -111,6 +112,7 @@ async function investigate(page, act) {
   const explanation = main.getByRole("region", { name: "Explanation" });
   await explanation.locator(".is-added", { hasText: "pbkdf2Sync" }).waitFor();
   await follow("Mark as root cause");
+  await act(dialog(page).getByLabel("How did the trigger cause the impact?"), "fill", CONCLUSION);
   await submit("Mark as root cause");
 
   await open("Post-mortem");
@@ -141,7 +143,7 @@ test("a responder gets from the alert to a short post-mortem in few actions", as
 
   const read = (selector) => file.locator(selector).innerText();
   const body = await read("main");
-  for (const text of [CAUSE, STEPS.cause, STEPS.effect, "pbkdf2Sync"]) assert.equal(body.split(text).length - 1, 1, `${text} in ${body}`);
+  for (const text of [CONCLUSION, STEPS.cause, STEPS.effect, "pbkdf2Sync"]) assert.equal(body.split(text).length - 1, 1, `${text} in ${body}`);
   for (const text of Object.values(STEPS)) assert.ok((await read("#proof")).includes(text), text);
   assert.ok((await read("#trigger")).includes(STEPS.trigger));
   assert.doesNotMatch(body, /Not confirmed|No evidence/);

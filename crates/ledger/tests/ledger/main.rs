@@ -14,6 +14,7 @@ mod attributes;
 mod audiences;
 mod chain;
 mod completeness;
+mod conclusions;
 mod contradictions;
 mod corroboration;
 mod decisions;

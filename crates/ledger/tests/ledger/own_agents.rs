@@ -160,6 +160,11 @@ fn it_never_has_the_rights_of_the_coordinator_or_of_a_person() {
         Command::SetMember { member: "max".into(), role: Some(Role::Investigator) },
         Command::Join { role: Role::Coordinator },
         Command::set_attribute(None, Attribute::RootCause, "The deploy"),
+        Command::set_attribute(
+            Some(ledger::id::HypothesisId(1).into()),
+            Attribute::Conclusion,
+            "The deploy",
+        ),
         Command::AffirmClaims { claims: Vec::new(), why: "Checked".into() },
         assign("logs", None),
         open_incident(Vec::new(), false),

@@ -9,11 +9,10 @@ use ledger::refusal::RefusalKind;
 use ledger::rules::{
     HypothesisState, find_reopening, list_support_conflicts, ruled_out_at, state_of,
 };
-use ledger::steps::{MAX_STEPS, Step, StepRole};
+use ledger::steps::{Step, StepRole};
 use ledger::view::claim_context::ClaimContext;
 use ledger::view::finding_uses::list_uses;
 use ledger::view::inbox::list_messages;
-use ledger::view::wall::build_wall;
 use ledger::view::work::list_work;
 
 const H1: HypothesisId = HypothesisId(1);
@@ -214,14 +213,12 @@ fn nobody_is_shown_as_testing_a_hypothesis_that_is_ruled_out() {
 }
 
 #[test]
-fn a_step_too_many_does_not_block_its_finding() {
+fn a_hypothesis_takes_any_number_of_steps() {
     let mut fixture = proposed();
-    for _ in 0..MAX_STEPS {
+    for _ in 0..20 {
         add_step(&mut fixture, "max", StepRole::Effect);
     }
-    let hint = add_step(&mut fixture, "max", StepRole::Cause).hint;
-    assert!(hint.is_some_and(|hint| hint.contains("not as a step")));
-    assert_eq!(list_uses(&fixture.state, FindingId(8)), ["Supports H-1"]);
+    assert_eq!(fixture.state.steps(H1).len(), 20);
 }
 
 #[test]
@@ -250,16 +247,4 @@ fn a_hypothesis_that_only_repeats_a_finding_is_retracted_with_it() {
 
     add_step(&mut fixture, "max", StepRole::Cause);
     assert_eq!(status(&fixture, H1), HypothesisState::Surviving(0));
-}
-
-#[test]
-fn the_status_on_the_wall_does_not_repeat_the_explanation() {
-    let mut fixture = proposed();
-    add_step(&mut fixture, "max", StepRole::Cause);
-    let quote = "Cause: The new version throws (F-1).";
-    for (text, shown) in [(format!("{quote} Rolled back."), "Rolled back."), (quote.into(), quote)]
-    {
-        fixture.execute(&person("carla"), Command::WriteStand { text });
-        assert_eq!(build_wall(&fixture.state, &names()).status.expect("a status").text, shown);
-    }
 }

@@ -6,7 +6,7 @@ use ledger::command::{ActionCommand, Command, NewMoment, NewRefuter};
 use ledger::event::{Attribute, Milestone, MomentKind, Observed, Occurred, Precision, Profile};
 use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId, QuestionId};
 use ledger::post_mortem::{
-    Appendix, Charts, ExportOptions, Lint, Place, build, build_with_open_points, lint, markdown,
+    Appendix, Charts, ExportOptions, Lint, build, build_with_open_points, lint, markdown,
 };
 use ledger::rules::{HypothesisState, explain_ruling_out, state_of};
 use ledger::steps::{Step, StepRole};
@@ -154,7 +154,6 @@ fn nobody_is_sent_their_own_test() {
 fn invalid_steps_are_refused_with_the_cause() {
     let step = |at, finding, text| Step::new(StepRole::Effect, at, finding, text);
     for (steps, cause) in [
-        (vec![step(None, None, "More."); 8], "at most 7 steps"),
         (vec![step(None, None, "")], "step 1 has no text and no finding"),
         (vec![step(None, Some(FindingId(9)), "Lost.")], "F-9 is not in this incident"),
         (vec![step(Some(START.plus_secs(3_600)), None, "Later.")], "step 1 is in the future"),
@@ -177,8 +176,8 @@ fn a_retraction_flags_its_step_everywhere() {
     fixture.execute(&person("max"), retract);
     let rows = steps_view(&fixture.state, H1).unwrap().steps;
     assert_eq!((rows[0].is_flagged, rows[1].is_flagged), (true, false));
-    assert!(lint(&fixture.state).contains(&Lint::TextRestsOnFallen(Place::Thing(H1.into()))));
-    assert!(export(&fixture, Profile::Internal).contains("**Retracted.**"));
+    assert!(lint(&fixture.state).contains(&Lint::RestsOnFallen(H1.into())));
+    assert!(export(&fixture, Profile::Internal).contains("~~The disk is full"));
     let on_wall = build_wall(&fixture.state, &names()).explanation.expect("an explanation").steps;
     let labels: Vec<&str> = on_wall.iter().map(|step| step.label.as_str()).collect();
     assert_eq!(labels, ["Impact"]);

@@ -218,7 +218,7 @@ fn an_action_and_the_step_that_calls_for_it_share_the_warning_until_it_is_approv
 }
 
 #[test]
-fn the_title_and_the_status_name_the_cause_and_the_trigger_in_any_order() {
+fn the_title_and_the_status_name_the_cause_in_any_order() {
     let trigger = (StepRole::Trigger, "Flag `retry_all` was enabled");
     let cause = (StepRole::Cause, "The consumer retries each record.");
     let impact = (StepRole::Impact, "No mail is sent.");
@@ -226,29 +226,22 @@ fn the_title_and_the_status_name_the_cause_and_the_trigger_in_any_order() {
         let fixture = explain(&steps);
         assert_eq!(
             hypothesis_summaries(&fixture.state)[0].title,
-            "The consumer retries each record. Trigger: Flag retry_all was enabled"
+            "The consumer retries each record."
         );
-        let number = steps.iter().position(|step| *step == trigger).expect("a trigger") + 1;
-        let expected = format!(
-            "Leading hypothesis: The consumer retries each record (H-1). \
-             Trigger: Flag `retry_all` was enabled (F-{number})."
-        );
+        let expected = "Leading hypothesis: The consumer retries each record (H-1).".to_owned();
         assert_eq!(draft_summary(&fixture.state).status, Some(expected));
     }
 }
 
 #[test]
-fn what_a_person_wrote_remains_the_title_and_new_steps_renew_the_accepted_status() {
+fn what_a_person_wrote_remains_the_title_and_the_accepted_status_is_not_drafted_again() {
     let mut fixture = investigated();
-    let accepted = accept_status(&mut fixture);
-    let trigger = add_step(&mut fixture, StepRole::Trigger, "It was deployed.");
-    let cause = add_step(&mut fixture, StepRole::Cause, "It keeps old segments. (E-1)");
+    accept_status(&mut fixture);
+    add_step(&mut fixture, StepRole::Trigger, "It was deployed.");
+    add_step(&mut fixture, StepRole::Cause, "It keeps old segments. (E-1)");
     let title = &hypothesis_summaries(&fixture.state)[0].title;
     assert_eq!(title, "Release 4.2 of the indexer fills the disk.");
-    let expected = format!(
-        "{accepted} Cause: It keeps old segments (E-1, {cause}). Trigger: It was deployed ({trigger})."
-    );
-    assert_eq!(draft_summary(&fixture.state).status, Some(expected));
+    assert_eq!(draft_summary(&fixture.state).status, None);
 }
 
 #[test]
@@ -296,7 +289,7 @@ fn the_note_says_what_a_finding_was_used_for() {
 }
 
 #[test]
-fn a_long_cause_is_the_title_alone_and_the_root_cause_note_quotes_both_steps_whole() {
+fn a_long_cause_is_shortened_in_the_title_and_whole_in_the_root_cause_note() {
     let cause = "The mailer still reads optedIn, which the shop no longer sends; it defaults to \
                  false, so all 3 workers skip every message";
     let trigger = "Release 4.13.0 includes 1fdc17d9b29d, which renames optedIn to consent";
@@ -306,7 +299,7 @@ fn a_long_cause_is_the_title_alone_and_the_root_cause_note_quotes_both_steps_who
         "The mailer still reads optedIn, which the shop no longer sends; it defaults to false…"
     );
     let text = draft_root_cause_note(&fixture.state, &fixture.state.hypotheses[&H1]);
-    assert_eq!(text, format!("Root cause: {cause} (H-1). Trigger: {trigger} (F-1)."));
+    assert_eq!(text, format!("Root cause: {cause} (H-1)."));
     coordinate(&mut fixture, Command::WriteParagraph { text });
     let lints = lint(&fixture.state);
     assert!(!lints.iter().any(|point| matches!(point, Lint::UncitedNumber { .. })), "{lints:?}");
