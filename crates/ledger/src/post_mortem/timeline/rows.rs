@@ -7,7 +7,7 @@
 use super::times::TimeFormat;
 use crate::actor::Names;
 use crate::event::{EntryType, IncidentState, Milestone, MomentKind, Occurred, Profile};
-use crate::id::AnyId;
+use crate::id::{AnyId, FindingId};
 use crate::post_mortem::account::{quote_step, tag_dispute};
 use crate::post_mortem::format::{single_line, with_citations};
 use crate::post_mortem::references::place_proof;
@@ -83,9 +83,7 @@ fn list_undated_triggers(state: &State) -> Vec<TimelineRow> {
                 rows.push(TimelineRow {
                     time: "Undated".to_owned(),
                     text: Prose(quote_step(state, step, &row)),
-                    tags: std::iter::once(tag_trigger(state))
-                        .chain(tag_dispute(state, step.finding))
-                        .collect(),
+                    tags: tag_trigger(state, step.finding),
                     is_minor: false,
                     proof: None,
                 });
@@ -146,11 +144,12 @@ fn repeats_an_action(state: &State, actions: &[&Action], entry: &Moment) -> bool
 
 fn describe_entry(state: &State, triggers: &[Trigger], entry: &Moment) -> Row {
     let mut tags = Vec::new();
-    let is_trigger = triggers.iter().any(|trigger| trigger.entry == Some(entry.id));
-    if is_trigger {
-        tags.push(tag_trigger(state));
+    let trigger = triggers.iter().find(|trigger| trigger.entry == Some(entry.id));
+    if let Some(trigger) = trigger {
+        let finding = if let AnyId::FindingId(id) = trigger.id { Some(id) } else { None };
+        tags = tag_trigger(state, finding);
     }
-    let is_ruled_out = !is_trigger && is_ruled_out(state, entry);
+    let is_ruled_out = trigger.is_none() && is_ruled_out(state, entry);
     if is_ruled_out {
         tags.push(Tag::new("Ruled out", TagTone::Neutral));
     }
@@ -195,12 +194,13 @@ fn is_ruled_out(state: &State, entry: &Moment) -> bool {
         && citing.all(|hypothesis| ruled_out_at(state, hypothesis).is_some())
 }
 
-fn tag_trigger(state: &State) -> Tag {
-    if root_causes(state).is_empty() {
+fn tag_trigger(state: &State, finding: Option<FindingId>) -> Vec<Tag> {
+    let role = if root_causes(state).is_empty() {
         Tag::new("Suspected trigger", TagTone::Doubtful)
     } else {
         Tag::new("Trigger", TagTone::Bad)
-    }
+    };
+    std::iter::once(role).chain(tag_dispute(state, finding)).collect()
 }
 
 fn describe_unlisted_trigger(state: &State, trigger: &Trigger) -> Option<Row> {
@@ -212,7 +212,7 @@ fn describe_unlisted_trigger(state: &State, trigger: &Trigger) -> Option<Row> {
             && step.at.is_none_or(|at| at == trigger.at)
     })?;
     let text = single_line(&StepText::of(state, &step)?.text);
-    Some(Row { tags: vec![tag_trigger(state)], ..Row::new(trigger.at, text) })
+    Some(Row { tags: tag_trigger(state, step.finding), ..Row::new(trigger.at, text) })
 }
 
 fn list_actions(state: &State) -> Vec<Row> {
