@@ -7,12 +7,10 @@ use crate::lines::build_line;
 use crate::model::{Line, LineKind, TimePlot, normalize_unit};
 use crate::{ChartParams, distinguishing_names};
 use evidence::promql::{self, Metric};
-use evidence::query::Ask;
 use evidence::reading::Series;
 use evidence::reduce::reduce;
 use evidence::time::Window;
 use evidence::units::Unit;
-use ledger::evidence_title::title_query;
 use std::collections::BTreeSet;
 
 /// A step must stay small enough to share its page.
@@ -92,14 +90,17 @@ impl MetricLines {
         }
     }
 
-    /// Tells it from the other metrics of its result.
+    /// Tells it from the other metrics of its result. Every audience reads this, so it is no query.
     pub fn title(&self) -> String {
+        let metrics = promql::metric_names(&self.expression);
         if !self.name.is_empty() {
             capitalize(&self.name.replace('_', " "))
-        } else if self.expression.is_empty() {
-            format!("By {}", self.label_names.join(" and ").replace('_', " "))
+        } else if !metrics.is_empty() {
+            format!("From {}", metrics.join(" and "))
+        } else if self.label_names.is_empty() {
+            "Other series".to_owned()
         } else {
-            title_query(&Ask::promql_instant(self.expression.as_str()))
+            format!("By {}", self.label_names.join(" and ").replace('_', " "))
         }
     }
 
