@@ -144,6 +144,17 @@ test("a version that directly follows another has only its own number", async ()
   assert.deepEqual((await read("version=2")).match(/Version \d/g), ["Version 2"]);
 });
 
+test("the page and a script are told of an ID that management cannot look up, until it is in brackets", async () => {
+  const { send, preview, download } = await openIncident("Named");
+  await send("add-action", { text: "Roll back" });
+  const readWarnings = async (text) => {
+    await send("write-impact", { text });
+    return [(await preview("profile=management")).texts_to_reword, (await download("profile=management")).headers.has("inquest-warning")];
+  };
+  assert.deepEqual(await readWarnings("Orders wait for A-1."), [["A-1 in “Orders wait for A-1.”"], true]);
+  assert.deepEqual(await readWarnings("Orders wait for the rollback (A-1)."), [[], false]);
+});
+
 test("the preview of an earlier time has the texts of that time", async () => {
   const { slug, send, preview } = await openIncident("Earlier");
   await send("write-impact", { text: "Orders are late." });

@@ -11,7 +11,7 @@ use futures::{StreamExt, TryStreamExt, stream};
 use ledger::apply::fold;
 use ledger::event::Profile;
 use ledger::id::Slug;
-use ledger::post_mortem::{Appendix, CustomerStatus};
+use ledger::post_mortem::Appendix;
 use ledger::record::decode;
 use sources::clock::Clock;
 use std::fs::File;
@@ -137,7 +137,7 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
                 engine.render_report(&ledger, &state, &report, format, exporter, &head).await;
             let hint = "Check the evidence store, then run the command again.";
             let content = content.map_err(|error| CliError::new(&context, &error, hint))?;
-            if let Some(warning) = CustomerStatus::find_export_warning(&state, profile) {
+            if let Some(warning) = report.find_export_warning(&state) {
                 eprintln!("warning: {warning}");
             }
             stream::iter([Ok(content)]).boxed()

@@ -14,7 +14,7 @@ use api::error::ApiError;
 use ledger::event::Profile;
 use ledger::id::{LedgerId, Slug};
 use ledger::post_mortem::report::Report;
-use ledger::post_mortem::{Appendix, CustomerStatus, NumberPoints, build_report, published};
+use ledger::post_mortem::{Appendix, NumberPoints, build_report, published};
 use ledger::proof::Proofs;
 use ledger::rules::milestone_times;
 use ledger::state::{Published, State};
@@ -75,7 +75,7 @@ pub struct ExportedFile {
     pub name: String,
     /// UTF-8 text, except for [`ExportFormat::Archive`].
     pub content: Vec<u8>,
-    /// Says why the document is nearly empty. It is ASCII.
+    /// Says why the document is not ready to send. It is ASCII.
     pub warning: Option<&'static str>,
 }
 
@@ -153,7 +153,7 @@ impl Engine {
         Ok(ExportedFile {
             name: name_file(slug, &state, profile, request.version),
             content,
-            warning: CustomerStatus::find_export_warning(&state, profile),
+            warning: report.find_export_warning(&state),
         })
     }
 

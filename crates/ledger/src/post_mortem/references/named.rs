@@ -5,6 +5,7 @@ use super::cautions::Scope;
 use super::{Rewriter, choose_evidence, find_text};
 use crate::event::Profile;
 use crate::id::AnyId;
+use crate::post_mortem::CustomerStatus;
 use crate::post_mortem::appendix::to_appendix;
 use crate::post_mortem::format::{join_ids, single_line};
 use crate::post_mortem::report::{Report, ReportSection};
@@ -19,6 +20,17 @@ use std::collections::{BTreeMap, BTreeSet};
 const MAX_EXCERPT_CHARS: usize = 80;
 
 impl Report {
+    /// Tells a script what the preview would ask its author. It is ASCII, so that it fits in a header.
+    pub fn find_export_warning(&self, state: &State) -> Option<&'static str> {
+        if self.list_texts_to_reword(state).is_empty() {
+            return CustomerStatus::find_export_warning(state, self.profile);
+        }
+        Some(
+            "Some sentences have IDs that the readers of this version cannot look up. \
+             The Post-mortem page lists the texts to reword.",
+        )
+    }
+
     /// One phrase for each text that names items which its audience cannot look up, such as
     /// `H-1 in “We tested H-1.”`.
     pub fn list_texts_to_reword(&self, state: &State) -> Vec<String> {
@@ -48,6 +60,7 @@ impl Rewriter<'_> {
             let text = single_line(&find_text(state, id).unwrap_or_default());
             let mut text = Prose(cite_remaining(state, &text, choose_evidence(state, id)));
             self.rewrite_text(&mut text, Scope::default());
+            self.caution_row(id, std::slice::from_mut(&mut text), Scope::default());
             pending.extend(list_named(state, &text));
             rows.insert(id, [id.to_string(), name_kind(id).to_owned(), text.0]);
         }
