@@ -12,6 +12,7 @@ use crate::ui::item::details::render_cited_by;
 use crate::ui::item::retraction::{render_retraction, render_retraction_warning};
 use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
+use crate::ui::numbers::checked_inline;
 use crate::ui::page::PageContext;
 use crate::ui::prose::{InlineProse, Prose};
 use crate::ui::reactive::For;
@@ -179,7 +180,7 @@ fn render_statement(
             let (start, rest) = split_heading(&row.text.0);
             let (start, rest) = (text::Prose::from(start), text::Prose::from(rest));
             let body = (!rest.0.is_empty()).then(|| view! { <Prose text=rest chips/> });
-            view! { <h3><InlineProse text=start chips/></h3> {body} }.into_any()
+            view! { <h3>{checked_inline(start, &[row.id.into()], chips)}</h3> {body} }.into_any()
         }
     };
     let successor = match review.role {

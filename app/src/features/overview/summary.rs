@@ -10,9 +10,9 @@ use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
-use crate::ui::numbers::checked_prose;
+use crate::ui::numbers::{checked_inline, checked_prose};
 use crate::ui::page::PageContext;
-use crate::ui::prose::{InlineProse, Prose};
+use crate::ui::prose::Prose;
 use crate::ui::reactive::effect;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
@@ -303,7 +303,7 @@ fn render_draft(
     view! {
         <CommandForm action name class="summary-draft">
             {value}
-            <p><span class="badge neutral">"Draft"</span> " " <InlineProse text chips/></p>
+            <p><span class="badge neutral">"Draft"</span> " " {checked_inline(text, &[], chips)}</p>
             <button class="button" aria-label=format!("Accept {field}")>"Accept"</button>
         </CommandForm>
     }
