@@ -1,5 +1,6 @@
-// Three people work the first incident of tests/samples/parcels/TRUTH.md, with a wrong claim, a weak test and a dispute. They have only their
-// browsers, and never reload. Ada coordinates, Max queries the metrics, and Lena reads the code. The tests are the steps of one story.
+// Three people work the first incident of tests/samples/parcels/TRUTH.md, with a wrong claim, a weak test and a disputed finding, up to the
+// printed report. They have only their browsers, and never reload. Ada coordinates, Max queries the metrics, and Lena reads the code.
+// The tests are the steps of one story.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -36,7 +37,12 @@ const SECOND_ANSWER = "The metrics do not show what a lookup returns";
 const ROLLBACK = "Roll back shipment-service to 4.12.0, on both hosts, and then send the skipped notifications again from the start of the rollout";
 /** An action cites the root cause unless its author chooses otherwise. */
 const ACTION = `${ROLLBACK} (H-2)`;
-const TITLE = `${CAUSE}. Trigger: ${TRIGGER}`;
+const WRONG_STEP = "The mail provider rejects every message";
+const OBJECTION = "Skipped recipients never reach the provider";
+const NOTE = "Lena disputes F-7 in X-1, so please look again";
+const CONCESSION = "The chart shows no rejections";
+const CONCLUSION = "The release renamed optedIn to consent, so notification-service took every recipient as opted out and sent nothing";
+const REPORT_TITLE = "A renamed field stopped all notifications";
 
 let browser, metrics, room, ada, max, lena, wall;
 /** Whether someone could not do their part, which all later steps need. */
@@ -189,14 +195,18 @@ function readMessages(elements) {
   });
 }
 
-/** The strip has exactly the messages `inStrip`. The tab's title counts those, and the tasks that the page shows itself, and starts one of them. */
-function expectInbox(person, inStrip = [], onPage = []) {
+/**
+ * The strip has the first message of `inInbox`, and counts the others. The tab's title counts all of them, and the tasks that the page shows
+ * itself, and starts one of them.
+ */
+function expectInbox(person, inInbox = [], onPage = []) {
   return eventually(async () => {
     const messages = await strip(person).locator(".inbox-message").evaluateAll(readMessages);
-    assert.deepEqual({ [person.name]: messages }, { [person.name]: inStrip });
+    assert.deepEqual({ [person.name]: messages }, { [person.name]: inInbox.slice(0, 1) });
+    assert.equal(await readText(strip(person).getByRole("link", { name: /more$/ })), inInbox.length > 1 ? `and ${inInbox.length - 1} more` : "");
     const title = await person.page.title();
     const [, count = "0", start] = title.match(/^\((\d+)\) (.*?)…? · /) ?? [];
-    const waiting = [...inStrip, ...onPage];
+    const waiting = [...inInbox, ...onPage];
     assert.equal(Number(count), waiting.length, `${person.name}'s tab: ${title}`);
     if (start) assert.ok(waiting.some(([heading, text]) => `${heading}: ${text}`.startsWith(start)), `${person.name}'s tab: ${title}`);
   });
@@ -210,6 +220,14 @@ function expectInboxes({ forAda, forMax, forLena, onAdasPage }) {
 const main = ({ page }) => page.getByRole("main");
 const status = (person) => region(person, "Summary").locator("> div", { has: person.page.getByRole("heading", { name: "Current status" }) });
 const readChatCopy = ({ page }) => page.getByRole("button", { name: "Copy for chat" }).getAttribute("data-copy");
+
+/** The text of the report as it is printed. */
+async function readPrinted(profile) {
+  const page = await ada.context.newPage();
+  await page.emulateMedia({ media: "print" });
+  await page.setContent(await (await room.ada.get(`/i/${room.slug}/post-mortem.html?profile=${profile}`)).text());
+  return readText(page.locator("body")).finally(() => page.close());
+}
 
 // The story
 
@@ -272,7 +290,7 @@ step("the claim's retraction reaches everyone, the banner and the open approval 
   await expectInboxes({
     forAda: [retraction],
     onAdasPage: [["Needs your decision", RESTART]],
-    forLena: [retraction, ["Depends on a retracted claim", RESTART]],
+    forLena: [["Depends on a retracted claim", RESTART], retraction],
   });
 });
 
@@ -353,7 +371,7 @@ step("the other engineer is warned before recording a trigger and a cause for H-
 
   await expectText(region(ada, "Contradiction about H-2"), ["F-5 and F-6 support H-2, which was ruled out", /F-6 by Lena/, CAUSE, WEAK_RESULT]);
   await expectText(region(wall, "Explanation"), ["F-5 and F-6 support H-2"]);
-  await expectInboxes({ onAdasPage: [["Contradiction: F-5 and F-6 support H-2, which was ruled out", TITLE]] });
+  await expectInboxes({ onAdasPage: [["Contradiction: F-5 and F-6 support H-2, which was ruled out", CAUSE]] });
 });
 
 step("every finding is on the Hypotheses page, with its author", async () => {
@@ -361,7 +379,7 @@ step("every finding is on the Hypotheses page, with its author", async () => {
 
   await expectText(lena.page.getByRole("article", { name: "H-2" }), [`${TRIGGER} Max`, `${COMMIT} Lena`, `${CAUSE} Lena`, WEAK_RESULT]);
   await expectText(main(lena), [WRONG_CLAIM, RIVAL_RESULT], ["No explanation yet"]);
-  await expectInboxes({ onAdasPage: [["Contradiction: F-5 and F-6 support H-2, which was ruled out", TITLE]] });
+  await expectInboxes({ onAdasPage: [["Contradiction: F-5 and F-6 support H-2, which was ruled out", CAUSE]] });
 });
 
 step("the coordinator reopens H-2, and the test returns as disputed, with the reason", async () => {
@@ -372,10 +390,10 @@ step("the coordinator reopens H-2, and the test returns as disputed, with the re
 
   await expectText(region(ada, "Who is doing what"), ["Disputed by Ada", DISPUTE], ["Not answered yet"]);
   for (const person of [ada, lena]) await expectText(main(person), [CAUSE], ["Contradiction:"]);
-  const details = [`If so, it rules out H-2: ${TITLE}`, `Reason: ${DISPUTE}`, `Earlier answer (ruled out H-2): ${WEAK_RESULT} (F-4)`];
+  const details = [`If so, it rules out H-2: ${CAUSE}`, `Reason: ${DISPUTE}`, `Earlier answer (ruled out H-2): ${WEAK_RESULT} (F-4)`];
   await expectInboxes({
     forMax: [["Ada disputed your answer", `Check whether: ${WEAK_TEST}`, ...details]],
-    forLena: [["Reopened by Ada", TITLE, `Reason: ${DISPUTE}`]],
+    forLena: [["Reopened by Ada", CAUSE, `Reason: ${DISPUTE}`]],
   });
 });
 
@@ -388,27 +406,67 @@ step("an inconclusive answer starts with that verdict", async () => {
   await expectInboxes({ forAda: [["Inconclusive for H-2", `${MAX}: ${SECOND_ANSWER}`, `Asked: Check whether: ${WEAK_TEST}`]] });
 });
 
-step("the root cause reaches everyone, named by its cause and its trigger", async () => {
+step("a dispute is a task for the finding's author and the coordinator", async () => {
+  const card = await runQuery(max, "sum by (channel) (rate(notifications_sent_total[1m]))");
+  await recordFinding(max, card, { id: "F-7", text: WRONG_STEP, meaning: "effect", hypothesis: "H-2" });
+  await expectText(region(ada, "Note and actions"), [`${WRONG_STEP} Dispute`]);
+  await act(lena, async (page) => {
+    await follow(region(lena, "Explanation").getByRole("listitem").filter({ hasText: WRONG_STEP }), "Dispute");
+    await complete(page, { fill: { Reason: OBJECTION }, submit: "Dispute" });
+  });
+
+  const dispute = [WRONG_STEP, `Reason: ${OBJECTION}`];
+  await expectInboxes({ forAda: [[`${LENA} disputes a finding`, ...dispute]], forMax: [[`${LENA} disputes your finding`, ...dispute]] });
+});
+
+step("the disputed finding is marked on each screen, in the drafts and in print", async () => {
+  for (const person of [ada, max, lena]) await expectText(main(person), [`Disputed by Lena: ${OBJECTION}`], ["Fits the evidence"]);
+  await expectText(region(ada, "Contradictions"), [`${OBJECTION} Open dispute`]);
+  await expectText(status(ada), ["Out of date: F-7 was disputed", /Draft .*A finding is disputed/]);
+  await expectText(region(wall, "Explanation"), ["F-7 is disputed"]);
+  assert.match(await readChatCopy(ada), new RegExp(`F-7: ${WRONG_STEP} \\(disputed\\)`));
+  assert.match(await readPrinted("internal"), new RegExp(`${WRONG_STEP}[^A-Z]*Disputed`));
+  assert.match(await readPrinted("management"), /based on a disputed finding/);
+  assert.deepEqual(await findBarriers(lena.page), []);
+});
+
+step("its retraction ends the dispute everywhere, and does not flag the note that asked for it", async () => {
+  await room.ada.send("write-paragraph", { slug: room.slug, text: NOTE });
+  await act(max, async (page) => {
+    await follow(strip(max), "Retract");
+    await complete(page, { fill: { Reason: CONCESSION }, submit: "Retract" });
+  });
+
+  const retraction = [`Retracted by ${MAX}`, WRONG_STEP, `Reason: ${CONCESSION}`];
+  // Max caused his own task, so it waits in his inbox without being announced.
+  await Promise.all([expectInbox(ada, [retraction]), expectInbox(lena, [retraction]), expectInbox(max, [], [["Depends on a retracted claim", CAUSE]])]);
+  for (const screen of [ada, max, lena, wall]) await expectText(main(screen), [], [OBJECTION, /(is|was) disputed/]);
+  await expectText(region(ada, "Note and actions").locator("#N-1"), ["please look again"], ["Depends on"]);
+  assert.doesNotMatch(await readChatCopy(ada), /disputed/);
+});
+
+step("the coordinator's conclusion reaches everyone", async () => {
   await goTo(ada, "Hypotheses");
   await act(ada, async (page) => {
     await follow(page.getByRole("article", { name: "H-2" }), "Mark as root cause");
-    await complete(page, { submit: "Mark as root cause" });
+    const question = "How did the trigger cause the impact?";
+    const draft = await dialog(page).getByLabel(question).inputValue();
+    assert.deepEqual([TRIGGER, CAUSE, WRONG_STEP].map((text) => draft.includes(text)), [true, true, false], draft);
+    await complete(page, { fill: { [question]: CONCLUSION, "Title of the report": REPORT_TITLE }, submit: "Mark as root cause" });
   });
   await goTo(ada, "Overview");
 
-  const marked = ["Root cause, marked by Ada", TITLE];
+  const marked = ["Root cause, marked by Ada", CONCLUSION];
   await expectInboxes({ forMax: [marked], forLena: [marked] });
-  await expectText(region(lena, "Explanation"), ["Root cause", TITLE]);
-  await expectText(region(wall, "Explanation"), [`Root cause ${TITLE}`]);
+  await expectText(region(lena, "Explanation"), ["Root cause", CONCLUSION], ["Depends on"]);
+  await expectText(region(wall, "Explanation"), [`Root cause ${REPORT_TITLE}`], ["Depends on", WRONG_STEP]);
 });
 
-step("the drafted status names the cause and the trigger", async () => {
-  const parts = [`Root cause: ${CAUSE}`, `Trigger: ${TRIGGER}`];
-  await expectText(status(ada), ["Draft", ...parts]);
-  await act(ada, (page) => press(page, "Accept current status"));
-
-  await expectText(status(ada), parts, ["Draft", "Out of date", "Leading"]);
-  await expectText(region(wall, "Status"), parts, ["Out of date"]);
+step("the status and the chat use the conclusion's words", async () => {
+  const words = `Root cause: ${CONCLUSION}`;
+  await expectText(status(ada), [words], ["Draft", "Out of date", "Leading"]);
+  await expectText(main(wall), [CONCLUSION], ["Out of date"]);
+  assert.ok((await readChatCopy(ada)).includes(words));
   await expectInboxes({});
 });
 
@@ -428,8 +486,8 @@ step("its approval tells everyone who is to do it", async () => {
 
   await expectInboxes({ forMax: [["Approved, for you to do", ACTION]], forLena: [[`Approved, for ${MAX} to do`, ACTION]] });
   await expectText(strip(lena), [], ["Take", "Start", "Mark done"]);
-  await expectText(region(ada, "Who is doing what"), [`${MAX} A-2 ${ACTION}`, "not started"]);
-  await expectText(region(wall, "Who is doing what"), [`${MAX} ${ACTION}`, "not started"]);
+  await expectText(region(ada, "Who is doing what"), [`${MAX} A-2 ${ACTION}`, /not started/i]);
+  await expectText(region(wall, "Who is doing what"), [`${MAX} ${ACTION}`, /not started/i]);
 });
 
 step("a page with a task in its strip has no barriers", async () => {
@@ -440,8 +498,8 @@ step("a page with a task in its strip has no barriers", async () => {
 step("the overview and the wall show that the assignee has taken it", async () => {
   await act(max, () => press(strip(max), "Start"));
 
-  await expectText(region(ada, "Who is doing what"), [`${MAX} A-2 ${ACTION}`, "In progress"], ["not started"]);
-  await expectText(region(wall, "Who is doing what"), ["in progress"], ["not started"]);
+  await expectText(region(ada, "Who is doing what"), [`${MAX} A-2 ${ACTION}`, "In progress"], [/not started/i]);
+  await expectText(region(wall, "Who is doing what"), ["in progress"], [/not started/i]);
   await expectInboxes({ forAda: [[`Approved, and ${MAX} is on it`, ACTION]], forMax: [["Approved, for you to do", ACTION]] });
 });
 
@@ -452,6 +510,18 @@ step("the others hear that it is done", async () => {
   await expectInboxes({ forAda: [done], forLena: [done] });
   await expectText(region(wall, "Latest decision"), [`Done by ${MAX}: ${ACTION}`]);
   for (const screen of [ada, wall]) await expectText(region(screen, "Who is doing what"), [], [ROLLBACK]);
+});
+
+step("the printed report starts with the conclusion, and has the retracted step only as ruled out", async () => {
+  const [internal, management] = [await readPrinted("internal"), await readPrinted("management")];
+  for (const report of [internal, management]) {
+    for (const part of [REPORT_TITLE, `Root cause ${CONCLUSION}`, TRIGGER, ROLLBACK]) assert.ok(report.includes(part), `“${part}” is not in: ${report}`);
+    assert.doesNotMatch(report, /disputed finding|X-1|Depends on a retracted|later retracted/);
+  }
+  assert.match(internal, /Explained in 3 steps/);
+  assert.ok(internal.indexOf(WRONG_STEP) > internal.indexOf("Ruled out"), internal);
+  assert.ok(internal.includes(CONCESSION), internal);
+  assert.ok(!management.includes(WRONG_STEP), management);
 });
 
 step("a handover leaves no stream without an owner", async () => {
