@@ -278,6 +278,11 @@ impl<'a> Scene<'a, '_> {
         // What moved has its chart in its own answer.
         answer.chart =
             sequel.signal.filter(|_| sequel.link == Link::NewOperation).and_then(find_chart);
+        if let Some(chart) = &mut answer.chart
+            && let Some(operation) = &chart.new_operation
+        {
+            chart.shift.title = format!("{} ({operation})", chart.shift.title);
+        }
         answer
     }
 }

@@ -54,6 +54,14 @@ pub(super) fn choose<'a>(
     let rows = graph.rows.iter().filter(|row| viewpoint.shows_row(row));
     let mut movements: Vec<Movement<'a>> =
         rows.filter_map(|row| find_movement(row, graph, focus, viewpoint)).collect();
+    // A process that has run out of something also times its calls as slow, however fast the callee is.
+    let own = movements.iter().find(|movement| movement.row.name == focus.row.name);
+    let exhausted = own.filter(|own| own.class == Class::Exhausted);
+    if let Some(since) = exhausted.and_then(|own| own.signal.shift.began) {
+        movements.retain(|Movement { signal, .. }| {
+            !(signal.kind == SignalKind::Latency && signal.shift.began > Some(since))
+        });
+    }
     // A machine is shared by much else, so without a link it is the last resort.
     let is_remote = |movement: &Movement<'_>| {
         movement.unlinked_from.is_some() && is_machine(&movement.row.name)

@@ -146,6 +146,19 @@ fn what_is_late_left_over_or_unused_does_not_answer_what_moved() {
 }
 
 #[test]
+fn calls_that_slow_down_after_their_caller_ran_out_did_not_move_first() {
+    let list_moved = |secs| {
+        let mut findings = fill_cache();
+        findings.signals.pop();
+        findings.signals.push(rise("cart", Saturation, -10));
+        findings.signals.push(call("cache", rise("cart", Latency, secs)));
+        ask(&findings, "web", "none").moved
+    };
+    assert_eq!(name(&list_moved(20)), ["cart"]);
+    assert_eq!(name(&list_moved(-10)), ["cache", "cart"]);
+}
+
+#[test]
 fn a_guess_answers_only_if_nothing_known_does() {
     let mut findings = fill_cache();
     let mut guess = rise("cart", Gauge, -90);
