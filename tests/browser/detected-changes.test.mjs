@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { loadServices } from "../support/order.mjs";
 import { describeMetrics, listIncidents, openFromAlert, serveMetrics } from "./recordings.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 
@@ -31,4 +32,12 @@ test("a rollback during the impact reaches the post-mortem with one click", asyn
   await offer.waitFor({ state: "detached" });
   await report.getByRole("row", { name: /03:16:4\d.*notification-service went back to 2\.2\.0/ }).waitFor();
   assert.deepEqual(complaints, []);
+});
+
+test("an entry that is reworded still marks its change, instead of repeating it", async () => {
+  const entry = (await room.rest.call("/timeline")).items.find(({ text }) => text.includes("went back"));
+  await room.ada.send("correct-moment", { slug: room.slug, moment: entry.id, at: entry.occurred_at, precision: "second", text: "Rolled the notifications back." });
+  const { events, services } = await loadServices(room);
+  const all = [...events, ...services.flatMap((service) => service.events)];
+  assert.deepEqual(all.filter((event) => event.entry === entry.id).map(({ kind }) => kind), ["deploy"]);
 });

@@ -175,6 +175,17 @@ test("a counter without a type that last moved before the window is not shown", 
   assert.deepEqual([...listLeads(rows), ...series], []);
 });
 
+test("versions that run as separate Deployments are one service", async () => {
+  const { rows } = await scan("canary");
+  assert.deepEqual(listLeads(rows).map(({ name }) => name), ["cart"]);
+  assert.deepEqual(rows[0].events.filter(({ kind }) => kind === "deploy").map(({ after: version }) => version), ["v2"]);
+});
+
+test("the labels of a mesh stay out of a sentence", async () => {
+  const { rows } = await scan("mesh-calls");
+  assert.equal(rows.find(({ name }) => name === "checkout").sentences[0].text, "Calls to cart take 120 ms, up from 8 ms");
+});
+
 test("a backend of HAProxy is a route, unless it is named after a service", async () => {
   const { rows } = await scan("backends");
   assert.ok(!rows.some(({ name }) => name === "quotes"));

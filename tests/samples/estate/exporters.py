@@ -241,6 +241,15 @@ for backend in ["stock", "quotes"]:
     for code, rate in [("2xx", (20, 10)), ("5xx", (0, 10))]:
         count("haproxy_backend_http_responses_total", dict(pod("backends", "haproxy"), proxy=backend, code=code), rate)
 
+# A canary that is a Deployment of its own, and the calls of a mesh as their caller reports them
+for version, times in [("v1", TIMES), ("v2", range(ONSET, TIMES[-1], STEP))]:
+    labels = dict(cluster="canary", namespace="shop", job="pods", app="cart", version=version, pod=f"cart-{version}-7d9c6b5f4d-x2x9q", instance=f"cart-{version}:8080")
+    gauge("up", labels, 1, times=times)
+    for status, rate in [(200, 20), (500, 20 if version == "v2" else 0)]:
+        count("http_requests_total", dict(labels, status=status), rate, times=times)
+calls = dict(pod("mesh-calls", "checkout"), reporter="source", source_workload="checkout", destination_workload="cart", destination_service_name="cart", response_code=200)
+count("istio_request_duration_milliseconds", calls, 50, (8, 120))
+
 for lines in out.values():
     print("\n".join(lines))
 print("# EOF")

@@ -1,0 +1,25 @@
+// From a service to the commit that changed its configuration days before. The expected commit is from samples/rides/truth.json.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { fileURLToPath } from "node:url";
+import { describeMetrics, listIncidents, openFromAlert, serveMetrics } from "./recordings.mjs";
+import { findBarriers, launchBrowser } from "./support.mjs";
+
+const REPOSITORY = fileURLToPath(new URL("../samples/rides/repo.bundle", import.meta.url));
+
+test("a service's row lists the commits to its configuration until the end of the scan", async (context) => {
+  const [metrics, browser] = await Promise.all([serveMetrics("rides"), launchBrowser()]);
+  context.after(() => Promise.all([metrics.stop(), browser.close()]));
+  const drain = (await listIncidents("rides")).at(-1);
+  const room = await openFromAlert(drain, `${describeMetrics(metrics)}[[source]]\nname = "code"\nkind = "git"\nurl = "${REPOSITORY}"\n`);
+  context.after(() => room.stop());
+  const { page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/changes`);
+
+  const row = page.locator("#service-dispatch");
+  await row.getByRole("heading").getByRole("link", { name: "dispatch" }).click();
+  await row.getByRole("link", { name: "Show commits" }).click();
+  await row.locator(".commit-list").getByText(drain.culprit_commit.slice(0, 12)).waitFor();
+  assert.doesNotMatch(await row.locator(".commit-list").innerText(), /Revert|payments/);
+  assert.deepEqual([await findBarriers(page), complaints], [[], []]);
+});
