@@ -34,12 +34,12 @@ pub(super) fn render_scene(leads: Leads) -> AnyView {
         let first = services.find_first_lead(&is_shown).filter(|_| !leads.is_running());
         first.map(|service| service.second_line.clone()).unwrap_or_default()
     });
-    // The loudest service may only pass the failure on, and must not head a page that says so below.
+    // The loudest service must not head a page on which the order of events names another as failing.
     let is_beside_the_point = Memo::new(move |_| {
         let (services, order) = (leads.services.read(), leads.order.read());
-        let mut answers = order.moved.iter().chain(&order.failing);
+        let mut answers = order.failing.iter();
         let first = services.find_first_lead(&is_shown).filter(|_| !leads.is_running());
-        !order.is_empty()
+        !order.failing.is_empty()
             && first.is_some_and(|row| answers.all(|answer| answer.service != row.name))
     });
     let figure = Memo::new(move |_| draw_figure(leads).unwrap_or_default());
