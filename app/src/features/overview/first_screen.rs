@@ -10,12 +10,12 @@ use crate::features::changes::change_lines::draw_change_lines;
 use crate::features::changes::facts::{draw_cell, draw_sentence, link_row};
 use crate::features::changes::lead_link::{draw_headline_link, draw_lead_link};
 use crate::features::changes::map::draw_map;
-use api::alerts::{AlertChart, AlertView, FirstLeads, Present};
+use api::alerts::{AlertChart, AlertView, FirstLeads, Outage, Present};
 use api::changes::{Event, EventKind, FIRST_ROWS, Sentence, Service, ServiceState, Windows};
 use evidence::display::format_count;
 use evidence::time::{Micros, Window};
 use ledger::id::Slug;
-use ledger::rules::find_onset_of;
+use ledger::rules::{find_onset_of, list_impact_periods};
 use ledger::state::State;
 use ledger::text::{escape_html, one_line};
 use ledger::view::timeline;
@@ -272,8 +272,11 @@ impl Scene<'_> {
 
     /// The leads speak in the present tense, so their time comes first, with what has happened since.
     fn draw_date(&self, scanned: Micros) -> String {
-        let last = self.present.as_ref().and_then(|present| present.outages.last());
-        let since = match last {
+        let last = self.present.as_ref().and_then(|present| present.outages.last().copied());
+        let recorded = || {
+            list_impact_periods(self.state).last().map(|last| Outage::new(last.began, last.ended))
+        };
+        let since = match last.or_else(recorded) {
             Some(outage) if outage.began > scanned => ", before the last outage began",
             Some(outage) if outage.ended > Some(scanned) => ", before the recovery",
             _ => "",

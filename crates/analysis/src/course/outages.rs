@@ -48,6 +48,8 @@ pub struct Condition {
     pub recovered: Option<f64>,
     /// Whether the newest sample is part of an outage.
     pub is_failing: bool,
+    /// When it began to fail after the last outage, if that is still too recent to count as another.
+    pub fresh_relapse: Option<Micros>,
     /// Whether most of the traffic has gone.
     pub has_lost_traffic: bool,
 }
@@ -93,7 +95,10 @@ impl Course {
         let since = ended.map(|ended| select(&subject.samples, ended, self.end));
         // A relapse must show before it has lasted long enough to be an outage.
         let newest = since.and_then(|since| since.last()).map(|sample| sample.value);
-        let since = since.filter(|_| newest <= scale.map(|scale| scale.alarm));
+        let is_alarming = newest > scale.map(|scale| scale.alarm);
+        let relapse = scale.zip(since).filter(|_| is_alarming);
+        let relapse = relapse.and_then(|(scale, samples)| subject.date_failure(scale, samples));
+        let since = since.filter(|_| !is_alarming);
         let end = self.data_end.unwrap_or(self.end);
         let to_outage = |span: &Span| {
             Outage::new(Micros::from_secs(span.began), span.ended.map(Micros::from_secs))
@@ -106,6 +111,7 @@ impl Course {
             is_failing: scale
                 .zip(subject.samples.last())
                 .is_some_and(|(scale, last)| last.value > scale.edge),
+            fresh_relapse: relapse.map(Micros::from_secs),
             has_lost_traffic: !subject.has_traffic(began, end - self.hold_secs, end),
         }
     }
@@ -208,11 +214,16 @@ impl<'a> Subject<'a> {
                 && measure_level(stretch).is_some_and(|level| level > scale.alarm)
         };
         let inside = samples.iter().position(begins)?;
-        let first = samples.get(..=inside)?.iter().rev().take_while(|sample| is_failing(sample));
-        let last_healthy = first.last()?.secs - self.course.step_secs;
+        Some(self.date_failure(scale, samples.get(..=inside)?)?.max(from))
+    }
+
+    /// The time just before the failing samples with which `samples` end.
+    fn date_failure(&self, scale: Scale, samples: &[Sample]) -> Option<i64> {
+        let failing = samples.iter().rev().take_while(|sample| sample.value > scale.edge);
+        let last_healthy = failing.last()?.secs - self.course.step_secs;
         // A new series has a rate only from its second sample, and its first already had failures.
         let is_new = self.line.absent.contains(&last_healthy);
-        Some((last_healthy - if is_new { self.course.interval_secs } else { 0 }).max(from))
+        Some(last_healthy - if is_new { self.course.interval_secs } else { 0 })
     }
 
     /// Follows an outage to its end, if the samples show one.

@@ -155,7 +155,7 @@ impl Engine {
         })
     }
 
-    /// The outages of the alert's metric until `end`, as the overview would have read them then. `None`
+    /// The outages of the alert's metric until `end`, including one that has only just begun. `None`
     /// if `who` may not use the source, or if it cannot be read now. Nothing is recorded.
     pub(crate) async fn peek_outages(
         &self,
@@ -171,7 +171,11 @@ impl Engine {
         }
         let request = self.plan_recent_course(state, &effect, end, end).ok()?;
         let answers = self.peek_course(ledger, who, &request).await.ok()?;
-        let read = move || request.read(&answers).find_condition(request.reference).outages;
+        let read = move || {
+            let mut condition = request.read(&answers).find_condition(request.reference);
+            condition.outages.extend(condition.fresh_relapse.map(|began| Outage::new(began, None)));
+            condition.outages
+        };
         compute(ledger, read).await.ok()
     }
 

@@ -16,9 +16,9 @@ use ledger::agents::{list_removed, list_stream_owners};
 use ledger::event::IncidentState;
 use ledger::id::{ActorId, AnyId, LedgerId, Slug};
 use ledger::may::Audience;
-use ledger::rules::state_since;
+use ledger::rules::{list_impact_periods, state_since};
 use ledger::state::State;
-use ledger::text::citations;
+use ledger::text::{Prose, citations};
 use ledger::view::chip::{Chips, chip};
 use ledger::view::paging::PageRequest;
 use ledger::view::row::{IncidentRow, incident_row};
@@ -30,6 +30,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use store::bundle::is_being_imported;
 use store::{LedgerKind, LedgerRow};
 use tokio::sync::OnceCell;
+
+const OUTDATED_STATUS: &str = "The trouble came back after the last status was written.";
 
 /// An incident as of one event. Any later event, including a redaction, outdates it.
 #[derive(Serialize, Deserialize)]
@@ -57,6 +59,16 @@ pub(crate) struct Summary {
     joined_agents: BTreeSet<ActorId>,
     #[serde(default)]
     pub alerts: AlertFacts,
+    /// Whether an alert fired again, or the impact began again, after the status was written.
+    #[serde(default)]
+    has_relapsed: bool,
+}
+
+fn has_relapsed_since_status(state: &State) -> bool {
+    let Some(status) = state.stand.last() else { return false };
+    let firings = state.list_firing_changes().into_iter().filter(|change| change.is_firing);
+    let onsets = list_impact_periods(state).into_iter().skip(1).map(|period| period.began);
+    firings.map(|change| change.at).chain(onsets).any(|at| at > status.stamp.at)
 }
 
 impl Summary {
@@ -78,11 +90,22 @@ impl Summary {
             agents_with_streams: list_stream_owners(state),
             joined_agents: state.list_own_agents().map(|joined| joined.agent.clone()).collect(),
             alerts: AlertFacts::of(state),
+            has_relapsed: has_relapsed_since_status(state),
         })
     }
 
     pub fn ended(&self) -> Option<Micros> {
         self.resolved.or(self.row.closed)
+    }
+
+    /// The page has no room for a warning beside a status, so it leaves out one that a relapse has overtaken.
+    fn to_page_row(&self, names: &Names) -> IncidentSummary {
+        let mut record = self.to_record(names);
+        if self.has_relapsed && record.ended.is_none() {
+            record.row.stand = Some(Prose(OUTDATED_STATUS.to_owned()));
+            record.chips.clear();
+        }
+        record
     }
 
     pub fn to_record(&self, names: &Names) -> IncidentSummary {
@@ -190,7 +213,8 @@ impl Listing for Engine {
         summaries.sort_by_key(|summary| summary.ended().is_some());
         let (all, open) = (summaries.len(), summaries.partition_point(|one| one.ended().is_none()));
         let paging = page.locate(if only_open { open } else { all });
-        let incidents = paging.select(summaries).map(|summary| summary.to_record(&names)).collect();
+        let incidents =
+            paging.select(summaries).map(|summary| summary.to_page_row(&names)).collect();
         Ok(IncidentPage { list, incidents, paging, all, open })
     }
 }

@@ -126,7 +126,8 @@ fn write_title(event: &Event, variant: Variant, subject: &str, count: usize) -> 
 /// Empty unless the change spared some of the service's `count` instances.
 fn write_place(event: &Event, names: &[String], is_partial: bool, count: usize) -> String {
     let is_some_only = match event.kind {
-        EventKind::Deploy => is_partial,
+        // The only instance still reports its old version for a moment.
+        EventKind::Deploy => is_partial && count != 1,
         EventKind::Restart | EventKind::OomKill | EventKind::Reload | EventKind::TargetDown => {
             names.len() < count
         }

@@ -24,6 +24,8 @@ const MORE_HINT: &str = "analyze_changes has the rest, and with `service` all si
 #[derive(Serialize, ToSchema)]
 pub(super) struct Leads {
     first_pass: FirstPass,
+    /// The end of the scanned time. The leads say nothing about any later time.
+    as_of: Option<String>,
     summary: String,
     /// Such as a callee that was deployed just before the impact.
     second_line: Option<String>,
@@ -82,6 +84,7 @@ impl Leads {
     ) -> Self {
         Self {
             first_pass,
+            as_of: None,
             summary: summary.to_owned(),
             second_line: None,
             caution: None,
@@ -130,6 +133,7 @@ impl Leads {
         let is_noise = shown.first().is_some_and(|row| row.state == ServiceState::WithinNoise);
         Self {
             first_pass,
+            as_of: scan.map(|scan| scan.windows.incident.end.rfc3339()),
             summary,
             second_line: scans.find_second_line(state),
             caution: Some(if is_noise { WITHIN_NOISE } else { NOT_CAUSES }),
