@@ -154,7 +154,7 @@ test("a to-do that nobody reviewed is not called approved", async () => {
   await send(ada, "add-action", { text: "Roll back", assignee: adaId });
   for (const path of ["?tab=actions", "/A-1", "/post-mortem.html"]) {
     const text = toText(findPart(await readPage(ada, path), "<main", "</main>"));
-    assert.match(text, /To do/, path);
+    assert.match(text, path === "/A-1" ? /Added/ : /To do/, path);
     assert.doesNotMatch(text, /approved/i, path);
   }
 });

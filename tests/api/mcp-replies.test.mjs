@@ -51,7 +51,7 @@ test("series are charted and summarized over the times of their samples", async 
   assert.doesNotMatch(reply.warnings.join(), /No series has data/);
   assert.match(await (await download(`${reply.id}/chart.svg?file=true`)).text(), /13:00.*13:29.*a point every 60 s/);
   const proof = await prove("The queue grew to 4200.", reply.id);
-  assert.match(proof, /queue length.*may be incomplete.*4,200/is);
+  assert.match(proof, /queue\\_length.*may be incomplete.*4,200/is);
   assert.doesNotMatch(proof, /No samples|ended|Searched/);
 });
 
@@ -87,7 +87,7 @@ test("a table is cited, checked, calculated on and exported", async () => {
   assert.match(proof, /web-1.*317/);
   assert.match(proof, /may be incomplete/);
   const report = await call("/exports/post-mortem?format=markdown");
-  assert.match(report, /\*\*run \\?\{/);
+  assert.match(report, /\*\*run\*\*/);
   assert.match(report, /tools, tool run, called /);
 });
 

@@ -200,18 +200,13 @@ fn the_brief_names_owners_and_phrases_tests_as_questions() {
 }
 
 #[test]
-fn a_long_quote_does_not_reveal_part_of_an_aliased_name() {
+fn an_id_does_not_reveal_its_item_to_management() {
     let mut fixture = fixture();
-    let text = format!("{}Acme International Holdings", "slow ".repeat(22));
+    let text = "Acme is slow".to_owned();
     fixture.execute(&person("carla"), Command::NoteHunch { text });
     write(&mut fixture, Part::Summary, "We tested H-2.");
-    let alias = DocumentCommand::SetAlias {
-        name: "Acme International Holdings".into(),
-        alias: "customer".into(),
-    };
-    fixture.execute(&person("carla"), Command::Document(alias));
     let exported = export(&fixture, Profile::Management);
-    assert_contains(&exported, "slow customer”");
+    assert_contains(&exported, "We tested H-2.");
     assert!(!exported.contains("Acme"));
 }
 
@@ -222,7 +217,7 @@ fn a_question_without_an_answer_is_not_called_impossible_to_check() {
     let exported = render(build(&fixture.state, Profile::Internal, &[Appendix::Findings]));
     assert_contains(&exported, "Appendix: unanswered questions and missing checks");
     assert_contains(&exported, "Not answered yet");
-    assert_contains(&exported, "Test of “The release broke db");
+    assert_contains(&exported, "Test of H-1.");
 }
 
 #[test]

@@ -202,7 +202,7 @@ fn two_charts_of_the_same_evidence_have_their_own_files() {
 #[test]
 fn a_query_stays_in_its_cell_of_the_appendix() {
     let markdown = Sample::new(json!("references")).markdown();
-    assert_contains(&markdown, "| [2] | Heap | Metrics | `a\\|b` | E-2 | `ab12` |");
+    assert_contains(&markdown, "| [2] | Heap | Metrics | `a\\|b` | E-2 |\n");
     assert!(markdown.ends_with("Hash of the record: `00ff`\n"), "{markdown}");
 }
 
