@@ -85,6 +85,16 @@ fn a_named_item_has_a_row_and_so_have_the_items_that_it_names() {
 }
 
 #[test]
+fn a_named_item_that_was_retracted_is_flagged_but_not_said_to_rest_on_itself() {
+    let mut fixture = investigate();
+    write_impact(&mut fixture, "Max doubts F-1.");
+    retract(&mut fixture, FindingId(1).into());
+    let report = build(&fixture, &[Appendix::Evidence], &NumberPoints::default());
+    assert!(report.retracted.contains(&FindingId(1).into()));
+    assert_eq!(report.texts().last().expect("its row").0, "The disk is slow.");
+}
+
+#[test]
 fn the_author_is_asked_to_reword_an_id_that_the_audience_cannot_look_up() {
     let mut fixture = investigate();
     write_impact(&mut fixture, "P-99 rose, as F-1 says (E-3).");

@@ -59,8 +59,10 @@ impl Rewriter<'_> {
             }
             let text = single_line(&find_text(state, id).unwrap_or_default());
             let mut text = Prose(cite_remaining(state, &text, choose_evidence(state, id)));
-            self.rewrite_text(&mut text, Scope::default());
-            self.caution_row(id, std::slice::from_mut(&mut text), Scope::default());
+            // The renderer marks the ID of a retracted item, so its row needs no other warning.
+            let scope = Scope { lists_retractions: self.is_retracted(id), ..Scope::default() };
+            self.rewrite_text(&mut text, scope);
+            self.caution_row(id, std::slice::from_mut(&mut text), scope);
             pending.extend(list_named(state, &text));
             rows.insert(id, [id.to_string(), name_kind(id).to_owned(), text.0]);
         }
