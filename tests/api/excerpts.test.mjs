@@ -152,6 +152,12 @@ test("of several whole results, the one with the claim's number is shown, as its
   assert.match(proof, /2 of 12 rows, 8,358 matches in all · Searched 10 Sep 13:00 to 13:01/);
 });
 
+test("a result that has the claim's number beats one whose title has its words", async () => {
+  const incident = await openCase(room, token, "logs");
+  const { id: titled } = await incident.call("/evidence", { stream: "logs", title: "Workers waited for 567 connections", text: "unknown" });
+  assert.match(await incident.prove("Workers waited for 567 connections.", titled, await incident.paste("count=567")), /count=567/);
+});
+
 test("a table of only the most frequent values says that it is truncated", async () => {
   const incident = await openCase(room, token, "logs");
   const buckets = list(10, (index) => ({ key: `shop${String.fromCharCode(97 + index)}`, doc_count: 900 - 37 * index }));

@@ -33,6 +33,8 @@ enum Standing {
 struct Rank {
     standing: Standing,
     score: f64,
+    /// This only breaks a tie: a title may be a query, whose words and numbers are no result.
+    title_score: f64,
 }
 
 pub(super) async fn prove_claim(context: ProofContext<'_>, claim: &Claim) -> Option<Proof> {
@@ -93,8 +95,8 @@ fn rank_proof(proof: &Proof, cited: &CitedEvidence, terms: &ClaimTerms) -> Rank 
         ProofContent::Outcome => Standing::SizeOnly,
         _ => Standing::Picked,
     };
-    let shown = format!("{}\n{}\n{}", proof.title, proof.detail, proof.to_text());
-    Rank { standing, score: terms.score(&shown) }
+    let shown = format!("{}\n{}", proof.detail, proof.to_text());
+    Rank { standing, score: terms.score(&shown), title_score: terms.score(&proof.title) }
 }
 
 async fn prove_with(
