@@ -259,6 +259,7 @@ impl Check {
             entries.push(Entry { measurement, verdict, unsearched });
         }
         derive::derive_missing(&mut entries, &times, &sources.trusted);
+        derive::contradict_shares(text, &mut entries);
         withdraw_contradictions(&mut entries);
         Self { text: text.to_owned(), entries }
     }

@@ -254,7 +254,9 @@ impl Wording {
             || self.is_time_apart
             || (names_change && !words.iter().any(is_in(&["at", "to"])))
             || self.word_before == "by"
-            || (self.bound.is_none() && words.iter().any(is_in(&["above", "below", "than"])))
+            || (self.bound.is_none()
+                && !self.is_role_strict
+                && words.iter().any(is_in(&["above", "below", "than"])))
             || (words.contains(&"per") && !words.contains(&"second"))
             || words.iter().any(is_in(&RELATIVE_WORDS))
     }

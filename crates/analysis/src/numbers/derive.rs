@@ -11,6 +11,9 @@
 mod arithmetic;
 mod gaps;
 mod operands;
+mod shares;
+
+pub(super) use shares::contradict_shares;
 
 use super::chance::Rivals;
 use super::index::Index;

@@ -149,6 +149,11 @@ impl<'a> Sentence<'a> {
         let before = self.text.get(..clock.start).unwrap_or_default().trim_start();
         let after = self.text.get(clock.end..).unwrap_or_default();
         let after = after.trim_start_matches(" UTC").trim_start_matches(',');
+        // A time that is set off, as in `It was 95 ms before the deploy, at 12:00`, is the number's.
+        let is_set_off = before.ends_with(", at ") && !after.contains(char::is_alphanumeric);
+        if is_set_off && matches!(&*wording.word_before, "at" | "was" | "were") {
+            return wording.role.is_none();
+        }
         let is_at_edge =
             before == "At " || (before.ends_with(" at ") && !after.contains(char::is_alphanumeric));
         let has_one_clause = [before, after].into_iter().all(is_one_clause);

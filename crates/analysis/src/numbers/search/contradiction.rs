@@ -62,6 +62,13 @@ pub(super) fn find(wanted: &Measurement, scopes: &[Scope<'_>]) -> Option<Origin>
     // A count without a time may be the sum or the increase of a series.
     let is_level = is_placed || wanted.quantity.unit != Unit::PLAIN;
     let is_determined = is_one_value || (is_one_series && is_level);
+    // What a rising series `reached` is its peak, unless that is a round mark on the way.
+    let is_peak = matches!(&*wanted.wording.word_before, "hit" | "reached")
+        && wanted.clocks.is_empty()
+        && wanted.other_numbers == 0
+        && wanted.count_significant_digits() > 1
+        && lowest.value.at < highest.value.at;
+    let lowest = if is_peak { highest } else { lowest };
     let margin = match lowest.column.kind {
         Kind::Samples if is_placed || is_one_value => SAMPLE_MARGIN,
         Kind::Samples => LEVEL_MARGIN,

@@ -78,7 +78,7 @@ fn list_factors(scope: &Scope<'_>, column: &Column, is_rescaled: impl Fn() -> bo
     let may_be_dotted = wanted.wording.is_count
         && wanted.wording.role.is_none()
         && wanted.text.split_once('.').is_some_and(|(whole, rest)| whole != "0" && rest.len() == 3)
-        && wanted.quantity.multiple == 1.0;
+        && wanted.quantity.step < 1.0;
     match (unit.dimension, stored.dimension) {
         (Plain, Time | Size | Percentage | Factor) if wanted.wording.is_count => Vec::new(),
         (Plain, _) if stored == Unit::MILLICORE && wanted.wording.word_after != "millicores" => {

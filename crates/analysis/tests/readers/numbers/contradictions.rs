@@ -34,6 +34,7 @@ fn the_nearest_value_is_that_of_the_same_series_time_and_role() {
         ("web-a peaked at 59 ms.", "95 ms"),
         ("web-a averaged 70 ms.", "50 ms"),
         ("The latency of web-a was 950 ms.", "95 ms"),
+        ("web-a reached 73 ms.", "95 ms"),
         ("The latency of web-a was 33 ms.", ""),
         ("Latency was 109 ms at 12:02.", ""),
         ("web-a took 950 ms at 18:02.", ""),
@@ -65,6 +66,19 @@ fn a_count_is_contradicted_only_by_a_count_of_the_same_things() {
     assert_nearest(&cite([index_series("redis_clients", &[40.0, 40.0], &[])]), &[(text, "")]);
     let cases = [(text, "3"), ("Redis had 7 replicas, and now has 3 replicas.", "")];
     assert_nearest(&cite_text("redis is listening on 6379\nreplicas: 3\n"), &cases);
+}
+
+#[test]
+fn a_shared_word_does_not_make_a_bare_number_the_same_thing() {
+    let waiters = cite([index_series("pool_waiters", &[0.0, 0.0], &[])]);
+    assert_nearest(&waiters, &[("Nobody waited (pool size 4).", "")]);
+}
+
+#[test]
+fn a_share_is_contradicted_by_its_own_part_and_whole() {
+    let cases =
+        [("137 of 619 failed (32%).", "22.1%"), ("137 of 619 failed (5% are allowed).", "")];
+    assert_nearest(&cite_text("failed,all\n137,619\n"), &cases);
 }
 
 #[test]

@@ -22,11 +22,14 @@ const TOPICS: [&[&str]; 10] = [
     &["threshold", "slo", "target", "budget"],
 ];
 /// These also mean the same, but are too common to rule a value out.
-const SYNONYMS: [&[&str]; 3] = [
+const SYNONYMS: [&[&str]; 4] = [
+    &["warn", "warning"],
     &["latency", "duration", "took", "tak", "answer", "ms"],
     &["request", "call", "respons", "traffic"],
     &["lag", "messag", "behind", "backlog"],
 ];
+/// A number after one of these is the level of something.
+const LEVEL_WORDS: [&str; 4] = ["at", "hit", "near", "reached"];
 /// What any search counts.
 const MATCH_WORDS: [&str; 6] = ["entri", "hit", "lin", "log", "logg", "match"];
 /// Most queries have these, so they name nothing.
@@ -59,6 +62,13 @@ pub(super) fn is_same(scope: &Scope<'_>, value: &Candidate<'_>, is_placed: bool)
     if is_placed {
         return known.next().is_some();
     }
+    if unit == Unit::PLAIN {
+        // Without a noun, only `16 of them` is clearly a number of matches.
+        let is_of_matches = wording.word_after == "of" && wording.says(&["them"]);
+        return is_of_matches && value.column.unit == Unit::COUNT && value.own_words != 0;
+    }
+    // In `web-a stayed at 27 MiB`, the subject stands for its series.
+    let is_level = unit != Unit::PERCENT && LEVEL_WORDS.contains(&wording.word_before.as_str());
     // `80% of the errors` is a part of them, and not their level.
-    wording.word_after != "of" && known.any(|word| !scope.is_subject(word))
+    wording.word_after != "of" && known.any(|word| is_level || !scope.is_subject(word))
 }
