@@ -69,7 +69,7 @@ impl Exports for Engine {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
         self.title_references(&ledger, state, report).await;
         let requests = report.list_proof_requests();
-        let options = ProofOptions { needs_svg: false, audience: report.profile };
+        let options = ProofOptions { needs_svg: false, hides_queries: report.hides_queries() };
         Ok(self.load_proofs(&ledger, state, &requests, options).await)
     }
 

@@ -3,7 +3,6 @@
 //! No query is put into words here, because words that miss one operator describe another
 //! measurement. The engine prefers the catalog's title for a query that the catalog fully describes.
 
-use crate::event::Profile;
 use crate::id::EvidenceId;
 use crate::linked_runs::RunLink;
 use crate::state::{Evidence, EvidenceKind, State};
@@ -14,10 +13,10 @@ use evidence::zero_fill::strip_zero_fill;
 
 /// This many characters fill two lines of a caption.
 const MAX_QUERY_CHARS: usize = 200;
-/// Stands for a query that the audience may not see.
+/// Stands for a query of metrics in a report that hides queries.
 pub(crate) const UNTITLED: &str = "The measured metric";
 
-/// Plain text for the team. It may be a query, so other audiences need [`title_for_audience`].
+/// Plain text that may be a query. A report that hides queries needs [`title_without_query`].
 pub fn title_evidence(state: &State, record: &Evidence) -> String {
     if let Some(title) = find_given_title(state, record.id) {
         return title.to_owned();
@@ -35,12 +34,13 @@ pub fn title_evidence(state: &State, record: &Evidence) -> String {
     }
 }
 
-/// The title of a chart or a measurement. Only the internal version may show a query.
-pub fn title_for_audience(state: &State, record: &Evidence, profile: Profile) -> String {
-    if profile == Profile::Internal {
-        return title_evidence(state, record);
-    }
-    find_given_title(state, record.id).unwrap_or(UNTITLED).to_owned()
+/// The title that someone gave the evidence, or else only its kind.
+pub fn title_without_query(state: &State, record: &Evidence) -> String {
+    let Some(run) = record.run() else { return title_evidence(state, record) };
+    let ask = &run.query.ask;
+    let comment = find_comment(ask.text()).filter(|_| ask.is_calculation());
+    let kind = if ask.is_promql() { UNTITLED } else { "Result of a query" };
+    find_given_title(state, record.id).or(comment).unwrap_or(kind).to_owned()
 }
 
 /// The title from a person, an agent, a playbook or an alert. Each run of the alert's query shares

@@ -145,7 +145,7 @@ fn render_rewording_request(preview: &PostMortemPreview) -> Option<AnyView> {
 fn render_title_request(chart: EvidenceId) -> AnyView {
     let rename =
         dialog_button("Give it a title", "link", "rename", &[("item", &chart.to_string())]);
-    let content = view! { "The chart has no title, and this version shows no queries. " {rename} };
+    let content = view! { "A metric has no title, and this version shows no queries. " {rename} };
     view! { <div class="screen-only">{notice(Tone::Warning, content)}</div> }.into_any()
 }
 

@@ -16,19 +16,20 @@ use crate::analyses::StoredEvidence;
 use crate::parsing::{hold_memory, track_reads};
 use analysis::proofs::{add_detail, format_window};
 use analysis::views::View;
-use ledger::event::Profile;
+use evidence::secrets::mask;
+use ledger::evidence_title::title_evidence;
 use ledger::id::LedgerId;
 use ledger::proof::{Proof, ProofContent, ProofRequest, Proofs};
 use ledger::rules::incident_start;
 use ledger::state::State;
 
-/// The default suits a page for the team, or an internal export that is a single file.
+/// The default suits a page for the team.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(crate) struct ProofOptions {
     /// Whether charts are also needed as SVG files.
     pub needs_svg: bool,
-    /// Only the internal audience gets a query as the title of a chart.
-    pub audience: Profile,
+    /// Whether no title may be a query.
+    pub hides_queries: bool,
 }
 
 /// Identifies a proof, given the ledger and its [revision](revision).
@@ -76,6 +77,7 @@ async fn answer(context: ProofContext<'_>, request: &ProofRequest) -> Option<Pro
         ProofRequest::Claim(claim) => {
             let mut parts = claims::prove_claim(context, claim).await?.split();
             for part in &mut parts {
+                replace_query_title(context, part);
                 part.date_entries(incident_start(state));
                 add_search_window(state, part);
                 add_reply_caveat(state, part);
@@ -92,6 +94,17 @@ async fn answer(context: ProofContext<'_>, request: &ProofRequest) -> Option<Pro
     };
     proof.mask_secrets();
     Some(proof)
+}
+
+/// Lines and rows are titled without the catalog and the options. One whose response gave it a title,
+/// such as a commit's subject, keeps that.
+fn replace_query_title(context: ProofContext<'_>, proof: &mut Proof) {
+    let state = context.stored.state;
+    let Some(record) = state.evidence.get(&proof.evidence) else { return };
+    let title = title_evidence(state, record);
+    if proof.title == title || proof.title == mask(&title) {
+        proof.title = context.engine.title_proof(state, record, context.options);
+    }
 }
 
 /// An excerpt of log lines says so itself.

@@ -5,23 +5,28 @@ use super::proofs::ProofOptions;
 use crate::Engine;
 use analysis::changes::find_catalog_title;
 use evidence::secrets::mask;
-use ledger::event::Profile;
-use ledger::evidence_title::{find_given_title, is_named_by_response, title_for_audience};
+use ledger::evidence_title::{
+    find_given_title, is_named_by_response, title_evidence, title_without_query,
+};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::post_mortem::report::Report;
 use ledger::proof::{CitedEvidence, Claim, ProofRequest};
 use ledger::state::{Evidence, State};
 
 impl Engine {
-    /// The given title, or else the catalog's, or else the query if `audience` may see queries.
-    pub(super) fn title_chart(
+    /// The given title, or else the catalog's, or else the query if `options` allow that.
+    pub(super) fn title_proof(
         &self,
         state: &State,
         record: &Evidence,
-        audience: Profile,
+        options: ProofOptions,
     ) -> String {
-        self.title_from_catalog(state, record.id)
-            .unwrap_or_else(|| mask(&title_for_audience(state, record, audience)).into_owned())
+        let title = match self.title_from_catalog(state, record.id) {
+            Some(title) => title,
+            None if options.hides_queries => title_without_query(state, record),
+            None => title_evidence(state, record),
+        };
+        mask(&title).into_owned()
     }
 
     fn title_from_catalog(&self, state: &State, id: EvidenceId) -> Option<String> {

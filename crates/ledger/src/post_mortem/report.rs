@@ -48,6 +48,12 @@ impl Report {
         mark_published(&mut self.facts, version);
     }
 
+    /// Whether no title may be a query. Only the internal version with its evidence appendix has
+    /// queries.
+    pub fn hides_queries(&self) -> bool {
+        self.references.is_empty()
+    }
+
     /// The image evidence that is embedded in the text.
     pub fn list_images(&self, state: &State) -> Vec<EvidenceId> {
         let embedded: BTreeSet<EvidenceId> =

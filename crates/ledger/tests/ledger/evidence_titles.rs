@@ -4,8 +4,8 @@ use crate::fixture::{Fixture, person};
 use evidence::query::Ask;
 use evidence::reading::Outcome;
 use ledger::command::Command;
-use ledger::event::{Attribute, Profile};
-use ledger::evidence_title::{title_for_audience, title_query};
+use ledger::event::Attribute;
+use ledger::evidence_title::{title_evidence, title_query, title_without_query};
 
 #[test]
 fn a_query_is_its_own_title_on_one_line() {
@@ -27,8 +27,8 @@ fn other_audiences_get_a_typed_title_but_never_the_query() {
     let mut fixture = Fixture::open();
     let id = fixture.run_past_query("heap_bytes", 1, None, Outcome::Value);
     let list_titles = |Fixture { state, .. }: &Fixture| {
-        [Profile::Internal, Profile::Management]
-            .map(|profile| title_for_audience(state, &state.evidence[&id], profile))
+        let record = &state.evidence[&id];
+        [title_evidence(state, record), title_without_query(state, record)]
     };
     assert_eq!(list_titles(&fixture), ["heap_bytes", "The measured metric"]);
     let rename = Command::set_attribute(Some(id.into()), Attribute::Title, "Heap");

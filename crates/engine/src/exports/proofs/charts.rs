@@ -22,7 +22,7 @@ pub(super) async fn prove_with_chart(
 ) -> Result<Proof, ApiError> {
     let state = context.stored.state;
     let record = state.evidence.get(&cited.id).ok_or(ApiError::Missing)?;
-    let title = context.engine.title_chart(state, record, context.options.audience);
+    let title = context.engine.title_proof(state, record, context.options);
     let mut options = FigureOptions::for_claim(state, &claim.text);
     options.at = claim.at;
     let figure = load_figure(context.stored, cited.id, options).await?;
@@ -35,7 +35,7 @@ pub(super) async fn draw_key_chart(context: ProofContext<'_>, id: EvidenceId) ->
     let record = state.evidence.get(&id)?;
     let ask = record.run().map(|run| &run.query.ask);
     let mut options = FigureOptions::for_key_chart(state);
-    let title = context.engine.title_chart(state, record, context.options.audience);
+    let title = context.engine.title_proof(state, record, context.options);
     if let Some(alert) = state.alert().filter(|_| state.list_alert_charts().contains(&id)) {
         options.threshold = alert.threshold.and_then(|threshold| threshold.parse().ok());
     } else {
@@ -87,7 +87,7 @@ pub(super) async fn draw_effect(context: ProofContext<'_>, id: ActionId) -> Opti
     let state = context.stored.state;
     let mut proof = prove_effect(context.stored, id).await.ok()?;
     let record = state.evidence.get(&proof.evidence)?;
-    proof.title = context.engine.title_chart(state, record, context.options.audience);
+    proof.title = context.engine.title_proof(state, record, context.options);
     Some(finish_chart(context, proof))
 }
 

@@ -6,7 +6,7 @@ use super::{
     Content, PlacedProof, Report, ReportSection, ReportStep, RetractedClaim, Statement, Tag,
     TimelineRow, VerdictRow,
 };
-use crate::evidence_title::title_for_audience;
+use crate::evidence_title::{title_evidence, title_without_query};
 use crate::id::{AnyId, EvidenceId};
 use crate::post_mortem::evidence_list::tabulate_references;
 use crate::post_mortem::format::cite;
@@ -115,7 +115,11 @@ impl Converter<'_> {
             return None;
         }
         let record = self.state.evidence.get(&evidence)?;
-        let title = title_for_audience(self.state, record, self.report.profile);
+        let title = if self.report.hides_queries() {
+            title_without_query(self.state, record)
+        } else {
+            title_evidence(self.state, record)
+        };
         let listed = self.report.references.iter().find(|listed| listed.evidence == evidence);
         let citation = cite(listed.map(|listed| listed.evidence));
         let mut caption = format!("**{}**{citation}", escape_markdown(&title));

@@ -2,7 +2,7 @@
 
 use super::section_text;
 use crate::event::{Attribute, Part, Profile};
-use crate::evidence_title::title_for_audience;
+use crate::evidence_title::title_without_query;
 use crate::post_mortem::format::{capitalize, cite, single_line};
 use crate::post_mortem::report::{Statement, SummaryRow, Tag, TagTone};
 use crate::post_mortem::sections::heading;
@@ -133,7 +133,7 @@ fn describe_values(state: &State, action: &Action) -> Option<String> {
     let record = state.evidence.get(&after.evidence)?;
     let unit = describe_result(state, record).headline.unit;
     let format = |median: &str| Headline::new(median, unit.as_str()).rounded().phrase();
-    let title = title_for_audience(state, record, Profile::Management);
+    let title = title_without_query(state, record);
     if let Some(assessment) = state.find_assessment(action) {
         return Some(format!("{title}: {}.", assessment.describe_values()));
     }
