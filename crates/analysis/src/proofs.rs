@@ -31,14 +31,6 @@ use ledger::state::{Evidence, State};
 /// With more rows, the reader could not tell which ones the claim is about.
 pub(crate) const MAX_CITED_ROWS: usize = 3;
 
-/// The indexes of all `cited` rows, which count from 1, or else of those that match. The best come first.
-pub(crate) fn list_shown_rows(wording: &Wording, rows: &[String], cited: &[u32]) -> Vec<usize> {
-    let best = wording.choose_cited_rows(rows, cited);
-    let indexes = cited.iter().filter_map(|row| usize::try_from(*row).ok()?.checked_sub(1));
-    let others = indexes.filter(|index| *index < rows.len() && !best.contains(index));
-    best.iter().copied().chain(others).collect()
-}
-
 /// Whether the evidence only gives names to what others measure, so that a proof may use it even if
 /// it is newer than the finding.
 pub fn is_name_lookup(record: &Evidence) -> bool {

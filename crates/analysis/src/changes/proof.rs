@@ -1,9 +1,7 @@
 //! The rows of a scan of metrics that prove a claim.
 
 use super::fetch::report::Report;
-use crate::proofs::{
-    Shift, Wording, build_proof_table, list_shown_rows, report_no_match, tabulate_shifts,
-};
+use crate::proofs::{Shift, Wording, build_proof_table, report_no_match, tabulate_shifts};
 use api::changes::Event;
 use evidence::display::format_count;
 use ledger::proof::{CitedEvidence, Proof, ProofContent, TableRow};
@@ -30,7 +28,7 @@ pub(super) fn prove(report: &Report, wording: &Wording, cited: &CitedEvidence) -
         rows.retain(|row| row.may_prove(wording));
     }
     let texts: Vec<String> = rows.iter().map(|row| row.describe()).collect();
-    let mut indexes = list_shown_rows(wording, &texts, &cited.lines);
+    let mut indexes = wording.choose_cited_rows(&texts, &cited.lines);
     if is_whole {
         // A metric is both a lead and a signal, so a further match would often repeat the first.
         indexes.truncate(1);

@@ -68,14 +68,14 @@ impl Wording {
         let indexes = cited.iter().filter_map(|row| usize::try_from(*row).ok()?.checked_sub(1));
         let (indexes, texts): (Vec<usize>, Vec<String>) =
             indexes.filter_map(|index| Some((index, rows.get(index)?.clone()))).unzip();
-        let mut positions = self.choose_rows(&texts);
-        // A cited row is shown even if it does not match, as long as there is room.
-        for position in 0..texts.len() {
-            if positions.len() < MAX_CITED_ROWS && !positions.contains(&position) {
-                positions.push(position);
-            }
-        }
-        positions.into_iter().filter_map(|position| indexes.get(position).copied()).collect()
+        let best = self.choose_rows(&texts);
+        // A cited row is shown even if it does not match.
+        let others = (0..texts.len()).filter(|position| !best.contains(position));
+        best.iter()
+            .copied()
+            .chain(others)
+            .filter_map(|position| indexes.get(position).copied())
+            .collect()
     }
 
     /// Keeps the rows that are marked as cited, else those that match, else the first. `None` if the

@@ -1,7 +1,7 @@
 //! The log patterns and fields that prove a claim.
 
 use crate::explore::describe_members;
-use crate::proofs::{Wording, build_proof_table, list_shown_rows, report_no_match};
+use crate::proofs::{Wording, build_proof_table, report_no_match};
 use crate::registry::EvidenceStore;
 use api::explore::{FieldValue, FieldsView, PatternRow, PatternsView, Severity, Tally};
 use evidence::display::{format_count, format_share};
@@ -27,7 +27,7 @@ pub(super) async fn prove_with_patterns(
         format!("{} {} {current} {baseline}", name_pattern(row), row.services.join(" "))
     };
     let texts: Vec<String> = view.patterns.iter().map(describe).collect();
-    let mut indexes = list_shown_rows(&wording, &texts, &cited.lines);
+    let mut indexes = wording.choose_cited_rows(&texts, &cited.lines);
     if cited.lines.is_empty() {
         indexes.truncate(1);
     }
@@ -135,7 +135,7 @@ pub(super) fn prove_with_fields(
     };
     let values: Vec<Vec<String>> = list_values(view).map(to_cells).collect();
     let texts: Vec<String> = values.iter().map(|cells| cells.join(" ")).collect();
-    let chosen = list_shown_rows(wording, &texts, &cited.lines);
+    let chosen = wording.choose_cited_rows(&texts, &cited.lines);
     if chosen.is_empty() {
         return report_no_match(cited.id, FIELDS_TITLE, format_count(values.len(), "value"));
     }

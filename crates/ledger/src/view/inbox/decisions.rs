@@ -111,8 +111,9 @@ fn announce_action(inbox: &Inbox<'_>, action: &Action) -> Option<Message> {
 /// The assignee has a task instead.
 fn announce_approval(inbox: &Inbox<'_>, action: &Action, approval: &Stamp) -> Option<Message> {
     let item = Some(action.id.into());
+    let verb = if action.is_added_as_to_do() { "Added" } else { "Approved" };
     let Some(assignment) = inbox.state.assignee(action.id) else {
-        let heading = "Approved, and needs someone to do it".to_owned();
+        let heading = format!("{verb}, and needs someone to do it");
         return inbox.announce(Kind::ActionUnassigned, item, approval, heading);
     };
     if assignment.person == *inbox.me {
@@ -120,9 +121,9 @@ fn announce_approval(inbox: &Inbox<'_>, action: &Action, approval: &Stamp) -> Op
     }
     let name = inbox.name(&assignment.person);
     let heading = if assignment.is_taken() {
-        format!("Approved, and {name} is on it")
+        format!("{verb}, and {name} is on it")
     } else {
-        format!("Approved, for {name} to do")
+        format!("{verb}, for {name} to do")
     };
     let stamp = if assignment.stamp.seq > approval.seq { &assignment.stamp } else { approval };
     let message = inbox.announce(Kind::ActionApproved, item, stamp, heading)?;
