@@ -66,7 +66,7 @@ test("a call without an incident never goes to one that the agent did not choose
   const untouched = (await loadState(room.slug)).seq;
   assert.equal((await agent.call("get_briefing")).incident.slug, room.slug);
   assert.match((await agent.refuse("run_query", query)).detail, /`incident` is missing/);
-  assert.match((await agent.call("get_briefing")).you.name, /^Ada's /);
+  assert.equal((await agent.call("get_briefing")).you.name, "Helper (agent)");
   assert.match((await agent.refuse("describe_source", { incident: room.slug })).hint, new RegExp(`join_incident .*${room.slug}`));
   assert.equal((await loadState(room.slug)).seq, untouched);
 

@@ -243,8 +243,8 @@ step("each engineer arrives at a brief with their own stream and a first task", 
   await join(max, forMetrics);
   await join(lena, forCode);
 
-  await expectText(region(max, "Where things stand"), ["notification-service", "Coordinator Ada", `Your stream ${METRICS}`], [CODE]);
-  await expectText(region(lena, "Where things stand"), ["notification-service", "Coordinator Ada", `Your stream ${CODE}`], [METRICS]);
+  await expectText(region(max, "Where things stand"), ["NotificationsSentLow", "Coordinator Ada", `Your stream ${METRICS}`], [CODE]);
+  await expectText(region(lena, "Where things stand"), ["NotificationsSentLow", "Coordinator Ada", `Your stream ${CODE}`], [METRICS]);
   for (const engineer of [max, lena]) await expectText(region(engineer, "Your first task"), [/Check this lead|Look for what changed/]);
   await expectText(ada.page.getByRole("navigation", { name: "Incident" }), [`${METRICS} Max`, `${CODE} Lena`]);
   await expectInboxes({});
@@ -313,7 +313,7 @@ step("a test says what it would rule out", async () => {
 
 step("its result reaches the others with the verdict first", async () => {
   const card = await queryForQuestion(max, 'sum(rate(kafka_consumergroup_current_offset{consumergroup="notification-service"}[1m]))');
-  await recordFinding(max, card, { id: "F-2", text: RIVAL_RESULT, verdict: "Seen: rules out" });
+  await recordFinding(max, card, { id: "F-2", text: RIVAL_RESULT, verdict: "It rules out" });
 
   const ruledOut = [`Ruled out by ${MAX}`, RIVAL, `Reason: ${RIVAL_RESULT} (F-2)`];
   await expectInboxes({ forAda: [ruledOut], forLena: [ruledOut] });
@@ -345,7 +345,7 @@ step("the coordinator gives H-2 a weak test", async () => {
 
 step("the test rules H-2 out, and no status still calls it leading", async () => {
   const card = await queryForQuestion(max, 'sum by (status) (rate(http_server_requests_seconds_count{uri="/internal/shipments/{number}/recipient"}[1m]))');
-  await recordFinding(max, card, { id: "F-4", text: WEAK_RESULT, verdict: "Seen: rules out" });
+  await recordFinding(max, card, { id: "F-4", text: WEAK_RESULT, verdict: "It rules out" });
 
   const ruledOut = [`Ruled out by ${MAX}`, TRIGGER, `Reason: ${WEAK_RESULT} (F-4)`];
   await expectInboxes({ forAda: [ruledOut], forLena: [ruledOut] });
@@ -421,7 +421,7 @@ step("a dispute is a task for the finding's author and the coordinator", async (
 
 step("the disputed finding is marked on each screen, in the drafts and in print", async () => {
   for (const person of [ada, max, lena]) await expectText(main(person), [`Disputed by Lena: ${OBJECTION}`], ["Fits the evidence"]);
-  await expectText(region(ada, "Contradictions"), [`${OBJECTION} Open dispute`]);
+  await expectText(region(ada, "Investigation"), ["F-7 is disputed", /Contradictions ?1/]);
   await expectText(status(ada), ["Out of date: F-7 was disputed", /Draft .*A finding is disputed/]);
   await expectText(region(wall, "Explanation"), ["F-7 is disputed"]);
   assert.match(await readChatCopy(ada), new RegExp(`F-7: ${WRONG_STEP} \\(disputed\\)`));
