@@ -70,6 +70,12 @@ test("the claim's number chooses among lines that are alike, in any unit", async
   assert.match(proof, /One of 4 like it/);
 });
 
+test("a cited entry of several lines is shown whole", async () => {
+  const incident = await openCase(room, token, "logs");
+  const id = await search(incident, [{ "@timestamp": clock(0), message: "# Query_time: 20.0\nUPDATE balances\n  SET cents = 0;" }]);
+  assert.deepEqual(listFenced(await incident.prove(`The update waited (${id}:1).`, id)), ["13:00:00 # Query_time: 20.0 UPDATE balances SET cents = 0;"]);
+});
+
 test("only the fields that the claim quotes are shown", async () => {
   assert.deepEqual(listFenced(await proveWithHits("The pool timed out for acme.")), ["13:00:07 ERROR pool timed out after 2167 ms tenant=acme"]);
 });

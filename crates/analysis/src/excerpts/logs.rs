@@ -28,6 +28,9 @@ use std::io::{self, Read};
 
 const MAX_ENTRIES: usize = 3;
 const MAX_MESSAGE_CHARS: usize = 300;
+/// A picked entry shows all its lines, as the statement of a slow query is on the last. This fills about
+/// ten printed lines.
+const MAX_PICKED_CHARS: usize = 1_000;
 /// A message above its exception gets one printed line, because it mostly repeats the wrappers.
 const MAX_LEAD_CHARS: usize = 80;
 const MAX_FIELDS: usize = 5;
@@ -228,7 +231,12 @@ impl<'a> Collector<'a> {
         let is_quote = self.selection.is_quote();
         let max_chars =
             if exception.is_some() && !is_quote { MAX_LEAD_CHARS } else { MAX_MESSAGE_CHARS };
-        let mut message = shorten(&mask(before(line.message.trim_start(), "\n")), max_chars);
+        let mut message = if exception.is_none() && self.selection.is_picked(line.id.index) {
+            let masked = mask(line.message.trim());
+            shorten(&masked.lines().map(str::trim).collect::<Vec<_>>().join(" "), MAX_PICKED_CHARS)
+        } else {
+            shorten(&mask(before(line.message.trim_start(), "\n")), max_chars)
+        };
         let is_quoted = |(name, value): &&(String, String)| {
             value.len() <= MAX_FIELD_BYTES
                 && (is_quote || terms.quotes_field(name, value))
