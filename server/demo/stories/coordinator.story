@@ -497,7 +497,7 @@ coordinator by demo-coordinator
     Does raising linger reduce requests?
 
 2026-09-11T09:16:30Z set H-4
-    conclusion A migration concentrated leadership (F-16), so wide reads by a replication job made request handlers queue on one lock (F-20). Batches timed out, and re-sending them added load (F-23).
+    conclusion After a migration, wide fetches queued handlers on one lock (F-20), so batches timed out.
 
 2026-09-11T09:16:30Z summary
     **No failures overnight.** Stopping the replication job cleared the lock convoy. F-27
