@@ -101,7 +101,7 @@ test("agents correct, link, pin and merge what they recorded", async () => {
   const amended = await update(metrics, { id: "F-1", text: "It is up (E-2:1, E-2:2)." });
   assert.deepEqual(amended.cites, ["E-1", "E-2"]);
   assert.equal((await update(metrics, { id: "E-1", title: "Targets", pinned: true })).title, "Targets");
-  assert.match((await metrics.refuse("update_item", { id: "F-1", dispute: "No." })).detail, /cannot be set on F-1/);
+  assert.match((await metrics.refuse("update_item", { id: "F-1", contributing_factor: "No." })).detail, /cannot be set on F-1/);
 
   const [factor] = await propose("Retries add load.");
   assert.equal((await update(lead, { id: factor, contributing_factor: "They doubled it." })).status, "contributing_factor");
