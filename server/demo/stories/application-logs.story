@@ -28,6 +28,9 @@ application-logs queries app-logs by demo-application-logs
       "query": {"term": {"event": "batch_failed"}},
       "aggs": {"duration_ms": {"terms": {"field": "duration_ms"}, "aggs": {"failed": {"sum": {"field": "count"}}}}}}
 
+2026-09-10T07:55:00Z set E-4
+    title Failures by duration
+
 2026-09-10T07:57:00Z run E-6 for Q-1
     from 2026-09-03T00:00:00Z to 2026-09-03T23:59:59Z
     index app-logs-2026.09.03
@@ -41,6 +44,9 @@ application-logs queries app-logs by demo-application-logs
     dsl {"size": 0,
       "query": {"term": {"event": "batch_failed"}},
       "aggs": {"duration_ms": {"terms": {"field": "duration_ms"}, "aggs": {"failed": {"sum": {"field": "count"}}}}}}
+
+2026-09-10T07:58:00Z set E-7
+    title Later failures by duration
 
 2026-09-10T08:00:00Z run E-9 for Q-1
     from 2026-09-05T00:00:00Z to 2026-09-05T23:59:59Z
