@@ -116,9 +116,13 @@ pub(super) fn offer_status(state: &State, present: Option<&Present>) -> Option<O
     let has_relapsed = present
         .and_then(|present| present.outages.last())
         .is_some_and(|outage| outage.ended.is_none() && outage.began > incident.state_since);
-    let has_recovered = present.and_then(Present::find_recovery).is_some();
+    // A current value decides. Only without one does a recorded fix suffice for the offer.
+    let may_be_over = match present.filter(|present| present.problem.is_none()) {
+        Some(present) => present.find_recovery().is_some(),
+        None => may_be_mitigated(state),
+    };
     let status = match incident.state {
-        IncidentState::Investigating if has_recovered || may_be_mitigated(state) => "mitigated",
+        IncidentState::Investigating if may_be_over => "mitigated",
         IncidentState::Mitigated if has_relapsed => "investigating",
         _ => return None,
     };
