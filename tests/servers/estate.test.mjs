@@ -186,6 +186,12 @@ test("the labels of a mesh stay out of a sentence", async () => {
   assert.equal(rows.find(({ name }) => name === "checkout").sentences[0].text, "Calls to cart take 120 ms, up from 8 ms");
 });
 
+test("a baseline that ends just after the first samples is refused, and not called unchanged", async () => {
+  const windows = { ...WINDOWS, healthy_from: "2026-12-29T00:20:30Z", healthy_to: "2026-12-29T00:30:30Z" };
+  const { page } = await scanStreams(room, [METRICS], { ...windows, matchers: 'cluster="replicas"' });
+  assert.match(JSON.stringify(page.view.scans[0].status), /the baseline has too few samples/);
+});
+
 test("a backend of HAProxy is a route, unless it is named after a service", async () => {
   const { rows } = await scan("backends");
   assert.ok(!rows.some(({ name }) => name === "quotes"));

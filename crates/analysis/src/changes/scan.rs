@@ -4,7 +4,7 @@
 use super::fetch::client::{Client, Range, Transport, explain};
 use super::fetch::report::Report;
 use super::fetch::request::ScanRequest;
-use super::fetch::samples::{Grid, Samples};
+use super::fetch::samples::{Grid, SCRAPES_PER_RATE, Samples};
 use super::fetch::series::Series;
 use super::find::events::{Changes, find_changes};
 use super::find::search::Search;
@@ -296,8 +296,16 @@ impl Scan<'_> {
         client.transport.publish(&self.report);
     }
 
+    /// A source that began to record at the end of the baseline has no level to compare with, so every
+    /// signal would pass for unchanged. The span of one rate has enough samples for a level.
     fn has_baseline(&self) -> bool {
-        self.samples.0.values().any(|raw| raw.baseline.len() >= 2)
+        let Range { start, step, .. } = self.grid.baseline;
+        self.samples.0.values().any(|raw| match raw.baseline.as_slice() {
+            [(first, _), .., (last, _)] => {
+                *first <= start + step || last - first >= (SCRAPES_PER_RATE - 1) * step
+            }
+            _ => false,
+        })
     }
 
     /// For the results so far, whose figures are estimates.
@@ -418,9 +426,12 @@ impl Scan<'_> {
                 "Not enough data: the source has no series{filter} in these windows."
             ));
         } else if !has_window && !self.samples.0.is_empty() {
-            let window = if self.has_baseline() { "incident window" } else { "baseline" };
-            let what = format!("the {window} has no samples");
-            client.stopped.get_or_insert(explain("no_data", &what, "Choose another."));
+            let what = match first {
+                _ if self.has_baseline() => "the incident window has no samples",
+                Some(_) => "the baseline has too few samples",
+                None => "the baseline has no samples",
+            };
+            client.stopped.get_or_insert(explain("no_data", what, "Choose another."));
             coverage = "No metrics were compared.".to_owned();
         } else if !self.screened.is_empty() {
             let count = format_count(self.screened.len(), "large metric");
