@@ -71,11 +71,12 @@ const CASES = {
   "a service that dies, under a long range": { rule: shareRule("10m"), series: serve({ share: () => 0.35, death: 5 }), verdict: "no_data" },
 };
 const SECOND_OUTAGE = serve({ share: (at) => (at < -200 ? 0.3 : at < 20 ? 0 : 0.6), restart: -200 });
+const FIXED_RELAPSE = serve({ share: (at) => (at < -210 || (at > -100 && at < 5) ? 0.5 : 0), restart: 5 });
 const nameJob = (title) => title.replace(/\W+/g, "-");
 
 let prometheus;
 before(async () => {
-  const all = [...Object.entries(CASES).flatMap(([title, { series }]) => series(nameJob(title))), ...SECOND_OUTAGE("twice")];
+  const all = [...Object.entries(CASES).flatMap(([title, { series }]) => series(nameJob(title))), ...SECOND_OUTAGE("twice"), ...FIXED_RELAPSE("relapse")];
   all.sort(([one, , first], [other, , second]) => one.localeCompare(other) || first - second);
   prometheus = await serveSamples(`${all.map(([name, value, at]) => `${name} ${value} ${ACTION + at}`).join("\n")}\n# EOF\n`);
 });
@@ -161,4 +162,15 @@ test("an action that is recorded without its time may have come just before the 
   const { effect } = await later.call("/items/A-1");
   assert.equal(effect.verdict.kind, "recovered");
   assert.match(effect.summary, /the recovery began before the action was recorded/);
+});
+
+test("the fix of a relapse is not still failing while its recovery is awaited", async (context) => {
+  const site = await startSite(65);
+  context.after(() => site.stop());
+  const { call } = await site.open("relapse", SHARE, ONSET + 120);
+  await call("/actions", { text: "An action", done_at: toTime(ACTION + 6) });
+  await call("/actions/A-1/measurement", {});
+  const { effect } = await call("/items/A-1");
+  assert.equal(effect.verdict.kind, "improved", effect.change);
+  assert.match(effect.change, /^0% after the action/);
 });

@@ -193,6 +193,7 @@ impl<'a> Case<'a> {
             _ => {
                 let latest =
                     self.select(self.start.max(last - SETTLED_HOLDS * course.hold_secs), last);
+                let latest = self.drop_stale_failures(latest);
                 assessment.judgement = self.judge_levels(latest, has_ended, blank.is_early());
                 // The first values after an action may still cover the time before it.
                 let has_level =
@@ -201,6 +202,18 @@ impl<'a> Case<'a> {
             }
         }
         Judged { assessment, was_failing: self.outage.is_some() }
+    }
+
+    /// Until the next scrape, a value describes the time before the action. If no later one fails, such
+    /// values are no part of the level after it.
+    fn drop_stale_failures<'s>(&self, samples: &'s [Sample]) -> &'s [Sample] {
+        let fresh = select(samples, self.done + self.course().interval_secs, self.end);
+        if self.are_healthy(fresh) { fresh } else { samples }
+    }
+
+    fn are_healthy(&self, samples: &[Sample]) -> bool {
+        let scale = self.outage.and(self.scale).filter(|_| !samples.is_empty());
+        scale.is_some_and(|scale| samples.iter().all(|sample| sample.value <= scale.healthy))
     }
 
     /// Whether an outage ended before the action. Its end is known only to within a step.
@@ -351,7 +364,9 @@ impl<'a> Case<'a> {
         } else if fall > least_fall.max(swing) {
             let limit =
                 self.outage.and(self.scale).map(|scale| scale.edge.max(self.find_limit(scale)));
-            if limit.is_some_and(|limit| after > limit) {
+            // A mean can stay beyond the limit for a while after the last failure.
+            let has_stopped = self.are_healthy(select(latest, end - hold_secs / 2, end));
+            if limit.is_some_and(|limit| after > limit) && !has_stopped {
                 Judgement::StillFailing
             } else {
                 Judgement::Improved
