@@ -47,8 +47,13 @@ impl CommitQuery {
         })
     }
 
-    /// The commits to a service's configuration in the days before `end`.
+    /// The commits to a service's configuration in the days before `end`. `None` for a replayed source,
+    /// which has no answer to this query.
     pub fn of_configuration(leads: Leads, service: &str, end: Micros) -> Option<Self> {
+        let sources = leads.page.sources.read_untracked();
+        if sources.iter().any(|card| card.recording && card.descriptor().has_code()) {
+            return None;
+        }
         Some(Self {
             stream: choose_stream(leads, service)?,
             text: write_configuration_query(service)?,
