@@ -102,9 +102,8 @@ fn draw_assessment(
         && present.find_recovery().is_some_and(|at| at <= assessment.window_after.end);
     let values = match (assessment.recovered_at, assessment.requests) {
         (Some(_), Some(count)) if is_lasting => {
-            // The count can run a scrape beyond the time of the figure above.
-            let end = assessment.after.map_or(present.read_at, |after| after.window.end);
-            format!("over about {} requests, counted to {}", format_value(count, ""), end.clock())
+            let count = (count * measure_known_share(assessment, present)).round();
+            format!("over about {} requests", format_value(count, ""))
         }
         (Some(_), None) if is_lasting => String::new(),
         _ => assessment.describe_values().replace('`', ""),
@@ -124,6 +123,13 @@ fn draw_assessment(
         escape_html(&values),
         escape_html(&crate::format::capitalize(&notes.join("; "))),
     )
+}
+
+/// The share of the healthy time that the figure above covers. It can end a scrape before the verdict.
+fn measure_known_share(assessment: &Assessment, present: &Present) -> f64 {
+    let Some((after, known_end)) = assessment.after.zip(present.known_end) else { return 1.0 };
+    let known_secs = known_end.secs() - after.window.start.secs();
+    (known_secs as f64 / after.window.secs().max(1) as f64).clamp(0.0, 1.0)
 }
 
 /// The alerts besides the one that the incident began with, as their notifications tell.
