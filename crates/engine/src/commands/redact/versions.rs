@@ -2,7 +2,7 @@
 //!
 //! A report holds text in forms that a search for the secret would miss: with an alias, as a title, or
 //! as a timeline entry that was copied from a redacted file. So the report is built from the events
-//! before and after the redaction, and whatever it loses there is taken out of the stored one too.
+//! before and after the redaction, and whatever it loses there is removed from the stored one too.
 //!
 //! For example, "ann@acme.example" is redacted, and an alias printed it as "ann@Client.example". The
 //! rebuilt sentence now has `[redacted]` there, and replaces the stored one. If an earlier release wrote
@@ -103,7 +103,7 @@ impl Engine {
     }
 }
 
-/// What a redaction takes out of one version.
+/// What a redaction removes from one version.
 struct Eraser<'a> {
     secret: &'a Secret,
     reach: &'a Reach,
