@@ -192,6 +192,10 @@ test("a baseline that ends just after the first samples is refused, and not call
   assert.match(JSON.stringify(page.view.scans[0].status), /the baseline has too few samples/);
 });
 
+test("a service with hardly any baseline shows failures that began late in the window", async () => {
+  assertLeads((await scan("young")).rows, { orders: failing(0.5) });
+});
+
 test("a backend of HAProxy is a route, unless it is named after a service", async () => {
   const { rows } = await scan("backends");
   assert.ok(!rows.some(({ name }) => name === "quotes"));

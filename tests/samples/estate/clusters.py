@@ -4,9 +4,9 @@ ONSET = 1798506000
 TIMES = range(ONSET - 900, ONSET + 660, 30)
 random.seed(1)
 out, G = {}, 2**30
-def emit(name, labels, value):
+def emit(name, labels, value, since=TIMES.start):
     text = ",".join(f'{k}="{v}"' for k, v in labels.items())
-    out.setdefault(name, []).extend(f"{name}{{{text}}} {value(at - ONSET)} {at}" for at in TIMES)
+    out.setdefault(name, []).extend(f"{name}{{{text}}} {value(at - ONSET)} {at}" for at in TIMES if at >= since)
 for case, services in [("small", 10), ("large", 300)]:
     emit("up", dict(cluster=case, job="kubelet", instance="worker-1"), lambda t: 1)
     for name in ["orders", "mail"] + [f"app{n}" for n in range(services - 2)]:
@@ -25,6 +25,11 @@ for case, services in [("small", 10), ("large", 300)]:
             for more, share in [(dict(container=name, image=name, name=suffix, id=f"/{name}/{suffix}/a"), 1), (dict(image="pause", name="p" + suffix, id=f"/{name}/{suffix}/b"), 0), (dict(id=f"/{name}/{suffix}"), 1)]:
                 emit("container_memory_working_set_bytes", dict(kubelet, **more), lambda t: share * used(t))
                 emit("container_cpu_usage_seconds_total", dict(kubelet, **more), lambda t: share * cpu(t))
+# In `young`, orders starts a minute before the baseline ends. Half of its requests fail in the last three minutes.
+emit("http_requests_total", dict(cluster="young", job="cart", instance="cart-1", code="200"), lambda secs: 20 * (secs + 900))
+failed = lambda secs: 10 * max(0, secs - 420)
+for code, count in [("200", lambda secs: 20 * (secs + 180) - failed(secs)), ("500", failed)]:
+    emit("http_requests_total", dict(cluster="young", job="orders", instance="orders-1", code=code), count, since=ONSET - 180)
 for lines in out.values():
     print("\n".join(lines))
 print("# EOF")

@@ -146,6 +146,8 @@ impl Describer<'_> {
             Some(shift) if shift.doublings < MOVED => Statistic::Typical,
             Some(shift) if shift.is_fall => Statistic::Lowest,
             Some(_) => Statistic::Highest,
+            // Too few samples show no rise, and their median would hide failures that began late.
+            None if scored.kind() == SignalKind::Errors => Statistic::Highest,
             None => Statistic::Typical,
         };
         let Measured { mut shift, requests } = self.measure(part, statistic);

@@ -165,6 +165,15 @@ impl Scale {
             .collect()
     }
 
+    /// A share of failures is compared even with a few samples, so that a young service can stand out.
+    fn summarize_baseline(&self, values: &Values, slots: &Range<usize>) -> Option<Summary> {
+        Summary::of(&self.list_levels(values, slots)).or_else(|| {
+            let samples = self.list_samples(values, slots);
+            let is_enough = self.measure == Measure::Share && sum_weights(&samples) > 0.0;
+            is_enough.then(|| Summary::of(&[self.measure_level(&samples)]))?
+        })
+    }
+
     /// A run of a mean grows until it has enough requests, first forwards and then backwards.
     fn measure_from(&self, samples: &[Sample], mut run: Range<usize>) -> Level {
         let select = |run: &Range<usize>| samples.get(run.clone()).unwrap_or_default();
@@ -218,7 +227,7 @@ impl Scale {
     /// so a ramp scores by where it got to.
     pub(super) fn compare(&self, old: &Values, new: &Values, slots: &Slots) -> Option<Shift> {
         let samples = self.list_samples(new, &slots.window);
-        let old = Summary::of(&self.list_levels(old, &slots.baseline))?;
+        let old = self.summarize_baseline(old, &slots.baseline)?;
         let new = Summary::of(&self.list_levels(new, &slots.window))?;
         let own_floor = (floor::SHARE_OF_USUAL * old.highest.scored).clamp(floor::SECS, 1.0);
         let floor = self.floor.unwrap_or(own_floor).max(self.least_floor);
