@@ -50,6 +50,7 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   await hear(/all alerts have resolved/);
   assert.match(await hear(/the effect of A-2.*\nRecovered/), /0% since about/);
   assert.match((await call("/briefing")).alert.now, /^0% since/);
+  assert.match((await call("/briefing")).actions.latest[0].effect_summary, /^Recovered/);
   assert.deepEqual(await findBarriers(page), []);
   assert.equal((await call("")).status, "investigating", "nothing is recorded until a person chooses");
   await card.getByRole("button", { name: /Record recovery/ }).click();

@@ -114,6 +114,7 @@ fn offer_correction(present: &Present) -> Option<Offer> {
 pub(super) fn offer_status(state: &State, present: Option<&Present>) -> Option<Offer> {
     let incident = state.incident.as_ref()?;
     let has_relapsed = present
+        .filter(|present| present.is_failing)
         .and_then(|present| present.outages.last())
         .is_some_and(|outage| outage.ended.is_none() && outage.began > incident.state_since);
     // A current value decides. Only without one does a recorded fix suffice for the offer.

@@ -225,7 +225,10 @@ impl<'a> Case<'a> {
         let course = self.course();
         let until = self.next_outage.map_or(self.end, |next| next.began);
         let healthy = self.select(ended, until);
-        assessment.after = self.to_level(healthy);
+        // A relapse shows only at the next scrape, so the time just before it is not known as healthy.
+        let unknown_secs = self.next_outage.map_or(0, |_| course.interval_secs);
+        let known = self.select(ended, (until - unknown_secs).max(ended + course.step_secs));
+        assessment.after = self.to_level(known);
         assessment.failed_again_at = self.next_outage.map(|next| Micros::from_secs(next.began));
         if let Some(last) = healthy.last().filter(|_| course.form.counts_requests) {
             let traffic = course.measure_traffic(self.subject.line, ended, last.secs);

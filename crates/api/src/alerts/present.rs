@@ -186,8 +186,11 @@ impl Present {
         }
         text.extend(self.normal.map(|normal| format!(", normally {}", format(normal))));
         match self.outages.as_slice() {
-            [.., Outage { ended: None, .. }] if !self.is_failing => {
+            [earlier @ .., Outage { ended: None, .. }] if !self.is_failing => {
                 text += ". It is too early to call this a recovery";
+                if !earlier.is_empty() {
+                    text += ", and the last one did not hold";
+                }
             }
             [_, .., Outage { began, ended: None }] => {
                 text += &format!(". It began to fail again at about {}", time(*began));
@@ -220,6 +223,8 @@ mod tests {
         };
         assert_eq!(present.qualify_figure(), "now. It began to fail again at about 10:05:00");
         present.is_failing = false;
+        assert!(present.qualify_figure().ends_with("a recovery, and the last one did not hold"));
+        present.outages.remove(0);
         assert_eq!(present.qualify_figure(), "now. It is too early to call this a recovery");
     }
 }

@@ -199,7 +199,7 @@ pub(crate) struct ActionEffect {
     /// `measured`, `early_reading`, `outdated` or `reported`.
     basis: Option<&'static str>,
     /// The outcome as the pages and the post-mortem state it.
-    summary: String,
+    pub(super) summary: String,
     change: Option<String>,
     before: Option<MeasuredWindow>,
     after: Option<MeasuredWindow>,

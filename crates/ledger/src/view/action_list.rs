@@ -199,6 +199,9 @@ pub fn name_outcome(state: &State, action: &Action) -> String {
     match (find_current_assessment(state, action), action_status(state, action).0) {
         (Some(assessment), _) => assessment.name_verdict(),
         (None, ActionStatus::Inconclusive) => describe_inconclusive(state, action),
+        (None, ActionStatus::NotMeasured) if action.expects.is_some() => {
+            "Effect not measured yet".to_owned()
+        }
         (None, status) => status.label().to_owned(),
     }
 }

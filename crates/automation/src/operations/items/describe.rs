@@ -134,6 +134,8 @@ pub(crate) struct Preview {
     retracted_dependencies: Option<Vec<String>>,
     provenance: Option<String>,
     assignee: Option<String>,
+    /// The verdict on an action that is done.
+    effect_summary: Option<String>,
 }
 
 impl From<Item> for Preview {
@@ -148,6 +150,7 @@ impl From<Item> for Preview {
             retracted_dependencies: item.retracted_dependencies,
             provenance: item.provenance,
             assignee: item.assignee,
+            effect_summary: item.effect.map(|effect| effect.summary),
         }
     }
 }
