@@ -187,10 +187,10 @@ impl Assessment {
         let mut text = match (self.before, self.after, self.recovered_at) {
             (Some(before), Some(after), Some(recovered)) => {
                 // Only an early reading says as of when it holds.
-                let final_end = (!self.is_early()).then_some(after.window.end);
-                let period = match self.failed_again_at.or(final_end) {
-                    Some(end) => format!("between about {} and {}", recovered.clock(), end.clock()),
-                    None => format!("since about {}", recovered.clock()),
+                let period = if self.is_early() && self.failed_again_at.is_none() {
+                    format!("since about {}", recovered.clock())
+                } else {
+                    format!("between about {} and {}", recovered.clock(), after.window.end.clock())
                 };
                 format!("{} {period}, from {}", format(after.value), format(before.value))
             }

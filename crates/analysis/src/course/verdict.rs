@@ -224,11 +224,10 @@ impl<'a> Case<'a> {
     fn describe_recovery(&self, outage: Span, ended: i64, assessment: &mut Assessment) {
         let course = self.course();
         let until = self.next_outage.map_or(self.end, |next| next.began);
-        let healthy = self.select(ended, until);
         // A relapse shows only at the next scrape, so the time just before it is not known as healthy.
         let unknown_secs = self.next_outage.map_or(0, |_| course.interval_secs);
-        let known = self.select(ended, (until - unknown_secs).max(ended + course.step_secs));
-        assessment.after = self.to_level(known);
+        let healthy = self.select(ended, (until - unknown_secs).max(ended + course.step_secs));
+        assessment.after = self.to_level(healthy);
         assessment.failed_again_at = self.next_outage.map(|next| Micros::from_secs(next.began));
         if let Some(last) = healthy.last().filter(|_| course.form.counts_requests) {
             let traffic = course.measure_traffic(self.subject.line, ended, last.secs);

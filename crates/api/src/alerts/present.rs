@@ -177,6 +177,8 @@ impl Present {
         let time = |at: Micros| Self::format_time(at, self.read_at);
         let mut text = match self.range_secs {
             0 => "now".to_owned(),
+            // A series of errors that ends has no rate, although the range may still hold failures.
+            _ if self.value == Some(0.0) => "now".to_owned(),
             secs => format!("over the last {}", format_duration(Micros::from_secs(secs).0)),
         };
         if let Some(recovered) = self.find_recovery() {
@@ -210,6 +212,14 @@ mod tests {
         let at = Micros::from_secs(36_000);
         assert_eq!(Firing::new(true, at).describe(at), "Firing since 10:00:00");
         assert_eq!(Firing::of_reading(false, at).describe(at), "Resolved at about 10:00:00");
+    }
+
+    #[test]
+    fn a_zero_says_nothing_about_the_whole_range() {
+        let qualify = |value| {
+            Present { range_secs: 60, value: Some(value), ..Present::default() }.qualify_figure()
+        };
+        assert_eq!([qualify(0.2), qualify(0.0)], ["over the last 1 min", "now"]);
     }
 
     #[test]
