@@ -174,6 +174,21 @@ test("a post-mortem quotes an entry from Loki by its message", async () => {
   assert.match(await incident.prove(`A fare is missing on desk-1 (${id}:1).`, id), /^08:12:09 ERROR no "night" fare pod=desk-1$/m);
 });
 
+test("a citation shows its line, whichever entry that line belongs to", async () => {
+  for (const [name, line, expected] of [
+    ["crash-below-info.log", 2, /loading the lanes/],
+    ["crash-below-info.log", 3, /Cannot read properties/],
+    ["ruby-one-error-four-lines.log", 2, /Harbour::LaneClosed/],
+    ["ruby-one-error-four-lines.log", 4, /ticket\.rb:18/],
+    ["frames-behind-time-and-bar.log", 3, /async book/],
+    ["json-after-comment.json", 18, /2026-04-07T03:00:00Z/],
+  ]) {
+    const incident = await openCase(room, token, stream);
+    const id = await incident.upload(await load(name));
+    assert.match(await incident.prove(`It failed (${id}:${line}).`, id), expected);
+  }
+});
+
 test("the CSV download lists the same entries", async () => {
   const id = await upload(await load("loki-colour-codes.jsonl"));
   const rows = (await (await room.ada.get(`/i/${room.slug}/${id}/table.csv`)).text()).split("\n");

@@ -107,6 +107,11 @@ impl<'a> Line<'a> {
         is_framing(self.text)
     }
 
+    /// Whether the line is a part of a terminal viewer's frame, and has no output of the program.
+    pub fn is_frame_edge(&self) -> bool {
+        framing::is_frame_edge(self.text)
+    }
+
     /// Whether the other lines start with the name of a pod, and this one does not.
     pub fn lacks_prefix(&self) -> bool {
         self.prefix.is_missing_in(self.text)

@@ -15,6 +15,7 @@ pub mod request_log;
 pub mod thread_dump;
 pub mod topics;
 mod traces;
+mod unread_json;
 
 use crate::dumps::Dump;
 use crate::input::{Decoder, Input, Sample};
@@ -221,6 +222,14 @@ pub(crate) fn analyze_input(chosen: Option<Reader>, mut input: Input<'_>) -> io:
     if failure.is_some() && is_general {
         reader = TEXT;
     }
+    let unread_json = if is_general && chosen.is_none() {
+        unread_json::find(&input.sample(), reader != TEXT)
+    } else {
+        None
+    };
+    if unread_json.as_ref().is_some_and(|json| !json.follows_entry) {
+        reader = TEXT;
+    }
     let may_be_traces = match chosen {
         Some(chosen) => chosen == traces::READER,
         None => is_general || [traces::READER, entries::READER].contains(&reader),
@@ -238,6 +247,7 @@ pub(crate) fn analyze_input(chosen: Option<Reader>, mut input: Input<'_>) -> io:
         (reader, content) = (thread_dump::READER, Some(dumps));
     }
     let (input, mut warnings) = input.finish();
+    warnings.extend(unread_json.map(|json| json.warning));
     if let Some(cause) = failure {
         match &content {
             None => {

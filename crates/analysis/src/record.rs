@@ -15,16 +15,19 @@
 //! | `entries` | Which entries are the stack trace of another |
 //! | `entry` | The message and the fields |
 
+mod crash;
 mod entries;
 mod entry;
 mod indented;
 mod layout;
 mod logfmt;
 mod loki;
+mod rails;
 mod split;
 mod text;
 mod traces;
 
+pub(crate) use crash::may_report_crash;
 pub(crate) use entries::{EntryReader, visit_entries};
 pub(crate) use entry::Entry;
 pub(crate) use layout::{Layout, find_record_indentation};

@@ -3,7 +3,7 @@
 use crate::Options;
 use crate::input::{Input, Line};
 use crate::readers::log::Level;
-use crate::record::{Layout, Part, PartKind, Splitter};
+use crate::record::{Layout, Part, PartKind, Splitter, may_report_crash};
 use crate::text::truncate;
 use evidence::time::Micros;
 use std::collections::VecDeque;
@@ -113,8 +113,9 @@ impl Matcher<'_> {
     fn advance(&mut self, line: &Line<'_>, part: Part) {
         self.at = part.at.or(self.at);
         if matches!(part.kind, PartKind::Start | PartKind::Message) {
-            self.own_level = part.level;
-            self.level = part.level;
+            let of_crash = || may_report_crash(line.content()).then_some(Level::Error);
+            self.own_level = part.level.or_else(of_crash);
+            self.level = self.own_level;
         } else {
             // A filter must not hide a line with `ERROR` because it continues a harmless entry.
             self.own_level = part.level.or_else(|| Level::find(line.text));

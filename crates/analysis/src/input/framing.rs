@@ -127,10 +127,11 @@ impl Prefix {
             return line;
         }
         if let Some(inside) = line.strip_prefix(BORDERS) {
+            let inside = inside.strip_prefix(' ').unwrap_or(inside);
             return inside.trim_end().trim_end_matches(BORDERS).trim_end();
         }
         let line = strip_delimited(line).unwrap_or_else(|| self.strip_names(line));
-        strip_timestamp(line).unwrap_or(line)
+        strip_time_and_bar(line).or_else(|| strip_timestamp(line)).unwrap_or(line)
     }
 }
 
@@ -173,6 +174,33 @@ fn strip_delimited(line: &str) -> Option<&str> {
         (has_pid && !origin.contains('"')).then_some(rest)?
     };
     Some(rest.strip_prefix(' ').unwrap_or(rest))
+}
+
+/// Strips what Docker Desktop copies with a line: a time, perhaps a name such as `web-1`, and a bar.
+fn strip_time_and_bar(line: &str) -> Option<&str> {
+    let [b'2', _, _, _, b'-', _, _, b'-', _, _, b' ' | b'T', ..] = line.as_bytes() else {
+        return None;
+    };
+    let is_in_clock = |ch: char| matches!(ch, '0'..='9' | ':' | '.' | ',' | '+' | '-' | 'Z');
+    let mut rest =
+        line.get("2026-04-07 ".len()..)?.trim_start_matches(is_in_clock).strip_prefix(' ')?;
+    if rest.starts_with(|ch: char| ch.is_ascii_lowercase()) {
+        let (name, later) = rest.split_once(' ')?;
+        name.rsplit_once('-')?.1.parse::<u8>().ok()?;
+        rest = later.trim_start_matches(' ');
+    }
+    let rest = rest.strip_prefix('|')?;
+    if rest.is_empty() { Some(rest) } else { rest.strip_prefix(' ') }
+}
+
+/// Whether a line is the top or bottom of a terminal viewer's frame, or the settings that k9s shows.
+pub(super) fn is_frame_edge(line: &str) -> bool {
+    let is_drawing = |ch: char| ('\u{2500}'..='\u{257f}').contains(&ch);
+    let line = line.trim();
+    match line.strip_prefix(BORDERS) {
+        Some(inside) => inside.trim_start().starts_with("Autoscroll:"),
+        None => line.starts_with(is_drawing) && line.ends_with(is_drawing),
+    }
 }
 
 /// Strips the RFC 3339 time of `kubectl logs --timestamps` and of container runtime logs.

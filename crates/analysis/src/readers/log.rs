@@ -69,10 +69,11 @@ pub(crate) const BROKER_READER: Reader =
     Reader::new("broker-log", "Broker log", detect_broker, read);
 
 /// The rows of a table may have times too. One JSON document is a list of entries, but several
-/// objects in a row, as `jq` prints them, are a log.
+/// objects in a row, as `jq` prints them, are a log, and so are records that are no such entries.
 fn detect(sample: &Sample<'_>) -> bool {
     let is_stream = || sample.text.contains("\n}\n{\n") && detect::has_indented_records(sample);
-    (!entries::detect(sample) || is_stream()) && detect::is_log(sample)
+    (!entries::detect(sample) || is_stream() || detect::has_nested_messages(sample))
+        && detect::is_log(sample)
 }
 
 fn detect_broker(sample: &Sample<'_>) -> bool {

@@ -7,6 +7,7 @@ use super::MAX_JOINED_BYTES;
 use super::entry::Entry;
 use super::indented::{Assembler, Step};
 use super::layout::{Form, Layout};
+use super::rails::join_exceptions;
 use super::split::{Part, PartKind, Splitter};
 use super::traces::join_file_traces;
 use crate::input::{Input, Line};
@@ -223,13 +224,18 @@ impl<'a> EntryReader<'a> {
             if is_newest_first {
                 self.batch.reverse();
             }
-            self.batch = join_fragments(std::mem::take(&mut self.batch));
+            self.batch = join_fragments(join_exceptions(std::mem::take(&mut self.batch)));
             if is_newest_first {
                 self.batch.reverse();
             }
         }
         let count = self.batch.len().saturating_sub(waiting);
-        self.batch.drain(..count).for_each(&mut *self.visit);
+        for mut entry in self.batch.drain(..count) {
+            if self.splitter.layout.has_headers() {
+                entry.mark_crash();
+            }
+            (self.visit)(entry);
+        }
         self.batch_bytes = 0;
     }
 }
@@ -258,8 +264,7 @@ fn join_fragments(mut entries: Vec<Entry>) -> Vec<Entry> {
             entry.joined_line = Some(Box::new(line));
             kept.push(entry);
         } else if let Some(head) = head.and_then(|head| kept.get_mut(head)) {
-            head.joined.push(entry.number);
-            head.joined.append(&mut entry.joined);
+            head.absorb(entry);
         }
     }
     kept

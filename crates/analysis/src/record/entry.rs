@@ -1,7 +1,9 @@
 //! One entry of a file. Its message and fields are read only when they are needed.
 
+use super::crash::may_report_crash;
 use super::indented::measure_indentation;
 use super::loki::clean_carried_text;
+use super::rails::RailsPart;
 use super::split::{CommonLabels, Part, Splitter, is_indented, strip_uptime};
 use super::text::{LEVEL_FIELD, Text, find_program_field, lacks_header, read_text};
 use super::{
@@ -35,6 +37,7 @@ pub(crate) struct Entry {
     /// The first lines of the entries that were joined to it as its stack trace.
     pub joined: Vec<u32>,
     pub(super) is_fragment: bool,
+    pub(super) rails: Option<RailsPart>,
     source: Source,
     /// The lines that continue it, each after a line break.
     pub(super) below: String,
@@ -82,6 +85,7 @@ impl Entry {
             level: part.level,
             joined: Vec::new(),
             is_fragment: part.is_fragment,
+            rails: part.rails,
             source,
             below: String::new(),
             labels: CommonLabels::clone(&splitter.common_labels),
@@ -96,6 +100,25 @@ impl Entry {
         if let Source::Text { line, content } = &mut self.source {
             let text = line.get(content.clone()).unwrap_or_default();
             content.start = content.end - text.trim_start().len();
+        }
+    }
+
+    /// Notes that the lines of `other` now belong to this entry.
+    pub(super) fn absorb(&mut self, other: Self) {
+        self.joined.push(other.number);
+        self.joined.extend(other.joined);
+    }
+
+    /// Makes an exception without a level an error. Call it once no other entry has taken it as its
+    /// trace.
+    pub(super) fn mark_crash(&mut self) {
+        if self.is_fragment
+            && let Some(line) = &mut self.joined_line
+            && line.level.is_empty()
+            && may_report_crash(before(&line.message, "\n"))
+        {
+            self.level = Some(Level::Error);
+            set_level(line, self.level);
         }
     }
 

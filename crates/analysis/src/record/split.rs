@@ -9,15 +9,17 @@
 //! | `2026-04-07 08:12:01 ERROR no fare` | Start | Error |
 //! | `java.io.IOException: reset` | Continuation | |
 
+use super::crash::{is_caret, may_report_crash};
 use super::layout::{Form, Layout, Order};
 use super::loki::{GrafanaNote, clean_carried_text, may_be_from_logcli};
+use super::rails::RailsPart;
 use super::{find_field_level, is_trace_fragment};
 use crate::input::Line;
 use crate::patterns::Header;
 use crate::readers::log::Level;
-use crate::text::{before, contains_any, truncate};
+use crate::text::{before, contains_any, starts_with_any, truncate};
 use evidence::display::format_count;
-use evidence::entries::{LogRecord, Timestamp, is_json_object, parse_loki_heading};
+use evidence::entries::{BORDERS, LogRecord, Timestamp, is_json_object, parse_loki_heading};
 use evidence::stack_trace::{Progress, find_exception, is_trace_line, starts_traceback};
 use evidence::time::Micros;
 use std::rc::Rc;
@@ -29,6 +31,8 @@ const MAX_SEARCHED_BYTES: usize = 16 * 1024;
 /// What `kubectl logs` says above a log when it has chosen the pod or the container itself.
 const KUBECTL_NOTES: &[&str] =
     &[" pods, using pod/", "Defaulted container \"", "Defaulting container name to "];
+/// How the records of logfmt usually start. They escape line breaks.
+const LOGFMT_STARTS: &[&str] = &["time=", "ts=", "level="];
 
 /// The labels that Loki's tools print once, above the entries that share them.
 pub(super) type CommonLabels = Rc<Vec<(String, String)>>;
@@ -41,6 +45,7 @@ pub(crate) struct Part {
     pub level: Option<Level>,
     /// Whether it starts an entry, but may be a line of a stack trace that was shipped by itself.
     pub(super) is_fragment: bool,
+    pub(super) rails: Option<RailsPart>,
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -57,11 +62,20 @@ pub(crate) enum PartKind {
 
 impl Part {
     fn new(kind: PartKind) -> Self {
-        Self { kind, at: None, level: None, is_fragment: false }
+        Self { kind, at: None, level: None, is_fragment: false, rails: None }
     }
 
     fn start(at: Option<Micros>, level: Option<Level>) -> Self {
         Self { at, level, ..Self::new(PartKind::Start) }
+    }
+
+    fn with_rails_part(self, text: &str) -> Self {
+        let rails = if self.level == Some(Level::Error) { RailsPart::parse(text) } else { None };
+        Self {
+            rails,
+            is_fragment: self.is_fragment || rails.is_some_and(RailsPart::is_fragment),
+            ..self
+        }
     }
 }
 
@@ -87,7 +101,13 @@ struct Open {
     heading: Option<Heading>,
     has_one_line: bool,
     is_indented: bool,
-    /// Followed only in a file without times.
+    /// Whether it is inside the frame of a terminal viewer.
+    is_framed: bool,
+    /// Whether it is the line with which a program died.
+    is_crash: bool,
+    /// Whether no logger can have attached the next error to it.
+    is_complete: bool,
+    /// Followed only over lines without times.
     trace: Progress,
 }
 
@@ -148,7 +168,8 @@ impl Splitter {
                 .or_else(|| self.layout.find_usual_level(first_line));
         }
         let at = line.times.resolve(record.timestamp);
-        let part = Part { is_fragment, ..Part::start(Some(at), level) };
+        let is_fragment = is_fragment || level.is_none() && may_report_crash(first_line);
+        let part = Part { is_fragment, ..Part::start(Some(at), level) }.with_rails_part(&message);
         self.note_start(part);
         self.open = None;
         if record.is_plain_text() {
@@ -159,7 +180,9 @@ impl Splitter {
 
     /// Reads a line without records.
     pub fn read_text(&mut self, line: &Line<'_>) -> Part {
-        if line.text.trim_ascii().is_empty() {
+        // Elsewhere, a box is a part of a message.
+        let may_be_framed = self.open.map_or(!self.has_entries, |open| open.is_framed);
+        if line.text.trim_ascii().is_empty() || may_be_framed && line.is_frame_edge() {
             return Part::new(PartKind::Ignored);
         }
         if let Some(kind) = self.read_tool_line(line.text) {
@@ -190,6 +213,9 @@ impl Splitter {
                 heading: find_heading(line, content, timed.map(|(_, rest)| rest)),
                 has_one_line: true,
                 is_indented: is_indented(content),
+                is_framed: line.text.starts_with(BORDERS),
+                is_crash: timed.is_none() && part.level.is_some() && may_report_crash(content),
+                is_complete: starts_with_any(content, LOGFMT_STARTS),
                 trace: Progress::default(),
             });
         }
@@ -197,8 +223,9 @@ impl Splitter {
             if part.kind == PartKind::Continuation {
                 open.level = open.level.or(part.level);
                 open.has_one_line = false;
+                open.is_complete |= open.trace != Progress::Traceback && is_caret(content);
             }
-            if self.layout.form == Form::Untimed {
+            if timed.is_none() || self.layout.form == Form::Untimed {
                 open.trace = open.trace.advance(content);
             }
         }
@@ -323,10 +350,13 @@ impl Splitter {
         let starts_with_time =
             matches!(content.as_bytes(), [b'0'..=b'9', ..] | [b'[', b'0'..=b'9', ..]);
         let is_content_in_trace = || !starts_with_time && is_trace_fragment(content);
+        let may_be_crash =
+            || may_report_crash(if starts_with_time { rest.trim_start() } else { content });
         // A logger that captures standard error puts a whole header before each frame.
         let is_fragment = rest.contains("\tat ")
-            || level.is_none() && (is_content_in_trace() || is_trace_line(rest));
+            || level.is_none() && (is_content_in_trace() || is_trace_line(rest) || may_be_crash());
         Part { is_fragment, ..Part::start(Some(line.times.resolve(timestamp)), level) }
+            .with_rails_part(content)
     }
 
     /// Whether entries are known to start at the margin, so that an indented time is part of a
@@ -378,9 +408,12 @@ impl Splitter {
 
     /// Finds the entries that have no time in any layout, such as a runtime's last words.
     fn find_untimed_start(&self, content: &str) -> Option<Part> {
-        // Below an ordinary line, a traceback reports an uncaught exception.
-        let level_above = self.open.and_then(|open| open.level);
-        if starts_traceback(content) && level_above.is_some_and(|level| level < Level::Warn) {
+        // Below a record, a traceback starts an entry anyway, which may later join that record.
+        if may_report_crash(content)
+            && self.open.map_or(self.layout.has_headers() && !starts_traceback(content), |open| {
+                open.is_ended_by_crash(content)
+            })
+        {
             return Some(Part::start(None, Some(Level::Error)));
         }
         let kernel_message = strip_uptime(content);
@@ -434,6 +467,26 @@ impl Splitter {
 }
 
 impl Open {
+    /// Whether a line that may report a crash does so, and is not the error that this entry logs.
+    fn is_ended_by_crash(self, content: &str) -> bool {
+        let is_in_trace = self.trace != Progress::Outside;
+        match self.level {
+            Some(level) if level < Level::Warn => true,
+            // Python names the exception last, and chains tracebacks.
+            _ if self.trace == Progress::Traceback || is_in_trace && starts_traceback(content) => {
+                false
+            }
+            _ if self.is_complete => true,
+            // A restarted program dies again, whereas `fatal: ` is the output that a message quotes.
+            Some(_) => {
+                self.is_crash
+                    && content.starts_with(char::is_uppercase)
+                    && !starts_traceback(content)
+            }
+            None => self.has_time,
+        }
+    }
+
     /// Whether a line without a time, such as `ERROR: no disk`, is an entry of its own. Below a
     /// warning or an error, it is more often a part of that message.
     fn is_ended_by_level(self, content: &str) -> bool {
@@ -486,10 +539,11 @@ fn has_indented_time(line: &Line<'_>, content: &str) -> bool {
 
 /// Whether the time is a value in an exception's message, such as the date on which something expired.
 fn has_time_in_trace(line: &Line<'_>, content: &str) -> bool {
-    // Without a package, `Error: ` may be a level.
+    // Directly before the time, `Error: ` is a level.
     let is_in_trace = content.starts_with(char::is_alphabetic)
         && (is_trace_line(content)
-            || find_exception(content).is_some_and(|class| class.contains('.')));
+            || find_exception(content).is_some_and(|class| class.contains('.'))
+            || may_report_crash(content) && !Header::parse(content).has_time);
     is_in_trace && has_time_in_content(line, content)
 }
 

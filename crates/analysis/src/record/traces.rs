@@ -56,7 +56,7 @@ fn join(
         let writer = identify_writer(&line, roles);
         if let Some(open) = last.get_mut(&writer)
             && let Some(head) = joined.get_mut(open.position)
-            && open.is_near(&line)
+            && is_near(open.at, line.at)
             && (open.progress != Progress::Outside || !is_separate(head, &line))
         {
             if open.is_continued_by(head, &line) && head.message.len() < MAX_JOINED_BYTES {
@@ -117,6 +117,11 @@ pub(crate) fn is_trace_fragment(message: &str) -> bool {
     is_trace_line(message) || is_indented(message) || is_exception(message)
 }
 
+/// Whether two lines with these times can belong to one trace.
+pub(super) fn is_near(last: Option<Micros>, at: Option<Micros>) -> bool {
+    last.zip(at).is_none_or(|(last, at)| last.0.abs_diff(at.0) <= MAX_GAP_MICROS)
+}
+
 fn has_level(line: &LogLine) -> bool {
     Level::parse_value(&line.level).is_some()
 }
@@ -143,10 +148,6 @@ struct Open {
 }
 
 impl Open {
-    fn is_near(&self, line: &LogLine) -> bool {
-        self.at.zip(line.at).is_none_or(|(last, at)| last.0.abs_diff(at.0) <= MAX_GAP_MICROS)
-    }
-
     fn is_continued_by(&self, head: &LogLine, line: &LogLine) -> bool {
         let text = before(&line.message, "\n");
         // Some platforms give every line of a stream the same level.

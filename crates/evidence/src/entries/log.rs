@@ -25,6 +25,8 @@ const JSON_SAMPLE_LINES: usize = 200;
 const MAX_ORIGIN_WORDS: usize = 3;
 /// How many lines may reveal the UTC offset of a prefix.
 const OFFSET_SAMPLE_LINES: usize = 200;
+/// Commands, their errors and a list of drop-in files may precede the state of a unit.
+const STATUS_HEADING_LINES: usize = 50;
 /// UTC offsets are multiples of this.
 const OFFSET_STEP_SECS: i64 = 900;
 /// The longest time between a program's clock and that of its collector.
@@ -32,6 +34,7 @@ const MAX_DELAY_SECS: i64 = 30;
 const DAY_SECS: i64 = 86_400;
 /// The average length of a year.
 const YEAR_SECS: i64 = 31_556_952;
+const MONTH_SECS: i64 = YEAR_SECS / 12;
 
 /// Finds the timestamps in the lines of one log.
 #[derive(Clone, Copy, Debug)]
@@ -39,10 +42,12 @@ pub struct LogTimeParser(pub(super) TimestampParser);
 
 impl LogTimeParser {
     /// `sample` decides the order of day and month. A date without a year precedes `recorded`,
-    /// unless a line from the same days states the year.
+    /// unless a line from the same days, or the heading of `systemctl status`, states the year.
     pub fn new(sample: &str, recorded: Micros) -> Self {
         let parser = TimestampParser::new(sample, recorded);
         let sample = take_sample(sample);
+        let printed = find_status_time(sample, parser).filter(|at| *at < recorded);
+        let parser = printed.map_or(parser, |at| parser.with_latest(at));
         let stated = find_stated_year(sample, parser);
         let mut parser =
             stated.map_or(parser, |at| parser.with_latest(at.plus_secs(YEAR_SECS / 2)));
@@ -128,12 +133,31 @@ impl LogTimeParser {
     }
 }
 
+/// Whether a line of `systemctl status` says since when the unit has had its state.
+fn is_unit_state(line: &str) -> bool {
+    line.trim_start().starts_with("Active: ")
+}
+
+/// The latest time at which `Active: failed since TIME; 2 months 3 days ago` can have been printed.
+fn find_status_time(sample: &str, parser: TimestampParser) -> Option<Micros> {
+    let line = sample.lines().take(STATUS_HEADING_LINES).find(|line| is_unit_state(line))?;
+    let since = LogLine::find_first(line, parser)?;
+    let age = since.after.trim_end().strip_suffix(" ago")?;
+    let count = |unit: &str| {
+        let number = age.split_once(unit).and_then(|(before, _)| before.rsplit(' ').next());
+        number.and_then(|number| number.parse::<u8>().ok()).map_or(0, i64::from)
+    };
+    // One more month covers the weeks and days.
+    Some(since.timestamp.at.plus_secs((12 * count(" year") + count(" month") + 1) * MONTH_SECS))
+}
+
 /// Returns the time of a line that states its year, if nearby lines without one would otherwise
 /// fall on the same days of another year.
 fn find_stated_year(sample: &str, parser: TimestampParser) -> Option<Micros> {
     let (mut assumed, mut stated) = (None, None);
     sample.lines().find_map(|line| {
-        let first = LogLine::find_first(line, parser).filter(|first| !first.is_sentence())?;
+        let first = LogLine::find_first(line, parser)
+            .filter(|first| !first.is_sentence() || is_unit_state(line))?;
         if first.lacks_year(line, parser) {
             assumed = Some(first.timestamp.at);
             let own = LogLine::parse(line, parser)?.timestamp.at;

@@ -87,7 +87,18 @@ fn is_foreign_frame(line: &str) -> bool {
         return place.len() < numbered.len()
             && starts.iter().any(|start| place.trim_start().starts_with(start));
     }
-    line.starts_with("from /") && line.contains(":in ")
+    line.starts_with("from /") && line.contains(":in ") || is_rails_frame(line)
+}
+
+/// Whether a line is like `[tag] rack (2.2.8) lib/rack.rb:22:in 'call'`. Tags and gem are optional.
+fn is_rails_frame(line: &str) -> bool {
+    let frame = line.strip_suffix('\'').and_then(|frame| frame.split_once(":in "));
+    let Some((place, method)) = frame else { return false };
+    let place =
+        place.rsplit_once("] ").filter(|_| line.starts_with('[')).map_or(place, |(_, own)| own);
+    let words = place.split_whitespace().count();
+    let is_place = words == 1 || words == 3 && place.contains(") ");
+    is_place && place.ends_with(|last: char| last.is_ascii_digit()) && !method.contains("': ")
 }
 
 /// Whether a line can only be part of a trace, however it is indented.

@@ -1,11 +1,12 @@
 //! Tells logs from other text that contains times.
 
 use super::Level;
-use crate::input::{Line, Sample};
+use crate::input::{Line, Sample, find_json};
 use crate::readers::READERS;
 use crate::record::{find_record_indentation, is_untimed_entry};
-use evidence::entries::LogRecord;
+use evidence::entries::{LogRecord, scan_entries};
 use evidence::stack_trace::is_trace_line;
+use serde_json::Value;
 
 /// Messages of several lines can leave this few lines with a time.
 const MIN_ENTRY_PERCENT: usize = 10;
@@ -27,6 +28,17 @@ pub(super) fn is_log(sample: &Sample<'_>) -> bool {
 
 pub(super) fn has_indented_records(sample: &Sample<'_>) -> bool {
     find_record_indentation(sample.text, sample.times.parser).is_some()
+}
+
+/// Whether the text is one JSON document of records with levels, whose messages only the reader of
+/// logs finds.
+pub(super) fn has_nested_messages(sample: &Sample<'_>) -> bool {
+    let json = find_json(sample.text).filter(|_| has_indented_records(sample)).unwrap_or_default();
+    let Ok(document) = serde_json::from_str::<Value>(json) else { return false };
+    let first = document.get(0).unwrap_or(&document).to_string();
+    let records = sample.times.parser.parse_json(&first);
+    records.iter().any(|record| record.level.is_some())
+        && scan_entries(json, sample.options.recorded_at, drop).is_err()
 }
 
 pub(crate) fn has_time_and_level(line: &Line<'_>) -> bool {

@@ -25,6 +25,7 @@ const LAST_WORDS: &[&str] = &[
     "Exception in thread ",
     "Unhandled exception",
     "Unhandled Exception",
+    "[UnhandledPromiseRejection: ",
     "terminate called ",
     "Segmentation fault",
     "# A fatal error has been detected",
@@ -164,6 +165,12 @@ fn is_level_key(key: &str) -> bool {
     LEVEL_KEYS.iter().any(|known| known.eq_ignore_ascii_case(key))
 }
 
+/// Whether the text after a word can end the name of Apache's module, as in `[http2:error]`. The name
+/// may be missing.
+fn ends_module(text: &str) -> bool {
+    text.ends_with('[') || text.bytes().all(|byte| byte.is_ascii_digit())
+}
+
 fn is_word_byte(byte: &u8) -> bool {
     byte.is_ascii_alphabetic() || *byte == b'_'
 }
@@ -232,7 +239,7 @@ impl Word<'_> {
         let is_closed = || rest.trim_start_matches(' ').starts_with([']', '>', '|', '\t']);
         let opening = gap.trim_end_matches(' ');
         opening.ends_with(['[', '<', '|', '\t']) && is_closed()
-            || gap == ":" && rest.starts_with(']')
+            || rest.starts_with(']') && gap.strip_suffix(':').is_some_and(ends_module)
             || gap.ends_with('.') && FACILITIES.contains(&previous) && rest.starts_with([' ', ':'])
             || gap.ends_with('"') && gap.contains(':') && is_level_key(previous)
             || gap.ends_with("]: ") && rest.starts_with(':')
