@@ -36,7 +36,7 @@ pub fn analyze_with_patterns(
 /// # Errors
 /// Fails only if `source` does.
 pub fn list_pattern_ids(source: &mut dyn Read, options: &Options) -> io::Result<PatternIds> {
-    let mut file = FileMiner::new(Miner::default());
+    let mut file = FileMiner::for_ids();
     let mut slots = LineSlots::default();
     let mut input = Input::open(source, options)?;
     let mut mine = |mut entry: Entry| {

@@ -23,15 +23,18 @@ const MAX_KNOWN_NAME_BYTES: usize = 200;
 impl<'a> Entry<'a> {
     /// An entry of the current period with a weight of 1.
     pub(crate) fn of_line(line: &'a LogLine) -> Self {
-        let stack_trace = record::find(line, &Roles::default(), FieldRole::StackTrace);
         Self {
-            level: Level::parse_value(&line.level),
             service: Some(line.service.as_str()).filter(|service| !service.is_empty()),
-            stack_trace: stack_trace.map(|(_, trace)| trace),
-            cause: record::find_cause(line).map(|(_, cause)| cause),
             at: line.at,
-            ..Self::new(&line.message)
+            ..Self::of_fields(&line.message, Level::parse_value(&line.level), &line.fields)
         }
+    }
+
+    /// Takes only what decides the pattern.
+    fn of_fields(message: &'a str, level: Option<Level>, fields: &'a [(String, String)]) -> Self {
+        let find = |role| Roles::default().find(role, fields).map(|(_, value)| value);
+        let cause = if level >= Some(Level::Warn) { find(FieldRole::ErrorMessage) } else { None };
+        Self { level, stack_trace: find(FieldRole::StackTrace), cause, ..Self::new(message) }
     }
 }
 
@@ -39,16 +42,32 @@ impl<'a> Entry<'a> {
 pub(super) struct FileMiner {
     pub miner: Miner,
     fields: PatternFields,
+    /// Whether the caller reads the services and times of the patterns.
+    needs_statistics: bool,
 }
 
 impl FileMiner {
     pub fn new(miner: Miner) -> Self {
-        Self { miner, fields: PatternFields::default() }
+        Self { miner, fields: PatternFields::default(), needs_statistics: true }
+    }
+
+    /// For a caller that asks only which pattern each entry has.
+    pub fn for_ids() -> Self {
+        Self { needs_statistics: false, ..Self::new(Miner::default()) }
     }
 
     pub fn add(&mut self, entry: &mut record::Entry) -> Slot {
-        let line = self.fields.read(entry, EvidenceId(0));
-        self.miner.add(&Entry::of_line(&line))
+        let mut is_wanted = |name: &str| self.fields.has(name);
+        let Some(parts) = entry.borrow_parts(&mut is_wanted) else {
+            let line = entry.read_with(EvidenceId(0), &mut is_wanted);
+            return self.miner.add(&Entry::of_line(&line));
+        };
+        let mut mined = Entry::of_fields(parts.message, entry.level, parts.fields);
+        if self.needs_statistics {
+            mined.service = Some(parts.find_service()).filter(|service| !service.is_empty());
+            mined.at = entry.at;
+        }
+        self.miner.add(&mined)
     }
 }
 

@@ -2,21 +2,24 @@
 
 use super::crash::may_report_crash;
 use super::indented::measure_indentation;
+use super::logfmt::Pairs;
 use super::loki::clean_carried_text;
 use super::rails::RailsPart;
 use super::split::{CommonLabels, Part, Splitter, is_indented, strip_uptime};
-use super::text::{LEVEL_FIELD, Text, find_program_field, lacks_header, read_text};
+use super::text::{LEVEL_FIELD, Text, find_program_field, is_whole_line, lacks_header, read_text};
 use super::{
-    MESSAGE_FIELD, find_message_field, is_trace_fragment, read_line, to_line, to_severity,
+    MAX_LINE_BYTES, MESSAGE_FIELD, find_message_field, find_service, is_trace_fragment, read_line,
+    to_line, to_severity,
 };
 use crate::input::Line;
 use crate::patterns::Header;
 use crate::readers::log::Level;
-use crate::text::before;
+use crate::text::{before, truncate};
 use api::explore::LogLine;
 use evidence::entries::{FieldFilter, LogRecord, LogTimeParser, is_json_object};
 use evidence::reading;
 use evidence::stack_trace::is_trace_line;
+use evidence::telemetry::logfmt::MESSAGE_KEYS;
 use evidence::telemetry::{ORIGINAL_FIELD, Roles};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
@@ -55,6 +58,21 @@ enum Source {
     /// A record that is sure to be read, or one of several in a line that is too long to be kept
     /// for each.
     Parsed(Text),
+}
+
+/// The parts of an entry that can be used as they are stored.
+pub(crate) struct BorrowedEntry<'a> {
+    pub message: &'a str,
+    pub fields: &'a [(String, String)],
+    /// The program that a syslog header names.
+    program: Option<&'a str>,
+}
+
+impl<'a> BorrowedEntry<'a> {
+    /// The result may be empty.
+    pub fn find_service(&self) -> &'a str {
+        self.program.unwrap_or_else(|| find_service(self.fields, &Roles::default()))
+    }
 }
 
 impl Entry {
@@ -159,6 +177,42 @@ impl Entry {
         line.message.push_str(&self.below);
         set_level(&mut line, self.level);
         line
+    }
+
+    /// Gives the message and the wanted fields without copying anything, as most entries allow.
+    /// Returns `None` if [`read_with`](Self::read_with) has to put them together.
+    pub fn borrow_parts(&self, is_wanted: FieldFilter<'_>) -> Option<BorrowedEntry<'_>> {
+        let has_one_line = self.below.is_empty() && self.joined_line.is_none();
+        if !has_one_line || self.is_fragment || !self.labels.is_empty() {
+            return None;
+        }
+        let parts = match &self.source {
+            Source::Text { line, content } => {
+                let line = line.get(..content.end)?.trim_end();
+                if Pairs::new(line)
+                    .any(|pair| MESSAGE_KEYS.contains(&pair.name) || is_wanted(pair.name))
+                {
+                    return None;
+                }
+                let header = find_header(line, line.get(content.start..)?, self.level);
+                let message = line.get(header.length..)?;
+                BorrowedEntry { message, fields: &[], program: header.find_program(line) }
+            }
+            Source::Parsed(Text { message, fields }) => {
+                // Without a level of its own, a record may carry the line of another logger.
+                let (name, level) = fields.first()?;
+                let has_level = name == LEVEL_FIELD && Level::parse_value(level).is_some();
+                let has_array = fields.iter().any(|(_, value)| value.starts_with('['));
+                let message = message.trim_end();
+                let head = truncate(before(message, "\n"), MAX_LINE_BYTES);
+                if !has_level || has_array || is_whole_line(head) {
+                    return None;
+                }
+                BorrowedEntry { message, fields, program: None }
+            }
+            Source::Record(_) => return None,
+        };
+        (!parts.message.is_empty() && !is_json_object(parts.message)).then_some(parts)
     }
 
     /// Like [`read`](Self::read), for previews and exports. The level is the first field, and the

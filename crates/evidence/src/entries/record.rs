@@ -194,7 +194,10 @@ impl<'a> LogRecord<'a> {
             }
         };
         let mut add = |key: &str, value: &str| {
-            if !OMITTED_FIELDS.contains(&key) {
+            // Flattening copies the name, which only an object needs.
+            if !value.starts_with('{') {
+                self.visit_field(key, value, &mut keep);
+            } else if !OMITTED_FIELDS.contains(&key) {
                 flatten(key, value, &mut |name, value| self.visit_field(name, value, &mut keep));
             }
         };
