@@ -1,11 +1,12 @@
-//! Reads the reply of an MCP tool, by its shape and never by its vendor.
+//! Reads the reply of an MCP tool, by its shape. If that is not certain, it is shown as it came.
 //!
 //! | Module | Decides |
 //! |---|---|
 //! | `envelope` | Whether the call failed, and which text and JSON the reply holds |
 //! | `document` | Which parts of the text are JSON, and which are prose |
-//! | `shapes` | Where the data is, and which reader takes it |
-//! | `delimited`, `aligned`, `nested`, `rows` | The lines or the table |
+//! | `shapes`, `wrapper` | Whether the shape of the JSON is certain, and which reader takes it |
+//! | `delimited`, `kubernetes`, `loki`, `nested`, `rows`, `series` | The lines, the table or the series |
+//! | `status` | Whether the reply itself says that it failed or is partial |
 //! | `notes` | How everything beside the data is reported |
 //!
 //! For example, the text `Results:` above `{"rows": [{"pod": "a", "restarts": 3}], "truncated": true}`
@@ -18,18 +19,25 @@ mod aligned;
 mod delimited;
 mod document;
 mod envelope;
+mod kubernetes;
+mod loki;
+mod names;
 mod nested;
 mod notes;
 mod rows;
+mod series;
 mod shapes;
+mod status;
 #[cfg(test)]
 mod tests;
 mod window;
+mod wrapper;
 
 pub use crate::json::replace_lone_surrogates;
 pub use window::fit_query;
 
-use crate::json::Json;
+use crate::json::{self, Json, ParseError};
+use crate::mcp::ToolCall;
 use crate::prometheus::apply_query_context;
 use crate::query::Query;
 use crate::reading::{Data, Headline, Outcome, Reading, Remark};
@@ -52,6 +60,10 @@ pub fn read(query: &Query, status: u16, body: &[u8]) -> Reading {
     let mut reading = Reader { now: query.window.end, depth: 0, budget }.read_content(&content);
     if reading.reason.is_some() {
         return reading;
+    }
+    let tool = ToolCall::from_ask(&query.ask).map(|call| call.name).unwrap_or_default();
+    if let Some(failure) = status::read_error_text(&tool, &reading.data) {
+        return failure;
     }
     if reading.outcome == Outcome::NoData {
         let text = if content.omitted.is_empty() { "empty reply" } else { "nothing to show" };
@@ -110,11 +122,16 @@ impl Reader {
         if document.is_repeated_by(&structured) {
             return self.read_document(&document);
         }
+        if let Some(reading) =
+            self.read_kubernetes(&content.text).or_else(|| self.read_kubernetes(raw))
+        {
+            return reading;
+        }
         let mut reading = match self.read_value(&structured) {
             Some(reading) if reading.outcome != Outcome::NoData || content.text.is_empty() => {
                 reading
             }
-            None if raw.len() > content.text.len() => self.list_values(&structured),
+            None if raw.len() > content.text.len() => self.list_json(&structured),
             _ => {
                 let mut reading = self.read_document(&document);
                 let member = ("structuredContent".to_owned(), structured);
@@ -123,10 +140,18 @@ impl Reader {
             }
         };
         notes::add_prose(&mut reading, content.text.lines());
+        status::mark_stated_cut(&mut reading, &content.text);
         reading
     }
 
     fn read_document(self, document: &Document<'_>) -> Reading {
+        let mut reading =
+            self.read_kubernetes(document.text).unwrap_or_else(|| self.read_by_shape(document));
+        status::mark_stated_cut(&mut reading, document.text);
+        reading
+    }
+
+    fn read_by_shape(self, document: &Document<'_>) -> Reading {
         if let Some(mut reading) = self.read_parts(document) {
             notes::add_prose(&mut reading, document.list_prose());
             return reading;
@@ -144,6 +169,9 @@ impl Reader {
             let warning =
                 "Its JSON is cut off, invalid, too large or too deep, so it is shown as text.";
             reading.remarks.push(Remark::warning(warning));
+            if json::parse(document.text.as_bytes()) == Err(ParseError::Truncated) {
+                notes::add_cut(&mut reading, "the reply ends in the middle of its JSON");
+            }
         }
         reading
     }

@@ -1,7 +1,8 @@
 //! Splits a text into JSON values and the few lines of prose around them.
 //!
 //! A value starts a line, or follows a colon. For example, `Found: [{"a": 1}]` is the prose `Found:`
-//! and one value. A text with much prose, or with the lines of a log, is not split.
+//! and one value. A text with much prose, with indented prose as in YAML, or with the lines of a log,
+//! is not split.
 
 use crate::display::shorten;
 use crate::entries::LogTimeParser;
@@ -49,6 +50,9 @@ impl<'a> Document<'a> {
             if starts_like_json(rest) {
                 return whole(true);
             }
+            if text.strip_suffix(rest).is_some_and(|above| above.ends_with("\n  ")) {
+                return whole(false);
+            }
             let is_only_line = parts.is_empty() && line.trim_end() == rest.trim_end();
             let inline = find_inline_value(line, is_only_line);
             let (prose, after) = rest.split_at(inline.unwrap_or(line.len()));
@@ -92,7 +96,7 @@ impl<'a> Document<'a> {
     }
 
     /// Whether `structured` holds the same as the text. Servers wrap anything but an object in one,
-    /// and may send each item of a list as a block of its own.
+    /// and may send each item of a list as a block of its own. Python's SDK may repeat the blocks.
     pub fn is_repeated_by(&self, structured: &Json) -> bool {
         let wrapped = match structured.entries() {
             [(_, only)] => Some(only),
@@ -104,10 +108,26 @@ impl<'a> Document<'a> {
                 self.list_values().eq([value])
                     || self.list_values().eq(items)
                     || self.text.lines().map(Some).eq(items.iter().map(Json::text))
+                    || list_block_lines(items).is_some_and(|lines| {
+                        self.text
+                            .lines()
+                            .filter(|line| !line.trim().is_empty())
+                            .map(str::trim_end)
+                            .eq(lines)
+                    })
             }
             _ => self.list_values().eq([value]),
         })
     }
+}
+
+/// The lines that are not blank. `None` unless each item is a block of text.
+fn list_block_lines(items: &[Json]) -> Option<impl Iterator<Item = &str>> {
+    let texts = items.iter().map(|item| {
+        item.get("type").filter(|kind| kind.text() == Some("text")).and(item.get("text"))?.text()
+    });
+    let texts: Vec<&str> = texts.collect::<Option<_>>()?;
+    Some(texts.into_iter().flat_map(str::lines).map(str::trim_end).filter(|line| !line.is_empty()))
 }
 
 /// `None` if the JSON is invalid or exceeds a limit. `values` counts those of the whole text.

@@ -1,19 +1,15 @@
 //! Reads JSON whose rows are lists, and whose names are given once for all of them.
 //!
 //! For example, `{"columns": ["pod", "restarts"], "rows": [["a", 3]]}` is the record
-//! `{"pod": "a", "restarts": 3}`, and each entry of a Loki stream is a line with the stream's labels.
+//! `{"pod": "a", "restarts": 3}`.
 
 use super::delimited::{MAX_CELLS, MAX_NAME_BYTES};
-use super::document::Document;
-use super::{Reader, measure, notes};
-use crate::entries::LokiExport;
+use super::{Reader, notes};
 use crate::json::Json;
 use crate::reading::Reading;
 
 const NAME_KEYS: [&str; 6] = ["column_names", "columns", "fields", "headers", "meta", "schema"];
 const ROW_KEYS: [&str; 5] = ["data", "datarows", "results", "rows", "values"];
-/// Each line gets a copy of its stream's labels. This is the default limit on a whole response.
-const MAX_LABEL_BYTES: usize = 32 * 1024 * 1024;
 
 impl Reader {
     /// `None` unless the object names columns, and each of its rows has a value for each.
@@ -37,32 +33,6 @@ impl Reader {
         let mut reading = self.read_records(records.iter());
         notes::add_members(&mut reading, others);
         Some(reading)
-    }
-
-    /// Passes streams of log entries to the reader of Loki's files.
-    pub(super) fn read_streams(self, items: &[&Json]) -> Option<Reading> {
-        let mut label_bytes: usize = 0;
-        for item in items {
-            let labels = item.get("stream")?;
-            let Json::List(entries) = item.get("values")? else { return None };
-            let is_entry = |entry: &Json| matches!(entry.items(), [Json::Text(_), Json::Text(_)]);
-            if item.entries().len() != 2 || !entries.iter().all(is_entry) {
-                return None;
-            }
-            label_bytes = label_bytes.saturating_add(measure(labels).saturating_mul(entries.len()));
-        }
-        if label_bytes > MAX_LABEL_BYTES {
-            return None;
-        }
-        let streams: Vec<String> = items.iter().map(ToString::to_string).collect();
-        let response = format!(r#"{{"data":{{"result":[{}]}}}}"#, streams.join(","));
-        let mut lines = String::new();
-        if !LokiExport::ApiResponse.convert(&response, &mut lines) {
-            return None;
-        }
-        let document = Document::split(&lines, self.now);
-        let records: Vec<&Json> = document.list_values().collect();
-        if records.is_empty() { None } else { Some(self.read_records(records.into_iter())) }
     }
 }
 

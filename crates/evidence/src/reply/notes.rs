@@ -1,10 +1,11 @@
 //! Reports what a reply holds beside its data, as remarks on the reading.
 
 use super::document::{MAX_PROSE_BYTES, MAX_PROSE_LINES};
+use super::names::{CUT_KEYS, WARNING_KEYS, is_among};
 use crate::display::shorten;
 use crate::entries::flatten::flatten;
 use crate::json::Json;
-use crate::reading::{Reading, Remark, RemarkLevel};
+use crate::reading::{ColumnRole, Data, Reading, Remark, RemarkLevel};
 
 /// As many as a summary keeps.
 const MAX_REMARKS: usize = 6;
@@ -12,26 +13,6 @@ const MAX_REMARKS: usize = 6;
 const MAX_REMARK_CHARS: usize = 260;
 /// Leaves room in a remark for a few more members.
 const MAX_VALUE_CHARS: usize = 60;
-/// Keys are compared in lower case, and without `_` and `-`.
-const CUT_KEYS: [&str; 10] = [
-    "hasmore",
-    "incomplete",
-    "ispartial",
-    "istruncated",
-    "nextcursor",
-    "nextpage",
-    "nextpagetoken",
-    "nexttoken",
-    "partial",
-    "truncated",
-];
-const WARNING_KEYS: [&str; 4] = ["error", "errors", "warning", "warnings"];
-const METADATA_KEYS: [&str; 6] = ["infos", "links", "meta", "metadata", "pagination", "stats"];
-
-/// Whether a member describes the result, and so is not its data.
-pub(super) fn is_about_result(key: &str) -> bool {
-    is_among(key, &CUT_KEYS) || is_among(key, &WARNING_KEYS) || is_among(key, &METADATA_KEYS)
-}
 
 /// Whether a flag, a message or a list of them says anything.
 pub(super) fn is_set(value: &Json) -> bool {
@@ -58,11 +39,16 @@ pub(super) fn add_members<'a>(
         flatten(key, member, &mut |name, value: &Json| {
             let own_key = name.rsplit('.').next().unwrap_or(name);
             let is_envelope = name == "status" && value.text() == Some("success");
-            if is_among(key, &WARNING_KEYS) || is_among(own_key, &WARNING_KEYS) {
+            if is_among(key, WARNING_KEYS) || is_among(own_key, WARNING_KEYS) {
                 if is_set(value) {
                     warnings.add(|| format!("{name}: {}", value.plain()));
                 }
-            } else if !is_envelope && !is_among(own_key, &CUT_KEYS) {
+            } else if exceeds_rows(own_key, value, &reading.data) {
+                add_cut(
+                    reading,
+                    &format!("the reply has {}: {value}", shorten(name, MAX_VALUE_CHARS)),
+                );
+            } else if !is_envelope && !is_among(own_key, CUT_KEYS) {
                 others.add(|| format!("{name}: {}", shorten(&value.plain(), MAX_VALUE_CHARS)));
             }
         });
@@ -71,10 +57,30 @@ pub(super) fn add_members<'a>(
     reading.remarks.extend(others.finish("Beside the data: ").map(Remark::info));
 }
 
+/// Whether a member counts more rows than the reply has.
+fn exceeds_rows(key: &str, value: &Json, data: &Data) -> bool {
+    // Beside a column of numbers, these may be its sum.
+    let may_be_sum = is_among(key, "recordsmatched total");
+    if !may_be_sum && !is_among(key, "originallength totalcount totalitems totalresults totalrows")
+    {
+        return false;
+    }
+    let rows = match data {
+        Data::Lines { lines, .. } => lines.len(),
+        Data::Table(table)
+            if !may_be_sum || table.columns.iter().all(|column| column.role == ColumnRole::Key) =>
+        {
+            table.rows.len()
+        }
+        _ => return false,
+    };
+    value.number().is_some_and(|total| total.value() > rows as f64)
+}
+
 /// Marks the reading as truncated if the member, or one within it, says that there is more.
 pub(super) fn mark_cuts(reading: &mut Reading, key: &str, member: &Json) {
     flatten(key, member, &mut |name, value: &Json| {
-        if is_among(name.rsplit('.').next().unwrap_or(name), &CUT_KEYS) && is_set(value) {
+        if is_among(name.rsplit('.').next().unwrap_or(name), CUT_KEYS) && is_set(value) {
             let name = shorten(name, MAX_VALUE_CHARS);
             let value = shorten(&value.plain(), MAX_REMARK_CHARS);
             add_cut(reading, &format!("the reply has {name}: {value}"));
@@ -126,12 +132,6 @@ pub(super) fn fit_summary(reading: &mut Reading) {
         let text = format!("{dropped} more notes are left out. See the raw response.");
         reading.remarks.push(Remark::warning(text));
     }
-}
-
-fn is_among(key: &str, known: &[&str]) -> bool {
-    let letters =
-        key.bytes().filter(|byte| !b"_-".contains(byte)).map(|byte| byte.to_ascii_lowercase());
-    known.iter().any(|known| letters.clone().eq(known.bytes()))
 }
 
 /// Joins items up to the length of a remark, and ends with an ellipsis if there were more.

@@ -1,7 +1,7 @@
 //! Turns records into log lines or a table, and anything else into numbered lines.
 //!
-//! Records are a log if most have a time, and a message or a level. JSON of no known shape gets one
-//! line for each value: `{"pods": [3, 4], "up": true}` is `pods[0]: 3`, `pods[1]: 4` and `up: true`.
+//! Records are a log if most have a time, and a message or a level. JSON of no known shape is
+//! indented, with a line for each value.
 
 use super::document::{Document, Part, parse_json};
 use super::{Reader, build_empty, notes};
@@ -97,9 +97,16 @@ impl Reader {
         lines.finish()
     }
 
-    pub(super) fn list_values(self, value: &Json) -> Reading {
+    /// `None` unless the value is a Unix time, or a time with a zone.
+    pub(super) fn parse_time(self, value: &Json) -> Option<Timestamp> {
+        let text =
+            find_quoted_number(value).or(value.text()).or(value.number().map(Number::text))?;
+        LogTimeParser::new("", self.now).parse_value(text).filter(|time| time.zoned)
+    }
+
+    pub(super) fn list_json(self, value: &Json) -> Reading {
         let mut lines = Lines::new("", self);
-        lines.add_value(&mut String::new(), value);
+        lines.add_json(0, "", value, "");
         let mut reading = lines.finish();
         notes::mark_cuts(&mut reading, "", value);
         reading
@@ -110,8 +117,10 @@ impl Reader {
         for part in &document.parts {
             match part {
                 Part::Prose(text) => lines.add_text(text),
-                Part::Value(value) if has_level(lines.times, value) => lines.add_record(value),
-                Part::Value(value) => lines.add_value(&mut String::new(), value),
+                Part::Value(value) if is_flat(value) && has_level(lines.times, value) => {
+                    lines.add_record(value)
+                }
+                Part::Value(value) => lines.add_json(0, "", value, ""),
             }
         }
         let mut reading = lines.finish();
@@ -190,7 +199,24 @@ fn has_level(times: LogTimeParser, value: &Json) -> bool {
     matches!(times.parse_json(&value.to_string()).as_slice(), [record] if record.level.is_some())
 }
 
-struct Lines {
+/// An object with a list of further objects is more than a line of a log.
+fn is_flat(object: &Json) -> bool {
+    let mut items = object.entries().iter().flat_map(|(_, member)| member.items());
+    items.all(|item| item.entries().is_empty())
+}
+
+/// The dotted names and the values of an object.
+pub(super) fn list_fields(object: &Json) -> Vec<(String, String)> {
+    let mut fields = Vec::new();
+    for (key, member) in object.entries() {
+        flatten(key, member, &mut |name, value: &Json| {
+            fields.push((name.to_owned(), value.plain()))
+        });
+    }
+    fields
+}
+
+pub(super) struct Lines {
     times: LogTimeParser,
     lines: Vec<Line>,
     /// How many JSON values were parsed from the lines.
@@ -202,7 +228,7 @@ struct Lines {
 
 impl Lines {
     /// `sample` decides the order of day and month.
-    fn new(sample: &str, reader: Reader) -> Self {
+    pub(super) fn new(sample: &str, reader: Reader) -> Self {
         Self {
             times: LogTimeParser::new(sample, reader.now),
             lines: Vec::new(),
@@ -214,12 +240,17 @@ impl Lines {
     }
 
     /// Call it before each line that is to be added.
-    fn has_room(&mut self) -> bool {
+    pub(super) fn has_room(&mut self) -> bool {
         self.has_more = !self.budget.has_room();
         !self.has_more
     }
 
-    fn push(&mut self, time: Option<Timestamp>, message: String, fields: Vec<(String, String)>) {
+    pub(super) fn push(
+        &mut self,
+        time: Option<Timestamp>,
+        message: String,
+        fields: Vec<(String, String)>,
+    ) {
         self.has_local_time |= time.is_some_and(|time| !time.zoned);
         let line = Line {
             index: self.lines.last().map_or(1, |last| last.index + 1),
@@ -255,10 +286,7 @@ impl Lines {
         let text = write_record(record);
         let logged = self.times.parse_json(&text).into_iter().next();
         let time = logged.as_ref().map(|logged| logged.timestamp);
-        let mut fields = Vec::new();
-        flatten("", record, &mut |name, value: &Json| {
-            fields.push((name.to_owned(), value.plain()))
-        });
+        let mut fields = list_fields(record);
         // The reader of log files knows further names for the message, such as `line`.
         let known = logged.map(|logged| logged.message()).unwrap_or_default();
         let position = fields.iter().position(|(_, value)| !value.is_empty() && *value == known);
@@ -269,30 +297,33 @@ impl Lines {
         self.push(time, message, fields);
     }
 
-    fn add_value(&mut self, path: &mut String, value: &Json) {
-        let length = path.len();
-        match value {
-            _ if !self.has_room() => {}
-            Json::List(items) if !items.is_empty() => {
-                for (position, item) in items.iter().enumerate() {
-                    path.push_str(&format!("[{position}]"));
-                    self.add_value(path, item);
-                    path.truncate(length);
-                }
-            }
-            Json::Object(members) if !members.is_empty() => {
-                for (key, member) in members {
-                    path.extend([if length == 0 { "" } else { "." }, key]);
-                    self.add_value(path, member);
-                    path.truncate(length);
-                }
-            }
-            _ if path.is_empty() => self.push(None, value.plain(), Vec::new()),
-            _ => self.push(None, format!("{path}: {}", value.plain()), Vec::new()),
+    /// Indents a value. `name` precedes it, and `comma` follows it.
+    fn add_json(&mut self, depth: usize, name: &str, value: &Json, comma: &str) {
+        let (open, close, size) = match value {
+            _ if !self.has_room() => return,
+            Json::List(items) if !items.is_empty() => ('[', ']', items.len()),
+            Json::Object(members) if !members.is_empty() => ('{', '}', members.len()),
+            _ => return self.add_indented(depth, &format!("{name}{value}{comma}")),
+        };
+        self.add_indented(depth, &format!("{name}{open}"));
+        let items = value.items().iter().map(|item| (String::new(), item));
+        let members = value
+            .entries()
+            .iter()
+            .map(|(key, member)| (format!("{}: ", Json::Text(key.clone())), member));
+        for (position, (name, part)) in items.chain(members).enumerate() {
+            self.add_json(depth + 1, &name, part, if position + 1 < size { "," } else { "" });
+        }
+        self.add_indented(depth, &format!("{close}{comma}"));
+    }
+
+    fn add_indented(&mut self, depth: usize, text: &str) {
+        if self.has_room() {
+            self.push(None, "  ".repeat(depth) + text, Vec::new());
         }
     }
 
-    fn finish(self) -> Reading {
+    pub(super) fn finish(self) -> Reading {
         let read = self.lines.len();
         let mut reading = to_reading(self.lines);
         if self.has_more {
@@ -307,7 +338,7 @@ impl Lines {
 
 /// A column of numbers is a value, unless its name says that it identifies a row. A name that a
 /// record repeats, as after a join, gets further columns: `id`, `id (2)`.
-fn build_table<Record: Borrow<Json>>(
+pub(super) fn build_table<Record: Borrow<Json>>(
     records: impl ExactSizeIterator<Item = Record>,
     times: LogTimeParser,
 ) -> Reading {

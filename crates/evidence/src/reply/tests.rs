@@ -176,6 +176,8 @@ fn other_text_keeps_its_lines() {
     for text in [
         "2026-09-10T13:00:00Z ERROR failed: {\"items\":[{\"a\":1}]}\n\n\tat Main.run",
         "Sorry, that failed\nPlease, try again",
+        "Error: no module\n    at load (/app/main.js:3:9)",
+        "web:\n  ports: [{\"port\": 80}]\n  ready: false",
         "[1] started\n[2] stopped",
         "a,b\n1,2\n1,2,3\nc,d\n4,5",
         "NAME   READY\nweb    1/1",
@@ -188,9 +190,60 @@ fn other_text_keeps_its_lines() {
 }
 
 #[test]
-fn other_json_has_a_line_for_each_value() {
-    let reading = read_text("Health:\n{\"status\":\"ok\",\"load\":{\"cpu\":0.50},\"tags\":[]}");
-    assert_eq!(list_messages(&reading), ["Health:", "status: ok", "load.cpu: 0.50", "tags: []"]);
+fn an_object_is_an_indented_document() {
+    let reading = read_text("Health:\n{\"load\":{\"cpu\":0.50},\"tags\":[]}");
+    let expected = "Health:\n{\n  \"load\": {\n    \"cpu\": 0.50\n  },\n  \"tags\": []\n}";
+    assert_eq!(list_messages(&reading).join("\n"), expected);
+
+    let pods: Value = serde_json::from_str(RECORDS).unwrap();
+    for value in [
+        json!({ "spec": { "pods": pods }, "status": { "unavailable": 3 } }),
+        json!({ "pods": pods, "unavailable": 3 }),
+        json!({ "checks": pods, "status": "degraded" }),
+        json!({ "id": 7, "items": pods }),
+        json!({ "ready": pods, "waiting": pods }),
+        json!({ "alerts": [], "healthy": false }),
+        json!({ "author": "bot", "text": "Deployed" }),
+        json!({ "body": "It fails.\nOften.", "state": "open" }),
+        json!({ "error": "disk full", "name": "backup", "status": "failed" }),
+        json!({ "errors": 317 }),
+        json!({ "errors": [{ "count": 12, "message": "timeout" }] }),
+        json!([{ "cpu": 3 }, { "owner": "shop" }]),
+    ] {
+        let reading = read_text(&value.to_string());
+        assert_eq!(list_messages(&reading).join("\n"), format!("{value:#}"));
+    }
+}
+
+#[test]
+fn series_are_found_under_any_name() {
+    let rows = json!([{ "metric": { "job": "api" }, "values": [[START, "3"]] }]);
+    let value = json!({ "name": "cpu", "answer": { "resultType": "matrix", "result": rows } });
+    assert!(matches!(read_text(&value.to_string()).data, Data::Series { .. }));
+}
+
+#[test]
+fn rows_beside_a_failure_are_partial() {
+    for member in [r#""status":"Timeout""#, r#""status":"Running""#, r#""errors":["node 2"]"#] {
+        let reading = read_text(&format!(r#"{{{member},"results":{RECORDS}}}"#));
+        assert_eq!((format_table(&reading).len(), reading.missing.len()), (3, 1), "{member}");
+    }
+}
+
+#[test]
+fn a_reply_that_states_a_cut_is_truncated() {
+    for (text, is_cut) in [
+        (format!(r#"{{"pods":{RECORDS},"total_count":240}}"#), true),
+        (format!(r#"{{"pods":{RECORDS},"total_count":2}}"#), false),
+        (format!(r#"{{"pods":{RECORDS},"total":17}}"#), false),
+        (format!("Showing 2 of 1,240 pods:\n{RECORDS}"), true),
+        (format!("Showing 2 of 2 pods:\n{RECORDS}"), false),
+        ("started\n... [output truncated]".to_owned(), true),
+        ("started\nThe table was truncated".to_owned(), false),
+        (r#"[{"pod":"a"},{"po"#.to_owned(), true),
+    ] {
+        assert_eq!(read_text(&text).truncated.is_some(), is_cut, "{text}");
+    }
 }
 
 #[test]
@@ -258,6 +311,14 @@ fn failures_have_the_text_of_the_server() {
         read_text(r#"Failed: {"error":{"reason":"bad input"},"status":400}"#),
         read_text(r#"{"error":"bad input","results":[],"count":0}"#),
         read_text(r#"{"success":false,"message":"bad input","data":null}"#),
+        read_text(r#"{"ok":false,"error":"bad input","needed":"read"}"#),
+        read_text(r#"{"error":"bad input","retry_after":30}"#),
+        read_text(r#"{"errors":["bad input"]}"#),
+        read_text(r#"{"data":{"repository":null},"errors":[{"message":"bad input"}]}"#),
+        read_text(r#"{"statusCode":403,"message":"bad input"}"#),
+        read_text(r#"{"status":"FAILED","message":"bad input","results":[]}"#),
+        read_text(r#"{"status":"Running","message":"bad input","results":[]}"#),
+        read_text("ERROR: bad input\nLINE 1: selec 1\n        ^"),
         read(&build_call(), 200, rpc_error),
         read(&build_call(), 500, rpc_error),
         read(&build_call(), 200, b"<html>bad input</html>"),
@@ -270,7 +331,7 @@ fn failures_have_the_text_of_the_server() {
 
 #[test]
 fn plain_text_may_be_an_error() {
-    assert_eq!(join_notes(&read_text("Error: connection refused")), MAY_BE_AN_ERROR);
+    assert_eq!(join_notes(&read_text("Connection refused")), MAY_BE_AN_ERROR);
 }
 
 #[test]
