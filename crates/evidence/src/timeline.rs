@@ -2,6 +2,7 @@
 
 mod code;
 mod layout;
+mod status_page;
 mod zones;
 
 use crate::skipped::Skipped;
@@ -64,7 +65,8 @@ pub struct BadLine {
 /// A line starts with `HH:MM`, `HH:MM:SS` or a range (`13:18-15:49`), optionally preceded by
 /// `about` and a date (`2026-09-10 13:18`, `10 Sep 13:18`). Times are in `zone` unless the line
 /// specifies another (`13:18 UTC`, `15:18 +02:00`). If `zone` is UTC and the first line names a
-/// zone, later lines inherit it. Markdown and messages copied from a chat are accepted too.
+/// zone, later lines inherit it. Markdown, a time above its text, and text copied from a chat or a
+/// status page are accepted too.
 ///
 /// A time more than three hours before the previous line belongs to the next day. A smaller step
 /// back is treated as out of order and does not change the date. A line with only a date sets the
@@ -119,7 +121,7 @@ pub fn parse_paste(
     let mut entries = Vec::new();
     let mut errors = Vec::new();
     let mut skipped = Skipped::default();
-    let blocks = layout::split_blocks(text, |line| parser.starts_entry(line));
+    let blocks = layout::split_blocks(text, &parser);
     let last_entry = blocks.iter().rposition(|block| block.kind == Kind::Entry);
     for (index, Block { line, text, author, kind }) in blocks.into_iter().enumerate() {
         if entries.len() >= MAX_LINES && kind == Kind::Entry {
@@ -190,16 +192,39 @@ impl LineParser<'_> {
             || day.is_some() && time.trim_start_matches(SEPARATORS).is_empty()
     }
 
-    fn mentions_day_or_zone(&self, remark: &str) -> bool {
-        list_tails(remark).any(|tail| {
-            let is_weekday =
-                tail.starts_with(char::is_uppercase) && written::name::<Weekday>(tail).is_some();
-            is_weekday
-                || strip_word(tail, "next day").is_some()
-                || written::day(tail, self.latest_day(), self.order).is_some()
-                || written::zone(tail).is_some()
-                || written::ambiguous_zone(tail).is_some()
+    /// Returns what follows the date, time and zone at the start of a line.
+    fn strip_time<'a>(&self, line: &'a str) -> Option<&'a str> {
+        let (_, rest) = strip_approximation(line);
+        let day = written::day(rest, self.latest_day(), self.order);
+        let is_iso = day.is_some_and(|(_, gap)| gap.starts_with(['T', 't']));
+        let time = day.and_then(|(_, rest)| written::after_day(rest)).unwrap_or(rest);
+        match TimePrefix::parse(strip_approximation(time).1, is_iso, self.zone) {
+            Ok(time) => time.map(|time| time.text),
+            // Parsing the entry will report what is wrong with its time.
+            Err(_) => Some(""),
+        }
+    }
+
+    fn is_lone_time(&self, line: &str) -> bool {
+        self.strip_time(line).is_some_and(|rest| {
+            strip_bracketed_approximation(rest.trim_start_matches(SEPARATORS)).1.is_empty()
         })
+    }
+
+    fn has_date(&self, text: &str) -> bool {
+        list_tails(text).any(|tail| written::day(tail, self.latest_day(), self.order).is_some())
+    }
+
+    fn mentions_day_or_zone(&self, remark: &str) -> bool {
+        self.has_date(remark)
+            || list_tails(remark).any(|tail| {
+                let is_weekday = tail.starts_with(char::is_uppercase)
+                    && written::name::<Weekday>(tail).is_some();
+                is_weekday
+                    || strip_word(tail, "next day").is_some()
+                    || written::zone(tail).is_some()
+                    || written::ambiguous_zone(tail).is_some()
+            })
     }
 
     /// Applies the date and zone that a heading mentions.

@@ -1,10 +1,13 @@
 //! Reduces Markdown and text copied from a chat to lines that start with a time.
 
 use super::code::{Line, split_lines};
+use super::{LineParser, status_page};
 use crate::time::written;
 
 /// Longer text before a time is a sentence, not a name.
 const MAX_NAME_WORDS: usize = 4;
+/// A line of more words is a sentence, and not a mistyped time or the name of a day.
+const MAX_TIME_WORDS: usize = 3;
 /// The indentation that makes a code block in Markdown.
 const CODE_INDENT: usize = 4;
 
@@ -34,7 +37,7 @@ pub(super) enum Kind {
 }
 
 impl Block {
-    fn new(line: usize, text: String, kind: Kind) -> Self {
+    pub(super) fn new(line: usize, text: String, kind: Kind) -> Self {
         Self { line, text, author: String::new(), kind }
     }
 
@@ -44,11 +47,10 @@ impl Block {
     }
 }
 
-/// `starts_entry` tells whether a line begins with a date or time.
-pub(super) fn split_blocks(text: &str, starts_entry: impl Fn(&str) -> bool) -> Vec<Block> {
+pub(super) fn split_blocks(text: &str, parser: &LineParser<'_>) -> Vec<Block> {
     let is_timed = |line: &str| {
-        let text = strip_markup(line, &starts_entry);
-        starts_entry(&text) && has_clock(&text)
+        let text = strip_markup(line, parser);
+        parser.starts_entry(&text) && has_clock(&text)
     };
     let mut lines = split_lines(text);
     let prose = || lines.iter().filter(|line| !line.is_code).map(|line| line.text);
@@ -58,8 +60,12 @@ pub(super) fn split_blocks(text: &str, starts_entry: impl Fn(&str) -> bool) -> V
     if !is_chat && !prose().any(is_timed) {
         lines.iter_mut().for_each(|line| line.is_code = false);
     }
-    let may_be_chat =
-        lines.first().is_some_and(|line| !starts_entry(line.text) && !line.text.starts_with('#'));
+    if let Some(updates) = status_page::split_updates(&lines, parser) {
+        return updates;
+    }
+    let may_be_chat = lines.first().is_some_and(|line| {
+        !parser.starts_entry(line.text) && !is_heading(line.text.trim_matches('*'))
+    });
     if let Some(messages) = may_be_chat.then(|| split_chat(&lines)).flatten() {
         return messages;
     }
@@ -68,7 +74,7 @@ pub(super) fn split_blocks(text: &str, starts_entry: impl Fn(&str) -> bool) -> V
     let last_section = last_section.map(|line| (line.number, count_heading_marks(line.text)));
     let mut markdown = Markdown { last_section, ..Markdown::default() };
     for (index, line) in lines.iter().enumerate() {
-        markdown.read_line(line, lines.get(index + 1), &starts_entry);
+        markdown.read_line(line, lines.get(index + 1), parser);
     }
     markdown.finish()
 }
@@ -93,17 +99,14 @@ struct OpenBlock {
     /// The number of `#` marks, if it is a heading.
     section_depth: Option<usize>,
     has_time: bool,
+    /// Whether the block starts with a plain line that holds only a time.
+    is_lone_time: bool,
     has_body: bool,
     is_in_indented_code: bool,
 }
 
 impl Markdown {
-    fn read_line(
-        &mut self,
-        line: &Line<'_>,
-        next: Option<&Line<'_>>,
-        starts_entry: impl Fn(&str) -> bool,
-    ) {
+    fn read_line(&mut self, line: &Line<'_>, next: Option<&Line<'_>>, parser: &LineParser<'_>) {
         let raw = line.text.trim();
         if line.is_code {
             if !self.append(line, raw, false) {
@@ -114,15 +117,29 @@ impl Markdown {
         } else if is_image_or_html(raw) {
             self.push(line, raw.to_owned(), Kind::Markup);
         } else {
-            let text = strip_markup(line.text, &starts_entry);
-            let is_entry = starts_entry(&text);
+            let text = strip_markup(line.text, parser);
+            let is_entry = parser.starts_entry(&text);
             let is_underlined = next.is_some_and(|next| {
                 !next.is_code
                     && is_rule(next.text)
                     && (!next.follows_gap || next.text.contains('|'))
             });
-            if !self.append(line, &text, is_entry) {
-                self.start_block(line, text, is_entry, is_underlined || is_heading(raw));
+            // A mistyped time or a new day must not vanish into the entry above it.
+            self.open.take_if(|open| {
+                open.is_lone_time
+                    && open.has_body
+                    && count_indent(line.text) <= open.indent
+                    && (line.follows_gap || text.split(' ').count() <= MAX_TIME_WORDS)
+                    && (starts_like_time(&text) || parser.mentions_day_or_zone(&text))
+            });
+            if self.append(line, &text, is_entry) {
+                return;
+            }
+            let is_marked = is_underlined || is_heading(raw);
+            let is_lone_time = !is_marked && !is_list_item(raw) && parser.is_lone_time(&text);
+            self.start_block(line, text, is_entry, is_marked);
+            if let Some(open) = self.open.as_mut().filter(|_| is_lone_time) {
+                (open.is_lone_time, open.section_depth) = (true, Some(0));
             }
         }
     }
@@ -177,6 +194,7 @@ impl Markdown {
             indent: count_indent(line.text),
             section_depth: (has_time && is_marked).then_some(depth),
             has_time,
+            is_lone_time: false,
             has_body: false,
             is_in_indented_code: false,
         };
@@ -220,7 +238,7 @@ fn count_heading_marks(line: &str) -> usize {
     line.trim_start().bytes().take_while(|byte| *byte == b'#').count()
 }
 
-fn has_clock(text: &str) -> bool {
+pub(super) fn has_clock(text: &str) -> bool {
     text.split([' ', '(', '[', '~', 'T', '.']).any(|word| {
         written::number::<u8>(word, 1..=2).is_some_and(|(_, rest)| {
             let mins =
@@ -239,7 +257,7 @@ fn starts_like_time(text: &str) -> bool {
         || text.split(' ').take(2).any(has_clock)
 }
 
-fn is_rule(line: &str) -> bool {
+pub(super) fn is_rule(line: &str) -> bool {
     line.contains(['-', '=']) && line.chars().all(|ch| "-=|:+ \t".contains(ch))
         || matches!(line.trim(), "***" | "* * *" | "___")
 }
@@ -262,7 +280,7 @@ fn is_list_item(line: &str) -> bool {
     line.split_whitespace().next().is_some_and(|word| is_list_marker(word) || word.starts_with('|'))
 }
 
-fn is_zone_note(text: &str) -> bool {
+pub(super) fn is_zone_note(text: &str) -> bool {
     let lowercase = text.trim_start_matches(['*', '_', '(']).to_ascii_lowercase();
     let lowercase = lowercase.trim_start_matches("note: ");
     ["all times", "times are", "times in", "time zone", "timezone"]
@@ -270,7 +288,7 @@ fn is_zone_note(text: &str) -> bool {
         .any(|start| lowercase.starts_with(start))
 }
 
-fn is_heading(line: &str) -> bool {
+pub(super) fn is_heading(line: &str) -> bool {
     let lowercase = line.trim_start_matches(['*', '_', '(']).to_ascii_lowercase();
     line.starts_with('#')
         || line.starts_with("**") && line.ends_with("**")
@@ -278,14 +296,14 @@ fn is_heading(line: &str) -> bool {
         || ["timeline", "time\t", "time ("].iter().any(|start| lowercase.starts_with(start))
 }
 
-fn strip_markup(line: &str, starts_entry: impl Fn(&str) -> bool) -> String {
+pub(super) fn strip_markup(line: &str, parser: &LineParser<'_>) -> String {
     let line = collapse_spaces(&line.replace("**", ""));
     let line = if line.starts_with('#') { line.trim_end_matches(['#', ' ']) } else { &line };
     let line = line.trim_start_matches(['#', '>', ' ']);
     let Some(row) = line.strip_prefix('|') else { return strip_leading_marks(line) };
     let cells = row.split('|').map(|cell| strip_leading_marks(cell.trim()));
     let mut cells: Vec<String> = cells.filter(|cell| !cell.is_empty()).collect();
-    let position = cells.iter().position(|cell| starts_entry(cell));
+    let position = cells.iter().position(|cell| parser.starts_entry(cell));
     let mut time = position.map(|position| cells.remove(position)).unwrap_or_default();
     // The date and the time may be in separate columns.
     if let Some(position) = position.filter(|at| !time.contains(':') && *at < cells.len()) {
@@ -313,13 +331,14 @@ fn split_chat(mut lines: &[Line<'_>]) -> Option<Vec<Block>> {
         lines = rest;
         let mut header = split_chat_header(text).filter(|_| !is_code);
         // The name may be on a line of its own, above an indented time.
-        if let Some((&Line { text: next, is_code: false, .. }, rest)) = lines.split_first()
+        if let Some((&Line { text: next, is_code: false, follows_gap, .. }, rest)) =
+            lines.split_first()
             && header.is_none()
             && !is_code
             && let Some(("", time)) = split_chat_header(next)
             && (next.starts_with(char::is_whitespace)
                 || next.trim_end().ends_with('M') && is_capitalized_name(text)
-                || blocks.is_empty())
+                || blocks.is_empty() && (!follows_gap || is_capitalized_name(text)))
         {
             (header, lines) = (Some((text.trim(), time)), rest);
         }

@@ -419,3 +419,75 @@ fn an_unreadable_heading_is_named_instead_of_its_text() {
         assert_eq!(list_bad_lines(&APPROXIMATE.replace(from, to)), [line], "{to}");
     }
 }
+
+const TIME_ABOVE: &str =
+    include_str!("../../../../tests/samples/inputs/timeline-time-above-text.txt");
+const STATUS_PAGE: &str = include_str!("../../../../tests/samples/inputs/timeline-status-page.txt");
+
+fn format_entries(text: &str, day: &str) -> Vec<String> {
+    parse_utc(text, day).into_iter().map(|(time, text)| format!("{time} {text}")).collect()
+}
+
+#[test]
+fn a_time_may_stand_above_its_text() {
+    let expected = [
+        "7 Apr 2026 08:12:00 The desk stops selling",
+        "7 Apr 2026 08:20:00 The lane store is restarted",
+    ];
+    for text in [
+        TIME_ABOVE.to_owned(),
+        TIME_ABOVE.replace("\n\n", "\n"),
+        TIME_ABOVE.replace('\n', "\r\n\r\n"),
+        TIME_ABOVE.replace("desk ", "desk\n"),
+        TIME_ABOVE.replace("08:12", "Apr 7, 2026 at 8:12 AM UTC").replace("08:20", "[08:20]"),
+        format!("All times are CEST\n{}", TIME_ABOVE.replace("08:", "10:")),
+    ] {
+        assert_eq!(format_entries(&text, "2026-04-07"), expected, "{text}");
+    }
+}
+
+#[test]
+fn the_text_below_a_time_hides_no_mistyped_time_or_new_day() {
+    for line in ["8.20", "Tue 08:20", "The next day:"] {
+        assert_eq!(list_bad_lines(&format!("08:12\nFails\n{line}\n08:31\nWorks")), [3], "{line}");
+    }
+}
+
+#[test]
+fn each_update_of_a_status_page_gets_its_own_time() {
+    let expected = [
+        "7 Apr 2026 08:15:00 Investigating: Some tickets cannot be bought.",
+        "7 Apr 2026 08:40:00 Resolved: Tickets are on sale again.",
+    ];
+    assert_eq!(format_entries(STATUS_PAGE, ""), expected);
+    for layout in [
+        "STATE\nTEXT\nPosted 2 hours ago. Apr 07, 2026 - TIME UTC\n",
+        "**STATE** - TEXT\nApr 7, TIME UTC\n\n",
+        "STATE - Apr 07, 2026 - TIME UTC\nTEXT\n",
+        "### STATE\nTue, Apr 7, 2026 at TIME AM\nTEXT\n",
+        "STATE (TIME UTC): TEXT\n",
+        "STATE TIME\nTEXT\n",
+    ] {
+        let write = |state: &str, time: &str, text: &str| {
+            layout.replace("STATE", state).replace("TIME", time).replace("TEXT", text)
+        };
+        let first = write("Investigating", "08:15", "Some tickets cannot be bought.");
+        let last = write("Resolved", "08:40", "Tickets are on sale again.");
+        for text in [format!("{first}{last}"), format!("{last}{first}")] {
+            assert_eq!(format_entries(&text, "2026-04-07"), expected, "{text}");
+        }
+    }
+}
+
+#[test]
+fn the_title_and_footer_of_a_status_page_are_listed_as_skipped() {
+    let text = format!("Ticket sales fail\n{STATUS_PAGE}This incident affected: Desk.");
+    let paste = parse_paste(&text, None, &Zone::utc(), at("2026-12-17")).expect("two updates");
+    assert_eq!((paste.entries.len(), paste.skipped.count()), (2, 2));
+}
+
+#[test]
+fn an_update_without_its_own_time_is_refused() {
+    let text = STATUS_PAGE.replace("Posted Apr 07, 2026 - 08:40 UTC\n", "");
+    assert!(list_bad_lines(&text).contains(&1));
+}

@@ -1,0 +1,125 @@
+//! Reads the updates that were copied from a status page.
+//!
+//! Each update starts with its state and has one time, behind the state or on a line of its own. For
+//! example, `Resolved`, `Sales are back.` and `Posted Apr 07, 2026 - 08:40 UTC` become the line
+//! `Apr 07, 2026 - 08:40 UTC: Resolved: Sales are back.`
+
+use super::code::Line;
+use super::layout::{Block, Kind, has_clock, is_heading, is_rule, is_zone_note, strip_markup};
+use super::{LineParser, SEPARATORS, strip_word};
+use crate::time::written;
+use chrono::Weekday;
+
+/// The states are in the order in which an incident or a maintenance passes through them.
+const STATES: [&str; 11] = [
+    "scheduled",
+    "investigating",
+    "in progress",
+    "identified",
+    "update",
+    "updated",
+    "mitigated",
+    "monitoring",
+    "verifying",
+    "resolved",
+    "completed",
+];
+
+struct Update {
+    /// The position of the state in [`STATES`].
+    stage: usize,
+    state: String,
+    time: Option<String>,
+    /// The line of the time, which is the one that an error names.
+    line: usize,
+    text: String,
+    /// Whether the time stood below the text, which ends the update.
+    is_closed: bool,
+}
+
+/// Returns the oldest update first. `None` for other layouts, or if a time could be misplaced.
+pub(super) fn split_updates(lines: &[Line<'_>], parser: &LineParser<'_>) -> Option<Vec<Block>> {
+    let mut updates: Vec<Update> = Vec::new();
+    let (mut blocks, mut remarks) = (Vec::new(), Vec::new());
+    for line in lines.iter().filter(|line| !is_rule(line.text)) {
+        let text = strip_markup(line.text, parser);
+        let time = strip_time_label(&text);
+        if let Some(update) = Update::start(&text, line.number, parser) {
+            updates.push(update);
+        } else if parser.strip_time(time).is_some() {
+            let update = updates.last_mut()?;
+            if !parser.is_lone_time(time) || update.time.replace(time.to_owned()).is_some() {
+                return None;
+            }
+            (update.line, update.is_closed) = (line.number, !update.text.is_empty());
+        } else if is_zone_note(&text) || updates.is_empty() && is_heading(line.text) {
+            blocks.push(Block::new(line.number, text, Kind::Heading));
+        } else if let Some(update) = updates.last_mut().filter(|update| !update.is_closed)
+            && !parser.starts_entry(time)
+        {
+            // An unknown state with its time must not vanish into the update above it.
+            if text.split_once(' ').is_some_and(|(_, rest)| parser.is_lone_time(rest)) {
+                return None;
+            }
+            update.text.extend([" ", text.as_str()]);
+        } else if has_clock(&text) {
+            return None;
+        } else {
+            let list = if updates.is_empty() { &mut blocks } else { &mut remarks };
+            list.push(Block::new(line.number, text, Kind::Remark));
+        }
+    }
+    if updates.first()?.stage >= updates.last()?.stage {
+        updates.reverse();
+    }
+    // A time without a date follows the update before it, so no other line may have set its date.
+    let is_dated = |update: &Update| update.time.as_ref().is_some_and(|time| parser.has_date(time));
+    let has_stray_date = remarks.iter().any(|remark| parser.mentions_day_or_zone(&remark.text))
+        || !is_dated(updates.first()?) && updates.iter().any(is_dated);
+    if has_stray_date && !updates.iter().all(is_dated) {
+        return None;
+    }
+    for Update { state, time, line, text, .. } in updates {
+        let colon = if text.is_empty() { "" } else { ": " };
+        let text = format!("{}: {state}{colon}{}", time?, text.trim_start());
+        blocks.push(Block::new(line, text, Kind::Entry));
+    }
+    blocks.extend(remarks);
+    Some(blocks)
+}
+
+impl Update {
+    /// `None` unless the text starts with a state. `Monitoring shows errors` is a sentence.
+    fn start(text: &str, line: usize, parser: &LineParser<'_>) -> Option<Self> {
+        let text = text.trim_start_matches('[');
+        let stage = STATES.iter().position(|state| strip_word(text, state).is_some())?;
+        let (state, rest) = text.split_at_checked(STATES.get(stage)?.len())?;
+        let is_mark = |letter: char| SEPARATORS.contains(&letter) || "()\u{b7}".contains(letter);
+        let timed = strip_time_label(rest.trim_start_matches(is_mark));
+        let (time, text) = match parser.strip_time(timed) {
+            Some(text) => (timed.strip_suffix(text), text.trim_start_matches(')')),
+            None if rest.is_empty() || rest.trim_start().starts_with(SEPARATORS) => (None, rest),
+            None => return None,
+        };
+        Some(Self {
+            stage,
+            state: state.to_owned(),
+            time: time.map(str::to_owned),
+            line,
+            text: text.trim_start_matches(SEPARATORS).to_owned(),
+            is_closed: false,
+        })
+    }
+}
+
+/// Removes words such as `Posted 2 hours ago.` or `Posted on Tuesday,` before a time.
+fn strip_time_label(text: &str) -> &str {
+    let text = text.trim_matches(['_', '*']);
+    let text = strip_word(text, "posted").map_or(text, |rest| {
+        rest.split_once(" ago").map_or(rest, |(_, time)| time).trim_start_matches(['.', ':', ' '])
+    });
+    let text = strip_word(text, "on").unwrap_or(text);
+    let date = written::name::<Weekday>(text).map(|(_, rest)| rest.trim_start_matches([',', ' ']));
+    // Without a date, the weekday is all that names the day.
+    date.filter(|date| written::clock(date.trim_start_matches("at ")).is_none()).unwrap_or(text)
+}
