@@ -57,6 +57,8 @@ pub mod skipped;
 pub mod stack_trace;
 pub mod statistics;
 pub mod telemetry;
+#[cfg(feature = "readers")]
+pub mod text_table;
 pub mod time;
 pub mod timeline;
 #[cfg(feature = "readers")]

@@ -15,7 +15,6 @@
 //! A tool can leave out data without saying so, and can report an error as ordinary text. So every
 //! reading says that it may be incomplete, and an empty reply is no data, never a zero.
 
-mod aligned;
 mod delimited;
 mod document;
 mod envelope;

@@ -1,4 +1,4 @@
-//! Reads CSV and similar text with a header row, as dashboards and spreadsheets export it.
+//! Reads a delimited or aligned table, as dashboards, spreadsheets and command-line programs write it.
 
 mod dates;
 mod figures;
@@ -7,13 +7,14 @@ mod layout;
 pub(super) use layout::Layout;
 
 use super::quantity::{Unit, looks_like_quantity};
-use super::table::InputTable;
+use super::table::{InputTable, LINE};
 use crate::input::Input;
 use crate::text::starts_with_any;
 use csv::StringRecord;
 use evidence::display::format_count;
 use evidence::reading::Cell;
-use layout::{Row, list_rows};
+use evidence::text_table::{FirstRow, Row, is_row_count};
+use layout::find_line;
 use ledger::id::EvidenceId;
 use std::io;
 
@@ -35,27 +36,42 @@ const TOTAL_TOLERANCE: f64 = 0.005;
 
 pub(super) fn read(
     id: EvidenceId,
-    layout: Layout,
+    layout: &Layout,
     input: &mut Input<'_>,
 ) -> io::Result<InputTable> {
     let text = input.read_document()?;
-    let mut rows = list_rows(text.get(layout.start..).unwrap_or_default(), layout.separator);
-    let header = rows.next().map(|row| row.cells).unwrap_or_default();
-    let mut rows = rows.peekable();
-    let units = rows.next_if(|row| is_units(&row.cells)).map(|row| row.cells).unwrap_or_default();
+    let body = text.get(layout.start..).unwrap_or_default();
+    let first_row = FirstRow::judge(body, &layout.format);
+    let mut rows = layout.list_rows(body).peekable();
+    let header: StringRecord = if first_row == FirstRow::Data {
+        let width = rows.peek().map_or(0, |row| row.cells.len());
+        (1..=width).map(|number| format!("column_{number}")).collect()
+    } else {
+        rows.next().map(|row| row.cells).unwrap_or_default()
+    };
+    let units = rows.next_if(|row| first_row != FirstRow::Data && is_units(&row.cells));
+    let units = units.map(|row| row.cells).unwrap_or_default();
     let mut table = InputTable::new(id, &header);
+    if first_row == FirstRow::Data {
+        table.marks.notes.push("found no header, so the columns are numbered".to_owned());
+    } else if first_row == FirstRow::Unclear && units.is_empty() {
+        let doubt =
+            "the first row is read as the names of the columns; if it is data, add a header";
+        table.marks.warnings.push(doubt.to_owned());
+    }
     if layout.title_lines > 0 {
         let lines = format_count(layout.title_lines, "line");
         table.marks.notes.push(format!("skipped {lines} above the header"));
     }
     let first_line = text.get(..layout.start).unwrap_or_default().matches('\n').count() as u64 + 1;
-    let totals = add_rows(&mut table, &header, rows, first_line);
+    let totals =
+        add_rows(&mut table, &header, rows, first_line, layout.is_aligned().then_some(body));
     drop(text);
     if table.is_too_large() {
         return Ok(table);
     }
     let units: Vec<_> = units.iter().map(parse_unit).collect();
-    figures::convert(&mut table, &units, layout.separator);
+    figures::convert(&mut table, &units, &layout.format);
     settle_totals(&mut table, &totals);
     table.columns.iter_mut().for_each(|column| dates::convert(column, input));
     // Such as those outside the bars of a Markdown table.
@@ -65,12 +81,14 @@ pub(super) fn read(
     Ok(table)
 }
 
-/// Returns the rows that are labelled as totals.
+/// Returns the rows that are labelled as totals. The rows of `aligned_body` also get the `line` and
+/// `message` that any line of text has.
 fn add_rows(
     table: &mut InputTable,
     header: &StringRecord,
     rows: impl Iterator<Item = Row>,
     first_line: u64,
+    aligned_body: Option<&str>,
 ) -> Vec<usize> {
     let (mut totals, mut uneven, mut notes, mut follows_note) =
         (Vec::new(), 0_usize, 0_usize, false);
@@ -87,9 +105,22 @@ fn add_rows(
         let is_cut = header.iter().skip(row.cells.len()).any(|name| !name.is_empty());
         uneven += usize::from(is_cut || row.extent() > header.len());
         table.lines.push(u32::try_from(first_line + row.lines_above).unwrap_or_default());
-        let to_cell =
-            |text: &str| if text.is_empty() { Cell::None } else { Cell::Text(text.into()) };
+        let to_cell = |text: &str| match text {
+            "" => Cell::None,
+            _ if aligned_body.is_some() => Cell::Text(strip_age(text).into()),
+            _ => Cell::Text(text.into()),
+        };
         table.add_row(&row.cells.iter().take(header.len()).map(to_cell).collect::<Vec<_>>());
+        if let Some(body) = aligned_body {
+            let number = (first_line + row.lines_above).to_string();
+            for (name, value) in
+                [(LINE, number.as_str()), ("message", find_line(body, &row).trim())]
+            {
+                if !header.iter().any(|own| own.eq_ignore_ascii_case(name)) {
+                    table.add_field(name, value);
+                }
+            }
+        }
         if table.is_too_large() {
             break;
         }
@@ -105,15 +136,20 @@ fn add_rows(
     totals
 }
 
+/// Reduces restarts such as `7 (5m ago)` to their count, so that the column is numeric.
+fn strip_age(cell: &str) -> &str {
+    match cell.split_once(" (") {
+        Some((count, age)) if age.ends_with(" ago)") && count.parse::<u64>().is_ok() => count,
+        _ => cell,
+    }
+}
+
 /// A comment, a footnote, or the row count that a database client prints.
 fn is_note(row: &Row, follows_note: bool) -> bool {
     let text = row.first();
-    let is_count = text.starts_with('(') && (text.ends_with(" rows)") || text.ends_with(" row)"))
-        || text.contains(" rows in set")
-        || text.starts_with("1 row in set");
     let is_footnote = (row.follows_gap || follows_note) && !looks_like_quantity(text);
     starts_with_any(text, &["# ", "// "]) && row.cells.len() == 1
-        || row.count_filled() == 1 && (is_count || is_footnote || text.starts_with("# "))
+        || row.count_filled() == 1 && (is_row_count(text) || is_footnote || text.starts_with("# "))
 }
 
 fn is_units(cells: &StringRecord) -> bool {

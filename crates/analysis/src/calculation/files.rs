@@ -37,8 +37,9 @@ pub fn read_file(
         return Ok(Err(CalculationError::InputSize { id }));
     }
     let mut input = Input::open(source, options)?;
-    let layout = delimited::Layout::find(&input, analysis);
-    let mut table = match (&analysis.report, layout) {
+    let layout = delimited::Layout::find_aligned(&input, analysis)
+        .or_else(|| delimited::Layout::find(&input, analysis));
+    let mut table = match (&analysis.report, &layout) {
         (Report::GcLog(_), _) => list_pauses(id, &mut input)?,
         (Report::RequestLog(_), _) => list_requests(id, &mut input)?,
         (Report::Topics(_), _) => list_partitions(id, &mut input)?,

@@ -27,7 +27,7 @@ impl Sheet {
         let Some(layout) = Layout::find(input, analysis).filter(|_| may_be_table) else {
             return Ok(None);
         };
-        let table = delimited::read(id, layout, input)?.finish();
+        let table = delimited::read(id, &layout, input)?.finish();
         table.map(|table| Some(Self(table))).map_err(io::Error::other)
     }
 

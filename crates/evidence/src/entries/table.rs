@@ -1,10 +1,11 @@
-//! Parses CSV and similar delimited text with a header row.
+//! Reads entries from a delimited table whose header names a column of times.
 
 use super::overview::Collector;
 use super::timestamp::{Timestamp, TimestampParser};
 use super::{Entry, sanitize_url, shorten};
+use crate::text_table::{Format, list_rows};
 use crate::time::{Zone, read_offset, written};
-use csv::{Reader, ReaderBuilder, StringRecord};
+use csv::StringRecord;
 
 /// A longer line, such as compact JSON, would become millions of column names.
 const MAX_HEADER_BYTES: usize = 64 * 1024;
@@ -73,16 +74,10 @@ const LINKS: &[&str] = &["link", "url", "permalink", "address"];
 
 pub(super) fn read(text: &str, parser: TimestampParser, out: &mut Collector<'_>) -> Option<()> {
     let (columns, body) = find_header(text, parser)?;
-    for (index, row) in (1..).zip(open(body, columns.separator).records()) {
-        let Ok(row) = row else {
-            out.skip(index, "with invalid CSV");
-            continue;
-        };
-        // Empty rows, and the rules and fences of Markdown.
-        if row.as_slice().chars().all(|ch| "-:` \t".contains(ch)) {
-            continue;
-        }
-        match columns.parse_row(&row, parser) {
+    // Citations count the rows without content too.
+    let rows = (0..).zip(list_rows(body, &columns.format)).skip(1);
+    for (index, row) in rows.filter(|(_, row)| row.has_content()) {
+        match columns.parse_row(&row.cells, parser) {
             Ok((timestamp, entry)) => out.add(timestamp, Entry { index, ..entry }),
             Err(reason) => out.skip(index, reason),
         }
@@ -94,29 +89,22 @@ pub(super) fn read(text: &str, parser: TimestampParser, out: &mut Collector<'_>)
     (is_empty || out.overview.count > 0).then_some(())
 }
 
-fn open(text: &str, separator: u8) -> Reader<&[u8]> {
-    ReaderBuilder::new()
-        .delimiter(separator)
-        .has_headers(false)
-        .flexible(true)
-        .from_reader(text.as_bytes())
-}
-
-/// Returns the columns and the text below the header.
+/// Returns the columns and the text from the header on.
 fn find_header(text: &str, parser: TimestampParser) -> Option<(Columns, &str)> {
     let mut end = 0;
     text.split_inclusive('\n').take(MAX_TITLE_LINES).find_map(|line| {
+        let body = text.get(end..)?;
         end += line.len();
         let line = Some(line).filter(|line| line.len() <= MAX_HEADER_BYTES)?;
         let candidates =
             b"|\t;,".iter().filter_map(|separator| Columns::parse(line, *separator, parser));
-        Some((candidates.max_by_key(|columns| columns.names.len())?, text.get(end..)?))
+        Some((candidates.max_by_key(|columns| columns.names.len())?, body))
     })
 }
 
 /// The positions of the known columns.
 struct Columns {
-    separator: u8,
+    format: Format,
     names: Vec<String>,
     /// The zone in a header such as `time (UTC)`; may be empty.
     zone: String,
@@ -131,9 +119,10 @@ struct Columns {
 
 impl Columns {
     fn parse(line: &str, separator: u8, parser: TimestampParser) -> Option<Self> {
-        let header = open(line, separator).into_records().next()?.ok()?;
+        let format = Format::Delimited(separator);
+        let header = list_rows(line, &format).next()?.cells;
         // `Date,2026-09-10` is a note above the table.
-        if header.len() < 2 || header.iter().any(|cell| parser.starts_like_time(cell.trim())) {
+        if header.len() < 2 || header.iter().any(|cell| parser.starts_like_time(cell)) {
             return None;
         }
         let (keys, zones): (Vec<String>, Vec<String>) = header.iter().map(split_header).unzip();
@@ -144,7 +133,7 @@ impl Columns {
         let name =
             |cell: &str| cell.split('(').next().unwrap_or_default().trim().to_ascii_lowercase();
         Some(Self {
-            separator,
+            format,
             names: header.iter().map(name).collect(),
             zone: zones.get(start)?.clone(),
             zone_column: find(&["timezone", "tz"]),
@@ -164,7 +153,7 @@ impl Columns {
         parser: TimestampParser,
     ) -> Result<(Timestamp, Entry), &'static str> {
         let cell = |position: Option<usize>| {
-            position.and_then(|position| row.get(position)).unwrap_or_default().trim()
+            position.and_then(|position| row.get(position)).unwrap_or_default()
         };
         let parse_time = |value: &str| {
             // The date and time may be in separate columns.
@@ -199,7 +188,6 @@ impl Columns {
 fn split_header(name: &str) -> (String, String) {
     let is_zone =
         |text: &str| written::zone(text).is_some() || written::ambiguous_zone(text).is_some();
-    let name = name.trim();
     let (name, zone) = name
         .split_once(['(', '['])
         .or_else(|| name.rsplit_once([' ', '_']).filter(|(_, last)| is_zone(last)))
@@ -212,8 +200,10 @@ fn split_header(name: &str) -> (String, String) {
 
 /// Formats the unrecognised columns of a row with their names.
 fn format_other_columns(names: &[String], row: &StringRecord, known: &[Option<usize>]) -> String {
-    let cells = names.iter().zip(row).enumerate().filter(|(position, (_, cell))| {
-        !known.contains(&Some(*position)) && !cell.trim().is_empty()
-    });
-    cells.map(|(_, (name, cell))| format!("{name} {}", cell.trim())).collect::<Vec<_>>().join(", ")
+    let cells = names
+        .iter()
+        .zip(row)
+        .enumerate()
+        .filter(|(position, (_, cell))| !known.contains(&Some(*position)) && !cell.is_empty());
+    cells.map(|(_, (name, cell))| format!("{name} {cell}")).collect::<Vec<_>>().join(", ")
 }

@@ -34,6 +34,7 @@ mod stalls;
 mod statements;
 mod support;
 mod tables;
+mod text_tables;
 mod thresholds;
 mod timeline;
 mod times;

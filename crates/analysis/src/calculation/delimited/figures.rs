@@ -11,6 +11,7 @@ use crate::calculation::column::{Column, is_mostly, is_placeholder, looks_numeri
 use crate::calculation::quantity::{Quantity, Unit};
 use crate::calculation::table::InputTable;
 use evidence::reading::Remark;
+use evidence::text_table::Format;
 
 /// How the values of a column are written.
 #[derive(Default)]
@@ -29,7 +30,7 @@ struct Survey {
 }
 
 /// `units` are from the row below the header, if there is one.
-pub(super) fn convert(table: &mut InputTable, units: &[Option<Unit>], separator: u8) {
+pub(super) fn convert(table: &mut InputTable, units: &[Option<Unit>], format: &Format) {
     let surveys: Vec<_> = table.columns.iter().map(Survey::take).collect();
     let needs = |test: fn(&Survey) -> bool| surveys.iter().flatten().any(test);
     let usual = match (needs(|survey| survey.needs_point), needs(|survey| survey.needs_comma)) {
@@ -41,7 +42,7 @@ pub(super) fn convert(table: &mut InputTable, units: &[Option<Unit>], separator:
         let Some(survey) = survey else { continue };
         let named = Unit::of_name(&column.name);
         let stated = units.get(index).copied().flatten().or(named);
-        let Some((decimal, doubt)) = survey.choose_decimal(usual, separator) else { continue };
+        let Some((decimal, doubt)) = survey.choose_decimal(usual, format) else { continue };
         let is_plain = !survey.is_formatted && decimal == '.';
         let Some(unit) = survey.choose_unit(stated) else { continue };
         if !is_plain && !rewrite(column, decimal, unit, stated == Some(unit)) {
@@ -133,7 +134,11 @@ impl Survey {
     }
 
     /// The decimal mark, with a remark if it is a guess. `usual` is that of the other columns.
-    fn choose_decimal(&self, usual: Option<char>, separator: u8) -> Option<(char, Option<Remark>)> {
+    fn choose_decimal(
+        &self,
+        usual: Option<char>,
+        format: &Format,
+    ) -> Option<(char, Option<Remark>)> {
         let mark = match (self.needs_point, self.needs_comma, self.unclear_mark) {
             (true, true, Some(_)) => return None,
             (_, true, _) => return Some((',', None)),
@@ -143,7 +148,7 @@ impl Survey {
         // No format writes both 8.250 and 640, unless the mark separates thousands.
         let is_grouped = self.is_padded && self.has_bare_integer;
         // Spreadsheets separate with semicolons where the decimal mark is a comma.
-        let conventional = if separator == b';' { ',' } else { '.' };
+        let conventional = if matches!(format, Format::Delimited(b';')) { ',' } else { '.' };
         let decimal = match mark {
             '.' if is_grouped => ',',
             _ if is_grouped => '.',

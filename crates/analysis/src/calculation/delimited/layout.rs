@@ -1,4 +1,4 @@
-//! Finds the separator and the header of a table, below any titles and comments.
+//! Finds the format and the header of a table, below any titles and comments.
 
 use crate::calculation::column::{is_placeholder, looks_numeric};
 use crate::calculation::quantity::looks_like_quantity;
@@ -7,7 +7,7 @@ use crate::input::{Input, strip_framing};
 use crate::patterns::Header;
 use crate::text::{starts_with_any, truncate};
 use crate::{Analysis, Report};
-use csv::{ReaderBuilder, StringRecord};
+use evidence::text_table::{Alignment, Format, Row, list_rows};
 
 /// Among equally good separators, the last wins.
 const SEPARATORS: &[u8] = b"|,;\t";
@@ -16,9 +16,9 @@ const MAX_TITLE_ROWS: usize = 30;
 const SAMPLE_ROWS: usize = MAX_TITLE_ROWS + 40;
 const MAX_HEADER_CHARS: usize = 100;
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Debug)]
 pub(in crate::calculation) struct Layout {
-    pub separator: u8,
+    pub format: Format,
     /// Where the header begins, in bytes.
     pub start: usize,
     pub title_lines: usize,
@@ -51,31 +51,69 @@ impl Layout {
         let skipped = if stated.is_some() { skipped } else { find_line_start(text, skipped) };
         let body = text.get(skipped..)?;
         let rate = |&separator: &u8| {
-            let rows: Vec<Row> = list_rows(body, separator).take(SAMPLE_ROWS).collect();
+            let format = Format::Delimited(separator);
+            let rows: Vec<Row> =
+                list_rows(body, &format).filter(Row::has_content).take(SAMPLE_ROWS).collect();
             let index = if may_have_title { find_header(&rows) } else { 0 };
             let (header, below) = rows.get(index..)?.split_first()?;
             let width = header.cells.len();
             let is_even = |row: &&Row| row.cells.len() == width;
             let even = below.iter().filter(is_even).count();
             let is_table = match index {
-                _ if is_named => index == 0 || !header.is_split_data(),
-                0 => width > 1 && header.has_plain_names() && 2 * even > below.len(),
+                _ if is_named => index == 0 || !is_split_data(header),
+                0 => width > 1 && has_plain_names(header) && 2 * even > below.len(),
                 _ => {
-                    header.has_plain_names()
-                        && !header.is_split_data()
-                        && below.iter().filter(|row| row.has_number()).count() > 1
+                    has_plain_names(header)
+                        && !is_split_data(header)
+                        && below.iter().filter(|row| has_number(row)).count() > 1
                         && 2 * below.iter().take_while(is_even).count() > below.len()
                 }
             };
             let line = body.get(header.start..)?.trim_start().lines().next()?;
             let fits = header.cells.iter().all(|name| name.len() <= MAX_HEADER_CHARS);
-            let layout = Self { separator, start: skipped + header.start, title_lines: index };
+            let layout = Self { format, start: skipped + header.start, title_lines: index };
             let score = (width > 1, 2 * even > below.len(), width, 100 * even / below.len().max(1));
             (is_table && fits && (is_named || width > 1) && !input.times.has_time(line))
                 .then_some((score, layout))
         };
         let separators = if stated.is_some() { stated.as_slice() } else { SEPARATORS };
         separators.iter().filter_map(rate).max_by_key(|(score, _)| *score).map(|(_, layout)| layout)
+    }
+
+    /// `None` unless the file is one table that is aligned with spaces, below at most one title.
+    pub fn find_aligned(input: &Input<'_>, analysis: &Analysis) -> Option<Self> {
+        if !matches!(analysis.report, Report::Text {}) {
+            return None;
+        }
+        let text = input.peek();
+        let lines = text.lines().filter(|line| !strip_framing(line).is_empty());
+        lines.take(2).enumerate().find_map(|(title_lines, line)| {
+            let format = Format::Aligned(Alignment::from_header(line)?);
+            let layout = Self { format, start: text.find(line)?, title_lines };
+            let body = text.get(layout.start..)?;
+            let mut rows = layout.list_rows(body);
+            let header = rows.next()?.cells;
+            // `kubectl get all` prints several tables, each with its own header.
+            let is_other_header = |row: &Row| {
+                row.cells != header && Alignment::from_header(find_line(body, row)).is_some()
+            };
+            let is_table =
+                rows.all(|row| row.cells.len() == header.len() && !is_other_header(&row));
+            is_table.then_some(layout)
+        })
+    }
+
+    pub fn is_aligned(&self) -> bool {
+        matches!(self.format, Format::Aligned(_))
+    }
+
+    /// Lists the rows with content. A terminal's prompt may follow an aligned table.
+    pub fn list_rows<'a>(&self, body: &'a str) -> impl Iterator<Item = Row> + use<'a> {
+        let is_aligned = self.is_aligned();
+        let is_prompt = move |row: &Row| {
+            is_aligned && row.cells.len() == 1 && strip_framing(row.first()).is_empty()
+        };
+        list_rows(body, &self.format).filter(move |row| row.has_content() && !is_prompt(row))
     }
 
     /// Finds a table of `psql` or `mysql` by the rule below its header, whatever command is above it.
@@ -98,11 +136,15 @@ impl Layout {
         }
         let is_title = |line: &&&str| !line.trim().is_empty() && !line.starts_with('+');
         Some(Self {
-            separator: b'|',
+            format: Format::Delimited(b'|'),
             start: above.iter().map(|line| line.len()).sum(),
             title_lines: above.iter().filter(is_title).count(),
         })
     }
+}
+
+pub(super) fn find_line<'a>(body: &'a str, row: &Row) -> &'a str {
+    body.get(row.start..).and_then(|rest| rest.lines().next()).unwrap_or_default()
 }
 
 /// Keeps the tab before an unnamed first column.
@@ -124,89 +166,39 @@ fn find_header(rows: &[Row]) -> usize {
     // Notes such as `Author,Ada` can be as wide as the table, but a gap or a comment ends them.
     for (index, window) in rows.windows(3).enumerate().take(MAX_TITLE_ROWS).skip(first) {
         let [above, row, below] = window else { break };
-        if above.has_number() && !above.is_comment() {
+        if has_number(above) && !is_comment(above) {
             break;
         }
-        let starts_table = is_wide(row) && row.has_only_names() && below.has_number();
-        if starts_table && !row.is_comment() && (row.follows_gap || above.is_comment()) {
+        let starts_table = is_wide(row) && has_only_names(row) && has_number(below);
+        if starts_table && !is_comment(row) && (row.follows_gap || is_comment(above)) {
             return index + 1;
         }
     }
     // A header may leave its last columns unnamed.
-    let is_data = rows.get(first).is_some_and(|row| !row.has_only_names() && !row.follows_gap);
+    let is_data = rows.get(first).is_some_and(|row| !has_only_names(row) && !row.follows_gap);
     let is_short_header = |above: &usize| rows.get(*above).is_some_and(|it| it.count_filled() > 1);
     first.checked_sub(1).filter(|above| is_data && is_short_header(above)).unwrap_or(first)
 }
 
-/// A row that is not blank.
-pub(super) struct Row {
-    pub cells: StringRecord,
-    /// In bytes.
-    start: usize,
-    /// How many lines of the text precede it.
-    pub lines_above: u64,
-    /// Whether a blank row precedes it.
-    pub follows_gap: bool,
+fn is_comment(row: &Row) -> bool {
+    row.first().len() > 1 && starts_with_any(row.first(), &["#", "//"])
 }
 
-impl Row {
-    /// The first cell with a value.
-    pub fn first(&self) -> &str {
-        self.cells.iter().find(|text| !text.is_empty()).unwrap_or_default()
-    }
-
-    pub fn count_filled(&self) -> usize {
-        self.cells.iter().filter(|text| !text.is_empty()).count()
-    }
-
-    /// The number of cells up to the last with a value.
-    pub fn extent(&self) -> usize {
-        self.cells.len() - self.cells.iter().rev().take_while(|text| text.is_empty()).count()
-    }
-
-    fn is_comment(&self) -> bool {
-        self.first().len() > 1 && starts_with_any(self.first(), &["#", "//"])
-    }
-
-    fn has_number(&self) -> bool {
-        self.cells.iter().any(looks_like_quantity)
-    }
-
-    fn has_only_names(&self) -> bool {
-        let is_value =
-            |text| looks_like_quantity(text) || looks_like_time(text) || is_placeholder(text);
-        !self.cells.iter().any(|text| !text.is_empty() && is_value(text))
-    }
-
-    fn has_plain_names(&self) -> bool {
-        !self.cells.iter().any(|name| looks_numeric(name) || name.contains('='))
-    }
-
-    /// Whether this is a row of data that was split at a decimal comma.
-    fn is_split_data(&self) -> bool {
-        looks_numeric(self.first()) || self.cells.as_slice().contains([';', '\t', '|'])
-    }
-
-    /// The fence of a code block, or a line that is drawn between rows.
-    fn is_decoration(&self) -> bool {
-        let text = self.cells.as_slice();
-        self.cells.len() == 1 && starts_with_any(text, &["```", "~~~", "{code}", "{noformat}"])
-            || text.contains("---") && text.chars().all(|letter| "-:+".contains(letter))
-    }
+fn has_number(row: &Row) -> bool {
+    row.cells.iter().any(looks_like_quantity)
 }
 
-pub(super) fn list_rows(text: &str, separator: u8) -> impl Iterator<Item = Row> {
-    let mut builder = ReaderBuilder::new();
-    builder.delimiter(separator).has_headers(false).flexible(true).trim(csv::Trim::All);
-    let mut follows_blank = false;
-    builder.from_reader(text.as_bytes()).into_records().flatten().filter_map(move |cells| {
-        // The position of a record is before the empty lines that the reader skips.
-        let start = usize::try_from(cells.position()?.byte()).ok()?;
-        let follows_gap = follows_blank || text.get(start..)?.starts_with('\n');
-        follows_blank = cells.as_slice().is_empty();
-        let empty_lines = text.get(start..)?.bytes().take_while(|byte| *byte == b'\n').count();
-        let lines_above = cells.position()?.line() - 1 + empty_lines as u64;
-        let row = Row { cells, start, lines_above, follows_gap };
-        (!follows_blank && !row.is_decoration()).then_some(row)
-    })
+fn has_only_names(row: &Row) -> bool {
+    let is_value =
+        |text| looks_like_quantity(text) || looks_like_time(text) || is_placeholder(text);
+    !row.cells.iter().any(|text| !text.is_empty() && is_value(text))
+}
+
+fn has_plain_names(row: &Row) -> bool {
+    !row.cells.iter().any(|name| looks_numeric(name) || name.contains('='))
+}
+
+/// Whether this is a row of data that was split at a decimal comma.
+fn is_split_data(row: &Row) -> bool {
+    looks_numeric(row.first()) || row.cells.as_slice().contains([';', '\t', '|'])
 }

@@ -165,3 +165,34 @@ fn examples_measure_neither_unix_times_nor_ids() {
         assert!(titles.contains(&"Percentiles of bytes"), "{titles:?}");
     }
 }
+
+#[test]
+fn an_aligned_table_has_a_row_for_each_line() {
+    let pods = include_str!("../../../../../tests/samples/inputs/pods-in-sql.txt");
+    let sql = "SELECT sum(message LIKE '%CrashLoop%'), sum(status = 'CrashLoopBackOff'), \
+        sum(restarts) FROM E_1";
+    for text in [
+        pods.to_owned(),
+        format!("```\n$ kubectl get pods\n{pods}$\n```\n"),
+        format!("Pods of the desk\n\n{pods}").replace('\n', "\r\n  "),
+        pods.replace("   9   ", "   9 (2m ago)   "),
+    ] {
+        let reading = run(file(1, text.as_str()), sql);
+        assert_eq!(format_rows(&reading), "5 5 45", "{text}");
+        assert_eq!(list_warnings(&reading), "", "{text}");
+    }
+}
+
+#[test]
+fn two_aligned_tables_are_not_read_as_one() {
+    let text = "NAME   SIZE   AGE\nweb    3      2d\n\nNAME   PORT   AGE\nweb    80     2d\n";
+    assert_eq!(format_rows(&run(file(1, text), "SELECT count(*) FROM E_1")), "4");
+}
+
+#[test]
+fn a_first_row_of_data_is_not_lost_silently() {
+    let states = calculate("payments\tdown\norders\tup\nmail\tup\n", "count(*), min(column_2)");
+    assert_eq!(format_rows(&states), "3 'down'");
+    let unclear = calculate("apple,red\nlime,green\n", "count(*)");
+    assert!(list_warnings(&unclear).contains("if it is data, add a header"));
+}
