@@ -47,7 +47,7 @@ pub async fn explore(
     }
 }
 
-/// Reads a result as of `at`. For an uploaded log, `query` and `task` say what to compute.
+/// Reads a result as of `at`. For a file or a tool's reply, `query` and `task` say what to compute.
 #[server(name = ReadExploration, prefix = "/rpc", endpoint = "exploration", input = GetUrl, output = Text)]
 pub async fn read_exploration(
     slug: Slug,
@@ -59,7 +59,7 @@ pub async fn read_exploration(
     let (backend, session) = super::request::request_context().await?;
     let state = backend.load_snapshot(&session, &slug, at).await?.state;
     let explorer = backend.explorer()?;
-    if state.find_run(evidence).is_some() {
+    if state.find_run(evidence).is_some_and(|run| !run.query.ask.is_tool_call()) {
         return explorer.read_exploration(&session, &slug, &state, evidence).await;
     }
     let (query, task) = (parse("the search", &query)?, parse("the task", &task)?);

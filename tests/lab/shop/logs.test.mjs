@@ -130,7 +130,7 @@ step("an uploaded log gets the same view", async () => {
   const upload = await fetch(`${room.address}/i/${slug}/s/${STREAM}/upload?name=checkout-1.log`, { method: "PUT", headers: { cookie: room.ada.cookie }, body: text });
   assert.ok(upload.ok);
   await button("Explore lines").click();
-  await page.getByRole("search", { name: "This file" }).locator(".cm-content").fill("level: error");
+  await page.getByRole("search", { name: "This log" }).locator(".cm-content").fill("level: error");
   await page.keyboard.press("Enter");
   await waitForTotal(text.split("\n").filter((line) => line.includes('"level":"error"')));
   assert.deepEqual(complaints, []);

@@ -5,7 +5,7 @@ use super::details::{find_run, list_material, render_query};
 use super::diagnosis::EmptyResult;
 use super::menu::{list_actions, render_pin};
 use super::notices::{render_link, render_notices};
-use super::result::{LoadedResult, has_result, load_result, render_result};
+use super::result::{LoadedResult, has_result, load_result, render_result, render_result_with};
 use super::views::{Renderer, ViewProps, find_opened_line, find_view};
 use crate::features::files::view::FileView;
 use crate::features::findings::quick_form::{FindingForm, OpenedLine, suggest_question};
@@ -22,6 +22,7 @@ use crate::ui::menu::menu;
 use crate::ui::outcome::OutcomeBadge;
 use crate::ui::reactive::{For, Show};
 use crate::ui::stream_context::StreamContext;
+use crate::ui::tabs::TabPanel;
 use crate::ui::time::short_time;
 use api::records::ResultContent;
 use api::results::ResultLinks;
@@ -180,7 +181,13 @@ fn render_content(
         EvidenceBody::Material { title, .. } => title,
         EvidenceBody::Run(_) => &record.shown.sentence,
     };
-    render_result(result, description, cite)
+    let is_reply = find_run(record).is_some_and(|run| run.query.ask.is_tool_call());
+    let is_log = matches!(loaded.map(|view| &view.holds), Some(ResultContent::Lines { lines, .. })
+        if lines.iter().any(|line| line.at.is_some()));
+    let explorer = (is_reply && is_log).then(|| {
+        TabPanel::new("explore", "Explore", move || view! { <FileLines evidence cite/> }.into_any())
+    });
+    render_result_with(result, description, cite, explorer)
 }
 
 /// The query and its time range, or the properties of an attachment.

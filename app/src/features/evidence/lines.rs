@@ -37,6 +37,10 @@ pub fn LinesView(
 }
 
 fn render_line(evidence: EvidenceId, line: Line, cite: Option<Callback<String>>) -> AnyView {
+    let is_plain = line.at.is_none()
+        && line.fields.is_empty()
+        && line.origin.1.is_empty()
+        && !line.message.contains('\n');
     let mut fields = Properties::default();
     for (name, value) in &line.fields {
         if is_stack_trace(value) {
@@ -65,9 +69,10 @@ fn render_line(evidence: EvidenceId, line: Line, cite: Option<Callback<String>>)
         }
     });
     let current = move || is_cited.get().then_some("true");
-    view! {
-        <li class="row multiline search-hit" id=format!("line-{index}") aria-current=current node_ref=row>
-            <span class="meta">{line.index}</span>
+    let content = if is_plain {
+        view! { <code class="grow verbatim-line">{line.message}</code> }.into_any()
+    } else {
+        view! {
             <details class="grow">
                 <summary>
                     <span class="meta">{line.at.map(|at| at.day_time())}</span>
@@ -75,6 +80,13 @@ fn render_line(evidence: EvidenceId, line: Line, cite: Option<Callback<String>>)
                 </summary>
                 {root_exception} {fields.render()}
             </details>
+        }
+        .into_any()
+    };
+    view! {
+        <li class="row multiline search-hit" id=format!("line-{index}") aria-current=current node_ref=row>
+            <span class="meta">{line.index}</span>
+            {content}
             {button}
         </li>
     }

@@ -71,6 +71,16 @@ pub(crate) fn render_result(
     description: &str,
     cite: Option<Callback<String>>,
 ) -> AnyView {
+    render_result_with(result, description, cite, None)
+}
+
+/// Like [`render_result`], with a further tab before that of the raw response.
+pub(super) fn render_result_with(
+    result: LoadedResult,
+    description: &str,
+    cite: Option<Callback<String>>,
+    further: Option<TabPanel>,
+) -> AnyView {
     let result = match result {
         None => return view! { <p class="meta">"Loading…"</p> }.into_any(),
         Some(Err(error)) => {
@@ -92,7 +102,7 @@ pub(crate) fn render_result(
         _ => {
             let id = result.evidence;
             let menu = has_chart(&result.holds).then(|| view! { <ChartMenu id/> });
-            let panels = list_panels(result, description.to_owned(), cite);
+            let panels = list_panels(result, description.to_owned(), cite, further);
             view! { <Tabs label="Result view" param="view" class="segmented" panels/> {menu} }
                 .into_any()
         }
@@ -103,6 +113,7 @@ fn list_panels(
     result: ResultView,
     description: String,
     cite: Option<Callback<String>>,
+    further: Option<TabPanel>,
 ) -> Vec<TabPanel> {
     let evidence = result.evidence;
     let mut panels = Vec::new();
@@ -132,6 +143,7 @@ fn list_panels(
         }
         _ => {}
     }
+    panels.extend(further);
     panels.push(TabPanel::new("raw", "Raw", move || render_raw(&result)));
     panels
 }

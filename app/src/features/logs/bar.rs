@@ -65,10 +65,10 @@ pub(super) fn FileBar(search: Search) -> impl IntoView {
         search.start(LogQuery { search: untrack(|| search.query()).search, ..LogQuery::default() })
     };
     view! {
-        <div class="card query-form log-search" role="search" aria-label="This file">
+        <div class="card query-form log-search" role="search" aria-label="This log">
             <form on:submit=move |event| input.submit(&event)>
                 <QueryControls text>
-                    <button type="button" class="button" hidden=is_whole on:click=search_whole_file>"Whole file"</button>
+                    <button type="button" class="button" hidden=is_whole on:click=search_whole_file>"All times"</button>
                 </QueryControls>
             </form>
             <FilterRow search/>

@@ -10,6 +10,7 @@ mod groups;
 mod kql;
 mod listing;
 mod mining;
+mod reply;
 mod sampling;
 
 pub use entries::{find_entry, find_span};
@@ -142,13 +143,17 @@ impl FileExplorer {
         if is_cancelled() {
             return Err(io::Error::other("the search was cancelled"));
         }
+        Ok(self.finish(warnings))
+    }
+
+    fn finish(self, warnings: Vec<String>) -> Exploration {
         let Self { mut result, collector, .. } = self;
         result.notices.extend(warnings);
         match collector.finish(&mut result.notices) {
             Ok(content) => result.content = content,
             Err(reason) => result.status = Status::Failed(reason),
         }
-        Ok(result)
+        result
     }
 
     /// Patterns need few fields, but a search may name any. `None` stands for all.

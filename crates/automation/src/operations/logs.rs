@@ -55,7 +55,7 @@ struct ExploreLogs {
     /// Which `<*>` of `pattern`. Default: 1, the first.
     #[schema(minimum = 1)]
     wildcard: Option<u32>,
-    /// An uploaded log, such as E-3, to read instead of a source.
+    /// An uploaded log or a tool's reply to read, such as E-3.
     #[schema(value_type = Option<String>)]
     file: Option<EvidenceId>,
     /// Default: the source's index.
@@ -154,7 +154,7 @@ async fn explore_file(
 ) -> Result<Evidence, Problem> {
     let Context { slug, state, .. } = context;
     state.evidence.get(&file).ok_or_else(|| Problem::missing_item(file))?;
-    if state.find_run(file).is_some() {
+    if state.find_run(file).is_some_and(|run| !run.query.ask.is_tool_call()) {
         return Err(Problem::invalid(format!("{file} is a query, not a file")));
     }
     let exploring =

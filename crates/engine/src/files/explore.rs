@@ -1,19 +1,24 @@
-//! Explores uploaded logs.
+//! Explores uploaded logs, and the log lines of a tool's reply.
 
 use super::text::read_times_near;
 use super::{Corrections, StoredFile};
 use crate::Engine;
-use crate::parsing::SEARCHES;
+use crate::parsing::{SEARCHES, hold_memory, require_reads};
 use crate::refusal::refuse;
 use analysis::explore::{FileExplorer, FileRequest, find_entry, find_span};
 use api::backend::Session;
 use api::error::ApiError;
 use api::explore::{Exploration, LogQuery, Task};
-use evidence::time::Window;
+use evidence::reading::{Data, Line};
+use evidence::time::{Micros, Window};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::State;
 use serde_json::json;
 use std::io;
+use std::time::{Duration, Instant};
+
+/// Shorter than for a file, because other results wait while a reply is searched.
+const REPLY_TIME_LIMIT: Duration = Duration::from_secs(10);
 
 impl Engine {
     /// The caller has authorized the reader.
@@ -58,6 +63,38 @@ impl Engine {
         self.0.explorations.get_or_parse(ledger, state, id, key, explore).await
     }
 
+    /// The caller has authorized the reader.
+    pub(crate) async fn explore_reply(
+        &self,
+        session: &Session,
+        (ledger, state): (&LedgerId, &State),
+        id: EvidenceId,
+        LogQuery { search, mut from, mut to }: LogQuery,
+        task: Task,
+    ) -> Result<Exploration, ApiError> {
+        // A redaction applies to earlier times too.
+        let latest = self.state(ledger).await?;
+        let roles = self.find_roles(state.evidence.get(&id).ok_or(ApiError::Missing)?);
+        self.convert_local_range(session, state, &mut from, &mut to)?;
+        let onset = ledger::rules::milestone_times(state)[0].at;
+        let explore = move |data: Data| {
+            let what = "could not search the reply";
+            let lines = if let Data::Lines { lines, .. } = data { lines } else { Vec::new() };
+            let span = find_reply_span(&lines).ok_or_else(|| {
+                refuse(what, format!("{id} has no lines with a time"), "Use a calculation instead.")
+            })?;
+            let window = parse_window(&from, &to, span)?;
+            let request =
+                FileRequest { evidence: id, search, task, span, window, onset, anchor: None };
+            let started = Instant::now();
+            request
+                .explore_reply(lines, &roles, &|| started.elapsed() > REPLY_TIME_LIMIT)
+                .map_err(|reason| refuse(what, reason, "Change the search or the window."))
+        };
+        let exploring = self.reduce_response(ledger, &latest, id, explore);
+        require_reads(hold_memory(exploring)).await?.ok_or(ApiError::Missing)?
+    }
+
     /// A file without times spans the second in which it was added.
     async fn find_file_span(
         &self,
@@ -72,6 +109,12 @@ impl Engine {
         });
         self.0.file_spans.get_or_parse(ledger, state, id, Corrections::find(state, id), scan).await
     }
+}
+
+/// The whole seconds that contain the times of all lines.
+fn find_reply_span(lines: &[Line]) -> Option<Window> {
+    let seconds = || lines.iter().filter_map(|line| Some(Micros::from_secs(line.at?.secs())));
+    Window::new(seconds().min()?, seconds().max()?.plus_secs(1))
 }
 
 /// `None` if neither end is given. Relative times count from the end of the file.

@@ -70,6 +70,9 @@ impl Explorer for Engine {
         task: Task,
     ) -> Result<Exploration, ApiError> {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
+        if state.find_run(file).is_some_and(|run| run.query.ask.is_tool_call()) {
+            return self.explore_reply(session, (&ledger, state), file, query, task).await;
+        }
         self.explore_uploaded_log(session, (&ledger, state), file, query, task).await
     }
 }

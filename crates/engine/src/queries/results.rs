@@ -28,6 +28,8 @@ use std::collections::BTreeSet;
 
 /// Rows in a preview. Downloads are complete.
 pub(crate) const MAX_PREVIEW_ROWS: usize = 200;
+/// A document in a reply gets more lines, because its status often comes last.
+const MAX_DOCUMENT_LINES: usize = 2_000;
 /// Results with more series get no table of values by time.
 const MAX_PIVOT_SERIES: usize = 8;
 /// Rows in the table of values by time.
@@ -112,7 +114,9 @@ impl Engine {
                 }
             }
             if let (ResultContent::Lines { lines, .. }, false) = (&mut view.holds, is_whole) {
-                keep_first_rows(lines);
+                let is_document = is_tool_reply && lines.iter().all(|line| line.fields.is_empty());
+                lines.truncate(if is_document { MAX_DOCUMENT_LINES } else { MAX_PREVIEW_ROWS });
+                lines.shrink_to_fit();
             }
             if is_tool_reply {
                 shortening::shorten_preview(&mut view.holds);

@@ -99,10 +99,15 @@ fn is_error_message(value: &Json) -> bool {
 /// Whether an object that states a failure holds nothing else. One that starts with an error's
 /// message or flag may explain it in any plain values.
 fn is_only_error(members: &[Member]) -> bool {
-    let has_message = members
-        .iter()
-        .any(|(key, value)| has_word(key, "error errors message") && is_error_message(value));
-    let starts_with_error = has_message && members.first().is_some_and(states_failure);
+    let has_message = members.iter().any(|(key, value)| {
+        has_word(key, "description detail err error errors message msg reason title")
+            && is_error_message(value)
+    });
+    // `{"status": "failed", "count": 12}` may be a row of the result.
+    if !has_message && members.len() > 1 {
+        return false;
+    }
+    let starts_with_error = members.first().is_some_and(states_failure);
     members.iter().all(|(key, value)| {
         let is_plain = value.entries().is_empty() && value.items().is_empty();
         let is_empty_content = is_content(key)

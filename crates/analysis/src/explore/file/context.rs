@@ -18,6 +18,7 @@ const MIN_UNIQUE_ID_BYTES: usize = 16;
 pub(super) struct Context {
     /// The line number of the entry that the user chose.
     anchor: u32,
+    has_reached_anchor: bool,
     relation: Relation,
     /// How many entries to keep on each side of the anchor.
     limit: usize,
@@ -53,6 +54,7 @@ impl Context {
     fn new(anchor: &LogLine, relation: Relation, limit: u32) -> Self {
         Self {
             anchor: anchor.id.index,
+            has_reached_anchor: false,
             relation,
             limit: limit as usize,
             earlier: VecDeque::new(),
@@ -77,6 +79,7 @@ fn mentions(line: &LogLine, id: &str) -> bool {
 
 impl Collector for Context {
     fn add(&mut self, line: LogLine) {
+        self.has_reached_anchor |= line.id.index == self.anchor;
         let is_related = match &self.relation {
             Relation::Origin(filter) => filter.as_ref().is_none_or(|filter| passes(&line, filter)),
             Relation::Trace(id) => mentions(&line, id),
@@ -85,7 +88,7 @@ impl Collector for Context {
             return;
         }
         self.related += 1;
-        if line.id.index < self.anchor {
+        if !self.has_reached_anchor {
             self.earlier.push_front(shrink(line));
             self.earlier.truncate(self.limit);
         } else if self.later.len() <= self.limit {
