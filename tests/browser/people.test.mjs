@@ -92,6 +92,9 @@ test("an agent connects with the configuration shown, until its token is revoked
   await page.getByLabel("Query budget").fill("25");
   await page.getByRole("button", { name: "Create token" }).click();
   const { url, headers } = JSON.parse(await page.getByRole("textbox", { name: "configuration" }).inputValue()).mcpServers.inquest;
+  await page.getByRole("tab", { name: "VS Code" }).click();
+  const forEditor = await page.getByRole("tabpanel", { name: "VS Code" }).getByRole("textbox").inputValue();
+  assert.deepEqual(JSON.parse(forEditor), { servers: { inquest: { type: "http", url, headers } } });
   assert.deepEqual(await findBarriers(page), []);
   await page.getByRole("button", { name: "Done" }).click();
   await row(/<i>Robot<\/i>.*0 of 25 queries used Agent Investigator Prometheus/).waitFor();

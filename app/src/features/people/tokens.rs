@@ -85,18 +85,19 @@ pub(crate) fn show_connection(connection: &Connection<'_>) -> AnyView {
         format!(r#""env": {{ "INQUEST_TOKEN": "{secret}" }}"#),
     ];
     let panels = vec![
-        panel("http", "HTTP", format_mcp_json(&http)),
-        panel("stdio", "stdio", format_mcp_json(&stdio)),
+        panel("http", "HTTP", format_mcp_json("mcpServers", &http)),
+        panel("stdio", "stdio", format_mcp_json("mcpServers", &stdio)),
         panel("claude", "Claude Code", command),
+        panel("vscode", "VS Code", format_mcp_json("servers", &http)),
         panel("token", "Token", secret.to_owned()),
     ];
     let next_step = format!("Add this to the MCP client of {agent}.");
     view! { <p>{next_step}</p> <Tabs label="Client" param="client" panels/> }.into_any()
 }
 
-fn format_mcp_json(fields: &[String]) -> String {
+fn format_mcp_json(key: &str, fields: &[String]) -> String {
     let fields = fields.join(",\n      ");
-    format!("{{\n  \"mcpServers\": {{\n    \"inquest\": {{\n      {fields}\n    }}\n  }}\n}}")
+    format!("{{\n  \"{key}\": {{\n    \"inquest\": {{\n      {fields}\n    }}\n  }}\n}}")
 }
 
 /// The expiry and budget of a new token. `lifetimes` pairs hours with their labels.
