@@ -97,7 +97,9 @@ impl Exchange<'_> {
                 Message::Unrelated | Message::NotJsonRpc => {}
             }
         }
-        Err(Failure::Closed("the event stream ended without a reply".to_owned()))
+        let cause = "the event stream ended without a reply. Inquest does not resume a stream, so \
+            turn off polling if the server uses it";
+        Err(Failure::Closed(cause.to_owned()))
     }
 
     fn explain(&self, error: SseError) -> Failure {
