@@ -1,6 +1,7 @@
 // The reply of an MCP tool as evidence: charted, cited, checked, calculated on, compared and redacted, and never complete.
 
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { connectHttp, createToken } from "../support/agents.mjs";
 import { startMcpReplay } from "../support/mcp-replay.mjs";
@@ -12,6 +13,9 @@ const SEARCH = { index: "parcels", query_dsl: { query: { terms: { "level.keyword
 const PODS = [{ pod: "web-1", restarts: 317 }, { pod: "web-2", restarts: 4 }];
 /** Long before any call, so that a chart over the call's own time would be empty. */
 const START_SECS = Date.parse("2026-09-10T13:00:00Z") / 1000;
+
+/** Made-up replies, in the shapes that the source code of common servers gives them. */
+const SHAPES = JSON.parse(readFileSync(new URL("mcp-shapes.json", import.meta.url), "utf8"));
 
 /** What the tool `run` returns next. */
 let result;
@@ -153,6 +157,81 @@ test("an error is a failure, and plain text may be one", async () => {
   const failed = await receive({ ...asText("connection refused"), isError: true });
   assert.deepEqual([failed.outcome, failed.error.source_message], ["failed", "connection refused"]);
   assert.match((await receive(asText("connection refused"))).warnings.join(), /or an error message/);
+});
+
+test("the replies of common servers are read as what they are", async () => {
+  const { receive } = await openIncident();
+  const expected = {
+    loki_lines: "10 lines, truncated",
+    loki_compact: "10 lines, truncated",
+    loki_compact_many: "20 lines, truncated",
+    loki_metric: "2 series",
+    loki_empty: "no_data",
+    loki_json: "10 lines",
+    prom_range: "2 series",
+    prom_instant: "1 series",
+    prom_scalar: "1 series",
+    prom_empty: "no_data",
+    grafana_cloudwatch: "1 series",
+    tempo_search: "3 rows",
+    github_commits: "3 rows",
+    github_issues: "3 rows, truncated",
+    github_job: "9 lines, truncated",
+    github_failed_jobs: "1 rows",
+    pagerduty: "3 rows",
+    clickhouse: "6 rows",
+    clickhouse_logs: "6 lines",
+    postgres_rows: "1 lines",
+    postgres_error: "failed",
+    postgres_empty: "no_data",
+    cloudwatch_logs: "5 lines, truncated",
+    cloudwatch_denied: "failed",
+    cloudwatch_timeout: "failed",
+    cloudwatch_metric: "1 series",
+  };
+  const found = {};
+  for (const [name, shape] of Object.entries(SHAPES)) {
+    const { outcome, data, warnings = [] } = await receive(shape);
+    const [unit, items] = Object.entries({ lines: data?.lines, rows: data?.table?.rows, series: data?.series }).find(([, list]) => list) ?? [];
+    found[name] = (items ? `${items.length} ${unit}` : outcome) + (/truncated/i.test(warnings.join()) ? ", truncated" : "");
+  }
+  assert.deepEqual(found, expected);
+});
+
+test("Loki's lines have patterns and fields in each form", async () => {
+  const { receive, call, calculate } = await openIncident();
+  for (const name of ["loki_lines", "loki_compact", "loki_json"]) {
+    const { id } = await receive(SHAPES[name]);
+    const counts = await calculate("SELECT app, lower(level), count(DISTINCT time) FROM REPLY GROUP BY 1, 2", id);
+    assert.deepEqual(counts.data.table.rows, [["orders", "error", 10]], name);
+    const { data, warnings } = await call("/logs", { show: "patterns", file: id });
+    assert.deepEqual(data.patterns.map(({ template, count }) => [template, count]), [[name === "loki_json" ? "payment failed" : "payment <*> failed", 10]]);
+    assert.match(warnings.join(), /Only the lines of this reply/);
+  }
+  const timestamp = `"${START_SECS}000000000"`;
+  const details = { labels: { app: "orders" }, structuredMetadata: { detected_level: "warn" }, parsed: { took: "41" } };
+  const { id } = await receive(asText({ data: [{ timestamp, line: '{"msg":"slow","took":41,"app":"cart"}', ...details }, { timestamp, labels: null }] }));
+  const first = await calculate("SELECT message, level, took, app, app_extracted FROM REPLY WHERE line = 1", id);
+  assert.deepEqual(first.data.table.rows, [["slow", "warn", 41, "orders", "cart"]]);
+});
+
+test("Loki's metric queries are series", async () => {
+  const { receive, call, calculate } = await openIncident();
+  const instant = asText({ data: Object.entries({ mail: 45, orders: 135 }).map(([app, value]) => ({ timestamp: `${START_SECS}.000`, value, labels: { app } })) });
+  for (const shape of [SHAPES.loki_metric, instant]) {
+    const { id } = await receive(shape);
+    assert.deepEqual((await calculate("SELECT app, sum(value) FROM REPLY GROUP BY 1 ORDER BY 1", id)).data.table.rows, [["mail", 45], ["orders", 135]]);
+    await assert.rejects(call("/logs", { show: "patterns", file: id }), /no lines with a time/);
+  }
+});
+
+test("the end of a long document is shown and cited", async () => {
+  const { receive, download, prove } = await openIncident();
+  const service = { settings: Array.from({ length: 300 }, (_, index) => `setting-${index}`), status: { unavailable: 317 } };
+  const line = JSON.stringify(service, null, 2).split("\n").indexOf('    "unavailable": 317') + 1;
+  const { id } = await receive(asText(service));
+  assert.match(await (await download(id)).text(), /> {4}"unavailable": 317</);
+  assert.match(await prove(`Replicas are down (${id}:${line}).`, id), /"unavailable": 317/);
 });
 
 test("a rerun is compared, and a row that it lacks is not called gone", async () => {

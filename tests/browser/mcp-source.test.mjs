@@ -23,8 +23,10 @@ const SEARCH = {
       question: { type: "string", default: HOSTILE },
     },
   },
-  reply: ({ query }) => ({ content: query === "nothing" ? [] : [{ type: "text", text: "first line\nsecond line" }] }),
+  reply: ({ query }) => ({ content: query === "nothing" ? [] : [{ type: "text", text: query === "payments" ? JSON.stringify(PAYMENTS) : "first line\n  second line" }] }),
 };
+
+const PAYMENTS = [3, 2, 1].map((second) => ({ timestamp: `179850600${second}000000000`, line: `payment ${second} failed`, labels: { app: "orders" } }));
 
 let browser, replay, room;
 
@@ -109,7 +111,16 @@ test("a refused field is named, marked and focused, and the others are kept", as
   await findField(page, "limit").and(page.locator("[aria-invalid=true]:focus")).fill("5");
   const { card } = await run(page, findField(page, "limit"));
   assert.deepEqual(replay.calls.at(-1).arguments, { query: "timeout", limit: 5 });
-  await card.getByText("second line").first().waitFor();
+  assert.equal(await card.getByText("second line").first().innerText(), "  second line");
+});
+
+test("the log lines of a reply have patterns", async (t) => {
+  const page = await open(t, "?text=search");
+  await findField(page, "query").fill("payments");
+  const { card } = await run(page, findField(page, "query"));
+  await card.getByRole("tab", { name: "Explore" }).click();
+  await card.getByRole("tab", { name: "Patterns" }).click();
+  await card.getByRole("tabpanel", { name: "Patterns" }).getByText(/payment .* failed/).first().waitFor();
 });
 
 test("a call is recorded for the question that opened the form", async (t) => {
