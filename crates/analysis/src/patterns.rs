@@ -1,7 +1,7 @@
 //! Groups log entries into patterns, and compares their rates with a baseline.
 //!
 //! A [`Miner`] removes the header of each message and masks whatever looks like a value. Entries
-//! with the same level, remaining words and stack trace share a *shape*. At the end, shapes that
+//! with the same level, remaining words, code and stack trace share a *shape*. At the end, shapes that
 //! differ in one word that takes many values are merged into a [`Pattern`].
 //!
 //! ```
@@ -17,6 +17,7 @@
 
 mod baseline;
 mod bytes;
+mod codes;
 mod file;
 mod header;
 mod lines;
@@ -30,6 +31,7 @@ mod trace;
 mod words;
 
 pub use baseline::{Change, Comparison, SourceCount};
+pub(crate) use codes::{find_field_code, strip_code};
 pub use file::{PatternIds, analyze_with_patterns, list_pattern_ids};
 pub(crate) use header::{Header, Notation};
 pub(crate) use lines::PatternFields;

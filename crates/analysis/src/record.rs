@@ -23,6 +23,7 @@ mod layout;
 mod logfmt;
 mod loki;
 mod rails;
+mod slow_log;
 mod split;
 mod text;
 mod traces;
@@ -190,14 +191,6 @@ pub(crate) fn find<'a>(
         FieldRole::TraceId => find_trace_id(&line.fields, roles),
         _ => roles.find(role, &line.fields),
     }
-}
-
-/// The name and value of the field with the message of a warning's or an error's attached error.
-pub(crate) fn find_cause(line: &LogLine) -> Option<(&str, &str)> {
-    if !matches!(line.severity, Severity::Error | Severity::Warn) {
-        return None;
-    }
-    Roles::default().find(FieldRole::ErrorMessage, &line.fields)
 }
 
 /// The source's field that contains the message. `None` if the message was composed from fields.

@@ -25,6 +25,7 @@ pub mod dsl;
 #[cfg(feature = "readers")]
 pub mod entries;
 pub mod explore;
+pub mod headline;
 #[cfg(feature = "readers")]
 mod json;
 pub mod kafka;

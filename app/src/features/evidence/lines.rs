@@ -5,6 +5,7 @@ use crate::ui::count::{format_portion, grouped_len};
 use crate::ui::item::context::{reveal_cited_line, use_cited_line};
 use crate::ui::item::details::Properties;
 use crate::ui::reactive::effect;
+use evidence::headline::summarize;
 use evidence::reading::{Line, Total};
 use ledger::id::EvidenceId;
 use leptos::html;
@@ -42,6 +43,10 @@ fn render_line(evidence: EvidenceId, line: Line, cite: Option<Callback<String>>)
         && line.origin.1.is_empty()
         && !line.message.contains('\n');
     let mut fields = Properties::default();
+    let headline = summarize(&line.message, &line.fields);
+    if headline.is_some() {
+        fields.add("message", line.message.clone());
+    }
     for (name, value) in &line.fields {
         if is_stack_trace(value) {
             fields.add_view(name, FrameLinks::for_fields("", &line.fields).render_value(value));
@@ -70,7 +75,8 @@ fn render_line(evidence: EvidenceId, line: Line, cite: Option<Callback<String>>)
     });
     let current = move || is_cited.get().then_some("true");
     let content = if is_plain {
-        view! { <code class="grow verbatim-line">{line.message}</code> }.into_any()
+        view! { <code class="grow verbatim-line">{headline.unwrap_or(line.message)}</code> }
+            .into_any()
     } else {
         view! {
             <details class="grow">

@@ -13,6 +13,7 @@ use crate::ui::reactive::{Show, effect};
 use crate::ui::time::format_local;
 use api::explore::{Condition, Content, Filter, LineRef, LogLine, Severity, Task};
 use api::traces;
+use evidence::headline::summarize;
 use evidence::telemetry::is_trace_id;
 use evidence::time::{Micros, Zone};
 use ledger::state::State;
@@ -92,11 +93,12 @@ fn format_citation(id: LineRef) -> String {
 fn render_cells(line: &LogLine) -> AnyView {
     let (tone, _) = severity_style(line.severity);
     let level = format!("level {tone}");
+    let headline = summarize(&line.message, &line.fields).unwrap_or_else(|| line.message.clone());
     view! {
         <td class="log-time">{line.at.map(render_time)}</td>
         <td class="log-level"><span class=level>{line.level.clone()}</span></td>
         <td class="log-service"><span class="truncate">{line.service.clone()}</span></td>
-        <td class="log-message"><code class="truncate">{line.message.clone()}</code></td>
+        <td class="log-message"><code class="truncate">{headline}</code></td>
     }
     .into_any()
 }

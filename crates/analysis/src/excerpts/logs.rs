@@ -12,10 +12,10 @@ use crate::input::Input;
 use crate::numbers::terms::TermSet;
 use crate::patterns::{self, Miner, PatternId, Slot};
 use crate::record::{self, EntryReader, Layout};
-use crate::text::before;
 use crate::views::exceptions::find_root_exception;
 use api::explore::LogLine;
 use evidence::display::{format_grouped, shorten};
+use evidence::headline::{self, find_detail, find_subject};
 use evidence::reading::{Data, Line, Reading, Total};
 use evidence::secrets::mask;
 use evidence::telemetry::{self, FieldRole, Roles};
@@ -231,12 +231,15 @@ impl<'a> Collector<'a> {
         let is_quote = self.selection.is_quote();
         let max_chars =
             if exception.is_some() && !is_quote { MAX_LEAD_CHARS } else { MAX_MESSAGE_CHARS };
-        let mut message = if exception.is_none() && self.selection.is_picked(line.id.index) {
-            let masked = mask(line.message.trim());
-            shorten(&masked.lines().map(str::trim).collect::<Vec<_>>().join(" "), MAX_PICKED_CHARS)
-        } else {
-            shorten(&mask(before(line.message.trim_start(), "\n")), max_chars)
-        };
+        let is_whole = exception.is_none() && self.selection.is_picked(line.id.index);
+        let text = if is_whole { line.message.trim() } else { find_subject(&line.message) };
+        let detail = find_detail(&line.message, &line.fields).filter(|_| exception.is_none());
+        let joined = detail.map(|detail| headline::join(text, detail.text));
+        let mut masked = mask(joined.as_deref().unwrap_or(text));
+        if masked.contains('\n') {
+            masked = masked.lines().map(str::trim).collect::<Vec<_>>().join(" ").into();
+        }
+        let mut message = shorten(&masked, if is_whole { MAX_PICKED_CHARS } else { max_chars });
         let is_quoted = |(name, value): &&(String, String)| {
             value.len() <= MAX_FIELD_BYTES
                 && (is_quote || terms.quotes_field(name, value))

@@ -7,10 +7,11 @@ use super::annotation::Part;
 use super::sample::Sample;
 use super::selector::{Matcher, Matching};
 use super::stored::{find_annotation, find_part};
+use crate::patterns::{Entry, strip_code};
 use crate::record;
 use crate::registry::EvidenceStore;
 use api::explore::{LogLine, PatternRow, Severity};
-use error_text::{ErrorText, is_slow_log};
+use error_text::ErrorText;
 use evidence::search::sample;
 use evidence::stack_trace::{find_class, find_root_cause, is_exception};
 use evidence::telemetry::{FieldRole, Roles};
@@ -98,9 +99,7 @@ pub(crate) async fn describe_members(
 }
 
 fn may_have_error(row: &PatternRow) -> bool {
-    !row.exception.is_empty()
-        || matches!(row.severity, Severity::Error | Severity::Warn)
-        || is_slow_log(&row.example)
+    !row.exception.is_empty() || matches!(row.severity, Severity::Error | Severity::Warn)
 }
 
 fn describe_each(
@@ -112,7 +111,12 @@ fn describe_each(
     let mut matcher = Matcher::new(lines.iter().collect(), Matching::Words);
     let mut described = BTreeMap::new();
     for (position, row) in rows {
-        let is_like = |line: &LogLine| line.message.lines().next() == row.example.lines().next();
+        let is_like = |line: &LogLine| {
+            let entry = Entry::of_line(line);
+            // Patterns that differ in their code have the same example.
+            strip_code(&row.template) == row.template
+                && entry.headline().lines().next() == row.example.lines().next()
+        };
         let mut kept = matcher.keep_all(&row.filters, (0..lines.len()).collect());
         if row.filters.is_empty() {
             kept.retain(|index| lines.get(*index).is_some_and(is_like));
@@ -126,7 +130,7 @@ fn describe_each(
         let to_occurrence = |index: &usize| {
             let line = lines.get(*index)?;
             let error = if row.exception.is_empty() {
-                ErrorText::of_fields(line, roles)
+                ErrorText::of_fields(line)
             } else {
                 find_cause(line, row, roles)?;
                 ErrorText::of_exception(line, roles)

@@ -12,9 +12,10 @@ mod phrases;
 pub(super) use matcher::{Matcher, Matching};
 
 use super::filter::list_values;
-use crate::patterns::{Pattern, PatternId};
+use crate::patterns::{Pattern, PatternId, find_field_code};
 use crate::record;
 use api::explore::{Condition, Filter, LogLine};
+use evidence::stack_trace::find_root_cause;
 use evidence::telemetry::{FieldRole, Roles};
 use phrases::{find_longest_in_message, find_source_field, list_phrase_filters};
 use std::collections::{BTreeSet, HashMap};
@@ -86,6 +87,14 @@ impl<'a> Selector<'a> {
             && self.is_shared(&level, &own)
         {
             filters.push(level);
+        }
+        // The source may have further codes, so excluding those of the sample would not do.
+        if pattern.code.is_some() {
+            let mut by_code = self.list_code_filters(pattern, example, message_field).into_iter();
+            match by_code.find(|filter| self.is_shared(filter, &own)) {
+                Some(filter) => filters.push(filter),
+                None => return PatternFilters::default(),
+            }
         }
         // The lines of other patterns that pass the filters so far.
         let mut excess = self.matcher.keep_all(&filters, others);
@@ -159,6 +168,42 @@ impl<'a> Selector<'a> {
         record::match_field(line, field)
     }
 
+    /// The filters that may find the pattern's code, in a field or in the root exception.
+    fn list_code_filters(
+        &self,
+        pattern: &Pattern,
+        example: &LogLine,
+        message_field: Option<&str>,
+    ) -> Vec<Filter> {
+        let mut filters = Vec::new();
+        let Some(code) = pattern.code.as_deref() else { return filters };
+        let trace = record::find(example, self.roles, FieldRole::StackTrace);
+        if let Some(field) =
+            trace.map(|(name, _)| find_source_field(example, name)).or(message_field)
+            && let Some(cause) = find_root_cause(trace.map_or(&example.message, |(_, text)| text))
+            && let Some((earlier, _)) = cause.message.split_once(code)
+        {
+            // Without the word before it, the code would also match a line number or an ID.
+            let phrase = match earlier.split_inclusive(' ').next_back() {
+                Some(word) => format!("{word}{code}"),
+                None => format!("{}: {code}", cause.exception),
+            };
+            filters.push(Filter::new(field, Condition::Contains, phrase.as_str()));
+        }
+        if let Some(found) = find_field_code(&example.fields).filter(|found| found.code == code) {
+            if list_values(example, found.field).any(|value| value == code) {
+                filters.extend(record::match_field(example, found.field));
+            } else {
+                filters.push(Filter::new(
+                    find_source_field(example, found.field),
+                    Condition::Contains,
+                    code,
+                ));
+            }
+        }
+        filters
+    }
+
     /// What may set a pattern apart from one with the same words: its service, exception and frame.
     fn list_traits(
         &self,
@@ -180,7 +225,7 @@ impl<'a> Selector<'a> {
         traits
     }
 
-    /// The negated phrases, levels and traits of the patterns of these lines.
+    /// The negated phrases, levels, codes and traits of the patterns of these lines.
     fn list_exclusions(&self, lines: &[usize], message_field: Option<&str>) -> Vec<Filter> {
         let mut seen = BTreeSet::new();
         let mut filters = Vec::new();
@@ -189,6 +234,7 @@ impl<'a> Selector<'a> {
             if is_first_of_pattern && let Some(pattern) = self.patterns.get(&member.pattern) {
                 filters.extend(list_phrase_filters(pattern, member.line, message_field));
                 filters.extend(self.match_role(member.line, FieldRole::Level));
+                filters.extend(self.list_code_filters(pattern, member.line, message_field));
                 filters.extend(self.list_traits(pattern, member.line, message_field));
             }
         }

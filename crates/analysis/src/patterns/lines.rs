@@ -1,21 +1,18 @@
 //! Gives the entries of a log to the miner.
 
+use super::codes::{find_field_code, is_code_field};
 use super::miner::{Entry, Miner, Slot};
 use crate::readers::log::Level;
 use crate::record;
 use api::explore::LogLine;
+use evidence::headline::{find_detail, is_detail_field};
 use evidence::telemetry::{FieldRole, Roles};
 use ledger::id::EvidenceId;
 use std::collections::HashMap;
 
 /// The fields from which [`Entry::of_line`] gets its values. A pod may name the service.
-const ROLES: [FieldRole; 5] = [
-    FieldRole::Level,
-    FieldRole::Service,
-    FieldRole::Origin,
-    FieldRole::StackTrace,
-    FieldRole::ErrorMessage,
-];
+const ROLES: [FieldRole; 4] =
+    [FieldRole::Level, FieldRole::Service, FieldRole::Origin, FieldRole::StackTrace];
 /// These bound the memory for a file in which the names of fields are data.
 const MAX_KNOWN_NAMES: usize = 1_000;
 const MAX_KNOWN_NAME_BYTES: usize = 200;
@@ -32,9 +29,16 @@ impl<'a> Entry<'a> {
 
     /// Takes only what decides the pattern.
     fn of_fields(message: &'a str, level: Option<Level>, fields: &'a [(String, String)]) -> Self {
-        let find = |role| Roles::default().find(role, fields).map(|(_, value)| value);
-        let cause = if level >= Some(Level::Warn) { find(FieldRole::ErrorMessage) } else { None };
-        Self { level, stack_trace: find(FieldRole::StackTrace), cause, ..Self::new(message) }
+        let code = if level >= Some(Level::Warn) { find_field_code(fields) } else { None };
+        Self {
+            level,
+            stack_trace: Roles::default()
+                .find(FieldRole::StackTrace, fields)
+                .map(|(_, trace)| trace),
+            detail: find_detail(message, fields).map(|detail| detail.text),
+            code: code.map(|found| found.code),
+            ..Self::new(message)
+        }
     }
 }
 
@@ -57,7 +61,8 @@ impl FileMiner {
     }
 
     pub fn add(&mut self, entry: &mut record::Entry) -> Slot {
-        let mut is_wanted = |name: &str| self.fields.has(name);
+        let level = entry.level;
+        let mut is_wanted = |name: &str| self.fields.has(name, level);
         let Some(parts) = entry.borrow_parts(&mut is_wanted) else {
             let line = entry.read_with(EvidenceId(0), &mut is_wanted);
             return self.miner.add(&Entry::of_line(&line));
@@ -81,16 +86,23 @@ pub(crate) struct PatternFields {
 
 impl PatternFields {
     pub fn read(&mut self, entry: &mut record::Entry, evidence: EvidenceId) -> LogLine {
-        entry.read_with(evidence, &mut |name| self.has(name))
+        let level = entry.level;
+        entry.read_with(evidence, &mut |name| self.has(name, level))
     }
 
-    /// Whether a field has one of the [`ROLES`], or decides which entry a stack trace is joined to.
-    pub fn has(&mut self, name: &str) -> bool {
+    /// Whether the pattern of an entry with this level may depend on a field.
+    pub fn has(&mut self, name: &str, level: Option<Level>) -> bool {
+        self.is_always_needed(name) || level >= Some(Level::Warn) && is_code_field(name)
+    }
+
+    /// The stream decides which entry a stack trace is joined to.
+    fn is_always_needed(&mut self, name: &str) -> bool {
         if let Some(is_needed) = self.known.get(name) {
             return *is_needed;
         }
-        let is_needed =
-            ROLES.iter().any(|role| role.rank(name).is_some()) || record::is_stream_field(name);
+        let is_needed = ROLES.iter().any(|role| role.rank(name).is_some())
+            || is_detail_field(name)
+            || record::is_stream_field(name);
         if self.known.len() < MAX_KNOWN_NAMES && name.len() <= MAX_KNOWN_NAME_BYTES {
             self.known.insert(name.to_owned(), is_needed);
         }

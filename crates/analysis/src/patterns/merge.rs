@@ -29,7 +29,23 @@ pub(super) fn merge(mut shapes: Vec<Shape>) -> (Vec<Shape>, Vec<usize>) {
             shapes = combine_equal(shapes, &mut indexes);
         }
     }
-    (shapes, indexes)
+    drop_needless_codes(&mut shapes);
+    (combine_equal(shapes, &mut indexes), indexes)
+}
+
+/// A code tells nothing apart if all entries of a message have it, or if it varies like a value.
+fn drop_needless_codes(shapes: &mut [Shape]) {
+    let mut forms: HashMap<u64, usize> = HashMap::new();
+    for shape in shapes.iter() {
+        *forms.entry(shape.key_without_code()).or_default() += 1;
+    }
+    for shape in shapes {
+        let count = forms.get(&shape.key_without_code());
+        if !count.is_some_and(|count| (2..MIN_MEANINGFUL_FORMS).contains(count)) {
+            shape.seed = shape.seed.wrapping_sub(shape::hash_code(&shape.code));
+            shape.code.clear();
+        }
+    }
 }
 
 /// Masks the word at `position` wherever it takes enough forms. Returns whether any did.
@@ -76,7 +92,9 @@ fn count_needed_forms(shape: &Shape, position: usize, is_value_elsewhere: bool) 
         usize::MAX
     } else if is_code && is_value_elsewhere && word.kind == Kind::Text {
         MIN_TEXT_FORMS
-    } else if word.kind == Kind::Route || words.list.len() < MIN_WORDS || is_outcome(text) {
+    } else if word.kind == Kind::Code && is_value_elsewhere {
+        2
+    } else if word.kind != Kind::Text || words.list.len() < MIN_WORDS || is_outcome(text) {
         MIN_MEANINGFUL_FORMS
     } else if is_value_elsewhere && !adjoins_value && !is_subject {
         2

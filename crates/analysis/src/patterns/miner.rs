@@ -1,20 +1,21 @@
 //! Assigns each entry to a shape.
 
+use super::codes::find_exception_code;
 use super::header::Header;
 use super::pattern::Patterns;
 use super::shape::{self, Family, Shape};
 use super::stats::{Buckets, Stats};
-use super::template::CAUSE_MARK;
 use super::trace::Signature;
 use super::words::{Kind, Words};
 use crate::readers::log::Level;
-use crate::text::{before, truncate};
+use crate::text::truncate;
+use evidence::headline::{self, is_slow_query};
 use evidence::stack_trace::{RootCause, find_root_cause};
 use evidence::time::Micros;
 use std::borrow::Cow;
 use std::collections::HashMap;
 
-/// Only this much of an entry's first line is read.
+/// Only this much of an entry's headline is read.
 const MAX_LINE_BYTES: usize = 2_048;
 const MAX_SHAPES: usize = 10_000;
 /// Room that only warnings and errors may take, so that other lines cannot crowd them out.
@@ -43,8 +44,10 @@ pub struct Entry<'a> {
     /// `None` takes the program from a syslog header.
     pub service: Option<&'a str>,
     pub stack_trace: Option<&'a str>,
-    /// The message of an attached error.
-    pub(crate) cause: Option<&'a str>,
+    /// The error or statement that a field adds to the message.
+    pub(crate) detail: Option<&'a str>,
+    /// The status or error code in a field.
+    pub(crate) code: Option<&'a str>,
     pub at: Option<Micros>,
     /// How many entries this one stands for in a sample; at least 1.
     pub weight: f64,
@@ -59,22 +62,26 @@ impl<'a> Entry<'a> {
             level: None,
             service: None,
             stack_trace: None,
-            cause: None,
+            detail: None,
+            code: None,
             at: None,
             weight: 1.0,
             period: Period::Current,
         }
     }
 
-    /// The first line. That of a warning or an error continues with the cause, unless it names it.
+    /// The text from which its pattern is made.
     pub(crate) fn headline(&self) -> Cow<'a, str> {
-        let line = before(self.message.trim_start(), "\n");
-        match self.cause.map(|cause| before(cause, "\n")) {
-            Some(cause) if self.level >= Some(Level::Warn) && !line.contains(cause) => {
-                format!("{line} {CAUSE_MARK} {}", truncate(cause, MAX_LINE_BYTES)).into()
-            }
-            _ => line.into(),
+        let subject = headline::find_subject(self.message);
+        match self.detail {
+            Some(detail) => headline::join(subject, truncate(detail, MAX_LINE_BYTES)).into(),
+            None => subject.into(),
         }
+    }
+
+    /// A time in a statement is a value, and ends no header.
+    pub(super) fn find_header(&self, headline: &str) -> Header {
+        if is_slow_query(self.message) { Header::default() } else { Header::parse(headline) }
     }
 }
 
@@ -118,7 +125,7 @@ impl Miner {
         }
         let line = entry.headline();
         let message = truncate(&line, MAX_LINE_BYTES).trim_end();
-        self.count(&Entry { message, ..*entry }, Header::parse(message), &cause.unwrap_or_default())
+        self.count(entry, message, &cause.unwrap_or_default())
     }
 
     /// Merges similar shapes, and returns the patterns.
@@ -127,17 +134,29 @@ impl Miner {
         Patterns::new(&shapes, &indexes, &self.overflow)
     }
 
-    /// Counts an entry whose message is one line of at most [`MAX_LINE_BYTES`].
-    fn count(&mut self, entry: &Entry<'_>, header: Header, cause: &RootCause<'_>) -> Slot {
-        let service = entry.service.or_else(|| header.find_program(entry.message));
-        let entry = Entry { service, level: entry.level.or(header.level), ..*entry };
-        let message = entry.message.get(header.length..).unwrap_or_default();
-        self.words.read(message);
+    /// `headline` has at most [`MAX_LINE_BYTES`].
+    fn count(&mut self, whole: &Entry<'_>, headline: &str, cause: &RootCause<'_>) -> Slot {
+        let header = whole.find_header(headline);
+        let service = whole.service.or_else(|| header.find_program(headline));
+        let level = whole.level.or(header.level);
+        let message = headline.get(header.length..).unwrap_or_default();
+        let code = find_exception_code(cause.message, &mut self.words).or(whole.code);
+        self.words.read(message, level >= Some(Level::Warn) || whole.detail.is_some());
+        if is_slow_query(whole.message) {
+            self.words.mask_literals(message);
+        }
+        let code =
+            code.filter(|code| self.words.list.iter().all(|word| word.text(message) != *code));
+        let entry = Entry { message: headline, service, level, code, ..*whole };
         if entry.message.len() + char::MAX.len_utf8() > MAX_LINE_BYTES {
             self.words.mask_cut_word(message.len());
         }
-        let seed = shape::seed(entry.level, cause);
-        let slot = self.find(seed).unwrap_or_else(|| self.insert(seed, &entry, header, cause));
+        let seed = shape::seed(level, cause).wrapping_add(code.map_or(0, shape::hash_code));
+        let slot = self.find(seed).unwrap_or_else(|| {
+            let level =
+                level.or_else(|| Level::find(headline).filter(|_| !is_slow_query(whole.message)));
+            self.insert(seed, &Entry { level, ..entry }, header, cause)
+        });
         let shape = self.shapes.get_mut(usize::from(slot.0)).unwrap_or(&mut self.overflow);
         shape.words.include_values(&self.words);
         shape.stats.add(&entry, self.buckets);
@@ -167,8 +186,7 @@ impl Miner {
         header: Header,
         cause: &RootCause<'_>,
     ) -> Slot {
-        let level = entry.level.or_else(|| Level::find(entry.message));
-        let reserved = if level >= Some(Level::Warn) { 0 } else { RESERVED_SHAPES };
+        let reserved = if entry.level >= Some(Level::Warn) { 0 } else { RESERVED_SHAPES };
         let index = Some(self.shapes.len()).filter(|index| index + reserved < MAX_SHAPES);
         let Some(slot) = index.and_then(|index| u16::try_from(index).ok()).map(Slot) else {
             return Slot::OVERFLOW;
@@ -180,11 +198,12 @@ impl Miner {
         self.slots.insert(shape::key(seed, &self.words), slot);
         self.shapes.push(Shape {
             seed,
-            level,
+            level: entry.level,
             example: entry.message.to_owned(),
             header_length: header.length,
             words: self.words.clone(),
             trace: Signature::new(cause),
+            code: entry.code.unwrap_or_default().to_owned(),
             stats: Stats::new(self.buckets),
         });
         slot

@@ -1,5 +1,6 @@
 //! The result of mining.
 
+use super::codes::append_code;
 use super::miner::Slot;
 use super::shape::Shape;
 use super::stats::Sample;
@@ -10,7 +11,7 @@ use serde::{Serialize, Serializer};
 use std::cmp::Reverse;
 use std::fmt;
 
-/// Identifies a pattern by its level, constant words and stack trace, in every run. It is written
+/// Identifies a pattern by its level, constant words, code and stack trace, in every run. It is written
 /// as 16 hexadecimal digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PatternId(u64);
@@ -86,10 +87,13 @@ pub struct Pattern {
     /// Its innermost frame in the application, if one is known to be.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub frame: Option<String>,
+    /// The code, from the exception or a field, that sets it apart from patterns of the same message.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub code: Option<String>,
     /// The weight of both periods in each bucket of [`Miner::with_trend`](super::Miner::with_trend).
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub trend: Vec<f64>,
-    /// The first line of the first entry.
+    /// The headline of the first entry.
     pub example: String,
     /// Runs of words that the message of every entry contains. A search for all of them may also
     /// find the entries of a longer pattern.
@@ -134,7 +138,8 @@ fn describe(shape: &Shape, [current, baseline]: &mut [f64; 2]) -> Pattern {
     let copy = |name: &String| (!name.is_empty()).then(|| name.clone());
     Pattern {
         id: PatternId(shape.key()),
-        template: write_template(shape),
+        template: append_code(write_template(shape), &shape.code),
+        code: copy(&shape.code),
         current: Tally::new(shape.stats.current, current),
         baseline: Tally::new(shape.stats.baseline, baseline),
         level: shape.level,

@@ -1,4 +1,4 @@
-//! The entries that have the same level, constant words and stack trace.
+//! The entries that have the same level, constant words, code and stack trace.
 
 use super::stats::Stats;
 use super::trace::{self, Signature};
@@ -20,6 +20,8 @@ pub(super) struct Shape {
     /// The words of [`Self::message`].
     pub words: Words,
     pub trace: Signature,
+    /// The code of the exception or of a field. It may be empty.
+    pub code: String,
     pub stats: Stats,
 }
 
@@ -31,11 +33,21 @@ impl Shape {
     pub fn key(&self) -> u64 {
         key(self.seed, &self.words)
     }
+
+    pub fn key_without_code(&self) -> u64 {
+        self.key().wrapping_sub(hash_code(&self.code))
+    }
 }
 
 /// The part of a key that does not depend on the words.
 pub(super) fn seed(level: Option<Level>, cause: &RootCause<'_>) -> u64 {
     super::bytes::mix(level.map_or(1, |level| level as u64 + 2)) ^ trace::hash(cause)
+}
+
+/// What a code adds to the seed.
+pub(super) fn hash_code(code: &str) -> u64 {
+    // Mixing again keeps it apart from the same code as the first word.
+    if code.is_empty() { 0 } else { super::bytes::mix(super::bytes::hash(code.as_bytes())) }
 }
 
 pub(super) fn key(seed: u64, words: &Words) -> u64 {

@@ -1,13 +1,13 @@
 //! Writes the constant parts of a shape, for people and for search engines.
 
 use super::bytes::{self, DELIMITER, DIGIT, LETTER};
-use super::header::Header;
+use super::codes::strip_code;
+use super::miner::Entry;
 use super::shape::Shape;
 use super::words::Word;
+use evidence::headline::DETAIL_MARK;
 
 pub(super) const WILDCARD: &str = "<*>";
-/// Stands between a message and its cause. No phrase spans it, since they are in different fields.
-pub(super) const CAUSE_MARK: char = '—';
 
 /// The message of the example, with a wildcard for each run of values.
 pub(super) fn write_template(shape: &Shape) -> String {
@@ -60,13 +60,13 @@ fn write_gap(template: &mut String, gap: &str, has_value: bool) {
     }
 }
 
-/// The text of a message that a template's wildcard stands for, counting from 1.
-pub(crate) fn find_value(template: &str, wildcard: usize, message: &str) -> Option<String> {
-    let line = message.trim_start().lines().next()?;
-    let words: Vec<_> = line.get(Header::parse(line).length..)?.split_whitespace().collect();
+/// The text of an entry that a template's wildcard stands for, counting from 1.
+pub(crate) fn find_value(template: &str, wildcard: usize, entry: &Entry<'_>) -> Option<String> {
+    let line = entry.headline();
+    let words: Vec<_> = line.get(entry.find_header(&line).length..)?.split_whitespace().collect();
     let text = words.join(" ");
     // A long template may have been cut.
-    let mut pieces = template.trim_end_matches('…').split(WILDCARD);
+    let mut pieces = strip_code(template).trim_end_matches('…').split(WILDCARD);
     let (mut value, mut rest) = ("", text.split_once(pieces.next()?.trim_end())?.1);
     for _ in 0..wildcard {
         (value, rest) = match (pieces.next()?, rest.trim_start()) {
@@ -86,7 +86,9 @@ pub(super) fn list_phrases(shape: &Shape) -> Vec<String> {
         let last = run.iter().rfind(|word| ends_token(word, message))?;
         message.get(first.start..last.end)
     });
-    let phrases = phrases.flat_map(|phrase| phrase.split(CAUSE_MARK)).map(str::trim);
+    // A message and its detail are in different fields, so no phrase spans both.
+    let phrases =
+        phrases.flat_map(|phrase| phrase.split(DETAIL_MARK)).flat_map(str::lines).map(str::trim);
     phrases.filter(|phrase| !phrase.is_empty()).map(str::to_owned).collect()
 }
 

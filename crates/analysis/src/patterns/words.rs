@@ -1,6 +1,7 @@
 //! Splits a message into constant words and the values between them.
 
 use super::bytes::{self, DELIMITER, DIGIT, DOT, LETTER, LOCATOR, NON_ASCII, SEPARATOR};
+use super::codes::{is_code, names_code};
 
 /// The rest of a longer message counts as a value.
 const MAX_WORDS: usize = 32;
@@ -24,6 +25,10 @@ pub(super) enum Kind {
     Route,
     /// An HTTP status code.
     Status,
+    /// A number that is a code, unless other entries show that it is a value.
+    Code,
+    /// The name of an error, or a part of a statement.
+    Name,
 }
 
 impl Word {
@@ -68,12 +73,13 @@ impl Access {
 }
 
 impl Words {
-    /// Replaces the words with those of `message`, reusing their memory.
-    pub fn read(&mut self, message: &str) {
+    /// Replaces the words with those of `message`, reusing their memory. A warning or an error
+    /// `is_severe`, and keeps more codes.
+    pub fn read(&mut self, message: &str, is_severe: bool) {
         self.list.clear();
         self.ends_with_value = false;
         let Some(Access { status: Some((position, mut word)), has_route: true }) =
-            self.read_tokens(message.as_bytes())
+            self.read_tokens(message.as_bytes(), is_severe)
         else {
             return;
         };
@@ -90,7 +96,7 @@ impl Words {
     }
 
     /// Returns `None` once the message has shown its status in a usual place.
-    fn read_tokens(&mut self, all: &[u8]) -> Option<Access> {
+    fn read_tokens(&mut self, all: &[u8], is_severe: bool) -> Option<Access> {
         let (mut offset, mut previous) = (0, Previous::Other);
         let mut access = Some(Access::default());
         loop {
@@ -122,6 +128,15 @@ impl Words {
                 }
                 previous = Previous::Other;
             } else if classes & (DIGIT | LOCATOR) != 0 {
+                let code = token.strip_suffix(b".").unwrap_or(token);
+                // A time or a grouped number goes on.
+                if !matches!(all.get(end..), Some([b':' | b',', b'0'..=b'9', ..]))
+                    && is_code(self.find_adjacent_word(all), code, is_severe)
+                {
+                    self.push(code, start, Kind::Code);
+                    previous = Previous::Number;
+                    continue;
+                }
                 if let Some(Access { status: status @ None, .. }) = &mut access
                     && is_status(token)
                     && stands_alone(all, start, end)
@@ -148,9 +163,30 @@ impl Words {
                 {
                     self.ends_with_value = true;
                 } else {
-                    self.push(word, start, Kind::Text);
+                    let is_name = is_severe && names_code(self.find_adjacent_word(all));
+                    self.push(word, start, if is_name { Kind::Name } else { Kind::Text });
                     previous = self.classify(word);
                 }
+            }
+        }
+    }
+
+    /// The last word so far. It is empty if a value has followed it.
+    fn find_adjacent_word<'a>(&self, message: &'a [u8]) -> &'a [u8] {
+        let last = self.list.last().filter(|_| !self.ends_with_value);
+        last.and_then(|word| message.get(word.start..word.end)).unwrap_or_default()
+    }
+
+    /// Masks the strings and numbers of the SQL that was read. Its other words are names.
+    pub fn mask_literals(&mut self, statement: &str) {
+        for position in (0..self.list.len()).rev() {
+            let Some(word) = self.list.get_mut(position) else { continue };
+            let earlier = statement.get(..word.start).unwrap_or_default();
+            let quotes = earlier.matches('\'').count() - earlier.matches("\\'").count();
+            if quotes % 2 == 1 || matches!(word.kind, Kind::Status | Kind::Code) {
+                self.mask(position);
+            } else {
+                word.kind = Kind::Name;
             }
         }
     }

@@ -58,9 +58,9 @@ enum ExpectedReads {
 
 impl ExpectedReads {
     /// A visitor that reads only some entries may ask for any field of those.
-    fn may_need(&mut self, name: &str) -> bool {
+    fn may_need(&mut self, name: &str, level: Option<Level>) -> bool {
         match self {
-            Self::Only(fields) => fields.has(name),
+            Self::Only(fields) => fields.has(name, level),
             Self::Nothing | Self::All => true,
         }
     }
@@ -168,7 +168,7 @@ impl<'a> EntryReader<'a> {
             let entry = if keeps_line {
                 Entry::of_record_line(line, part, &self.splitter)
             } else {
-                let mut is_wanted = |name: &str| self.expected_reads.may_need(name);
+                let mut is_wanted = |name: &str| self.expected_reads.may_need(name, part.level);
                 Entry::of_record(line, record, &mut is_wanted, part, &self.splitter)
             };
             self.start(entry);

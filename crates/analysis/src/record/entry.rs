@@ -17,6 +17,7 @@ use crate::readers::log::Level;
 use crate::text::{before, truncate};
 use api::explore::LogLine;
 use evidence::entries::{FieldFilter, LogRecord, LogTimeParser, is_json_object};
+use evidence::headline::is_slow_query;
 use evidence::reading;
 use evidence::stack_trace::is_trace_line;
 use evidence::telemetry::logfmt::MESSAGE_KEYS;
@@ -237,7 +238,7 @@ impl Entry {
         let Some(below) = self.below.strip_prefix('\n') else { return };
         let second = before(below, "\n");
         // A dash would pass for the one that ends many headers.
-        if is_trace_line(second) || second.trim_start().starts_with('-') {
+        if is_trace_line(second) || is_slow_query(second) || second.trim_start().starts_with('-') {
             return;
         }
         let first = line.get(..content.end).unwrap_or_default().trim_end();

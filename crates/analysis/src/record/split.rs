@@ -13,6 +13,7 @@ use super::crash::{is_caret, may_report_crash};
 use super::layout::{Form, Layout, Order};
 use super::loki::{GrafanaNote, clean_carried_text, may_be_from_logcli};
 use super::rails::RailsPart;
+use super::slow_log::SlowQuery;
 use super::{find_field_level, is_trace_fragment};
 use crate::input::Line;
 use crate::patterns::Header;
@@ -133,6 +134,7 @@ pub(crate) struct Splitter {
     has_entries: bool,
     /// How many entries in a row were not indented.
     flush_entries: u8,
+    slow_query: SlowQuery,
     doubts: Doubts,
 }
 
@@ -145,6 +147,7 @@ impl Splitter {
             open: None,
             has_entries: false,
             flush_entries: 0,
+            slow_query: SlowQuery::Outside,
             doubts: Doubts::default(),
         }
     }
@@ -190,6 +193,12 @@ impl Splitter {
         }
         self.doubts.lines_without_prefix += usize::from(line.lacks_prefix());
         let content = line.content();
+        if self.slow_query.advance(content)
+            && let Some(open) = &mut self.open
+        {
+            open.heading = None;
+            return Part::new(PartKind::Continuation);
+        }
         let timed = match line.times.parser.parse(line.text) {
             Some(_) if self.open.is_some() && has_time_in_trace(line, content) => None,
             timed => timed,
@@ -202,6 +211,7 @@ impl Splitter {
         }
         let mut part = match timed {
             Some((timestamp, rest)) => self.classify_timed(line, content, timestamp, rest),
+            None if self.slow_query != SlowQuery::Outside => Part::start(None, None),
             None => self.classify_untimed(line, content),
         };
         if part.kind == PartKind::Start {

@@ -9,6 +9,7 @@ use crate::patterns::Header;
 use crate::readers::log::Level;
 use crate::text::before;
 use evidence::entries::FieldFilter;
+use evidence::headline::is_slow_query;
 use evidence::telemetry::logfmt::{MESSAGE_KEYS, TIME_KEYS};
 use evidence::telemetry::{FieldRole, Roles};
 
@@ -47,9 +48,9 @@ fn is_shown_apart(name: &str) -> bool {
     name == MESSAGE_FIELD || TIME_KEYS.contains(&name) || FieldRole::Level.rank(name) == Some(0)
 }
 
-/// A runtime's last words have no header, although they start with a level.
+/// A runtime's last words have no header, although they start with a level. Neither has a slow query.
 pub(super) fn lacks_header(line: &str) -> bool {
-    line.starts_with("FATAL ERROR")
+    is_slow_query(line) || line.starts_with("FATAL ERROR")
 }
 
 /// The program that a syslog header names is the service.

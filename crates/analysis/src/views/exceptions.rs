@@ -2,7 +2,7 @@
 
 use crate::record;
 use crate::text::before;
-use api::explore::LogLine;
+use api::explore::{LogLine, Severity};
 use evidence::display::shorten;
 use evidence::stack_trace::{RootCause, describe_briefly, find_root_cause};
 use evidence::telemetry::{FieldRole, Roles};
@@ -45,7 +45,11 @@ pub(crate) fn find_root_exception(line: &LogLine, roles: &Roles) -> Option<RootE
             describe_frame(cause).map(|frame| shorten(&frame, MAX_NAME_CHARS)),
         ));
     }
-    let attached = || record::find_cause(line).map(|(_, message)| before(message, "\n"));
+    let attached = || {
+        record::find(line, roles, FieldRole::ErrorMessage)
+            .filter(|_| line.severity <= Severity::Warn)
+            .map(|(_, message)| before(message, "\n"))
+    };
     let message = find_first_line(line, roles).or_else(attached)?;
     if line.message.contains(message) {
         return None;

@@ -151,8 +151,9 @@ fn counts_of_a_json_log_equal_a_text_search() {
     let text = load_text("shop/raw/checkout-1.log.gz");
     let patterns = mine(&text);
     for pattern in &patterns {
-        let same = patterns.iter().filter(|it| it.template == pattern.template);
-        let expected = text.matches(&format!("\"msg\":\"{}\"", pattern.template)).count();
+        let message = pattern.template.split(" — ").next();
+        let same = patterns.iter().filter(|other| other.template.split(" — ").next() == message);
+        let expected = text.matches(&format!("\"msg\":\"{}\"", message.unwrap())).count();
         assert_eq!(same.map(|it| it.current.count).sum::<u64>(), expected as u64, "{pattern:?}");
     }
     let total: u64 = patterns.iter().map(|it| it.current.count).sum();

@@ -1,6 +1,7 @@
 //! Where the entries of a log start, and what their messages, levels and times are.
 
 mod agreement;
+mod headlines;
 mod splitting;
 
 use crate::{NOW, assert_warns, list_layouts, load_text, pick, read};

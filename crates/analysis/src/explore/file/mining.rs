@@ -8,12 +8,13 @@ use crate::explore::filter::passes;
 use crate::explore::patterns::{TREND_BUCKETS, to_change, to_duration, to_entry, to_row};
 use crate::explore::selector::{Matching, Member, Selector};
 use crate::explore::values::WildcardValues;
-use crate::patterns::{Miner, Pattern, Period, Slot};
+use crate::patterns::{Miner, Pattern, Period, Slot, find_field_code};
 use crate::record;
 use crate::text::truncate;
 use api::explore::{
     Content, Filter, LogLine, PatternRow, PatternsView, SampleSize, Severity, Tally,
 };
+use evidence::headline::find_detail;
 use evidence::telemetry::{FieldRole, Roles};
 use evidence::time::Window;
 use std::collections::HashMap;
@@ -67,10 +68,15 @@ impl Mining {
 
 /// Keeps only the parts of an entry that a pattern's filters may name.
 fn to_example(line: &LogLine) -> LogLine {
-    let cut = |text: &str| truncate(text, MAX_EXAMPLE_BYTES).to_owned();
-    let roles =
-        [FieldRole::Level, FieldRole::Service, FieldRole::StackTrace, FieldRole::ErrorMessage];
+    let roles = [FieldRole::Level, FieldRole::Service, FieldRole::StackTrace];
     let fields = roles.into_iter().filter_map(|role| record::find(line, &Roles::default(), role));
+    let detail = find_detail(&line.message, &line.fields).map(|detail| detail.field);
+    let code = find_field_code(&line.fields).map(|found| found.field);
+    let named = [detail, code]
+        .into_iter()
+        .flatten()
+        .filter_map(|field| line.fields.iter().find(|(name, _)| name == field));
+    let fields = fields.chain(named.map(|(name, value)| (name.as_str(), value.as_str())));
     LogLine {
         level: cut(&line.level),
         service: cut(&line.service),
@@ -78,6 +84,16 @@ fn to_example(line: &LogLine) -> LogLine {
         fields: fields.map(|(name, value)| (name.to_owned(), cut(value))).collect(),
         ..*line
     }
+}
+
+/// Keeps both ends of a long text, since a traceback ends with its exception and a slow query with its
+/// statement.
+fn cut(text: &str) -> String {
+    if text.len() <= 2 * MAX_EXAMPLE_BYTES {
+        return text.to_owned();
+    }
+    let (_, end) = text.split_at(text.floor_char_boundary(text.len() - MAX_EXAMPLE_BYTES));
+    format!("{}\n {end}", truncate(text, MAX_EXAMPLE_BYTES))
 }
 
 /// The values of a wildcard in the entries that pass the filters.

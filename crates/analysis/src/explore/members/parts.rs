@@ -3,13 +3,15 @@
 //! A pattern groups lines by their message, which several services and errors can share. The sampled
 //! lines show how it divides, so the counts of its parts are estimates unless every line was sampled.
 //!
-//! For example, `no route` has 300 lines. The first has the error `502 Bad Gateway`, and most others
-//! `429 Too Many Requests`. The part has that text, about 290 lines, and the time of the first 429.
+//! For example, `no route` has 300 lines. The first has the exception `OSError: no such host`, and most
+//! others `OSError: timed out`. The part has that text, about 290 lines, and the time of the first of them.
 
 use super::error_text::ErrorText;
+use crate::patterns::strip_code;
 use crate::record;
 use crate::text::before;
 use api::explore::{Change, Condition, Filter, LogLine, PatternRow, Tally};
+use evidence::headline::{DETAIL_MARK, find_subject};
 use evidence::telemetry::{FieldRole, Roles};
 use evidence::time::{Micros, Window};
 use std::collections::BTreeMap;
@@ -54,7 +56,7 @@ impl Occurrence {
             weight,
             service: line.service.clone(),
             service_filter: service_filter.filter(|filter| !filter.value.is_empty()),
-            first_line: before(&line.message, "\n").to_owned(),
+            first_line: before(find_subject(&line.message), "\n").to_owned(),
             phrases: error.as_ref().map(ErrorText::list_phrases).unwrap_or_default(),
             error,
         }
@@ -206,6 +208,16 @@ fn match_error(example: &Occurrence, lines: &[&Occurrence]) -> Vec<Filter> {
 
 /// Puts the error into the row's template, or into its example if it is that of an exception.
 fn add_text(part: &mut PatternRow, example: &Occurrence, own: &[&Occurrence]) {
+    let code = part.template.split_off(strip_code(&part.template).len());
+    // The miner has masked every value of the error, also those that these lines share.
+    if part.exception.is_empty() && example.error.is_some() {
+        part.template = before(&part.template, DETAIL_MARK).trim_end().to_owned();
+    }
+    add_error(part, example, own);
+    part.template += &code;
+}
+
+fn add_error(part: &mut PatternRow, example: &Occurrence, own: &[&Occurrence]) {
     if own.len() >= MIN_AGREEING_LINES {
         let lines: Vec<&str> = own.iter().map(|line| line.first_line.as_str()).collect();
         part.template = restore_addresses(&part.template, &lines);
@@ -215,10 +227,6 @@ fn add_text(part: &mut PatternRow, example: &Occurrence, own: &[&Occurrence]) {
         part.example = format!("{}\n{}: {}", example.first_line, part.exception, error.text);
     } else if part.exception.is_empty() {
         part.example = format!("{}\n{}", example.first_line, error.text);
-        // The miner reads some fields of errors itself.
-        if example.phrases.iter().all(|phrase| part.template.contains(phrase.as_str())) {
-            return;
-        }
         let texts = own.iter().filter_map(|line| Some(line.error.as_ref()?.text.as_str()));
         let text = generalize(&error.text, &texts.collect::<Vec<_>>());
         let both = format!("{}: {text}", part.template);

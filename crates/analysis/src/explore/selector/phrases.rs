@@ -7,6 +7,7 @@ use crate::patterns::Pattern;
 use crate::record;
 use api::explore::{Condition, Filter, LogLine};
 use evidence::entries::list_request_fields;
+use evidence::headline::find_detail;
 use std::cmp::Reverse;
 
 /// Keeps a request that counts many patterns short enough to record.
@@ -40,7 +41,10 @@ fn list_word_filters(phrases: &[&str], example: &LogLine) -> Vec<Filter> {
             .collect();
     }
     let to_filter = |word: &str| {
-        let (name, value) = request_fields.iter().find(|(_, value)| value.contains(word))?;
+        let Some((name, value)) = request_fields.iter().find(|(_, value)| value.contains(word))
+        else {
+            return Some(Filter::new(find_cause_field(example, word)?, Condition::Contains, word));
+        };
         // The path of another line may go on, such as with a query string.
         let is_path = word.starts_with('/');
         if *value == word
@@ -73,11 +77,11 @@ pub(super) fn find_source_field<'a>(line: &'a LogLine, name: &'a str) -> &'a str
 
 /// The source's field of a phrase that is only in the line's attached error.
 fn find_cause_field<'a>(line: &'a LogLine, phrase: &str) -> Option<&'a str> {
-    let (name, cause) = record::find_cause(line)?;
-    if !cause.contains(phrase) || line.message.contains(phrase) {
+    let detail = find_detail(&line.message, &line.fields)?;
+    if !detail.text.contains(phrase) || line.message.contains(phrase) {
         return None;
     }
-    Some(find_source_field(line, name))
+    Some(find_source_field(line, detail.field))
 }
 
 /// Cuts between words, because part of a word matches nothing. `None` if the first word is too long.

@@ -40,9 +40,8 @@ impl WildcardValues {
 
     pub fn add(&mut self, line: &LogLine) {
         self.lines += 1;
-        // The template was made from this text, which includes an attached error.
-        let message = to_entry(line, 1.0, Period::Current).headline();
-        let Some(value) = find_value(&self.template, self.wildcard, &message) else { return };
+        let entry = to_entry(line, 1.0, Period::Current);
+        let Some(value) = find_value(&self.template, self.wildcard, &entry) else { return };
         let value = truncate(&value, MAX_VALUE_BYTES);
         if self.counts.len() < MAX_DISTINCT_VALUES || self.counts.contains_key(value) {
             *self.counts.entry(value.to_owned()).or_default() += 1;
