@@ -32,10 +32,10 @@ export async function startMcpProxy(t, url, refusedMethod) {
 }
 
 /** `ask(path)` returns the back end's JSON, and keeps it in `answers`. */
-export function connectBackEnd(url) {
+export function connectBackEnd(fetchBackEnd) {
   const answers = {};
   async function ask(path) {
-    const response = await fetch(url + path);
+    const response = await fetchBackEnd(path);
     assert.ok(response.ok, `${path}: ${response.status}`);
     answers[path] = await response.json();
     return answers[path];

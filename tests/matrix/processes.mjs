@@ -38,8 +38,8 @@ export function buildGoProgram(path, version, linkerFlags = "") {
   return program;
 }
 
-/** Runs a server until the test `t` ends. Returns its URL once `readyPath` answers. */
-export async function startProcess(t, program, buildArguments, readyPath) {
+/** Runs a server until the test `t` ends. Returns its URL once `probe` succeeds, which is a path or a function that fetches one. */
+export async function startProcess(t, program, buildArguments, probe) {
   const [port, folder] = [await findFreePort(), await mkdtemp(join(tmpdir(), "inquest-matrix-"))];
   const server = spawn(program, buildArguments(port, folder), { cwd: folder });
   const ended = once(server, "exit");
@@ -52,6 +52,7 @@ export async function startProcess(t, program, buildArguments, readyPath) {
   for (const stream of [server.stdout, server.stderr]) stream.on("data", (text) => (log += text));
   for await (const url of setInterval(250, `http://127.0.0.1:${port}`, { signal: AbortSignal.timeout(START_TIMEOUT_MS) })) {
     if (server.exitCode !== null || server.signalCode) throw new Error(`${program} exited:\n${log}`);
-    if ((await fetch(url + readyPath).catch(() => null))?.ok) return url;
+    const response = typeof probe === "string" ? fetch(url + probe) : probe();
+    if ((await response.catch(() => null))?.ok) return url;
   }
 }

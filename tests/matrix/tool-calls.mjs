@@ -120,9 +120,9 @@ export async function listToolChecks(t, cases, { url, proxy, askBackEnd }) {
 }
 
 export async function prepareToolChecks(t, server) {
-  const { url, backEndUrl } = await server.start(t);
+  const { url, fetchBackEnd } = await server.start(t);
   const proxy = await startMcpProxy(t, url);
-  const backEnd = connectBackEnd(backEndUrl);
+  const backEnd = connectBackEnd(fetchBackEnd);
   const isRecording = Boolean(process.env.INQUEST_RECORD);
   if (isRecording) t.after(() => saveRecording(server.recording, proxy.exchanges, backEnd.answers));
   const checks = await listToolChecks(t, server.cases, { url: isRecording ? proxy.url : url, proxy, askBackEnd: backEnd.ask });

@@ -1,6 +1,7 @@
 // The calls to each MCP server, for tool-calls.mjs. Expected values are the back end's own answers to the same questions.
 
 import assert from "node:assert/strict";
+import { kubernetesCases } from "./kubernetes-cases.mjs";
 import { readRows } from "./traces.mjs";
 
 const RANGE = { start: "2026-12-29T03:13:00Z", end: "2026-12-29T03:17:00Z", step: "30s" };
@@ -141,4 +142,5 @@ export const toolCases = {
     failing: { call: buildSearch(ALL_LINES, { index: "absent" }), message: /no such index \[absent\]/ },
     listReplyChecks: listOpenSearchChecks,
   },
+  "kubernetes-mcp": kubernetesCases,
 };

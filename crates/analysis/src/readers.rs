@@ -8,13 +8,15 @@ mod goroutines;
 pub mod groups;
 mod hot_threads;
 mod jvm_crash;
-mod kubectl;
+pub(crate) mod kubectl;
 pub mod log;
 mod out_of_memory;
 pub mod request_log;
 pub mod thread_dump;
 pub mod topics;
 mod traces;
+
+pub use kubectl::read_kubernetes_reply;
 mod unread_json;
 
 use crate::dumps::Dump;

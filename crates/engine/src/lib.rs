@@ -173,6 +173,7 @@ impl Engine {
     }
 
     fn from_parts(parts: Parts, coordination: Coordination, is_server: bool) -> Self {
+        sources::connectors::register_kubernetes_reader(analysis::readers::read_kubernetes_reply);
         parts.sources.follow_restrictions(&parts.store);
         let inner = Arc::new(Inner {
             parts,

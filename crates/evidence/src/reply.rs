@@ -33,6 +33,7 @@ mod window;
 mod wrapper;
 
 pub use crate::json::replace_lone_surrogates;
+pub use kubernetes::{KubernetesOutput, KubernetesReader};
 pub use window::fit_query;
 
 use crate::json::{self, Json, ParseError};
@@ -51,12 +52,18 @@ const NOT_A_ZERO: &str = "An empty reply does not show that nothing matched.";
 
 /// Reads any response to `tools/call`. Invalid input yields a failed reading instead of an error.
 pub fn read(query: &Query, status: u16, body: &[u8]) -> Reading {
+    read_with(query, status, body, |_, _| None)
+}
+
+/// Like [`read`], but also understands Kubernetes objects.
+pub fn read_with(query: &Query, status: u16, body: &[u8], kubernetes: KubernetesReader) -> Reading {
     let content = match envelope::open(status, body) {
         Ok(content) => content,
         Err(failure) => return *failure,
     };
     let budget = rows::Budget::of_reply(body.len());
-    let mut reading = Reader { now: query.window.end, depth: 0, budget }.read_content(&content);
+    let mut reading =
+        Reader { now: query.window.end, depth: 0, budget, kubernetes }.read_content(&content);
     if reading.reason.is_some() {
         return reading;
     }
@@ -103,6 +110,7 @@ struct Reader {
     /// How many objects and strings were entered on the way to the data.
     depth: usize,
     budget: rows::Budget,
+    kubernetes: KubernetesReader,
 }
 
 impl Reader {
@@ -121,12 +129,11 @@ impl Reader {
         if document.is_repeated_by(&structured) {
             return self.read_document(&document);
         }
-        if let Some(reading) =
-            self.read_kubernetes(&content.text).or_else(|| self.read_kubernetes(raw))
-        {
+        if let Some(mut reading) = self.read_kubernetes(&content.text) {
+            status::mark_stated_cut(&mut reading, &content.text);
             return reading;
         }
-        let mut reading = match self.read_value(&structured) {
+        let mut reading = match self.read_kubernetes(raw).or_else(|| self.read_value(&structured)) {
             Some(reading) if reading.outcome != Outcome::NoData || content.text.is_empty() => {
                 reading
             }

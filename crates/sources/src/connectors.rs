@@ -20,6 +20,7 @@ pub use async_trait::async_trait;
 pub use evidence::connector::{
     Completion, Descriptor, FieldName, Input, Language, Suggestions, Template, View,
 };
+pub use mcp::register_kubernetes_reader;
 pub use prometheus::LookupScope;
 pub(crate) use prometheus::RuleFetch;
 pub use registry::{DuplicateName, list_language_keys, register};

@@ -3,8 +3,9 @@
 use super::responses::{add_line, copy_table, start_lines};
 use super::table::{InputTable, LINE, MAX_ROWS};
 use super::{CalculationError, delimited};
-use crate::input::{Input, find_json};
+use crate::input::{Input, MAX_DOCUMENT_BYTES, find_json};
 use crate::readers::groups::Groups;
+use crate::readers::kubectl::{self, PodTable};
 use crate::readers::{entries, gc_log, request_log, topics};
 use crate::record::visit_entries;
 use crate::report::row;
@@ -37,6 +38,11 @@ pub fn read_file(
         return Ok(Err(CalculationError::InputSize { id }));
     }
     let mut input = Input::open(source, options)?;
+    if analysis.reader == kubectl::READER
+        && let Some(table) = list_pods(id, &mut input)?
+    {
+        return Ok(table.finish());
+    }
     let layout = delimited::Layout::find_aligned(&input, analysis)
         .or_else(|| delimited::Layout::find(&input, analysis));
     let mut table = match (&analysis.report, &layout) {
@@ -72,6 +78,24 @@ fn list_lines(id: EvidenceId, input: &mut Input<'_>) -> io::Result<InputTable> {
         is_full.set(table.is_too_large());
     })?;
     Ok(table)
+}
+
+/// `None` unless the file is one table of pods. It consumes no input.
+fn list_pods(id: EvidenceId, input: &mut Input<'_>) -> io::Result<Option<InputTable>> {
+    if PodTable::read(input.peek()).is_none() {
+        return Ok(None);
+    }
+    let text = input.look_ahead(MAX_DOCUMENT_BYTES)?;
+    let pods = PodTable::read(&text).filter(|_| text.len() < MAX_DOCUMENT_BYTES);
+    Ok(pods.map(|pods| {
+        let names = [LINE].into_iter().chain(pods.names).chain(["message"]);
+        let mut table = InputTable::new(id, names).with_column("time");
+        for pod in pods.rows {
+            table.add_row(&[&row![pod.line][..], &pod.cells[..], &row![pod.text][..]].concat());
+        }
+        table.marks.missing.extend(input.describe_losses());
+        table
+    }))
 }
 
 fn list_spans(id: EvidenceId, input: &mut Input<'_>) -> io::Result<InputTable> {

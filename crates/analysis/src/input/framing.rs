@@ -93,7 +93,8 @@ impl Prefix {
         let mut is_aligned = true;
         let mut has_padded = false;
         let mut has_unpadded = false;
-        for line in lines {
+        // The header of a table has no such names.
+        for line in lines.filter(|line| !self.is_missing_in(line)) {
             let rest = self.strip_names(line);
             let width = line.len() - rest.trim_start_matches(' ').len();
             is_aligned &= *first_width.get_or_insert(width) == width;

@@ -1,43 +1,61 @@
-//! Pods and events from `kubectl describe` and `kubectl get`, as text, JSON or YAML.
+//! Pods, events and the status of other objects, from `kubectl describe`, `kubectl get` and MCP
+//! tools, as text, JSON or YAML.
 
 mod merge;
 mod objects;
 mod pod;
+mod pod_table;
+mod reply;
+mod resource;
 mod rows;
 mod text;
 mod yaml;
 
+pub(super) use objects::is_yaml;
+pub(crate) use pod_table::PodTable;
+pub use reply::read_kubernetes_reply;
+
 use super::{Marks, Reader};
 use crate::input::{Input, Sample};
-use crate::report::{Content, Present, Section, row};
-use crate::text::starts_with_any;
-use evidence::display::format_count;
+use crate::report::{Content, Present, Section, build_table, row};
+use crate::text::{copy_field, starts_with_any};
+use evidence::display::{format_count, shorten};
 use evidence::entries::Entry;
+use evidence::reading::Table;
 use evidence::time::Micros;
 use pod::{Container, Pod, Termination};
+use resource::Resource;
 use serde::Serialize;
-use std::cmp::Reverse;
 use std::io;
 use std::mem::take;
 
 const MAX_ITEMS: usize = 100_000;
+/// Twice what the API allows for the note of an event.
+const MAX_MESSAGE_CHARS: usize = 2_048;
 const AGES_WARNING: &str = "Times are approximate: kubectl prints rounded ages, which are counted \
                             back from the capture time, or else from the upload.";
 
 pub(crate) const READER: Reader = Reader {
     has_entries: true,
     marks: Some(Marks::new(is_start)),
-    ..Reader::new("kubectl", "Kubernetes pods and events", detect, read)
+    ..Reader::new("kubectl", "Kubernetes objects and events", detect, read)
 };
 
 #[derive(Debug, Default, Serialize)]
 struct Objects {
-    /// The most restarted comes first.
+    /// What is broken now comes first, as in `resources`.
     pods: Vec<Pod>,
     /// Parts of descriptions that do not say which of the pods they are about.
     excerpts: Vec<Pod>,
-    /// In the order of the file.
+    resources: Vec<Resource>,
+    /// The oldest comes first.
     events: Vec<Event>,
+    /// Whether the output is a list or a table, rather than single objects or descriptions.
+    #[serde(skip)]
+    is_list: bool,
+    /// Whether the list continues on another page.
+    #[serde(skip)]
+    has_more: bool,
 }
 
 /// A time, and the line that states it. In JSON and YAML, times are numbered instead.
@@ -56,6 +74,7 @@ struct Event {
     last_seen: Option<Seen>,
     warning: bool,
     reason: String,
+    namespace: Option<String>,
     object: String,
     /// `None` if the output omits it.
     count: Option<u32>,
@@ -67,6 +86,10 @@ fn serialize_time<S: serde::Serializer>(at: &Micros, serializer: S) -> Result<S:
     at.rfc3339().serialize(serializer)
 }
 
+fn copy_message(text: &str) -> String {
+    shorten(text.trim(), MAX_MESSAGE_CHARS)
+}
+
 fn is_start(content: &str) -> bool {
     text::is_header(content) || starts_with_any(content, &["Name:  ", "Name:\t"])
 }
@@ -76,23 +99,34 @@ fn detect(sample: &Sample<'_>) -> bool {
 }
 
 fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
-    let is_structured = objects::detect(&input.sample());
-    let mut found = if is_structured { objects::read(input)? } else { text::read(input)? };
-    found.pods.iter_mut().for_each(Pod::add_up_containers);
-    (found.pods, found.excerpts) = merge::merge_pods(take(&mut found.pods));
-    found.pods.sort_by_key(|pod| {
-        let restarts = pod.restarts.unwrap_or(pod.find_last_failure().is_some().into());
-        (Reverse(restarts), !pod.is_stopped(), !pod.is_unready())
-    });
-    if found.list_times().any(|(seen, ..)| seen.approximate) {
+    let found = read_objects(input)?;
+    if found.has_more {
+        input.warn("The list continues on another page.");
+    }
+    if found.has_ages() {
         input.warn(AGES_WARNING);
     }
     Ok((found.count() > 0).then(|| Content::new(found)))
 }
 
+fn read_objects(input: &mut Input<'_>) -> io::Result<Objects> {
+    let is_structured = objects::detect(&input.sample());
+    let mut found = if is_structured { objects::read(input)? } else { text::read(input)? };
+    found.pods.iter_mut().for_each(Pod::add_up_containers);
+    (found.pods, found.excerpts) = merge::merge_pods(take(&mut found.pods));
+    found.pods.sort_by_key(Pod::rank);
+    resource::sort(&mut found.resources);
+    found.events.sort_by_key(|event| event.last_seen.map(|seen| seen.at));
+    Ok(found)
+}
+
 impl Objects {
     fn count(&self) -> usize {
-        self.pods.len() + self.events.len()
+        self.pods.len() + self.resources.len() + self.events.len()
+    }
+
+    fn has_ages(&self) -> bool {
+        self.list_times().any(|(seen, ..)| seen.approximate)
     }
 
     /// Everything that has a time, with its subject and a description.
@@ -100,6 +134,7 @@ impl Objects {
         let events = self.events.iter().filter_map(|event| {
             let count = event.count.filter(|count| *count > 1).map(|it| format!(" ({it} times)"));
             let Event { reason, object, message, .. } = event;
+            let message = copy_field(message);
             let subject = if object.is_empty() { String::new() } else { format!(" on {object}") };
             let text = format!("{reason}{subject}{}: {message}", count.unwrap_or_default());
             Some((event.last_seen?, object.as_str(), text))
@@ -155,13 +190,53 @@ impl Objects {
         });
         (!self.events.is_empty()).then(|| counts + &latest.unwrap_or_default())
     }
+
+    /// Other objects come before the pods only if one of them is broken.
+    fn place_resources(&self) -> usize {
+        usize::from(!self.resources.iter().any(Resource::is_broken))
+    }
+
+    /// A few sentences for each kind of thing that was found.
+    fn list_summaries(&self) -> Vec<String> {
+        let excerpt =
+            self.excerpts.first().map(|pod| pod.describe("The pod of an unnamed excerpt"));
+        let mut summaries = vec![self.describe_pods(), excerpt, self.describe_events()];
+        summaries.insert(self.place_resources(), resource::summarize(&self.resources));
+        summaries.into_iter().flatten().collect()
+    }
+
+    fn tabulate_pods(&self) -> Table {
+        let pods = self.pods.iter().chain(&self.excerpts).map(|pod| {
+            let failure = pod.find_last_failure();
+            let at = failure.and_then(|end| end.finished).or(pod.last_restart).map(|seen| seen.at);
+            let how = failure.map(Termination::describe);
+            let namespace = pod.namespace.as_ref().map(|namespace| format!("{namespace}/"));
+            let name = if pod.name.is_empty() { "Unnamed excerpt" } else { &pod.name };
+            let name = namespace.unwrap_or_default() + name;
+            row![name, pod.status, pod.format_readiness(), pod.restarts, how, at, pod.line]
+        });
+        build_table(
+            ["Pod", "Status", "Ready", "Restarts", "Last termination", "Time", "Line"],
+            pods,
+        )
+    }
+
+    fn tabulate_events(&self) -> Table {
+        let events = self.events.iter().map(|event| {
+            let Event { reason, namespace, object, count, message, line, .. } = event;
+            let at = event.last_seen.map(|seen| seen.at);
+            let kind = if event.warning { "Warning" } else { "Normal" };
+            row![at, kind, *reason, *object, *count, *message, *namespace, *line]
+        });
+        let names =
+            ["Last seen", "Type", "Reason", "Object", "Count", "Message", "Namespace", "Line"];
+        build_table(names, events)
+    }
 }
 
 impl Present for Objects {
     fn summarize(&self) -> String {
-        let excerpt = self.excerpts.first().map(|it| it.describe("The pod of an unnamed excerpt"));
-        let sentences = [self.describe_pods(), excerpt, self.describe_events()];
-        sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
+        self.list_summaries().join(" ")
     }
 
     fn last_time(&self) -> Option<Micros> {
@@ -183,22 +258,11 @@ impl Present for Objects {
     }
 
     fn build_sections(&self) -> Vec<Section<'_>> {
-        let pods = self.pods.iter().chain(&self.excerpts).map(|pod| {
-            let failure = pod.find_last_failure();
-            let at = failure.and_then(|end| end.finished).or(pod.last_restart).map(|it| it.at);
-            let how = failure.map(Termination::describe);
-            let namespace = pod.namespace.as_ref().map(|namespace| format!("{namespace}/"));
-            let name = if pod.name.is_empty() { "Unnamed excerpt" } else { &pod.name };
-            let name = namespace.unwrap_or_default() + name;
-            row![name, pod.status, pod.format_readiness(), pod.restarts, how, at, pod.line]
-        });
-        let events = self.events.iter().map(|it| {
-            let at = it.last_seen.map(|seen| seen.at);
-            let kind = if it.warning { "Warning" } else { "Normal" };
-            row![at, kind, it.reason, it.object, it.count, it.message, it.line]
-        });
-        let pod_names = ["Pod", "Status", "Ready", "Restarts", "Last termination", "Time", "Line"];
-        let event_names = ["Last seen", "Type", "Reason", "Object", "Count", "Message", "Line"];
-        vec![Section::table("Pods", pod_names, pods), Section::table("Events", event_names, events)]
+        let mut sections = vec![
+            Section::from_table("Pods", self.tabulate_pods()),
+            Section::from_table("Events", self.tabulate_events()),
+        ];
+        sections.insert(self.place_resources(), resource::build_section(&self.resources));
+        sections
     }
 }

@@ -73,6 +73,7 @@ pub(crate) const BROKER_READER: Reader =
 fn detect(sample: &Sample<'_>) -> bool {
     let is_stream = || sample.text.contains("\n}\n{\n") && detect::has_indented_records(sample);
     (!entries::detect(sample) || is_stream() || detect::has_nested_messages(sample))
+        && !super::kubectl::is_yaml(sample)
         && detect::is_log(sample)
 }
 

@@ -102,7 +102,10 @@ fn damaged_and_foreign_objects_are_reported() {
     let (json, yaml) = (load_text("kubectl/pods.json"), load_text("kubectl/pods.yaml"));
     assert_warns(&read(&json[..json.len() / 2]), "could not be read");
     assert_warns(&read(yaml.replacen("  kind: Pod", "  kind: [Pod", 1)), "The YAML is invalid");
-    assert_warns(&read(yaml.replacen("kind: Pod", "kind: Job", 1)), "Skipped 1 object");
+    assert_warns(
+        &read(format!("{yaml}---\napiVersion: v1\nkind: ConfigMap\n")),
+        "Skipped 1 object",
+    );
 }
 
 #[test]
@@ -207,4 +210,70 @@ fn a_readiness_gate_overrules_ready_containers() {
             "{text}"
         );
     }
+}
+
+#[test]
+fn what_is_broken_now_comes_before_old_restarts() {
+    let text = load_text("inputs/pods-healthy-named.txt");
+    assert_eq!(
+        read(&text)["summary"],
+        "3 pods: 1 not running, 2 restarted. desk-0 (CrashLoopBackOff) has 6 restarts."
+    );
+    for (from, to) in [
+        ("CrashLoopBackOff   6 (50s ago)", "ImagePullBackOff   0"),
+        ("0/1     CrashLoopBackOff", "1/1     Running"),
+        ("Running            41", "Terminating        41"),
+    ] {
+        assert_eq!(read(text.replace(from, to))["pods"][0]["name"], "desk-0", "{to}");
+    }
+}
+
+#[test]
+fn events_are_in_order_of_time() {
+    let text = load_text("kubectl/events.txt").replace("14m", "10s");
+    assert_eq!(
+        pick(&read(text)["events"], "reason line"),
+        json!([["Unhealthy", 3], ["BackOff", 4], ["Pulled", 2]])
+    );
+}
+
+#[test]
+fn a_deployment_gives_its_replicas_and_its_failed_rollout() {
+    let described = list_layouts(&load_text("inputs/describe-deployment.txt"));
+    for text in described.into_iter().chain([load_text("kubectl/deployment.yaml")]) {
+        let summary = read(&text)["summary"].to_string();
+        assert!(
+            summary.contains("desk has 0 of 3 replicas available. Its rollout has failed"),
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn a_manifest_has_no_count_of_available_replicas() {
+    let text = load_text("kubectl/deployment.yaml");
+    let (manifest, _) = text.split_once("\nstatus:").expect("a status");
+    let result = read(format!("{manifest}\n---\n{text}"));
+    assert_eq!(pick(&result["resources"], "name"), json!([["desk"]]));
+    assert_warns(&result, "Skipped 1 object");
+}
+
+#[test]
+fn a_node_says_why_it_is_not_ready() {
+    for name in ["describe-node.txt", "node.json"] {
+        let result = read(load_text(&format!("kubectl/{name}")));
+        let expected = "quay-b is not ready. Ready is Unknown (NodeStatusUnknown): Kubelet \
+                        stopped posting node status.";
+        assert!(result["summary"].as_str().unwrap().ends_with(expected), "{}", result["summary"]);
+    }
+}
+
+#[test]
+fn each_description_gives_its_replicas_or_a_warning() {
+    let result = read(load_text("kubectl/describe-workloads.txt"));
+    assert_eq!(
+        pick(&result["resources"], "name replicas/count desired_replicas"),
+        json!([["lanes", 0, 2], ["rs", 0, 2], ["agent", 0, 0]])
+    );
+    assert_warns(&result, "For 2 described objects, only events were read");
 }

@@ -12,6 +12,8 @@ mod relay;
 mod reply;
 mod session;
 
+pub use reply::register_kubernetes_reader;
+
 use super::{
     Client, Connector, Descriptor, FormError, Language, QueryForm, ResponseRef, SourceKeys,
 };

@@ -3,6 +3,7 @@
 use super::Seen;
 use evidence::display::format_count;
 use serde::Serialize;
+use std::cmp::Reverse;
 
 #[derive(Debug, Default, Serialize)]
 pub(super) struct Pod {
@@ -79,14 +80,13 @@ impl Readiness {
 }
 
 impl Conditions {
-    /// Returns `false` for a condition that says nothing about readiness.
-    pub fn set(&mut self, kind: &str, status: &str) -> bool {
+    /// Ignores a condition that says nothing about readiness.
+    pub fn set(&mut self, kind: &str, status: &str) {
         match kind {
             "Ready" => self.ready = Some(status == "True"),
             "ContainersReady" => self.containers_ready = Some(status == "True"),
-            _ => return false,
+            _ => {}
         }
-        true
     }
 }
 
@@ -160,6 +160,20 @@ impl Pod {
 
     pub fn is_healthy(&self) -> bool {
         !self.is_stopped() && !self.is_unready()
+    }
+
+    /// Sorts broken pods first, then those that are starting or stopping. Among healthy pods, a
+    /// recent restart matters more than many old ones.
+    pub fn rank(&self) -> impl Ord + use<> {
+        let is_in_transition = matches!(
+            self.status.as_deref(),
+            Some("ContainerCreating" | "PodInitializing" | "Terminating")
+        );
+        let failure = self.find_last_failure();
+        let restarted = failure.and_then(|end| end.finished).or(self.last_restart);
+        let recency = restarted.filter(|_| self.is_healthy()).map(|seen| seen.at);
+        let restarts = self.restarts.unwrap_or(failure.is_some().into());
+        (self.is_healthy(), is_in_transition, Reverse((recency, restarts)), !self.is_stopped())
     }
 
     /// The containers that have failed, and how.

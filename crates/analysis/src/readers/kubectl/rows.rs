@@ -1,13 +1,16 @@
 //! Parses the rows of kubectl's tables by their words, since pastes lose headers and alignment.
 
 use super::pod::Readiness;
-use super::{Event, Pod, Seen};
+use super::resource::Condition;
+use super::{Event, Pod, Seen, copy_message};
 use crate::input::Line;
 use crate::text::{after, before, copy_field};
 use evidence::time::{Micros, parse_duration};
 
 /// Before Kubernetes 1.12, the type of an event follows up to seven other columns.
 const MAX_WORDS_BEFORE_TYPE: usize = 8;
+/// As in `Tue, 07 Apr 2026 08:10:00 +0000`.
+const WORDS_IN_DATE: usize = 6;
 
 /// A line of a table.
 pub(super) struct Row<'a> {
@@ -46,6 +49,15 @@ fn parse_count(text: &str) -> Option<u32> {
     before(after(text, "(x")?, " ").parse().ok()
 }
 
+/// Removes the columns `APIVERSION` and `KIND`, which MCP tools put first or after the namespace.
+fn remove_kind(words: &mut Vec<&str>, kind: &str) {
+    let is_kind =
+        |pair: &[&str]| matches!(pair, [version, word] if version.ends_with("v1") && *word == kind);
+    if let Some(start) = words.windows(2).take(2).position(is_kind) {
+        words.drain(start..start + 2);
+    }
+}
+
 impl Row<'_> {
     fn resolve(&self, word: &str) -> Option<Seen> {
         let (at, approximate) = match parse_age(word) {
@@ -63,7 +75,8 @@ impl Row<'_> {
     /// Reads `[NAMESPACE] NAME READY STATUS RESTARTS [(AGE ago)] AGE [IP NODE NOMINATED GATES]`.
     fn read_pod(&self, text: &str) -> Option<Pod> {
         let is_ready = |word: &str| Readiness::parse(word).is_some();
-        let words: Vec<&str> = text.split_ascii_whitespace().take(12).collect();
+        let mut words: Vec<&str> = text.split_ascii_whitespace().take(14).collect();
+        remove_kind(&mut words, "Pod");
         let (namespace, name, ready, rest) = match *words.as_slice() {
             [name, ready, ref rest @ ..] if is_ready(ready) => (None, name, ready, rest),
             [namespace, name, ready, ref rest @ ..] if is_ready(ready) && is_name(namespace) => {
@@ -95,6 +108,27 @@ impl Row<'_> {
         })
     }
 
+    /// Reads the `TYPE STATUS [DATE ...] [REASON] [MESSAGE]` of a description.
+    pub fn parse_condition(&self) -> Option<Condition> {
+        let (kind, rest) = split_word(self.line.content());
+        let (status, mut rest) = split_word(rest);
+        if !matches!(status, "True" | "False" | "Unknown") || !is_reason(kind) || kind.contains(':')
+        {
+            return None;
+        }
+        while split_word(rest).0.ends_with(',') {
+            rest = (0..WORDS_IN_DATE).fold(rest, |rest, _| split_word(rest).1);
+        }
+        let (reason, message) = split_word(rest);
+        Some(Condition {
+            r#type: copy_field(kind),
+            status: status.to_owned(),
+            reason: (!reason.is_empty()).then(|| copy_field(reason)),
+            message: (!message.is_empty()).then(|| copy_message(message)),
+            line: Some(self.line.number),
+        })
+    }
+
     /// `subject` is the object that is being described, if any.
     pub fn parse_event(&self, subject: &str) -> Option<Event> {
         let texts = [self.line.content(), self.line.text];
@@ -112,6 +146,7 @@ impl Row<'_> {
                 _ => leading.push(word),
             }
         };
+        remove_kind(&mut leading, "Event");
         let (reason, rest) = split_word(rest);
         let event = Event {
             warning,
@@ -136,7 +171,7 @@ impl Row<'_> {
         is_age(age).then(|| Event {
             last_seen: self.resolve(age),
             count: count.or(Some(1)),
-            message: copy_field(message),
+            message: copy_message(message),
             ..event
         })
     }
@@ -157,9 +192,10 @@ impl Row<'_> {
         };
         Some(Event {
             last_seen: self.resolve(time),
+            namespace: leading.first().filter(|word| *word != time).copied().map(copy_field),
             object: copy_field(object),
             count,
-            message: copy_field(message),
+            message: copy_message(message),
             ..event
         })
     }

@@ -1,15 +1,20 @@
 //! Reads tables and descriptions, in any order and with any indentation.
 
 use super::pod::Role;
+use super::resource::{Replicas, Resource};
 use super::rows::{Row, is_name};
-use super::{Container, MAX_ITEMS, Objects, Pod, Seen, Termination};
+use super::{Container, Event, MAX_ITEMS, Objects, Pod, Seen, Termination, copy_message};
 use crate::input::{Input, Line, LineResult, OVER_LIMIT, Sample};
 use crate::text::{after, before, contains_any, copy_field, starts_with_any};
+use evidence::display::format_count;
+use evidence::text_table::Alignment;
 use evidence::time::Micros;
 use std::io;
 use std::mem::take;
 
 const MAX_CONTAINERS: usize = 100;
+/// A node with a problem detector has about twenty.
+const MAX_CONDITIONS: usize = 100;
 
 /// Whether only kubectl prints such a line.
 pub(super) fn is_header(content: &str) -> bool {
@@ -34,13 +39,20 @@ pub(super) fn detect(sample: &Sample<'_>) -> bool {
     let starts = |key: &str| sample.contents().any(|line| line.starts_with(key));
     sample.contents().any(is_header)
         || starts("Name:") && starts("Namespace:") && starts("Node:")
+        || starts("Name:")
+            && (starts("CreationTimestamp:") || starts("Pods Status:") || starts("Replicas:"))
         || 2 * sample.lines().filter(is_row).count() > sample.contents().count()
 }
 
 pub(super) fn read(input: &mut Input<'_>) -> io::Result<Objects> {
     let (mut parser, captured_at) = (Parser::default(), input.captured_at);
+    parser.found.is_list = true;
     input.read_lines(|line| parser.read_line(&Row { line, captured_at }))?;
     parser.finish_description();
+    if parser.unread_descriptions > 0 && parser.found.count() > 0 {
+        let objects = format_count(parser.unread_descriptions, "described object");
+        input.warn(&format!("For {objects}, only events were read, and no status."));
+    }
     Ok(parser.found)
 }
 
@@ -75,11 +87,41 @@ enum Block {
     Other,
 }
 
+/// The columns of a table of events. Only they show where the message of a wide row ends.
+struct EventColumns {
+    alignment: Alignment,
+    message: usize,
+    count: usize,
+}
+
+impl EventColumns {
+    fn from_header(header: &str) -> Option<Self> {
+        let alignment = Alignment::from_header(header)?;
+        let names = alignment.split(header)?;
+        let find = |wanted: &str| names.iter().position(|name| *name == wanted);
+        Some(Self { message: find("MESSAGE")?, count: find("COUNT")?, alignment })
+    }
+
+    fn correct(&self, event: &mut Event, row: &str) {
+        let cells = self.alignment.split(row).unwrap_or_default();
+        if let Some(message) = cells.get(self.message)
+            && let Some(Ok(count)) = cells.get(self.count).map(|count| count.parse())
+        {
+            event.message = copy_message(message);
+            event.count = Some(count);
+        }
+    }
+}
+
 #[derive(Default)]
 struct Parser {
     found: Objects,
     /// The object that is being described. It is a pod if it has a node or containers.
     described: Option<Pod>,
+    /// Its status, in case it is not a pod.
+    resource: Resource,
+    unread_descriptions: usize,
+    event_columns: Option<EventColumns>,
     /// The name of an excerpt, from the command above it.
     requested: String,
     /// The list of containers that is being described.
@@ -95,33 +137,63 @@ impl Parser {
         let subject = self.described.as_ref().map_or("", |it| &it.name);
         if self.found.count() >= MAX_ITEMS {
             return Err(OVER_LIMIT);
-        } else if let Some(event) = row.parse_event(subject) {
+        } else if let Some(mut event) = row.parse_event(subject) {
+            if let Some(columns) = &self.event_columns {
+                columns.correct(&mut event, content);
+            }
             self.found.events.push(event);
         } else if let Some(pod) = row.parse_pod() {
             self.found.pods.push(pod);
         } else if let Some(name) = parse_command(content) {
             self.finish_description();
             self.requested = copy_field(name);
+        } else if let Some(described) = &mut self.described
+            && let Some(condition) = row.parse_condition()
+        {
+            described.conditions.set(&condition.r#type, &condition.status);
+            if self.resource.conditions.len() == MAX_CONDITIONS {
+                return Err(OVER_LIMIT);
+            }
+            self.resource.conditions.push(condition);
         } else if let Some((key, value)) = content.split_once(':') {
             let (key, value) = (key.trim(), value.trim());
             self.read_property(key, value, row.line);
             self.above = (copy_field(key), copy_field(value));
             self.described.as_ref().ok_or("without a pod or an event")?;
+            self.read_replicas(key, value, row.line.number);
+        } else if is_table_header(content) {
+            self.event_columns = EventColumns::from_header(content);
         } else {
-            let is_continued = self.read_condition(content)
-                || self.described.is_some() && content.starts_with([' ', '\t']);
-            if !is_continued && !is_table_header(content) && !content.trim().starts_with("----") {
+            let is_continued = self.described.is_some() && content.starts_with([' ', '\t']);
+            if !is_continued && !content.trim().starts_with("----") {
                 return Err("without a pod or an event");
             }
         }
         Ok(())
     }
 
-    fn read_condition(&mut self, content: &str) -> bool {
-        let words: Vec<_> = content.split_ascii_whitespace().take(3).collect();
-        match (&mut self.described, words.as_slice()) {
-            (Some(pod), [kind, status @ ("True" | "False")]) => pod.conditions.set(kind, status),
-            _ => false,
+    /// Reads counts such as `3 desired | 0 available`.
+    fn read_replicas(&mut self, key: &str, value: &str, line: u32) {
+        let find = |label: &str| -> Option<u32> {
+            value.split(['|', '/']).find_map(|part| part.trim().strip_suffix(label)?.parse().ok())
+        };
+        let to_replicas =
+            |count: Option<u32>, state| Some(Replicas { count: count?, state, line: Some(line) });
+        let resource = &mut self.resource;
+        match key {
+            "Replicas" if resource.desired_replicas.is_none() => {
+                resource.desired_replicas = find(" desired");
+                resource.replicas = to_replicas(find(" available"), "available");
+            }
+            "Desired Number of Nodes Scheduled" => resource.desired_replicas = value.parse().ok(),
+            "Number of Nodes Scheduled with Available Pods" => {
+                resource.replicas = to_replicas(value.parse().ok(), "available");
+            }
+            // This counts the phase, which is also `Running` for a pod that keeps crashing.
+            "Pods Status" if resource.replicas.is_none() => {
+                resource.replicas = to_replicas(find(" Running"), "started, whether ready or not");
+            }
+            _ => {}
         }
     }
 
@@ -191,10 +263,19 @@ impl Parser {
             };
             pod.node.is_some() || pod.containers.iter().any(has_run)
         };
-        if let Some(mut pod) = self.described.take().filter(is_pod) {
-            // A pod that has no node has never run.
-            pod.restarts = pod.node.take_if(|node| node == "<none>").map(|_| 0);
-            self.found.pods.push(pod);
+        let resource = take(&mut self.resource);
+        self.found.is_list &= self.described.is_none();
+        match self.described.take() {
+            Some(mut pod) if is_pod(&pod) => {
+                // A pod that has no node has never run.
+                pod.restarts = pod.node.take_if(|node| node == "<none>").map(|_| 0);
+                self.found.pods.push(pod);
+            }
+            Some(Pod { name, namespace, .. }) if resource.has_status() => {
+                self.found.resources.push(Resource { name, namespace, ..resource });
+            }
+            Some(_) => self.unread_descriptions += 1,
+            None => {}
         }
         self.role = Role::Main;
     }
