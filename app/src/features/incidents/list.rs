@@ -133,7 +133,7 @@ fn describe_progress(row: &IncidentRow, ended: Option<Micros>) -> Memo<String> {
     };
     Memo::new(move |_| {
         let duration = match ended {
-            Some(ended) => format!("lasted {}", age(began, ended)),
+            Some(ended) => format!("declared over after {}", age(began, ended)),
             None => format!("{} ago", age(began, clock.get())),
         };
         let started = Occurred::point(began, Precision::Minute);
