@@ -75,14 +75,13 @@ fn render_line(evidence: EvidenceId, line: Line, cite: Option<Callback<String>>)
     });
     let current = move || is_cited.get().then_some("true");
     let content = if is_plain {
-        view! { <code class="grow verbatim-line">{headline.unwrap_or(line.message)}</code> }
-            .into_any()
+        view! { <code class="grow verbatim-line">{line.message}</code> }.into_any()
     } else {
         view! {
             <details class="grow">
                 <summary>
                     <span class="meta">{line.at.map(|at| at.day_time())}</span>
-                    " " <code>{line.message}</code>
+                    " " <code>{headline.unwrap_or(line.message)}</code>
                 </summary>
                 {root_exception} {fields.render()}
             </details>
