@@ -32,7 +32,7 @@ pub fn LinesView(
     }
     let rows = lines.into_iter().map(|line| render_line(evidence, line, cite)).collect_view();
     view! {
-        <ol class="scroll-box" aria-label="Lines">{rows}</ol>
+        <ol class="scroll-box" tabindex="0" aria-label="Lines">{rows}</ol>
         <p class="meta">{caption}</p>
     }
 }
