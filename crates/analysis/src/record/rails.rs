@@ -14,6 +14,8 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 const MAX_HEADER_BYTES: usize = 256;
 /// The parts are written within a millisecond, so few other entries can come between them.
 const MAX_ENTRIES_BETWEEN: usize = 64;
+/// Shorter tags, such as `[worker]`, identify no request.
+const REQUEST_ID_DIGITS: usize = 32;
 
 /// What an error of Ruby's logger is to an exception.
 #[derive(Clone, Copy)]
@@ -32,16 +34,24 @@ enum Kind {
 }
 
 impl RailsPart {
-    /// Reads `F, [TIME #7] FATAL -- : [tag] text`.
+    /// Reads `F, [TIME #7] FATAL -- : [tag] text`, or `[REQUEST_ID] text` in a record.
     pub fn parse(line: &str) -> Option<Self> {
         let head = truncate(line, MAX_HEADER_BYTES);
-        let process = after(head, " #")?;
-        let mut text = line.get(head.len() - after(process, " -- :")?.len()..)?;
+        let (start, rest) =
+            match after(head, " #").and_then(|process| Some((process, after(process, " -- :")?))) {
+                Some((process, rest)) => (head.len() - process.len(), rest),
+                None => (0, after(head.strip_prefix('[')?, "]")?),
+            };
+        let mut text = line.get(head.len() - rest.len()..)?;
         while let Some(rest) = text.strip_prefix(" [").and_then(|tag| after(tag, "]")) {
             text = rest;
         }
+        let request = line.get(start..line.len() - text.len())?;
+        if start == 0 && request.len() < REQUEST_ID_DIGITS {
+            return None;
+        }
         let mut hasher = DefaultHasher::new();
-        line.get(head.len() - process.len()..line.len() - text.len())?.hash(&mut hasher);
+        request.hash(&mut hasher);
         let number = text.strip_prefix("  ").and_then(|code| code.split_once(':'));
         let is_numbered = number.is_some_and(|(number, _)| number.trim().parse::<u32>().is_ok());
         let kind = if text.trim().is_empty() {
@@ -63,8 +73,18 @@ impl RailsPart {
 pub(super) fn join_exceptions(entries: Vec<Entry>) -> Vec<Entry> {
     let mut kept: Vec<Entry> = Vec::with_capacity(entries.len());
     for mut entry in entries {
-        if let Some((position, above)) = find_part_above(&mut kept, &entry) {
-            match (classify(above), classify(&entry)) {
+        // Later versions of Rails put the whole exception below one empty line.
+        let has_more_lines = !entry.below.is_empty() || !entry.joined.is_empty();
+        if let Some(part) = &mut entry.rails
+            && part.kind == Kind::Empty
+            && has_more_lines
+        {
+            part.kind = Kind::Message;
+        }
+        if let Some((position, above)) = find_part_above(&mut kept, &entry)
+            && let Some((earlier, own)) = above.rails.zip(entry.rails)
+        {
+            match (earlier.kind, own.kind) {
                 (Kind::Empty, Kind::Message | Kind::Detail) => entry.absorb(kept.remove(position)),
                 (Kind::Message | Kind::Detail, Kind::Empty) => {
                     above.absorb(entry);
@@ -96,13 +116,4 @@ fn find_part_above<'a>(kept: &'a mut [Entry], entry: &Entry) -> Option<(usize, &
     recent.find(|(_, above)| {
         above.rails.is_some_and(|part| part.request == request) && is_near(above.at, entry.at)
     })
-}
-
-/// Later versions of Rails put the whole exception below one empty line.
-fn classify(entry: &Entry) -> Kind {
-    let has_more_lines = !entry.below.is_empty() || !entry.joined.is_empty();
-    match entry.rails {
-        Some(part) if part.kind != Kind::Empty || !has_more_lines => part.kind,
-        _ => Kind::Message,
-    }
 }

@@ -133,6 +133,11 @@ fn each_rails_exception_counts_once_in_a_long_log() {
         "F, [2026-04-07T08:12:01.2 #7] FATAL -- : [a1]\n[a1] Harbour::Full (no lane):\n";
     let text = [exception.as_str(), in_one_entry].concat().repeat(500);
     assert_eq!(read(text)["levels"], json!({ "error": 1_000 }));
+    let messages = exception.lines().filter_map(|line| line.split(" -- : ").nth(1));
+    let records = messages.map(|text| {
+        json!({ "ts": 1_775_549_400, "level": "FATAL", "msg": text }).to_string() + "\n"
+    });
+    assert_eq!(list_errors(&records.collect::<String>()), [(2, 2)]);
     for text in list_layouts(&(exception + "[5b1e] app/desk.rb:4:in 'Desk#book'\n")) {
         assert_eq!(read(&text)["entries"], 1, "{text}");
     }
