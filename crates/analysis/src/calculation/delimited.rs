@@ -105,11 +105,8 @@ fn add_rows(
         let is_cut = header.iter().skip(row.cells.len()).any(|name| !name.is_empty());
         uneven += usize::from(is_cut || row.extent() > header.len());
         table.lines.push(u32::try_from(first_line + row.lines_above).unwrap_or_default());
-        let to_cell = |text: &str| match text {
-            "" => Cell::None,
-            _ if aligned_body.is_some() => Cell::Text(strip_age(text).into()),
-            _ => Cell::Text(text.into()),
-        };
+        let to_cell =
+            |text: &str| if text.is_empty() { Cell::None } else { Cell::Text(text.into()) };
         table.add_row(&row.cells.iter().take(header.len()).map(to_cell).collect::<Vec<_>>());
         if let Some(body) = aligned_body {
             let number = (first_line + row.lines_above).to_string();
@@ -134,14 +131,6 @@ fn add_rows(
         table.marks.warnings.push(format!("skipped {lines} of notes or repeated headers"));
     }
     totals
-}
-
-/// Reduces restarts such as `7 (5m ago)` to their count, so that the column is numeric.
-fn strip_age(cell: &str) -> &str {
-    match cell.split_once(" (") {
-        Some((count, age)) if age.ends_with(" ago)") && count.parse::<u64>().is_ok() => count,
-        _ => cell,
-    }
 }
 
 /// A comment, a footnote, or the row count that a database client prints.

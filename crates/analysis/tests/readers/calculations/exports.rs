@@ -167,7 +167,20 @@ fn examples_measure_neither_unix_times_nor_ids() {
 }
 
 #[test]
-fn an_aligned_table_has_a_row_for_each_line() {
+fn an_aligned_table_has_its_own_columns() {
+    let nodes = include_str!("../../../../../tests/samples/inputs/top-nodes.txt");
+    let sql = r#"SELECT count(name), sum("CPU%"), sum(message LIKE '%830Mi%') FROM E_1"#;
+    for text in [
+        nodes.to_owned(),
+        format!("```\n$ kubectl top nodes\n{nodes}$\n```\n"),
+        format!("Nodes of the quay\n\n{nodes}").replace('\n', "\r\n  "),
+    ] {
+        assert_eq!(format_rows(&run(file(1, text.as_str()), sql)), "2 21 1", "{text}");
+    }
+}
+
+#[test]
+fn a_table_of_pods_has_a_row_for_each_pod() {
     let pods = include_str!("../../../../../tests/samples/inputs/pods-in-sql.txt");
     let sql = "SELECT sum(message LIKE '%CrashLoop%'), sum(status = 'CrashLoopBackOff'), \
         sum(restarts) FROM E_1";
