@@ -121,6 +121,8 @@ fn name_row(title: &str, columns: &[Column], fields: &[Option<Field>], row: &[Ce
             }
             // Such an ID would crowd out the names by which a sentence knows the row.
             Cell::Text(key) if field.is_none() && is_hash(key) => {}
+            // So would the version between the namespace and the name of a Kubernetes object.
+            Cell::Text(_) if column.name.eq_ignore_ascii_case("apiVersion") => {}
             Cell::Text(key) => keys.push(key),
             _ => {}
         }
