@@ -53,7 +53,7 @@ fn headers_of_any_format_are_removed() {
         "2026-03-01 10:00:01.123 UTC [17] cart@shop ERROR:  MSG",
         "api.log.1 2026-03-01 10:00:01.008 17 INFO shop.cart [req-1 - -] [user: 7] MSG",
         r#"ts=2026-03-01T10:00:01Z level=info msg="MSG" user=ada"#,
-        r#"{"level":30,"time":1772359201000,"err":{"message":"other"},"msg":"MSG"}"#,
+        r#"{"level":30,"time":1772359201000,"reply":{"message":"other"},"msg":"MSG"}"#,
         r#"2026-03-01T10:00:01Z stdout F {"message": "MSG", "user": "ada"}"#,
     ] {
         let line = format.replace("MSG", "Saved cart 17 for later");
