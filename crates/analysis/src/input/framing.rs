@@ -155,9 +155,17 @@ fn is_resource_name(word: &str) -> bool {
         && word.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-'))
 }
 
-/// Strips the prefixes of kubectl, Compose, journald and quoted text.
+/// Strips the prefixes of kubectl, Compose, PM2, journald and quoted text.
 fn strip_delimited(line: &str) -> Option<&str> {
-    let after_name = line
+    // PM2 puts a number before the name, as in `0|desk  | text`.
+    let numbered = line.trim_start_matches(|ch: char| ch.is_ascii_digit()).strip_prefix('|');
+    let is_named = |rest: &&str| {
+        let (name, later) = rest.split_once(' ').unwrap_or_default();
+        is_resource_name(name) && later.trim_start().starts_with('|')
+    };
+    let after_name = numbered
+        .filter(|rest| !line.starts_with('|') && is_named(rest))
+        .unwrap_or(line)
         .trim_start_matches(|ch: char| ch.is_ascii_alphanumeric() || matches!(ch, '-' | '_' | '.'));
     let rest = if line.starts_with("[pod/") {
         after(line, "]")?

@@ -58,6 +58,7 @@ fn a_crash_is_one_error_behind_every_prefix() {
             "2026-04-07 08:12:44.300 | ",
             "2026-04-07 08:12:44 desk-1  | ",
             "2026-04-07T08:12:44Z stderr F ",
+            "0|desk  | ",
         ];
         for text in
             list_layouts(&text).into_iter().chain(prefixes.map(|prefix| add_prefix(prefix, &text)))
