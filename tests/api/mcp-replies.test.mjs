@@ -193,7 +193,7 @@ test("the replies of common servers are read as what they are", async () => {
   for (const [name, shape] of Object.entries(SHAPES)) {
     const { outcome, data, warnings = [] } = await receive(shape);
     const [unit, items] = Object.entries({ lines: data?.lines, rows: data?.table?.rows, series: data?.series }).find(([, list]) => list) ?? [];
-    found[name] = (items ? `${items.length} ${unit}` : outcome) + (/truncated/i.test(warnings.join()) ? ", truncated" : "");
+    found[name] = (items ? `${data.total} ${unit}` : outcome) + (warnings.some((text) => text.startsWith("the reply has ")) ? ", truncated" : "");
   }
   assert.deepEqual(found, expected);
 });
@@ -231,7 +231,9 @@ test("the end of a long document is shown and cited", async () => {
   const line = JSON.stringify(service, null, 2).split("\n").indexOf('    "unavailable": 317') + 1;
   const { id } = await receive(asText(service));
   assert.match(await (await download(id)).text(), /> {4}"unavailable": 317</);
-  assert.match(await prove(`Replicas are down (${id}:${line}).`, id), /"unavailable": 317/);
+  const proof = await prove(`Replicas are down (${id}:${line}).`, id);
+  assert.match(proof, /"unavailable": 317/);
+  assert.doesNotMatch(proof, /like it/);
 });
 
 test("a rerun is compared, and a row that it lacks is not called gone", async () => {

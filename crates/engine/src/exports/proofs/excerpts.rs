@@ -231,6 +231,13 @@ fn read_response(
     }
 }
 
+/// The lines of a document are no events, so a proof does not count those that look alike.
+fn is_indented_document(data: &Data) -> bool {
+    let Data::Lines { lines, .. } = data else { return false };
+    lines.iter().all(|line| line.at.is_none() && line.fields.is_empty())
+        && lines.iter().any(|line| line.message.starts_with("  "))
+}
+
 fn read_data(
     record: &Evidence,
     bytes: &[u8],
@@ -238,8 +245,10 @@ fn read_data(
     selection: &Selection,
 ) -> Option<Found> {
     let ask = &record.run()?.query.ask;
+    let is_document = record.is_tool_reply() && is_indented_document(&reading.data);
     // The excerpt of hits says itself how many were fetched.
-    let is_truncated = reading.truncated.is_some() && !matches!(reading.data, Data::Lines { .. });
+    let is_truncated =
+        reading.truncated.is_some() && (is_document || !matches!(reading.data, Data::Lines { .. }));
     let mut is_over_time = false;
     let roles = ask.roles();
     if let Data::Lines { lines, .. } = &mut reading.data {
@@ -247,6 +256,9 @@ fn read_data(
     }
     mask_data(&mut reading.data);
     let mut excerpt = match &mut reading.data {
+        Data::Lines { lines, .. } if is_document => {
+            excerpt_list(lines.iter().map(|line| line.message.as_str()), selection)
+        }
         Data::Lines { .. } => excerpt_hits(reading, &roles, selection),
         Data::Table(table) => {
             let starts_with_time = |row: &Vec<Cell>| matches!(row.first(), Some(Cell::Time(_)));
