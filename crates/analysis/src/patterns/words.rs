@@ -132,6 +132,7 @@ impl Words {
                 // A time or a grouped number goes on.
                 if !matches!(all.get(end..), Some([b':' | b',', b'0'..=b'9', ..]))
                     && is_code(self.find_adjacent_word(all), code, is_severe)
+                    && !is_quantity(all, start)
                 {
                     self.push(code, start, Kind::Code);
                     previous = Previous::Number;
@@ -274,6 +275,22 @@ fn stands_alone(message: &[u8], start: usize, end: usize) -> bool {
     let sides = [start.checked_sub(1).and_then(|before| message.get(before)), message.get(end)];
     sides.into_iter().flatten().all(|byte| bytes::classify(*byte) & SEPARATOR != 0)
         && !message.get(end + 1).is_some_and(u8::is_ascii_lowercase)
+}
+
+/// Whether the token at `start` is a number before a unit or a plural, as in `returned 500 rows`.
+fn is_quantity(message: &[u8], start: usize) -> bool {
+    let number_end = bytes::skip(message, start, DIGIT);
+    let (word_end, _) = bytes::scan(message, number_end + 1, DELIMITER | DOT);
+    let Some([b' ', word @ ..]) = message.get(number_end..word_end) else { return false };
+    let is_in_pair = matches!(message.get(..start), Some([.., b'=']))
+        || matches!(message.get(word_end), Some(b'=' | b':'));
+    !is_in_pair && (is_unit(word) || is_plural(word))
+}
+
+/// Words such as `was`, `access`, `status` and `this` are not.
+fn is_plural(word: &[u8]) -> bool {
+    matches!(word, [_, _, .., letter, b's'] if !b"isu".contains(letter))
+        && word.iter().all(u8::is_ascii_lowercase)
 }
 
 /// Returns the end and the classes of the token at `start`.

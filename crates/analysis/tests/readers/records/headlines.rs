@@ -135,8 +135,8 @@ fn a_code_in_the_message_is_kept_but_a_count_is_not() {
         "maps answered 502",
         "write gave errno=28",
         "write gave errno=5",
-        "scan returned 404 rows",
-        "scan returned 17 rows",
+        "scan returned 404 in all",
+        "scan returned 17 in all",
     ];
     let text = messages.map(|message| format!("2026-04-07 08:12:01 ERROR {message}\n")).concat();
     assert_patterns(
@@ -146,9 +146,26 @@ fn a_code_in_the_message_is_kept_but_a_count_is_not() {
             "1 maps answered 502",
             "1 write gave errno=28",
             "1 write gave errno=5",
-            "2 scan returned <*> rows",
+            "2 scan returned <*> in all",
         ],
     );
+}
+
+#[test]
+fn a_number_before_a_unit_or_a_plural_is_no_code() {
+    for (message, patterns) in [
+        ("ferry left with # cars", 1),
+        ("gate received # KiB", 1),
+        ("printer gave an error, # tickets are lost", 1),
+        ("maps answered # after a retry", 2),
+        ("maps answered # status", 2),
+        ("maps answered # attempts=3", 2),
+        ("write gave errno=# retries are over", 2),
+    ] {
+        let line = format!("2026-04-07 08:12:01 ERROR {message}\n");
+        let text = ["200", "500"].map(|number| line.replace('#', number)).concat();
+        assert_eq!(list_patterns(&text).len(), patterns, "{message}");
+    }
 }
 
 #[test]
