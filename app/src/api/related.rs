@@ -65,10 +65,11 @@ pub(super) async fn draw_related(
     slug: &Slug,
     at: Option<Micros>,
 ) -> Result<RelatedScreen, ApiError> {
+    if at.is_some() {
+        // Other incidents are known only as they are now, so this only checks the caller's access.
+        backend.load_snapshot(session, slug, None).await?;
+        return Ok(RelatedScreen::default());
+    }
     let relatives = backend.related()?.list_related(session, slug).await?;
-    // Other incidents are known only as they are now.
-    Ok(match at {
-        Some(_) => RelatedScreen::default(),
-        None => crate::features::overview::related_list::draw(&relatives),
-    })
+    Ok(crate::features::overview::related_list::draw(&relatives))
 }

@@ -8,6 +8,7 @@ mod opening;
 pub(super) use changes::fetch_commits;
 
 use super::NoInput;
+use super::analyses::changes::LatestScans;
 use super::incidents::{Incident, Stream, describe_streams};
 use super::items::{Item, Kind, Preview, describe_item, list_ids, preview_hypotheses};
 use super::lessons::{EarlierIncident, Lessons};
@@ -107,13 +108,17 @@ struct Digest {
 }
 
 async fn get_briefing(context: Context, _: NoInput) -> Result<Briefing, Problem> {
-    build_briefing(&context).await
+    build_briefing(&context, None).await
 }
 
-pub(super) async fn build_briefing(context: &Context) -> Result<Briefing, Problem> {
+/// Loads the scans unless the caller has them.
+pub(super) async fn build_briefing(
+    context: &Context,
+    scans: Option<Box<LatestScans>>,
+) -> Result<Briefing, Problem> {
     let briefing = describe_investigation(context)?;
     let room = context.pager.max_bytes.saturating_sub(measure(&briefing));
-    let opening = build_opening(context, room).await?;
+    let opening = build_opening(context, room, scans).await?;
     Ok(Briefing {
         alert: opening.alert,
         leads: opening.leads,

@@ -41,7 +41,7 @@ struct Joined {
 
 async fn join_incident(mut context: Context, input: JoinIncident) -> Result<Joined, Problem> {
     context.join(input.stream.as_deref()).await?;
-    fetch_commits(&mut context).await?;
+    let scans = fetch_commits(&mut context).await?;
     let mut hints = advise_on_seat(&context);
     if let Some(caller) = context.client.credential()
         && !is_default(caller, &context.slug).await?
@@ -50,7 +50,7 @@ async fn join_incident(mut context: Context, input: JoinIncident) -> Result<Join
     }
     let source_notes = list_source_notes(&context);
     context.pager = context.pager.reserve(&(&hints, &source_notes));
-    Ok(Joined { hints, source_notes, briefing: build_briefing(&context).await? })
+    Ok(Joined { hints, source_notes, briefing: build_briefing(&context, scans).await? })
 }
 
 fn advise_on_seat(context: &Context) -> Vec<String> {

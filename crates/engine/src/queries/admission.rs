@@ -1,5 +1,6 @@
 //! Refuses agents' queries while a source's queue is nearly full.
 
+use super::runs::no_source;
 use crate::Engine;
 use api::error::ApiError;
 use ledger::actor::Actor;
@@ -11,7 +12,7 @@ const QUEUE_BUSY: &str = "the source's queue is nearly full, and the rest is res
 impl Engine {
     /// Counts a query towards the source's load until the result is dropped.
     pub fn admit_query(&self, actor: &Actor, source: &str) -> Result<Admission, ApiError> {
-        self.find_source(source)?;
+        self.sources.find(source).ok_or_else(|| no_source(source))?;
         self.sources.admit(source, actor.nature).ok_or_else(|| {
             let hint = "Retry in a few seconds, one query at a time. Nothing was sent.";
             Refusal::new(RefusalKind::Conflict, "could not queue the query", QUEUE_BUSY, hint)

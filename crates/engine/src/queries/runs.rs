@@ -486,7 +486,7 @@ pub(crate) fn source_of(state: &State, stream: &StreamKey) -> Result<String, Api
     })
 }
 
-fn no_source(source: &str) -> ApiError {
+pub(super) fn no_source(source: &str) -> ApiError {
     let why = format!("the source {source} is not configured on this server");
     let hint = "Ask the server's administrator to add it to the configuration file.";
     Refusal::new(RefusalKind::Missing, OPERATION, why, hint).into()

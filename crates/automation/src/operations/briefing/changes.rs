@@ -187,15 +187,20 @@ fn is_listed_before(changes: &[LoadedChange], deploy: &Event, list: &CommitList)
 /// Records the commits of the most relevant deploys, unless somebody has, as opening a row of "What
 /// changed" does. It needs a credential that may query a git stream. Without a result, the briefing
 /// offers the query, so no failure here is the caller's.
-pub(in crate::operations) async fn fetch_commits(context: &mut Context) -> Result<(), Problem> {
+///
+/// Returns the scans if it has loaded them and they are still current.
+pub(in crate::operations) async fn fetch_commits(
+    context: &mut Context,
+) -> Result<Option<Box<LatestScans>>, Problem> {
     context.wait_until(MAX_WAIT_SECS, &|state| !state.has_running_pass()).await?;
     if !is_ongoing(&context.state)
         || choose_code_stream(context, "").is_none()
         || ledger::rules::root_cause(&context.state).is_some()
     {
-        return Ok(());
+        return Ok(None);
     }
-    let Ok(scans) = LatestScans::load(context).await else { return Ok(()) };
+    let Ok(scans) = LatestScans::load(context).await else { return Ok(None) };
+    let loaded_seq = context.state.seq;
     let mut deploys = rank_changes(&context.state, &scans);
     deploys.truncate(MAX_CHANGES);
     deploys.retain(|event| event.find_revisions().is_some());
@@ -206,7 +211,11 @@ pub(in crate::operations) async fn fetch_commits(context: &mut Context) -> Resul
             context.refresh().await?;
         }
     }
-    context.wait_until(MAX_WAIT_SECS, &|state| queued.iter().all(|id| !state.is_pending(*id))).await
+    context
+        .wait_until(MAX_WAIT_SECS, &|state| queued.iter().all(|id| !state.is_pending(*id)))
+        .await?;
+    let is_current = context.state.seq == loaded_seq && !scans.result.is_pending;
+    Ok(is_current.then(|| Box::new(scans)))
 }
 
 /// Joining an incident that is over must add no evidence to it.

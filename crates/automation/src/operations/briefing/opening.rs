@@ -56,7 +56,11 @@ pub(super) struct Opening {
     pub earlier_incidents: Option<Vec<EarlierIncident>>,
 }
 
-pub(super) async fn build_opening(context: &Context, max_bytes: usize) -> Result<Opening, Problem> {
+pub(super) async fn build_opening(
+    context: &Context,
+    max_bytes: usize,
+    loaded: Option<Box<LatestScans>>,
+) -> Result<Opening, Problem> {
     let Context { slug, state, .. } = context;
     let report = context.engine().report_alert(context.session(), slug, state).await?;
     let report = report.unwrap_or_default();
@@ -71,8 +75,12 @@ pub(super) async fn build_opening(context: &Context, max_bytes: usize) -> Result
     if has_root_cause {
         return Ok(opening);
     }
+    let scans = match loaded {
+        Some(scans) => Some(Ok(*scans)),
+        None => context.limit_to_deadline(LatestScans::load(context)).await,
+    };
     // The rest of the briefing needs no scan, so it must not fail with them.
-    let Some(Ok(scans)) = context.limit_to_deadline(LatestScans::load(context)).await else {
+    let Some(Ok(scans)) = scans else {
         opening.leads = Some(Leads::unreadable(FirstPass::of(context), &report.skipped));
         return Ok(opening);
     };
