@@ -32,6 +32,12 @@ fn spell(number: usize) -> String {
 }
 
 #[test]
+fn a_word_alone_is_a_message_and_not_the_name_of_a_pod() {
+    assert_eq!(summarize("start\n\n"), ["1 start"]);
+    assert_eq!(list_ids("start\n\n"), [mine("start\n\n")[0].id; 2]);
+}
+
+#[test]
 fn headers_of_any_format_are_removed() {
     for format in [
         "MSG",

@@ -157,7 +157,7 @@ impl Survey {
     /// Whether the first words of lines without a time are a prefix, and not the start of a
     /// sentence such as `no such user ada`. Half of the lines must show it.
     pub fn confirms_prefix(&self) -> bool {
-        2 * self.prefixed_lines >= self.lines
+        self.prefixed_lines > 0 && 2 * self.prefixed_lines >= self.lines
     }
 }
 
