@@ -130,6 +130,10 @@ impl<'a> AtReader<'a> {
                     call.span.end = line.span.end;
                 }
             }
+            // Few lines have the mark, and testing for it is much faster than splitting.
+            Kind::Text if !self.has_frames && !line.text.contains(INNER_MARK) => {
+                self.offer_title(line.text.trim_start(), line);
+            }
             Kind::Text if !self.has_frames => {
                 let (outer, inner) = line.text.split_once(INNER_MARK).unwrap_or((line.text, ""));
                 self.offer_title(outer.trim_start(), line);

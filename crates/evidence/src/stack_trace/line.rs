@@ -1,6 +1,7 @@
 //! Says what one line is to a stack trace.
 
 const TRACEBACK_TITLE: &str = "Traceback (most recent call last)";
+const GROUP_MARK: &str = "Exception Group ";
 /// Lines that join the parts of a trace, and name no exception or frame.
 const SEPARATORS: [&str; 3] =
     ["During handling of the above exception", "The above exception was", "--- End of "];
@@ -55,7 +56,7 @@ impl<'a> Kind<'a> {
             Self::EndOfInner
         } else if line == "Original Stack Trace:" {
             Self::EndOfAside
-        } else if line.trim_start_matches("Exception Group ").starts_with(TRACEBACK_TITLE) {
+        } else if starts_traceback(line) || starts_group_traceback(line) {
             Self::Traceback
         } else if line.starts_with("goroutine ") && line.ends_with("]:") {
             Self::Goroutine
@@ -111,6 +112,11 @@ pub fn starts_traceback(line: &str) -> bool {
     line.starts_with(TRACEBACK_TITLE)
 }
 
+fn starts_group_traceback(line: &str) -> bool {
+    // Trimming prepares a search, which is too slow for every line of a log.
+    line.starts_with(GROUP_MARK) && starts_traceback(line.trim_start_matches(GROUP_MARK))
+}
+
 /// The line that names an exception.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Title<'a> {
@@ -123,8 +129,12 @@ impl<'a> Title<'a> {
     pub fn parse(text: &'a str) -> Option<Self> {
         let is_name = |byte: &u8| byte.is_ascii_alphanumeric() || b"._$".contains(byte);
         let (class, rest) = text.split_at_checked(text.bytes().take_while(is_name).count())?;
-        // Spares the search for the end of each frame.
-        if class.is_empty() {
+        // This spares the search for the end of each frame and each sentence.
+        let is_sentence = match rest.as_bytes() {
+            [b':', ..] | [b' ', b'[' | b'(', ..] | [] => false,
+            [b' ', next, ..] | [next, ..] => next.is_ascii_graphic(),
+        };
+        if class.is_empty() || is_sentence {
             return None;
         }
         let rest = skip_code(rest.lines().next().unwrap_or_default());
@@ -238,6 +248,10 @@ pub(super) fn find_go_function(line: &str) -> Option<&str> {
 
 /// Whether a line is the place of the function above it, such as `/app/main.go:13 +0x1b`.
 pub(super) fn is_go_source(line: &str) -> bool {
+    // Few lines pass this test, which is much faster than splitting.
+    if !line.contains(".go:") {
+        return false;
+    }
     let place = line.trim().split(" +0x").next().unwrap_or_default();
     let file = place.trim_end_matches(|digit: char| digit.is_ascii_digit());
     file.len() < place.len() && !file.contains(": ") && file.ends_with(".go:")

@@ -243,7 +243,7 @@ impl Word<'_> {
             || gap.ends_with('.') && FACILITIES.contains(&previous) && rest.starts_with([' ', ':'])
             || gap.ends_with('"') && gap.contains(':') && is_level_key(previous)
             || gap.ends_with("]: ") && rest.starts_with(':')
-            || starts_with_any(rest, &[":", "  ", "\t", " [", " - ", " |"]) && self.follows_time()
+            || self.follows_time() && starts_with_any(rest, &[":", "  ", "\t", " [", " - ", " |"])
     }
 
     fn is_level_letter(self) -> bool {
