@@ -10,9 +10,8 @@ use evidence::telemetry::{FieldRole, Roles};
 use ledger::id::EvidenceId;
 use std::collections::HashMap;
 
-/// The fields from which [`Entry::of_line`] gets its values. A pod may name the service.
-const ROLES: [FieldRole; 4] =
-    [FieldRole::Level, FieldRole::Service, FieldRole::Origin, FieldRole::StackTrace];
+/// A pod may name the service.
+const CONTEXT_ROLES: [FieldRole; 3] = [FieldRole::Level, FieldRole::Service, FieldRole::Origin];
 /// These bound the memory for a file in which the names of fields are data.
 const MAX_KNOWN_NAMES: usize = 1_000;
 const MAX_KNOWN_NAME_BYTES: usize = 200;
@@ -67,7 +66,11 @@ impl FileMiner {
             let line = entry.read_with(EvidenceId(0), &mut is_wanted);
             return self.miner.add(&Entry::of_line(&line));
         };
-        let mut mined = Entry::of_fields(parts.message, entry.level, parts.fields);
+        // Most entries have only fields that say who wrote them, which need no search.
+        let needs_fields = level >= Some(Level::Warn)
+            || parts.fields.iter().any(|(name, _)| self.fields.find_use(name) == FieldUse::Content);
+        let fields = if needs_fields { parts.fields } else { &[] };
+        let mut mined = Entry::of_fields(parts.message, level, fields);
         if self.needs_statistics {
             mined.service = Some(parts.find_service()).filter(|service| !service.is_empty());
             mined.at = entry.at;
@@ -76,12 +79,40 @@ impl FileMiner {
     }
 }
 
+/// What a field is to a pattern.
+#[derive(Clone, Copy, PartialEq)]
+enum FieldUse {
+    /// A stack trace, an error or a statement.
+    Content,
+    /// The level or the writer. The stream decides which entry a stack trace is joined to.
+    Context,
+    /// A code, which divides only the patterns of warnings and errors.
+    Code,
+    Unused,
+}
+
+impl FieldUse {
+    fn of(name: &str) -> Self {
+        if FieldRole::StackTrace.rank(name).is_some() || is_detail_field(name) {
+            Self::Content
+        } else if CONTEXT_ROLES.iter().any(|role| role.rank(name).is_some())
+            || record::is_stream_field(name)
+        {
+            Self::Context
+        } else if is_code_field(name) {
+            Self::Code
+        } else {
+            Self::Unused
+        }
+    }
+}
+
 /// Reads entries without the fields that no pattern depends on.
 #[derive(Clone, Default)]
 pub(crate) struct PatternFields {
-    /// Whether each name so far is needed. Finding that out again for each entry would take longer
+    /// The use of each name so far. Finding that out again for each entry would take longer
     /// than the mining.
-    known: HashMap<String, bool>,
+    known: HashMap<String, FieldUse>,
 }
 
 impl PatternFields {
@@ -92,21 +123,22 @@ impl PatternFields {
 
     /// Whether the pattern of an entry with this level may depend on a field.
     pub fn has(&mut self, name: &str, level: Option<Level>) -> bool {
-        self.is_always_needed(name) || level >= Some(Level::Warn) && is_code_field(name)
+        match self.find_use(name) {
+            FieldUse::Content | FieldUse::Context => true,
+            FieldUse::Code => level >= Some(Level::Warn),
+            FieldUse::Unused => false,
+        }
     }
 
-    /// The stream decides which entry a stack trace is joined to.
-    fn is_always_needed(&mut self, name: &str) -> bool {
-        if let Some(is_needed) = self.known.get(name) {
-            return *is_needed;
+    fn find_use(&mut self, name: &str) -> FieldUse {
+        if let Some(known) = self.known.get(name) {
+            return *known;
         }
-        let is_needed = ROLES.iter().any(|role| role.rank(name).is_some())
-            || is_detail_field(name)
-            || record::is_stream_field(name);
+        let found = FieldUse::of(name);
         if self.known.len() < MAX_KNOWN_NAMES && name.len() <= MAX_KNOWN_NAME_BYTES {
-            self.known.insert(name.to_owned(), is_needed);
+            self.known.insert(name.to_owned(), found);
         }
-        is_needed
+        found
     }
 }
 

@@ -12,6 +12,8 @@ use crate::time::Micros;
 use std::borrow::Cow;
 
 const MAX_FIELDS: usize = 100;
+/// Most records have no more members, so their list is allocated once.
+const USUAL_MEMBERS: usize = 16;
 /// An OTLP resource is repeated in each of its records.
 const MAX_RESOURCE_BYTES: usize = 4_096;
 
@@ -33,9 +35,25 @@ pub struct LogRecord<'a> {
     pub(super) origin: &'a str,
     members: Members<'a>,
     object: &'a str,
+    /// The members of `object`, which spare parsing it again. They are not kept for a batch, for
+    /// very many members, or if a key has escapes.
+    pairs: Option<Vec<Pair<'a>>>,
     resource: &'a str,
     /// The labels and the text of a line of Loki that is not saved as JSON.
     loki: Option<(&'a str, &'a str)>,
+}
+
+/// A key, and the JSON text of its value.
+#[derive(Clone, Copy, Debug)]
+struct Pair<'a> {
+    key: &'a str,
+    value: &'a str,
+}
+
+/// Gives `part` the lifetime of `whole`. Returns `None` if it is a copy.
+fn locate<'a>(part: &str, whole: &'a str) -> Option<&'a str> {
+    let start = part.as_ptr().addr().checked_sub(whole.as_ptr().addr())?;
+    whole.get(start..)?.get(..part.len())
 }
 
 /// Reads a JSON object: one record, or an OTLP batch. `collected` is the time that a collector
@@ -45,16 +63,23 @@ pub(super) fn parse(
     parser: TimestampParser,
     collected: Option<Timestamp>,
 ) -> Vec<LogRecord<'_>> {
-    let Some(members) = Members::scan(object, parser) else { return Vec::new() };
+    let mut pairs = Vec::with_capacity(USUAL_MEMBERS);
+    let mut has_all_pairs = true;
+    let members = Members::scan(object, parser, |key, value| match locate(key, object) {
+        Some(key) if pairs.len() < MAX_FIELDS => pairs.push(Pair { key, value }),
+        _ => has_all_pairs = false,
+    });
+    let Some(members) = members else { return Vec::new() };
     let Some(batch) = members.batch else {
-        return LogRecord::new(object, members, collected).into_iter().collect();
+        let Some(record) = LogRecord::new(object, members, collected) else { return Vec::new() };
+        return vec![LogRecord { pairs: has_all_pairs.then_some(pairs), ..record }];
     };
     let mut records = Vec::new();
     visit_children(batch, |_, group| {
         let resource = find_member(group, "resource").filter(|it| it.len() <= MAX_RESOURCE_BYTES);
         visit_children(find_member(group, "scopeLogs").unwrap_or_default(), |_, scope| {
             visit_children(find_member(scope, "logRecords").unwrap_or_default(), |_, object| {
-                let record = Members::scan(object, parser)
+                let record = Members::scan(object, parser, |_, _| {})
                     .and_then(|members| LogRecord::new(object, members, collected));
                 let resource = resource.unwrap_or_default();
                 records.extend(record.map(|it| LogRecord { resource, is_log: true, ..it }));
@@ -87,7 +112,8 @@ impl<'a> LogRecord<'a> {
         };
         let timestamp = timestamp.or(own).or(collected)?;
         let (origin, resource, loki) = ("", "", None);
-        let record = Self { timestamp, level, is_log, origin, members, object, resource, loki };
+        let record =
+            Self { timestamp, level, is_log, origin, members, object, pairs: None, resource, loki };
         Some(record.with_inner_level())
     }
 
@@ -204,13 +230,18 @@ impl<'a> LogRecord<'a> {
         if let Some((labels, _)) = self.loki {
             loki::visit_labels(labels, &mut add);
         }
-        for object in [self.object, self.resource].into_iter().filter(|it| !it.is_empty()) {
-            visit_members(object, |key, value| match key {
-                "labels" | "fields" if self.members.is_loki() => {
-                    visit_members(value, &mut add);
-                }
-                _ => add(key, value),
-            });
+        let mut add_member = |key: &str, value: &str| match key {
+            "labels" | "fields" if self.members.is_loki() => {
+                visit_members(value, &mut add);
+            }
+            _ => add(key, value),
+        };
+        if let Some(pairs) = &self.pairs {
+            pairs.iter().for_each(|pair| add_member(pair.key, pair.value));
+        } else {
+            for object in [self.object, self.resource].into_iter().filter(|text| !text.is_empty()) {
+                visit_members(object, &mut add_member);
+            }
         }
         fields
     }
@@ -283,10 +314,17 @@ impl<'a> Members<'a> {
     /// The rank of `line`, in which Loki's tools put the text. Loggers put a line number there.
     const LOKI_LINE: u8 = 4;
 
-    /// Returns `None` for invalid JSON.
-    fn scan(object: &'a str, parser: TimestampParser) -> Option<Self> {
+    /// Returns `None` for invalid JSON. Each member is also passed to `visit`.
+    fn scan(
+        object: &'a str,
+        parser: TimestampParser,
+        mut visit: impl FnMut(&str, &'a str),
+    ) -> Option<Self> {
         let mut members = Self::default();
-        let is_valid = visit_members(object, |key, value| members.add(key, value, 0, Some(parser)));
+        let is_valid = visit_members(object, |key, value| {
+            members.add(key, value, 0, Some(parser));
+            visit(key, value);
+        });
         if let Some(labels) = members.labels.filter(|_| members.is_loki()) {
             visit_children(labels, |name, value| members.add_label(name, value));
         }
