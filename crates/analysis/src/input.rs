@@ -10,8 +10,9 @@ pub use framing::find_json;
 pub(crate) use framing::{Prefix, is_docker_log, strip_framing, strip_runtime_prefix};
 
 use crate::Options;
+use crate::record::Layout;
 use crate::time::TimeReader;
-use evidence::entries::LogRecord;
+use evidence::entries::{LogRecord, Timestamp};
 use evidence::skipped::Skipped;
 use evidence::time::Micros;
 use framing::{is_framing, unwrap_docker};
@@ -80,11 +81,20 @@ pub(crate) struct Line<'a> {
     prefix: Prefix,
     /// Several steps ask for the content, so it is located only once.
     content: OnceCell<Range<usize>>,
+    /// A reader and an observer both ask for the time.
+    time: OnceCell<Option<WrittenTime>>,
+}
+
+#[derive(Clone, Copy)]
+struct WrittenTime {
+    timestamp: Timestamp,
+    /// The offset of the text after the time.
+    end: usize,
 }
 
 impl<'a> Line<'a> {
     fn new(number: u32, text: &'a str, times: &'a TimeReader, prefix: Prefix) -> Self {
-        Self { number, text, times, prefix, content: OnceCell::new() }
+        Self { number, text, times, prefix, content: OnceCell::new(), time: OnceCell::new() }
     }
 
     /// The line as the program wrote it.
@@ -123,6 +133,16 @@ impl<'a> Line<'a> {
         'a: 'b,
     {
         Line::new(number, text, self.times, Prefix::default())
+    }
+
+    /// The time as the line states it, and the text after it.
+    pub fn split_at_time(&self) -> Option<(Timestamp, &'a str)> {
+        let time = *self.time.get_or_init(|| {
+            let (timestamp, rest) = self.times.parser.parse(self.text)?;
+            Some(WrittenTime { timestamp, end: self.text.len() - rest.len() })
+        });
+        let WrittenTime { timestamp, end } = time?;
+        Some((timestamp, self.text.get(end..)?))
     }
 
     pub fn parse_time(&self) -> Option<Micros> {
@@ -177,6 +197,8 @@ pub(crate) struct Input<'a> {
     is_mid_line: bool,
     lines: u32,
     pub prefix: Prefix,
+    /// What [`Layout::decide`] has found, so that a second reader needs no survey.
+    pub layout: Option<Layout>,
     pause_marker: Option<&'static str>,
     observer: Option<&'a mut dyn FnMut(&Line<'_>)>,
     pub options: &'a Options,
@@ -212,6 +234,7 @@ impl<'a> Input<'a> {
             chunk,
             is_mid_line: false,
             lines,
+            layout: None,
             pause_marker: None,
             observer: None,
             options,

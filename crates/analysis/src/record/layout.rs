@@ -54,8 +54,17 @@ pub(super) enum Form {
 }
 
 impl Layout {
-    /// Surveys the unread text, and sets `input` to read prefixes and dates accordingly.
+    /// Surveys the unread text, and sets `input` to read prefixes and dates accordingly. A later call
+    /// returns the same layout.
     pub fn decide(input: &mut Input<'_>) -> io::Result<Self> {
+        let layout = match input.layout.take() {
+            Some(layout) => layout,
+            None => Self::survey(input)?,
+        };
+        Ok(input.layout.insert(layout).clone())
+    }
+
+    fn survey(input: &mut Input<'_>) -> io::Result<Self> {
         let text = input.look_ahead(SURVEY_BYTES)?;
         input.reconsider_dates(&text);
         input.prefix = Prefix::detect_in_log(&text);

@@ -199,7 +199,7 @@ impl Splitter {
             open.heading = None;
             return Part::new(PartKind::Continuation);
         }
-        let timed = match line.times.parser.parse(line.text) {
+        let timed = match line.split_at_time() {
             Some(_) if self.open.is_some() && has_time_in_trace(line, content) => None,
             timed => timed,
         };
