@@ -1,10 +1,11 @@
 //! Pages through the decoded text of a file.
 
 use crate::Options;
-use crate::input::{Input, Line};
+use crate::input::{Input, Line, Prefix};
 use crate::readers::log::Level;
 use crate::record::{Layout, Part, PartKind, Splitter, may_report_crash};
 use crate::text::truncate;
+use evidence::entries::LogTimeParser;
 use evidence::time::Micros;
 use std::collections::VecDeque;
 use std::io::{self, Read};
@@ -44,6 +45,38 @@ pub struct PageLine {
     pub is_truncated: bool,
 }
 
+/// How the lines of one file are read. Finding that out takes longer than reading a page, so keep it
+/// for the next page.
+#[derive(Clone, Debug)]
+pub struct FileLayout {
+    layout: Layout,
+    prefix: Prefix,
+    parser: LogTimeParser,
+}
+
+impl FileLayout {
+    /// Reads only the start of a large file.
+    pub fn survey(source: &mut dyn Read, options: &Options) -> io::Result<Self> {
+        let mut input = Input::open_verbatim(source, options)?;
+        let layout = Layout::decide(&mut input)?;
+        Ok(Self { layout, prefix: input.prefix, parser: input.times.parser })
+    }
+
+    /// Like [`read_page`], for the file and the options that were surveyed.
+    pub fn read_page(
+        &self,
+        source: &mut dyn Read,
+        options: &Options,
+        filter: &Filter,
+        start: u32,
+    ) -> io::Result<Page> {
+        let mut input = Input::open_verbatim(source, options)?;
+        input.prefix = self.prefix;
+        input.times.parser = self.parser;
+        collect_page(input, self.layout.clone(), filter, start)
+    }
+}
+
 /// Returns the matching lines from line `start` on.
 pub fn read_page(
     source: &mut dyn Read,
@@ -52,7 +85,17 @@ pub fn read_page(
     start: u32,
 ) -> io::Result<Page> {
     let mut input = Input::open_verbatim(source, options)?;
-    let mut splitter = Splitter::new(Layout::decide(&mut input)?);
+    let layout = Layout::decide(&mut input)?;
+    collect_page(input, layout, filter, start)
+}
+
+fn collect_page(
+    mut input: Input<'_>,
+    layout: Layout,
+    filter: &Filter,
+    start: u32,
+) -> io::Result<Page> {
+    let mut splitter = Splitter::new(layout);
     let is_filtered = *filter != Filter::default();
     let needs_every_part =
         filter.min_level.is_some() || filter.from.is_some() || filter.to.is_some();

@@ -10,6 +10,7 @@ mod table;
 mod text;
 
 pub(crate) use dump_series::list_dump_drafts;
+pub(crate) use text::build_layout_cache;
 
 use crate::parsing::{LimitedBody, scan_body};
 use crate::{Engine, zones};

@@ -2,7 +2,7 @@ use crate::{NOW, assert_warns, load, pick, read};
 use analysis::Options;
 use analysis::input::decode_document;
 use analysis::log::Level;
-use analysis::viewer::{Filter, read_page};
+use analysis::viewer::{FileLayout, Filter, read_page};
 use evidence::entries::entries;
 use evidence::time::{Micros, Zone};
 use serde_json::json;
@@ -103,6 +103,18 @@ fn the_viewer_keeps_a_stack_trace_with_its_entry() {
     let page =
         read_page(&mut text.repeat(200).as_bytes(), &options, &Filter::default(), 301).unwrap();
     assert_eq!((page.previous, page.lines.len(), page.next), (Some(101), 200, Some(501)));
+}
+
+#[test]
+fn a_kept_layout_reads_letters_as_levels_on_every_page() {
+    let text = "2025-03-11 09:14:00 I disk checked\n2025-03-11 09:14:00 E disk full\n".repeat(300);
+    let options = Options::default();
+    let layout = FileLayout::survey(&mut text.as_bytes(), &options).unwrap();
+    let filter = Filter { min_level: Some(Level::Error), ..Filter::default() };
+    for start in [1, 401] {
+        let page = layout.read_page(&mut text.as_bytes(), &options, &filter, start).unwrap();
+        assert_eq!((page.matches, page.lines[0].number), (Some(300), start + 1));
+    }
 }
 
 #[test]

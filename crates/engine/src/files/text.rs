@@ -1,11 +1,11 @@
 //! Pages and filters the text of a file.
 
-use super::StoredFile;
+use super::{Corrections, StoredFile};
 use crate::Engine;
-use crate::parsing::SEARCHES;
+use crate::parsing::{ParseCache, SEARCHES};
 use crate::refusal::refuse;
 use analysis::readers::log::Level;
-use analysis::viewer::{Filter, read_page};
+use analysis::viewer::{FileLayout, Filter};
 use api::error::ApiError;
 use api::records::{TextFilter, TextLine, TextPage};
 use evidence::time::{Micros, TimeContext};
@@ -14,6 +14,14 @@ use ledger::state::State;
 
 /// A time of day up to this long after the end of a log does not mean the previous day.
 const END_MARGIN_SECS: i64 = 6 * 3_600;
+/// A layout has a few flags and at most two warnings.
+const LAYOUT_BYTES: u32 = 1_024;
+/// This holds the layouts of about a thousand files.
+const LAYOUT_CACHE_BYTES: u64 = 1024 * 1024;
+
+pub(crate) fn build_layout_cache() -> ParseCache<Corrections, FileLayout> {
+    ParseCache::with_weigher(LAYOUT_CACHE_BYTES, |_| LAYOUT_BYTES)
+}
 
 impl Engine {
     /// Returns a page of the decoded lines of a file.
@@ -31,9 +39,10 @@ impl Engine {
         let filter = parse_filter(filter, end).map_err(|reason| {
             refuse("could not filter the lines", reason, "Correct it, or leave it empty.")
         })?;
+        let layout = self.survey_file(ledger, state, id).await?;
         let page = SEARCHES
             .run(self.bodies.as_ref(), ledger, file.body.raw, move |body, _| {
-                read_page(body, &options, &filter, start)
+                layout.read_page(body, &options, &filter, start)
             })
             .await?;
         let lines = page.lines.into_iter().map(|line| TextLine {
@@ -50,6 +59,23 @@ impl Engine {
             previous: page.previous,
             next: page.next,
         })
+    }
+
+    async fn survey_file(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        id: EvidenceId,
+    ) -> Result<FileLayout, ApiError> {
+        let file = StoredFile::find(state, id)?;
+        let options = file.build_options(state);
+        let survey = SEARCHES.run(self.bodies.as_ref(), ledger, file.body.raw, move |body, _| {
+            FileLayout::survey(body, &options)
+        });
+        self.0
+            .file_layouts
+            .get_or_parse(ledger, state, id, Corrections::find(state, id), survey)
+            .await
     }
 }
 

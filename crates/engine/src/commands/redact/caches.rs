@@ -80,6 +80,7 @@ impl Engine {
         self.0.renderer.clear_cache();
         self.0.analysis_results.clear();
         self.0.files.clear();
+        self.0.file_layouts.clear();
         self.0.file_spans.clear();
         self.0.explorations.clear();
         self.0.results.clear();
