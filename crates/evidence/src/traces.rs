@@ -228,14 +228,23 @@ impl Traces {
         self.records.chunk_by(|one, next| one.trace == next.trace)
     }
 
+    #[inline]
     fn read(&self, text: Text) -> &str {
         self.text.get(text.range()).unwrap_or_default()
+    }
+
+    /// Faster than comparing what [`Self::read`] returns, because most texts differ in length.
+    #[inline]
+    fn is_equal(&self, text: Text, other: &str) -> bool {
+        text.range().len() == other.len()
+            && self.text.as_bytes().get(text.range()) == Some(other.as_bytes())
     }
 
     fn get_attributes(&self, extent: Extent) -> &[Attribute] {
         self.attributes.get(extent.range()).unwrap_or_default()
     }
 
+    #[inline]
     fn read_pair(&self, attribute: &Attribute) -> (&str, &str) {
         (self.read(attribute.key), self.read(attribute.value))
     }
@@ -256,6 +265,7 @@ fn shorten_value<'a>(key: &str, value: &'a str) -> Cow<'a, str> {
     }
 }
 
+#[inline]
 fn limit_length(text: &str, max_chars: usize) -> Cow<'_, str> {
     if text.len() > max_chars && text.chars().nth(max_chars).is_some() {
         shorten(text, max_chars).into()

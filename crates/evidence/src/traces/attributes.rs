@@ -59,11 +59,14 @@ impl Status {
 impl<'a> SpanAttributes<'a> {
     /// Those of the span and of its events, then those of its process.
     pub fn list_all(self) -> impl Iterator<Item = (&'a str, &'a str)> {
+        self.list_stored().map(move |attribute| self.traces.read_pair(attribute))
+    }
+
+    fn list_stored(self) -> impl Iterator<Item = &'a Attribute> {
         let listed = self.span.range().zip(self.traces.get_attributes(self.span));
         // Zipkin writes the process inside the span.
         let own = listed.filter(move |(index, _)| !self.process.range().contains(index));
-        own.map(move |(_, attribute)| self.traces.read_pair(attribute))
-            .chain(self.list_of_process())
+        own.map(|(_, attribute)| attribute).chain(self.traces.get_attributes(self.process))
     }
 
     /// Those of the span itself. An event's fields describe only that event.
@@ -150,11 +153,25 @@ impl<'a> SpanAttributes<'a> {
     }
 
     pub(super) fn find_own(self, keys: &[&str]) -> Option<&'a str> {
-        keys.iter().find_map(|wanted| {
-            let mut pairs = self.list_own();
-            let (_, value) = pairs.find(|(key, value)| key == wanted && !value.is_empty())?;
-            Some(value)
-        })
+        let all = self.traces.get_attributes(self.span);
+        let list_own = || all.iter().filter(|attribute| attribute.owner == Owner::Itself);
+        keys.iter().find_map(|key| self.find_value(list_own(), key))
+    }
+
+    pub(super) fn find_in_all(self, keys: &[&str]) -> Option<&'a str> {
+        keys.iter().find_map(|key| self.find_value(self.list_stored(), key))
+    }
+
+    /// Skips empty values.
+    fn find_value(
+        self,
+        mut attributes: impl Iterator<Item = &'a Attribute>,
+        key: &str,
+    ) -> Option<&'a str> {
+        let found = attributes.find(|attribute| {
+            self.traces.is_equal(attribute.key, key) && !attribute.value.range().is_empty()
+        })?;
+        Some(self.traces.read(found.value))
     }
 
     fn list_owned_by(self, owner: Owner) -> impl DoubleEndedIterator<Item = (&'a str, &'a str)> {

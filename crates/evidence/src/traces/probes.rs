@@ -4,9 +4,28 @@ use super::Span;
 use crate::telemetry::URL_KEYS;
 
 /// Only whole paths count, because `/health/records` or `/api/metrics` may be a service's real work.
-const PATHS: &str = "/health /healthz /_healthz /healthcheck /health-check /health/live \
-    /health/ready /health/liveness /health/readiness /healthz/ready /livez /liveness /ready \
-    /readyz /readiness /ping /metrics /stats/prometheus /-/healthy /-/ready";
+const PATHS: [&str; 20] = [
+    "/health",
+    "/healthz",
+    "/_healthz",
+    "/healthcheck",
+    "/health-check",
+    "/health/live",
+    "/health/ready",
+    "/health/liveness",
+    "/health/readiness",
+    "/healthz/ready",
+    "/livez",
+    "/liveness",
+    "/ready",
+    "/readyz",
+    "/readiness",
+    "/ping",
+    "/metrics",
+    "/stats/prometheus",
+    "/-/healthy",
+    "/-/ready",
+];
 /// Everything below these is a probe: Spring Boot, Quarkus, Istio's rewritten probes, and gRPC.
 const PREFIXES: [&str; 5] =
     ["/actuator", "/q/health", "/q/metrics", "/app-health", "/grpc.health.v1.Health"];
@@ -34,8 +53,7 @@ fn is_probe_path(target: &str) -> bool {
     let is_below = |prefix: &&str| {
         path.strip_prefix(prefix).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
     };
-    PREFIXES.iter().any(is_below)
-        || (path.starts_with('/') && PATHS.split(' ').any(|known| known == path))
+    path.starts_with('/') && (PATHS.contains(&path) || PREFIXES.iter().any(is_below))
 }
 
 /// A URL without its scheme and host. Some tracers record it that way already.

@@ -58,12 +58,18 @@ impl TraceReader {
         if self.is_cut || self.is_full {
             return;
         }
+        let is_whole =
+            |all: &str| text.ends_with('\n') && all.lines().next().is_some_and(is_document);
+        if self.pending.is_empty() && is_whole(text) {
+            self.read_documents(text);
+            return;
+        }
         // Untouched pages cost no memory, whereas the copies of a growing string do.
         if self.pending.len() > max_bytes / 16 {
             self.pending.reserve_exact(max_bytes - self.pending.len());
         }
         self.pending.push_str(text);
-        if text.ends_with('\n') && self.pending.lines().next().is_some_and(is_document) {
+        if is_whole(&self.pending) {
             let pending = std::mem::take(&mut self.pending);
             self.read_documents(&pending);
         }
@@ -230,10 +236,13 @@ impl TraceReader {
         if !self.claim_space() {
             return;
         }
-        let value = shorten_value(key, value);
-        self.has_long_names |= matches!(value, Cow::Owned(_)) && is_name_key(key);
-        let key = self.store_name(key);
-        let value = self.store(&value);
+        let (key, value) = if key.len().max(value.len()) <= MAX_NAME_CHARS {
+            (self.store(key), self.store(value))
+        } else {
+            let value = shorten_value(key, value);
+            self.has_long_names |= matches!(value, Cow::Owned(_)) && is_name_key(key);
+            (self.store_name(key), self.store(&value))
+        };
         self.traces.attributes.push(Attribute { key, value, owner: Owner::Itself });
     }
 
@@ -245,12 +254,18 @@ impl TraceReader {
 
     /// Appends a text to the shared string, unless the cache already has its place there.
     fn store(&mut self, text: &str) -> Text {
-        self.recent.resize(RECENT_TEXTS, Text::default());
-        // Texts of one length mostly differ near their ends.
-        let sample = text.bytes().take(4).chain(text.bytes().rev().take(6));
-        let hash = sample.fold(text.len(), |hash, byte| hash.wrapping_mul(31) ^ usize::from(byte));
+        if self.recent.is_empty() {
+            self.recent = vec![Text::default(); RECENT_TEXTS];
+        }
+        // Texts of one length mostly differ near their ends. Parts of a fixed size need no loop.
+        let bytes = text.as_bytes();
+        let mix = |hash: usize, byte: &u8| hash.wrapping_mul(31) ^ usize::from(*byte);
+        let hash = match bytes.first_chunk::<4>().zip(bytes.last_chunk::<6>()) {
+            Some((start, end)) => end.iter().rfold(start.iter().fold(bytes.len(), mix), mix),
+            None => bytes.iter().rfold(bytes.iter().take(4).fold(bytes.len(), mix), mix),
+        };
         let Some(known) = self.recent.get_mut(hash % RECENT_TEXTS) else { return Text::default() };
-        if self.traces.read(*known) != text {
+        if !self.traces.is_equal(*known, text) {
             let start = self.traces.text.len();
             self.traces.text.push_str(text);
             *known = Extent::new(start, self.traces.text.len());

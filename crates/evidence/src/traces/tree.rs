@@ -222,10 +222,7 @@ impl<'a> Span<'a> {
 
     /// The value of the first of `keys` that the span, one of its events or its process has.
     pub fn find_attribute(&self, keys: &[&str]) -> Option<&'a str> {
-        let find = |wanted: &&str| {
-            self.list_attributes().find(|(key, value)| key == wanted && !value.is_empty())
-        };
-        keys.iter().find_map(find).map(|(_, value)| value)
+        self.attributes.find_in_all(keys)
     }
 
     /// See [`SpanAttributes::find_peer`].

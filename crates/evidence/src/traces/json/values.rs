@@ -86,7 +86,11 @@ impl<'de> Visitor<'de> for PlainVisitor {
     }
 }
 
+#[inline]
 fn take_start(text: &str) -> &str {
+    if text.len() <= MAX_COPIED_BYTES {
+        return text;
+    }
     text.get(..text.floor_char_boundary(MAX_COPIED_BYTES)).unwrap_or(text)
 }
 
