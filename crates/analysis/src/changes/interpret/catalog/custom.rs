@@ -34,6 +34,10 @@ impl CustomEntries {
             let cause = format!("{}; each entry starts with `[[metric]]`", cause.message());
             CatalogError::new(file_name, &format!("line {line}"), &cause)
         })?;
+        // The guesser compiles its patterns, which would delay every start of the server.
+        if config.metric.is_empty() {
+            return Ok(Self::default());
+        }
         let guesser = Guesser::new()?;
         let mut entries = Vec::new();
         let mut index = Index::default();
