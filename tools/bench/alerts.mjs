@@ -2,6 +2,7 @@
 //
 // The pass covers the metrics of samples/tickets. first-screen.mjs times one with logs and traces.
 
+import assert from "node:assert/strict";
 import { performance } from "node:perf_hooks";
 import { createToken, restClient } from "../../tests/support/agents.mjs";
 import { until } from "../../tests/browser/desk.mjs";
@@ -34,7 +35,7 @@ async function measureResolution(api, count) {
 }
 
 /**
- * @param {import("./scale.mjs").Report} report
+ * @param {import("./goals.mjs").Report} report
  * @returns {Promise<void>}
  */
 export async function measureFirstPass(report) {
@@ -49,7 +50,8 @@ export async function measureFirstPass(report) {
     await until("the end of the first pass", async () => !(await load()).is_running, 120_000);
     const seconds = (performance.now() - start) / 1000;
     const { leads, skipped } = await load();
-    report("first pass on the tickets' metrics", seconds, "s", "< 5", seconds < 5 && leads.length > 0 && skipped.length === 0);
+    assert.ok(leads.length > 0 && skipped.length === 0, "the first pass must be complete and have leads");
+    report("first pass on the tickets' metrics", seconds, "s");
     const times = [];
     for (let round = 0; round < OVERVIEW_LOADS; round += 1) {
       const asked = performance.now();
@@ -57,7 +59,7 @@ export async function measureFirstPass(report) {
       times.push(performance.now() - asked);
     }
     const median = times.toSorted((one, other) => one - other)[Math.floor(OVERVIEW_LOADS / 2)] ?? NaN;
-    report("overview after a first pass, median", median, "ms", "<= 10", median <= 10);
+    report("overview after a first pass, median", median, "ms");
   } finally {
     await room.stop();
     await prometheus.stop();
@@ -65,7 +67,7 @@ export async function measureFirstPass(report) {
 }
 
 /**
- * @param {import("./scale.mjs").Report} report receives each result with its goal
+ * @param {import("./goals.mjs").Report} report
  * @returns {Promise<void>}
  */
 export async function measureAlerts(report) {
@@ -73,8 +75,7 @@ export async function measureAlerts(report) {
   try {
     const api = restClient(room.address, createToken(room.data, "Alerts", { user: "Ada" }));
     const [small, large] = [await measureResolution(api, 500), await measureResolution(api, 5_000)];
-    // Quadratic growth would give a factor of 100.
-    report("resolve 5,000 alerts", large, "ms", `< 40 times the ${small.toFixed(0)} ms for 500`, large < 40 * small);
+    report(`resolve 5,000 alerts (${small.toFixed(0)} ms for 500)`, large, "ms");
   } finally {
     await room.stop();
   }

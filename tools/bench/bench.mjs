@@ -17,7 +17,9 @@ import { measureAlerts, measureFirstPass } from "./alerts.mjs";
 import { measureChanges } from "./changes.mjs";
 import { measureCluster } from "./cluster.mjs";
 import { measureFirstScreen } from "./first-screen.mjs";
+import { measureFollowing } from "./following.mjs";
 import { measureGit } from "./git.mjs";
+import { GOALS, collectFigures } from "./goals.mjs";
 import { measureHistory } from "./history.mjs";
 import { measureMcp } from "./mcp.mjs";
 import { startPainter } from "./paint.mjs";
@@ -34,11 +36,7 @@ const root = fileURLToPath(new URL("../..", import.meta.url));
 const password = "a password for the bench";
 const slugs = { large: 10_000 };
 
-const figures = [];
-function note(what, value, unit, goal, met) {
-  figures.push({ what, value: Number(value.toFixed(3)), unit, goal, met });
-  console.log(`${met ? "ok  " : "MISS"} ${what}: ${value.toFixed(2)} ${unit} (goal: ${goal})`);
-}
+const { figures, report: note, summarize } = collectFigures();
 
 const quantile = (values, q) => values.toSorted((a, b) => a - b)[Math.min(values.length - 1, Math.floor(values.length * q))];
 
@@ -135,10 +133,10 @@ for (let round = 0; round < 10; round += 1) {
   starts.push(server.millis);
   await server.stop();
 }
-note("start to ready, median of 10", quantile(starts, 0.5), "ms", "< 100", quantile(starts, 0.5) < 100);
+note("start to ready, median of 10", quantile(starts, 0.5), "ms");
 let server = await serve(data, config);
 const idleMemory = await resident(server.child.pid);
-note("idle memory", idleMemory, "MiB", "< 64", idleMemory < 64);
+note("idle memory", idleMemory, "MiB");
 
 // A large incident.
 const ada = await signIn(server.captured, "Ada", password);
@@ -153,7 +151,7 @@ for (let number = 1; seq < slugs.large; number += 1) {
   writes.push(performance.now() - begun);
 }
 const last = writes.slice(-1000);
-note("append acknowledged, p99 of the last 1,000 of 10,000", quantile(last, 0.99), "ms", "< 10", quantile(last, 0.99) < 10);
+note("append acknowledged, p99 of the last 1,000 of 10,000", quantile(last, 0.99), "ms", GOALS.writeMs);
 
 const bytes = [];
 for (let round = 0; round < 30; round += 1) {
@@ -162,7 +160,7 @@ for (let round = 0; round < 30; round += 1) {
   bytes.push(performance.now() - begun);
   await answer.text();
 }
-note("war room of 10,000 events, first byte, median of 30", quantile(bytes, 0.5), "ms", "< 50", quantile(bytes, 0.5) < 50);
+note("war room of 10,000 events, first byte, median of 30", quantile(bytes, 0.5), "ms", GOALS.overviewMs);
 
 // The timeline of an incident with 5,000 moments: its first paint, while no other browser has anything open.
 const many = await ada.send("open-incident", { title: "Many moments", severity: "3", onset: "", description: "", labels: "", streams: "people", solo: "on" });
@@ -184,7 +182,7 @@ for (let round = 0; round < 60; round += 1) {
 await painter.stop();
 // A browser paints a line of plain text no sooner than this: what is beyond it is ours.
 const [painted, empty] = [quantile(paints.timeline, 0.5), quantile(paints.empty, 0.5)];
-note(`timeline of 5,000 moments, first paint, median of 30 (a line of text: ${empty.toFixed(0)} ms)`, painted, "ms", "< 100", painted < 100);
+note(`timeline of 5,000 moments, first paint, median of 30 (a line of text: ${empty.toFixed(0)} ms)`, painted, "ms", GOALS.timelineMs);
 
 // Looking back: every step is the fold, the views, the page and its layout. Each begins after a frame, as browsers deliver moves.
 const browser = await launchBrowser(findChromium());
@@ -256,7 +254,7 @@ const opened = await page.evaluate(async () => {
   }
   return millis;
 });
-note("timeline of 5,000 moments, opened by its tab, median of 20", quantile(opened, 0.5), "ms", "< 100", quantile(opened, 0.5) < 100);
+note("timeline of 5,000 moments, opened by its tab, median of 20", quantile(opened, 0.5), "ms", GOALS.timelineMs);
 await page.goto(timeline);
 await hydrated(page);
 const zooms = await page.evaluate(async () => {
@@ -277,7 +275,7 @@ const zooms = await page.evaluate(async () => {
 });
 for (const [name, q] of [["median", 0.5], ["p95", 0.95]]) {
   const value = quantile(zooms, q);
-  note(`timeline of 5,000 moments, a step of zooming, ${name} of ${zooms.length}`, value, "ms", "< 16", value < 16);
+  note(`timeline of 5,000 moments, a step of zooming, ${name} of ${zooms.length}`, value, "ms");
 }
 
 // A chart of many series: each step of zooming draws all of it anew.
@@ -308,12 +306,12 @@ const drawn = await page.evaluate(async () => {
   }
   return millis;
 });
-note("a chart of 200 series of 2,000 points, a step of zooming with its frame, median of 40", quantile(drawn, 0.5), "ms", "< 100", quantile(drawn, 0.5) < 100);
+note("a chart of 200 series of 2,000 points, a step of zooming with its frame, median of 40", quantile(drawn, 0.5), "ms", GOALS.chartZoomMs);
 await browser.close();
 for (const [kind, words] of [["slid", "to any of 10,000 events"], ["dragged", "dragged over 10,000 events"], ["stepped", "by one among the last of 10,000 events"]]) {
   for (const [name, q] of [["median", 0.5], ["p95", 0.95]]) {
     const value = quantile(steps[kind], q);
-    note(`looking back in the browser ${words}, a step, ${name} of ${steps[kind].length}`, value, "ms", "< 16", value < 16);
+    note(`looking back in the browser ${words}, a step, ${name} of ${steps[kind].length}`, value, "ms");
   }
 }
 
@@ -330,7 +328,7 @@ for (let round = 0; round < 50; round += 1) {
   await until("200 readers", () => readers.every(({ seen }) => seen.has(made.seq)));
   late.push(...readers.map(({ seen }) => seen.get(made.seq) - begun));
 }
-note("sent to visible in 200 readers, p99", quantile(late, 0.99), "ms", "< 50", quantile(late, 0.99) < 50);
+note("sent to visible in 200 readers, p99", quantile(late, 0.99), "ms");
 await Promise.all(readers.map(({ stream }) => stream.close()));
 
 // A query through Inquest beside the same query straight to the source.
@@ -363,13 +361,13 @@ for (let round = 0; round < 100; round += 1) {
 }
 await stream.close();
 const added = quantile(through, 0.5) - quantile(direct, 0.5);
-note(`a query through Inquest adds, p50 (direct ${quantile(direct, 0.5).toFixed(2)} ms)`, added, "ms", "< 3", added < 3);
+note(`a query through Inquest adds, p50 (direct ${quantile(direct, 0.5).toFixed(2)} ms)`, added, "ms");
 await server.stop();
 await prometheus.stop();
 
 const parts = [
   measureCluster, measureMcp, measureWrites, measureNumbers, measureScale, measureHistory, measureReaders, measurePatterns, measureGit,
-  measureChanges, measureParsing, measureAlerts, measureFirstPass, measureFirstScreen, measureTraces,
+  measureChanges, measureParsing, measureAlerts, measureFirstPass, measureFirstScreen, measureFollowing, measureTraces,
 ];
 for (const measure of parts) {
   // One failure must not lose the other figures.
@@ -382,7 +380,7 @@ for (const measure of parts) {
 // The fold.
 const fold = execFileSync("cargo", ["run", "--quiet", "--profile=release-lto", "--example", "fold_speed"], { cwd: root }).toString();
 const rates = [...fold.matchAll(/([\d.,]+)\s*(M|million)?\s*events\/s/g)].map(([, number, million]) => Number(number.replaceAll(",", "")) * (million ? 1e6 : 1));
-note("fold, slowest of the sizes measured", Math.min(...rates) / 1e6, "million events/s", ">= 1", Math.min(...rates) >= 1e6);
+note("fold, slowest of the sizes measured", Math.min(...rates) / 1e6, "million events/s");
 
 const commit = execFileSync("git", ["rev-parse", "--short", "HEAD"], { cwd: root }).toString().trim();
 const machine = { processor: cpus()[0].model, cores: cpus().length, memory_gib: Math.round(totalmem() / 2 ** 30), node: process.version };
@@ -390,5 +388,4 @@ const day = new Date().toISOString().slice(0, 10);
 await mkdir(join(root, "tools", "bench", "results"), { recursive: true });
 await writeFile(join(root, "tools", "bench", "results", `${day}-${commit}.json`), `${JSON.stringify({ day, commit, machine, figures }, null, 2)}\n`);
 await rm(folder, { recursive: true, force: true });
-const missed = figures.filter(({ met }) => !met).length;
-console.log(`\n${figures.length - missed} of ${figures.length} goals met; kept in tools/bench/results/${day}-${commit}.json`);
+console.log(`\n${summarize()}; kept in tools/bench/results/${day}-${commit}.json`);

@@ -15,8 +15,9 @@ import { gunzipSync } from "node:zlib";
 import { createToken, restClient } from "../../tests/support/agents.mjs";
 import { serveArchive, serveSamples } from "../../tests/browser/prometheus.mjs";
 import { sample, startRoom, startSource } from "../../tests/browser/stub.mjs";
+import { GOALS, printFigure } from "./goals.mjs";
 
-/** @typedef {import("./scale.mjs").Report} Report */
+/** @typedef {import("./goals.mjs").Report} Report */
 /** @typedef {{ name: string, state: string }} Row */
 /** @typedef {{ services: Row[], within_noise?: Row[], metrics: { query: string }[], warnings: string[], pending: boolean }} Result */
 /** @typedef {{ service: string, points: { secs: number, value: number }[] }} Column */
@@ -28,7 +29,6 @@ const [LARGE_METRICS, SERIES_PER_METRIC] = [400, 500];
 /** Ten minutes from the onset, and the baseline that Inquest chooses for them. */
 const DEFAULT_WINDOWS = { baseline: [-720, -120], window: [0, 600] };
 const WHOLE_CASE = { baseline: [-Infinity, -1], window: [0, Infinity] };
-const MAX_PERCENT_WITH_LEAD = 20;
 /** @param {number} seconds after the onset */
 const at = (seconds) => new Date((ONSET + seconds) * 1000).toISOString();
 
@@ -87,7 +87,7 @@ function* generateLargeSource() {
 }
 
 /**
- * @param {Report} report receives each result with its goal
+ * @param {Report} report
  * @returns {Promise<void>}
  */
 export async function measureChanges(report) {
@@ -96,18 +96,18 @@ export async function measureChanges(report) {
     const start = performance.now();
     await scan({ from: onset, to: blind_cutoff, healthy_from: baseline.start, healthy_to: baseline.end });
     const seconds = (performance.now() - start) / 1000;
-    report("scan of the shop's metrics", seconds, "s", "<= 3", seconds <= 3);
+    report("scan of the shop's metrics", seconds, "s", GOALS.scanSeconds);
   });
   await withServer(await serveSamples(generateLargeSource()), async (scan, usage) => {
     const start = performance.now();
     const { metrics, warnings } = await scan({ from: at(0), to: at(360), healthy_from: at(-840), healthy_to: at(-120) });
     const [what, seconds] = ["scan of 200,000 series", (performance.now() - start) / 1000];
-    report(what, seconds, "s", "<= 10", seconds <= 10);
+    report(what, seconds, "s", GOALS.largeScanSeconds);
     const found = metrics.slice(0, 2).filter(({ query }) => /part(200|301)_.*host-123"/.test(query)).length;
     const mebibytes = Number(/VmHWM:\s*(\d+)/.exec(await readFile(`/proc/${usage.pid}/status`, "utf8"))?.[1]) / 1024;
-    report(`${what}: faults among the first two leads`, found, "faults", "2, with nothing skipped", found === 2 && warnings.length === 0);
-    report(`${what}: uncompressed transfer`, usage.bytes / 1e6, "MB", "< 10", usage.bytes < 1e7);
-    report(`${what}: peak memory`, mebibytes, "MiB", "< 512", mebibytes < 512);
+    if (found !== 2 || warnings.length > 0) throw new Error(`${what}: ${found} of 2 faults come first. ${warnings.join(" ")}`);
+    report(`${what}: uncompressed transfer`, usage.bytes / 1e6, "MB");
+    report(`${what}: peak memory`, mebibytes, "MiB", GOALS.largeInputMib);
   });
 }
 
@@ -189,15 +189,15 @@ function reportSet(report, title, outcomes) {
   const faulty = outcomes.filter(({ cause }) => cause);
   if (quiet.length > 0) {
     const noisy = share(quiet, (outcome) => outcome.hasLead);
-    report(`${title}: windows with a lead, of ${quiet.length}`, noisy, "%", `<= ${MAX_PERCENT_WITH_LEAD}`, noisy <= MAX_PERCENT_WITH_LEAD);
+    report(`${title}: windows with a lead, of ${quiet.length}`, noisy, "%");
   }
   if (faulty.length === 0) return;
   for (const [place, rows] of Object.entries({ "in the first row": 1, "in the first three rows": 3 })) {
     const found = share(faulty, ({ rank }) => rank <= rows);
     const sameWindows = share(faulty, (outcome) => outcome.sameWindows <= rows);
     const wholeCase = share(faulty, (outcome) => outcome.wholeCase <= rows);
-    const goal = `above the z-score's ${sameWindows.toFixed(1)} on the same windows, and ${wholeCase.toFixed(1)} on all samples`;
-    report(`${title}: faulty service ${place}, of ${faulty.length}`, found, "%", goal, found > Math.max(sameWindows, wholeCase));
+    const peer = `z-score: ${sameWindows.toFixed(1)} on the same windows, and ${wholeCase.toFixed(1)} on all samples`;
+    report(`${title}: faulty service ${place}, of ${faulty.length} (${peer})`, found, "%");
   }
 }
 
@@ -243,7 +243,7 @@ async function measureRecordings(report, folders) {
     await withServer(await serveArchive(join(folder, "tsdb.tar.gz")), async (scan) => {
       for (const { title, onset, blind_cutoff, cause_service, faulty_service } of incidents) {
         const rank = findRank(await scan({ from: onset, to: blind_cutoff }), faulty_service ?? cause_service);
-        report(`${title}: row of the faulty service`, rank, "", "<= 3", rank <= 3);
+        report(`${title}: row of the faulty service`, rank, "");
       }
       const { start, end } = incidents[0].healthy_window ?? incidents[0].baseline;
       const cut = (/** @type {number} */ part) => new Date(Math.round((Date.parse(start) * (1 - part) + Date.parse(end) * part) / 1000) * 1000).toISOString();
@@ -253,13 +253,11 @@ async function measureRecordings(report, folders) {
     });
   }
   const noisy = share(healthy, Boolean);
-  report(`healthy stretches with a lead, of ${healthy.length}`, noisy, "%", `<= ${MAX_PERCENT_WITH_LEAD}`, noisy <= MAX_PERCENT_WITH_LEAD);
+  report(`healthy stretches with a lead, of ${healthy.length}`, noisy, "%");
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  /** @type {Report} */
-  const print = (what, value, unit, goal, met) => console.log(`${met ? "ok  " : "MISS"} ${what}: ${value.toFixed(1)} ${unit} (goal: ${goal})`);
   const [first, ...others] = process.argv.slice(2);
-  if (first === "--recordings") await measureRecordings(print, others);
-  else await (first ? measureRanking(print, first) : measureChanges(print));
+  if (first === "--recordings") await measureRecordings(printFigure, others);
+  else await (first ? measureRanking(printFigure, first) : measureChanges(printFigure));
 }

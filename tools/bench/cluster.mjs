@@ -15,17 +15,16 @@ import { loadState, startCluster } from "../../tests/browser/cluster.mjs";
 import { readPeakMemory } from "../../tests/support/load.mjs";
 import { openIncident } from "../../tests/support/operator.mjs";
 import { findProgram, psql } from "../../tests/support/postgres.mjs";
+import { GOALS, printFigure } from "./goals.mjs";
 
 /** @typedef {Awaited<ReturnType<typeof startCluster>>} Cluster */
 
-/** A write also reads the session and the incident. */
-const MAX_COMMITS = 9;
 const PAUSE_MS = 100;
 const BLOCKS = 11;
 const WRITES_PER_BLOCK = 50;
 
 /** @type {(values: number[], share: number) => number} */
-const quantile = (values, share) => values.toSorted((a, b) => a - b)[Math.ceil(values.length * share) - 1];
+export const quantile = (values, share) => values.toSorted((a, b) => a - b)[Math.ceil(values.length * share) - 1];
 
 /**
  * Uses node:http, because `fetch` takes longer than a commit.
@@ -92,10 +91,10 @@ function createReaders(database, count) {
 /**
  * @param {string} url a live stream, which ends with its server
  * @param {string} cookie
- * @param {() => void} onEntry
+ * @param {(entry: string) => void} onEntry
  * @returns {Promise<void>}
  */
-async function follow(url, cookie, onEntry) {
+export async function follow(url, cookie, onEntry) {
   const [response] = await once(request(url, { headers: { cookie }, agent: false }).on("error", () => {}).end(), "response");
   if (response.statusCode !== 200) throw new Error(await text(response));
   let rest = "";
@@ -133,7 +132,7 @@ async function measureDelivery(cluster, slug, readers, writes) {
 }
 
 /**
- * @param {import("./scale.mjs").Report} report receives each result with its goal
+ * @param {import("./goals.mjs").Report} report
  * @param {number} [readers]
  * @param {number} [writes]
  * @returns {Promise<void>}
@@ -143,19 +142,17 @@ export async function measureCluster(report, readers = 1000, writes = 300) {
   try {
     const slug = await openIncident(cluster.ada, "Benchmark");
     const [mean, bare] = await compareWithBareCommit(cluster, slug);
-    report(`a write over HTTP on Postgres (${mean.toFixed(2)} ms) beside a bare commit (${bare.toFixed(2)} ms), mean`, mean / bare, "times", `<= ${MAX_COMMITS}`, mean <= MAX_COMMITS * bare);
+    report(`a write over HTTP on Postgres (${mean.toFixed(2)} ms) beside a bare commit (${bare.toFixed(2)} ms), mean`, mean / bare, "times");
     if (readers === 0) return;
     const p99 = quantile(await measureDelivery(cluster, slug, readers, writes), 0.99);
-    report(`a write reaches ${readers} readers on two servers, p99`, p99, "ms", "<= 100", p99 <= 100);
+    report(`a write reaches ${readers} readers on two servers, p99`, p99, "ms", GOALS.deliveryMs);
     const peak = await readPeakMemory({ pid: cluster.servers[0].process?.pid });
-    report(`peak memory of a server with ${readers / 2} readers`, peak, "MiB", "< 512", peak < 512);
+    report(`peak memory of a server with ${readers / 2} readers`, peak, "MiB");
   } finally {
     await cluster.stop();
   }
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  /** @type {import("./scale.mjs").Report} */
-  const print = (what, value, unit, goal, met) => console.log(`${met ? "ok  " : "MISS"} ${what}: ${value.toFixed(1)} ${unit} (goal: ${goal})`);
-  await measureCluster(print, ...process.argv.slice(2).map(Number));
+  await measureCluster(printFigure, ...process.argv.slice(2).map(Number));
 }

@@ -16,15 +16,15 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { listIncidents, openFromAlert } from "../../tests/browser/recordings.mjs";
 import { launchBrowser } from "../../tests/browser/support.mjs";
-import { CHAINS, GOALS, judgeEvents, judgeRows, lookAtOverview } from "../../tests/support/order.mjs";
+import { CHAINS, judgeEvents, judgeRows, lookAtOverview } from "../../tests/support/order.mjs";
+import { GOALS, printFigure } from "./goals.mjs";
 
-/** @typedef {import("./scale.mjs").Report} Report */
+/** @typedef {import("./goals.mjs").Report} Report */
 /** @typedef {{ sources: string, stop: () => Promise<void> }} Lab */
 /** @typedef {{ title: string }} Truth */
 
 const RECORDINGS_WITH_TRACES = ["tickets", "parcels", "rides"];
 const TIMED_ROUNDS = 5;
-const GOAL_SECONDS = 2;
 
 /**
  * Serves a recording as `cargo xtask lab` does.
@@ -69,7 +69,7 @@ async function timeFirstPass(lab, incident) {
 }
 
 /**
- * @param {Report} report receives each result with its goal
+ * @param {Report} report
  * @param {string[]} recordings
  * @param {(recording: string) => Promise<Lab>} serve
  * @returns {Promise<void>}
@@ -79,7 +79,7 @@ export async function measureFirstScreen(report, recordings = Object.keys(CHAINS
   /** @type {{ byEvents: boolean, byRows: boolean }[]} */
   const outcomes = [];
   /** @type {(what: string, seconds: number) => void} */
-  const reportTime = (what, seconds) => report(`alert to leads with logs and traces, ${what}`, seconds, "s", `<= ${GOAL_SECONDS}`, seconds <= GOAL_SECONDS);
+  const reportTime = (what, seconds) => report(`alert to leads with logs and traces, ${what}`, seconds, "s", GOALS.leadsSeconds);
 
   /** @type {(recording: string, lab: Lab) => Promise<void>} */
   const measureRecording = async (recording, lab) => {
@@ -93,9 +93,9 @@ export async function measureFirstScreen(report, recordings = Object.keys(CHAINS
       const { hasTrigger, hasMechanism, isMet, unconnected } = judgeEvents(events, incident, chain);
       outcomes.push({ byEvents: isMet, byRows: judgeRows(rows, incident, chain) });
       const found = `${hasTrigger ? "with" : "without"} its trigger, ${hasMechanism ? "with" : "without"} its mechanism`;
-      report(`${name}: ${events.length} events, ${found}`, Number(isMet), "of 1", "1", isMet);
-      const isFocused = unconnected.length <= GOALS.unconnected;
-      report(`${name}: events that are not connected with it`, unconnected.length, "events", `<= ${GOALS.unconnected}`, isFocused);
+      report(`${name}: ${events.length} events, ${found}`, Number(isMet), "of 1");
+      const isFocused = GOALS.unconnectedEvents.isMetBy(unconnected.length);
+      report(`${name}: events that are not connected with it`, unconnected.length, "events", GOALS.unconnectedEvents);
       if (!isMet || !isFocused) console.log(events.map((/** @type {{ title: string }} */ { title }) => `  ${title}`).join("\n"));
       if (isTimed && index === 0) reportTime(`${name}, first run`, seconds);
       if (isTimed) reportTime(`${name}, median`, await timeFirstPass(lab, incident));
@@ -113,15 +113,13 @@ export async function measureFirstScreen(report, recordings = Object.keys(CHAINS
   const count = outcomes.filter(({ byEvents }) => byEvents).length;
   const ranked = outcomes.filter(({ byRows }) => byRows).length;
   const unit = `of ${outcomes.length} incidents`;
-  report("trigger and mechanism on the first screen", count, unit, `>= ${GOALS.incidents} of 11`, count >= GOALS.incidents);
-  report("trigger and mechanism in the first three ranked rows", ranked, unit, "no more than on the first screen", ranked <= count);
+  report("trigger and mechanism on the first screen", count, unit, GOALS.explainedIncidents);
+  report("trigger and mechanism in the first three ranked rows", ranked, unit);
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  /** @type {Report} */
-  const print = (what, value, unit, goal, met) => console.log(`${met ? "ok  " : "MISS"} ${what}: ${Number(value.toFixed(2))} ${unit} (goal: ${goal})`);
   const configs = Object.fromEntries(process.argv.slice(2).map((argument) => argument.split("=")));
   /** @type {(recording: string) => Promise<Lab>} */
   const useRunning = async (recording) => ({ sources: await readFile(configs[recording], "utf8"), stop: async () => {} });
-  await (process.argv.length > 2 ? measureFirstScreen(print, Object.keys(configs), useRunning) : measureFirstScreen(print));
+  await (process.argv.length > 2 ? measureFirstScreen(printFigure, Object.keys(configs), useRunning) : measureFirstScreen(printFigure));
 }

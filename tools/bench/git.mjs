@@ -11,6 +11,7 @@ import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { createToken, restClient } from "../../tests/support/agents.mjs";
 import { startRoom } from "../../tests/browser/stub.mjs";
+import { printFigure } from "./goals.mjs";
 
 const COMMITS = 100_000;
 const RUNS = 21;
@@ -58,7 +59,7 @@ async function time(run, runs) {
 }
 
 /**
- * @param {import("./scale.mjs").Report} report receives each result with its goal
+ * @param {import("./goals.mjs").Report} report
  * @returns {Promise<void>}
  */
 export async function measureGit(report) {
@@ -76,10 +77,10 @@ export async function measureGit(report) {
     for (const [query = "", command = ""] of QUERIES) {
       const direct = await time(() => git(command), RUNS);
       const added = (await time(async () => assert.equal((await run(query)).outcome, "value"), RUNS)) - direct;
-      report(`added to git ${query} (git: ${direct.toFixed(0)} ms)`, added, "ms", "<= 30", added <= 30);
+      report(`added to git ${query} (git: ${direct.toFixed(0)} ms)`, added, "ms");
     }
     const cut = await time(async () => assert.match((await run("show large")).error?.cause ?? "", /larger than/), 5);
-    report("a 50 MB diff is cut off", cut, "ms", "< 1000", cut < 1000);
+    report("a 50 MB diff is cut off", cut, "ms");
   } finally {
     await room.stop();
     await rm(folder, { recursive: true });
@@ -87,7 +88,5 @@ export async function measureGit(report) {
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  /** @type {import("./scale.mjs").Report} */
-  const print = (what, value, unit, goal, met) => console.log(`${met ? "ok  " : "MISS"} ${what}: ${value.toFixed(1)} ${unit} (goal: ${goal})`);
-  await measureGit(print);
+  await measureGit(printFigure);
 }

@@ -10,15 +10,14 @@ import { readPeakMemory } from "../../tests/support/load.mjs";
 import { psql, startPostgres } from "../../tests/support/postgres.mjs";
 import { PASSWORD } from "../../tests/support/released.mjs";
 import { startServer } from "../../tests/browser/support.mjs";
+import { GOALS, printFigure } from "./goals.mjs";
 import { WORDS, nameHost, random, seedHistory } from "./history-data.mjs";
 
-/** @typedef {import("./scale.mjs").Report} Report */
+/** @typedef {import("./goals.mjs").Report} Report */
 /** @typedef {ReturnType<typeof desk>} Client */
 /** @typedef {Awaited<ReturnType<typeof startServer>>} Server */
 
 const ROUNDS = 200;
-const GOAL_MS = 50;
-const GOAL_MIB = 512;
 const SETTINGS = { shared_buffers: "1GB", maintenance_work_mem: "512MB", max_wal_size: "4GB" };
 
 /** @type {(client: Client, path: string, expected: string) => Promise<number>} Milliseconds to the last byte. */
@@ -34,20 +33,20 @@ async function timePage(client, path, expected) {
 async function measurePages(client, incidents, report) {
   const drawWord = () => WORDS[random(WORDS.length)];
   const drawIncident = () => 1 + random(incidents);
-  /** @type {[name: string, drawPath: () => string, expected: string][]} */
+  /** @type {[name: string, drawPath: () => string, expected: string, goal?: import("./goals.mjs").Goal][]} */
   const pages = [
     ["list", () => "/", "/i/incident-"],
     ["search for a word", () => `/search?q=${drawWord()}`, "/i/incident-"],
     ["search for two words", () => `/search?q=${drawWord()}+${drawWord()}`, "</html>"],
     ["search for one incident's host", () => `/search?q=${nameHost(drawIncident())}`, "/i/incident-"],
     ["search for an ID", () => `/search?q=F-${1 + random(30)}`, "/i/incident-"],
-    ["overview of a random incident", () => `/i/incident-${drawIncident()}`, "H-1"],
+    ["overview of a random incident", () => `/i/incident-${drawIncident()}`, "H-1", GOALS.overviewMs],
   ];
-  for (const [name, drawPath, expected] of pages) {
+  for (const [name, drawPath, expected, goal = GOALS.listAndSearchMs] of pages) {
     const times = [];
     for (let round = 0; round < Math.min(ROUNDS, incidents); round += 1) times.push(await timePage(client, drawPath(), expected));
     const p95 = times.toSorted((a, b) => a - b)[Math.floor(times.length * 0.95)];
-    report(`${name}, p95`, p95, "ms", `< ${GOAL_MS}`, p95 < GOAL_MS);
+    report(`${name}, p95`, p95, "ms", goal);
   }
 }
 
@@ -57,7 +56,7 @@ async function withServer(database, phase, report, work) {
   try {
     const result = await work(server);
     const peak = await readPeakMemory(server);
-    report(`peak memory ${phase}`, peak, "MiB", `< ${GOAL_MIB}`, peak < GOAL_MIB);
+    report(`peak memory ${phase}`, peak, "MiB");
     return result;
   } finally {
     await server.stop();
@@ -65,7 +64,7 @@ async function withServer(database, phase, report, work) {
 }
 
 /**
- * @param {Report} reportAll receives each result with its goal
+ * @param {Report} reportAll
  * @param {number} incidents
  * @returns {Promise<void>}
  */
@@ -81,7 +80,7 @@ export async function measureHistory(reportAll, incidents = 2000) {
   const { cookie } = await withServer(database, "while building the summaries", report, async ({ address }) => {
     const ada = await signIn(address, "Ada", PASSWORD);
     const first = await timePage(ada, "/", "/i/incident-");
-    report("first list after a migration or upgrade", first, "ms", "none", true);
+    report("first list after a migration or upgrade", first, "ms");
     const isSummarized = () => Number(psql(database, "select count(*) from summaries")) > incidents;
     await until("all summaries", () => setTimeout(1000).then(isSummarized), 600_000);
     return ada;
@@ -89,15 +88,13 @@ export async function measureHistory(reportAll, incidents = 2000) {
   psql(database, "vacuum analyze");
   await withServer(database, "while serving", report, async ({ address }) => {
     const ada = desk(address, cookie);
-    report("first list after a restart", await timePage(ada, "/", "/i/incident-"), "ms", "none", true);
+    report("first list after a restart", await timePage(ada, "/", "/i/incident-"), "ms");
     await measurePages(ada, incidents, report);
   });
-  report("database size", Number(psql(database, "select pg_database_size(current_database())")) / 2 ** 20, "MiB", "none", true);
+  report("database size", Number(psql(database, "select pg_database_size(current_database())")) / 2 ** 20, "MiB");
   await postgres.stop();
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  /** @type {Report} */
-  const print = (what, value, unit, goal, met) => console.log(`${met ? "ok  " : "MISS"} ${what}: ${value.toFixed(2)} ${unit} (goal: ${goal})`);
-  await measureHistory(print, Number(process.argv[2]) || undefined);
+  await measureHistory(printFigure, Number(process.argv[2]) || undefined);
 }

@@ -11,8 +11,9 @@ import { findFreePort } from "../../tests/browser/nginx.mjs";
 import { serveSamples } from "../../tests/browser/prometheus.mjs";
 import { installPythonProgram } from "../../tests/browser/python.mjs";
 import { startRoom } from "../../tests/browser/stub.mjs";
+import { GOALS, printFigure } from "./goals.mjs";
 
-/** @typedef {(what: string, value: number, unit: string, goal: string, met: boolean) => void} Reporter */
+/** @typedef {import("./goals.mjs").Report} Reporter */
 /** @typedef {() => Promise<unknown>} Call */
 
 const METRIC = "kafka_topic_partition_leader";
@@ -22,7 +23,7 @@ const [start, end] = [String(START), String(START + 3600)];
 const QUERIES = [
   {
     name: "instant query",
-    maxRatio: 1.25,
+    goal: GOALS.instantQueryRatio,
     share: 1,
     inquest: { query: `count(${METRIC})`, to: end },
     tool: "execute_query",
@@ -31,7 +32,7 @@ const QUERIES = [
   },
   {
     name: "300-series range query",
-    maxRatio: 1,
+    goal: GOALS.rangeQueryRatio,
     share: 0.1,
     inquest: { query: METRIC, from: start, to: end, step: "60s" },
     tool: "execute_range_query",
@@ -95,7 +96,7 @@ export async function measureMcp(note, rounds = 300) {
     const others = [relayed, await connectStdio(program, [], settings)];
     cleanups.unshift(...[...own, ...others].map(({ client }) => () => client.close()));
 
-    for (const { name, maxRatio, share, inquest, tool, endpoint, parameters } of QUERIES) {
+    for (const { name, goal, share, inquest, tool, endpoint, parameters } of QUERIES) {
       const calls = [
         async () => (await fetch(`${prometheus.url}/api/v1/${endpoint}?${parameters}`)).text(),
         ...others.map(({ client }) => () => client.callTool({ name: tool, arguments: Object.fromEntries(parameters) })),
@@ -105,10 +106,10 @@ export async function measureMcp(note, rounds = 300) {
       for (const [transport, pair] of Object.entries({ HTTP: [http, rival], stdio: [stdio, rivalStdio] })) {
         const [ours, theirs] = pair.map(({ millis }) => millis - direct.millis);
         const times = `${ours.toFixed(2)} against ${theirs.toFixed(2)} ms, direct ${direct.millis.toFixed(2)} ms`;
-        note(`MCP over ${transport} adds, ${name}, p50, against prometheus-mcp-server (${times})`, ours / theirs, "times", `<= ${maxRatio}`, ours <= maxRatio * theirs);
+        note(`MCP over ${transport} adds, ${name}, p50, against prometheus-mcp-server (${times})`, ours / theirs, "times", goal);
       }
       const ratio = rival.bytes / http.bytes;
-      if (endpoint === "query_range") note(`MCP response, ${name} (${http.bytes} bytes against ${rival.bytes})`, ratio, "times smaller", ">= 20", ratio >= 20);
+      if (endpoint === "query_range") note(`MCP response, ${name} (${http.bytes} bytes against ${rival.bytes})`, ratio, "times smaller");
     }
   } finally {
     for (const cleanup of cleanups) await cleanup();
@@ -116,7 +117,5 @@ export async function measureMcp(note, rounds = 300) {
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  /** @type {Reporter} */
-  const print = (what, value, unit, goal, met) => console.log(`${met ? "ok  " : "MISS"} ${what}: ${value.toFixed(2)} ${unit} (goal: ${goal})`);
-  await measureMcp(print, ...process.argv.slice(2).map(Number));
+  await measureMcp(printFigure, ...process.argv.slice(2).map(Number));
 }

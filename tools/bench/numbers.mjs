@@ -7,9 +7,9 @@ import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
 import { createToken, restClient } from "../../tests/support/agents.mjs";
 import { sample, startPrometheusRoom } from "../../tests/browser/stub.mjs";
+import { GOALS, printFigure } from "./goals.mjs";
 
 const EVIDENCE_BYTES = 1e6;
-const GOAL_MS = 20;
 const START = 1_700_000_000;
 /** Some of these numbers are in no evidence, which is the slowest case. */
 const TEXT = "Latency rose from 9.9 ms at 22:14 to 2.05 s at 22:20 (206x), and 111 of 480 requests (23.1%) took 2,223 ms, with 73,519,001 rows.";
@@ -25,7 +25,7 @@ function generateMatrix() {
 }
 
 /**
- * @param {import("./scale.mjs").Report} report receives each result with its goal
+ * @param {import("./goals.mjs").Report} report
  * @param {number} rounds
  */
 export async function measureNumbers(report, rounds = 21) {
@@ -60,7 +60,8 @@ export async function measureNumbers(report, rounds = 21) {
       }
       for (const [which, added] of Object.entries({ first, later })) {
         const median = added.sort((a, b) => a - b)[rounds >> 1];
-        report(`checking numbers adds, ${which} finding on 1 MB of ${kind}, p50`, median, "ms", `<= ${GOAL_MS}`, median <= GOAL_MS);
+        const isFirstOnLog = which === "first" && kind === "a log file";
+        report(`checking numbers adds, ${which} finding on 1 MB of ${kind}, p50`, median, "ms", isFirstOnLog ? GOALS.numberCheckMs : undefined);
       }
     }
   } finally {
@@ -69,7 +70,5 @@ export async function measureNumbers(report, rounds = 21) {
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  /** @type {import("./scale.mjs").Report} */
-  const print = (what, value, unit, goal, met) => console.log(`${met ? "ok  " : "MISS"} ${what}: ${value.toFixed(1)} ${unit} (goal: ${goal})`);
-  await measureNumbers(print, Number(process.argv[2] ?? 21));
+  await measureNumbers(printFigure, Number(process.argv[2] ?? 21));
 }

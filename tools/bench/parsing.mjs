@@ -41,7 +41,7 @@ function measureParser(parser, file) {
 }
 
 /**
- * @param {import("./scale.mjs").Report} report receives each result with its goal
+ * @param {import("./goals.mjs").Report} report
  * @returns {Promise<void>}
  */
 export async function measureParsing(report) {
@@ -50,8 +50,8 @@ export async function measureParsing(report) {
   try {
     await writeFile(file, buildResponse());
     const [ours, baseline] = [measureParser("inquest", file), measureParser("value", file)];
-    report("parse a 32 MiB range response", ours.ms, "ms", `<= half of Value's ${baseline.ms.toFixed(0)}`, ours.ms <= baseline.ms / 2);
-    report("memory for that response", ours.mib, "MiB", `<= half of Value's ${baseline.mib.toFixed(0)}`, ours.mib <= baseline.mib / 2);
+    report(`parse a 32 MiB range response (Value: ${baseline.ms.toFixed(0)} ms)`, ours.ms, "ms");
+    report(`memory for that response (Value: ${baseline.mib.toFixed(0)} MiB)`, ours.mib, "MiB");
   } finally {
     await rm(folder, { recursive: true });
   }

@@ -9,6 +9,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { installPythonPackages } from "../../tests/browser/python.mjs";
+import { GOALS, printFigure } from "./goals.mjs";
 import { measureThroughput, repeatSample } from "./readers.mjs";
 
 const FILE_BYTES = 64 * 2 ** 20;
@@ -27,7 +28,7 @@ print(count / (time.perf_counter() - start))
 `;
 
 /**
- * @param {import("./scale.mjs").Report} report receives each result with its goal
+ * @param {import("./goals.mjs").Report} report
  * @returns {Promise<void>}
  */
 export async function measurePatterns(report) {
@@ -41,7 +42,7 @@ export async function measurePatterns(report) {
       const lines = content.toString("latin1").split("\n").length - 1;
       const rate = 1e6 * measureThroughput([process.env.INQUEST_BIN ?? "inquest", "read", "log", file, "--pattern-ids"], lines);
       const rival = Number(execFileSync(python, ["-c", DRAIN, file], { encoding: "utf8" }));
-      report(`patterns of ${sample} (${rate.toFixed(0)} lines/s, drain3 ${rival.toFixed(0)})`, rate / rival, "times faster", ">= 10", rate >= 10 * rival);
+      report(`patterns of ${sample} (${rate.toFixed(0)} lines/s, drain3 ${rival.toFixed(0)})`, rate / rival, "times faster", GOALS.patternSpeedup);
     }
   } finally {
     await rm(folder, { recursive: true });
@@ -49,7 +50,5 @@ export async function measurePatterns(report) {
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  /** @type {import("./scale.mjs").Report} */
-  const print = (what, value, unit, goal, met) => console.log(`${met ? "ok  " : "MISS"} ${what}: ${value.toFixed(1)} ${unit} (goal: ${goal})`);
-  await measurePatterns(print);
+  await measurePatterns(printFigure);
 }

@@ -11,6 +11,7 @@ import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
 import { download, readPeakMemory, startIdleRoom, upload } from "../../tests/support/load.mjs";
+import { GOALS, printFigure } from "./goals.mjs";
 
 const ROUNDS = 3;
 const SAMPLES = {
@@ -62,7 +63,7 @@ async function measureMemory(content) {
 }
 
 /**
- * @param {import("./scale.mjs").Report} report receives each result with its goal
+ * @param {import("./goals.mjs").Report} report
  * @param {number} [mib] the size of each file
  * @returns {Promise<void>}
  */
@@ -75,9 +76,9 @@ export async function measureReaders(report, mib = 256) {
       await writeFile(file, content);
       const scan = measureThroughput(["wc", "-l", file], content.length);
       const rate = measureThroughput([process.env.INQUEST_BIN ?? "inquest", "read", kind, file], content.length);
-      report(`read a ${mib} MiB ${kind} (wc -l: ${scan.toFixed(0)} MB/s)`, rate, "MB/s", ">= 200", rate >= 200);
+      report(`read a ${mib} MiB ${kind} (wc -l: ${scan.toFixed(0)} MB/s)`, rate, "MB/s", GOALS.readingMbPerSecond);
       const peak = await measureMemory(content);
-      report(`peak memory for a ${mib} MiB ${kind}`, peak, "MiB", "< 256", peak < 256);
+      report(`peak memory for a ${mib} MiB ${kind}`, peak, "MiB");
     }
   } finally {
     await rm(folder, { recursive: true });
@@ -85,7 +86,5 @@ export async function measureReaders(report, mib = 256) {
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  /** @type {import("./scale.mjs").Report} */
-  const print = (what, value, unit, goal, met) => console.log(`${met ? "ok  " : "MISS"} ${what}: ${value.toFixed(0)} ${unit} (goal: ${goal})`);
-  await measureReaders(print, Number(process.argv[2] ?? 256));
+  await measureReaders(printFigure, Number(process.argv[2] ?? 256));
 }

@@ -13,9 +13,10 @@ import {
   runQueries, startQueryRoom, upload,
 } from "../../tests/support/load.mjs";
 import { launchBrowser } from "../../tests/browser/support.mjs";
+import { GOALS, printFigure } from "./goals.mjs";
 
 /** @typedef {import("../../tests/support/load.mjs").Room} Room */
-/** @typedef {(what: string, value: number, unit: string, goal: string, met: boolean) => void} Report */
+/** @typedef {import("./goals.mjs").Report} Report */
 
 const ROUNDS = 51;
 
@@ -43,10 +44,10 @@ async function measureMemory(room, report) {
   for (let index = 0; index < 10; index += 1) await upload(room, `file ${index}`, files[index % files.length].text);
   await runConcurrently(16, () => download(room, `/i/${room.slug}/s/prometheus`));
   const viewing = await readPeakMemory(room);
-  report("16 readers of a stream with ten 32 MiB files, peak memory", viewing, "MiB", "< 512", viewing < 512);
+  report("16 readers of a stream with ten 32 MiB files, peak memory", viewing, "MiB", GOALS.largeInputMib);
   await Promise.all(["post-mortem.json", "E-1/table.csv"].map((file) => download(room, `/i/${room.slug}/${file}`)));
   const exporting = await readPeakMemory(room);
-  report("the same after downloading its bundle and a CSV file", exporting, "MiB", "< 512", exporting < 512);
+  report("the same after downloading its bundle and a CSV file", exporting, "MiB", GOALS.largeInputMib);
 }
 
 /**
@@ -97,7 +98,7 @@ async function measureGrowth(small, large, report) {
   ];
   for (const [what, path] of pages) {
     const [before, after] = await timePage([small, large], path);
-    report(`${what} (${after.toFixed(1)} and ${before.toFixed(1)} ms)`, after / before, "times", "<= 2", after <= 2 * before);
+    report(`${what} (${after.toFixed(1)} and ${before.toFixed(1)} ms)`, after / before, "times");
   }
 }
 
@@ -125,8 +126,8 @@ async function measureDownload(room, report) {
     await runQueries(room, 501, 5000);
     const [after, large] = [await measureOpeningData(browser, room), await measureState(room)];
     const sizes = `${(after / 1000).toFixed(0)} and ${(before / 1000).toFixed(0)} kB uncompressed`;
-    report(`data to open an incident, 5,000 against 500 queries (${sizes})`, after / before, "times", "<= 1.5", after <= 1.5 * before);
-    report(`state at the first live event with 5,000 queries (${small.toFixed(0)} kB with 500)`, large, "kB", "< 500", large < 500);
+    report(`data to open an incident, 5,000 against 500 queries (${sizes})`, after / before, "times");
+    report(`state at the first live event with 5,000 queries (${small.toFixed(0)} kB with 500)`, large, "kB", GOALS.liveStateKb);
   } finally {
     await browser.close();
   }
@@ -141,14 +142,14 @@ async function measureOverviewCode(report) {
   try {
     const downloads = await listDownloads(browser, `${demo.address}/i/lock-convoy`, (context) => demo.enter(context, "demo-coordinator"));
     const bytes = downloads.filter(({ name }) => /\.(js|wasm)$/.test(name)).reduce((sum, { wireBytes }) => sum + wireBytes, 0);
-    report("code of the overview, brotli", bytes / 1000, "kB", "<= 500", bytes <= 500_000);
+    report("code of the overview, brotli", bytes / 1000, "kB", GOALS.overviewCodeKb);
   } finally {
     await Promise.all([browser.close(), demo.stop()]);
   }
 }
 
 /**
- * @param {Report} report receives each result with its goal
+ * @param {Report} report
  * @returns {Promise<void>}
  */
 export async function measureScale(report) {
@@ -159,5 +160,5 @@ export async function measureScale(report) {
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  await measureScale((what, value, unit, goal, met) => console.log(`${met ? "ok  " : "MISS"} ${what}: ${value.toFixed(2)} ${unit} (goal: ${goal})`));
+  await measureScale(printFigure);
 }

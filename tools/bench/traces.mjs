@@ -16,9 +16,10 @@ import { createToken, restClient } from "../../tests/support/agents.mjs";
 import { download, readPeakMemory, startIdleRoom, upload } from "../../tests/support/load.mjs";
 import { sample } from "../../tests/browser/stub.mjs";
 import { launchBrowser } from "../../tests/browser/support.mjs";
+import { GOALS, printFigure } from "./goals.mjs";
 import { measureThroughput } from "./readers.mjs";
 
-/** @typedef {import("./scale.mjs").Report} Report */
+/** @typedef {import("./goals.mjs").Report} Report */
 /** @typedef {Awaited<ReturnType<typeof startIdleRoom>>} Room */
 
 const LEADS = ["more own time", "more waiting", "slower calls", "slower to get a connection"];
@@ -79,7 +80,7 @@ function buildLargeTrace() {
 }
 
 /**
- * @param {Report} report receives each result with its goal
+ * @param {Report} report
  * @returns {Promise<void>}
  */
 export async function measureTraces(report) {
@@ -91,22 +92,22 @@ export async function measureTraces(report) {
   await writeFile(join(folder, "input"), large);
   const rate = measureThroughput([process.env.INQUEST_BIN ?? "inquest", "read", "traces", join(folder, "input")], large.length);
   await rm(folder, { recursive: true });
-  report("read 256 MiB of OTLP JSON", rate, "MB/s", ">= 200", rate >= 200);
+  report("read 256 MiB of OTLP JSON", rate, "MB/s", GOALS.readingMbPerSecond);
   await withRoom(async (room) => {
     await download(room, `/i/${room.slug}/analyses/traces?evidence=${await upload(room, "large", large)}`);
     const peak = await readPeakMemory(room);
-    report("peak memory to store, read and compare them", peak, "MiB", "< 512", peak < 512);
+    report("peak memory to store, read and compare them", peak, "MiB", GOALS.largeInputMib);
   });
   await withRoom(async (room) => {
     const lines = text.split("\n");
     const [healthy, evidence] = [await upload(room, "before", takeThousand(lines, 0)), await upload(room, "after", takeThousand(lines, 2300))];
     const compared = await time(() => download(room, `/i/${room.slug}/analyses/traces?evidence=${evidence}&healthy=${healthy}`));
-    report("compare 1,000 traces with 1,000", compared, "ms", "< 500", compared < 500);
+    report("compare 1,000 traces with 1,000", compared, "ms", GOALS.traceComparisonMs);
     const path = `/i/${room.slug}/analyses/trace?evidence=${await upload(room, "trace", buildLargeTrace())}&row=1`;
     const browser = await launchBrowser();
     const { page } = await room.open(browser, room.ada, path);
     const opened = await time(() => page.reload()).finally(() => browser.close());
-    report("open a trace of 100,000 spans in the browser", opened, "ms", "< 1000", opened < 1000);
+    report("open a trace of 100,000 spans in the browser", opened, "ms", GOALS.largeTraceMs);
   });
 }
 
@@ -137,7 +138,5 @@ async function measureAccuracy(folder, prefix) {
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  /** @type {Report} */
-  const print = (what, value, unit, goal, met) => console.log(`${met ? "ok  " : "MISS"} ${what}: ${value.toFixed(0)} ${unit} (goal: ${goal})`);
-  await (process.argv[2] ? measureAccuracy(process.argv[2], process.argv[3] ?? "") : measureTraces(print));
+  await (process.argv[2] ? measureAccuracy(process.argv[2], process.argv[3] ?? "") : measureTraces(printFigure));
 }

@@ -8,6 +8,7 @@ import { fileURLToPath } from "node:url";
 import { createToken, restClient } from "../../tests/support/agents.mjs";
 import { runConcurrently } from "../../tests/support/load.mjs";
 import { startPrometheusRoom } from "../../tests/browser/stub.mjs";
+import { printFigure } from "./goals.mjs";
 
 /** @typedef {Awaited<ReturnType<typeof startIncident>>} Incident */
 /** @typedef {(incident: Incident) => Promise<unknown>} Write */
@@ -67,7 +68,7 @@ async function measureBlock(incident, write) {
 }
 
 /**
- * @param {import("./scale.mjs").Report} report receives each result with its goal
+ * @param {import("./goals.mjs").Report} report
  * @param {number} [queries] in the larger incident
  * @returns {Promise<void>}
  */
@@ -86,7 +87,7 @@ export async function measureWrites(report, queries = 5000) {
       }
       const [large, small] = blocks.map((times) => times.sort()[BLOCKS >> 1]);
       const what = `CPU for ${name} after ${queries} queries, against ${queries / 10} (${large.toFixed(2)} and ${small.toFixed(2)} ms)`;
-      report(what, large / small, "times", "<= 1.2", large <= 1.2 * small);
+      report(what, large / small, "times");
     }
   } finally {
     await Promise.all(incidents.map(({ room }) => room.stop()));
@@ -94,7 +95,5 @@ export async function measureWrites(report, queries = 5000) {
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  /** @type {import("./scale.mjs").Report} */
-  const print = (what, value, unit, goal, met) => console.log(`${met ? "ok  " : "MISS"} ${what}: ${value.toFixed(2)} ${unit} (goal: ${goal})`);
-  await measureWrites(print, ...process.argv.slice(2).map(Number));
+  await measureWrites(printFigure, ...process.argv.slice(2).map(Number));
 }

@@ -1,0 +1,73 @@
+// The benchmark's goals. A figure has one only if a user would notice a miss, and the others are just recorded.
+//
+// docs/performance.md lists the same goals, and those that compare two releases.
+
+import { GOALS as FIRST_SCREEN } from "../../tests/support/order.mjs";
+
+/** @typedef {{ text: string, isMetBy: (value: number) => boolean }} Goal */
+/** @typedef {{ what: string, value: number, unit: string, goal?: string, met?: boolean }} Figure */
+/** @typedef {(what: string, value: number, unit: string, goal?: Goal) => void} Report */
+
+/** @type {(limit: number) => Goal} */
+const under = (limit) => ({ text: `< ${limit}`, isMetBy: (value) => value < limit });
+/** @type {(limit: number) => Goal} */
+const atMost = (limit) => ({ text: `<= ${limit}`, isMetBy: (value) => value <= limit });
+/** @type {(limit: number) => Goal} */
+const atLeast = (limit) => ({ text: `>= ${limit}`, isMetBy: (value) => value >= limit });
+
+/** A goal that several figures share, such as one for each recording, is met only if all of them meet it. */
+export const GOALS = {
+  leadsSeconds: atMost(2),
+  presentSeconds: atMost(1),
+  explainedIncidents: atLeast(FIRST_SCREEN.incidents),
+  unconnectedEvents: atMost(FIRST_SCREEN.unconnected),
+  scanSeconds: atMost(3),
+  largeScanSeconds: atMost(10),
+
+  overviewMs: under(50),
+  overviewCodeKb: under(500),
+  liveStateKb: under(500),
+  listAndSearchMs: under(50),
+  timelineMs: under(100),
+  chartZoomMs: under(100),
+
+  writeMs: under(10),
+  deliveryMs: atMost(100),
+  followedIncidentsMib: atMost(500),
+  largeInputMib: under(512),
+
+  instantQueryRatio: under(0.8),
+  rangeQueryRatio: under(0.15),
+  numberCheckMs: atMost(40),
+
+  readingMbPerSecond: atLeast(200),
+  patternSpeedup: atLeast(10),
+  traceComparisonMs: under(500),
+  largeTraceMs: under(1000),
+};
+
+/** @type {Report} */
+export function printFigure(what, value, unit, goal) {
+  const line = `${what}: ${Number(value.toFixed(2))} ${unit}`;
+  console.log(goal ? `${goal.isMetBy(value) ? "ok  " : "MISS"} ${line} (goal: ${goal.text})` : `     ${line}`);
+}
+
+/**
+ * Prints and keeps the figures of a whole run. A goal without a figure does not count as met.
+ * @returns {{ figures: Figure[], report: Report, summarize: () => string }}
+ */
+export function collectFigures() {
+  /** @type {Figure[]} */
+  const figures = [];
+  /** @type {Map<Goal, boolean>} */
+  const outcomes = new Map();
+  return {
+    figures,
+    report(what, value, unit, goal) {
+      printFigure(what, value, unit, goal);
+      figures.push({ what, value: Number(value.toFixed(3)), unit, goal: goal?.text, met: goal?.isMetBy(value) });
+      if (goal) outcomes.set(goal, goal.isMetBy(value) && (outcomes.get(goal) ?? true));
+    },
+    summarize: () => `${[...outcomes.values()].filter(Boolean).length} of ${Object.keys(GOALS).length} goals met`,
+  };
+}
