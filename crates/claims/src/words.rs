@@ -39,6 +39,8 @@ pub enum Numerals {
 }
 
 /// Visits each word in its normal form. `web-3`, `web 3` and `web="3"` all give `web3`.
+///
+/// With [`Numerals::Skip`], no word depends on text beyond a space, so callers may split there.
 pub fn visit_words(text: &str, numerals: Numerals, visit: &mut dyn FnMut(&str)) {
     let is_separator = |letter: char| !letter.is_alphanumeric() && !matches!(letter, '-' | '.');
     let mut word = String::new();
@@ -66,7 +68,12 @@ pub fn visit_words(text: &str, numerals: Numerals, visit: &mut dyn FnMut(&str)) 
         // Joins some parts into one word, and visits that.
         let mut emit = |parts: &[&str]| {
             word.clear();
-            word.extend(parts.iter().flat_map(|part| part.chars()).flat_map(char::to_lowercase));
+            word.extend(parts.iter().copied());
+            if word.is_ascii() {
+                word.make_ascii_lowercase();
+            } else {
+                word = word.chars().flat_map(char::to_lowercase).collect();
+            }
             normalize(&word).into_iter().for_each(&mut *visit);
         };
         if digits > 0
@@ -162,6 +169,15 @@ mod tests {
         ] {
             assert_eq!(list(prose, Numerals::Keep), list(label, Numerals::Keep));
         }
+    }
+
+    #[test]
+    fn a_log_line_has_the_words_of_its_pieces() {
+        let line = r#"ÜBER web 3 /cart/7 a/ 8 "9" db-2"#;
+        let pieces = line.split_inclusive(' ').flat_map(|piece| list(piece, Numerals::Skip));
+        let expected = ["üb", "web", "cart", "7", "cart7", "db2", "db"];
+        assert_eq!(pieces.collect::<Vec<_>>(), expected);
+        assert_eq!(list(line, Numerals::Skip), expected);
     }
 
     #[test]

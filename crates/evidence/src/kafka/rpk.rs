@@ -10,6 +10,10 @@ use std::collections::BTreeMap;
 /// A dash means unknown, not zero. A broker that holds replicas but is not listed as a leader leads
 /// zero partitions. The leaderless count comes from a remark in the output.
 pub fn rpk_leadership(text: &str) -> Option<Leadership> {
+    // Both forms have this word, and most other files do not.
+    if !text.contains("LEADER") {
+        return None;
+    }
     let Some(leaders) = parse_section(text, "LEADER DISTRIBUTION") else {
         return count_partition_table(text);
     };
@@ -74,8 +78,13 @@ fn count_partition_table(text: &str) -> Option<Leadership> {
 
 /// `rpk topic describe` names its topic only in the summary and on the command line.
 fn find_topic_name(line: &str) -> Option<&str> {
-    let rest =
-        line.strip_prefix("NAME ").or_else(|| Some(line.split_once("topic describe ")?.1))?;
+    const COMMAND: &str = "topic describe ";
+    let rest = match line.strip_prefix("NAME ") {
+        Some(rest) => rest,
+        // `contains` rules out a line several times faster than `split_once` does.
+        None if line.contains(COMMAND) => line.split_once(COMMAND)?.1,
+        None => return None,
+    };
     rest.split_whitespace().find(|word| !word.starts_with('-'))
 }
 

@@ -70,7 +70,7 @@ pub fn count_announced_partitions(text: &str) -> usize {
 }
 
 pub(super) fn has_partitions(text: &str) -> bool {
-    text.lines().any(|line| parse_partition(line).is_some())
+    text.contains("Partition:") && text.lines().any(|line| parse_partition(line).is_some())
 }
 
 /// Topics with fewer partitions than their header declares, or without a header: filters such as

@@ -122,6 +122,11 @@ impl Builder {
         if self.value_count == MAX_VALUES {
             return None;
         }
+        // The samples of a series arrive together, so they need no lookup.
+        let is_same = |last: &Column| last.name == name && last.kind == kind && last.unit == unit;
+        if self.columns.last().is_some_and(is_same) {
+            return self.columns.last_mut();
+        }
         let key = ColumnKey {
             name,
             kind,

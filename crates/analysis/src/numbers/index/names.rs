@@ -16,6 +16,8 @@ const MAX_WORDS_PER_NAME: usize = 64;
 const MAX_NAME_BYTES: usize = 300;
 const MAX_SUBJECTS: usize = 5_000;
 const MAX_SUBJECTS_PER_NAME: usize = 16;
+/// Enough for the fixed text of a log's messages. Further pieces are read each time.
+const MAX_CACHED_PIECES: usize = 10_000;
 /// Metric names often join words, as in `requestqueuetimems`, so a word this long is searched for
 /// parts.
 const MIN_COMPOUND_BYTES: usize = 10;
@@ -192,12 +194,20 @@ fn find_stem(word: &str) -> Option<&str> {
     if stem.is_empty() || stem == word { None } else { Some(stem) }
 }
 
+fn include_word(words: &mut Vec<u32>, id: u32) {
+    if words.len() < MAX_WORDS_PER_NAME && !words.contains(&id) {
+        words.push(id);
+    }
+}
+
 /// Past its limits, new names are empty and new words are dropped. That only makes values harder to
 /// tell apart.
 pub(super) struct NamesBuilder {
     ids: HashMap<Name, NameId>,
     subjects: HashMap<Subject, usize>,
     vocabulary: HashMap<Box<str>, u32>,
+    /// The words of the pieces of lines between spaces, because most pieces recur in many lines.
+    pieces: HashMap<Box<str>, Vec<u32>>,
 }
 
 impl NamesBuilder {
@@ -206,6 +216,7 @@ impl NamesBuilder {
             ids: HashMap::from([(Name::default(), NameId::EMPTY)]),
             subjects: HashMap::new(),
             vocabulary: HashMap::new(),
+            pieces: HashMap::new(),
         }
     }
 
@@ -215,17 +226,32 @@ impl NamesBuilder {
     }
 
     pub fn add_about(&mut self, text: &str, subjects: impl Iterator<Item = Subject>) -> NameId {
-        let words = self.add_words(text, Numerals::Keep);
+        let mut words = Vec::new();
+        self.add_words(text, Numerals::Keep, &mut words);
         let subjects = self.add_subjects(subjects);
         let (kept, _) = text.split_at(text.floor_char_boundary(MAX_NAME_BYTES));
-        self.insert(Name { text: kept.into(), words, subjects })
+        self.insert(Name { text: kept.into(), words: words.into(), subjects })
     }
 
     /// Lines with the same words and subjects share a name.
     pub fn add_line(&mut self, text: &str, subjects: impl Iterator<Item = Subject>) -> NameId {
-        let words = self.add_words(text, Numerals::Skip);
+        let mut words = Vec::new();
+        for piece in text.split_inclusive(' ') {
+            if let Some(known) = self.pieces.get(piece) {
+                known.iter().for_each(|id| include_word(&mut words, *id));
+                continue;
+            }
+            let found = self.add_words(piece, Numerals::Skip, &mut words);
+            if words.len() == MAX_WORDS_PER_NAME {
+                break;
+            }
+            let may_recur = piece.len() <= MAX_NAME_BYTES && !piece.starts_with(char::is_numeric);
+            if may_recur && self.pieces.len() < MAX_CACHED_PIECES {
+                self.pieces.insert(piece.into(), found);
+            }
+        }
         let subjects = self.add_subjects(subjects);
-        self.insert(Name { text: Box::default(), words, subjects })
+        self.insert(Name { text: Box::default(), words: words.into(), subjects })
     }
 
     fn add_subjects(&mut self, subjects: impl Iterator<Item = Subject>) -> Box<[usize]> {
@@ -236,17 +262,18 @@ impl NamesBuilder {
         subjects.take(MAX_SUBJECTS_PER_NAME).filter_map(add).collect()
     }
 
-    fn add_words(&mut self, text: &str, numerals: Numerals) -> Box<[u32]> {
-        let mut ids = Vec::new();
+    /// Adds to the `words` of a name until it is full. Returns the words of the text up to there.
+    fn add_words(&mut self, text: &str, numerals: Numerals, words: &mut Vec<u32>) -> Vec<u32> {
+        let mut found = Vec::new();
         visit_words(text, numerals, &mut |word| {
-            if ids.len() < MAX_WORDS_PER_NAME
+            if words.len() < MAX_WORDS_PER_NAME
                 && let Some(id) = self.add_word(word)
-                && !ids.contains(&id)
             {
-                ids.push(id);
+                include_word(words, id);
+                include_word(&mut found, id);
             }
         });
-        ids.into()
+        found
     }
 
     /// `None` for a new word if the vocabulary is full.

@@ -53,7 +53,7 @@ struct Meant<'s, 'a> {
 
 /// The value that contradicts a number which the evidence does not have.
 pub(super) fn find(wanted: &Measurement, scopes: &[Scope<'_>]) -> Option<Origin> {
-    if !states_level(wanted) {
+    if !states_level(wanted) || !scopes.iter().any(covers_clocks) {
         return None;
     }
     let Meant { scope, lowest, highest, is_one_series, .. } = find_meant(scopes)?;
@@ -210,9 +210,13 @@ fn has_same_extent(scope: &Scope<'_>, other: &Candidate<'_>) -> bool {
     !is_of_group || !has_siblings
 }
 
+fn covers_clocks(scope: &Scope<'_>) -> bool {
+    scope.wanted.clocks.iter().all(|clock| scope.covers(clock.secs))
+}
+
 fn has_same_time(scope: &Scope<'_>, other: &Candidate<'_>) -> bool {
     let wanted @ Measurement { wording, clocks, period, .. } = scope.wanted;
-    if !clocks.iter().all(|clock| scope.covers(clock.secs)) {
+    if !covers_clocks(scope) {
         return false;
     }
     if states_time(wanted) {

@@ -72,6 +72,7 @@ impl Statistic {
         let is_mentioned = scope.statistics.contains(&self);
         let is_bare = wanted.quantity.unit == Unit::PLAIN;
         match self {
+            Self::Change if !is_mentioned => None,
             Self::Change if column.values.iter().any(|value| value.at.is_none()) => None,
             Self::Samples if kind != Kind::Samples => None,
             // Samples may overlap, or be levels, so their sum need not be a total.

@@ -9,6 +9,7 @@ use crate::numbers::index::{Column, Kind, Value};
 use crate::numbers::search::scope::Scope;
 use api::numbers::Origin;
 use claims::measurement::Measurement;
+use claims::tokens::Clock;
 use claims::unit::Unit;
 use claims::wording::{Role, SUM_WORDS};
 use evidence::display::format_rounded;
@@ -125,19 +126,24 @@ fn find_sum_of_series(scope: &Scope<'_>) -> Option<Origin> {
 
 /// Adds the series up: in the role that the sentence states, at its time, or else at their end.
 fn list_sums(wanted: &Measurement, series: &[&Column]) -> Vec<f64> {
-    let mut by_time = BTreeMap::new();
-    for sample in series.iter().flat_map(|column| &column.values) {
-        *by_time.entry(sample.at).or_insert(0.0) += sample.value;
-    }
-    let sums = by_time.values().copied();
-    match (wanted.wording.role, wanted.clocks.first()) {
-        (Some(Role::Highest), _) => Vec::from_iter(sums.reduce(f64::max)),
-        (Some(Role::Lowest), _) => Vec::from_iter(sums.reduce(f64::min)),
-        (Some(_), _) => vec![sums.sum::<f64>() / by_time.len() as f64],
-        (None, Some(clock)) => {
-            let at_clock = by_time.iter().filter(|(at, _)| at.is_some_and(|at| clock.contains(at)));
-            at_clock.map(|(_, sum)| *sum).collect()
+    let sum_by_time = |only: Option<Clock>| {
+        let mut by_time = BTreeMap::new();
+        for sample in series.iter().flat_map(|column| &column.values) {
+            if only.is_none_or(|clock| sample.at.is_some_and(|at| clock.contains(at))) {
+                *by_time.entry(sample.at).or_insert(0.0_f64) += sample.value;
+            }
         }
+        by_time.into_values()
+    };
+    match (wanted.wording.role, wanted.clocks.first()) {
+        (Some(Role::Highest), _) => Vec::from_iter(sum_by_time(None).reduce(f64::max)),
+        (Some(Role::Lowest), _) => Vec::from_iter(sum_by_time(None).reduce(f64::min)),
+        (Some(_), _) => {
+            let sums = sum_by_time(None);
+            let count = sums.len() as f64;
+            vec![sums.sum::<f64>() / count]
+        }
+        (None, Some(clock)) => sum_by_time(Some(*clock)).collect(),
         // A series that ended early, as that of a replaced pod does, counts with its last value.
         (None, None) => {
             let last_samples = series.iter().filter_map(|column| column.values.last());
