@@ -3,7 +3,9 @@
 mod context;
 mod source;
 
-pub use context::{Body, Builder, Context, Erased, EvidenceStore, Parser, Scanner, Shared, Work};
+pub use context::{
+    Body, Builder, Context, Erased, EvidenceStore, FileTest, Parser, Scanner, Shared, Work,
+};
 pub use source::{Lookup, Source};
 
 use crate::proofs;

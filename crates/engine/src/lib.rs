@@ -122,6 +122,7 @@ struct Inner {
     max_file_mib: OnceLock<u32>,
     files: parsing::ParseCache<files::Corrections, Arc<analysis::Analysis>>,
     file_layouts: parsing::ParseCache<files::Corrections, analysis::viewer::FileLayout>,
+    file_tests: parsing::ParseCache<String, bool>,
     file_spans: parsing::ParseCache<files::Corrections, evidence::time::Window>,
     explorations: parsing::ParseCache<(files::Corrections, String), api::explore::Exploration>,
     results: parsing::ParseCache<(Slug, files::Corrections), ResultView>,
@@ -195,6 +196,8 @@ impl Engine {
             max_file_mib: OnceLock::new(),
             files: parsing::ParseCache::new(),
             file_layouts: files::build_layout_cache(),
+            // An entry weighs about this many bytes with its key.
+            file_tests: parsing::ParseCache::with_weigher(1024 * 1024, |_| 256),
             file_spans: parsing::ParseCache::new(),
             explorations: parsing::ParseCache::new(),
             results: parsing::ParseCache::new(),

@@ -39,7 +39,7 @@ pub use self::views::{View, build_screen, load_view};
 #[doc(hidden)]
 pub use crate::compat::document_chart;
 use crate::kafka::clusters::find_other_clusters;
-use crate::registry::{Analysis, Body, Context, EvidenceStore, Source, with_details};
+use crate::registry::{Analysis, Context, EvidenceStore, Source, with_details};
 use crate::selection::{captured_at, format_label, query_of, series_of, step_of};
 use api::analyses::{AnalysisResult, Descriptor, Draft, Params, QueryRequest};
 use api::charts::ChartCard;
@@ -137,6 +137,10 @@ impl Analysis for LeadershipAnalysis {
     async fn prove(&self, context: &dyn Context, claim: &Claim) -> Option<Proof> {
         proof::prove(context, claim).await
     }
+}
+
+fn is_listing(text: &[u8]) -> bool {
+    str::from_utf8(text).is_ok_and(Listing::recognizes)
 }
 
 fn read_params(params: &Params) -> LeadershipParams {
@@ -410,10 +414,7 @@ impl<'a> Loader<'a> {
                 }
                 EvidenceKind::Material { .. } if pastes < MAX_PASTES && is_text(record) => {
                     pastes += 1;
-                    let is_listing = |body: Body<'_>| {
-                        Listing::recognizes(&String::from_utf8_lossy(body.bytes)).then_some(())
-                    };
-                    self.store.parse(record.id, is_listing).await.is_ok()
+                    self.store.test_file(record.id, "leader listing", is_listing).await
                 }
                 EvidenceKind::Material { .. } => false,
             };

@@ -17,6 +17,8 @@ pub type Erased = Box<dyn Any + Send>;
 pub type Parser = Box<dyn FnOnce(Body<'_>) -> Option<Erased> + Send>;
 pub type Scanner = Box<dyn FnOnce(&mut dyn Read) -> io::Result<Erased> + Send>;
 pub type Work = Box<dyn FnOnce() -> Erased + Send>;
+/// A test of the decoded text of a file.
+pub type FileTest = fn(&[u8]) -> bool;
 /// A cached value.
 pub type Shared = Arc<dyn Any + Send + Sync>;
 /// Computes a value that is not in the cache.
@@ -53,6 +55,13 @@ pub trait EvidenceStore: Sync {
     /// Implements `scan`.
     async fn scan_erased(&self, id: EvidenceId, scan: Scanner) -> Result<Erased, ApiError> {
         self.parse_erased(id, Box::new(|mut body| scan(&mut body.bytes).ok())).await
+    }
+    /// Whether a file can be read and passes `test`. The answer may be cached by name, so the
+    /// test must depend only on the file's text.
+    async fn test_file(&self, id: EvidenceId, _name: &'static str, test: FileTest) -> bool {
+        self.parse_erased(id, Box::new(move |body| test(body.bytes).then(|| erase(()))))
+            .await
+            .is_ok()
     }
     /// Implements `compute`.
     async fn compute_erased(&self, work: Work) -> Result<Erased, ApiError>;

@@ -7,7 +7,7 @@ use crate::parsing::{
 };
 use crate::queries::results::parse_response;
 use analysis::registry::{
-    Body, Builder, Context, Erased, EvidenceStore, Parser, Scanner, Shared, Work,
+    Body, Builder, Context, Erased, EvidenceStore, FileTest, Parser, Scanner, Shared, Work,
 };
 use api::backend::Session;
 use api::error::ApiError;
@@ -86,9 +86,39 @@ impl IncidentContext<'_> {
 }
 
 #[async_trait]
+impl EvidenceStore for IncidentContext<'_> {
+    fn state(&self) -> &State {
+        self.stored.state
+    }
+
+    async fn parse_erased(&self, id: EvidenceId, parse: Parser) -> Result<Erased, ApiError> {
+        self.stored.parse_erased(id, parse).await
+    }
+
+    async fn scan_erased(&self, id: EvidenceId, scan: Scanner) -> Result<Erased, ApiError> {
+        self.stored.scan_erased(id, scan).await
+    }
+
+    async fn test_file(&self, id: EvidenceId, name: &'static str, test: FileTest) -> bool {
+        let StoredEvidence { bodies, ledger, state } = self.stored;
+        let run = parse_evidence(bodies, ledger, state, id, move |_, text| Some(test(text)));
+        self.engine
+            .0
+            .file_tests
+            .get_or_parse(ledger, state, id, name.to_owned(), run)
+            .await
+            .unwrap_or(false)
+    }
+
+    async fn compute_erased(&self, work: Work) -> Result<Erased, ApiError> {
+        self.stored.compute_erased(work).await
+    }
+}
+
+#[async_trait]
 impl Context for IncidentContext<'_> {
     fn evidence(&self) -> &dyn EvidenceStore {
-        &self.stored
+        self
     }
 
     fn now(&self) -> Micros {

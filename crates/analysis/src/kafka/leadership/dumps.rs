@@ -2,7 +2,7 @@
 
 use super::MAX_PASTES;
 use super::kinds::is_text;
-use crate::registry::{Body, EvidenceStore};
+use crate::registry::EvidenceStore;
 use crate::{FileKind, Options, analyze};
 use evidence::kafka::called;
 use evidence::time::Micros;
@@ -32,7 +32,7 @@ pub(crate) async fn dumps_near(
     };
     let mut found = Vec::new();
     for record in state.evidence.values().rev().filter(is_candidate).take(MAX_PASTES) {
-        if store.parse(record.id, is_dump).await.is_ok() {
+        if store.test_file(record.id, "thread dump", is_dump).await {
             found.push(record.id);
         }
     }
@@ -40,8 +40,8 @@ pub(crate) async fn dumps_near(
     found
 }
 
-fn is_dump(body: Body<'_>) -> Option<()> {
-    (analyze(body.bytes, &Options::default()).ok()?.kind == FileKind::ThreadDump).then_some(())
+fn is_dump(text: &[u8]) -> bool {
+    analyze(text, &Options::default()).is_ok_and(|analysis| analysis.kind == FileKind::ThreadDump)
 }
 
 /// Whether the title of evidence or the name of its file names a broker, in any spelling: `broker

@@ -85,6 +85,7 @@ impl Engine {
         self.0.explorations.clear();
         self.0.results.clear();
         self.0.checks.clear();
+        self.0.file_tests.clear();
         self.0.indexes.clear();
         self.0.charts.clear();
         self.0.series_names.clear();
