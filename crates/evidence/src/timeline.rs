@@ -108,6 +108,7 @@ pub fn parse_paste(
     zone: &Zone,
     now: Micros,
 ) -> Result<Paste, Vec<BadLine>> {
+    let text = &text.replace("\r\n", "\n").replace('\r', "\n");
     let mut parser = LineParser {
         zone,
         stated_offset: None,

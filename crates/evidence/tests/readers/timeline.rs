@@ -491,3 +491,11 @@ fn an_update_without_its_own_time_is_refused() {
     let text = STATUS_PAGE.replace("Posted Apr 07, 2026 - 08:40 UTC\n", "");
     assert!(list_bad_lines(&text).contains(&1));
 }
+
+#[test]
+fn any_line_end_separates_entries() {
+    for end in ["\n", "\r\n", "\r"] {
+        let text = format!("08:12 The alert fired{end}08:20 We rolled back{end}");
+        assert_eq!(format_entries(&text, "2026-04-07").len(), 2, "{end:?}");
+    }
+}
