@@ -6,6 +6,9 @@ use api::records::SeriesRow;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use leptos::prelude::*;
 
+/// A date with its time fits. A longer text wraps, in a column that is wide enough to read it.
+const MAX_UNBROKEN_BYTES: usize = 24;
+
 /// One row per series: its value for an instant query, otherwise its statistics.
 pub(crate) fn render_series(series: &[SeriesRow], total: u64) -> AnyView {
     let is_instant = series.iter().all(|row| row.points == 1);
@@ -37,7 +40,9 @@ pub(crate) fn render_table(table: &Table, total: u64) -> AnyView {
             let is_foreign =
                 *cell == Cell::None && bucket.is_some_and(|bucket| !belongs_to(column, bucket));
             let text = if is_foreign { String::new() } else { format_cell(cell) };
-            view! { <td class=class(column)>{text}</td> }
+            let is_long = column.role == ColumnRole::Key && text.len() > MAX_UNBROKEN_BYTES;
+            let class = if is_long { "key long" } else { class(column) };
+            view! { <td class=class>{text}</td> }
         });
         view! { <tr>{cells.collect_view()}</tr> }
     });

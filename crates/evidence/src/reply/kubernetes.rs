@@ -41,7 +41,7 @@ impl Reader {
             }
             None => match parse_json(text, &mut 0) {
                 Some(value) => self.list_json(&value),
-                None => self.list_lines(text),
+                None => self.list_document(text),
             },
         };
         let sentence = output.summary.first()?.split(". ").next()?;

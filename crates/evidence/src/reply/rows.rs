@@ -90,6 +90,17 @@ impl Reader {
         self.list_texts(text.trim_end().lines())
     }
 
+    /// Unlike the lines of a log, those of a document have no times of their own.
+    pub(super) fn list_document(self, text: &str) -> Reading {
+        let mut lines = Lines::new("", self);
+        for line in text.trim_end().lines() {
+            if lines.has_room() {
+                lines.push(None, line.to_owned(), Vec::new());
+            }
+        }
+        lines.finish()
+    }
+
     pub(super) fn list_texts<'a>(self, texts: impl Iterator<Item = &'a str> + Clone) -> Reading {
         let sample: Vec<&str> = texts.clone().take(SAMPLE_SIZE).collect();
         let mut lines = Lines::new(&sample.join("\n"), self);
@@ -127,6 +138,14 @@ impl Reader {
         document.list_values().for_each(|value| notes::mark_cuts(&mut reading, "", value));
         reading
     }
+}
+
+/// Whether a line is only a name and its value, as `startedAt: 2026-04-07T08:00:00Z` is in YAML.
+fn is_member(line: &str) -> bool {
+    line.trim_start_matches([' ', '-']).split_once(": ").is_some_and(|(name, value)| {
+        name.chars().all(|letter| letter.is_alphabetic() || letter == '_')
+            && !value.trim().contains(' ')
+    })
 }
 
 pub(super) fn to_reading(lines: Vec<Line>) -> Reading {
@@ -274,7 +293,7 @@ impl Lines {
             return self.add_record(&record);
         }
         let start = text.get(..text.floor_char_boundary(MAX_LINE_CHARS)).unwrap_or(text);
-        let time = self.times.parse(start).map(|(time, _)| time);
+        let time = self.times.parse(start).map(|(time, _)| time).filter(|_| !is_member(start));
         self.push(time, text.to_owned(), Vec::new());
     }
 

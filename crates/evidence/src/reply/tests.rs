@@ -368,3 +368,9 @@ fn rows_are_limited() {
     assert_eq!(list_lines(&reading).len(), 100_000);
     assert_eq!(reading.truncated.as_deref(), Some("only the first 100,000 rows are read"));
 }
+
+#[test]
+fn a_time_in_yaml_makes_no_log_line() {
+    let reading = read_text("job:\n  startedAt: \"2026-09-10T13:00:00Z\"\n  owner: desk");
+    assert_eq!(Vec::from_iter(list_lines(&reading).iter().map(|line| line.at)), [None; 3]);
+}
