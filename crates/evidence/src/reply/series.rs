@@ -9,6 +9,7 @@
 
 use super::{Reader, status};
 use crate::json::Json;
+use crate::number::Number;
 use crate::prometheus::{self, Endpoint};
 use crate::reading::{Data, Reading};
 use std::fmt::Display;
@@ -46,7 +47,11 @@ impl Reader {
     fn write_series(self, item: &Json) -> Option<String> {
         let mut points = Vec::new();
         for Sample { time, value } in list_samples(item)? {
-            points.push((self.parse_time(time)?.at, value.number()?.text()));
+            // A sample without a value is a gap.
+            if *value != Json::Null {
+                let number = Number::parse(&value.plain())?;
+                points.push((self.parse_time(time)?.at, number.text().to_owned()));
+            }
         }
         points.sort_by_key(|(at, _)| *at);
         let points =

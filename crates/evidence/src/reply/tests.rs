@@ -223,6 +223,13 @@ fn series_are_found_under_any_name() {
 }
 
 #[test]
+fn a_sample_may_be_text_or_missing() {
+    let value = json!({ "timestamps": [START, START + 60], "values": [null, "3"] });
+    let Data::Series { series } = read_text(&value.to_string()).data else { panic!("no series") };
+    assert_eq!((series[0].points.len(), series[0].points[0].value.text()), (1, "3"));
+}
+
+#[test]
 fn rows_beside_a_failure_are_partial() {
     for member in [r#""status":"Timeout""#, r#""status":"Running""#, r#""errors":["node 2"]"#] {
         let reading = read_text(&format!(r#"{{{member},"results":{RECORDS}}}"#));
