@@ -30,7 +30,8 @@ async function receive(incident, reply) {
 }
 
 const cases = {
-  "a container's row": [(incident) => receive(incident, { spec: { containers: [container] } }), "The image is orders:1.5.0"],
+  "a container's row": [(incident) => receive(incident, [container]), "The image is orders:1.5.0"],
+  "a line of an indented object": [(incident) => receive(incident, { spec: { containers: [container] } }), "The value is wrong (E-1:8)"],
   "the line of a value, without the line of its name": [(incident) => receive(incident, DEPLOYMENT_YAML), "The value is wrong (E-1:6)"],
   "a column": [(incident) => receive(incident, [{ user: "orders", api_token: SECRET }]), "The user is orders"],
   "an uploaded manifest": [(incident) => incident.upload(DEPLOYMENT_YAML, "orders.yaml"), "The image is orders:1.5.0 (E-1:6-7)"],

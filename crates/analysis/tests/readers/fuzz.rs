@@ -232,7 +232,7 @@ fn entries_and_pasted_lines() {
             evidence::timeline::parse_entries(&text, "2025-03-11".parse().ok(), &Zone::utc(), NOW);
         assert!(
             pasted.map_or_else(|errors| errors.len(), |entries| entries.len())
-                <= text.lines().count()
+                <= text.lines().flat_map(|line| line.split('\r')).count()
         );
     });
 }
