@@ -70,7 +70,7 @@ impl Engine {
         };
         let _lease = self.coordination().lock(&name_lease(ledger)).await.map_err(failed)?;
         self.adopt_alert_metric(ledger, action).await?;
-        self.store_measurement(&author, ledger, command_id, action).await?;
+        self.store_measurement(&author, ledger, command_id, action, &effect).await?;
         let state = self.state(ledger).await?;
         let hint = onset(&state).is_none().then(|| {
             "The incident has no start time, so the verdict has no healthy level to compare with."
@@ -162,7 +162,7 @@ impl Engine {
             }
         }
         drop(state);
-        self.store_measurement(&system_actor(), ledger, &ids::command(), id).await
+        self.store_measurement(&system_actor(), ledger, &ids::command(), id, &effect).await
     }
 
     /// Gives an action without a metric that of the alert.
@@ -180,15 +180,21 @@ impl Engine {
         self.record_events(ledger, &ids::SYSTEM.into(), derive).await
     }
 
+    /// Sends no query unless the action's metric is still the `authorized` one. Somebody without access
+    /// to the source may have replaced it since that check.
     async fn store_measurement(
         &self,
         actor: &Actor,
         ledger: &LedgerId,
         command_id: &CommandId,
         id: ActionId,
+        authorized: &Effect,
     ) -> Result<(), ApiError> {
         let state = self.state(ledger).await?;
         let setup = Setup::find(&state, id).ok_or(ApiError::Missing)?;
+        if setup.effect != *authorized {
+            return Ok(());
+        }
         let (now, judged) = (self.clock.now(), setup.clone());
         let blank = setup.to_blank(now);
         let (start, end) = (blank.window_before.start, blank.window_after.end);
