@@ -91,6 +91,19 @@ describe("an incident that goes on", { concurrency: true }, () => {
     assert.deepEqual(site.source.requests.filter(({ query }) => query.includes("salaries")), []);
   });
 
+  test("a metric that a coordinator chooses during a reading is not queried", async (context) => {
+    const site = await openIncident(context);
+    const { answer, requests } = site.source;
+    const earlier = requests.length;
+    const isChosen = async () => JSON.stringify((await site.loadState(site.slug)).actions).includes("salaries");
+    site.source.answer = (request) => until("the new metric", isChosen).then(() => answer(request));
+    await site.ben.send("own-stream", { slug: site.slug, stream: "metrics", owner: (await (await site.ben.get(`/rpc/frame?slug=${site.slug}`)).json()).me.actor.id });
+    await site.ben.send("record-action", { slug: site.slug, text: "Restart", at: toTime(now() - 200) });
+    await until("a reading", () => requests.length > earlier, 60_000);
+    await site.ada.send("choose-metric", { slug: site.slug, action: "A-1", metric: "salaries", stream: "metrics", direction: "down" });
+    assert.deepEqual(requests.filter(({ query }) => query.includes("salaries")), []);
+  });
+
   test("a result that was redacted is not stored again", async (context) => {
     const site = await openIncident(context);
     await (await site.signInAsAdministrator()).send("redact", { slug: site.slug, text: '"queue":"mail"', why: "A name." });
