@@ -121,7 +121,7 @@ test("the incident list marks a retracted citation and stops the clock of a reso
   await send("change-state", { state: "resolved", why: "" });
   await visit("/");
   const ended = page.getByRole("region", { name: "Resolved or closed" });
-  assert.match(await ended.innerText(), /Disks.*Depends on a retracted claim.*lasted.*Ben.*Updated/s);
+  assert.match(await ended.innerText(), /Disks.*Depends on a retracted claim.*declared over after.*Ben.*Updated/s);
   assert.equal(await ended.getByRole("link", { name: "F-1 (retracted)" }).getAttribute("href"), "/i/disks/F-1");
   await page.getByRole("link", { name: "Open 2" }).click();
   await ended.waitFor({ state: "detached" });
