@@ -35,6 +35,7 @@ pub(crate) use codes::{find_field_code, strip_code};
 pub use file::{PatternIds, analyze_with_patterns, list_pattern_ids};
 pub(crate) use header::{Header, Notation};
 pub(crate) use lines::PatternFields;
+pub(crate) use miner::Grouping;
 pub use miner::{Entry, Miner, Period, Slot};
 pub use pattern::{Pattern, PatternId, Patterns, Tally};
 pub(crate) use template::find_value;

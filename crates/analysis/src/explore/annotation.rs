@@ -5,6 +5,7 @@
 
 use super::cluster::Topic;
 use super::filter::is_whole_index;
+use crate::patterns::Grouping;
 use api::explore::{Baseline, Filter, Language, LineRef, LogSearch, Selection, Sort, Task};
 use evidence::explore::ANNOTATION_KEY;
 use evidence::query::{Query, QueryKind};
@@ -83,6 +84,15 @@ impl Annotation {
             search: search.clone(),
             task: task.clone(),
             ..Self::default()
+        }
+    }
+
+    /// The fields that only version 0.2.0 wrote mark the results whose rows are mined on each reading.
+    pub fn choose_grouping(&self) -> Grouping {
+        if self.level_field.is_empty() && self.message_field.is_empty() {
+            Grouping::ByHeadline
+        } else {
+            Grouping::ByFirstLine
         }
     }
 

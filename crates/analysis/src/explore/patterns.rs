@@ -24,7 +24,9 @@ pub(super) use coverage::find_early_end;
 
 use super::sample::Sample;
 use super::selector::{Matching, Member, PatternFilters, Selector};
-use crate::patterns::{self, Comparison, Entry, Miner, Pattern, Patterns, Period, SourceCount};
+use crate::patterns::{
+    self, Comparison, Entry, Grouping, Miner, Pattern, Patterns, Period, SourceCount,
+};
 use crate::record::to_severity;
 use api::explore::{Change, Condition, Filter, LogLine, PatternRow, PatternsView, Tally};
 use evidence::telemetry::{FieldRole, Roles};
@@ -42,7 +44,7 @@ pub fn find_patterns(
     baseline: Option<&Sample>,
     counts: &[PatternCount],
 ) -> PatternsView {
-    find_patterns_with_roles(current, baseline, counts, &Roles::default())
+    find_patterns_with_roles(current, baseline, counts, &Roles::default(), Grouping::ByHeadline)
 }
 
 /// Like [`find_patterns`], with the names that a source's configuration gives to roles.
@@ -51,8 +53,9 @@ pub(super) fn find_patterns_with_roles(
     baseline: Option<&Sample>,
     counts: &[PatternCount],
     roles: &Roles,
+    grouping: Grouping,
 ) -> PatternsView {
-    let (mined, members) = group_lines(current, baseline);
+    let (mined, members) = group_lines(current, baseline, grouping);
     let mut selector = Selector::new(&mined.patterns, members, Matching::Words, roles);
     let mut rows = HashMap::new();
     let mut confirmed = Vec::new();
@@ -90,6 +93,7 @@ pub(super) fn find_patterns_with_roles(
 fn group_lines<'a>(
     current: &'a Sample,
     baseline: Option<&'a Sample>,
+    grouping: Grouping,
 ) -> (Patterns, Vec<Member<'a>>) {
     let mut miner = Miner::with_trend(current.window.start, current.window.end, TREND_BUCKETS);
     // Patterns merge until the last line is in, so the miner returns a slot instead of an ID.
@@ -97,7 +101,11 @@ fn group_lines<'a>(
     for (period, sample) in [(Period::Current, Some(current)), (Period::Baseline, baseline)] {
         let Some(sample) = sample else { continue };
         for (line, weight) in &sample.lines {
-            let slot = miner.add(&to_entry(line, *weight, period));
+            let mut entry = to_entry(line, *weight, period);
+            if grouping == Grouping::ByFirstLine {
+                entry.group_by_first_line(&line.fields);
+            }
+            let slot = miner.add(&entry);
             added.push((line, *weight, slot));
         }
     }

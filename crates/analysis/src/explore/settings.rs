@@ -27,6 +27,7 @@ use super::sample::Sample;
 use super::schema::{FieldType, Schema};
 use super::selector::{Matcher, Matching};
 use super::stored::{Loaded, compute, find_annotation, load_page};
+use crate::patterns::Grouping;
 use crate::registry::EvidenceStore;
 use api::explore::{Condition, Filter, LogLine, LogSearch, Status, Task};
 use evidence::query::{MAX_QUERY_CHARS, Query};
@@ -233,7 +234,9 @@ fn list_noise(SettingLines { lines, roles, .. }: SettingLines, window: Window) -
         Sample { window, total, lines: lines.into_iter().map(|line| (line, 1.0)).collect() };
     let mut matcher =
         Matcher::new(sample.lines.iter().map(|(line, _)| line).collect(), Matching::Words);
-    for pattern in find_patterns_with_roles(&sample, None, &[], &roles).patterns {
+    for pattern in
+        find_patterns_with_roles(&sample, None, &[], &roles, Grouping::ByHeadline).patterns
+    {
         if pattern.current.count < MIN_EXCLUDED_LINES || pattern.filters.is_empty() {
             continue;
         }

@@ -23,6 +23,15 @@ const MAX_NUMBER_BYTES: usize = 5;
 /// This leaves room for a name such as `ERR_HTTP2_STREAM_CANCEL`.
 const MAX_NAME_BYTES: usize = 40;
 
+/// Which codes stay words of a pattern, besides the status of an access line.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum KeptCodes {
+    None,
+    /// Below the level of a warning, only an HTTP status is a code.
+    Statuses,
+    All,
+}
+
 /// A code, and the field whose value has it.
 #[derive(Clone, Copy)]
 pub(crate) struct FieldCode<'a> {
@@ -39,12 +48,11 @@ pub(super) fn names_code(word: &[u8]) -> bool {
     word == DETAIL_MARK.as_bytes() || CODE_NAMES.iter().any(is_end)
 }
 
-/// Whether a token with a digit may be a code, given the word before it. Below the level of a
-/// warning, only an HTTP status is one.
-pub(super) fn is_code(previous: &[u8], token: &[u8], is_severe: bool) -> bool {
+/// Whether a token with a digit may be a code, given the word before it.
+pub(super) fn is_code(previous: &[u8], token: &[u8], kept: KeptCodes) -> bool {
     let is_verb = |verb: &&str| verb.as_bytes().eq_ignore_ascii_case(previous);
-    is_status(token) && STATUS_VERBS.iter().any(is_verb)
-        || is_severe
+    kept != KeptCodes::None && is_status(token) && STATUS_VERBS.iter().any(is_verb)
+        || kept == KeptCodes::All
             && has_code_form(token)
             && !token.iter().any(u8::is_ascii_lowercase)
             && names_code(previous)
@@ -61,7 +69,7 @@ fn has_code_form(token: &[u8]) -> bool {
 pub(super) fn find_exception_code<'a>(message: &'a str, words: &mut Words) -> Option<&'a str> {
     let first = message.split_once(' ').map(|(first, _)| first.trim_end_matches([':', ',']));
     first.filter(|first| is_status(first.as_bytes())).or_else(|| {
-        words.read(message, true);
+        words.read(message, KeptCodes::All);
         let code = words.list.iter().find(|word| matches!(word.kind, Kind::Status | Kind::Code))?;
         Some(code.text(message))
     })

@@ -1,9 +1,10 @@
 //! Gives the entries of a log to the miner.
 
 use super::codes::{find_field_code, is_code_field};
-use super::miner::{Entry, Miner, Slot};
+use super::miner::{Entry, Grouping, Miner, Slot};
 use crate::readers::log::Level;
 use crate::record;
+use crate::text::before;
 use api::explore::LogLine;
 use evidence::headline::{find_detail, is_detail_field};
 use evidence::telemetry::{FieldRole, Roles};
@@ -24,6 +25,16 @@ impl<'a> Entry<'a> {
             at: line.at,
             ..Self::of_fields(&line.message, Level::parse_value(&line.level), &line.fields)
         }
+    }
+
+    /// For [`Grouping::ByFirstLine`], in which only the error message of a warning or an error is a detail.
+    pub(crate) fn group_by_first_line(&mut self, fields: &'a [(String, String)]) {
+        let first_line = before(self.message.trim_start(), "\n");
+        self.detail = Roles::default()
+            .find(FieldRole::ErrorMessage, fields)
+            .map(|(_, text)| before(text, "\n"))
+            .filter(|text| self.level >= Some(Level::Warn) && !first_line.contains(text));
+        self.grouping = Grouping::ByFirstLine;
     }
 
     /// Takes only what decides the pattern.

@@ -1,6 +1,6 @@
 //! Assigns each entry to a shape.
 
-use super::codes::find_exception_code;
+use super::codes::{KeptCodes, find_exception_code};
 use super::header::Header;
 use super::pattern::Patterns;
 use super::shape::{self, Family, Shape};
@@ -8,7 +8,7 @@ use super::stats::{Buckets, Stats};
 use super::trace::Signature;
 use super::words::{Kind, Words};
 use crate::readers::log::Level;
-use crate::text::truncate;
+use crate::text::{before, truncate};
 use evidence::headline::{self, is_slow_query};
 use evidence::stack_trace::{RootCause, find_root_cause};
 use evidence::time::Micros;
@@ -33,6 +33,15 @@ pub enum Period {
     Baseline,
 }
 
+/// What tells the patterns of entries apart.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Grouping {
+    /// What went wrong, including its code.
+    ByHeadline,
+    /// Version 0.2.0 stored samples but no rows. Dividing their patterns further would move cited rows.
+    ByFirstLine,
+}
+
 /// A line of text, or a document whose fields are known.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
@@ -48,6 +57,7 @@ pub struct Entry<'a> {
     pub(crate) detail: Option<&'a str>,
     /// The status or error code in a field.
     pub(crate) code: Option<&'a str>,
+    pub(crate) grouping: Grouping,
     pub at: Option<Micros>,
     /// How many entries this one stands for in a sample; at least 1.
     pub weight: f64,
@@ -64,6 +74,7 @@ impl<'a> Entry<'a> {
             stack_trace: None,
             detail: None,
             code: None,
+            grouping: Grouping::ByHeadline,
             at: None,
             weight: 1.0,
             period: Period::Current,
@@ -72,16 +83,23 @@ impl<'a> Entry<'a> {
 
     /// The text from which its pattern is made.
     pub(crate) fn headline(&self) -> Cow<'a, str> {
-        let subject = headline::find_subject(self.message);
+        let subject = match self.grouping {
+            Grouping::ByHeadline => headline::find_subject(self.message),
+            Grouping::ByFirstLine => before(self.message.trim_start(), "\n"),
+        };
         match self.detail {
             Some(detail) => headline::join(subject, truncate(detail, MAX_LINE_BYTES)).into(),
             None => subject.into(),
         }
     }
 
+    fn has_statement(&self) -> bool {
+        self.grouping == Grouping::ByHeadline && is_slow_query(self.message)
+    }
+
     /// A time in a statement is a value, and ends no header.
     pub(super) fn find_header(&self, headline: &str) -> Header {
-        if is_slow_query(self.message) { Header::default() } else { Header::parse(headline) }
+        if self.has_statement() { Header::default() } else { Header::parse(headline) }
     }
 }
 
@@ -140,9 +158,15 @@ impl Miner {
         let service = whole.service.or_else(|| header.find_program(headline));
         let level = whole.level.or(header.level);
         let message = headline.get(header.length..).unwrap_or_default();
+        let codes = match whole.grouping {
+            Grouping::ByFirstLine => KeptCodes::None,
+            _ if level >= Some(Level::Warn) || whole.detail.is_some() => KeptCodes::All,
+            Grouping::ByHeadline => KeptCodes::Statuses,
+        };
         let code = find_exception_code(cause.message, &mut self.words).or(whole.code);
-        self.words.read(message, level >= Some(Level::Warn) || whole.detail.is_some());
-        if is_slow_query(whole.message) {
+        let code = code.filter(|_| codes != KeptCodes::None);
+        self.words.read(message, codes);
+        if whole.has_statement() {
             self.words.mask_literals(message);
         }
         let code =
@@ -153,8 +177,7 @@ impl Miner {
         }
         let seed = shape::seed(level, cause).wrapping_add(code.map_or(0, shape::hash_code));
         let slot = self.find(seed).unwrap_or_else(|| {
-            let level =
-                level.or_else(|| Level::find(headline).filter(|_| !is_slow_query(whole.message)));
+            let level = level.or_else(|| Level::find(headline).filter(|_| !whole.has_statement()));
             self.insert(seed, &Entry { level, ..entry }, header, cause)
         });
         let shape = self.shapes.get_mut(usize::from(slot.0)).unwrap_or(&mut self.overflow);

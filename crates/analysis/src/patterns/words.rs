@@ -1,7 +1,7 @@
 //! Splits a message into constant words and the values between them.
 
 use super::bytes::{self, DELIMITER, DIGIT, DOT, LETTER, LOCATOR, NON_ASCII, SEPARATOR};
-use super::codes::{is_code, names_code};
+use super::codes::{KeptCodes, is_code, names_code};
 
 /// The rest of a longer message counts as a value.
 const MAX_WORDS: usize = 32;
@@ -73,13 +73,12 @@ impl Access {
 }
 
 impl Words {
-    /// Replaces the words with those of `message`, reusing their memory. A warning or an error
-    /// `is_severe`, and keeps more codes.
-    pub fn read(&mut self, message: &str, is_severe: bool) {
+    /// Replaces the words with those of `message`, reusing their memory.
+    pub fn read(&mut self, message: &str, codes: KeptCodes) {
         self.list.clear();
         self.ends_with_value = false;
         let Some(Access { status: Some((position, mut word)), has_route: true }) =
-            self.read_tokens(message.as_bytes(), is_severe)
+            self.read_tokens(message.as_bytes(), codes)
         else {
             return;
         };
@@ -96,7 +95,7 @@ impl Words {
     }
 
     /// Returns `None` once the message has shown its status in a usual place.
-    fn read_tokens(&mut self, all: &[u8], is_severe: bool) -> Option<Access> {
+    fn read_tokens(&mut self, all: &[u8], codes: KeptCodes) -> Option<Access> {
         let (mut offset, mut previous) = (0, Previous::Other);
         let mut access = Some(Access::default());
         loop {
@@ -131,7 +130,7 @@ impl Words {
                 let code = token.strip_suffix(b".").unwrap_or(token);
                 // A time or a grouped number goes on.
                 if !matches!(all.get(end..), Some([b':' | b',', b'0'..=b'9', ..]))
-                    && is_code(self.find_adjacent_word(all), code, is_severe)
+                    && is_code(self.find_adjacent_word(all), code, codes)
                     && !is_quantity(all, start)
                 {
                     self.push(code, start, Kind::Code);
@@ -164,7 +163,8 @@ impl Words {
                 {
                     self.ends_with_value = true;
                 } else {
-                    let is_name = is_severe && names_code(self.find_adjacent_word(all));
+                    let is_name =
+                        codes == KeptCodes::All && names_code(self.find_adjacent_word(all));
                     self.push(word, start, if is_name { Kind::Name } else { Kind::Text });
                     previous = self.classify(word);
                 }

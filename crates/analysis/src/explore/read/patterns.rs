@@ -46,7 +46,10 @@ impl Reader<'_> {
         let Counts { by_pattern, windows } = self.load_counts(baseline_window).await;
         let counts: Vec<_> = by_pattern.into_values().collect();
         let roles = self.annotation.roles.clone();
-        let find = move || find_patterns_with_roles(&current, baseline.as_ref(), &counts, &roles);
+        let grouping = self.annotation.choose_grouping();
+        let find = move || {
+            find_patterns_with_roles(&current, baseline.as_ref(), &counts, &roles, grouping)
+        };
         let mut view = compute(self.store, find).await?;
         self.clear_changes_without_history(&mut view);
         if self.status == Status::Complete {
