@@ -8,7 +8,7 @@ mod header;
 
 pub use aligned::Alignment;
 pub use header::FirstRow;
-pub(crate) use header::{MAX_NAME_BYTES, is_name};
+pub(crate) use header::{MAX_NAME_BYTES, is_among, is_name};
 
 use csv::{ReaderBuilder, StringRecord};
 

@@ -1,5 +1,7 @@
 //! Says what the name of a member means, in any of the usual spellings.
 
+pub(super) use crate::text_table::is_among;
+
 /// Members that say that there is more data.
 pub(super) const CUT_KEYS: &str = "hasmore hasnext hasnextpage incomplete incompleteresults \
     ispartial istruncated limitreached more nextcursor nextpage nextpagetoken nexttoken partial \
@@ -15,13 +17,6 @@ const CONTENT_KEYS: &str = "content data entries hits items lines logs logsconte
 const CALL_WORDS: &str = "cluster columns count cursor database duration elapsed end fields filter \
     from index limit message metrics namespace next offset ok page pages query region request \
     returned schema size sql start success summary time timestamp to took total";
-
-/// Whether `key` is one of the space-separated names. Case, `_` and `-` are ignored.
-pub(super) fn is_among(key: &str, names: &str) -> bool {
-    let letters =
-        key.bytes().filter(|byte| !b"_-".contains(byte)).map(|byte| byte.to_ascii_lowercase());
-    names.split(' ').any(|name| letters.clone().eq(name.bytes()))
-}
 
 /// Whether a text such as `retryAfter`, `retry_after` or `Polling Timeout` has one of the words.
 pub(super) fn has_word(text: &str, words: &str) -> bool {

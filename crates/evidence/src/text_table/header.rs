@@ -116,16 +116,19 @@ pub(super) fn is_in_capitals(name: &str) -> bool {
 
 /// The last word decides, as in `table_name`.
 fn is_usual_name(text: &str) -> bool {
-    is_name(text) && is_listed(USUAL_NAMES, text.rsplit(['_', ' ', '@']).next().unwrap_or(text))
+    is_name(text) && is_among(text.rsplit(['_', ' ', '@']).next().unwrap_or(text), USUAL_NAMES)
 }
 
 /// The last word decides, as in `connection refused`.
 fn is_state(text: &str) -> bool {
-    is_listed(STATES, text.rsplit(' ').next().unwrap_or(text).trim_matches(['<', '>']))
+    is_among(text.rsplit(' ').next().unwrap_or(text).trim_matches(['<', '>']), STATES)
 }
 
-fn is_listed(list: &str, word: &str) -> bool {
-    list.split(' ').any(|known| known.eq_ignore_ascii_case(word))
+/// Whether `key` is one of the space-separated names. Case, `_` and `-` are ignored.
+pub(crate) fn is_among(key: &str, names: &str) -> bool {
+    let letters =
+        key.bytes().filter(|byte| !b"_-".contains(byte)).map(|byte| byte.to_ascii_lowercase());
+    names.split(' ').any(|name| letters.clone().eq(name.bytes()))
 }
 
 /// Whether the text is a number, a time, an address or a hash. A name such as `p99` is none.
