@@ -90,6 +90,10 @@ fn copy_message(text: &str) -> String {
     shorten(text.trim(), MAX_MESSAGE_CHARS)
 }
 
+fn qualify_name(namespace: Option<&str>, name: &str) -> String {
+    namespace.map_or_else(|| name.to_owned(), |namespace| format!("{namespace}/{name}"))
+}
+
 fn is_start(content: &str) -> bool {
     text::is_header(content) || starts_with_any(content, &["Name:  ", "Name:\t"])
 }
@@ -210,9 +214,8 @@ impl Objects {
             let failure = pod.find_last_failure();
             let at = failure.and_then(|end| end.finished).or(pod.last_restart).map(|seen| seen.at);
             let how = failure.map(Termination::describe);
-            let namespace = pod.namespace.as_ref().map(|namespace| format!("{namespace}/"));
             let name = if pod.name.is_empty() { "Unnamed excerpt" } else { &pod.name };
-            let name = namespace.unwrap_or_default() + name;
+            let name = qualify_name(pod.namespace.as_deref(), name);
             row![name, pod.status, pod.format_readiness(), pod.restarts, how, at, pod.line]
         });
         build_table(

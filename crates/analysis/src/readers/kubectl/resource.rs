@@ -1,5 +1,6 @@
 //! The replicas and conditions of an object that is not a pod, such as a Deployment or a node.
 
+use super::qualify_name;
 use crate::report::{Section, row};
 use evidence::display::format_count;
 use serde::{Deserialize, Serialize};
@@ -77,8 +78,7 @@ impl Resource {
 
     fn format_name(&self) -> String {
         let kind = self.kind.as_ref().map(|kind| format!("{kind} ")).unwrap_or_default();
-        let namespace = self.namespace.as_ref().map(|namespace| format!("{namespace}/"));
-        format!("{kind}{}{}", namespace.unwrap_or_default(), self.name)
+        kind + &qualify_name(self.namespace.as_deref(), &self.name)
     }
 
     fn describe_replicas(&self) -> Option<String> {
