@@ -3,6 +3,7 @@
 //! Their code loads with the state. Code that the overview reaches calls them through
 //! [`RoomState::views`](crate::live::RoomState), because naming one would add it to every download.
 
+use crate::features::note::suggestions::{Suggestion, suggest};
 use crate::layout::navigation::Navigation;
 use ledger::actor::Names;
 use ledger::id::{ActorId, AnyId, HypothesisId, Slug};
@@ -29,7 +30,7 @@ pub(crate) struct Views {
     pub(crate) chat_copy: fn(&State, &Slug, &str) -> String,
     pub(crate) chart_revision: fn(&State) -> u64,
     pub(crate) chip: fn(&State, AnyId) -> Option<Chip>,
-    pub(crate) find_items: fn(&State, &str, &str, usize) -> Vec<Chip>,
+    pub(crate) suggest: fn(&State, &Names, &str) -> Vec<Suggestion>,
 }
 
 pub(crate) static VIEWS: Views = Views {
@@ -46,5 +47,5 @@ pub(crate) static VIEWS: Views = Views {
     chat_copy: chat::chat_copy,
     chart_revision: api::charts::chart_revision,
     chip: chip::chip,
-    find_items: chip::find_items,
+    suggest,
 };

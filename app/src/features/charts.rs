@@ -6,4 +6,5 @@ pub mod dialogs;
 pub(crate) mod inline;
 pub mod menu;
 pub mod refresh;
+pub(crate) mod run_status;
 pub mod time_range;

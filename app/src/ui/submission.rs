@@ -52,7 +52,8 @@ impl<Out: DeserializeOwned + Send + Sync + 'static> Submission<Out> {
         Self::at(F::url(), F::PATH)
     }
 
-    fn at(url: &'static str, path: &str) -> Self {
+    /// `Out` must be readable from the JSON of the function's response.
+    pub(crate) fn at(url: &'static str, path: &str) -> Self {
         // A refused submission without JavaScript returns with the error in the URL.
         let refused = use_context::<ServerActionError>().filter(|error| error.path() == path);
         let value = refused.map(|error| Err(ServerFnUrlError::<ApiError>::decode_err(error.err())));

@@ -5,7 +5,7 @@ use crate::api::leadership::TakeLeadership;
 use crate::api::proofs::NoteContradiction;
 use crate::api::queue_map::TakeQueueMap;
 use crate::api::write::{AddDatedPaste, SaveDraftedFinding};
-use crate::features::charts::cards::run_status;
+use crate::features::charts::run_status::{RunStatus, prepare_run, run_status};
 use crate::features::charts::time_range::TimeRangePicker;
 use crate::features::findings::answer::render_answer_and_meaning;
 use crate::live::Live;
@@ -17,7 +17,7 @@ use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
 use crate::ui::submission::Submission;
 use crate::ui::toast::Toasts;
-use api::records::{QueueMapSubmission, RunStarted};
+use api::records::QueueMapSubmission;
 use evidence::kafka::{MORE_REQUESTS, REQUESTS};
 use ledger::id::EvidenceId;
 use ledger::state::{EvidenceKind, Progress};
@@ -53,7 +53,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
 }
 
 fn query_leadership(request: &DialogRequest<'_>) -> Dialog {
-    let (page, action) = (request.page, Submission::to::<TakeLeadership>());
+    let (page, action) = (request.page, prepare_run::<TakeLeadership>());
     let (overlays, toasts) = (Overlays::current(), Toasts::current());
     let counts_leaders = StoredValue::new(true);
     let choose = move |event| {
@@ -124,7 +124,7 @@ fn request_path_url(queued: &QueueMapSubmission) -> Option<String> {
 }
 
 fn query_consumer_groups(request: &DialogRequest<'_>) -> Dialog {
-    let (page, action) = (request.page, Submission::to::<QueryConsumerGroups>());
+    let (page, action) = (request.page, prepare_run::<QueryConsumerGroups>());
     on_answer(action, move |id, _| open_page(page, &format!("consumer-groups?of={id}")));
     let stream = stream_field(request);
     let form = view! {
@@ -229,10 +229,10 @@ pub(super) fn label_filter() -> AnyView {
 }
 
 /// Calls `then` with the evidence and its headline once a submitted query has ended.
-fn on_answer(action: Submission<RunStarted>, then: impl Fn(EvidenceId, String) + 'static) {
+fn on_answer(action: Submission<RunStatus>, then: impl Fn(EvidenceId, String) + 'static) {
     let live = use_context::<Live>().unwrap_or_default();
     let answer = Memo::new(move |_| {
-        let RunStarted::InLine { evidence, .. } = action.value.get()?.ok()? else { return None };
+        let evidence = action.value.get()?.ok()?.evidence?;
         let record = live.shown(|incident| incident?.state.evidence.get(&evidence).cloned())?;
         let EvidenceKind::Run(run) = &record.what else { return None };
         match &run.progress {

@@ -5,14 +5,13 @@ use super::dialogs::{label_filter, range_field};
 use super::page::{Loaded, follow};
 use super::panels::{card, table_card};
 use crate::api::analyses::RunAnalysis;
-use crate::features::charts::cards::run_status;
+use crate::features::charts::run_status::{prepare_run, run_status};
 use crate::ui::chip::chip_list;
 use crate::ui::field::{SelectField, hidden};
 use crate::ui::form::CommandForm;
 use crate::ui::icon::Icon;
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, empty_state, notice};
-use crate::ui::submission::Submission;
 use api::analyses::{AnalysisResult, Descriptor, Field, Params};
 use api::error::ApiError;
 use ledger::view::chip::Chips;
@@ -68,7 +67,7 @@ fn query_form(descriptor: &Descriptor, streams: Vec<(String, String)>) -> Option
     if streams.is_empty() {
         return None;
     }
-    let (action, analysis) = (Submission::to::<RunAnalysis>(), hidden("name", &descriptor.name));
+    let (action, analysis) = (prepare_run::<RunAnalysis>(), hidden("name", &descriptor.name));
     let input =
         |field: &Field| text_input(field, format!("options[{}]", field.name), String::new());
     let inputs: Vec<AnyView> = descriptor.options.iter().map(input).collect();

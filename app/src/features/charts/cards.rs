@@ -3,6 +3,7 @@
 use super::inline::inline_chart;
 use super::menu::chart_menu;
 use super::refresh::{keep_current, memoize_cards};
+use super::run_status::{prepare_run, run_status};
 use super::time_range::default_range;
 use crate::api::charts::{chart_cards, find_kafka_stream};
 use crate::api::leadership::TakeLeadership;
@@ -15,10 +16,8 @@ use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::{effect, spawn_local};
 use crate::ui::status::{Tone, badge, empty_state, status};
-use crate::ui::submission::Submission;
 use crate::ui::time::short_time;
 use api::charts::{ChartCard, ChartCards};
-use api::records::RunStarted;
 use evidence::time::Micros;
 use ledger::id::{ActionId, EvidenceId, StreamKey};
 use ledger::rules::Verdict;
@@ -129,7 +128,7 @@ pub(crate) fn offer_leadership(page: PageContext) -> AnyView {
 }
 
 fn query_form(page: PageContext, stream: StreamKey) -> AnyView {
-    let action = Submission::to::<TakeLeadership>();
+    let action = prepare_run::<TakeLeadership>();
     let (from, to) = default_range(page);
     view! {
         <CommandForm action name="chart-leadership">
@@ -140,15 +139,4 @@ fn query_form(page: PageContext, stream: StreamKey) -> AnyView {
         </CommandForm>
     }
     .into_any()
-}
-
-/// Says that a query is running, or why it was not sent.
-pub(crate) fn run_status(action: Submission<RunStarted>) -> AnyView {
-    let text = move || match action.value.get()?.ok()? {
-        RunStarted::InLine { evidence, .. } => Some(format!("Running {evidence}…")),
-        RunStarted::NotSent { reason, .. } => {
-            Some(format!("Not sent: {}. {}", reason.what, reason.todo))
-        }
-    };
-    view! { <p class="meta" role="status">{text}</p> }.into_any()
 }

@@ -1,6 +1,6 @@
 //! Adds citations, mentions and attachments to a text area.
 
-use super::suggestions::{Suggestion, suggest, word_before};
+use super::suggestions::{Suggestion, word_before};
 use crate::features::files::transfer::post_file;
 use crate::live::Live;
 use crate::ui::icon::{Icon, icon};
@@ -139,7 +139,9 @@ impl Editor {
     fn update_suggestions(self) {
         spawn_local(async move {
             if let Some(incident) = self.live.load_state().await {
-                self.suggestions.try_set(suggest(&self.current_word(), &incident));
+                let word = self.current_word();
+                let found = (incident.views.suggest)(&incident.state, &incident.names, &word);
+                self.suggestions.try_set(found);
             }
         });
     }

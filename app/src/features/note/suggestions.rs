@@ -1,11 +1,13 @@
 //! Completes `#` to a citation and `@` to a member's name.
 
-use crate::live::RoomState;
+use ledger::actor::Names;
+use ledger::state::State;
+use ledger::view::chip::find_items;
 
 const MAX_SUGGESTIONS: usize = 6;
 
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Suggestion {
+pub(crate) struct Suggestion {
     /// Replaces the typed word.
     pub(super) insertion: String,
     pub(super) description: String,
@@ -21,10 +23,9 @@ pub(super) fn word_before(text: &str, caret: usize) -> String {
         .to_owned()
 }
 
-pub(super) fn suggest(word: &str, incident: &RoomState) -> Vec<Suggestion> {
-    let RoomState { state, names, views, .. } = incident;
+pub(crate) fn suggest(state: &State, names: &Names, word: &str) -> Vec<Suggestion> {
     match word.split_at_checked(1) {
-        Some(("#", search)) => (views.find_items)(state, "", search, MAX_SUGGESTIONS)
+        Some(("#", search)) => find_items(state, "", search, MAX_SUGGESTIONS)
             .into_iter()
             .map(|item| Suggestion { insertion: item.id.to_string(), description: item.text })
             .collect(),
