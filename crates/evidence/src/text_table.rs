@@ -14,6 +14,11 @@ use csv::{ReaderBuilder, StringRecord};
 
 const FENCES: [&str; 4] = ["```", "~~~", "{code}", "{noformat}"];
 
+/// What follows the fence of a code block, such as its language. `None` if the line starts with none.
+pub(crate) fn strip_fence(line: &str) -> Option<&str> {
+    FENCES.iter().find_map(|fence| line.trim_start().strip_prefix(fence))
+}
+
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum Format {
@@ -53,7 +58,7 @@ impl Row {
     /// False for a blank row, a rule and the fence of a code block.
     pub fn has_content(&self) -> bool {
         let text = self.cells.as_slice();
-        let is_fence = self.cells.len() == 1 && FENCES.iter().any(|fence| text.starts_with(fence));
+        let is_fence = self.cells.len() == 1 && strip_fence(text).is_some();
         !text.is_empty() && !is_fence && !self.is_rule()
     }
 

@@ -8,6 +8,7 @@ use crate::display::shorten;
 use crate::entries::LogTimeParser;
 use crate::json::{self, Json};
 use crate::limits::{MAX_VALUES, SizeLimits};
+use crate::text_table::strip_fence;
 use crate::time::Micros;
 use serde_json::value::RawValue;
 
@@ -156,8 +157,9 @@ fn shorten_keys(value: &mut Json, max_chars: usize) {
     }
 }
 
+/// Several words after a fence are prose, which a reply keeps.
 pub(super) fn is_fence(line: &str) -> bool {
-    line.trim_start().strip_prefix("```").is_some_and(|language| !language.trim().contains(' '))
+    strip_fence(line).is_some_and(|language| !language.trim().contains(' '))
 }
 
 /// Tells `{"a": 1` and `[{` from `[INFO]` and `{unknown}`.

@@ -85,6 +85,7 @@ fn records_are_a_table_however_they_are_packed() {
     let texts = [
         RECORDS.to_owned(),
         format!("Found 2 pods:\n```json\n{RECORDS}\n```\nAsk for more."),
+        "~~~csv\npod,restarts\na,3\nb,14\n~~~".to_owned(),
         format!("Pods: {RECORDS}"),
         format!(r#"{{"pods":{RECORDS},"page":1}}"#),
         format!("{{\"page\":1}}\n{RECORDS}"),
