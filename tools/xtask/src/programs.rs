@@ -75,6 +75,8 @@ pub const FAKETIME: Program = Program {
     packages: &["faketime"],
     purpose: "a server whose clock stands at the time of a recording",
 };
+pub const VALGRIND: Program =
+    Program { names: &["valgrind"], packages: &["valgrind"], purpose: "instruction counts" };
 pub const PNGQUANT: Program =
     Program { names: &["pngquant"], packages: &["pngquant"], purpose: "small screenshots" };
 

@@ -96,16 +96,22 @@ fn install_lint_wrapper(workspace: &Workspace) -> Result<Option<PathBuf>, Failur
 fn check_tools(plan: &Plan<'_>) -> Result<(), Failure> {
     let Plan { workspace, groups } = *plan;
     if !cfg!(target_os = "linux")
-        && plan.has_any(&[Group::Servers, Group::Browser, Group::Sweeps, Group::Stress])
+        && plan.has_any(&[
+            Group::Servers,
+            Group::Browser,
+            Group::Sweeps,
+            Group::Stress,
+            Group::Counts,
+        ])
     {
-        let reason = "the groups servers, browser, sweeps and stress measure and limit processes in ways that only Linux has";
+        let reason = "the groups servers, browser, sweeps, stress and counts measure and limit processes in ways that only Linux has";
         return Err(Failure::new("run these tests here", reason, "name other groups"));
     }
     let needed: Vec<Program> =
         groups.iter().flat_map(|group| group.list_programs()).copied().collect();
     programs::require(&needed)?;
     toolchain::check_compilers(workspace)?;
-    if plan.has_any(&[Group::Fmt, Group::Clippy, Group::Doc, Group::Pure]) {
+    if plan.has_any(&[Group::Fmt, Group::Clippy, Group::Doc, Group::Pure, Group::Counts]) {
         toolchain::check_linters(workspace)?;
     }
     if plan.choose_wasm().is_some() || plan.has_any(&[Group::Clippy, Group::Pure]) {
@@ -163,7 +169,12 @@ fn prepare(plan: &Plan<'_>, runner: &Runner<'_>, scratch: &Path) -> Result<Prepa
         if plan.needs_server() {
             workspace.build_server()?;
         }
-        runner.run(plan.list_native_lints())
+        runner.run(plan.list_native_lints())?;
+        // This comes last, because the lints may build the same program with other settings.
+        if plan.has(Group::Counts) {
+            rust::build_hot_paths(workspace)?;
+        }
+        Ok(())
     }));
     step::run_together(tasks)?;
     Ok(Prepared {

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::programs::{
     ALERTMANAGER, CHROMIUM, FAKETIME, GIT, JDK, MAVEN, NGINX, OPENSSL, PGBOUNCER, POSTGRES,
-    PROMETHEUS, PROMTOOL, PYTHON, Program, VICTORIA_METRICS, VIRTUALENV,
+    PROMETHEUS, PROMTOOL, PYTHON, Program, VALGRIND, VICTORIA_METRICS, VIRTUALENV,
 };
 use crate::step::Failure;
 
@@ -36,7 +36,7 @@ impl Tier {
         match self {
             Self::Basic => vec![Unit, Rules, Api],
             Self::System => vec![Fmt, Js, Clippy, Compat, Servers, Browser, Postgres, Lab],
-            Self::Release => vec![Site, Browser, Sweeps, Doc, Pure, Stress, Clients],
+            Self::Release => vec![Site, Browser, Sweeps, Doc, Pure, Stress, Clients, Counts],
         }
     }
 }
@@ -61,10 +61,11 @@ pub enum Group {
     Pure,
     Stress,
     Clients,
+    Counts,
 }
 
 impl Group {
-    pub const ALL: [Self; 17] = [
+    pub const ALL: [Self; 18] = [
         Self::Unit,
         Self::Rules,
         Self::Api,
@@ -82,6 +83,7 @@ impl Group {
         Self::Pure,
         Self::Stress,
         Self::Clients,
+        Self::Counts,
     ];
 
     /// The name on the command line.
@@ -109,6 +111,7 @@ impl Group {
             Self::Pure => "`evidence` and `ledger` with all features compile for the browser",
             Self::Stress => "load, the largest inputs and repeated crashes",
             Self::Clients => "API fuzzing and the SDKs of agents",
+            Self::Counts => "the instruction counts of the hot paths",
         }
     }
 
@@ -118,7 +121,7 @@ impl Group {
         use Group::*;
         Duration::from_mins(match self {
             Unit | Rules | Api | Fmt | Js | Compat | Servers | Browser | Postgres | Lab => 10,
-            Sweeps | Site | Stress | Clients => 30,
+            Sweeps | Site | Stress | Clients | Counts => 30,
             // These may have to compile every dependency first.
             Clippy | Doc | Pure => 45,
         })
@@ -167,6 +170,7 @@ impl Group {
             Self::Site => &[CHROMIUM],
             Self::Stress => &[GIT, PYTHON, POSTGRES, NGINX],
             Self::Clients => &[PROMETHEUS, VIRTUALENV],
+            Self::Counts => &[PROMETHEUS, VALGRIND],
         }
     }
 }

@@ -91,12 +91,12 @@ impl Plan<'_> {
         groups.iter().any(|group| self.has(*group))
     }
 
-    /// Whether any group runs the product, rather than only checking its source.
+    /// Whether any group runs the `inquest` program.
     pub fn needs_server(&self) -> bool {
         let is_lint = |group: &Group| {
             matches!(group, Group::Fmt | Group::Js | Group::Clippy | Group::Doc | Group::Pure)
         };
-        !self.groups.iter().all(is_lint)
+        !self.groups.iter().all(|group| is_lint(group) || *group == Group::Counts)
     }
 
     pub fn needs_test_binaries(&self) -> bool {
@@ -226,6 +226,7 @@ impl Plan<'_> {
             Group::Servers => jobs = self.list_folder(group, "tests/servers")?,
             Group::Site => jobs = self.list_folder(group, "tests/site")?,
             Group::Clients => jobs = self.list_folder(group, "tests/clients")?,
+            Group::Counts => jobs = self.list_folder(group, "tests/counts")?,
             Group::Stress => {
                 jobs = self.list_folder(group, "tests/stress")?;
                 jobs.extend(self.list_files(group, &CRASH_TESTS, &STRESS_ROUNDS)?);
@@ -307,7 +308,13 @@ impl Plan<'_> {
         file: &str,
         variables: &[(&str, &str)],
     ) -> Result<Job, Failure> {
-        let mut command = self.workspace.test_command("node")?;
+        let mut command = if group == Group::Counts {
+            let mut node = self.workspace.command("node");
+            node.env("INQUEST_HOT_PATHS", self.workspace.target.join("debug/examples/hot_paths"));
+            node
+        } else {
+            self.workspace.test_command("node")?
+        };
         // Colours would hide the closing lines, from which the tests are counted.
         command.env_remove("FORCE_COLOR").env_remove("INQUEST_TEST_DATABASE");
         command.args(NODE_REPORTERS).arg(file).envs(variables.iter().copied());

@@ -5,6 +5,7 @@ use std::process::Command;
 
 use crate::step::{self, FIX_BUILD, Failure};
 use crate::workspace::Workspace;
+use crate::{toolchain, wasm};
 
 /// Selects the tests marked `#[ignore]` because they start a server. The two others are run by
 /// `cargo xtask s3` and by the store's crash test.
@@ -48,6 +49,15 @@ pub fn build_tests(workspace: &Workspace) -> Result<Vec<TestBinary>, Failure> {
         return Err(Failure::new("find the test binaries", "Cargo listed none", next));
     }
     Ok(binaries)
+}
+
+/// Compiles the program whose instructions are counted. Another release of Rust, personal flags and
+/// incremental compilation, which inlines less, would each change its code.
+pub fn build_hot_paths(workspace: &Workspace) -> Result<(), Failure> {
+    let mut cargo = toolchain::lint_cargo(workspace);
+    wasm::drop_personal_flags(&mut cargo);
+    cargo.env("CARGO_INCREMENTAL", "0");
+    step::run(cargo.args(["build", "--example=hot_paths"]), FIX_BUILD)
 }
 
 /// Reads one of Cargo's JSON messages, if it is about a test binary.
