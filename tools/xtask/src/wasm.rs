@@ -85,7 +85,7 @@ pub fn build(workspace: &Workspace, profile: Profile) -> Result<(), Failure> {
     publish(workspace, &linked, &stamp).map_err(describe_io_failure)
 }
 
-/// Makes a Cargo command ignore personal compiler flags, which are meant for the native target.
+/// Makes a Cargo command ignore personal compiler flags, which are meant for ordinary native builds.
 pub fn drop_personal_flags(cargo: &mut Command) {
     for (name, _) in FLAG_VARIABLES {
         cargo.env_remove(name);
