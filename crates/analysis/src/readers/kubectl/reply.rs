@@ -1,4 +1,7 @@
 //! Reads the text of an MCP tool's reply as if it had been uploaded.
+//!
+//! A table of pods is split in two ways. Its words give the same pods and summary as in an upload,
+//! which may lack a header. Only its alignment gives the cells of every column, known or not.
 
 use super::{Objects, PodTable, READER, detect, read_objects};
 use crate::input::Input;
