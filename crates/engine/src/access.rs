@@ -175,15 +175,23 @@ impl Engine {
         Ok(names)
     }
 
-    /// Leaves out the guests and agents of other private incidents.
     pub(crate) async fn load_incident_names(&self, state: &State) -> Result<Names, ApiError> {
-        let mut names = self.auth.names().await.map_err(failed)?;
+        let names = self.auth.names().await.map_err(failed)?;
         let visitors = self.auth.people.list_private_visitors().await.map_err(failed)?;
+        Ok(Self::select_incident_names(names, &visitors, state))
+    }
+
+    /// Leaves out the `visitors` of private incidents, except those of this one.
+    pub(crate) fn select_incident_names(
+        mut names: Names,
+        visitors: &[ActorId],
+        state: &State,
+    ) -> Names {
         // Listing the participants reads all evidence, which most servers never need.
         let participants = if visitors.is_empty() { BTreeSet::new() } else { participants(state) };
         for visitor in visitors {
-            if !participants.contains(&visitor) {
-                names.0.remove(&visitor);
+            if !participants.contains(visitor) {
+                names.0.remove(visitor);
             }
         }
         name_strangers(&mut names, state);
@@ -191,7 +199,7 @@ impl Engine {
             let name = Name { name: "Inquest".to_owned(), by_link: false, agent: false };
             names.0.insert(crate::ids::SYSTEM.into(), name);
         }
-        Ok(names)
+        names
     }
 
     /// Every source for an account; only the incident's sources for a guest.

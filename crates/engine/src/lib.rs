@@ -107,6 +107,7 @@ struct Inner {
     /// The command line cannot tell whether a server is running a pending query.
     is_server: bool,
     cache: incidents::incident_cache::IncidentCache,
+    directory: incidents::subscription::SharedDirectory,
     purge: commands::redact::PurgeStatus,
     redactions: commands::redact::AppliedRedactions,
     deletions: commands::deletion::AppliedDeletions,
@@ -182,6 +183,7 @@ impl Engine {
             coordination,
             is_server,
             cache: incidents::incident_cache::IncidentCache::default(),
+            directory: incidents::subscription::SharedDirectory::default(),
             purge: commands::redact::PurgeStatus::default(),
             redactions: commands::redact::AppliedRedactions::default(),
             deletions: commands::deletion::AppliedDeletions::default(),

@@ -95,7 +95,8 @@ impl Related for Engine {
             || self.clock.now() < began.plus_secs(NEARBY_SECS + MAX_NOTIFICATION_DELAY_SECS);
         let actor = &signed_in(session)?.actor;
         for (offset_secs, other) in nearby.into_iter().take(MAX_NEARBY) {
-            let other_state = self.state(&other.ledger).await?;
+            let other_incident = self.load_incident_through(&other.ledger, other.seq).await?;
+            let other_state = other_incident.lock().await.state.clone();
             let mut row = Nearby::new(other.row.slug.clone(), other.row.title.clone(), offset_secs);
             row.has_alert = other.alerts.first_fired.is_some();
             row.can_merge = check_merge(&other_state, &state, actor).is_ok();

@@ -14,23 +14,29 @@ impl Engine {
         slug: &Slug,
         state: &State,
     ) -> Vec<SourceCard> {
-        let is_used = |card: &SourceCard| {
-            state.streams.iter().any(|stream| stream.source.as_ref() == Some(&card.name))
+        let is_used = |source: &&Source| {
+            state.streams.iter().any(|stream| stream.source.as_ref() == Some(&source.config().name))
         };
-        self.list_sources(Some((ledger, slug))).into_iter().filter(is_used).collect()
+        let to_card = |source: &Source| self.build_source_card(source, Some((ledger, slug)));
+        self.sources.list().iter().filter(is_used).map(to_card).collect()
     }
 
     /// Lists all sources, with the queued queries of `incident`. Other incidents' queries are
     /// hidden but count towards queue positions.
     pub fn list_sources(&self, incident: Option<(&LedgerId, &Slug)>) -> Vec<SourceCard> {
-        let to_card = |source: &Source| {
-            let mut description = describe_source(source);
-            if let Some((ledger, slug)) = incident {
-                description.queue = self.list_queued(&description.name, ledger, slug);
-            }
-            SourceCard::from(description)
-        };
-        self.sources.list().iter().map(to_card).collect()
+        self.sources.list().iter().map(|source| self.build_source_card(source, incident)).collect()
+    }
+
+    fn build_source_card(
+        &self,
+        source: &Source,
+        incident: Option<(&LedgerId, &Slug)>,
+    ) -> SourceCard {
+        let mut description = describe_source(source);
+        if let Some((ledger, slug)) = incident {
+            description.queue = self.list_queued(&description.name, ledger, slug);
+        }
+        SourceCard::from(description)
     }
 
     /// Describes a configured source, without its queue.

@@ -89,6 +89,10 @@ pub(crate) trait Dialect: Send + Sync {
         None
     }
 
+    async fn read_listing(&self) -> Result<Vec<LedgerRow>, StoreError> {
+        select_ledgers(self.database()).await
+    }
+
     async fn purge(&self) -> Result<bool, StoreError>;
 
     async fn check_writable(&self) -> Result<(), StoreError>;
@@ -164,11 +168,21 @@ impl<T: Dialect> Ledgers for T {
     }
 
     async fn list_ledgers(&self) -> Result<Vec<LedgerRow>, StoreError> {
-        let select = sql(
-            "list the ledgers",
-            "select ledger_id, kind, slug, created_at_us, last_seq from ledgers \
-             order by created_at_us, ledger_id",
-        );
+        self.read_listing().await
+    }
+
+    async fn find_ledgers(&self, ledgers: &[LedgerId]) -> Result<Vec<LedgerRow>, StoreError> {
+        let text = match self.database() {
+            Database::Sqlite(_) => {
+                "select ledger_id, kind, slug, created_at_us, last_seq from ledgers \
+                 where ledger_id in (select value from json_each($1))"
+            }
+            Database::Postgres(_) => {
+                "select ledger_id, kind, slug, created_at_us, last_seq from ledgers \
+                 where ledger_id in (select jsonb_array_elements_text($1::jsonb))"
+            }
+        };
+        let select = sql("look up ledgers", text).bind(serde_json::json!(ledgers).to_string());
         select.fetch_all(self.database()).await?.into_iter().map(rows::to_ledger_row).collect()
     }
 
@@ -334,6 +348,15 @@ impl<T: Dialect> Ledgers for T {
     async fn close(&self) {
         self.disconnect().await;
     }
+}
+
+pub(crate) async fn select_ledgers(database: &Database) -> Result<Vec<LedgerRow>, StoreError> {
+    let select = sql(
+        "list the ledgers",
+        "select ledger_id, kind, slug, created_at_us, last_seq from ledgers \
+             order by created_at_us, ledger_id",
+    );
+    select.fetch_all(database).await?.into_iter().map(rows::to_ledger_row).collect()
 }
 
 /// Runs `attempt`, and once more with the reserved space if the disk is full.

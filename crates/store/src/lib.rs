@@ -90,6 +90,12 @@ pub trait Ledgers: Send + Sync {
     /// Oldest first.
     async fn list_ledgers(&self) -> Result<Vec<LedgerRow>, StoreError>;
 
+    /// Returns those of the ledgers that exist, in any order.
+    async fn find_ledgers(&self, ledgers: &[LedgerId]) -> Result<Vec<LedgerRow>, StoreError> {
+        let rows = self.list_ledgers().await?.into_iter();
+        Ok(rows.filter(|row| ledgers.contains(&row.ledger)).collect())
+    }
+
     async fn head(&self, ledger: &LedgerId) -> Result<Head, StoreError>;
 
     /// Appends one command's records atomically. They are durable once `Written` is returned.

@@ -4,10 +4,10 @@ mod search;
 
 use crate::blobs::local::{delete_all_rows, delete_row};
 use crate::bundle::collect_redacted_blobs;
-use crate::events::{Batch, Dialect};
+use crate::events::{Batch, Dialect, select_ledgers};
 use crate::search::{Document, SearchScope, extract_documents};
 use crate::sql::{Database, SqliteConnections, Statement, sql};
-use crate::{DataFolder, People, StoreError, WriterLock, migrations, rows};
+use crate::{DataFolder, LedgerRow, People, StoreError, WriterLock, migrations, rows};
 use async_trait::async_trait;
 use ledger::id::LedgerId;
 use ledger::record::Record;
@@ -15,6 +15,7 @@ use sqlx::error::ErrorKind;
 use sqlx::sqlite::{SqliteConnectOptions, SqliteJournalMode, SqliteSynchronous};
 use std::sync::Arc;
 use std::time::Duration;
+use tokio::sync::Mutex;
 
 /// Each combination of statements is compiled and cached as a whole, so long ones are not joined.
 const MAX_DIRECT_RECORDS: usize = 8;
@@ -26,6 +27,15 @@ pub struct SqliteStore {
     pub(crate) folder: DataFolder,
     connections: Arc<SqliteConnections>,
     database: Database,
+    listing: Arc<Mutex<Listing>>,
+}
+
+/// All ledgers, which every open overview asks for. Any commit of any process outdates the list.
+#[derive(Debug, Default)]
+struct Listing {
+    /// It was read before the rows.
+    data_version: Option<i64>,
+    rows: Vec<LedgerRow>,
 }
 
 impl SqliteStore {
@@ -54,7 +64,7 @@ impl SqliteStore {
             source,
         })?;
         let database = Database::Sqlite(connections.clone());
-        Ok(Self { folder: folder.clone(), connections, database })
+        Ok(Self { folder: folder.clone(), connections, database, listing: Arc::default() })
     }
 
     pub fn people(&self) -> People {
@@ -179,6 +189,15 @@ impl Dialect for SqliteStore {
     async fn check_writable(&self) -> Result<(), StoreError> {
         self.read_version().await?;
         self.folder.check_writable().await
+    }
+
+    async fn read_listing(&self) -> Result<Vec<LedgerRow>, StoreError> {
+        let data_version = Some(self.read_version().await?);
+        let mut listing = self.listing.lock().await;
+        if listing.data_version != data_version {
+            *listing = Listing { data_version, rows: select_ledgers(&self.database).await? };
+        }
+        Ok(listing.rows.clone())
     }
 
     async fn read_version(&self) -> Result<i64, StoreError> {

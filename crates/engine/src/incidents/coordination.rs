@@ -54,9 +54,12 @@ impl Engine {
     pub async fn refresh_live_incidents(&self) {
         // A failure is logged, and the next poll tries again.
         let _ = self.apply_deletions().await;
-        for ledger in self.0.cache.list_active() {
-            if let Ok(incident) = self.load_incident(&ledger).await {
-                self.end_orphans(&ledger, &incident.lock().await.pending_runs);
+        let active = self.store.find_ledgers(&self.0.cache.list_active()).await.map_err(failed);
+        for row in active.unwrap_or_default() {
+            if let Ok(incident) = self.load_incident_through(&row.ledger, row.last_seq).await {
+                let folded = incident.lock().await;
+                self.0.runs.abort_ended(&row.ledger, &folded.pending_runs);
+                self.end_orphans(&row.ledger, &folded.pending_runs);
             }
         }
     }

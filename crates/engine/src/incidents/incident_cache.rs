@@ -17,6 +17,7 @@ use ledger::record::{Record, decode};
 use ledger::state::{EvidenceKind, Progress, State};
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Instant;
 use tokio::sync::{Mutex as AsyncMutex, watch};
 
 /// Limit on the total event size of cached incidents. The least recently used are evicted first.
@@ -54,7 +55,7 @@ impl IncidentCache {
 
 struct CacheEntry {
     incident: Arc<CachedIncident>,
-    last_used: u64,
+    last_used: Instant,
 }
 
 /// An incident's current state and recent events.
@@ -296,7 +297,7 @@ impl Engine {
 
     fn get_or_insert_incident(&self, ledger: &LedgerId) -> (Arc<CachedIncident>, bool) {
         let mut incidents = self.0.cache.lock();
-        let last_used = incidents.values().map(|entry| entry.last_used).max().unwrap_or(0) + 1;
+        let last_used = Instant::now();
         if let Some(entry) = incidents.get_mut(ledger) {
             entry.last_used = last_used;
             return (entry.incident.clone(), false);

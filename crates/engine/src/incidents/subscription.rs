@@ -1,6 +1,9 @@
 //! Live access to an incident. The session is verified again before every delivery.
 
+mod directory;
 mod recent;
+
+pub(crate) use directory::SharedDirectory;
 
 use crate::access::participants;
 use crate::auth::sha256_of;
@@ -9,6 +12,7 @@ use crate::{CachedIncident, Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::SourceCard;
+use directory::Directory;
 use ledger::actor::Names;
 use ledger::id::{ActorId, Slug};
 use ledger::may::{Act, Audience, may};
@@ -33,6 +37,8 @@ pub struct Subscription {
     session_token: Option<String>,
     session: Session,
     session_loaded: Instant,
+    /// The incident's latest event at the last status.
+    status_seq: Option<u64>,
     slug: Slug,
     incident: Arc<CachedIncident>,
 }
@@ -83,6 +89,7 @@ impl Engine {
             session_token: session_token.map(str::to_owned),
             session,
             session_loaded: Instant::now(),
+            status_seq: None,
             slug: slug.clone(),
             incident,
         })
@@ -116,12 +123,21 @@ impl Subscription {
             self.session = self.engine.reauthenticate(self.session_token.as_deref()).await?;
             self.session_loaded = Instant::now();
         }
+        let seq = self.incident.tail().last_seq();
+        let has_new_events = self.status_seq.replace(seq) != Some(seq);
         let Self { engine, incident, session, slug, .. } = &*self;
-        let seq = incident.tail().last_seq();
-        self.check_access(seq).await?;
+        let directory = engine.load_directory().await?;
+        if !self.is_confirmed_by(&directory).await {
+            self.check_access(seq).await?;
+        }
         let read_names = async {
             let state = incident.lock().await.state.clone();
-            engine.load_incident_names(&state).await
+            // The author of a new event may be newer than the directory.
+            if has_new_events {
+                return engine.load_incident_names(&state).await;
+            }
+            let names = directory.names.clone();
+            Ok(Engine::select_incident_names(names, &directory.private_visitors, &state))
         };
         let mut names = incident.shared_reads.names.get(incident.tail(), seq, read_names).await?;
         let state = incident.lock().await.state.clone();
@@ -144,6 +160,17 @@ impl Subscription {
             events.push((entry.seq, serde_json::to_string(&entry).map_err(failed)?.into()));
         }
         Ok(events)
+    }
+
+    /// Whether the subscriber still had access a moment ago. That is too weak for delivering events.
+    async fn is_confirmed_by(&self, directory: &Directory) -> bool {
+        let Some(row) = directory.active_ledgers.get(&self.incident.ledger) else { return false };
+        let state = self.incident.lock().await.state.clone();
+        let hash = self.session_token.as_deref().and_then(sha256_of);
+        hash.is_some_and(|hash| directory.session_hashes.contains(hash.as_slice()))
+            && row.slug == self.slug
+            && row.last_seq <= state.seq
+            && self.engine.is_visible(&self.session, &self.slug, &Audience::of(&state))
     }
 
     /// Fails if access ended before event `seq` was written.

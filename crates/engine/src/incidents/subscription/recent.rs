@@ -1,4 +1,4 @@
-//! Lets all subscribers of an incident share one read of the store.
+//! Lets many subscribers share one read of the store.
 
 use crate::Tail;
 use api::error::ApiError;
@@ -25,11 +25,28 @@ impl<T> Default for Recent<T> {
 }
 
 impl<T: PartialEq> Recent<T> {
+    /// Returns a value that was read recently, perhaps before an incident's latest event.
+    pub async fn get_any(
+        &self,
+        read: impl Future<Output = Result<T, ApiError>>,
+    ) -> Result<Arc<T>, ApiError> {
+        self.share(None, 0, read).await
+    }
+
     /// Returns a value that was read recently, and after event `needed` was written. An unchanged
     /// value keeps its allocation, which makes comparing it cheap.
     pub async fn get(
         &self,
         tail: &Tail,
+        needed: u64,
+        read: impl Future<Output = Result<T, ApiError>>,
+    ) -> Result<Arc<T>, ApiError> {
+        self.share(Some(tail), needed, read).await
+    }
+
+    async fn share(
+        &self,
+        tail: Option<&Tail>,
         needed: u64,
         read: impl Future<Output = Result<T, ApiError>>,
     ) -> Result<Arc<T>, ApiError> {
@@ -41,7 +58,7 @@ impl<T: PartialEq> Recent<T> {
         {
             return reading.result.clone();
         }
-        let seq = tail.last_seq().max(needed);
+        let seq = tail.map_or(0, Tail::last_seq).max(needed);
         let old = slot.take().and_then(|reading| reading.result.ok());
         let result =
             read.await.map(|new| old.filter(|old| **old == new).unwrap_or_else(|| Arc::new(new)));
