@@ -78,6 +78,7 @@ impl SizeLimits {
     }
 
     #[cfg(feature = "readers")]
+    #[inline]
     pub(crate) fn active() -> Self {
         ACTIVE.get()
     }

@@ -150,7 +150,7 @@ impl SpanKind {
 
     /// Reads OTLP's number, or a name such as `server` or `SPAN_KIND_SERVER`.
     fn parse(text: &str) -> Self {
-        let name = text.trim_start_matches("SPAN_KIND_");
+        let name = text.strip_prefix("SPAN_KIND_").unwrap_or(text);
         let kinds = [
             ("2", Self::Server),
             ("3", Self::Client),

@@ -220,8 +220,10 @@ pub(super) fn group_by_trace<'c, 'a>(
 
 /// For each trace that has the time: the logarithm of its mean plus 1 ms.
 fn average_by_trace<'a>(calls: &[Call<'a>], read: impl Fn(&Call<'a>) -> Option<f64>) -> Vec<f64> {
+    let mut times: Vec<f64> = Vec::new();
     let average = |request: &[Call<'a>]| {
-        let times: Vec<f64> = request.iter().filter_map(&read).collect();
+        times.clear();
+        times.extend(request.iter().filter_map(&read));
         Some(find_mean(&times)?.ln_1p())
     };
     group_by_trace(calls).filter_map(average).collect()

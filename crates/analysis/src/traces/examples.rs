@@ -90,6 +90,9 @@ fn describe_difference(
     label: &str,
     calls: &Calls<'_>,
 ) -> Option<String> {
+    if bad.is_empty() || others.is_empty() {
+        return None;
+    }
     let (selection, rest) = (to_documents(bad), to_documents(others));
     let ignored = [IGNORED_ATTRIBUTES.as_slice(), ERROR_KEYS.as_slice()].concat();
     let mut differences = find_differences(&selection, &rest, &ignored).into_iter();

@@ -35,7 +35,7 @@ pub(super) enum Status {
 impl Status {
     /// Reads OTLP's number, or a name such as `ERROR` or `STATUS_CODE_OK`.
     pub fn parse(code: &str) -> Self {
-        match code.trim_start_matches("STATUS_CODE_") {
+        match code.strip_prefix("STATUS_CODE_").unwrap_or(code) {
             "1" | "OK" | "Ok" => Self::Ok,
             "2" | "Error" => Self::Error,
             name if name.ends_with("ERROR") => Self::Error,

@@ -49,16 +49,20 @@ pub fn is_probe_name(name: &str) -> bool {
 }
 
 fn is_probe_path(target: &str) -> bool {
+    if !target.starts_with('/') {
+        return false;
+    }
     let path = target.split('?').next().unwrap_or(target).trim_end_matches('/');
     let is_below = |prefix: &&str| {
         path.strip_prefix(prefix).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
     };
-    path.starts_with('/') && (PATHS.contains(&path) || PREFIXES.iter().any(is_below))
+    PATHS.contains(&path) || PREFIXES.iter().any(is_below)
 }
 
 /// A URL without its scheme and host. Some tracers record it that way already.
 fn find_path(url: &str) -> &str {
-    let Some((_, rest)) = url.split_once("://") else { return url };
+    let after_scheme = |(colon, _): (usize, &str)| url.get(colon..)?.strip_prefix("://");
+    let Some(rest) = url.match_indices(':').find_map(after_scheme) else { return url };
     rest.find('/').and_then(|start| rest.get(start..)).unwrap_or_default()
 }
 

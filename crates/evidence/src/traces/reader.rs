@@ -89,7 +89,11 @@ impl TraceReader {
         // Retried exports and adjacent slices of a search repeat spans.
         let identify =
             |record: &Record| (record.trace, record.id, record.kind, record.start, record.end);
-        records.sort_unstable_by_key(|record| (identify(record), record.position));
+        // Two steps are faster than one, because most comparisons then need only the trace's ID.
+        records.sort_unstable_by_key(|record| record.trace);
+        for trace in records.chunk_by_mut(|one, next| one.trace == next.trace) {
+            trace.sort_unstable_by_key(|record| (identify(record), record.position));
+        }
         records.dedup_by_key(|record| identify(record));
         self.traces.apply_report();
         let losses = self.describe_losses();
@@ -209,6 +213,7 @@ impl TraceReader {
 
     /// Whether more may be stored. Call it only to add something, because a refusal marks the input
     /// as cut.
+    #[inline]
     fn claim_space(&mut self) -> bool {
         let Traces { text, attributes, records, slices, .. } = &self.traces;
         let kept_bytes = text.len()

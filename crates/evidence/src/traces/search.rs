@@ -44,6 +44,13 @@ pub struct Search {
 
 /// Reads a trace or span ID in hexadecimal, with or without leading zeros, or in Base64.
 pub fn parse_id(text: &str) -> Option<u128> {
+    // The library's parser branches on each digit, which a processor cannot predict in random IDs.
+    let is_hexadecimal = || text.bytes().filter(u8::is_ascii_hexdigit).count() == text.len();
+    if (1..=2 * size_of::<u128>()).contains(&text.len()) && is_hexadecimal() {
+        // In ASCII, only letters have the bit 0x40, and their low bits count from 1.
+        let digits = text.bytes().map(|byte| (byte & 0xf) + 9 * (byte >> 6));
+        return Some(digits.fold(0, |id, digit| (id << 4) | u128::from(digit)));
+    }
     if !text.ends_with('=') {
         return u128::from_str_radix(text, 16).ok();
     }

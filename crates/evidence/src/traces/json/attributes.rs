@@ -4,6 +4,7 @@ use super::values::Plain;
 use crate::limits::SizeLimits;
 use crate::telemetry::SERVICE_KEY;
 use crate::traces::{Extent, TraceReader};
+use serde::Deserialize;
 use serde::de::{DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use std::collections::HashMap;
 use std::fmt;
@@ -23,6 +24,20 @@ pub(super) enum Layout {
     Nested,
     /// Like `Nested`, but it has a name or a value without a key.
     Event,
+}
+
+/// A key of an object whose layout is not [`Layout::Map`].
+#[derive(Deserialize)]
+#[serde(field_identifier, rename_all = "camelCase")]
+enum Member {
+    Key,
+    #[serde(alias = "name")]
+    Value,
+    ServiceName,
+    #[serde(alias = "tags", alias = "fields")]
+    Attributes,
+    #[serde(other)]
+    Other,
 }
 
 /// Reads the processes of a Jaeger trace, and returns the attributes of each by its ID.
@@ -60,21 +75,26 @@ impl<'de> Visitor<'de> for Attributes<'_> {
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<(), A::Error> {
         let Self { reader, layout } = self;
+        if layout == Layout::Map {
+            while let Some((Plain(key), Plain(value))) = map.next_entry()? {
+                reader.add_attribute(&key, &value);
+            }
+            return Ok(());
+        }
         let first = reader.traces.attributes.len();
         let mut key: Option<Plain<'de>> = None;
         let mut value: Option<Plain<'de>> = None;
-        while let Some(Plain(name)) = map.next_key()? {
-            match &*name {
-                name if layout == Layout::Map => {
-                    reader.add_attribute(name, &map.next_value::<Plain<'_>>()?);
+        while let Some(member) = map.next_key::<Member>()? {
+            match member {
+                Member::Key => key = Some(map.next_value()?),
+                Member::Value => value = Some(map.next_value()?),
+                Member::ServiceName => {
+                    reader.add_attribute(SERVICE_KEY, &map.next_value::<Plain<'_>>()?);
                 }
-                "key" => key = Some(map.next_value()?),
-                "value" | "name" => value = Some(map.next_value()?),
-                "serviceName" => reader.add_attribute(SERVICE_KEY, &map.next_value::<Plain<'_>>()?),
-                "attributes" | "tags" | "fields" => {
+                Member::Attributes => {
                     map.next_value_seed(Attributes { reader, layout: Layout::Map })?;
                 }
-                _ => _ = map.next_value::<IgnoredAny>()?,
+                Member::Other => _ = map.next_value::<IgnoredAny>()?,
             }
         }
         if let Some(value) = value {

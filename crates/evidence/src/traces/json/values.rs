@@ -30,6 +30,7 @@ impl std::ops::Deref for Plain<'_> {
 }
 
 impl<'de: 'a, 'a> Deserialize<'de> for Plain<'a> {
+    #[inline]
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         deserializer.deserialize_any(PlainVisitor).map(Plain)
     }
@@ -56,6 +57,7 @@ impl<'de> Visitor<'de> for PlainVisitor {
         Ok(take_start(text).to_owned().into())
     }
 
+    #[inline]
     fn visit_borrowed_str<E>(self, text: &'de str) -> Result<Self::Value, E> {
         Ok(take_start(text).into())
     }
