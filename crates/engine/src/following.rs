@@ -10,7 +10,10 @@
 mod chart;
 mod course;
 mod measure;
+mod pace;
 mod present;
+
+pub(crate) use pace::ReadingPaces;
 
 use crate::{Engine, failed};
 use api::error::ApiError;

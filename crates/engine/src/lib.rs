@@ -114,6 +114,7 @@ struct Inner {
     runs: queries::runs::Runs,
     watches: queries::watch::Watches,
     followed: following::Followed,
+    reading_paces: following::ReadingPaces,
     first_passes: alerts::FirstPasses,
     deliveries: deliveries::DeliveryCounts,
     /// Keeps this server's setup link valid.
@@ -190,6 +191,7 @@ impl Engine {
             runs: queries::runs::Runs::default(),
             watches: queries::watch::Watches::default(),
             followed: following::Followed::default(),
+            reading_paces: following::ReadingPaces::default(),
             first_passes: alerts::FirstPasses::default(),
             deliveries: deliveries::DeliveryCounts::default(),
             setup_link: Default::default(),

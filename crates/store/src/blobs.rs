@@ -9,11 +9,13 @@ mod digests;
 mod files;
 pub(crate) mod local;
 mod shared;
+mod transient;
 mod writer;
 
 pub use files::FileBlobStore;
 pub use shared::S3Config;
 pub(crate) use shared::open_shared;
+pub use transient::TransientBlobStore;
 pub use writer::BlobWriter;
 
 #[doc(hidden)]

@@ -26,6 +26,7 @@ use ledger::view::timeline;
 use sources::config::Connection;
 use sources::{QueryOutcome, QueryRequest};
 use std::time::Duration;
+use store::blobs::{BlobStore, TransientBlobStore};
 use tokio_util::sync::CancellationToken;
 
 pub(super) const OPERATION: &str = "could not measure the effect";
@@ -210,7 +211,8 @@ impl Engine {
             stream: request.effect.stream.clone(),
             who: who.clone(),
         };
-        let outcome = self.sources.ask(sent, self.bodies.as_ref(), CancellationToken::new()).await;
+        let bodies = TransientBlobStore::new(self.bodies.clone());
+        let outcome = self.sources.ask(sent, &bodies, CancellationToken::new()).await;
         let answer = match outcome {
             QueryOutcome::Answered(answer) => answer,
             QueryOutcome::Refused(reason) => return Err(reason.what),
@@ -224,9 +226,9 @@ impl Engine {
         let parse = move |bytes: &[u8]| {
             series_of(sources::parse_response(&query, status, &media_type, bytes, usize::MAX).data)
         };
-        let series = parse_body(self.bodies.as_ref(), ledger, raw.into(), parse).await;
+        let series = parse_body(&bodies, ledger, raw.into(), parse).await;
         // After a failure here, the next sweep removes the response.
-        let _ = self.bodies.remove(ledger, &raw.body).await;
+        let _ = bodies.remove(ledger, &raw.body).await;
         flaw.map_or(series.map_err(|error| error.to_string()), Err)
     }
 

@@ -49,18 +49,30 @@ impl Engine {
             authorized => authorized?,
         }
         if !self.may_query_unasked(&source).await {
-            return Ok(Some(Present::unknown(now, format!("{source} is stressed or paused."))));
+            return Ok(Some(describe_stress(&source, now)));
         }
         let key = name_reading(&ledger, &effect);
+        let known: Present = self.coordination().get(&key).await.map_err(failed)?;
+        if self.is_fresh_reading(&known) {
+            return Ok(Some(known));
+        }
+        let is_being_read =
+            self.coordination().is_held(&name_reader(&key)).await.map_err(failed)?;
         let engine = self.clone();
         // In a task, so that a slow reading is there for the next request.
-        let reading =
+        let mut reading =
             tokio::spawn(
                 async move { engine.read_shared(&ledger, &state, &effect, &viewer).await },
             );
-        let present = match tokio::time::timeout(MAX_WAIT, reading).await {
+        let present = match tokio::time::timeout(MAX_WAIT, &mut reading).await {
             Ok(read) => read.map_err(failed)??,
-            Err(_) => self.coordination().get(&key).await.map_err(failed)?,
+            Err(_) => {
+                // Otherwise every poll would leave a task behind for as long as a source hangs.
+                if is_being_read {
+                    reading.abort();
+                }
+                self.coordination().get(&key).await.map_err(failed)?
+            }
         };
         if present.read_at.plus_secs(MAX_AGE_SECS) < now {
             return Ok(Some(Present::unknown(now, format!("{source} has not answered yet."))));
@@ -77,25 +89,36 @@ impl Engine {
         who: &ActorId,
     ) -> Result<Present, ApiError> {
         let (coordination, key) = (self.coordination(), name_reading(ledger, effect));
-        let is_fresh = |known: &Present| self.clock.now() < known.read_at.plus_secs(INTERVAL_SECS);
         let known: Present = coordination.get(&key).await.map_err(failed)?;
-        if is_fresh(&known) {
+        if self.is_fresh_reading(&known) {
             return Ok(known);
         }
-        let lease_name = format!("{key}/reader");
+        let lease_name = name_reader(&key);
         let Some(_lease) = coordination.try_lock(&lease_name).await.map_err(failed)? else {
             // Somebody else is reading. Their result counts however long it takes.
             drop(coordination.lock(&lease_name).await.map_err(failed)?);
             return coordination.get(&key).await.map_err(failed);
         };
         let known: Present = coordination.get(&key).await.map_err(failed)?;
-        if is_fresh(&known) {
+        if self.is_fresh_reading(&known) {
             return Ok(known);
+        }
+        let source = self.sources.find(&effect.source).ok_or(ApiError::Missing)?;
+        let turn =
+            self.0.reading_paces.wait_for_turn(&effect.source, source.config().policy.permits);
+        let _turn = turn.await.map_err(failed)?;
+        // The source may have been marked as stressed during the wait.
+        if !self.may_query_unasked(&effect.source).await {
+            return Ok(describe_stress(&effect.source, self.clock.now()));
         }
         let present = self.take_present(ledger, state, effect, who).await?;
         let replace = |shared: &mut Present, _: &[_]| shared.clone_from(&present);
         coordination.update(&key, RETENTION, replace).await.map_err(failed)?;
         Ok(present)
+    }
+
+    fn is_fresh_reading(&self, present: &Present) -> bool {
+        self.clock.now() < present.read_at.plus_secs(INTERVAL_SECS)
     }
 
     async fn take_present(
@@ -183,6 +206,15 @@ fn describe(request: &Request, course: &Course, answers: &Answers, now: Micros) 
         Some(_) => None,
     };
     present
+}
+
+fn describe_stress(source: &str, now: Micros) -> Present {
+    Present::unknown(now, format!("{source} is stressed or paused."))
+}
+
+/// Whoever holds this lease takes the reading.
+fn name_reader(reading: &str) -> String {
+    format!("{reading}/reader")
 }
 
 /// The name holds no text of the metric, which a redaction could not reach there.

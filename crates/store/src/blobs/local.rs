@@ -3,8 +3,8 @@
 //! A file costs three disk syncs. A row costs none, because the commit of the event that refers to
 //! it syncs the log up to that point.
 
-use super::digests::{Digests, Verifier, damaged};
-use super::writer::{Message, Outcome, ZSTD_LEVEL};
+use super::digests::{Verifier, damaged};
+use super::writer::{Message, Outcome, WholeBlob, ZSTD_LEVEL, receive_whole};
 use super::{
     BlobError, BlobIdentity, BlobMetadata, BlobStore, BlobWriter, FileBlobStore, check_id, io_error,
 };
@@ -192,23 +192,10 @@ async fn write_row(
     database: Database,
     ledger: LedgerId,
     media_type: String,
-    mut messages: Receiver<Message>,
+    messages: Receiver<Message>,
 ) -> Outcome {
-    let mut content = Vec::new();
-    let cut = loop {
-        match messages.recv().await {
-            Some(Message::Bytes(bytes)) if content.len() + bytes.len() <= MAX_ROW_BYTES => {
-                content.extend(bytes);
-            }
-            Some(Message::Finish { cut }) => break cut,
-            // The writer was dropped, or has exceeded the size that it announced.
-            _ => return Err(BlobError::GivenUp),
-        }
-    };
-    let BlobIdentity { body, salt } = BlobIdentity::generate()?;
-    let mut digests = Digests::new(salt);
-    digests.update(&content);
-    let (raw, metadata) = digests.finish(body, media_type, cut);
+    let WholeBlob { raw, metadata, content } =
+        receive_whole(messages, media_type, MAX_ROW_BYTES).await?;
     let packed = zstd::bulk::compress(&content, ZSTD_LEVEL)
         .map_err(io_error("compress", "a body".as_ref()))?;
     sql(

@@ -1,6 +1,7 @@
 //! Hands the content of a blob to the task that stores it.
 
-use super::BlobError;
+use super::digests::Digests;
+use super::{BlobError, BlobIdentity, BlobMetadata};
 use crate::chunks::CHUNK_BYTES;
 use ledger::event::BodyRef;
 use tokio::sync::mpsc;
@@ -63,4 +64,34 @@ impl BlobWriter {
             None => BlobError::GivenUp,
         }
     }
+}
+
+pub(super) struct WholeBlob {
+    pub raw: BodyRef,
+    pub metadata: BlobMetadata,
+    pub content: Vec<u8>,
+}
+
+/// Collects a small blob in memory.
+pub(super) async fn receive_whole(
+    mut messages: mpsc::Receiver<Message>,
+    media_type: String,
+    max_bytes: usize,
+) -> Result<WholeBlob, BlobError> {
+    let mut content = Vec::new();
+    let cut = loop {
+        match messages.recv().await {
+            Some(Message::Bytes(bytes)) if content.len() + bytes.len() <= max_bytes => {
+                content.extend(bytes);
+            }
+            Some(Message::Finish { cut }) => break cut,
+            // The writer was dropped, or has exceeded the size that it announced.
+            _ => return Err(BlobError::GivenUp),
+        }
+    };
+    let BlobIdentity { body, salt } = BlobIdentity::generate()?;
+    let mut digests = Digests::new(salt);
+    digests.update(&content);
+    let (raw, metadata) = digests.finish(body, media_type, cut);
+    Ok(WholeBlob { raw, metadata, content })
 }

@@ -6,8 +6,9 @@ use sha2::{Digest, Sha256};
 use std::collections::HashSet;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::Duration;
-use store::blobs::{BlobError, BlobStore, FileBlobStore};
+use store::blobs::{BlobError, BlobStore, FileBlobStore, TransientBlobStore};
 use tempfile::TempDir;
 
 const LEDGER: &str = "00000000-0000-7000-8000-000000000001";
@@ -215,4 +216,21 @@ async fn a_write_error_includes_the_path() {
         }
     };
     assert!(failed.to_string().contains(&*fixture.folder.path().to_string_lossy()), "{failed}");
+}
+
+#[tokio::test]
+async fn only_a_large_transient_blob_reaches_the_disk() {
+    let fixture = Fixture::new();
+    let (transient, ledger) =
+        (TransientBlobStore::new(Arc::new(fixture.reopen())), &fixture.ledger);
+    for (size_bytes, is_on_disk) in [(100_000, false), (1_000_000, true)] {
+        let content = vec![b'a'; size_bytes];
+        let mut writer = transient.begin_sized(ledger, "text/plain", size_bytes).await.unwrap();
+        writer.write(&content).await.unwrap();
+        let (raw, _) = writer.finish(false).await.unwrap();
+        assert_eq!(transient.read(ledger, &raw.body).await.unwrap(), content);
+        assert_eq!(fixture.bodies.read(ledger, &raw.body).await.is_ok(), is_on_disk);
+        transient.remove(ledger, &raw.body).await.unwrap();
+        assert!(transient.read(ledger, &raw.body).await.is_err());
+    }
 }
