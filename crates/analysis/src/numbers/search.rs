@@ -187,7 +187,7 @@ impl<'a> Search<'a> {
         let range = rivals.range.clone();
         for scope in scopes {
             scope.visit_unrated(None, &range, &mut |value, rate| {
-                rivals.add_if(value, || is_rival(&rate()));
+                rivals.add_if(value.converted, || is_rival(&rate()));
             });
         }
         rivals.are_few()
@@ -238,7 +238,7 @@ impl<'a> Search<'a> {
         let range = rivals.range.clone();
         for scope in &self.scopes {
             scope.visit_unrated(Some(place), &range, &mut |value, rate| {
-                rivals.add_if(value, || place.has_same_citation(&rate()));
+                rivals.add_if(value.converted, || place.has_same_citation(&rate()));
             });
         }
         rivals.are_few()

@@ -9,6 +9,7 @@
 use claims::names::is_in_token;
 use claims::words::strip_domain;
 use evidence::telemetry::{MACHINE_NOUNS, SUBJECT_NOUNS, find_subject_noun};
+use std::collections::BTreeSet;
 
 /// Before these, a word is usually a name, as in `the payments service`.
 const NAMED_KINDS: [&str; 4] = ["app", "database", "service", "topic"];
@@ -53,8 +54,12 @@ impl Subject {
 
     /// The subjects of pairs such as `pod="web-1"` and `"service": "cart"` in a query or a line.
     pub fn find_labels(text: &str) -> impl Iterator<Item = Self> {
-        text.match_indices(['=', ':']).filter_map(|(at, _)| {
+        memchr::memchr2_iter(b'=', b':', text.as_bytes()).filter_map(|at| {
             let before = text.get(..at)?;
+            // Most colons are in times and addresses, and no label of a subject ends with a digit.
+            if before.ends_with(|letter: char| letter.is_ascii_digit()) {
+                return None;
+            }
             let after = text.get(at + 1..)?;
             let key = before.trim_end_matches('"').rsplit(|letter| !is_in_token(letter)).next()?;
             let value = after.trim_start_matches([' ', '"']);
@@ -65,11 +70,10 @@ impl Subject {
     }
 
     /// Whether a clause names it. A name that is a bare number needs its kind too, as in
-    /// `brokers 1 and 2`.
-    fn is_named_in(&self, tokens: &[&str]) -> bool {
+    /// `brokers 1 and 2`. `names` has the clause's tokens with and without their domains.
+    fn is_named_in(&self, tokens: &[&str], names: &BTreeSet<&str>) -> bool {
         let is_kind = |token: &&str| token.trim_end_matches('s') == self.kind;
-        let is_name = |token: &&str| [*token, strip_domain(token)].contains(&&*self.name);
-        tokens.iter().any(is_name) && (!is_numeral(&self.name) || tokens.iter().any(is_kind))
+        names.contains(&*self.name) && (!is_numeral(&self.name) || tokens.iter().any(is_kind))
     }
 }
 
@@ -110,7 +114,9 @@ pub(super) fn list_mentions<'a>(
         let tokens: Vec<&str> = tokens.filter(|token| !token.is_empty()).collect();
         let settled_kinds: Vec<&str> =
             mentions.iter().map(|mention| mention.subject.kind).collect();
-        let named = known.clone().filter(|subject| subject.is_named_in(&tokens));
+        let names: BTreeSet<&str> =
+            tokens.iter().flat_map(|&token| [token, strip_domain(token)]).collect();
+        let named = known.clone().filter(|subject| subject.is_named_in(&tokens, &names));
         let named = named.map(|subject| Mention { subject: subject.clone(), is_known: true });
         let marked = list_stated(&tokens).chain(list_renumbered(&tokens, known.clone()));
         for mention in named.chain(marked.map(|subject| Mention { subject, is_known: false })) {

@@ -14,9 +14,9 @@
 mod topic;
 
 use super::candidate::{Candidate, Doubt};
-use super::scope::Scope;
+use super::scope::{Scope, Unrated};
 use super::statistics::Statistic;
-use crate::numbers::index::{Kind, NameId};
+use crate::numbers::index::{Column, Kind, NameId};
 use api::numbers::Origin;
 use claims::measurement::Measurement;
 use claims::unit::{Dimension, Unit};
@@ -117,7 +117,13 @@ fn is_whole(candidate: &Candidate<'_>) -> bool {
 fn find_meant<'s, 'a>(scopes: &'s [Scope<'a>]) -> Option<Meant<'s, 'a>> {
     let mut best: Option<Meant<'s, 'a>> = None;
     for scope in scopes {
-        scope.visit(&(0.0..f64::INFINITY), &mut |candidate| {
+        scope.visit_unrated(None, &(0.0..f64::INFINITY), &mut |value, rate| {
+            if !has_known_unit(scope.wanted, &value)
+                || best.as_ref().is_some_and(|meant| !meant.may_change_with(scope, &value))
+            {
+                return;
+            }
+            let candidate = rate();
             if !may_be_meant(scope, &candidate) {
                 return;
             }
@@ -144,9 +150,32 @@ fn find_meant<'s, 'a>(scopes: &'s [Scope<'a>]) -> Option<Meant<'s, 'a>> {
 }
 
 impl<'a> Meant<'_, 'a> {
+    /// Whether a value is worth rating. Most fit no better than these, and lie between them.
+    fn may_change_with(&self, scope: &Scope<'_>, other: &Unrated<'_>) -> bool {
+        let Some(value) = other.stored else { return true };
+        let shared_words = scope.own_mask(value.row)
+            | scope.own_mask(other.column.name)
+            | scope.own_mask(scope.index.query);
+        let times = scope.wanted.clocks.first().zip(value.at);
+        let best_fit = Fit {
+            is_cited: !scope.pins.is_empty() || scope.lines.contains(&value.line),
+            shared_words: shared_words.count_ones(),
+            is_at_stated_time: states_time(scope.wanted)
+                && times.is_some_and(|(own, at)| own.contains(at)),
+            is_whole: other.column.kind == Kind::Total,
+        };
+        let known = measure(&self.lowest)..=measure(&self.highest);
+        let is_new = !known.contains(&other.converted.abs())
+            || (self.is_one_series && !self.has_series(other.column, value.row));
+        best_fit > self.fit || (best_fit == self.fit && is_new)
+    }
+
+    fn has_series(&self, column: &Column, row: NameId) -> bool {
+        std::ptr::eq(self.lowest.column, column) && self.lowest.value.row == row
+    }
+
     fn include(&mut self, other: Candidate<'a>) {
-        self.is_one_series &= std::ptr::eq(self.lowest.column, other.column)
-            && self.lowest.value.row == other.value.row;
+        self.is_one_series &= self.has_series(other.column, other.value.row);
         if measure(&other) < measure(&self.lowest) {
             self.lowest = other;
         } else if measure(&other) > measure(&self.highest) {
@@ -170,24 +199,26 @@ fn may_be_meant(scope: &Scope<'_>, candidate: &Candidate<'_>) -> bool {
     let is_identified = column.kind != Kind::Text
         || scope.own_mask(column.name) != 0
         || (is_pointed_at && wanted.quantity.unit != Unit::PLAIN);
+    // Only its name makes a plain value a percentage, and a cited value has no doubt under any name.
+    let is_unit_unchecked = candidate.is_cited
+        && wanted.quantity.unit.dimension == Dimension::Percentage
+        && column.unit.dimension == Dimension::Plain;
     candidate.doubt == Doubt::None
         && column.kind.is_result()
         && is_stated
         && is_identified
-        && has_known_unit(wanted, candidate)
+        && !is_unit_unchecked
         && !candidate.may_be_typed_in_sql()
 }
 
 /// A guessed unit may excuse a number, but would misquote the evidence.
-fn has_known_unit(wanted: &Measurement, candidate: &Candidate<'_>) -> bool {
+fn has_known_unit(wanted: &Measurement, candidate: &Unrated<'_>) -> bool {
     let stored = candidate.column.unit;
     match (wanted.quantity.unit.dimension, stored.dimension) {
         (Dimension::Plain, Dimension::Plain | Dimension::Count) => candidate.factor == stored.scale,
         // As in `3 failed calls a second`.
         (Dimension::Plain, Dimension::Rate) => wanted.wording.says(&["second", "cor"]),
-        (Dimension::Percentage, Dimension::Plain) => {
-            !candidate.is_cited && measure(candidate) <= 100.0
-        }
+        (Dimension::Percentage, Dimension::Plain) => candidate.converted.abs() <= 100.0,
         _ => stored.factor_to(wanted.quantity.unit) == Some(candidate.factor),
     }
 }

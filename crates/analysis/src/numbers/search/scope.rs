@@ -58,6 +58,16 @@ pub(super) struct Scope<'a> {
     series_extremes: OnceCell<BTreeMap<WordMask, Extremes>>,
 }
 
+/// What is known about a candidate before it is rated.
+pub(super) struct Unrated<'a> {
+    pub column: &'a Column,
+    /// `None` for a statistic.
+    pub stored: Option<&'a Value>,
+    pub factor: f64,
+    /// The value times `factor`, which is in the measurement's unit.
+    pub converted: f64,
+}
+
 /// Some values of a column, of which the sentence may state a statistic or an extreme.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Subset {
@@ -230,7 +240,7 @@ impl<'a> Scope<'a> {
         &self,
         place: Option<&Candidate<'_>>,
         range: &Range<f64>,
-        visit: &mut impl FnMut(f64, &dyn Fn() -> Candidate<'a>),
+        visit: &mut impl FnMut(Unrated<'a>, &dyn Fn() -> Candidate<'a>),
     ) {
         let columns = &self.index.columns;
         let convert = || columns.iter().map(|column| Conversion::find(self, column)).collect();
@@ -244,17 +254,25 @@ impl<'a> Scope<'a> {
             let derived = statistics::list(self, column);
             for &factor in &conversion.factors {
                 let is_in_range = |value: f64| range.contains(&(value * factor).abs());
+                let describe = |value: f64, stored: Option<&'a Value>| Unrated {
+                    column,
+                    stored,
+                    factor,
+                    converted: value * factor,
+                };
                 if column.lowest * factor < range.end && column.highest * factor >= range.start {
                     let values = column.values.iter().filter(|value| {
                         is_in_range(value.value)
                             && place.is_none_or(|place| place.value.line == value.line)
                     });
                     for value in values {
-                        visit(value.value * factor, &|| rater.rate_value(*value, factor));
+                        let unrated = describe(value.value, Some(value));
+                        visit(unrated, &|| rater.rate_value(*value, factor));
                     }
                 }
                 for derived in derived.iter().filter(|derived| is_in_range(derived.value.value)) {
-                    visit(derived.value.value * factor, &|| rater.rate_derived(derived, factor));
+                    let unrated = describe(derived.value.value, None);
+                    visit(unrated, &|| rater.rate_derived(derived, factor));
                 }
             }
         }
