@@ -58,6 +58,24 @@ describe("an incident that goes on", { concurrency: true }, () => {
     assert.deepEqual(site.source.requests.slice(before).filter(({ query }) => query.includes("depth")), []);
   });
 
+  test("the drawing that viewers share follows a write and a redaction at once", async (context) => {
+    const site = await openIncident(context);
+    const loadScreen = async (desk) => (await desk.get(`/rpc/overview-first-screen?slug=${site.slug}`)).text();
+    await until("the value", async () => (await site.look()).includes(">500<"));
+    await site.call("/actions", { text: "Restart secret-host", done_at: toTime(now() - 20) });
+    assert.match(await loadScreen(site.ben), /secret-host/);
+    await (await site.signInAsAdministrator()).send("redact", { slug: site.slug, text: "secret-host", why: "A name." });
+    assert.doesNotMatch(await loadScreen(site.ada), /secret-host/);
+  });
+
+  test("the drawing that viewers share loses its value when another incident pauses the source", async (context) => {
+    const site = await openIncident(context);
+    const other = await site.notify(buildGroup("Delay", { started: now() - 60 }));
+    await until("the value", async () => (await site.look()).includes(">500<"));
+    await site.api.call(`/incidents/${other}/source/mode`, { stream: "metrics", mode: "paused", reason: "Overloaded" });
+    assert.match(await site.look(site.ben), /metrics is stressed or paused/);
+  });
+
   test("a verdict arrives after a restart, without a stream and without a viewer", async (context) => {
     const site = await openIncident(context);
     site.fixed = now() - 100;

@@ -165,12 +165,31 @@ pub async fn load_alert_screen(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Option<AlertScreen>, ApiError> {
     let (backend, session) = request_context().await?;
-    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let alerts = backend.alerts()?;
+    if at.is_none()
+        && let Some(drawing) = alerts.share_alert_drawing(&session, &slug, draw_shared).await?
+    {
+        return Ok(drawing.downcast_ref::<AlertScreen>().cloned());
+    }
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let Some(report) = alerts.report_alert(&session, &slug, &snapshot.state).await? else {
         return Ok(None);
     };
     Ok(Some(draw_alert_screen(alerts, &session, &slug, &snapshot.state, at, report).await))
+}
+
+#[cfg(feature = "ssr")]
+fn draw_shared(
+    slug: &Slug,
+    state: &ledger::state::State,
+    report: api::alerts::AlertReport,
+    chart: Option<api::alerts::AlertChart>,
+    present: api::alerts::Present,
+) -> api::alerts::AlertDrawing {
+    use crate::features::overview::first_screen::Scene;
+    let api::alerts::AlertReport { view, leads, skipped, .. } = report;
+    let scene = Scene { slug, state, view, chart, leads, skipped, present: Some(present) };
+    std::sync::Arc::new(scene.draw())
 }
 
 #[cfg(feature = "ssr")]

@@ -14,7 +14,16 @@ use serde::{Deserialize, Serialize};
 use {
     crate::{backend::Session, error::ApiError},
     ledger::{command::NewStream, id::Slug, state::State},
+    std::{any::Any, sync::Arc},
 };
+
+/// What a page has drawn of an alert. Only the page knows its type.
+#[cfg(feature = "backend")]
+pub type AlertDrawing = Arc<dyn Any + Send + Sync>;
+
+/// Its result must depend on nothing but its arguments, because viewers share it.
+#[cfg(feature = "backend")]
+pub type DrawAlert = fn(&Slug, &State, AlertReport, Option<AlertChart>, Present) -> AlertDrawing;
 
 #[cfg(feature = "backend")]
 #[async_trait::async_trait]
@@ -68,6 +77,16 @@ pub trait Alerts: Send + Sync {
         _session: &Session,
         _slug: &Slug,
     ) -> Result<Option<Present>, ApiError> {
+        Ok(None)
+    }
+    /// Draws the alert once for all callers who get the same state and the same present, so all must
+    /// pass the same `draw`. `None` if there is nothing to share, such as without a present.
+    async fn share_alert_drawing(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _draw: DrawAlert,
+    ) -> Result<Option<AlertDrawing>, ApiError> {
         Ok(None)
     }
     /// Starts the first pass of an alert that had none, or repeats its scans up to now.

@@ -13,15 +13,20 @@ mod ranking;
 mod rescan;
 mod rule;
 mod scans;
+mod shared_drawing;
 mod windows;
 
+pub(crate) use figure::FigureKey;
 pub(crate) use first_pass::FirstPasses;
 pub(crate) use leads::Leads;
+pub(crate) use shared_drawing::SharedDrawing;
 
 use crate::backend::signed_in;
 use crate::refusal::refuse;
 use crate::{Engine, failed};
-use api::alerts::{AlertChart, AlertReport, AlertView, Alerts, PastAlerts, Present};
+use api::alerts::{
+    AlertChart, AlertDrawing, AlertReport, AlertView, Alerts, DrawAlert, PastAlerts, Present,
+};
 use api::backend::Session;
 use api::error::ApiError;
 use async_trait::async_trait;
@@ -156,6 +161,15 @@ impl Alerts for Engine {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         let viewer = signed_in(session)?.actor.id.clone();
         Self(self.0.clone(), None).read_alert_present(ledger, state, viewer).await
+    }
+
+    async fn share_alert_drawing(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        draw: DrawAlert,
+    ) -> Result<Option<AlertDrawing>, ApiError> {
+        self.draw_alert_once(session, slug, draw).await
     }
 
     async fn scan_again(&self, session: &Session, slug: &Slug) -> Result<(), ApiError> {

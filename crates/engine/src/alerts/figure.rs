@@ -15,13 +15,22 @@ use evidence::data_end::Tail;
 use evidence::display::{format_value, title_line};
 use evidence::statistics::median;
 use evidence::time::Micros;
+use futures::FutureExt;
 use ledger::alert::Alert;
-use ledger::event::Direction;
-use ledger::id::LedgerId;
+use ledger::event::{Attribute, Direction};
+use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::State;
 use ledger::view::timeline;
 
 type Point = (Micros, f64);
+
+/// All that a summary depends on besides its evidence.
+#[derive(PartialEq, Eq, Hash)]
+pub(crate) struct FigureKey {
+    alert_json: Option<String>,
+    onset: Micros,
+    unit: Option<String>,
+}
 
 impl Engine {
     /// `None` unless the alert has a chart with values. It is parsed once, for the pinned chart too.
@@ -33,27 +42,45 @@ impl Engine {
         let (Some(alert), Some(id)) = (state.alert(), state.find_fullest_alert_chart()) else {
             return Ok(None);
         };
-        let chart = match self.load_chart(ledger, state, id.into(), true, None).await {
-            Err(ApiError::Missing) => return Ok(None),
-            chart => chart?,
+        let onset = timeline::onset(state).unwrap_or(alert.started).min(alert.started);
+        let key = FigureKey {
+            alert_json: state.attribute(None, Attribute::Alert).map(str::to_owned),
+            onset,
+            unit: state.find_unit(id).map(str::to_owned),
         };
+        let reduce = self.reduce_alert_chart(ledger, state, id, &alert, onset).boxed();
+        match self.0.alert_figures.get_or_parse(ledger, state, id, key, reduce).await {
+            Err(ApiError::Missing) => Ok(None),
+            summary => summary.map(Some),
+        }
+    }
+
+    /// `Missing` unless the chart has values.
+    async fn reduce_alert_chart(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        id: EvidenceId,
+        alert: &Alert,
+        onset: Micros,
+    ) -> Result<AlertChart, ApiError> {
+        let chart = self.load_chart(ledger, state, id.into(), true, None).await?;
         let query = &state.find_run(id).ok_or(ApiError::Missing)?.query;
         let lines = chart.list_samples();
         let chart_end = lines.iter().filter_map(|line| line.last()).map(|(at, _)| *at).max();
         let lines = lines.into_iter().filter(|line| !line.is_empty());
         let by_spread =
             |one: &Vec<Point>, other: &Vec<Point>| spread(one).total_cmp(&spread(other));
-        let Some(mut points) = lines.max_by(by_spread) else { return Ok(None) };
+        let mut points = lines.max_by(by_spread).ok_or(ApiError::Missing)?;
         let tail = Tail::of(query).zip(chart_end);
         if let Some(data_end) = tail.and_then(|(tail, end)| tail.find_start(&points, end)) {
             points.retain(|(at, _)| *at <= data_end.max(alert.started));
         }
 
-        let onset = timeline::onset(state).unwrap_or(alert.started).min(alert.started);
-        let mut summary = summarize(&alert, points, onset, chart.unit());
+        let mut summary = summarize(alert, points, onset, chart.unit());
         summary.title = title_line(&query.ask, alert.labels.as_deref().unwrap_or_default());
         summary.evidence = Some(id);
-        Ok(Some(summary))
+        Ok(summary)
     }
 }
 

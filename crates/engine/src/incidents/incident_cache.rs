@@ -3,6 +3,7 @@
 //! The store is the source of truth. Every access first applies new events from it, so writes by
 //! other processes are seen.
 
+use crate::alerts::SharedDrawing;
 use crate::incidents::spare_state::SpareState;
 use crate::incidents::subscription::SharedReads;
 use crate::queries::runs::PendingRuns;
@@ -83,6 +84,7 @@ pub(crate) struct FoldedState {
     pub commands: HashSet<CommandId>,
     /// The hash of the last record.
     pub hash: [u8; 32],
+    pub alert_drawing: Option<SharedDrawing>,
 }
 
 /// A ledger's most recent events as JSON, with ratings withheld.

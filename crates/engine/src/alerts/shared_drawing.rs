@@ -1,0 +1,67 @@
+//! Draws an alert once for each event and each reading, however many viewers poll it.
+//!
+//! Each caller is still authorized, and gets the present that they may see now. The last drawing is
+//! reused only if it shows that present. It is kept with the incident's cached state, so a redaction, a
+//! deletion or an eviction drops it.
+
+use crate::Engine;
+use crate::backend::signed_in;
+use api::alerts::{AlertDrawing, Alerts, DrawAlert};
+use api::backend::Session;
+use api::error::ApiError;
+use evidence::time::Micros;
+use ledger::id::Slug;
+
+#[derive(Clone)]
+pub(crate) struct SharedDrawing {
+    inputs: Inputs,
+    drawing: AlertDrawing,
+}
+
+#[derive(Clone, PartialEq)]
+struct Inputs {
+    slug: Slug,
+    seq: u64,
+    read_at: Micros,
+    /// It is set whenever a reading is withheld from the viewer, or is too old.
+    problem: Option<String>,
+}
+
+impl Engine {
+    pub(super) async fn draw_alert_once(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        draw: DrawAlert,
+    ) -> Result<Option<AlertDrawing>, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        // Without a recorded status of the pass, the report also depends on the time.
+        if state.first_pass().is_none() {
+            return Ok(None);
+        }
+        let incident = self.load_incident_through(&ledger, state.seq).await?;
+        let (engine, viewer) = (Self(self.0.clone(), None), signed_in(session)?.actor.id.clone());
+        let present = engine.read_alert_present(ledger.clone(), state.clone(), viewer).await;
+        let Ok(Some(present)) = present else { return Ok(None) };
+        let inputs = Inputs {
+            slug: slug.clone(),
+            seq: state.seq,
+            read_at: present.read_at,
+            problem: present.problem.clone(),
+        };
+        let last = incident.lock().await.alert_drawing.clone();
+        if let Some(last) = last.filter(|last| last.inputs == inputs) {
+            return Ok(Some(last.drawing));
+        }
+
+        let Some(report) = self.report_alert(session, slug, &state).await? else { return Ok(None) };
+        let chart = Box::pin(self.summarize_alert_chart(&ledger, &state)).await;
+        let is_complete = chart.is_ok();
+        let drawing = draw(slug, &state, report, chart.unwrap_or_default(), present);
+        let mut folded = incident.lock().await;
+        if is_complete && folded.state.seq == state.seq {
+            folded.alert_drawing = Some(SharedDrawing { inputs, drawing: drawing.clone() });
+        }
+        Ok(Some(drawing))
+    }
+}
