@@ -27,6 +27,7 @@ pub fn find_name(text: &str, name: &str) -> Option<usize> {
 }
 
 /// Whether a character can be part of a name.
+#[inline]
 pub fn is_in_token(letter: char) -> bool {
     letter.is_alphanumeric() || matches!(letter, '-' | '.' | '_' | '/')
 }

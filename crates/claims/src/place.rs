@@ -220,14 +220,18 @@ impl<'a> Place<'a> {
         let singular = if starts_list { noun.strip_suffix('s') } else { None };
         let is_numbered =
             NUMBERED_NOUNS.iter().any(|known| *known == noun || Some(*known) == singular);
-        let is_distributed = matches!(self.words_before().nth(1), Some("per" | "each" | "every"));
+        let is_distributed =
+            || matches!(self.words_before().nth(1), Some("per" | "each" | "every"));
         let is_padded = matches!(self.text.as_bytes(), [b'0', b'0'..=b'9', ..]);
-        (is_numbered && !is_distributed) || is_padded || self.is_date()
+        (is_numbered && !is_distributed()) || is_padded || self.is_date()
     }
 
     fn is_date(&self) -> bool {
-        let is_month =
-            |word: &str| word.len() >= 3 && MONTHS.iter().any(|month| month.starts_with(word));
+        let is_month = |word: &str| {
+            word.len() >= 3
+                && word.starts_with(char::is_uppercase)
+                && MONTHS.iter().any(|month| month.starts_with(word))
+        };
         let is_year = self.text.len() == 4
             && YEARS.contains(&self.quantity.magnitude)
             && (self.follows(&["in", "since"])

@@ -332,9 +332,12 @@ fn read_per(text: &str) -> Option<(Unit, &str)> {
 /// Adds the next part of a duration such as `5 min 41 s`, `1h30m` or `2 hours and 15 minutes`.
 fn extend_duration(first: Quantity, text: &str) -> Option<(Quantity, &str)> {
     let is_minutes_or_longer = first.unit.dimension == Dimension::Time && first.unit.scale >= 60.0;
+    if !is_minutes_or_longer {
+        return None;
+    }
     let listed = [", and ", " and ", ", "].iter().find_map(|gap| text.strip_prefix(gap));
     let part_text = listed.or_else(|| text.strip_prefix(' ')).unwrap_or(text);
-    if !is_minutes_or_longer || !starts_with_digit(part_text) {
+    if !starts_with_digit(part_text) {
         return None;
     }
     let (part, rest) = read_number(part_text)?;

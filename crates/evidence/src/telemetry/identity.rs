@@ -113,7 +113,10 @@ pub fn find_subject_noun(key: &str) -> Option<&'static str> {
     let key = key.strip_suffix(".keyword").unwrap_or(&key);
     let stem = key.strip_suffix("name").unwrap_or(key);
     let stem = stem.strip_suffix("id").unwrap_or(stem).trim_end_matches(['.', '_', '-', ' ']);
-    if let Some(noun) = SUBJECT_NOUNS.iter().copied().find(|noun| stem.ends_with(noun)) {
+    // This runs for each field of a log, and the last letter alone rules out most nouns.
+    let last = stem.as_bytes().last();
+    let is_ending = |noun: &&str| noun.as_bytes().last() == last && stem.ends_with(*noun);
+    if let Some(noun) = SUBJECT_NOUNS.iter().copied().find(is_ending) {
         return Some(noun);
     }
     if SERVICE_NAMES.iter().any(|name| name.text.eq_ignore_ascii_case(key)) {

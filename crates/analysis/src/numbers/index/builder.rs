@@ -33,7 +33,8 @@ impl Field {
 struct ColumnKey {
     name: NameId,
     kind: Kind,
-    unit_symbol: &'static str,
+    /// `None` stands for an empty symbol, and is faster to hash and to compare.
+    unit_symbol: Option<&'static str>,
     unit_scale_bits: u64,
 }
 
@@ -130,7 +131,7 @@ impl Builder {
         let key = ColumnKey {
             name,
             kind,
-            unit_symbol: unit.symbol,
+            unit_symbol: (!unit.symbol.is_empty()).then_some(unit.symbol),
             unit_scale_bits: unit.scale.to_bits(),
         };
         if let Some(position) = self.positions.get(&key) {

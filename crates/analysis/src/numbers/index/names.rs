@@ -207,7 +207,7 @@ pub(super) struct NamesBuilder {
     subjects: HashMap<Subject, usize>,
     vocabulary: HashMap<Box<str>, u32>,
     /// The words of the pieces of lines between spaces, because most pieces recur in many lines.
-    pieces: HashMap<Box<str>, Vec<u32>>,
+    pieces: HashMap<Box<[u8]>, Vec<u32>>,
 }
 
 impl NamesBuilder {
@@ -235,19 +235,23 @@ impl NamesBuilder {
 
     /// Lines with the same words and subjects share a name.
     pub fn add_line(&mut self, text: &str, subjects: impl Iterator<Item = Subject>) -> NameId {
-        let mut words = Vec::new();
-        for piece in text.split_inclusive(' ') {
+        let mut words = Vec::with_capacity(MAX_WORDS_PER_NAME);
+        // A piece without letters, such as a time, has no words.
+        let may_be_letter = |byte: &u8| byte.is_ascii_alphabetic() || !byte.is_ascii();
+        let pieces = text.as_bytes().split_inclusive(|byte| *byte == b' ');
+        for piece in pieces.filter(|piece| piece.iter().any(may_be_letter)) {
             if let Some(known) = self.pieces.get(piece) {
                 known.iter().for_each(|id| include_word(&mut words, *id));
                 continue;
             }
+            let piece = str::from_utf8(piece).unwrap_or_default();
             let found = self.add_words(piece, Numerals::Skip, &mut words);
             if words.len() == MAX_WORDS_PER_NAME {
                 break;
             }
             let may_recur = piece.len() <= MAX_NAME_BYTES && !piece.starts_with(char::is_numeric);
             if may_recur && self.pieces.len() < MAX_CACHED_PIECES {
-                self.pieces.insert(piece.into(), found);
+                self.pieces.insert(piece.as_bytes().into(), found);
             }
         }
         let subjects = self.add_subjects(subjects);
