@@ -349,8 +349,15 @@ impl<'a> LogLine<'a> {
     }
 
     fn find_first(line: &'a str, parser: TimestampParser) -> Option<Self> {
-        let mut previous = b' ';
-        line.bytes().take(MAX_PREFIX_BYTES).enumerate().find_map(|(offset, byte)| {
+        let bytes = line.as_bytes();
+        let head = bytes.get(..MAX_PREFIX_BYTES).unwrap_or(bytes);
+        let mut candidates = head
+            .iter()
+            .enumerate()
+            .filter(|(_, byte)| matches!(byte, b'0'..=b'9' | b'A'..=b'Z' | b'['));
+        candidates.find_map(|(offset, &byte)| {
+            let previous =
+                *offset.checked_sub(1).and_then(|before| head.get(before)).unwrap_or(&b' ');
             let starts_word =
                 matches!(previous, b' ' | b'\t' | b'=' | b'"' | b'|' | b'*' | b'`' | b'[' | b'>')
                     || !previous.is_ascii()
@@ -359,7 +366,6 @@ impl<'a> LogLine<'a> {
             let is_start = byte == b'['
                 || starts_word && byte.is_ascii_uppercase()
                 || (starts_word || previous == b':') && byte.is_ascii_digit();
-            previous = byte;
             let (before, rest) = is_start.then(|| line.split_at_checked(offset))??;
             let (timestamp, after) =
                 parser.parse_prefix(rest).or_else(|| parser.parse_compact(before, rest))?;

@@ -140,6 +140,10 @@ impl TimestampParser {
     /// Reads the time at the start of a line, `2026-09-10 13:18:05,123`,
     /// `[2026-09-10T13:18:05.123+0000]` or `Sep 10 13:18:05`, and gives what follows it.
     pub fn parse_prefix(self, line: &str) -> Option<(Timestamp, &str)> {
+        parse_iso_prefix(line).or_else(|| self.parse_any_prefix(line))
+    }
+
+    fn parse_any_prefix(self, line: &str) -> Option<(Timestamp, &str)> {
         let bracketed = line.strip_prefix('[');
         let line = bracketed.unwrap_or(line);
         let weekday = written::name::<Weekday>(line);
@@ -193,6 +197,43 @@ impl TimestampParser {
     }
 }
 
+/// Reads the form that most logs use, without trying the others.
+fn parse_iso_prefix(line: &str) -> Option<(Timestamp, &str)> {
+    let bracketed = line.strip_prefix('[');
+    let (local, rest) = parse_iso_local(bracketed.unwrap_or(line))?;
+    let (timestamp, rest) = match rest.as_bytes() {
+        [b']', ..] => (local, rest),
+        [b'Z'] | [b'Z', b' ' | b']' | b'"', ..] => (Timestamp::from_unix(local.at), rest.get(1..)?),
+        _ => local.apply_zone(rest),
+    };
+    match bracketed {
+        Some(_) => Some(timestamp.apply_zone(rest.strip_prefix(']')?)),
+        None => Some((timestamp, rest)),
+    }
+}
+
+/// Reads `2026-09-10T13:18:05.123` by the positions of its digits.
+fn parse_iso_local(text: &str) -> Option<(Timestamp, &str)> {
+    let (head, rest) = text.split_at_checked("2026-09-10T13:18:05".len())?;
+    let head = head.as_bytes();
+    let [_, _, _, _, b'-', _, _, b'-', _, _, b'T' | b' ', _, _, b':', _, _, b':', _, _] = head
+    else {
+        return None;
+    };
+    let digit = |offset: usize| char::from(*head.get(offset)?).to_digit(10);
+    let pair = |offset: usize| Some(10 * digit(offset)? + digit(offset + 1)?);
+    let (micros, rest) = written::parse_fraction(rest).unwrap_or((0, rest));
+    if rest.starts_with(|next: char| next.is_ascii_digit())
+        || written::parse_meridiem(rest).is_some()
+    {
+        return None;
+    }
+    let year = i32::try_from(100 * pair(0)? + pair(2)?).ok()?;
+    let day = NaiveDate::from_ymd_opt(year, pair(5)?, pair(8)?)?;
+    let time = NaiveTime::from_hms_micro_opt(pair(11)?, pair(14)?, pair(17)?, micros)?;
+    Some((Timestamp::local(day, time, 1), rest))
+}
+
 pub(super) fn take_sample(text: &str) -> &str {
     text.get(..text.floor_char_boundary(SAMPLE_BYTES)).unwrap_or(text)
 }
@@ -243,4 +284,31 @@ fn parse_dotted_clock(text: &str) -> Option<(Clock, &str)> {
     let time = NaiveTime::from_hms_opt(hours, mins, 0)?;
     (rest.is_empty() || rest.starts_with([' ', ':']))
         .then_some((Clock { time, within_secs: 60, has_meridiem: false }, rest))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Micros, TimestampParser};
+
+    #[test]
+    fn the_shortcut_for_iso_times_agrees_with_the_general_parser() {
+        let parser = TimestampParser::new("", Micros::from_secs(1_800_000_000));
+        let days = ["2026-04-07T", "[2024-02-29 ", "2026-02-29 ", "0001-01-01T", "20x6-04-07 "];
+        let clocks =
+            ["08:12:01", "12:00:00,5", "23:59:60", "24:00:00", "08:12:011", "08:12:01.1234567"];
+        let ends =
+            ["", ".", "Z", "Z]", "Zoo", " PM", " pm2", "+0530]", " ]", "] CEST", " CST", " 2025"];
+        for day in days {
+            for clock in clocks {
+                for end in ends {
+                    let line = [day, clock, end].concat();
+                    assert_eq!(
+                        parser.parse_prefix(&line),
+                        parser.parse_any_prefix(&line),
+                        "{line}"
+                    );
+                }
+            }
+        }
+    }
 }

@@ -328,7 +328,7 @@ fn resolve_year(
 }
 
 /// Parses fractional seconds into microseconds. Accepts a period or, as in Java logs, a comma.
-fn parse_fraction(text: &str) -> Option<(u32, &str)> {
+pub(crate) fn parse_fraction(text: &str) -> Option<(u32, &str)> {
     let text = text.strip_prefix(['.', ','])?;
     let (digits, rest) =
         text.split_at_checked(text.bytes().take_while(u8::is_ascii_digit).count())?;
@@ -338,7 +338,7 @@ fn parse_fraction(text: &str) -> Option<(u32, &str)> {
 }
 
 /// Parses a marker such as `AM` or `p.m.` into an hour offset of 0 or 12.
-fn parse_meridiem(text: &str) -> Option<(u32, &str)> {
+pub(crate) fn parse_meridiem(text: &str) -> Option<(u32, &str)> {
     let text = Some(text.trim_start()).filter(|text| text.starts_with(['a', 'A', 'p', 'P']))?;
     let (word, rest) = text.split_at_checked(
         text.bytes().take_while(|byte| byte.is_ascii_alphabetic() || *byte == b'.').count(),
