@@ -11,6 +11,7 @@ mod log;
 mod loki;
 mod messages;
 mod overview;
+mod pairs;
 mod record;
 mod short_date;
 mod table;

@@ -1,5 +1,6 @@
 //! Gives the entries of a log to the miner.
 
+use super::bytes;
 use super::codes::{find_field_code, is_code_field};
 use super::miner::{Entry, Grouping, Miner, Slot};
 use crate::readers::log::Level;
@@ -9,12 +10,11 @@ use api::explore::LogLine;
 use evidence::headline::{find_detail, is_detail_field};
 use evidence::telemetry::{FieldRole, Roles};
 use ledger::id::EvidenceId;
-use std::collections::HashMap;
 
 /// A pod may name the service.
 const CONTEXT_ROLES: [FieldRole; 3] = [FieldRole::Level, FieldRole::Service, FieldRole::Origin];
-/// These bound the memory for a file in which the names of fields are data.
-const MAX_KNOWN_NAMES: usize = 1_000;
+/// These bound the memory and the search for a file in which the names of fields are data.
+const NAMES_PER_BUCKET: usize = 8;
 const MAX_KNOWN_NAME_BYTES: usize = 200;
 
 impl<'a> Entry<'a> {
@@ -119,11 +119,24 @@ impl FieldUse {
 }
 
 /// Reads entries without the fields that no pattern depends on.
-#[derive(Clone, Default)]
+#[derive(Clone)]
 pub(crate) struct PatternFields {
     /// The use of each name so far. Finding that out again for each entry would take longer
-    /// than the mining.
-    known: HashMap<String, FieldUse>,
+    /// than the mining, and so would the hash of a `HashMap`. One byte of a quick hash selects the
+    /// bucket.
+    buckets: Vec<Vec<KnownName>>,
+}
+
+#[derive(Clone)]
+struct KnownName {
+    name: String,
+    usage: FieldUse,
+}
+
+impl Default for PatternFields {
+    fn default() -> Self {
+        Self { buckets: vec![Vec::new(); 1 << u8::BITS] }
+    }
 }
 
 impl PatternFields {
@@ -142,12 +155,16 @@ impl PatternFields {
     }
 
     fn find_use(&mut self, name: &str) -> FieldUse {
-        if let Some(known) = self.known.get(name) {
-            return *known;
+        let [index, ..] = bytes::hash(name.as_bytes()).to_be_bytes();
+        let Some(bucket) = self.buckets.get_mut(usize::from(index)) else {
+            return FieldUse::of(name);
+        };
+        if let Some(known) = bucket.iter().find(|known| known.name == name) {
+            return known.usage;
         }
         let found = FieldUse::of(name);
-        if self.known.len() < MAX_KNOWN_NAMES && name.len() <= MAX_KNOWN_NAME_BYTES {
-            self.known.insert(name.to_owned(), found);
+        if bucket.len() < NAMES_PER_BUCKET && name.len() <= MAX_KNOWN_NAME_BYTES {
+            bucket.push(KnownName { name: name.to_owned(), usage: found });
         }
         found
     }

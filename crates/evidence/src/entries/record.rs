@@ -4,6 +4,7 @@ use super::document::is_json_object;
 use super::flatten::{MAX_NAME_BYTES, flatten};
 use super::loki;
 use super::messages::visit_children;
+use super::pairs::{Pair, split_object};
 use super::timestamp::{Timestamp, TimestampParser};
 use super::{Entry, shorten};
 use crate::reading::Line;
@@ -12,8 +13,6 @@ use crate::time::Micros;
 use std::borrow::Cow;
 
 const MAX_FIELDS: usize = 100;
-/// Most records have no more members, so their list is allocated once.
-const USUAL_MEMBERS: usize = 16;
 /// An OTLP resource is repeated in each of its records.
 const MAX_RESOURCE_BYTES: usize = 4_096;
 
@@ -43,19 +42,6 @@ pub struct LogRecord<'a> {
     loki: Option<(&'a str, &'a str)>,
 }
 
-/// A key, and the JSON text of its value.
-#[derive(Clone, Copy, Debug)]
-struct Pair<'a> {
-    key: &'a str,
-    value: &'a str,
-}
-
-/// Gives `part` the lifetime of `whole`. Returns `None` if it is a copy.
-fn locate<'a>(part: &str, whole: &'a str) -> Option<&'a str> {
-    let start = part.as_ptr().addr().checked_sub(whole.as_ptr().addr())?;
-    whole.get(start..)?.get(..part.len())
-}
-
 /// Reads a JSON object: one record, or an OTLP batch. `collected` is the time that a collector
 /// added.
 pub(super) fn parse(
@@ -63,23 +49,18 @@ pub(super) fn parse(
     parser: TimestampParser,
     collected: Option<Timestamp>,
 ) -> Vec<LogRecord<'_>> {
-    let mut pairs = Vec::with_capacity(USUAL_MEMBERS);
-    let mut has_all_pairs = true;
-    let members = Members::scan(object, parser, |key, value| match locate(key, object) {
-        Some(key) if pairs.len() < MAX_FIELDS => pairs.push(Pair { key, value }),
-        _ => has_all_pairs = false,
-    });
-    let Some(members) = members else { return Vec::new() };
+    let pairs = split_object(object, MAX_FIELDS);
+    let Some(members) = Members::scan(object, pairs.as_deref(), parser) else { return Vec::new() };
     let Some(batch) = members.batch else {
         let Some(record) = LogRecord::new(object, members, collected) else { return Vec::new() };
-        return vec![LogRecord { pairs: has_all_pairs.then_some(pairs), ..record }];
+        return vec![LogRecord { pairs, ..record }];
     };
     let mut records = Vec::new();
     visit_children(batch, |_, group| {
         let resource = find_member(group, "resource").filter(|it| it.len() <= MAX_RESOURCE_BYTES);
         visit_children(find_member(group, "scopeLogs").unwrap_or_default(), |_, scope| {
             visit_children(find_member(scope, "logRecords").unwrap_or_default(), |_, object| {
-                let record = Members::scan(object, parser, |_, _| {})
+                let record = Members::scan(object, None, parser)
                     .and_then(|members| LogRecord::new(object, members, collected));
                 let resource = resource.unwrap_or_default();
                 records.extend(record.map(|it| LogRecord { resource, is_log: true, ..it }));
@@ -211,6 +192,18 @@ impl<'a> LogRecord<'a> {
     /// The fields other than time, level and message, flattened with dots.
     fn list_fields(&self, copy: CopyText, is_wanted: FieldFilter<'_>) -> Vec<(String, String)> {
         let mut fields = Vec::new();
+        // Without nested values, a record is within the limit, so unwanted fields need no count.
+        if let Some(pairs) = &self.pairs
+            && !self.members.is_loki()
+            && !pairs.iter().any(|pair| matches!(pair.value.as_bytes(), [b'{' | b'[', ..]))
+        {
+            for pair in pairs.iter().filter(|pair| is_wanted(pair.key.trim())) {
+                self.visit_field(pair.key, pair.value, &mut |name, value| {
+                    fields.push((shorten(name), copy(&to_text(value))));
+                });
+            }
+            return fields;
+        }
         // Unwanted fields count too, so that every reader sees the same record.
         let mut count = 0;
         let mut keep = |name: &str, value: &str| {
@@ -314,17 +307,14 @@ impl<'a> Members<'a> {
     /// The rank of `line`, in which Loki's tools put the text. Loggers put a line number there.
     const LOKI_LINE: u8 = 4;
 
-    /// Returns `None` for invalid JSON. Each member is also passed to `visit`.
-    fn scan(
-        object: &'a str,
-        parser: TimestampParser,
-        mut visit: impl FnMut(&str, &'a str),
-    ) -> Option<Self> {
+    /// Returns `None` for invalid JSON. `pairs` are those of `object`, if it has been split.
+    fn scan(object: &'a str, pairs: Option<&[Pair<'a>]>, parser: TimestampParser) -> Option<Self> {
         let mut members = Self::default();
-        let is_valid = visit_members(object, |key, value| {
-            members.add(key, value, 0, Some(parser));
-            visit(key, value);
-        });
+        for pair in pairs.unwrap_or_default() {
+            members.add(pair.key, pair.value, 0, Some(parser));
+        }
+        let is_valid = pairs.is_some()
+            || visit_members(object, |key, value| members.add(key, value, 0, Some(parser)));
         if let Some(labels) = members.labels.filter(|_| members.is_loki()) {
             visit_children(labels, |name, value| members.add_label(name, value));
         }
