@@ -253,8 +253,12 @@ pub enum FieldRole {
 impl FieldRole {
     /// `None` unless the dotted name is usual for this role. Among several, the lowest rank wins.
     pub fn rank(self, field: &str) -> Option<usize> {
-        let inner = std::iter::successors(Some(field), |path| strip_wrapper(path)).last()?;
-        let dotted = restore_dots(inner);
+        // Each field of each entry is ranked for several roles, and most names have one part.
+        let dotted = if field.bytes().any(|byte| matches!(byte, b'.' | b'@')) {
+            restore_dots(std::iter::successors(Some(field), |path| strip_wrapper(path)).last()?)
+        } else {
+            Cow::Borrowed(field)
+        };
         let inner = dotted.as_ref();
         let find = |names: &[&str]| names.iter().position(|name| *name == inner);
         match self {
