@@ -1,6 +1,6 @@
 //! Recognizes what terminals, chats and log collectors add around a program's output.
 
-use super::clean_text;
+use super::{clean_text, split_lines};
 use crate::text::{after, starts_with_any, truncate};
 use evidence::entries::BORDERS;
 use serde::Deserialize;
@@ -73,6 +73,11 @@ impl Prefix {
 
     fn detect_with_share(text: &str, percent: usize) -> Self {
         let lines = || text.lines().filter(|line| may_have_prefix(line));
+        // In most files, so few lines start with a name that the first lines outnumber them.
+        let named = split_lines(text).filter(|line| count_names(line.trim_ascii_end()) > 0).count();
+        if lines().nth(100 * named / percent).is_some() {
+            return Self::default();
+        }
         let counts: Vec<u8> = lines().map(count_names).collect();
         let is_usual = |words: &u8| {
             100 * counts.iter().filter(|count| *count >= words).count() >= percent * counts.len()

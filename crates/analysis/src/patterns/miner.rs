@@ -84,6 +84,7 @@ impl<'a> Entry<'a> {
     /// The text from which its pattern is made.
     pub(crate) fn headline(&self) -> Cow<'a, str> {
         let subject = match self.grouping {
+            _ if !has_line_break(self.message) => self.message.trim_start(),
             Grouping::ByHeadline => headline::find_subject(self.message),
             Grouping::ByFirstLine => before(self.message.trim_start(), "\n"),
         };
@@ -101,6 +102,11 @@ impl<'a> Entry<'a> {
     pub(super) fn find_header(&self, headline: &str) -> Header {
         if self.has_statement() { Header::default() } else { Header::parse(headline) }
     }
+}
+
+/// Most messages have none and are searched to their end, which `memchr` does faster.
+fn has_line_break(text: &str) -> bool {
+    memchr::memchr(b'\n', text.as_bytes()).is_some()
 }
 
 /// Where an entry was counted. [`Patterns::find_id`] tells which pattern that became.
@@ -138,7 +144,7 @@ impl Miner {
     pub fn add(&mut self, entry: &Entry<'_>) -> Slot {
         let text = entry.message.trim_start();
         let mut cause = entry.stack_trace.and_then(find_root_cause);
-        if cause.is_none() && text.contains('\n') {
+        if cause.is_none() && has_line_break(text) {
             cause = find_root_cause(text);
         }
         let line = entry.headline();

@@ -45,12 +45,14 @@ impl<'a> Iterator for Pairs<'a> {
             let equals = memchr::memchr(b'=', self.rest.as_bytes())?;
             let before = self.rest.get(..equals)?;
             let after = self.rest.get(equals + 1..)?;
-            let name = before.rsplit([' ', '\t', '[', '(', '{', ',']).next().unwrap_or(before);
+            let is_gap = |byte: u8| matches!(byte, b' ' | b'\t' | b'[' | b'(' | b'{' | b',');
+            let name = before.get(before.bytes().rposition(is_gap).map_or(0, |gap| gap + 1)..)?;
             let (value, rest) = split_value(after);
             self.rest = rest;
             let has_words_before_name = before.trim_start().len() > name.len();
-            self.has_passed_words |= !is_name(name) || has_words_before_name;
-            if is_name(name) && !value.is_empty() {
+            let has_name = is_name(name);
+            self.has_passed_words |= !has_name || has_words_before_name;
+            if has_name && !value.is_empty() {
                 self.count += 1;
                 return Some(Pair { name, value, is_quoted: after.starts_with('"') });
             }
@@ -91,7 +93,9 @@ pub(super) fn find_message(text: &str, has_header: bool) -> Option<Cow<'_, str>>
 
 fn is_name(name: &str) -> bool {
     name.starts_with(|first: char| first.is_ascii_alphabetic())
-        && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_.-".contains(&byte))
+        && name
+            .bytes()
+            .all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'.' | b'-'))
 }
 
 /// The value that starts the text, and what follows it. Without quotes it ends only at a space,
@@ -104,7 +108,9 @@ fn split_value(text: &str) -> (Cow<'_, str>, &str) {
         }
         return split_at_closing_quote(inner);
     }
-    let (value, rest) = text.split_once([' ', '\t']).unwrap_or((text, ""));
+    let end = memchr::memchr2(b' ', b'\t', text.as_bytes()).unwrap_or(text.len());
+    let (value, rest) = text.split_at(end);
+    let rest = rest.get(1..).unwrap_or_default();
     (value.trim_matches([',', ';', '[', ']', '(', ')', '{', '}']).into(), rest)
 }
 

@@ -18,7 +18,7 @@ use super::{find_field_level, is_trace_fragment};
 use crate::input::Line;
 use crate::patterns::Header;
 use crate::readers::log::Level;
-use crate::text::{before, contains_any, starts_with_any, truncate};
+use crate::text::{after, before, contains_any, starts_with_any, truncate};
 use evidence::display::format_count;
 use evidence::entries::{BORDERS, LogRecord, Timestamp, is_json_object, parse_loki_heading};
 use evidence::stack_trace::{Progress, find_exception, is_trace_line, starts_traceback};
@@ -363,7 +363,7 @@ impl Splitter {
         let may_be_crash =
             || may_report_crash(if starts_with_time { rest.trim_start() } else { content });
         // A logger that captures standard error puts a whole header before each frame.
-        let is_fragment = rest.contains("\tat ")
+        let is_fragment = after(rest, "\tat ").is_some()
             || level.is_none() && (is_content_in_trace() || is_trace_line(rest) || may_be_crash());
         Part { is_fragment, ..Part::start(Some(line.times.resolve(timestamp)), level) }
             .with_rails_part(content)

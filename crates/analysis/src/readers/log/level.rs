@@ -70,6 +70,10 @@ impl Level {
 
     /// Parses a word that its position marks as a level. Any case and more names are accepted.
     pub(crate) fn parse_marked(name: &str) -> Option<Self> {
+        // The usual spellings need no copy.
+        if let Some(level) = Self::parse(name) {
+            return Some(level);
+        }
         let mut buffer = [0_u8; "INFORMATIONAL".len()];
         let upper = buffer.get_mut(..name.len())?;
         upper.copy_from_slice(name.as_bytes());
@@ -198,6 +202,10 @@ impl Word<'_> {
         let Self { text, rest, .. } = self;
         if text.len() == 1 {
             return if self.is_level_letter() { Level::parse_marked(text) } else { None };
+        }
+        // No level or month has two letters.
+        if text.len() == 2 {
+            return None;
         }
         let is_capitalized = text.as_bytes().first().is_some_and(u8::is_ascii_uppercase);
         if is_capitalized && let Some(level) = Level::parse(text) {
