@@ -249,6 +249,11 @@ impl<'a> Input<'a> {
         Self { observer: Some(observer), ..self }
     }
 
+    /// Whether no line has been read or passed over.
+    pub fn is_at_start(&self) -> bool {
+        self.lines == 0
+    }
+
     /// The start of the unread text.
     pub fn peek(&self) -> &str {
         self.chunk.as_deref().unwrap_or_default()

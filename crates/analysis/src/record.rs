@@ -22,6 +22,7 @@ mod indented;
 mod layout;
 mod logfmt;
 mod loki;
+mod parallel;
 mod rails;
 mod slow_log;
 mod split;
@@ -33,6 +34,7 @@ pub(crate) use entries::{EntryReader, visit_entries};
 pub(crate) use entry::Entry;
 pub(crate) use layout::{Layout, find_record_indentation};
 pub(crate) use logfmt::Pairs;
+pub(crate) use parallel::visit_in_parallel;
 pub(crate) use split::{Part, PartKind, Splitter, is_untimed_entry, strip_uptime};
 pub(crate) use traces::{identify_fragments, is_stream_field, is_trace_fragment, join_traces};
 

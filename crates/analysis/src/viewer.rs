@@ -46,7 +46,7 @@ pub struct PageLine {
 }
 
 /// How the lines of one file are read. Finding that out takes longer than reading a page, so keep it
-/// for the next page.
+/// for the next page or search.
 #[derive(Clone, Debug)]
 pub struct FileLayout {
     layout: Layout,
@@ -60,6 +60,22 @@ impl FileLayout {
         let mut input = Input::open_verbatim(source, options)?;
         let layout = Layout::decide(&mut input)?;
         Ok(Self { layout, prefix: input.prefix, parser: input.times.parser })
+    }
+
+    /// Opens the surveyed file to read its entries.
+    pub(crate) fn open<'a>(
+        &self,
+        source: &'a mut dyn Read,
+        options: &'a Options,
+    ) -> io::Result<Input<'a>> {
+        let mut input = Input::open(source, options)?;
+        // The survey of a response of Loki's API has also seen its JSON, so the entries need their own.
+        if input.is_at_start() {
+            input.prefix = self.prefix;
+            input.times.parser = self.parser;
+            input.layout = Some(self.layout.clone());
+        }
+        Ok(input)
     }
 
     /// Like [`read_page`], for the file and the options that were surveyed.

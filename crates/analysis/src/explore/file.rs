@@ -19,7 +19,10 @@ use super::filter::passes;
 use super::values::WildcardValues;
 use super::windows::choose_windows;
 use crate::Options;
+use crate::input::Input;
 use crate::patterns::PatternFields;
+use crate::record::{Entry, visit_in_parallel};
+use crate::viewer::FileLayout;
 use api::explore::{
     Baseline, Content, Exploration, Language, LogLine, LogSearch, Selection, Status, Task,
 };
@@ -121,25 +124,49 @@ impl FileExplorer {
     /// # Errors
     /// Fails if `source` does, or if it was cancelled.
     pub fn read_until(
-        mut self,
+        self,
         source: &mut dyn Read,
         options: &Options,
         is_cancelled: &dyn Fn() -> bool,
     ) -> io::Result<Exploration> {
+        self.read_input(Input::open(source, options)?, is_cancelled)
+    }
+
+    /// Like [`read_until`](Self::read_until), for a file whose layout is known.
+    ///
+    /// # Errors
+    /// Fails if `source` does, or if it was cancelled.
+    pub fn read_with_layout(
+        self,
+        layout: &FileLayout,
+        source: &mut dyn Read,
+        options: &Options,
+        is_cancelled: &dyn Fn() -> bool,
+    ) -> io::Result<Exploration> {
+        self.read_input(layout.open(source, options)?, is_cancelled)
+    }
+
+    fn read_input(
+        mut self,
+        input: Input<'_>,
+        is_cancelled: &dyn Fn() -> bool,
+    ) -> io::Result<Exploration> {
         let evidence = self.result.evidence;
         let only = self.choose_fields();
-        let warnings = entries::read_entries(
-            source,
-            options,
-            evidence,
-            only,
-            &|_| is_cancelled(),
-            &mut |line| {
+        let is_done = |_: u32| is_cancelled();
+        let warnings = if let Some(mut fields) = only.clone() {
+            // Without a search, no entry takes long, so it is enough to stop the reading.
+            let mut mine = |entry: &mut Entry| self.add(fields.read(entry, evidence));
+            visit_in_parallel(&mut mine, |visit| {
+                entries::read_entries(input, only, &is_done, visit)
+            })?
+        } else {
+            entries::read_entries(input, None, &is_done, &mut |mut entry| {
                 if !is_cancelled() {
-                    self.add(line);
+                    self.add(entry.read(evidence));
                 }
-            },
-        )?;
+            })?
+        };
         if is_cancelled() {
             return Err(io::Error::other("the search was cancelled"));
         }

@@ -3,7 +3,7 @@
 use super::lines::{FileMiner, LineSlots, PatternFields};
 use super::{Miner, PatternId, Patterns, Slot};
 use crate::input::{Input, Line};
-use crate::record::{Entry, EntryReader, Layout};
+use crate::record::{Entry, EntryReader, Layout, visit_in_parallel};
 use crate::{Analysis, Options, Reader};
 use std::io::{self, Read};
 
@@ -18,13 +18,15 @@ pub fn analyze_with_patterns(
     miner: Miner,
 ) -> io::Result<(Analysis, Patterns)> {
     let mut file = FileMiner::new(miner);
-    let mut mine = |mut entry| _ = file.add(&mut entry);
-    let mut input = Input::open(source, options)?;
-    let mut entries = start_reader(&mut input, &mut mine)?;
-    // The analysis reports the skipped lines and the warnings.
-    let mut observer = |line: &Line<'_>| _ = entries.read_line(line);
-    let analysis = crate::readers::analyze_input(reader, input.with_observer(&mut observer))?;
-    entries.finish();
+    let analysis = visit_in_parallel(&mut |entry| _ = file.add(entry), |visit| {
+        let mut input = Input::open(source, options)?;
+        let mut entries = start_reader(&mut input, visit)?;
+        // The analysis reports the skipped lines and the warnings.
+        let mut observer = |line: &Line<'_>| _ = entries.read_line(line);
+        let analysis = crate::readers::analyze_input(reader, input.with_observer(&mut observer))?;
+        entries.finish();
+        Ok(analysis)
+    })?;
     Ok((analysis, file.miner.finish()))
 }
 
@@ -39,11 +41,13 @@ pub fn list_pattern_ids(source: &mut dyn Read, options: &Options) -> io::Result<
     let mut file = FileMiner::for_ids();
     let mut slots = LineSlots::default();
     let mut input = Input::open(source, options)?;
-    let mut mine = |mut entry: Entry| {
-        let slot = file.add(&mut entry);
-        slots.add(&entry, slot);
+    let mut mine = |entry: &mut Entry| {
+        let slot = file.add(entry);
+        slots.add(entry, slot);
     };
-    start_reader(&mut input, &mut mine)?.read_input(&mut input, &|_| false)?;
+    visit_in_parallel(&mut mine, |visit| {
+        start_reader(&mut input, visit)?.read_input(&mut input, &|_| false)
+    })?;
     let (report, warnings) = input.finish();
     Ok(PatternIds {
         is_binary: report.is_binary(),

@@ -147,6 +147,21 @@ impl Entry {
         self.below.is_empty() && line.get(content.clone()).is_none_or(|text| text.trim().is_empty())
     }
 
+    /// About the memory that it takes, in bytes.
+    pub(super) fn weigh(&self) -> usize {
+        let weigh_parts = |message: &str, fields: &[(String, String)]| {
+            let texts: usize = fields.iter().map(|(name, value)| name.len() + value.len()).sum();
+            message.len() + size_of_val(fields) + texts
+        };
+        let source = match &self.source {
+            Source::Text { line, .. } | Source::Record(line) => line.len(),
+            Source::Parsed(text) => weigh_parts(&text.message, &text.fields),
+        };
+        let joined =
+            self.joined_line.as_ref().map_or(0, |line| weigh_parts(&line.message, &line.fields));
+        size_of::<Self>() + source + self.below.len() + joined
+    }
+
     /// Reads the message and the fields. Call it once.
     pub fn read(&mut self, evidence: EvidenceId) -> LogLine {
         self.read_with(evidence, &mut |_| true)
@@ -184,7 +199,7 @@ impl Entry {
     /// Returns `None` if [`read_with`](Self::read_with) has to put them together.
     pub fn borrow_parts(&self, is_wanted: FieldFilter<'_>) -> Option<BorrowedEntry<'_>> {
         let has_one_line = self.below.is_empty() && self.joined_line.is_none();
-        if !has_one_line || self.is_fragment || !self.labels.is_empty() {
+        if !has_one_line || self.is_fragment || self.labels.is_some() {
             return None;
         }
         let parts = match &self.source {
@@ -311,7 +326,7 @@ impl Entry {
 
     /// Adds the common labels and the time, and applies the limits on fields.
     fn complete(&self, mut text: Text) -> reading::Line {
-        text.fields.extend_from_slice(&self.labels);
+        text.fields.extend_from_slice(self.labels.as_deref().unwrap_or_default());
         text.fields.retain_mut(|(name, value)| {
             if value.starts_with('[') && value.trim_end().ends_with(']') {
                 value.truncate(value.floor_char_boundary(MAX_ARRAY_BYTES));

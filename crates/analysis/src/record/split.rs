@@ -23,7 +23,7 @@ use evidence::display::format_count;
 use evidence::entries::{BORDERS, LogRecord, Timestamp, is_json_object, parse_loki_heading};
 use evidence::stack_trace::{Progress, find_exception, is_trace_line, starts_traceback};
 use evidence::time::Micros;
-use std::rc::Rc;
+use std::sync::Arc;
 
 /// Parts of the names of level fields. A record without any needs no search of its fields.
 const LEVEL_NAME_PARTS: &[&str] = &["evel", "lvl", "everity"];
@@ -36,7 +36,7 @@ const KUBECTL_NOTES: &[&str] =
 const LOGFMT_STARTS: &[&str] = &["time=", "ts=", "level="];
 
 /// The labels that Loki's tools print once, above the entries that share them.
-pub(super) type CommonLabels = Rc<Vec<(String, String)>>;
+pub(super) type CommonLabels = Option<Arc<[(String, String)]>>;
 
 /// What a line is to its entry, and the time and level that it gives the entry.
 #[derive(Clone, Copy)]
@@ -142,7 +142,7 @@ impl Splitter {
     pub fn new(layout: Layout) -> Self {
         Self {
             layout,
-            common_labels: CommonLabels::default(),
+            common_labels: None,
             common_level: None,
             open: None,
             has_entries: false,
@@ -292,7 +292,7 @@ impl Splitter {
     fn read_tool_line(&mut self, line: &str) -> Option<PartKind> {
         if let Some(labels) = parse_loki_heading(line) {
             self.common_level = find_field_level(String::new(), labels.clone());
-            self.common_labels = Rc::new(labels);
+            self.common_labels = (!labels.is_empty()).then(|| labels.into());
             return Some(PartKind::Ignored);
         }
         if let Some(note) = GrafanaNote::parse(line) {

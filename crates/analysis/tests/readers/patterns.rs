@@ -245,3 +245,13 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn the_entries_of_a_long_file_are_all_mined_in_order() {
+    let write = |number| format!("2026-04-07 08:12:01 INFO booked seat {number}\n");
+    let mut text: String = (0..20_000).map(write).collect();
+    text += "2026-04-07 08:12:02 WARN sold out\n";
+    assert_eq!(summarize(&text), ["1 sold out", "20000 booked seat <*>"]);
+    let ids = list_ids(&text);
+    assert_eq!(ids.iter().position(|id| *id != ids[0]), Some(20_000));
+}

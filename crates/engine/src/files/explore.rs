@@ -5,7 +5,7 @@ use super::{Corrections, StoredFile};
 use crate::Engine;
 use crate::parsing::{SEARCHES, hold_memory, require_reads};
 use crate::refusal::refuse;
-use analysis::explore::{FileExplorer, FileRequest, find_entry, find_span};
+use analysis::explore::{FileExplorer, FileRequest};
 use api::backend::Session;
 use api::error::ApiError;
 use api::explore::{Exploration, LogQuery, Task};
@@ -40,12 +40,14 @@ impl Engine {
         let key = (Corrections::find(state, id), json!([search, task, window, onset]).to_string());
         let explore = async {
             let (bodies, options) = (self.bodies.as_ref(), file.build_options(state));
+            let layout = self.survey_file(ledger, state, id).await?;
             let anchor = match task {
                 Task::Surrounding { line } | Task::Trace { line } if line.evidence == id => {
                     let options = file.build_options(state);
+                    let layout = layout.clone();
                     SEARCHES
                         .run(bodies, ledger, file.body.raw, move |body, _| {
-                            find_entry(body, &options, line)
+                            layout.find_entry(body, &options, line)
                         })
                         .await?
                 }
@@ -56,7 +58,7 @@ impl Engine {
             FileExplorer::new(request.clone()).map_err(refuse_search)?;
             let search = SEARCHES.run(bodies, ledger, file.body.raw, move |body, cancel| {
                 let explorer = FileExplorer::new(request.clone()).map_err(io::Error::other)?;
-                explorer.read_until(body, &options, &|| cancel.is_cancelled())
+                explorer.read_with_layout(&layout, body, &options, &|| cancel.is_cancelled())
             });
             search.await
         };
@@ -104,9 +106,13 @@ impl Engine {
     ) -> Result<Window, ApiError> {
         let (id, options) = (file.record.id, file.build_options(state));
         let added = Window { start: options.recorded_at, end: options.recorded_at.plus_secs(1) };
-        let scan = SEARCHES.run(self.bodies.as_ref(), ledger, file.body.raw, move |body, _| {
-            Ok(find_span(body, &options)?.unwrap_or(added))
-        });
+        let scan = async {
+            let layout = self.survey_file(ledger, state, id).await?;
+            let scan = SEARCHES.run(self.bodies.as_ref(), ledger, file.body.raw, move |body, _| {
+                Ok(layout.find_span(body, &options)?.unwrap_or(added))
+            });
+            scan.await
+        };
         self.0.file_spans.get_or_parse(ledger, state, id, Corrections::find(state, id), scan).await
     }
 }

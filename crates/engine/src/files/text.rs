@@ -61,7 +61,7 @@ impl Engine {
         })
     }
 
-    async fn survey_file(
+    pub(super) async fn survey_file(
         &self,
         ledger: &LedgerId,
         state: &State,

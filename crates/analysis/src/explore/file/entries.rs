@@ -6,10 +6,10 @@ use crate::patterns::PatternFields;
 use crate::record::{Entry, EntryReader, Layout, visit_entries};
 use crate::text::{before, truncate};
 use crate::time::extend_span;
+use crate::viewer::FileLayout;
 use api::explore::{LineRef, LogLine};
 use evidence::stack_trace::fold_library_frames;
 use evidence::time::{Micros, Window};
-use ledger::id::EvidenceId;
 use std::io::{self, Read};
 
 /// What is kept of an entry's message, and again of its fields.
@@ -20,9 +20,13 @@ const MAX_KEPT_BYTES: usize = 4 * 1024;
 /// # Errors
 /// Fails only if `source` does.
 pub fn find_span(source: &mut dyn Read, options: &Options) -> io::Result<Option<Window>> {
+    read_span(&mut Input::open(source, options)?)
+}
+
+fn read_span(input: &mut Input<'_>) -> io::Result<Option<Window>> {
     let mut first = None;
     let mut last = None;
-    visit_entries(&mut Input::open(source, options)?, &|_| false, &mut |entry| {
+    visit_entries(input, &|_| false, &mut |entry| {
         if let Some(at) = entry.at {
             extend_span(&mut first, &mut last, at);
         }
@@ -42,9 +46,13 @@ pub fn find_entry(
     options: &Options,
     id: LineRef,
 ) -> io::Result<Option<LogLine>> {
+    read_entry(&mut Input::open(source, options)?, id)
+}
+
+fn read_entry(input: &mut Input<'_>, id: LineRef) -> io::Result<Option<LogLine>> {
     let mut found = None;
     let is_past = |number| number >= id.index;
-    visit_entries(&mut Input::open(source, options)?, &is_past, &mut |mut entry| {
+    visit_entries(input, &is_past, &mut |mut entry| {
         if entry.number == id.index && found.is_none() {
             found = Some(entry.read(id.evidence));
         }
@@ -52,24 +60,37 @@ pub fn find_entry(
     Ok(found)
 }
 
-/// Like [`visit_entries`], with messages and fields: all of them, unless `only` is given. Returns
-/// the warnings.
+impl FileLayout {
+    /// Like [`find_span`], for the file and the options that were surveyed.
+    pub fn find_span(
+        &self,
+        source: &mut dyn Read,
+        options: &Options,
+    ) -> io::Result<Option<Window>> {
+        read_span(&mut self.open(source, options)?)
+    }
+
+    /// Like [`find_entry`], for the file and the options that were surveyed.
+    pub fn find_entry(
+        &self,
+        source: &mut dyn Read,
+        options: &Options,
+        id: LineRef,
+    ) -> io::Result<Option<LogLine>> {
+        read_entry(&mut self.open(source, options)?, id)
+    }
+}
+
+/// Like [`visit_entries`], for a visitor that reads the fields: all of them, unless `only` is given.
+/// Returns the warnings.
 pub(super) fn read_entries(
-    source: &mut dyn Read,
-    options: &Options,
-    evidence: EvidenceId,
+    mut input: Input<'_>,
     only: Option<PatternFields>,
     is_done: &dyn Fn(u32) -> bool,
-    visit: &mut dyn FnMut(LogLine),
+    visit: &mut dyn FnMut(Entry),
 ) -> io::Result<Vec<String>> {
-    let mut input = Input::open(source, options)?;
-    let mut text_fields = only.clone();
-    let mut read = |mut entry: Entry| match &mut text_fields {
-        Some(fields) => visit(fields.read(&mut entry, evidence)),
-        None => visit(entry.read(evidence)),
-    };
     let layout = Layout::decide(&mut input)?;
-    EntryReader::new(layout, &mut read).expect_reads(only).read_input(&mut input, is_done)?;
+    EntryReader::new(layout, visit).expect_reads(only).read_input(&mut input, is_done)?;
     let (report, mut warnings) = input.finish();
     if report.is_binary() {
         warnings.push("The file is not text.".to_owned());
