@@ -33,6 +33,7 @@ use clap::{Parser, Subcommand};
 use error::CliError;
 use std::io::{self, Write};
 use std::process::ExitCode;
+use tokio::runtime::Builder;
 
 const EXIT_SUCCESS: u8 = 0;
 const EXIT_FAILURE: u8 = 1;
@@ -96,7 +97,12 @@ pub fn run() -> ExitCode {
             return ExitCode::from(if error.use_stderr() { EXIT_USAGE } else { EXIT_SUCCESS });
         }
     };
-    match tokio::runtime::Runtime::new() {
+    let mut builder = match inquest.command {
+        // The bridge only forwards messages, and each change of thread would delay them.
+        Command::Mcp(_) => Builder::new_current_thread(),
+        _ => Builder::new_multi_thread(),
+    };
+    match builder.enable_all().build() {
         Ok(runtime) => match runtime.block_on(dispatch(inquest.command)) {
             Ok(code) => ExitCode::from(code),
             Err(problem) => fail(&problem),

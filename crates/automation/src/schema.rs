@@ -74,6 +74,16 @@ impl InputSchema {
         plain
     }
 
+    /// Like [`without_nulls`](Self::without_nulls), for only the fields that `arguments` has.
+    pub fn describe_arguments(&self, arguments: &Object) -> Object {
+        let describe = |name: &String| {
+            let mut schema = self.properties.get(name)?.clone();
+            visit_objects(&mut schema, &remove_null_type);
+            Some((name.clone(), schema))
+        };
+        arguments.keys().filter_map(describe).collect()
+    }
+
     pub fn to_object(&self) -> Object {
         let required: Vec<_> =
             self.properties.keys().filter(|name| self.is_required(name)).collect();

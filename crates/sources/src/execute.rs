@@ -5,7 +5,7 @@ use super::offload::offload_response;
 use super::queue::{EnqueueError, Entry, MAX_WAITING};
 use super::reading::{parse_response, summarize};
 use super::recording::RecordedSource;
-use super::restriction::admit_in;
+use super::restriction::{admit_in, run_with_fresh_mode};
 use super::{Inner, QueryRejection, Source, health, pieces};
 use evidence::query::Query;
 use evidence::reading::{Outcome, Reading, Reason, Remark, Summary};
@@ -100,7 +100,7 @@ pub(super) async fn execute(
         {
             return QueryOutcome::Refused(refused.reason);
         }
-        let answer = admit_in(mode, run(target, inner, request, bodies)).await;
+        let answer = admit_in(mode, run_with_fresh_mode(run(target, inner, request, bodies))).await;
         if answer.summary.outcome == Outcome::CouldNotAsk {
             target.failures.add(&request.ledger, &request.query);
         }

@@ -13,6 +13,8 @@ use ledger::event::{Event, SourceMode};
 use ledger::id::LedgerId;
 use ledger::record::decode;
 use std::collections::BTreeMap;
+use std::future::poll_fn;
+use std::mem;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 use store::{Ledgers, StoreError};
@@ -24,12 +26,23 @@ const EVENT_KIND: &str = "source.mode_set";
 tokio::task_local! {
     /// The mode whose limits the running query was checked against.
     static ADMITTED_MODE: SourceMode;
+    /// Whether the running query has waited for nothing since its source's mode was read.
+    static IS_MODE_FRESH: bool;
 }
 
 /// Runs work that meets the limits of `mode`, so that it may send requests until the mode gets
 /// stricter. Other work may send them only in the normal mode.
 pub(crate) fn admit_in<F: Future>(mode: SourceMode, work: F) -> impl Future<Output = F::Output> {
     ADMITTED_MODE.scope(mode, work)
+}
+
+/// Runs work directly after its source's mode was read. That reading also serves for the requests
+/// that the work sends before it first waits.
+pub(crate) fn run_with_fresh_mode<F: Future>(work: F) -> impl Future<Output = F::Output> {
+    let (mut work, mut is_fresh) = (Box::pin(work), true);
+    poll_fn(move |context| {
+        IS_MODE_FRESH.sync_scope(mem::take(&mut is_fresh), || work.as_mut().poll(context))
+    })
 }
 
 /// One incident's restriction of one source.
@@ -178,7 +191,10 @@ impl Source {
     /// Whether the running work may send another request. See [`admit_in`].
     pub(crate) async fn check_mode(&self) -> Result<(), Reason> {
         let admitted = ADMITTED_MODE.try_with(|mode| *mode).unwrap_or_default();
-        match self.refresh_mode().await {
+        if !IS_MODE_FRESH.try_with(|is_fresh| *is_fresh).unwrap_or_default() {
+            self.refresh_mode().await;
+        }
+        match self.mode() {
             SourceMode::Paused => Err(self.reject_paused().reason),
             mode if mode > admitted => {
                 let what = format!("{} was marked as stressed", self.config.name);
@@ -229,5 +245,20 @@ impl Source {
         let mode = Some(self.mode()).filter(|mode| *mode != SourceMode::Normal);
         let mode = mode.map(|mode| ("mode".to_owned(), mode.as_str().to_owned()));
         mode.into_iter().chain(self.effective_policy().describe_limits()).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_mode_is_fresh_only_until_the_work_waits() {
+        let work = async {
+            assert!(IS_MODE_FRESH.get());
+            tokio::task::yield_now().await;
+            assert!(!IS_MODE_FRESH.get());
+        };
+        run_with_fresh_mode(work).await;
     }
 }

@@ -55,6 +55,22 @@ impl People {
         .map(drop)
     }
 
+    /// Counts one query against a token's parent, if it has one, and then against the token.
+    /// Returns `false` if either budget is used up.
+    pub async fn charge_query_with_parent(&self, token: &str) -> Result<bool, StoreError> {
+        // Most tokens have no parent, and need only this statement.
+        let update = sql(
+            "count a token's query",
+            "update tokens set queries_used = queries_used + 1 \
+             where token_id = $1 and queries_used < query_budget and parent_token_id is null",
+        );
+        if update.bind(token).execute_unsynced(&self.database).await? == 1 {
+            return Ok(true);
+        }
+        let Some(parent) = self.find_parent_token(token).await? else { return Ok(false) };
+        Ok(self.charge_query(&parent).await? && self.charge_query(token).await?)
+    }
+
     pub async fn find_parent_token(&self, token: &str) -> Result<Option<String>, StoreError> {
         let found: Option<(Option<String>,)> = sql(
             "look up a token's parent",

@@ -11,10 +11,10 @@ use reqwest::{Client, RequestBuilder, Url};
 use rmcp::ErrorData;
 use serde_json::{Value, json};
 use std::collections::HashMap;
-use std::io;
+use std::io::{self, Write};
 use std::sync::OnceLock;
 use std::time::Duration;
-use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+use tokio::io::{AsyncBufReadExt, BufReader};
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 const TIMEOUT: Duration = Duration::from_secs(300);
@@ -43,7 +43,8 @@ pub async fn run_stdio_bridge(server: &Url, token: &str) -> io::Result<()> {
         protocol_version: OnceLock::new(),
     };
     let mut input = BufReader::new(tokio::io::stdin()).lines();
-    let mut output = tokio::io::stdout();
+    // The loop waits for each write anyway, so a blocking one only saves a change of thread.
+    let mut output = io::stdout();
     let mut pending = FuturesUnordered::new();
     // By request ID, as JSON text.
     let mut cancellers: HashMap<String, AbortHandle> = HashMap::new();
@@ -71,8 +72,8 @@ pub async fn run_stdio_bridge(server: &Url, token: &str) -> io::Result<()> {
                 if let Some(id) = id {
                     cancellers.remove(&id);
                 }
-                output.write_all(format!("{reply}\n").as_bytes()).await?;
-                output.flush().await?;
+                output.write_all(format!("{reply}\n").as_bytes())?;
+                output.flush()?;
             },
             else => return Ok(()),
         }

@@ -60,7 +60,7 @@ fn allow_null(schema: &mut Object) {
 /// Removes the values with which models mark a field as unused: null, empty text, a zero that is
 /// out of range, and an object that holds nothing else.
 pub(super) fn remove_placeholders(input: &InputSchema, arguments: &mut Object) {
-    remove_from_fields(&input.without_nulls().properties, arguments);
+    remove_from_fields(&input.describe_arguments(arguments), arguments);
 }
 
 fn remove_from_fields(schemas: &Object, fields: &mut Object) {

@@ -2,6 +2,7 @@
 
 use crate::backend::signed_in;
 use crate::incidents::incident_cache::{CachedIncident, FoldedState};
+use crate::queries::traps::Candidates;
 use crate::refusal::{forbid, refuse};
 use crate::{Engine, failed};
 use api::backend::Session;
@@ -383,7 +384,17 @@ impl Engine {
     /// Executes a server-issued command, such as recording a query result. It needs no
     /// authorization.
     pub async fn record(&self, ledger: &LedgerId, command: &SystemCommand) -> Result<(), ApiError> {
-        let warnings = self.raise_traps(ledger, command).await?;
+        self.record_with_traps(ledger, command, None).await
+    }
+
+    /// Like [`record`](Self::record), for a query whose traps may have been matched already.
+    pub(crate) async fn record_with_traps(
+        &self,
+        ledger: &LedgerId,
+        command: &SystemCommand,
+        prepared: Option<Candidates>,
+    ) -> Result<(), ApiError> {
+        let warnings = self.raise_traps(ledger, command, prepared).await?;
         let derive = |state: &State| {
             let mut events = decide_system(state, command);
             if !events.is_empty() {

@@ -51,7 +51,13 @@ impl Engine {
         is_ready: &(dyn Fn(&State) -> bool + Sync),
         deadline: impl Future<Output = ()>,
     ) -> Result<Arc<State>, ApiError> {
-        let incident = self.load_incident(ledger).await?;
+        let incident = self.load_incident_through(ledger, 1).await?;
+        let mut folded = incident.lock().await;
+        // While a query is pending, the server follows the store for this incident anyway.
+        if folded.pending_runs.is_empty() || is_ready(&folded.state) {
+            self.catch_up(&incident, &mut folded).await?;
+        }
+        drop(folded);
         let mut changes = incident.tail().watch();
         let mut deadline = pin!(deadline);
         while !is_ready(&incident.lock().await.state) {

@@ -7,6 +7,7 @@ mod shared;
 pub(crate) use orphans::PendingRuns;
 
 use super::backoff::Backoff;
+use super::traps::Candidates;
 use crate::commands::execute::Executed;
 use crate::commands::feeds::PendingImport;
 use crate::refusal::refuse;
@@ -304,7 +305,10 @@ impl Engine {
             let is_from_first_pass = request.who.0 == ids::SYSTEM;
             // The log explorer stores its rows itself, after the last of its requests.
             let may_have_rows = request.query.ask.statement().is_some();
-            let outcome = Box::pin(engine.fetch_or_reuse(evidence, request, cancel)).await;
+            let fetching = Box::pin(engine.fetch_or_reuse(evidence, request, cancel));
+            // The traps are matched while the source works, so that the result need not wait.
+            let matching = Box::pin(engine.prepare_traps(&key.0, evidence));
+            let (outcome, candidates) = futures::future::join(fetching, matching).await;
             let command = match outcome {
                 QueryOutcome::Answered(answer) => SystemCommand::RecordAnswer {
                     evidence,
@@ -335,7 +339,7 @@ impl Engine {
             if may_have_rows {
                 engine.store_view(&key.0, evidence, Some(&command)).await;
             }
-            engine.record_end(&key, &command).await;
+            engine.record_end(&key, &command, candidates).await;
             if is_from_first_pass
                 && let SystemCommand::RecordAnswer { raw: Some(raw), .. } = &command
             {
@@ -393,10 +397,15 @@ impl Engine {
 
     /// Records a run's outcome, retrying until it succeeds so that a full disk loses no result.
     /// Meanwhile the run is shown as unsaved and other writes proceed.
-    async fn record_end(&self, key: &(LedgerId, EvidenceId), command: &SystemCommand) {
+    async fn record_end(
+        &self,
+        key: &(LedgerId, EvidenceId),
+        command: &SystemCommand,
+        mut candidates: Option<Candidates>,
+    ) {
         let (ledger, evidence) = key;
         let mut backoff = Backoff::new(FIRST_RETRY_DELAY, MAX_RETRY_DELAY);
-        while let Err(error) = self.record(ledger, command).await {
+        while let Err(error) = self.record_with_traps(ledger, command, candidates.take()).await {
             tracing::error!(%ledger, %evidence, %error, delay = ?backoff.delay, "the end of a run could not be written; trying again after a pause");
             if let Some(run) = self.0.runs.open().get_mut(key) {
                 run.unsaved.get_or_insert(self.clock.now());

@@ -7,6 +7,7 @@ mod warn;
 
 pub(crate) use known::Library;
 pub(crate) use save::check_trap;
+pub(crate) use warn::Candidates;
 
 use crate::Engine;
 use crate::backend::signed_in;

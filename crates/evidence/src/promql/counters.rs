@@ -14,13 +14,16 @@ const PROCESS_LABELS: [&str; 2] = ["instance", "pod"];
 
 /// For each series, whether the query makes it the counter of one process.
 pub fn mark_counters(text: &str, series: &[Series]) -> Vec<bool> {
+    let is_of_process = |one: &Series| PROCESS_LABELS.iter().any(|key| one.label(key).is_some());
+    if !series.iter().any(is_of_process) {
+        return vec![false; series.len()];
+    }
     let mut counters: HashSet<&Vec<(String, String)>> = HashSet::new();
     for metric in split_by_metric(text, series) {
         if parse(&metric.expression).is_ok_and(|expr| is_counter(&expr)) {
             counters.extend(metric.series.into_iter().map(|one| &one.labels));
         }
     }
-    let is_of_process = |one: &Series| PROCESS_LABELS.iter().any(|key| one.label(key).is_some());
     series.iter().map(|one| is_of_process(one) && counters.contains(&one.labels)).collect()
 }
 

@@ -153,14 +153,6 @@ impl Engine {
         Ok(())
     }
 
-    /// Counts a child's query against its parent. Returns `false` if that budget is used up.
-    pub(super) async fn charge_parent_token(&self, token: &str) -> Result<bool, ApiError> {
-        match self.auth.people.find_parent_token(token).await.map_err(failed)? {
-            Some(parent) => self.auth.people.charge_query(&parent).await.map_err(failed),
-            None => Ok(true),
-        }
-    }
-
     fn require_personal_token(&self, operation: &str) -> Result<&TokenInfo, ApiError> {
         let personal = self.token().filter(|token| token.scope == TokenScope::Personal);
         let hint = "Create one on your account page.";

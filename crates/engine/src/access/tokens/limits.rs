@@ -150,8 +150,9 @@ impl Engine {
     pub(crate) async fn charge_query(&self) -> Result<bool, ApiError> {
         let people = &self.auth.people;
         match &self.1 {
-            Some(Binding::Token(token)) => Ok(self.charge_parent_token(&token.id).await?
-                && people.charge_query(&token.id).await.map_err(failed)?),
+            Some(Binding::Token(token)) => {
+                people.charge_query_with_parent(&token.id).await.map_err(failed)
+            }
             Some(Binding::Credential(credential)) => {
                 people.charge_credential(&credential.id, self.clock.now()).await.map_err(failed)
             }

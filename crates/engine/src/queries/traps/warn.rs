@@ -13,23 +13,32 @@ use ledger::event::Event;
 use ledger::id::{EvidenceId, LedgerId, Slug};
 use ledger::state::State;
 use ledger::trap::RaisedTrap;
+use std::sync::Arc;
 use tokio::task::spawn_blocking;
 use traps::{QueryResult, Trap, Tree};
 
 const WITHDRAWN: &str = "This raised a trap of another incident, which is no longer shared.";
 
 /// The traps that a query raises if its result confirms them.
-struct Candidates {
+pub(crate) struct Candidates {
     evidence: EvidenceId,
+    /// The incident's last event when they were found. A later one may mute or redact a trap.
+    seq: u64,
+    query: Query,
     tree: Tree,
     traps: Vec<KnownTrap>,
 }
 
 impl Candidates {
-    fn find(evidence: EvidenceId, query: &Query, mut traps: Vec<KnownTrap>) -> Option<Self> {
+    fn find(
+        evidence: EvidenceId,
+        seq: u64,
+        query: Query,
+        mut traps: Vec<KnownTrap>,
+    ) -> Option<Self> {
         let tree = Tree::from_query(&query.ask)?;
         traps.retain(|known| known.trap.is_raised(&tree, QueryResult::Assumed));
-        Some(Self { evidence, tree, traps })
+        Some(Self { evidence, seq, query, tree, traps })
     }
 
     fn needs_data(&self) -> bool {
@@ -92,18 +101,23 @@ impl Engine {
         Ok(self.name_affected_series((ledger, state), evidence, traps, warnings).await)
     }
 
-    /// Returns the events to append together with a query's result.
+    /// Returns the events to append together with a query's result. `prepared` are the candidates
+    /// that were found while the query ran.
     pub(crate) async fn raise_traps(
         &self,
         ledger: &LedgerId,
         command: &SystemCommand,
+        prepared: Option<Candidates>,
     ) -> Result<Vec<Event>, ApiError> {
         let SystemCommand::RecordAnswer { evidence, summary, raw, status, .. } = command else {
             return Ok(Vec::new());
         };
-        let Some((query, candidates)) = self.find_trap_candidates(ledger, *evidence).await? else {
-            return Ok(Vec::new());
+        let last_seq = self.0.cache.find(ledger).map(|incident| incident.tail().last_seq());
+        let candidates = match prepared.filter(|prepared| Some(prepared.seq) == last_seq) {
+            None => self.find_trap_candidates(ledger, self.state(ledger).await?, *evidence).await?,
+            current => current,
         };
+        let Some(candidates) = candidates else { return Ok(Vec::new()) };
         let (outcome, status) = (summary.outcome, status.unwrap_or(200));
         let by_outcome = candidates.confirm(QueryResult::Known(outcome, &Data::Nothing));
         let Some(raw) = raw.as_ref().filter(|_| candidates.needs_data()) else {
@@ -111,25 +125,38 @@ impl Engine {
         };
         let media_type = raw.media_type.clone();
         let by_data = parse_body(self.bodies.as_ref(), ledger, raw.into(), move |bytes| {
-            let reading = sources::parse_response(&query, status, &media_type, bytes, usize::MAX);
+            let query = &candidates.query;
+            let reading = sources::parse_response(query, status, &media_type, bytes, usize::MAX);
             candidates.confirm(QueryResult::Known(outcome, &reading.data))
         });
         // An unreadable body is logged, and must not keep the result from being recorded.
         Ok(by_data.await.unwrap_or(by_outcome))
     }
 
-    async fn find_trap_candidates(
+    /// Finds the candidates of a query that this server has just recorded. After a failure here,
+    /// [`raise_traps`](Self::raise_traps) tries again.
+    pub(crate) async fn prepare_traps(
         &self,
         ledger: &LedgerId,
         evidence: EvidenceId,
-    ) -> Result<Option<(Query, Candidates)>, ApiError> {
-        let state = self.state(ledger).await?;
+    ) -> Option<Candidates> {
+        let incident = self.0.cache.find(ledger)?;
+        let state = incident.lock().await.state.clone();
+        self.find_trap_candidates(ledger, state, evidence).await.ok()?
+    }
+
+    async fn find_trap_candidates(
+        &self,
+        ledger: &LedgerId,
+        state: Arc<State>,
+        evidence: EvidenceId,
+    ) -> Result<Option<Candidates>, ApiError> {
         let Some(run) = state.find_run(evidence).filter(|_| !state.is_probe(evidence)) else {
             return Ok(None);
         };
         let (query, traps) = (run.query.clone(), self.load_active_traps(ledger, &state).await?);
         let size_bytes = query.ask.text().len() as u64;
-        let find = move || Candidates::find(evidence, &query, traps).map(|found| (query, found));
+        let find = move || Candidates::find(evidence, state.seq, query, traps);
         // Retrying would not help if the parser panicked.
         Ok(sources::offload_if_large(size_bytes, find).await.map_err(failed).unwrap_or_default())
     }
