@@ -27,6 +27,8 @@ const RELATED_POLL_MS = 10_000;
 /** A minute then has 600 writes, which is enough for a p99. */
 const WRITE_INTERVAL_MS = 100;
 const DELIVERY_TIMEOUT_MS = 60_000;
+/** All viewers begin to poll at once, as after a restart. The server has one interval of its readings to renew them. */
+const CATCH_UP_MS = 15_000;
 const SCRAPE_SECS = 15;
 /** The samples reach this far to both sides of the fault, so that they cover the alert's chart and stay current throughout a run. */
 const SPAN_SECS = 3600;
@@ -150,6 +152,8 @@ async function measureViewers(site, incidents, seconds, report) {
   report("a write reaches its viewers, p99", quantile(deliveries.flat(), 0.99), "ms", GOALS.deliveryMs);
   report("a poll of the present state, p99", quantile(polls.map(({ millis }) => millis), 0.99), "ms");
   report("polls without a current value", polls.filter(({ isCurrent }) => !isCurrent).length, `of ${polls.length}`);
+  const later = polls.slice((viewers * CATCH_UP_MS) / ALERT_POLL_MS);
+  report("polls without a current value, after catching up", later.filter(({ isCurrent }) => !isCurrent).length, `of ${later.length}`);
   report("peak memory", await readPeakMemory(site), "MiB", GOALS.followedIncidentsMib);
 }
 

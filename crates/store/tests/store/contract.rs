@@ -34,6 +34,8 @@ const CASES: &[Case] = &cases![
     one_invalid_record_rejects_the_whole_command,
     records_are_read_in_pages,
     a_write_of_another_process_changes_the_data_version,
+    the_list_follows_every_write_of_any_process,
+    only_the_requested_ledgers_are_found,
     one_server_at_a_time,
     data_survives_reopening,
     events_are_immutable_except_for_redaction,
@@ -265,6 +267,27 @@ async fn a_ledger_can_be_renamed_to_a_free_slug_only(fixture: Fixture) {
     assert!(store.rename_ledger(&ledger, &"new".into()).await.unwrap());
     assert_eq!(store.find_ledger(&"old".into()).await.unwrap(), None);
     assert_eq!(store.find_ledger(&"new".into()).await.unwrap(), Some(ledger));
+}
+
+async fn the_list_follows_every_write_of_any_process(fixture: Fixture) {
+    let (mine, theirs) = (fixture.open().await, fixture.open().await);
+    assert!(mine.list_ledgers().await.unwrap().is_empty());
+    let ledger = empty_ledger(&*theirs, "old").await;
+    assert_eq!(mine.list_ledgers().await.unwrap().len(), 1);
+    append(&*mine, &ledger, "first", 2).await;
+    assert_eq!(mine.list_ledgers().await.unwrap().pop().unwrap().last_seq, 2);
+    mine.rename_ledger(&ledger, &"new".into()).await.unwrap();
+    mine.purge_redacted().await.unwrap();
+    assert_eq!(mine.list_ledgers().await.unwrap().pop().unwrap().slug, Slug::from("new"));
+}
+
+async fn only_the_requested_ledgers_are_found(fixture: Fixture) {
+    let store = fixture.open().await;
+    let ledger = empty_ledger(&*store, "wanted").await;
+    let expected = store.list_ledgers().await.unwrap();
+    empty_ledger(&*store, "other").await;
+    assert_eq!(store.find_ledgers(&[ledger, LedgerId::from("unknown")]).await.unwrap(), expected);
+    assert!(store.find_ledgers(&[]).await.unwrap().is_empty());
 }
 
 async fn one_server_at_a_time(fixture: Fixture) {
