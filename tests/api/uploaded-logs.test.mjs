@@ -114,3 +114,28 @@ test("an empty table says what the lines lack", async () => {
     assert.deepEqual((await explore(file, task)).notices, [notice]);
   }
 });
+
+test("a file's layout is decided again once its zone is corrected", async () => {
+  const evidence = await upload("clocks.log", "2026-09-10 15:00:01 web-1 2026-09-10 13:00:01 INFO sold\n".repeat(3));
+  const readNotices = async () => String((await explore(evidence, "lines")).notices);
+  assert.match(await readNotices(), /two times that differ by 2 hours/);
+  await room.ada.send("correct-file", { slug: room.slug, evidence, zone: "+02:00" });
+  assert.doesNotMatch(await readNotices(), /two times/);
+});
+
+test("the time that a file's layout quotes is not shown after its redaction", async () => {
+  const evidence = await upload("times.log", "2026-09-10 19:47:53 web-1 2026-09-10 17:47:53 INFO sold\n".repeat(3));
+  assert.match(String((await explore(evidence, "lines")).notices), /Times such as 19:47/);
+  await room.ada.send("redact", { slug: room.slug, text: "19:47:53", why: "A private time." });
+  await assert.rejects(explore(evidence, "lines"), /: 404 /);
+});
+
+test("a file that was recognized as a listing is not taken for a thread dump, nor offered after its redaction", async () => {
+  const toLine = (partition) => `\tTopic: seats\tPartition: ${partition}\tLeader: 1\tReplicas: 1\tIsr: 1\n`;
+  const listing = await upload("topics.txt", [0, 1].map(toLine).join(""));
+  const readPage = async () => (await (await room.ada.get(`/rpc/leadership?slug=${room.slug}`)).json()).view;
+  const { readings, dumps } = await readPage();
+  assert.deepEqual([readings.map(({ id }) => id), dumps], [[listing], []]);
+  await room.ada.send("redact", { slug: room.slug, evidence: listing, why: "A name." });
+  assert.deepEqual((await readPage()).readings, []);
+});
