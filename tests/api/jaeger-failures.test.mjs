@@ -105,8 +105,8 @@ test("an error in the list of services fails a search", async (t) => {
 
 test("the requests of a search have a common deadline", async (t) => {
   const { rest, begin } = await connectFaulty(t, "policy = { timeout_secs = 1 }");
-  // The 40 requests of this scan would take 6 s, two at a time.
-  begin((good) => setTimeout(300, good));
+  // The 40 requests of this scan would take 6 s, three at a time.
+  begin((good) => setTimeout(450, good));
   await rest.call("/analyses/queries", { analysis: "changes", stream: "traces", ...SCAN });
   const { outcome, complete, warnings } = await rest.call("/evidence/E-1");
   assert.deepEqual([outcome, complete], ["value", false]);

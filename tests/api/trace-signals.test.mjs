@@ -168,7 +168,7 @@ test("a rare operation is sampled although the server lists too many to search e
   assert.deepEqual([first.operation, first.change, first.baseline_calls], ["export", "more own time", 12]);
 });
 
-for (const [permits, expected] of [[4, 2], [2, 1]]) {
+for (const [permits, expected] of [[4, 3], [2, 1]]) {
   test(`with ${permits} permits, a scan sends ${expected} at a time`, async (t) => {
     const jaeger = serve(scenes.rare);
     let running = 0;

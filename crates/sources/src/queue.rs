@@ -62,6 +62,11 @@ impl State {
         self.schedule.may_run(&self.own, ticket)
     }
 
+    fn count_free(&self) -> usize {
+        let taken = self.own.tickets.len() + self.schedule.count_except(self.own.server);
+        self.own.permits.saturating_sub(taken)
+    }
+
     /// What the next merge will produce, unless another server writes first.
     fn predict(&self) -> Schedule {
         let mut schedule = self.schedule.clone();
@@ -113,6 +118,18 @@ impl QueryQueue {
         self.merge(self.coordination.get()?).await;
         let may_run = self.lock().may_run(ticket.number);
         may_run.then_some(ticket)
+    }
+
+    /// Takes up to `wanted` free permits, but never the last, so that the next query need not wait.
+    pub async fn take_spare(self: &Arc<Self>, wanted: usize) -> Vec<Ticket> {
+        let spare = self.lock().count_free().saturating_sub(1).min(wanted);
+        let mut tickets: Vec<Ticket> =
+            (0..spare).map_while(|_| self.issue_ticket(None).ok()).collect();
+        if let Some(coordination) = self.coordination.get().filter(|_| spare > 0) {
+            self.merge(coordination).await;
+        }
+        tickets.retain(|ticket| self.lock().may_run(ticket.number));
+        tickets
     }
 
     /// Lists running queries, then queued ones in their expected starting order.

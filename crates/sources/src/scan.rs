@@ -2,13 +2,15 @@
 
 use crate::execute::fetch_query;
 use crate::fetch::{Request, Response};
+use crate::health::HealthState;
 use crate::policy::max_window_secs;
-use crate::queue::Entry;
+use crate::queue::{Entry, Ticket};
 use crate::{QueryRejection, QueryRequest, Source, Sources};
 use evidence::query::Query;
 use evidence::reading::Reason;
 use evidence::time::Window;
 use evidence::transport::Failure;
+use futures::future::{join, join_all};
 use ledger::event::SourceMode;
 use std::time::{Duration, Instant};
 use tokio::sync::MutexGuard;
@@ -35,6 +37,38 @@ impl Source {
                 Err(QueryRejection::new("stressed", what, "", "Run single queries instead."))
             }
         }
+    }
+
+    /// Further permits for work that has one. A source that is busy, stressed or failing has none.
+    pub(crate) async fn take_spare_permits(&self, wanted: usize) -> Vec<Ticket> {
+        let is_failing = matches!(self.health().state, HealthState::Fails { .. });
+        if is_failing || self.check_scan_mode().is_err() {
+            return Vec::new();
+        }
+        self.queue.take_spare(wanted).await
+    }
+
+    /// Releases the permit as soon as the response has arrived.
+    async fn fetch_scan_step(
+        &self,
+        step: ScanStep<'_>,
+        _permit: Ticket,
+    ) -> Result<Response, Reason> {
+        if let ScanStep::Query(query) = step
+            && let Err(refused) = self.check_configured(query)
+        {
+            return Ok(Response::failed(Failure::Other(refused.reason.what)));
+        }
+        if let Some(replay) = self.replay() {
+            return replay.find_scan_step(step).await;
+        }
+        Ok(match step {
+            ScanStep::Query(query) => fetch_query(self, query).await,
+            ScanStep::List(path, params) => {
+                let (path, params) = (self.append_params(path), params.to_vec());
+                self.send(&Request::Get { path, params }).await
+            }
+        })
     }
 
     async fn yield_to_queries(&self) {
@@ -85,12 +119,21 @@ impl Sources {
         scan: &QueryRequest,
         step: ScanStep<'_>,
     ) -> Result<Response, Reason> {
+        Ok(self.send_scan_steps(scan, step, &[]).await?.0)
+    }
+
+    /// Sends `step`, and with it the first of the `later` ones for which the source has spare permits.
+    /// Returns its response, and theirs in order.
+    ///
+    /// # Errors
+    /// Why the scan must stop.
+    pub async fn send_scan_steps(
+        &self,
+        scan: &QueryRequest,
+        step: ScanStep<'_>,
+        later: &[ScanStep<'_>],
+    ) -> Result<(Response, Vec<Response>), Reason> {
         let target = self.target(&scan.source).map_err(|refused| refused.reason)?;
-        if let ScanStep::Query(query) = step
-            && let Err(refused) = target.check_configured(query)
-        {
-            return Ok(Response::failed(Failure::Other(refused.reason.what)));
-        }
         let entry = Entry {
             ledger: scan.ledger.clone(),
             evidence: scan.evidence.clone(),
@@ -103,18 +146,16 @@ impl Sources {
         };
         let send = async {
             target.yield_to_queries().await;
-            let _ticket = target.wait_for_turn(entry).await.map_err(|_| unavailable())?;
+            let permit = target.wait_for_turn(entry).await.map_err(|_| unavailable())?;
             target.check_scan_mode().map_err(|refused| refused.reason)?;
-            if let Some(replay) = target.replay() {
-                return replay.find_scan_step(step).await;
+            let spare_permits = target.take_spare_permits(later.len()).await;
+            let mut others = Vec::new();
+            for (other, spare_permit) in later.iter().zip(spare_permits) {
+                others.push(target.fetch_scan_step(*other, spare_permit));
             }
-            Ok(match step {
-                ScanStep::Query(query) => fetch_query(target, query).await,
-                ScanStep::List(path, params) => {
-                    let (path, params) = (target.append_params(path), params.to_vec());
-                    target.send(&Request::Get { path, params }).await
-                }
-            })
+            let (first, others) =
+                join(target.fetch_scan_step(step, permit), join_all(others)).await;
+            Ok((first?, others.into_iter().map_while(Result::ok).collect()))
         };
         self.0.stopping.run_until_cancelled(send).await.ok_or_else(unavailable)?
     }

@@ -24,6 +24,7 @@ use evidence::telemetry::Roles;
 use evidence::time::{Micros, Window};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
 
 /// A source with at most this many samples is read whole.
 const MAX_WHOLE_POINTS: i64 = 260_000;
@@ -37,6 +38,8 @@ const MAX_TOTALLED_METRICS: usize = 16;
 const POINTS_PER_REQUEST: i64 = 70_000;
 const MAX_SERIES: usize = 500_000;
 const MAX_NAMED_METRICS: usize = 5;
+/// Results so far score every series again, so they are renewed no faster than a person reads them.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The parts of a source's policy that shape the requests.
 #[derive(Clone, Copy, Debug)]
@@ -115,10 +118,12 @@ fn compare(
         samples: Samples::default(),
         screened: BTreeSet::new(),
         series: 0,
+        scored: 0,
+        published: Instant::now(),
         report,
     };
     set_events(&mut scan.report, &changes);
-    scan.publish(client);
+    client.transport.publish(&scan.report);
     let (small, large) = split_by_size(&metrics, listing, grid);
     scan.read_whole(client, small);
     scan.read_totals(client, &large);
@@ -186,6 +191,9 @@ struct Scan<'a> {
     screened: BTreeSet<String>,
     /// The series of the checked metrics.
     series: usize,
+    /// How many series the leads so far come from.
+    scored: usize,
+    published: Instant,
     report: Report,
 }
 
@@ -196,13 +204,13 @@ impl Scan<'_> {
         metrics.sort_unstable();
         for mut batch in split(metrics.into_iter(), self.grid.count_series(POINTS_PER_REQUEST)) {
             if self.report.checked > 0 {
-                self.update_leads();
-                self.publish(client);
+                self.publish(client, 0);
             }
             let mut names: Vec<&str> = batch.iter().map(|(name, _)| *name).collect();
             let subject = format_count(names.len(), "metric");
             let sample = |selector: &str| self.grid.sample(selector);
             let query = BulkQuery { subject: &subject, matchers: self.matchers, wrap: &sample };
+            self.listing.announce_all(client, &query, &names, [baseline, recent]);
             let mut old = self.listing.query_all(client, &query, &names, baseline);
             names.retain(|name| !old.missed.contains(name));
             let mut new = self.listing.query_all(client, &query, &names, recent);
@@ -253,15 +261,12 @@ impl Scan<'_> {
         if metrics.is_empty() {
             return;
         }
-        self.update_leads();
         let screen = Screen { listing: self.listing, grid: self.grid, matchers: self.matchers };
         let mut rest = metrics.get(..count_within(metrics, MAX_SERIES)).unwrap_or_default();
         let mut candidates = Vec::new();
         let mut done = Vec::new();
         while !rest.is_empty() && client.can_screen() {
-            let report =
-                Report { checked: self.report.checked + done.len(), ..self.report.clone() };
-            client.transport.publish(&report);
+            self.publish(client, done.len());
             let (count, found) = screen.run(client, rest);
             let (batch, later) = rest.split_at(count.min(rest.len()));
             if let Some(found) = found {
@@ -292,8 +297,18 @@ impl Scan<'_> {
         self.series += metrics.iter().map(|(_, size)| size).sum::<usize>();
     }
 
-    fn publish(&self, client: &mut Client<'_>) {
-        client.transport.publish(&self.report);
+    /// The first leads are published at once. `screened` metrics count as checked too.
+    fn publish(&mut self, client: &mut Client<'_>, screened: usize) {
+        if !self.report.leads.is_empty() && self.published.elapsed() < PROGRESS_INTERVAL {
+            return;
+        }
+        if self.scored < self.samples.0.len() {
+            self.scored = self.samples.0.len();
+            self.update_leads();
+        }
+        let checked = self.report.checked + screened;
+        client.transport.publish(&Report { checked, ..self.report.clone() });
+        self.published = Instant::now();
     }
 
     /// A source that began to record at the end of the baseline has no level to compare with, so every
@@ -340,6 +355,7 @@ impl Scan<'_> {
         let estimates = selection.describe(&describer);
         let queries = estimates.list_queries();
         let fetched = fetch_answers(client, &queries, grid);
+        client.record_unused();
         let mut report = self.report.clone();
         set_findings(
             &mut report,

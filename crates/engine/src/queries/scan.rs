@@ -6,6 +6,7 @@ use analysis::changes::{
 };
 use evidence::reading::Reason;
 use ledger::id::{EvidenceId, LedgerId};
+use sources::connectors::Response;
 use sources::{Answer, QueryOutcome, QueryRejection, QueryRequest, ScanStep};
 use std::time::{Duration, Instant};
 use store::coordination::Retention;
@@ -121,21 +122,43 @@ struct SourceTransport {
     cancel: CancellationToken,
 }
 
-impl Transport for SourceTransport {
-    fn send(&mut self, request: &Request) -> Result<Reply, Interruption> {
-        let step = match request {
-            Request::Query(query) => ScanStep::Query(query),
-            Request::List { path, params } => ScanStep::List(path, params),
-        };
-        let send = self.engine.sources.send_scan_step(&self.request, step);
-        let sent = self.runtime.block_on(self.cancel.run_until_cancelled(send));
-        let response =
-            sent.unwrap_or_else(|| Err(explain_cancellation())).map_err(Interruption::Stopped)?;
-        let failure = response.failure.as_ref();
-        match failure.and_then(|it| evidence::transport::reading(&self.request.source, it).reason) {
-            Some(reason) => Err(Interruption::Failed(reason)),
+impl SourceTransport {
+    fn read_reply(&self, response: Response) -> Result<Reply, Reason> {
+        let explain = |failure| evidence::transport::reading(&self.request.source, failure).reason;
+        match response.failure.as_ref().and_then(explain) {
+            Some(reason) => Err(reason),
             None => Ok(Reply { status: response.as_parts().status, body: response.body }),
         }
+    }
+}
+
+fn to_step(request: &Request) -> ScanStep<'_> {
+    match request {
+        Request::Query(query) => ScanStep::Query(query),
+        Request::List { path, params } => ScanStep::List(path, params),
+    }
+}
+
+impl Transport for SourceTransport {
+    fn send(&mut self, request: &Request) -> Result<Reply, Interruption> {
+        self.send_with(request, &[], &mut |_| {})
+    }
+
+    fn send_with(
+        &mut self,
+        request: &Request,
+        later: &[Request],
+        receive: &mut dyn FnMut(Result<Reply, Reason>),
+    ) -> Result<Reply, Interruption> {
+        let later: Vec<ScanStep<'_>> = later.iter().map(to_step).collect();
+        let send = self.engine.sources.send_scan_steps(&self.request, to_step(request), &later);
+        let sent = self.runtime.block_on(self.cancel.run_until_cancelled(send));
+        let (response, others) =
+            sent.unwrap_or_else(|| Err(explain_cancellation())).map_err(Interruption::Stopped)?;
+        for other in others {
+            receive(self.read_reply(other));
+        }
+        self.read_reply(response).map_err(Interruption::Failed)
     }
 
     fn publish(&mut self, report: &Report) {

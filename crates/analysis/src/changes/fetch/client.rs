@@ -1,4 +1,7 @@
 //! Sends the requests of a scan within its limits, and keeps them for the record.
+//!
+//! A step may announce its requests, so that several are sent at once. Their replies are still counted
+//! and recorded in the order of their use, so the result does not depend on how many that were.
 
 use super::report::Report;
 use super::series::{QueryData, Series};
@@ -26,7 +29,7 @@ const MAX_FAILURES_IN_A_ROW: usize = 3;
 const TOO_LARGE_WORDS: [&str; 3] = ["exceed", "too many", "more than"];
 const MAX_NOTES: usize = 12;
 
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(untagged)]
 pub enum Request {
     Query(Query),
@@ -56,6 +59,19 @@ pub trait Transport {
     /// # Errors
     /// If there is no complete reply. An error status is a reply.
     fn send(&mut self, request: &Request) -> Result<Reply, Interruption>;
+    /// Like `send`, but may send the first of the `later` requests at the same time. `receive` gets
+    /// their outcomes in order.
+    ///
+    /// # Errors
+    /// If there is no complete reply to `request`.
+    fn send_with(
+        &mut self,
+        request: &Request,
+        _later: &[Request],
+        _receive: &mut dyn FnMut(Result<Reply, Reason>),
+    ) -> Result<Reply, Interruption> {
+        self.send(request)
+    }
     /// Receives the results so far.
     fn publish(&mut self, report: &Report);
 }
@@ -76,6 +92,22 @@ impl Range {
     pub fn len(self) -> i64 {
         (self.end - self.start) / self.step + 1
     }
+
+    pub fn to_request(self, text: &str) -> Request {
+        let ask = Ask::promql_range(text, u32::try_from(self.step).unwrap_or(u32::MAX));
+        build_request(ask, self.start, self.end)
+    }
+}
+
+fn build_request(ask: Ask, start: i64, end: i64) -> Request {
+    let window = Window { start: Micros::from_secs(start), end: Micros::from_secs(end) };
+    Request::Query(Query { ask, window })
+}
+
+/// A request that was sent before its turn.
+struct Exchange {
+    request: Request,
+    result: Result<Reply, Reason>,
 }
 
 #[derive(Deserialize)]
@@ -104,6 +136,11 @@ pub(in crate::changes) struct Client<'a> {
     /// Whether the last request was refused for its size.
     was_too_large: bool,
     started: Instant,
+    /// The announced requests that have not been sent.
+    announced: Vec<Request>,
+    arrived: Vec<Exchange>,
+    /// After a sign of overload, requests are sent one at a time.
+    has_struggled: bool,
 }
 
 impl<'a> Client<'a> {
@@ -119,18 +156,32 @@ impl<'a> Client<'a> {
             failures_in_a_row: 0,
             was_too_large: false,
             started: Instant::now(),
+            announced: Vec::new(),
+            arrived: Vec::new(),
+            has_struggled: false,
+        }
+    }
+
+    /// Names the next requests, which must all follow unless one of them fails.
+    pub fn announce(&mut self, requests: impl IntoIterator<Item = Request>) {
+        self.record_unused();
+        self.announced = requests.into_iter().collect();
+    }
+
+    /// Records the requests that were sent early, and that a failure has made useless.
+    pub fn record_unused(&mut self) {
+        for Exchange { request, result } in std::mem::take(&mut self.arrived) {
+            self.record(&request, &result);
         }
     }
 
     /// `subject` names what is skipped if the request fails, such as `restarts`.
     pub fn query_range(&mut self, subject: &str, text: &str, range: Range) -> Option<Vec<Series>> {
-        let step_secs = u32::try_from(range.step).unwrap_or(u32::MAX);
-        let ask = Ask::promql_range(text, step_secs);
-        self.query(subject, ask, range.start, range.end)
+        self.query(subject, &range.to_request(text))
     }
 
     pub fn query_instant(&mut self, subject: &str, text: &str, at: i64) -> Option<Vec<Series>> {
-        self.query(subject, Ask::promql_instant(text), at, at)
+        self.query(subject, &build_request(Ask::promql_instant(text), at, at))
     }
 
     /// Like `query_range`, for a query that the caller can divide. Its refusal is then no failure.
@@ -140,19 +191,13 @@ impl<'a> Client<'a> {
         text: &str,
         range: Range,
     ) -> Result<Option<Vec<Series>>, TooLarge> {
-        let ask = Ask::promql_range(text, u32::try_from(range.step).unwrap_or(u32::MAX));
-        let result = self.fetch_query(ask, range.start, range.end);
+        let result = self.fetch(&range.to_request(text));
         if self.was_too_large { Err(TooLarge) } else { Ok(self.note_outcome(subject, result)) }
     }
 
-    fn query(&mut self, subject: &str, ask: Ask, start: i64, end: i64) -> Option<Vec<Series>> {
-        let result = self.fetch_query(ask, start, end);
+    fn query(&mut self, subject: &str, request: &Request) -> Option<Vec<Series>> {
+        let result = self.fetch(request);
         self.note_outcome(subject, result)
-    }
-
-    fn fetch_query(&mut self, ask: Ask, start: i64, end: i64) -> Result<QueryData, Reason> {
-        let window = Window { start: Micros::from_secs(start), end: Micros::from_secs(end) };
-        self.fetch(&Request::Query(Query { ask, window }))
     }
 
     fn note_outcome(
@@ -205,13 +250,38 @@ impl<'a> Client<'a> {
         if let Some(reason) = &self.stopped {
             return Err(reason.clone());
         }
-        let result = match self.transport.send(request) {
+        let result = match self.exchange(request) {
             Ok(reply) => Ok(reply),
             Err(Interruption::Failed(reason)) => Err(reason),
             Err(Interruption::Stopped(reason)) => return Err(self.stopped.insert(reason).clone()),
         };
+        self.record(request, &result);
+        result
+    }
+
+    fn exchange(&mut self, request: &Request) -> Result<Reply, Interruption> {
+        if let Some(position) = self.arrived.iter().position(|early| early.request == *request) {
+            return self.arrived.remove(position).result.map_err(Interruption::Failed);
+        }
+        if self.has_struggled || self.announced.first() != Some(request) {
+            return self.transport.send(request);
+        }
+        self.announced.remove(0);
+        self.announced
+            .truncate(MAX_REQUESTS.saturating_sub(self.requests + self.arrived.len() + 1));
+        let mut results = Vec::new();
+        let reply =
+            self.transport.send_with(request, &self.announced, &mut |result| results.push(result));
+        let sent = self.announced.drain(..results.len().min(self.announced.len()));
+        self.arrived
+            .extend(sent.zip(results).map(|(request, result)| Exchange { request, result }));
+        reply
+    }
+
+    fn record(&mut self, request: &Request, result: &Result<Reply, Reason>) {
+        self.has_struggled |= matches!(result, Err(_) | Ok(Reply { status: 429 | 500.., .. }));
         self.requests += 1;
-        let (header, body) = match &result {
+        let (header, body) = match result {
             Ok(Reply { status, body }) => (
                 json!({ "request": request, "status": status, "bytes": body.len() }),
                 body.as_slice(),
@@ -222,7 +292,6 @@ impl<'a> Client<'a> {
         for part in [header.to_string().as_bytes(), b"\n", body, b"\n"] {
             self.log.extend_from_slice(part);
         }
-        result
     }
 
     pub fn can_screen(&self) -> bool {

@@ -290,8 +290,12 @@ fn load_events(client: &mut Client<'_>, search: &Search<'_>) -> Vec<Merged> {
         let is_near = range.start == search.near.start;
         let mut rules = search.list_rules(range.step);
         rules.retain(|rule| is_near || rank_kind(rule.kind) == 0);
-        for rule in &rules {
-            let text = format!("topk({MAX_EVENTS_PER_STEP}, {})", rule.text);
+        let texts: Vec<String> = rules
+            .iter()
+            .map(|rule| format!("topk({MAX_EVENTS_PER_STEP}, {})", rule.text))
+            .collect();
+        client.announce(texts.iter().map(|text| range.to_request(text)));
+        for (rule, text) in rules.iter().zip(texts) {
             let subject = format!("changes in {}", rule.metric);
             for series in client.query_range(&subject, &text, range).unwrap_or_default() {
                 for occurrence in search.list_occurrences(rule, &series, range) {

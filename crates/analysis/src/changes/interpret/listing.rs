@@ -74,13 +74,17 @@ impl Listing {
             let request = list_within("/api/v1/label/__name__/values", window);
             names.extend(client.fetch::<Option<Vec<String>>>(&request)?.unwrap_or_default());
         }
-        // Many sources have no metadata.
         let params = vec![("limit_per_metric".to_owned(), "1".to_owned())];
-        let metadata = client.fetch(&Request::List { path: "/api/v1/metadata", params });
-        let labels = client.fetch(&list_within("/api/v1/labels", windows.incident));
+        let metadata = Request::List { path: "/api/v1/metadata", params };
+        let labels = list_within("/api/v1/labels", windows.incident);
         let ask = Ask::promql_instant(select_all(&["scanned_first", "scanned_second"], ""));
         let window = Window { start: windows.incident.end, ..windows.incident };
-        let probe = client.fetch::<serde::de::IgnoredAny>(&Request::Query(Query { ask, window }));
+        let probe = Request::Query(Query { ask, window });
+        client.announce([metadata.clone(), labels.clone(), probe.clone()]);
+        // Many sources have no metadata.
+        let metadata = client.fetch(&metadata);
+        let labels = client.fetch(&labels);
+        let probe = client.fetch::<serde::de::IgnoredAny>(&probe);
         let labels: Vec<String> = labels.unwrap_or_default();
         let metadata = metadata.unwrap_or_default();
         let catalog = catalog.with_labels(&labels).map_err(|error| report(&error))?;
@@ -102,6 +106,24 @@ impl Listing {
             wrap(&select_all(&batch.iter().map(|(name, _)| *name).collect::<Vec<_>>(), matchers))
         };
         split(names.iter().map(|name| (*name, 0)), usize::MAX).iter().map(write).collect()
+    }
+
+    /// Announces the requests of [`Self::query_all`] for each range.
+    pub fn announce_all(
+        &self,
+        client: &mut Client<'_>,
+        query: &BulkQuery<'_>,
+        names: &[&str],
+        ranges: [Range; 2],
+    ) {
+        let mut texts = Vec::new();
+        for batch in split(names.iter().map(|name| (*name, 0)), usize::MAX) {
+            let names: Vec<&str> = batch.iter().map(|(name, _)| *name).collect();
+            texts.extend(self.write_for_all(&names, query.matchers, query.wrap));
+        }
+        client.announce(
+            ranges.iter().flat_map(|range| texts.iter().map(move |text| range.to_request(text))),
+        );
     }
 
     /// A batch that is too large for the source is halved until its parts fit.
@@ -254,6 +276,7 @@ impl Listing {
         let mut sizes = BTreeMap::new();
         let query = BulkQuery { subject: "the metrics of one request", matchers, wrap: &count };
         let names = self.list_measurements();
+        self.announce_all(client, &query, &names, ranges);
         for range in ranges {
             for series in self.query_all(client, &query, &names, range).series {
                 let Some(name) = self.names.get(&series.name) else { continue };

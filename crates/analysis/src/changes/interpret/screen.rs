@@ -175,6 +175,7 @@ impl Screen<'_> {
             tag(&self.grid.sample(&select(name, &match_labels(labels))), name)
         };
         for text in join_with_or(&wanted.iter().map(write).collect::<Vec<_>>()) {
+            client.announce([baseline, recent].map(|range| range.to_request(&text)));
             if let Some(old) = client.query_range(subject, &text, baseline)
                 && let Some(new) = client.query_range(subject, &text, recent)
             {
@@ -182,6 +183,7 @@ impl Screen<'_> {
             }
         }
         for text in join_with_or(&self.write_limits(&wanted)) {
+            client.announce([baseline, recent].map(|range| range.to_request(&text)));
             if let Some(old) = client.query_range(subject, &text, baseline)
                 && let Some(new) = client.query_range(subject, &text, recent)
             {

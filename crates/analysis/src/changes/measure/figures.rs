@@ -78,6 +78,7 @@ pub(in crate::changes) fn fetch_answers(
     while !rest.is_empty() && client.can_fetch_figures() {
         let (text, count) = join_first(rest);
         rest = rest.get(count..).unwrap_or_default();
+        client.announce([grid.baseline, grid.recent].map(|range| range.to_request(&text)));
         let Some(old) = client.query_range(subject, &text, grid.baseline) else { continue };
         let Some(new) = client.query_range(subject, &text, grid.recent) else { continue };
         asked += count;

@@ -11,7 +11,7 @@ use evidence::traces::{RESOURCE_PREFIX, Search, SearchReport, Slice, is_probe_na
 use evidence::transport::{self, Failure};
 use serde_json::json;
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, HashSet, VecDeque};
 use std::sync::Arc;
 
 /// With more operations, each would get too few slices.
@@ -177,37 +177,28 @@ impl SearchRun<'_> {
         let mut tallies: Vec<Tally> =
             (self.plan.windows.iter()).map(|&window| Tally::new(window, searches.len())).collect();
         self.collected.slices_planned = grid.slices * searches.len() * tallies.len();
-        for slice in 0..grid.slices {
-            // With a second permit, a window and its baseline are searched at the same time. It is
-            // taken anew for each round, so that a query that waits for it comes first.
-            let spare_permit =
-                if tallies.len() == 2 { self.session.take_spare_permit().await } else { None };
-            for (index, search) in searches.iter().enumerate() {
-                let cut = |tally: &Tally| {
-                    let has_share =
-                        tally.matches.get(index).is_some_and(|count| *count >= grid.share());
-                    let may_end_early = has_share && self.collected.is_sample;
-                    let window = grid.cut(tally.window, index, slice, may_end_early);
-                    Page { search: search.clone(), window, limit: grid.limit }
+        let mut arrived = VecDeque::new();
+        for step in 0..grid.slices * searches.len() {
+            let pages = self.cut_pages(grid, step, &tallies);
+            // The windows take turns, so that a search that stops has as much of each.
+            for (side, page) in pages.iter().enumerate() {
+                if arrived.is_empty() && tallies.len() > 1 && self.collected.errors.is_empty() {
+                    let mut next = pages.get(side..).unwrap_or_default().to_vec();
+                    next.extend(self.list_settled_pages(grid, step + 1, &tallies));
+                    arrived.extend(self.session.search_together(&next, &searches).await);
+                }
+                let answer = match arrived.pop_front() {
+                    Some(answer) => answer?,
+                    None => self.session.search(page, &searches).await?,
                 };
-                let pages: Vec<Page> = tallies.iter().map(cut).collect();
-                let mut answers = match spare_permit {
-                    Some(_) => self.session.search_together(&pages, &searches).await.into_iter(),
-                    None => Vec::new().into_iter(),
-                };
-                // The windows take turns, so that a search that stops has as much of each.
-                for (page, tally) in pages.into_iter().zip(&mut tallies) {
-                    let answer = match answers.next() {
-                        Some(answer) => answer?,
-                        None => self.session.search(&page, &searches).await?,
-                    };
-                    let replies = self.complete_slice(page, answer).await?;
-                    for reply in &replies {
-                        self.keep(reply)?;
+                let replies = self.complete_slice(page.clone(), answer).await?;
+                for reply in &replies {
+                    self.keep(reply)?;
+                    if let Some(tally) = tallies.get_mut(side) {
                         tally.add(reply);
                     }
-                    self.collected.slices_answered += usize::from(!replies.is_empty());
                 }
+                self.collected.slices_answered += usize::from(!replies.is_empty());
             }
         }
         let is_by_service = searches.iter().all(|search| {
@@ -219,6 +210,34 @@ impl SearchRun<'_> {
             self.fetch_rare_operations(&tallies).await?;
         }
         Ok(())
+    }
+
+    /// One page for each window. The steps go through all searches, one slice after another.
+    fn cut_pages(&self, grid: Grid, step: usize, tallies: &[Tally]) -> Vec<Page> {
+        let (slice, index) = (step / self.searches.len(), step % self.searches.len());
+        let cut = |tally: &Tally| {
+            let window = grid.cut(tally.window, index, slice, self.has_share(grid, index, tally));
+            Some(Page { search: self.searches.get(index)?.clone(), window, limit: grid.limit })
+        };
+        tallies.iter().filter_map(cut).collect()
+    }
+
+    /// Whether the last slice of a search may end early. Once that is so, it stays so.
+    fn has_share(&self, grid: Grid, search: usize, tally: &Tally) -> bool {
+        self.collected.is_sample
+            && tally.matches.get(search).is_some_and(|count| *count >= grid.share())
+    }
+
+    /// The next pages from step `first` on, as long as no outstanding reply can change them.
+    fn list_settled_pages(&self, grid: Grid, first: usize, tallies: &[Tally]) -> Vec<Page> {
+        let count = self.searches.len();
+        let is_settled = |step: &usize| {
+            step / count + 1 < grid.slices
+                || tallies.iter().all(|tally| self.has_share(grid, step % count, tally))
+        };
+        let steps = (first..grid.slices * count).take_while(is_settled);
+        let pages = steps.flat_map(|step| self.cut_pages(grid, step, tallies));
+        pages.take(self.session.source.config.policy.permits).collect()
     }
 
     /// For a comparison whose operations were too many to search each, or could not be listed. It

@@ -5,7 +5,6 @@ use super::requests::Api;
 use crate::Source;
 use crate::connectors::{Request, Response};
 use crate::offload::offload_response;
-use crate::queue::Ticket;
 use evidence::traces::{RESOURCE_PREFIX, Search};
 use futures::future::join_all;
 use serde::Deserialize;
@@ -16,8 +15,6 @@ use std::time::Instant;
 /// A search may take this many times the limit of one request. By default that is two minutes, in
 /// which a server that answers in 0.6 s completes a scan.
 const TIMEOUTS_PER_SEARCH: u32 = 4;
-/// A search that takes two permits must leave one for other queries.
-const MIN_PERMITS_FOR_TWO: usize = 3;
 
 /// Why a search ends before its last request.
 pub(super) enum Stop {
@@ -81,18 +78,8 @@ impl<'a> Session<'a> {
         Ok(parse_operations(&response))
     }
 
-    /// A further permit of the source, unless it is busy or stressed.
-    pub async fn take_spare_permit(&self) -> Option<Ticket> {
-        if self.source.config.policy.permits < MIN_PERMITS_FOR_TWO
-            || !self.source.allows_background_requests().await
-        {
-            return None;
-        }
-        self.source.queue.try_enter().await
-    }
-
-    /// Sends the searches at the same time, so the caller must hold a permit for each. It sends none
-    /// until the server has shown which form it accepts.
+    /// Sends the first of the searches at the same time, as far as the source has spare permits. It
+    /// sends none until the server has shown which form it accepts.
     pub async fn search_together(
         &self,
         pages: &[Page],
@@ -105,7 +92,8 @@ impl<'a> Session<'a> {
             let (sent, response) = self.send_search(page).await?;
             self.read_answer(sent, response, searches).await
         };
-        join_all(pages.iter().map(search)).await
+        let spare_permits = self.source.take_spare_permits(pages.len().saturating_sub(1)).await;
+        join_all(pages.iter().take(1 + spare_permits.len()).map(search)).await
     }
 
     /// `searches` are all those of the query.

@@ -1,0 +1,73 @@
+// A scan of metrics uses the spare permits of a healthy source, and holds up nobody.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { setTimeout } from "node:timers/promises";
+import { FAULT, answerAsQueue, buildGroup, describeSource, hang, startAlertRoom, startWatchedSource, toTime } from "../support/alerts.mjs";
+import { until } from "../browser/desk.mjs";
+
+/** Long enough for the requests that were sent with one to arrive. */
+const RESPONSE_MS = 40;
+const NAMES = ["up", "process_start_time_seconds", "node_boot_time_seconds", "node_vmstat_oom_kill"];
+const isForEvents = ({ query }) => query.startsWith("topk(20,");
+
+/** `intercept` may answer in place of the source. `load.peak` is the most searches for events that ran at once. */
+async function start(context, permits, intercept = () => undefined) {
+  const load = { running: 0, peak: 0 };
+  const metrics = await startWatchedSource(context, async (request) => {
+    const answer = await intercept(request);
+    if (isForEvents(request)) {
+      load.running += 1;
+      load.peak = Math.max(load.peak, load.running);
+      await setTimeout(RESPONSE_MS);
+      load.running -= 1;
+    }
+    return answer ?? (request.path.includes("__name__") ? NAMES : answerAsQueue(request));
+  });
+  const room = await startAlertRoom(context, describeSource("metrics", "prometheus", metrics, `permits = ${permits}`));
+  const runPass = async () => {
+    const slug = await room.notify(buildGroup("Backlog"));
+    await room.waitForEnd(slug);
+    return slug;
+  };
+  return { metrics, room, load, runPass };
+}
+
+test("a scan leaves one permit free, and its record does not depend on their number", async (context) => {
+  const records = [];
+  for (const [permits, expected] of [[4, 3], [1, 1]]) {
+    const { room, load, runPass } = await start(context, permits);
+    const slug = await runPass();
+    assert.equal(load.peak, expected);
+    const [{ evidence }] = (await room.api.call(`/incidents/${slug}/analyses/changes`)).scans;
+    records.push(await (await room.ada.get(`/i/${slug}/${evidence}/raw`)).text());
+  }
+  assert.match(records[0], /node_boot_time_seconds/);
+  assert.equal(records[0], records[1]);
+});
+
+test("after a server error, a scan sends one request at a time", async (context) => {
+  const { load, runPass } = await start(context, 4, ({ path }) => (path.endsWith("/metadata") ? 503 : undefined));
+  await runPass();
+  assert.equal(load.peak, 1);
+});
+
+test("running queries count against a scan's permits", async (context) => {
+  const isSlow = ({ query }) => query.startsWith("slow");
+  const { metrics, room, load, runPass } = await start(context, 4, (request) => (isSlow(request) ? hang() : undefined));
+  for (const query of ["slow_a", "slow_b"]) {
+    await room.api.call(`/incidents/${room.slug}/queries`, { stream: "metrics", query, from: toTime(FAULT), to: toTime(FAULT + 60), wait_secs: 0 });
+  }
+  await until("both queries", () => metrics.requests.filter(isSlow).length === 2);
+  await runPass();
+  assert.equal(load.peak, 1);
+});
+
+test("the present state does not wait for a scan", async (context) => {
+  const { metrics, room } = await start(context, 4, (request) => (isForEvents(request) ? hang() : undefined));
+  const slug = await room.notify(buildGroup("Backlog", { started: Math.floor(Date.now() / 1000) - 60 }));
+  await until("the scan", () => metrics.requests.filter(isForEvents).length > 1);
+  const loadScreen = async () => (await room.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json();
+  const screen = await until("the present", () => loadScreen().then((shown) => shown.now.includes("now-value") && shown));
+  assert.ok(screen.is_running);
+});
