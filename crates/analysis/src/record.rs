@@ -52,7 +52,7 @@ use text::Text;
 use traces::MAX_JOINED_BYTES;
 
 /// The name of a message whose field is not known.
-const MESSAGE_FIELD: &str = "message";
+pub(crate) const MESSAGE_FIELD: &str = "message";
 /// Only this much of a message's first line is searched for fields.
 const MAX_LINE_BYTES: usize = 4 * 1024;
 

@@ -140,6 +140,7 @@ struct Inner {
     summaries: incidents::listing::Summaries,
     analyses: RwLock<analysis::registry::Registry>,
     analysis_results: analyses::ResultCache,
+    parsed_bodies: analyses::ParsedBodies,
 }
 
 impl Binding {
@@ -218,6 +219,7 @@ impl Engine {
             summaries: incidents::listing::Summaries::default(),
             analyses: RwLock::new(analysis::registry::Registry::built_in()),
             analysis_results: analyses::ResultCache::default(),
+            parsed_bodies: analyses::create_parsed_bodies(),
         });
         Self(inner, None)
     }

@@ -102,6 +102,15 @@ fn read(rest: &mut &str, depth: usize, values: &mut u64) -> Result<Json, ParseEr
 }
 
 fn read_text(rest: &mut &str) -> Result<String, serde_json::Error> {
+    // A string without an escape is its own text.
+    if let Some(content) = rest.strip_prefix('"')
+        && let Some(end) = content.bytes().position(|byte| matches!(byte, b'"' | b'\\'))
+        && let Some((text, after)) = content.split_at_checked(end)
+        && let Some(after) = after.strip_prefix('"')
+    {
+        *rest = after;
+        return Ok(text.to_owned());
+    }
     let mut texts = serde_json::Deserializer::from_str(rest).into_iter();
     let Some(Ok(text)) = texts.next() else { return read_damaged_text(rest) };
     *rest = rest.get(texts.byte_offset()..).unwrap_or_default();

@@ -205,13 +205,11 @@ struct Batch {
 
 /// The request for as many of the first rows as fit into a recorded query.
 fn fit_batch(rows: &[PatternRow], build: &dyn Fn(&[PatternRow]) -> Query) -> Option<Batch> {
-    for patterns in (1..=rows.len().min(MAX_BATCH_PATTERNS)).rev() {
-        let request = build(rows.get(..patterns)?);
-        if request.ask.text().len() <= MAX_QUERY_CHARS {
-            return Some(Batch { request, patterns });
-        }
-    }
-    None
+    let batches: Vec<&[PatternRow]> =
+        (1..=MAX_BATCH_PATTERNS).map_while(|count| rows.get(..count)).collect();
+    let patterns =
+        batches.partition_point(|batch| build(batch).ask.text().len() <= MAX_QUERY_CHARS);
+    Some(Batch { request: build(batches.get(patterns.checked_sub(1)?)?), patterns })
 }
 
 /// The time between a baseline and a later window.

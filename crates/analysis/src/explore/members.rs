@@ -6,13 +6,12 @@ mod parts;
 use super::annotation::Part;
 use super::sample::Sample;
 use super::selector::{Matcher, Matching};
-use super::stored::{find_annotation, find_part};
+use super::stored::{find_annotation, find_part, load_whole_groups};
 use crate::patterns::{Entry, strip_code};
 use crate::record;
 use crate::registry::EvidenceStore;
 use api::explore::{LogLine, PatternRow, Severity};
 use error_text::ErrorText;
-use evidence::search::sample;
 use evidence::stack_trace::{find_class, find_root_cause, is_exception};
 use evidence::telemetry::{FieldRole, Roles};
 use evidence::time::Window;
@@ -72,14 +71,9 @@ pub(crate) async fn describe_members(
             continue;
         }
         let roles = annotation.roles.clone();
-        let time_field = annotation.search.time_field.clone();
-        let Some(window) = store.state().find_run(id).map(|run| run.query.window) else { continue };
-        let found = store.parse(id, move |body| {
-            let slices = sample::read(body.bytes, &time_field)?.into_iter().flatten();
-            let sample = Sample::from_slices(id, window, slices.collect(), &roles);
-            Some(describe_each(&wanted, sample, &roles))
-        });
         // The rows are complete without this, so a sample that was redacted is passed over.
+        let Ok(groups) = load_whole_groups(store, id).await else { continue };
+        let found = store.compute(move || describe_each(&wanted, &groups, &roles));
         for (position, mut members) in found.await.unwrap_or_default() {
             let Some((slot, row)) = described.get_mut(position).zip(rows.get(position)) else {
                 continue;
@@ -104,11 +98,13 @@ fn may_have_error(row: &PatternRow) -> bool {
 
 fn describe_each(
     rows: &BTreeMap<usize, PatternRow>,
-    sample: Sample,
+    groups: &[Sample; 2],
     roles: &Roles,
 ) -> BTreeMap<usize, Members> {
-    let (lines, weights): (Vec<LogLine>, Vec<f64>) = sample.lines.into_iter().unzip();
-    let mut matcher = Matcher::new(lines.iter().collect(), Matching::Words);
+    let weighted = groups.iter().flat_map(|group| &group.lines);
+    let (lines, weights): (Vec<&LogLine>, Vec<f64>) =
+        weighted.map(|(line, weight)| (line, *weight)).unzip();
+    let mut matcher = Matcher::new(lines.clone(), Matching::Words);
     let mut described = BTreeMap::new();
     for (position, row) in rows {
         let is_like = |line: &LogLine| {
@@ -119,16 +115,17 @@ fn describe_each(
         };
         let mut kept = matcher.keep_all(&row.filters, (0..lines.len()).collect());
         if row.filters.is_empty() {
-            kept.retain(|index| lines.get(*index).is_some_and(is_like));
+            kept.retain(|index| lines.get(*index).copied().is_some_and(is_like));
         }
-        let members: Vec<&LogLine> = kept.iter().filter_map(|index| lines.get(*index)).collect();
+        let members: Vec<&LogLine> =
+            kept.iter().filter_map(|index| lines.get(*index).copied()).collect();
         let cause = if row.exception.is_empty() {
             find_separate_cause(&members, &lines, roles)
         } else {
             members.iter().find_map(|line| find_cause(line, row, roles))
         };
         let to_occurrence = |index: &usize| {
-            let line = lines.get(*index)?;
+            let line = *lines.get(*index)?;
             let error = if row.exception.is_empty() {
                 ErrorText::of_fields(line)
             } else {
@@ -160,7 +157,7 @@ fn find_cause(line: &LogLine, row: &PatternRow, roles: &Roles) -> Option<Cause> 
 /// For errors whose stack traces were shipped line by line: an exception that the same host logged
 /// at the same moment. A sample loses the order of a trace, so the shortest is taken, because a
 /// wrapper tends to repeat the message of its cause.
-fn find_separate_cause(errors: &[&LogLine], lines: &[LogLine], roles: &Roles) -> Option<Cause> {
+fn find_separate_cause(errors: &[&LogLine], lines: &[&LogLine], roles: &Roles) -> Option<Cause> {
     let follows = |line: &LogLine, error: &LogLine| {
         let delay = line.at.zip(error.at).map(|(at, start)| at.0 - start.0);
         error.severity == Severity::Error
@@ -170,7 +167,7 @@ fn find_separate_cause(errors: &[&LogLine], lines: &[LogLine], roles: &Roles) ->
                 == record::find(error, roles, FieldRole::Origin)
     };
     let mut titles = Vec::new();
-    for line in lines {
+    for &line in lines {
         let title = line.message.trim_start_matches("Caused by: ");
         if is_exception(title) && errors.iter().any(|error| follows(line, error)) {
             titles.push(title);

@@ -67,6 +67,16 @@ impl Sample {
         Self { window: self.window, total, lines }
     }
 
+    /// Roughly the memory that it takes.
+    pub(super) fn count_bytes(&self) -> usize {
+        let lines = self.lines.iter().map(|(line, _)| {
+            let texts: usize =
+                line.fields.iter().map(|(name, value)| name.len() + value.len()).sum();
+            size_of_val(line) + size_of_val(line.fields.as_slice()) + line.message.len() + texts
+        });
+        size_of_val(self) + lines.sum::<usize>()
+    }
+
     pub(super) fn size(&self) -> SampleSize {
         SampleSize { sampled: self.lines.len() as u64, total: self.total }
     }

@@ -3,15 +3,16 @@
 use super::annotation::{Annotation, Part};
 use super::sample::Sample;
 use crate::record::read_document;
-use crate::registry::EvidenceStore;
+use crate::registry::{Body, EvidenceStore, Shared};
 use api::error::ApiError;
-use api::explore::{LineRef, LogLine, Status};
+use api::explore::{LineRef, LogLine, Status, Task};
 use evidence::query::Query;
 use evidence::reading::{Data, Line, Reading, Total};
 use evidence::search::{read_documents, sample};
 use ledger::id::EvidenceId;
 use ledger::linked_runs::RunLink;
 use ledger::state::{Progress, Run, State};
+use std::sync::Arc;
 
 /// A response, or why there is none. The status is never `Complete`.
 pub(super) type Loaded<T> = Result<T, Status>;
@@ -64,11 +65,7 @@ pub(super) async fn load<T: Send + 'static>(
     id: EvidenceId,
     parse: impl FnOnce(&Query, Reading, &[u8]) -> Option<T> + Send + 'static,
 ) -> Loaded<T> {
-    match store.state().find_run(id).map(find_status) {
-        Some(Status::Complete) => {}
-        Some(status) => return Err(status),
-        None => return Err(Status::Failed(format!("{id} is not a search"))),
-    }
+    check_complete(store.state(), id)?;
     let parsed = store.parse(id, move |body| {
         let bytes = body.bytes;
         let (query, mut reading) = body.response()?;
@@ -77,10 +74,22 @@ pub(super) async fn load<T: Send + 'static>(
         }
         parse(query, reading, bytes)
     });
-    parsed.await.map_err(|error| match error {
+    parsed.await.map_err(|error| explain_unread(id, error))
+}
+
+fn check_complete(state: &State, id: EvidenceId) -> Loaded<&Run> {
+    let run = state.find_run(id).ok_or_else(|| Status::Failed(format!("{id} is not a search")))?;
+    match find_status(run) {
+        Status::Complete => Ok(run),
+        status => Err(status),
+    }
+}
+
+fn explain_unread(id: EvidenceId, error: ApiError) -> Status {
+    match error {
         ApiError::Missing => Status::Failed(format!("{id} is redacted or cannot be read")),
         error => Status::Failed(error.to_string()),
-    })
+    }
 }
 
 /// Does heavy work on loaded responses, on a blocking thread.
@@ -141,13 +150,32 @@ pub(super) async fn load_hit(store: &dyn EvidenceStore, cited: LineRef) -> Optio
 
 /// The two groups that a request sampled apart: the selected lines, and then the others.
 pub(super) async fn load_groups(store: &dyn EvidenceStore, id: EvidenceId) -> Loaded<[Sample; 2]> {
-    load(store, id, move |query, _, body| {
-        let roles = query.ask.roles();
-        let groups = sample::read(body, query.ask.time_field()?)?;
-        let groups = groups.map(|slices| Sample::from_slices(id, query.window, slices, &roles));
-        Some(Sample::drop_fragments(groups, &roles))
-    })
-    .await
+    let roles = check_complete(store.state(), id)?.query.ask.roles();
+    let groups = load_whole_groups(store, id).await.map_err(|error| explain_unread(id, error))?;
+    compute(store, move || Sample::drop_fragments(Arc::unwrap_or_clone(groups), &roles)).await
+}
+
+/// Like [`load_groups`], with the lines of stack traces that were shipped one by one.
+pub(super) async fn load_whole_groups(
+    store: &dyn EvidenceStore,
+    id: EvidenceId,
+) -> Result<Arc<[Sample; 2]>, ApiError> {
+    // Patterns read their samples in every round, and other tasks only once.
+    let groups = match find_annotation(store.state(), id).map(|annotation| annotation.task) {
+        Some(Task::Patterns { .. }) => store.parse_shared(id, "sample", parse_groups).await?,
+        _ => store.parse(id, parse_groups).await?.0,
+    };
+    groups.downcast().map_err(|_| ApiError::Missing)
+}
+
+fn parse_groups(body: Body<'_>) -> Option<(Shared, usize)> {
+    let query = &body.record.run()?.query;
+    let roles = query.ask.roles();
+    let groups = sample::read(body.bytes, query.ask.time_field()?)?;
+    let groups =
+        groups.map(|slices| Sample::from_slices(body.record.id, query.window, slices, &roles));
+    let bytes = groups.iter().map(Sample::count_bytes).sum();
+    Some((Arc::new(groups) as Shared, bytes))
 }
 
 /// Both of [`load_groups`] as one sample.

@@ -21,6 +21,8 @@ pub type Work = Box<dyn FnOnce() -> Erased + Send>;
 pub type FileTest = fn(&[u8]) -> bool;
 /// A cached value.
 pub type Shared = Arc<dyn Any + Send + Sync>;
+/// Parses a body into a value that may be cached. It also returns that value's size in bytes.
+pub type SharedParser = fn(Body<'_>) -> Option<(Shared, usize)>;
 /// Computes a value that is not in the cache.
 pub type Builder = Box<dyn for<'a> FnOnce(&'a dyn EvidenceStore) -> Building<'a> + Send>;
 type Building<'a> = Pin<Box<dyn Future<Output = Result<Shared, ApiError>> + Send + 'a>>;
@@ -62,6 +64,15 @@ pub trait EvidenceStore: Sync {
         self.parse_erased(id, Box::new(move |body| test(body.bytes).then(|| erase(()))))
             .await
             .is_ok()
+    }
+    /// Like `parse`, but the value may be cached by name, so it must depend only on the body.
+    async fn parse_shared(
+        &self,
+        id: EvidenceId,
+        _name: &'static str,
+        parse: SharedParser,
+    ) -> Result<Shared, ApiError> {
+        restore(self.parse_erased(id, Box::new(move |body| Some(erase(parse(body)?.0)))).await?)
     }
     /// Implements `compute`.
     async fn compute_erased(&self, work: Work) -> Result<Erased, ApiError>;

@@ -3,11 +3,13 @@
 use crate::Engine;
 use crate::exports::charts::parse_evidence;
 use crate::parsing::{
-    LargeShare, LimitedBody, compute, has_read_all, hold_memory, require_reads, scan_body,
+    LargeShare, LimitedBody, ParseCache, compute, has_read_all, hold_memory, require_reads,
+    scan_body,
 };
 use crate::queries::results::parse_response;
 use analysis::registry::{
-    Body, Builder, Context, Erased, EvidenceStore, FileTest, Parser, Scanner, Shared, Work,
+    Body, Builder, Context, Erased, EvidenceStore, FileTest, Parser, Scanner, Shared, SharedParser,
+    Work,
 };
 use api::backend::Session;
 use api::error::ApiError;
@@ -15,8 +17,21 @@ use async_trait::async_trait;
 use evidence::time::{Micros, TimeContext};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::State;
+use sources::memory::MAX_ORDINARY_BODY_BYTES;
 use std::sync::Arc;
 use store::blobs::BlobStore;
+
+/// Fits the three samples of lines that one search for patterns reads again and again.
+const PARSED_BODIES_BYTES: u64 = 32 * 1024 * 1024;
+
+/// The values of [`EvidenceStore::parse_shared`] by name, with their sizes.
+pub(crate) type ParsedBodies = ParseCache<String, (Shared, usize)>;
+
+pub(crate) fn create_parsed_bodies() -> ParsedBodies {
+    ParsedBodies::with_weigher(PARSED_BODIES_BYTES, |(_, bytes)| {
+        u32::try_from(*bytes).unwrap_or(u32::MAX)
+    })
+}
 
 #[derive(Clone, Copy)]
 pub(crate) struct StoredEvidence<'a> {
@@ -97,6 +112,30 @@ impl EvidenceStore for IncidentContext<'_> {
 
     async fn scan_erased(&self, id: EvidenceId, scan: Scanner) -> Result<Erased, ApiError> {
         self.stored.scan_erased(id, scan).await
+    }
+
+    async fn parse_shared(
+        &self,
+        id: EvidenceId,
+        name: &'static str,
+        parse: SharedParser,
+    ) -> Result<Shared, ApiError> {
+        let StoredEvidence { ledger, state, .. } = self.stored;
+        let size_bytes = state.find_body(id).ok_or(ApiError::Missing)?.size_bytes;
+        // What comes of a large body must stay within its caller's share of the memory.
+        if size_bytes > MAX_ORDINARY_BODY_BYTES {
+            return self.stored.parse_shared(id, name, parse).await;
+        }
+        let run = parse_evidence(self.stored.bodies, ledger, state, id, move |record, bytes| {
+            parse(Body::new(record, bytes, parse_response))
+        });
+        Ok(self
+            .engine
+            .0
+            .parsed_bodies
+            .get_or_parse(ledger, state, id, name.to_owned(), run)
+            .await?
+            .0)
     }
 
     async fn test_file(&self, id: EvidenceId, name: &'static str, test: FileTest) -> bool {

@@ -107,7 +107,7 @@ impl Engine {
             if view.is_none() {
                 return replies::write_rows(stored, id).await;
             }
-            let payload = views::load(&stored, view).await?;
+            let payload = views::load(&self.open_context(ledger, &state), view).await?;
             payload.map(|payload| payload.to_json().map_err(failed)).transpose()
         };
         let Some(json) = require_reads(hold_memory(write_rows)).await? else { return Ok(()) };

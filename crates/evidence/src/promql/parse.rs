@@ -19,7 +19,7 @@ const MAX_REGEXES: usize = 256;
 
 /// Parses a query. For a regex matcher, use `Matcher::value`; the compiled `Regex` is a placeholder.
 pub fn parse(text: &str) -> Result<Expr, SyntaxError> {
-    let scan = scan_within_limits(text)?;
+    let scan = scan_within_limits(text, Scan::default())?;
     if let Some(error) = scan.invalid_string {
         return Err(error);
     }
@@ -38,17 +38,17 @@ pub fn parse(text: &str) -> Result<Expr, SyntaxError> {
 /// # Errors
 /// [`SyntaxError`] if the text is empty, unbalanced or too large.
 pub fn check_structure(text: &str) -> Result<(), SyntaxError> {
-    scan_within_limits(text).map(drop)
+    scan_within_limits(text, Scan { skips_patterns: true, ..Scan::default() }).map(drop)
 }
 
-fn scan_within_limits(text: &str) -> Result<Scan, SyntaxError> {
+fn scan_within_limits(text: &str, scan: Scan) -> Result<Scan, SyntaxError> {
     if text.trim().is_empty() {
         return Err(error("the query is empty", None));
     }
     if text.chars().count() > MAX_QUERY_CHARS {
         return Err(error(format!("the query is longer than {MAX_QUERY_CHARS} characters"), None));
     }
-    let scan = Scan::run(text)?;
+    let scan = scan.run(text)?;
     if count_operators(&scan.code) > MAX_OPERATORS {
         return Err(error(format!("the query has more than {MAX_OPERATORS} operators"), None));
     }
@@ -67,30 +67,31 @@ struct Scan {
     /// The text outside strings, comments and label matchers.
     code: String,
     patterns: Vec<String>,
+    /// Whether patterns are only counted, which is far quicker than parsing them.
+    skips_patterns: bool,
     open_brackets: Vec<(usize, char)>,
     /// The first invalid pattern. The scan continues past it, so that the limits cover the whole text.
     invalid_string: Option<SyntaxError>,
 }
 
 impl Scan {
-    fn run(text: &str) -> Result<Self, SyntaxError> {
-        let mut scan = Self::default();
+    fn run(mut self, text: &str) -> Result<Self, SyntaxError> {
         for Token { kind, text, start: at } in scanner::promql(text) {
             let added = match kind {
                 TokenKind::Comment => Ok(()),
-                TokenKind::Quoted => scan.add_string(at, text),
+                TokenKind::Quoted => self.add_string(at, text),
                 TokenKind::Invalid => {
                     Err(format!("the string that begins with {text:.1} is never closed"))
                 }
                 // An escaped bracket opens nothing. The parser rejects the backslash.
-                _ if text.starts_with('\\') => scan.add_char(at, '\\'),
-                _ => text.chars().try_for_each(|char| scan.add_char(at, char)),
+                _ if text.starts_with('\\') => self.add_char(at, '\\'),
+                _ => text.chars().try_for_each(|char| self.add_char(at, char)),
             };
             added.map_err(|message| error(message, Some(at)))?;
         }
-        match scan.open_brackets.pop() {
+        match self.open_brackets.pop() {
             Some((at, bracket)) => Err(error(format!("{bracket} is never closed"), Some(at))),
-            None => Ok(scan),
+            None => Ok(self),
         }
     }
 
@@ -138,6 +139,10 @@ impl Scan {
 
     /// Returns the placeholder. It matches the empty string if the pattern does, because the parser checks selectors for that.
     fn add_pattern(&mut self, literal: &str) -> Result<String, String> {
+        if self.skips_patterns {
+            self.patterns.push(String::new());
+            return Ok(literal.to_owned());
+        }
         let pattern =
             unquote(literal).ok_or("the string has an invalid escape sequence or a line break")?;
         let number = self.patterns.len();

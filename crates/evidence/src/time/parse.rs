@@ -220,6 +220,12 @@ fn parse_epoch(text: &str) -> Option<Micros> {
 
 /// A calendar time with or without a zone.
 fn parse_calendar(text: &str) -> Option<Micros> {
+    // Nearly every document has this form, whose parser needs no format string.
+    if text.is_ascii()
+        && let Ok(time) = DateTime::parse_from_rfc3339(text)
+    {
+        return Some(Micros(time.timestamp_micros()));
+    }
     let (clock, offset) = split_zone(text)?;
     let naive = parse_date_time(clock).or_else(|| {
         Some(NaiveDate::parse_from_str(clock.trim_end(), "%Y-%m-%d").ok()?.and_time(NaiveTime::MIN))

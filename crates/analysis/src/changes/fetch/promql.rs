@@ -94,16 +94,13 @@ pub(in crate::changes) fn join_with_or(parts: &[String]) -> Vec<String> {
 
 /// Joins as many expressions as fit in one query, but at least one, and returns how many.
 pub(in crate::changes) fn join_first(parts: &[String]) -> (String, usize) {
-    let mut query = parts.first().cloned().unwrap_or_default();
-    let mut count = 1;
-    for part in parts.iter().take(MAX_JOINED_PARTS).skip(1) {
-        let longer = format!("{query} or {part}");
-        if longer.len() > MAX_JOINED_CHARS || check_structure(&longer).is_err() {
-            break;
-        }
-        (query, count) = (longer, count + 1);
-    }
-    (query, count)
+    let join = |count: usize| parts.get(..count).unwrap_or_default().join(" or ");
+    let counts: Vec<usize> = (2..=parts.len().min(MAX_JOINED_PARTS)).collect();
+    let count = 1 + counts.partition_point(|count| {
+        let query = join(*count);
+        query.len() <= MAX_JOINED_CHARS && check_structure(&query).is_ok()
+    });
+    (join(count), count)
 }
 
 #[cfg(test)]

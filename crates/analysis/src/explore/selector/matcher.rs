@@ -8,6 +8,7 @@ use crate::explore::filter::list_values;
 use crate::record;
 use api::explore::{Filter, LogLine};
 use evidence::telemetry::Roles;
+use memchr::memmem::Finder;
 use std::collections::HashMap;
 
 /// How a phrase is found in a value.
@@ -46,15 +47,16 @@ fn is_searchable_at_source(line: &LogLine, field: &str) -> bool {
         return false;
     }
     line.fields.iter().any(|(name, _)| name == field)
-        || record::find_message_field(line, &Roles::default()) == Some(field)
+        || field == record::MESSAGE_FIELD
+            && record::find_message_field(line, &Roles::default()) == Some(field)
 }
 
 /// Applies filters to lines, which are known by their indices.
 pub(in crate::explore) struct Matcher<'a> {
     lines: Vec<&'a LogLine>,
     pub(super) matching: Matching,
-    /// For each field that a filter has named so far, the normalized text of every line.
-    texts: HashMap<String, Vec<String>>,
+    /// For each field that a filter has named so far, the normalized text of each line that was searched.
+    texts: HashMap<String, Vec<Option<String>>>,
 }
 
 impl<'a> Matcher<'a> {
@@ -64,12 +66,17 @@ impl<'a> Matcher<'a> {
 
     /// The lines that pass. `Equals` is a phrase too, which is what its KQL means for a text field.
     pub fn keep(&mut self, filter: &Filter, among: &[usize]) -> Vec<usize> {
-        let texts = self.texts.entry(filter.field.clone()).or_insert_with(|| {
-            self.lines.iter().map(|line| self.matching.read_field(line, &filter.field)).collect()
-        });
+        let texts =
+            self.texts.entry(filter.field.clone()).or_insert_with(|| vec![None; self.lines.len()]);
         let phrase = self.matching.normalize(&filter.value);
+        let finder = Finder::new(&phrase);
         let passes = |index: &usize| {
-            let has_phrase = texts.get(*index).is_some_and(|text| text.contains(&phrase));
+            let has_phrase =
+                texts.get_mut(*index).zip(self.lines.get(*index)).is_some_and(|(text, line)| {
+                    let text =
+                        text.get_or_insert_with(|| self.matching.read_field(line, &filter.field));
+                    finder.find(text.as_bytes()).is_some()
+                });
             has_phrase != filter.is_negated
         };
         among.iter().copied().filter(passes).collect()
@@ -91,7 +98,8 @@ impl<'a> Matcher<'a> {
 /// The words in lower case, each between spaces. It follows Unicode word segmentation, which search
 /// engines use: `0.200`, `a.b` and `key:value` are one word, and each ideograph is one.
 fn split_words(text: &str) -> String {
-    let mut words = String::from(" ");
+    let mut words = String::with_capacity(text.len() + 2);
+    words.push(' ');
     let mut previous = ' ';
     let mut chars = text.chars().peekable();
     while let Some(current) = chars.next() {
@@ -105,7 +113,9 @@ fn split_words(text: &str) -> String {
             previous = ' ';
             continue;
         }
-        if current.is_alphanumeric() || current == '_' || joins(previous, current, next) {
+        if current.is_ascii_alphanumeric() {
+            words.push(current.to_ascii_lowercase());
+        } else if current.is_alphanumeric() || current == '_' || joins(previous, current, next) {
             words.extend(current.to_lowercase());
         } else {
             end_word(&mut words);
@@ -129,8 +139,10 @@ fn is_word_by_itself(letter: char) -> bool {
 
 /// Whether punctuation is inside a word, as in `a.b`, or inside a number, as in `1,5`.
 fn joins(before: char, mark: char, after: char) -> bool {
-    let joins_letters = ".:'".contains(mark) && before.is_alphabetic() && after.is_alphabetic();
-    let joins_digits = ".,;'".contains(mark) && before.is_ascii_digit() && after.is_ascii_digit();
+    let joins_letters =
+        matches!(mark, '.' | ':' | '\'') && before.is_alphabetic() && after.is_alphabetic();
+    let joins_digits =
+        matches!(mark, '.' | ',' | ';' | '\'') && before.is_ascii_digit() && after.is_ascii_digit();
     joins_letters || joins_digits
 }
 

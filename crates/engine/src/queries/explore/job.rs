@@ -8,7 +8,7 @@
 //!
 //! Each request's command ID is derived from the task's, so repeating a command sends nothing twice.
 
-use crate::analyses::StoredEvidence;
+use crate::analyses::IncidentContext;
 use crate::commands::redact::is_redacted;
 use crate::parsing::{hold_memory, require_reads};
 use crate::queries::results::raw_of;
@@ -28,7 +28,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// How long a round is awaited, so that a request that never ends cannot hold its job for ever.
-const MAX_WAIT: Duration = Duration::from_secs(600);
+pub(super) const MAX_WAIT: Duration = Duration::from_secs(600);
 
 /// A task, and the lines that it is about.
 #[derive(Clone)]
@@ -196,8 +196,8 @@ impl Job {
     }
 
     /// The stored responses of the incident, as of `state`.
-    fn open<'a>(&'a self, state: &'a State) -> StoredEvidence<'a> {
-        StoredEvidence { bodies: self.engine.bodies.as_ref(), ledger: &self.ledger, state }
+    fn open<'a>(&'a self, state: &'a State) -> IncidentContext<'a> {
+        self.engine.open_context(&self.ledger, state)
     }
 
     /// The patterns that may stand for all indices. A stressed source is spared them.

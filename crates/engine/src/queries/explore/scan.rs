@@ -2,11 +2,11 @@
 //! probes of that result, and at the same time, it searches for lines that change a setting, and
 //! compares the fields of the windows and of the slowest lines.
 
-use super::job::{Job, StartedTask, TaskRequest};
+use super::job::{Job, MAX_WAIT, StartedTask, TaskRequest};
 use crate::queries::runs::source_of;
 use crate::refusal::refuse;
 use crate::{Engine, failed, ids};
-use analysis::explore::Schema;
+use analysis::explore::{Schema, list_supporting};
 use api::changes::Windows;
 use api::error::ApiError;
 use api::explore::{Baseline, LogSearch, Selection, Task};
@@ -137,6 +137,17 @@ impl Job {
         selection: Selection,
         step: &str,
     ) -> Result<(), ApiError> {
+        if let Selection::Window(Baseline::Window(baseline)) = selection {
+            // The patterns take the same two samples, which a first pass can copy once they are there.
+            let has_baseline = |state: &State| {
+                list_supporting(state, result)
+                    .all(|(id, run)| run.query.window != baseline || !state.is_pending(id))
+            };
+            let has_samples = |state: &State| !state.is_pending(result) && has_baseline(state);
+            self.engine
+                .wait_until(&self.ledger, &has_samples, tokio::time::sleep(MAX_WAIT))
+                .await?;
+        }
         let state = self.send_round(result, Vec::new(), step).await?;
         if self.should_stop(&state, result) {
             return Ok(());

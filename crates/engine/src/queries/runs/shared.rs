@@ -22,7 +22,8 @@ use store::coordination::{Retention, ServerId};
 
 /// Covers every pass that was waiting when the response arrived.
 const RETENTION: Retention = Retention::Expiring(Duration::from_secs(MAX_PASS_SECS.unsigned_abs()));
-const REMARK: &str = "This is a copy of the response that another first pass received.";
+const REMARK: &str =
+    "This is a copy of the response that a first pass received for the same request.";
 
 /// Identifies what a scan sends, without revealing it.
 pub(super) struct ScanKey(String);
@@ -41,8 +42,8 @@ impl ScanKey {
         }
         let Query { ask, window } = &request.query;
         let sent = match ask.exploration() {
-            // The rest of the explorer's annotation can name evidence of its incident.
-            Some(label) => json!([label.kind, dsl::build_search(ask, *window).ok()?]),
+            // The explorer's annotation is not sent, so patterns and fields share their samples.
+            Some(_) => json!(dsl::build_search(ask, *window).ok()?),
             None if ask.statement().is_some() => json!(request.query),
             None => return None,
         };
