@@ -9,6 +9,9 @@ import { createServer } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { until } from "../browser/desk.mjs";
+import { createToken, restClient } from "../support/agents.mjs";
+import { answerAsQueue, buildGroup, describeSource, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
 import { startService } from "./service.mjs";
 
 const { privateKey, publicKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
@@ -42,8 +45,8 @@ after(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-/** Returns whether a session was opened. `overrides` maps the provider's paths to a body or a status. */
-async function signIn(claims, overrides = {}) {
+/** Returns the cookie of the session, if one was opened. `overrides` maps the provider's paths to a body or a status. */
+async function openSession(address, claims, overrides = {}) {
   responses = {
     "/.well-known/openid-configuration": {
       issuer, authorization_endpoint: `${issuer}/authorize`, token_endpoint: `${issuer}/token`, userinfo_endpoint: `${issuer}/userinfo`, jwks_uri: `${issuer}/keys`,
@@ -52,16 +55,18 @@ async function signIn(claims, overrides = {}) {
     "/keys": { keys: [publicKey.export({ format: "jwk" })] },
     ...overrides,
   };
-  const started = await fetch(`${service.address}/sign-in/sso`, { redirect: "manual" });
-  const { state, nonce } = Object.fromEntries(new URL(started.headers.get("location"), service.address).searchParams);
-  if (!state) return false;
+  const started = await fetch(`${address}/sign-in/sso`, { redirect: "manual" });
+  const { state, nonce } = Object.fromEntries(new URL(started.headers.get("location"), address).searchParams);
+  if (!state) return undefined;
   const iat = Math.floor(Date.now() / 1000);
   const standard = { iss: issuer, sub: "ada", aud: "inquest", iat, exp: iat + 600, nonce, name: "Ada", groups: ["staff"] };
   responses["/token"] = { access_token: "access", token_type: "Bearer", id_token: signToken({ ...standard, ...claims }) };
   const cookie = started.headers.getSetCookie()[0].split(";")[0];
-  const finished = await fetch(`${service.address}/sign-in/sso/callback?code=code&state=${state}`, { redirect: "manual", headers: { cookie } });
-  return finished.headers.getSetCookie().some((line) => line.startsWith("inquest="));
+  const finished = await fetch(`${address}/sign-in/sso/callback?code=code&state=${state}`, { redirect: "manual", headers: { cookie } });
+  return finished.headers.getSetCookie().find((line) => line.startsWith("inquest="))?.split(";")[0];
 }
+
+const signIn = async (claims, overrides) => Boolean(await openSession(service.address, claims, overrides));
 
 test("further audiences are accepted only if the token was issued to this client", async () => {
   assert.equal(await signIn({ aud: ["inquest", "project"], azp: "inquest" }), true);
@@ -81,6 +86,23 @@ test("a failed userinfo request refuses a sign-in only if the groups were needed
 test("an empty key set is logged as a missing signing key", async () => {
   assert.equal(await signIn({}, { "/keys": {} }), false);
   await service.waitForLog(/publishes no signing key; select one/);
+});
+
+test("the drawing of an alert that viewers share shows its current value only to the source's groups", async (context) => {
+  const source = await startWatchedSource(context, answerAsQueue);
+  const oidc = `[sign_in.oidc]\nissuer = "${issuer}"\nclient_id = "inquest"\nca_file = "${join(folder, "provider.pem")}"\nsource_groups.metrics = ["staff"]\n`;
+  const site = await startAlertRoom(context, describeSource("metrics", "prometheus", source) + oidc);
+  const member = await openSession(site.address, { sub: "cleo", name: "Cleo" });
+  const api = restClient(site.address, createToken(site.data, "Staff alerts", { user: "Cleo" }));
+  const { incident: slug } = await api.call("/webhooks/alertmanager", buildGroup("Backlog", { started: Math.floor(Date.now() / 1000) - 60 }));
+  await site.waitForEnd(slug);
+  const look = async (cookie) => (await (await fetch(`${site.address}/rpc/overview-first-screen?slug=${slug}`, { headers: { cookie } })).json()).now;
+
+  await until("the value", async () => (await look(member)).includes("now-value"));
+  const withheld = await look(site.ben.cookie);
+  assert.match(withheld, /You have no access to metrics/);
+  assert.doesNotMatch(withheld, /now-value/);
+  assert.match(await look(member), /now-value/);
 });
 
 test("only the self-signed certificate in ca_file is trusted", async () => {
