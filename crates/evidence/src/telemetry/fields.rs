@@ -195,7 +195,10 @@ impl Role {
 fn strip_wrapper(path: &str) -> Option<&str> {
     // Bounds the recursion of the callers.
     const MAX_PATH_BYTES: usize = 100;
-    let (first, rest) = path.split_once('.').filter(|_| path.len() <= MAX_PATH_BYTES)?;
+    // Names are so short that a plain loop finds the dot before `split_once` has set up its search.
+    let dot = path.bytes().position(|byte| byte == b'.')?;
+    let first = path.get(..dot).filter(|_| path.len() <= MAX_PATH_BYTES)?;
+    let rest = path.get(dot + 1..)?;
     let is_opentelemetry = matches!(first, "resource" | "attributes" | "Resource" | "Attributes")
         || matches!(first, "body" | "Body" | "text" | "structured");
     let is_shipper = matches!(first, "log" | "log_processed" | "message" | "msg" | "json")
@@ -205,7 +208,7 @@ fn strip_wrapper(path: &str) -> Option<&str> {
 
 /// Data Prepper writes `@` for each dot in the name of an attribute. A leading `@` is part of a name.
 fn restore_dots(name: &str) -> Cow<'_, str> {
-    if name.contains('@') && !name.starts_with('@') {
+    if name.bytes().position(|byte| byte == b'@').is_some_and(|first| first > 0) {
         Cow::Owned(name.replace('@', "."))
     } else {
         Cow::Borrowed(name)
@@ -254,7 +257,8 @@ impl FieldRole {
     /// `None` unless the dotted name is usual for this role. Among several, the lowest rank wins.
     pub fn rank(self, field: &str) -> Option<usize> {
         // Each field of each entry is ranked for several roles, and most names have one part.
-        let dotted = if field.bytes().any(|byte| matches!(byte, b'.' | b'@')) {
+        let needs_inner = !matches!(self, Self::Level | Self::Message | Self::Duration);
+        let dotted = if needs_inner && field.bytes().any(|byte| matches!(byte, b'.' | b'@')) {
             restore_dots(std::iter::successors(Some(field), |path| strip_wrapper(path)).last()?)
         } else {
             Cow::Borrowed(field)
