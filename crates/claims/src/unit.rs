@@ -96,23 +96,13 @@ impl Dimension {
     }
 }
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Unit {
     pub dimension: Dimension,
     /// In seconds, bytes, events per second or wholes.
     pub scale: f64,
     /// Includes the space that separates it from a number.
     pub symbol: &'static str,
-}
-
-impl PartialEq for Unit {
-    /// Most symbols are empty, and glibc compares empty strings slowly on processors with AVX-512.
-    #[inline]
-    fn eq(&self, other: &Self) -> bool {
-        self.dimension == other.dimension
-            && self.scale == other.scale
-            && self.symbol.bytes().eq(other.symbol.bytes())
-    }
 }
 
 impl Unit {
