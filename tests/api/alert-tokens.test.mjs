@@ -18,7 +18,7 @@ const cleanups = [];
 
 before(async () => {
   const source = await startWatchedSource({ after: (cleanup) => cleanups.push(cleanup) }, answerAsQueue);
-  // Without `[alerts]`, only a token can ask for a first pass.
+  // Without `[alerts]`, only a token can ask for a first look.
   room = await startRoom(describeSource("metrics", "prometheus", source), "metrics");
 });
 after(async () => {
@@ -59,11 +59,11 @@ test("every other route refuses the token, and says why", async () => {
   assert.ok(!(await databaseContains(room.data, secret.slice(-64))));
 });
 
-test("the token decides whether its alerts get a first pass", async () => {
+test("the token decides whether its alerts get a first look", async () => {
   const countQueries = async (slug) => Object.values((await read(room.ada, `/i/${slug}/state`)).state.evidence).filter(({ what }) => what.run).length;
   const plain = await (await createAlertToken(room.ada, "Plain")).notify(buildGroup("Unscanned"));
   const eager = await (await createAlertToken(room.ada, "Eager", { first_pass: "true" })).notify(buildGroup("Scanned"));
-  await until("the first pass", () => countQueries(eager.body.incident));
+  await until("the first look", () => countQueries(eager.body.incident));
   assert.equal(await countQueries(plain.body.incident), 0);
 });
 

@@ -109,7 +109,7 @@ test("joining lists no commits while the incident is resolved", async (context) 
   assert.ok((await countGitQueriesAfterJoining("investigating")) > 0);
 });
 
-test("it says that the first pass still runs, and then what it found", async (context) => {
+test("it says that the first look still runs, and then what it found", async (context) => {
   const gate = createGate();
   const room = await startQueueRoom(context, (request) => gate.promise.then(() => answerAsQueue(request)));
   const agent = await connectAgent(context, room, "Ada");
@@ -126,10 +126,10 @@ test("it says that the first pass still runs, and then what it found", async (co
   assert.deepEqual([late.leads.first_pass, late.alert.worst, late.alert.threshold], ["finished", "500, up from 3", "100"]);
 });
 
-test("it says when no first pass ran, and what one left out", async (context) => {
+test("it says when no first look ran, and what one left out", async (context) => {
   const room = await startQueueRoom(context, answerAsQueue, "stressed = true");
   const { alert, leads } = await room.api.call(`/incidents/${room.slug}/briefing`);
-  assert.deepEqual([alert, leads.first_pass, leads.summary], [undefined, "not_run", "No first pass ran, and there is no scan."]);
+  assert.deepEqual([alert, leads.first_pass, leads.summary], [undefined, "not_run", "No first look ran, and there is no scan."]);
   const slug = await room.notify(buildGroup("Wide", { expression: '{__name__=~".+"} > 0' }));
   await room.waitForEnd(slug);
   assert.ok((await room.api.call(`/incidents/${slug}/briefing`)).leads.not_checked.includes("metrics was not scanned: metrics is stressed or paused."));

@@ -31,9 +31,9 @@ async function search(fields) {
   return poll(async () => (await visitor.get(`/rpc/exploration?slug=${slug}&evidence=${evidence}`)).json(), ({ status }) => status === "pending");
 }
 
-test("the first visit starts the first pass, and every lead opens a recorded result", async () => {
+test("the first visit starts the first look, and every lead opens a recorded result", async () => {
   const loadAlert = async () => (await visitor.get(`/rpc/overview-alert?slug=${slug}`)).json();
-  // Visits at the same time start only one first pass.
+  // Visits at the same time start only one first look.
   await Promise.all([loadAlert(), loadAlert()]);
   const { leads, skipped } = await poll(loadAlert, ({ is_running }) => is_running);
   const { scans, warnings } = await rest.call("/analyses/changes");
@@ -73,7 +73,7 @@ test("what was not recorded says so, and offers what was", async () => {
   assert.match(JSON.stringify(refused.body), /does not contain this scan.*19:03:52 to 19:07:37/);
 });
 
-/** Runs a git query and a calculation, and returns the bundle, which also has the first pass's scans. */
+/** Runs a git query and a calculation, and returns the bundle, which also has the first look's scans. */
 async function exportNewRecords() {
   const { id } = await rest.call("/queries", { stream: "code", query: "log pricing/v3.5.0" });
   await rest.call("/calculations", { stream: "code", sql: `SELECT count(*) FROM ${id.replace("-", "_")}` });

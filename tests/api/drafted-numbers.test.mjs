@@ -71,7 +71,7 @@ async function assertConfirmed(incident, pages) {
 
 const loadAlert = async () => (await visitor.get(`/rpc/overview-alert?slug=${tickets.slug}`)).json();
 // The first visit starts it.
-before(() => until("the first pass", async () => !(await loadAlert()).is_running, 120_000));
+before(() => until("the first look", async () => !(await loadAlert()).is_running, 120_000));
 
 test("What changed: services, metrics, events, log patterns and fields", () =>
   assertConfirmed(tickets, ["changes?all_changes=true&all_metrics=true&all_logs=true"]));

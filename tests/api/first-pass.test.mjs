@@ -1,4 +1,4 @@
-// A first pass has an end on record, and spares its sources.
+// A first look has an end on record, and spares its sources.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -28,7 +28,7 @@ test("a redaction ends the pass, which does not bring the text back", async (con
   redaction.resolve();
   const { skipped } = await room.waitForEnd(slug);
   assert.ok(!JSON.stringify(await room.loadState(slug)).includes(labels.customer), "the text is back");
-  assert.deepEqual(skipped, ["The first pass ended early: something was redacted.", "The alert was not charted.", "metrics was not scanned."]);
+  assert.deepEqual(skipped, ["The first look ended early: something was redacted.", "The alert was not charted.", "metrics was not scanned."]);
   assert.deepEqual((await room.listRuns(slug)).map(({ progress }) => Object.keys(progress)), [["ended"]]);
 });
 
@@ -108,7 +108,7 @@ test("closing an incident ends its pass, whether it runs or waits", async (conte
   await until("two queries", () => metrics.requests.filter(({ query }) => query.includes("false")).length === 2);
   for (const slug of slugs.toReversed()) {
     await room.ada.send("close-incident", { slug, why: "A false alarm." });
-    assert.equal((await room.waitForEnd(slug, 20_000)).skipped[0], "The first pass ended early: the incident was closed.");
+    assert.equal((await room.waitForEnd(slug, 20_000)).skipped[0], "The first look ended early: the incident was closed.");
   }
   const real = await room.notify(buildGroup("Real"));
   assert.deepEqual([await room.chat.waitForReport(real)], room.chat.listReports());
@@ -134,7 +134,7 @@ for (const signal of ["SIGKILL", "SIGTERM"]) {
     await until("the first query", () => metrics.requests.some(isOfAlert));
     await room.restart(signal);
     // Nobody opens the incidents first.
-    for (const slug of slugs) assert.match(await room.chat.waitForReport(slug), /first pass ended\n.*ended early: its server stopped\.\nThe alert was not charted\.\nmetrics was not scanned\.$/s);
+    for (const slug of slugs) assert.match(await room.chat.waitForReport(slug), /first look ended\n.*ended early: its server stopped\.\nThe alert was not charted\.\nmetrics was not scanned\.$/s);
     for (const slug of slugs) assert.equal((await room.loadAlert(slug)).is_running, false);
   });
 }

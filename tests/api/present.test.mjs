@@ -8,7 +8,7 @@ import { answerAsQueue, buildGroup, describeSource, hang, startAlertRoom, startW
 
 const now = () => Math.floor(Date.now() / 1000);
 
-/** A queue that has been full for five minutes, and empties at `site.fixed`. Its incident has had its first pass. */
+/** A queue that has been full for five minutes, and empties at `site.fixed`. Its incident has had its first look. */
 async function openIncident(context) {
   const fault = now() - 300;
   const source = await startWatchedSource(context, (request) => {

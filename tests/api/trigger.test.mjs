@@ -13,7 +13,7 @@ after(() => demo.stop());
 const visitor = desk(demo.address, await demo.be("demo-coordinator"));
 const { call } = restClient(demo.address, createToken(demo.data, "Visitor", { user: "SRE lead" }), `/incidents/${slug}`);
 const load = async (name) => (await visitor.get(`/rpc/${name}?slug=${slug}`)).json();
-await until("the first pass", async () => !(await load("overview-alert")).is_running, 120_000);
+await until("the first look", async () => !(await load("overview-alert")).is_running, 120_000);
 const { services } = await call("/analyses/changes");
 const deploy = services.flatMap(({ changes }) => changes ?? []).find(({ title }) => title === "pricing 3.5.0 deployed");
 const RELEASED = Date.parse("2026-12-26T19:01:47Z");

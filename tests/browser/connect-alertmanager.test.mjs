@@ -22,7 +22,7 @@ const addToOwnConfiguration = (shown) =>
     .replace("    # Put this after them", "    - receiver: database\n      matchers: ['team=\"database\"']\n$&")
     .replace("receivers:\n", "receivers:\n  - name: pager\n  - name: database\n");
 
-test("the shown configuration delivers a test alert with a first pass, and leaves the other receivers their alerts", async (t) => {
+test("the shown configuration delivers a test alert with a first look, and leaves the other receivers their alerts", async (t) => {
   const source = await startWatchedSource(t, answerAsQueue);
   const [room, browser] = await Promise.all([startRoom(describeSource("metrics", "prometheus", source), "metrics"), launchBrowser()]);
   const folder = await mkdtemp(join(tmpdir(), "inquest-alertmanager-"));
@@ -55,14 +55,14 @@ test("the shown configuration delivers a test alert with a first pass, and leave
     const address = await runAlertmanager(t, folder);
     await amtool(...command.replace("http://localhost:9093", address).split(" ").slice(1));
     await arrival.getByText("Connected.").waitFor();
-    await page.getByRole("region", { name: "Alert tokens" }).getByText(/Never expires · Starts a first pass · The last notification arrived/).waitFor();
+    await page.getByRole("region", { name: "Alert tokens" }).getByText(/Never expires · Starts a first look · The last notification arrived/).waitFor();
     await page.setViewportSize({ width: 390, height: 800 });
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
     assert.deepEqual(await findBarriers(page), []);
 
     const read = async (path) => (await room.ada.get(path)).json();
     const slug = (await read("/rpc/incidents")).rows.map(([slug]) => slug).find((slug) => slug !== room.slug);
-    await until("the queries of the first pass", async () => Object.values((await read(`/i/${slug}/state`)).state.evidence).some(({ what, recorded }) => what.run && recorded.by === "inquest"));
+    await until("the queries of the first look", async () => Object.values((await read(`/i/${slug}/state`)).state.evidence).some(({ what, recorded }) => what.run && recorded.by === "inquest"));
 
     await page.getByRole("button", { name: "Revoke production" }).click();
     await submitDialog(dialog(page), "Revoke");

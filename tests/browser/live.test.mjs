@@ -24,7 +24,7 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   await until("a healthy baseline", async () => (await countScrapes()) >= 20, PATIENCE_MS);
 
   const broken = site.shop.deploy("1.1.0", true);
-  const [, slug] = (await hear(/first pass/)).match(/\/i\/([\w-]+)\|/);
+  const [, slug] = (await hear(/first look/)).match(/\/i\/([\w-]+)\|/);
   const call = (path, body) => site.api.call(`/incidents/${slug}${path}`, body);
   const { page, complaints } = await site.open(browser, site.ada, `/i/${slug}`);
   const card = page.getByRole("region", { name: "Alert", exact: true });

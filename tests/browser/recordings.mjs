@@ -36,7 +36,7 @@ export function freezeClock(time) {
 }
 
 /**
- * Starts Inquest with `sources` (TOML), posts the incident's webhook and waits for the first pass. A first pass ends its windows at the current
+ * Starts Inquest with `sources` (TOML), posts the incident's webhook and waits for the first look. A first look ends its windows at the current
  * time, so the clock stands at the blind cutoff, which hides the fix. Returns the room, with the `slug`, a `token` and a `rest` client of that
  * incident, the overview's `alert`, and the `seconds` from the webhook to the leads.
  */
@@ -50,7 +50,7 @@ export async function openFromAlert(incident, sources) {
       const alert = await (await room.ada.get(`/rpc/overview-alert?slug=${slug}`)).json();
       return !alert.is_running && alert;
     };
-    const alert = await until("the end of the first pass", loadResult, 180_000);
+    const alert = await until("the end of the first look", loadResult, 180_000);
     const seconds = (performance.now() - start) / 1000;
     const rest = restClient(room.address, token, `/incidents/${slug}`);
     const { scans } = await rest.call("/analyses/changes");

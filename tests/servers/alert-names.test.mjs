@@ -61,7 +61,7 @@ function buildGrafanaGroup(name, annotations) {
 }
 
 describe("an incident from a notification", () => {
-  test("the most severe firing alert gives the title, the onset and the first pass", async () => {
+  test("the most severe firing alert gives the title, the onset and the first look", async () => {
     const group = await loadSample("alert-mixed-group");
     group.alerts.unshift({ status: "firing", labels: { alertname: "Slow", severity: "warning" }, startsAt: "2026-04-06T00:00:00Z" });
     const { incident, briefing } = await open(group);

@@ -1,4 +1,4 @@
-// First passes in a storm of alerts, with a slow chart, and on two servers.
+// First looks in a storm of alerts, with a slow chart, and on two servers.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -72,7 +72,7 @@ test("the survivor of two servers ends the other's pass, but not while that one 
   const [lost, alive] = [await startPass(victim, "Lost"), await startPass(survivor, "Alive")];
   await until("both queries", () => metrics.requests.filter(({ query }) => query.includes("depth")).length === 2);
   await victim.kill();
-  assert.match(await chat.waitForReport(lost), /The first pass ended early: its server stopped/);
+  assert.match(await chat.waitForReport(lost), /The first look ended early: its server stopped/);
   const isRunning = async (slug) => (await (await survivor.ada.get(`/rpc/overview-alert?slug=${slug}`)).json()).is_running;
   assert.deepEqual([await isRunning(lost), await isRunning(alive)], [false, true]);
 });

@@ -1,4 +1,4 @@
-// The onset and the leads of a first pass, on a real Prometheus. Every fault begins at `FAULT`.
+// The onset and the leads of a first look, on a real Prometheus. Every fault begins at `FAULT`.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -144,7 +144,7 @@ async function runPass(context) {
 
 test("the overview shows the leads without reading any response", async (context) => {
   const { room, slug, alert } = await runPass(context);
-  assert.match(await room.chat.waitForReport(slug), /first pass, with leads to check\n.*Where it fails:\n• .*orders-metrics.*900\sms.*Leads to check, not causes\.\nAs of /s);
+  assert.match(await room.chat.waitForReport(slug), /first look, with leads to check\n.*Where it fails:\n• .*orders-metrics.*900\sms.*Leads to check, not causes\.\nAs of /s);
   runSql(room.data, "delete from small_blobs");
   await rm(join(room.data, "bodies"), { recursive: true });
   await room.restart("SIGKILL");
@@ -177,7 +177,7 @@ test("a later scan outdates the leads", async (context) => {
   await room.ada.send("own-stream", { slug, stream: "metrics", owner: (await room.loadState(slug)).incident.coordinator });
   await room.api.call(`/incidents/${slug}/analyses/queries`, { analysis: "changes", stream: "metrics" });
   const { headline, leads } = await room.loadAlert(slug);
-  assert.deepEqual([headline, leads], ["The scans have changed since the first pass.", []]);
+  assert.deepEqual([headline, leads], ["The scans have changed since the first look.", []]);
 });
 
 test("redacting a scan erases the leads that came from it", async (context) => {

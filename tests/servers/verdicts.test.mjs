@@ -82,7 +82,7 @@ before(async () => {
 });
 after(() => prometheus?.stop());
 
-/** A server whose clock stands at `now`. Its `open` posts an alert, and waits for the first pass. */
+/** A server whose clock stands at `now`. Its `open` posts an alert, and waits for the first look. */
 async function startSite(now) {
   const config = `[api]\nrequests_per_minute = 1000000\n[alerts]\nfirst_pass = true\n[[source]]\nname = "metrics"\nkind = "prometheus"\nurl = "${prometheus.url}"\n`;
   const toClock = (secs) => freezeClock(toTime(ACTION + secs).replace(".000", ""));
@@ -92,7 +92,7 @@ async function startSite(now) {
   async function open(job, expression, started) {
     const group = buildGroup(job, { expression, labels: { job }, started: ACTION + started, base: prometheus.url });
     const { incident: slug } = await restClient(room.address, token).call("/webhooks/alertmanager", group);
-    await until("the first pass", async () => !(await (await room.ada.get(`/rpc/overview-alert?slug=${slug}`)).json()).is_running, 120_000);
+    await until("the first look", async () => !(await (await room.ada.get(`/rpc/overview-alert?slug=${slug}`)).json()).is_running, 120_000);
     return { ...restClient(room.address, token, `/incidents/${slug}`), slug };
   }
   /** Returns a client of the incident on the restarted server. */

@@ -90,9 +90,9 @@ test("only an alert that begins after the resolution opens another incident", as
 });
 
 const read = async (path) => (await room.ada.get(path)).text();
-const findReport = (slug) => until("the first pass", () => messages.find((text) => text.includes(`/i/${slug}|`) && text.includes("first pass")));
+const findReport = (slug) => until("the first look", () => messages.find((text) => text.includes(`/i/${slug}|`) && text.includes("first look")));
 
-test("a storm of notifications gets one first pass, with the rule from the source", async () => {
+test("a storm of notifications gets one first look, with the rule from the source", async () => {
   const alerts = [{ ...firing, status: "firing", startsAt: "2024-03-01T10:00:00Z", generatorURL: `${chat.address}/from-the-alert` }];
   await Promise.all([1, 2, 3].map(() => api.call("/webhooks/alertmanager", { groupKey: "backlog", alerts })));
   assert.match(await findReport("backlog-queue-mail"), /Impact began 09:55:00 UTC \(estimated from the chart\)/);

@@ -1,4 +1,4 @@
-// A server that runs first passes, with a chat and sources whose requests a test can see, hold and fail.
+// A server that runs first looks, with a chat and sources whose requests a test can see, hold and fail.
 
 import assert from "node:assert/strict";
 import { createToken, restClient } from "./agents.mjs";
@@ -57,7 +57,7 @@ export async function startWatchedSource(context, answer) {
 
 export const describeSource = (name, kind, { address }, policy = "") => `[[source]]\nname = "${name}"\nkind = "${kind}"\nurl = "${address}"\npolicy = { ${policy} }\n`;
 
-/** A chat that keeps its `messages`, and the configuration that posts to it and enables first passes. */
+/** A chat that keeps its `messages`, and the configuration that posts to it and enables first looks. */
 export async function startChat(context) {
   const messages = [];
   const server = await startSource((_, response, body) => {
@@ -65,7 +65,7 @@ export async function startChat(context) {
     response.end("ok");
   });
   context.after(() => server.close());
-  const listReports = () => messages.filter((text) => text.includes(">: first pass"));
+  const listReports = () => messages.filter((text) => text.includes(">: first look"));
   return {
     config: `[api]\nrequests_per_minute = 1000000\n[alerts]\nfirst_pass = true\n[webhook]\nurl = "${server.address}/hook"\n`,
     messages,

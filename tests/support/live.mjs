@@ -80,7 +80,7 @@ async function startPrometheus(context, folder, { shop, alertmanager, interval, 
   return startProgram(context, "prometheus", folder, ["--config.file=prometheus.yml", "--storage.tsdb.path=tsdb", `--rules.alert.resend-delay=${interval}`]);
 }
 
-/** The shop, its monitoring, a chat, and Inquest with first passes. `timing` has Prometheus's `interval` and the rule's `range`. */
+/** The shop, its monitoring, a chat, and Inquest with first looks. `timing` has Prometheus's `interval` and the rule's `range`. */
 export async function startLiveSite(context, timing) {
   const folder = await mkdtemp(join(tmpdir(), "inquest-live-"));
   let site;

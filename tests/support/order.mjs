@@ -61,7 +61,7 @@ function findVisible(titles) {
   return titles.map((title) => texts.some((text) => text.includes(title)));
 }
 
-/** Opens the incident from its alert. Returns the `events` on its first screen, the ranked `rows`, and the `seconds` that the first pass took. */
+/** Opens the incident from its alert. Returns the `events` on its first screen, the ranked `rows`, and the `seconds` that the first look took. */
 export async function lookAtOverview(browser, incident, sources) {
   const room = await openFromAlert(incident, sources);
   try {

@@ -1,4 +1,4 @@
-// Time to resolve a large alert group, beside a small one, and time of a first pass. Part of `cargo xtask bench`.
+// Time to resolve a large alert group, beside a small one, and time of a first look. Part of `cargo xtask bench`.
 //
 // The pass covers the metrics of samples/tickets. first-screen.mjs times one with logs and traces.
 
@@ -47,11 +47,11 @@ export async function measureFirstPass(report) {
     const start = performance.now();
     const { incident } = await api.call("/webhooks/alertmanager", webhook);
     const load = async () => (await room.ada.get(`/rpc/overview-alert?slug=${incident}`)).json();
-    await until("the end of the first pass", async () => !(await load()).is_running, 120_000);
+    await until("the end of the first look", async () => !(await load()).is_running, 120_000);
     const seconds = (performance.now() - start) / 1000;
     const { leads, skipped } = await load();
-    assert.ok(leads.length > 0 && skipped.length === 0, "the first pass must be complete and have leads");
-    report("first pass on the tickets' metrics", seconds, "s");
+    assert.ok(leads.length > 0 && skipped.length === 0, "the first look must be complete and have leads");
+    report("first look on the tickets' metrics", seconds, "s");
     const times = [];
     for (let round = 0; round < OVERVIEW_LOADS; round += 1) {
       const asked = performance.now();
@@ -59,7 +59,7 @@ export async function measureFirstPass(report) {
       times.push(performance.now() - asked);
     }
     const median = times.toSorted((one, other) => one - other)[Math.floor(OVERVIEW_LOADS / 2)] ?? NaN;
-    report("overview after a first pass, median", median, "ms");
+    report("overview after a first look, median", median, "ms");
   } finally {
     await room.stop();
     await prometheus.stop();

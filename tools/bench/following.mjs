@@ -67,7 +67,7 @@ async function showsPresent(site, slug) {
 }
 
 /**
- * Sends a service's alert, and waits for the end of its first pass.
+ * Sends a service's alert, and waits for the end of its first look.
  * @param {Site} site
  * @param {number} service
  * @param {number} fault in seconds

@@ -12,7 +12,7 @@ export const TUTORIAL = {
     await you.page.locator("html[data-hydrated]").waitFor({ state: "attached" });
     const leads = you.main.getByRole("region", { name: "Leads" });
     await leads.getByRole("list", { name: "Where it fails" }).getByRole("heading", { name: /pricing/ }).waitFor({ timeout: 180_000 });
-    await you.main.getByText("First pass running").waitFor({ state: "detached", timeout: 180_000 });
+    await you.main.getByText("First look running").waitFor({ state: "detached", timeout: 180_000 });
     for (const stream of ["Metrics", "Traces", "Logs", "Code"]) await you.see(stream, you.sidebar);
     await you.takePicture("tutorial-start", you.page.locator("body"), leads);
     await you.click("Open What changed");

@@ -15,7 +15,7 @@ use server_fn::codec::GetUrl;
 pub struct ListedAlertToken {
     pub(crate) id: String,
     pub(crate) name: String,
-    /// How long it lasts, and whether it starts a first pass.
+    /// How long it lasts, and whether it starts a first look.
     pub(crate) terms: String,
     /// What became of the last notification.
     pub(crate) last_use: String,

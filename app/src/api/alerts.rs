@@ -105,7 +105,7 @@ pub async fn open_past_alert(alert: String) -> Result<Slug, ApiError> {
     Ok(slug)
 }
 
-/// Starts the first pass of an alert that had none, or repeats its scans up to now.
+/// Starts the first look of an alert that had none, or repeats its scans up to now.
 #[server(prefix = "/rpc", endpoint = "scan-again")]
 pub async fn scan_again(slug: Slug) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
@@ -120,7 +120,7 @@ pub async fn list_firing_alerts() -> Result<Vec<(String, String)>, ApiError> {
     backend.alerts()?.list_firing(&session).await
 }
 
-/// Like `create-incident`. With Alertmanager's JSON in `alert`, it also starts a first pass.
+/// Like `create-incident`. With Alertmanager's JSON in `alert`, it also starts a first look.
 #[server(prefix = "/rpc", endpoint = "start-incident")]
 pub async fn start_incident(
     command_id: CommandId,

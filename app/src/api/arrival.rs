@@ -21,7 +21,7 @@ use {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ArrivalData {
     pub(crate) arrival: Arrival,
-    /// The leads of the first pass that have a query, best first.
+    /// The leads of the first look that have a query, best first.
     pub(crate) leads: Vec<StreamLead>,
 }
 

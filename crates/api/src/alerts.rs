@@ -35,7 +35,7 @@ pub trait Alerts: Send + Sync {
     async fn list_past_alerts(&self, _session: &Session) -> Result<PastAlerts, ApiError> {
         Ok(PastAlerts::default())
     }
-    /// Opens a solo incident for an [`AlertEpisode::choice`] and starts its first pass, unless the
+    /// Opens a solo incident for an [`AlertEpisode::choice`] and starts its first look, unless the
     /// caller may see an incident that has the alert. Streams that they may not query are left out.
     async fn open_past_alert(
         &self,
@@ -46,7 +46,7 @@ pub trait Alerts: Send + Sync {
         Err(ApiError::Missing)
     }
     /// Records the alerts in `json` as the start of the caller's incident, unless it has one. The
-    /// first pass runs in the background.
+    /// first look runs in the background.
     async fn start_from_alert(
         &self,
         session: &Session,
@@ -89,7 +89,7 @@ pub trait Alerts: Send + Sync {
     ) -> Result<Option<AlertDrawing>, ApiError> {
         Ok(None)
     }
-    /// Starts the first pass of an alert that had none, or repeats its scans up to now.
+    /// Starts the first look of an alert that had none, or repeats its scans up to now.
     async fn scan_again(&self, _session: &Session, _slug: &Slug) -> Result<(), ApiError> {
         Err(ApiError::Missing)
     }
@@ -105,12 +105,12 @@ pub trait Alerts: Send + Sync {
     }
 }
 
-/// An alert, and the results of its first pass. Those are left out once there is a root cause.
+/// An alert, and the results of its first look. Those are left out once there is a root cause.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
 pub struct AlertReport {
     pub view: AlertView,
-    /// `None` until a first pass has scanned a source, and after its leads were redacted.
+    /// `None` until a first look has scanned a source, and after its leads were redacted.
     pub leads: Option<FirstLeads>,
     /// A sentence for each source without a complete result.
     pub skipped: Vec<String>,
@@ -170,7 +170,7 @@ impl AlertChart {
     }
 }
 
-/// What the first pass found, without the leads that were dismissed since.
+/// What the first look found, without the leads that were dismissed since.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
 pub struct FirstLeads {

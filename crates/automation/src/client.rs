@@ -20,7 +20,7 @@ pub(crate) struct Client {
     bearer: Bearer,
     /// Set once a credential has [entered](Self::enter) an incident.
     seat: Option<Seat>,
-    /// Whether its alerts start a first pass, as the configuration or its alert token asks.
+    /// Whether its alerts start a first look, as the configuration or its alert token asks.
     pub runs_first_pass: bool,
     secret: String,
     stopped: watch::Receiver<bool>,

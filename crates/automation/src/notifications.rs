@@ -166,7 +166,7 @@ impl Notifier {
             let session = command_line_session();
             let alert = self.engine.describe_alert(&session, &slug, &state).await.ok()??;
             if !alert.leads.is_empty() || !alert.order.is_empty() {
-                "first pass, with leads to check".clone_into(&mut news);
+                "first look, with leads to check".clone_into(&mut news);
             }
             let mut leads = alert.order;
             if leads.is_empty() {
@@ -282,7 +282,7 @@ fn describe(event: &Event) -> Option<(String, &str)> {
         Event::AttributeSet { attribute: Attribute::Conclusion, .. } => {
             ("root cause".to_owned(), "")
         }
-        _ if PassStatus::find_end(event).is_some() => ("first pass ended".to_owned(), ""),
+        _ if PassStatus::find_end(event).is_some() => ("first look ended".to_owned(), ""),
         // Their words come from the state.
         _ if course::concerns_alert(event) || course::find_verdict(event).is_some() => {
             (String::new(), "")

@@ -1,4 +1,4 @@
-//! Follows an incident after its first pass: its present, its actions and its chart.
+//! Follows an incident after its first look: its present, its actions and its chart.
 //!
 //! `course` reads a metric. `present` shares one such reading among everybody who looks. `measure`
 //! stores the verdict on an action, and `chart` the alert's chart once the incident has moved on.
@@ -194,7 +194,7 @@ impl Engine {
         Ok(Some(CHECK_INTERVAL))
     }
 
-    /// Empty while a first pass runs. Its end changes the incident, and so brings the next check.
+    /// Empty while a first look runs. Its end changes the incident, and so brings the next check.
     fn list_tasks(&self, state: &State) -> Vec<Task> {
         if state.has_running_pass() {
             return Vec::new();

@@ -1,4 +1,4 @@
-//! Finds when a series changed, and whether it jumped or climbed. Headlines, scans and the first pass
+//! Finds when a series changed, and whether it jumped or climbed. Headlines, scans and the first look
 //! of an alert all date a change here. Each of them decides which change matters, and between which
 //! levels.
 //!

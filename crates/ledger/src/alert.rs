@@ -1,4 +1,4 @@
-//! The alert that an incident began with, and what Inquest's first pass made of it.
+//! The alert that an incident began with, and what Inquest's first look made of it.
 
 mod firings;
 mod first_pass;
@@ -65,10 +65,10 @@ pub struct Alert {
     /// Whether somebody has had the scans repeated.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_rescanned: bool,
-    /// Until when the first pass may run; `None` without one. [`State::first_pass`] has its status.
+    /// Until when the first look may run; `None` without one. [`State::first_pass`] has its status.
     pub deadline: Option<Micros>,
     pub is_finished: bool,
-    /// A sentence for each part that the first pass left out.
+    /// A sentence for each part that the first look left out.
     pub skipped: Vec<String>,
 }
 
@@ -92,7 +92,7 @@ impl Alert {
         Event::AttributeSet { item: None, attribute: Attribute::Alert, value, cites: Vec::new() }
     }
 
-    /// Records it. With a deadline it also starts the first pass, and marks its timeline entry,
+    /// Records it. With a deadline it also starts the first look, and marks its timeline entry,
     /// added if needed, as the detection.
     pub fn list_first_events(&self, state: &State) -> Vec<Event> {
         let mut events = vec![self.to_event()];

@@ -1,4 +1,4 @@
-# The ticket shop's second incident. Inquest adds the first pass, and the visitor investigates alone.
+# The ticket shop's second incident. Inquest adds the first look, and the visitor investigates alone.
 coordinator by demo-coordinator
 
 2026-12-26T19:07:37Z open severity 1 onset 2026-12-26T19:04:42Z solo

@@ -37,7 +37,7 @@ pub(super) fn build_incident() -> Result<ReplayedIncident, DemoError> {
     replay_scripts(&ledger(), &[SCRIPT], &recording()?)
 }
 
-/// Delivers the alert when a URL first names the incident. Its first pass unpacks and scans the
+/// Delivers the alert when a URL first names the incident. Its first look unpacks and scans the
 /// recording, which would otherwise slow down every start of the demo.
 pub(crate) async fn deliver_alert_on_visit(
     State(engine): State<Engine>,

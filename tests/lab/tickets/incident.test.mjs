@@ -44,9 +44,9 @@ before(async () => {
 });
 after(() => Promise.all([browser?.close(), room?.stop()]));
 
-test("the first pass finds the onset, and names the faulty service", async () => {
+test("the first look finds the onset, and names the faulty service", async () => {
   const load = async () => (await room.ada.get(`/rpc/overview-alert?slug=${slug}`)).json();
-  await until("the end of the first pass", async () => !(await load()).is_running, 120_000);
+  await until("the end of the first look", async () => !(await load()).is_running, 120_000);
   const { onset, leads, skipped } = await load();
   const [, time] = onset.match(/(\S+) UTC \(estimated/);
   // The alert itself fired more than a minute after the onset.
@@ -84,7 +84,7 @@ async function investigate(page, act) {
   }
 
   await page.getByRole("region", { name: "Leads" }).getByRole("listitem").filter({ hasText: truth.faulty_service }).first().waitFor();
-  await page.getByText("First pass running").waitFor({ state: "detached" });
+  await page.getByText("First look running").waitFor({ state: "detached" });
 
   await open(CODE);
   const commit = await run(`show ${truth.culprit_commit}`);
@@ -124,7 +124,7 @@ async function investigate(page, act) {
 
 test("a responder gets from the alert to a short post-mortem in few actions", async (t) => {
   const { page, complaints } = await room.open(browser, room.ada, `/i/${slug}`);
-  // The first pass and the patterns take several searches, on servers that other tests share.
+  // The first look and the patterns take several searches, on servers that other tests share.
   page.setDefaultTimeout(120_000);
   let actions = 0;
   const act = (control, verb, ...values) => (actions++, control[verb](...values));

@@ -47,7 +47,7 @@ const FILTERED_FIELDS = ["kubernetes.container_name", "level"];
 const MAX_VALUES = 6;
 
 const config = (await readFile(process.env.INQUEST_CONFIG, "utf8")).replace('"prometheus-main"', `"${METRICS}"`).replaceAll('name = "tickets-', 'name = "ticketshop-');
-// The first pass ends its windows at the current time, so the server's clock stands still where the demo's recording ends.
+// The first look ends its windows at the current time, so the server's clock stands still where the demo's recording ends.
 const room = await startRoom(config, METRICS, freezeClock(now));
 const streams = Object.fromEntries(Object.keys(SOURCES).map((name, index) => [`sources[${index}]`, name]));
 const slug = await room.ada.send("start-incident", { title: "Recording", severity: "1", onset: paged, description: "", labels: "", solo: "on", alert, ...streams });
@@ -59,7 +59,7 @@ await poll(() => read(`/rpc/overview-alert?slug=${slug}`), ({ is_running }) => i
 const { scans } = await rest.call("/analyses/changes");
 const scan = scans.find(({ stream }) => stream === METRICS);
 assert.equal(Date.parse(scan.window.to), Date.parse(now), "the clock did not stop; install libfaketime");
-/** The default range of a stream, and the window of the first pass. */
+/** The default range of a stream, and the window of the first look. */
 const [WHOLE, SCANNED] = [minutesBefore(scan.window.from, 30), scan.window];
 
 /** The lines of the recording that do not come from evidence. */

@@ -1,6 +1,6 @@
 //! Lists the known changes, and records one of them as the Trigger step of a hypothesis.
 //!
-//! A change from the first pass becomes the finding that "What changed" drafts for it. A timeline
+//! A change from the first look becomes the finding that "What changed" drafts for it. A timeline
 //! entry becomes a step that cites the entry.
 
 use crate::api::load_snapshot;

@@ -134,7 +134,7 @@ fn token_form(action: Submission<ReceiverSetup>) -> AnyView {
                 />
                 <Checkbox
                     name="first_pass"
-                    label="Start a first pass: chart the alert and look for what changed"
+                    label="Start a first look: chart the alert and look for what changed"
                     checked=true
                 />
                 <p><button class="button primary">"Create token"</button></p>

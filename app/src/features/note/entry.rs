@@ -54,7 +54,7 @@ pub(super) fn render_row(
 
 fn render_pass(anchor: String, pass: PassView, chips: Signal<Chips>) -> AnyView {
     let title = match pass.number {
-        0 => "Before the first pass".to_owned(),
+        0 => "Before pass 1".to_owned(),
         number => format!("Pass {number}: {}", pass.title),
     };
     let summary = pass.ended.map(|(at, texts)| {

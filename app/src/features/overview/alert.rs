@@ -1,4 +1,4 @@
-//! The alert that the incident began with, its present, and the leads of its first pass.
+//! The alert that the incident began with, its present, and the leads of its first look.
 
 use crate::api::alerts::{AlertScreen, Offer, ScanAgain, load_alert_screen};
 use crate::api::timeline::SaveEntry;
@@ -104,7 +104,7 @@ pub(super) fn render_alert(page: PageContext, alert: Memo<Option<AlertScreen>>) 
     };
     let status = move || {
         is_running.get().then(|| {
-            view! { <p role="status">"First pass running " <progress aria-hidden="true"></progress></p> }
+            view! { <p role="status">"First look running " <progress aria-hidden="true"></progress></p> }
         })
     };
     let (caption, plot) =

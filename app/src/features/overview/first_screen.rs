@@ -1,4 +1,4 @@
-//! Draws the alert, its present and the leads of its first pass, with the parts of "What changed".
+//! Draws the alert, its present and the leads of its first look, with the parts of "What changed".
 
 use super::offers::{list_offers, offer_past_recovery, offer_status};
 use super::order::{align_charts, count_others, draw_order};

@@ -1,4 +1,4 @@
-//! Draws the order of events that the first pass recorded, as markup in which all text is escaped.
+//! Draws the order of events that the first look recorded, as markup in which all text is escaped.
 
 use crate::features::changes::answers::{draw_answer, draw_ending, name_question};
 use crate::features::changes::axis::Axis;

@@ -5,7 +5,7 @@ use evidence::time::Micros;
 
 /// More would not fit on a laptop's screen beneath the alert's chart.
 pub const FIRST_ROWS: usize = 3;
-/// The points of a first pass's scan are closer than this, unless data is missing.
+/// The points of a first look's scan are closer than this, unless data is missing.
 const MAX_GAP_SECS: i64 = 60;
 
 impl ServicesView {

@@ -227,7 +227,7 @@ pub struct Sentence {
     pub key: String,
     /// What a finding would cite, such as `E-4:17`.
     pub citation: Option<String>,
-    /// Set only in the leads of a first pass, which are shown without their scans.
+    /// Set only in the leads of a first look, which are shown without their scans.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub target: Option<Target>,
 }

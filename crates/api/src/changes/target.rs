@@ -15,7 +15,7 @@ const MIN_WINDOW_SECS: i64 = 600;
 /// How much a change's query shows before it.
 const MARGIN_SECS: i64 = 300;
 
-/// It is stored with the leads of a first pass, so its JSON must stay readable.
+/// It is stored with the leads of a first look, so its JSON must stay readable.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]

@@ -11,7 +11,7 @@ pub struct AlertTokenInfo {
     pub name: String,
     /// The account in whose name its alerts open incidents.
     pub owner: ActorId,
-    /// Whether its alerts start a first pass, even if the configuration does not ask for one.
+    /// Whether its alerts start a first look, even if the configuration does not ask for one.
     pub runs_first_pass: bool,
     pub last_used: Option<Micros>,
     /// The HTTP status of the last notification, if that was not accepted.

@@ -1,4 +1,4 @@
-//! Records the end of a first pass with what it left out, also for a pass whose server is gone.
+//! Records the end of a first look with what it left out, also for a pass whose server is gone.
 
 use super::chart::list_earlier_onset_events;
 use super::first_pass::{Skip, name_lease};
@@ -42,11 +42,11 @@ pub(super) fn explain_stop(status: PassStatus) -> Option<String> {
         PassStatus::Unreadable => "its recorded status cannot be read",
         _ => return None,
     };
-    Some(format!("The first pass ended early: {why}."))
+    Some(format!("The first look ended early: {why}."))
 }
 
 impl Engine {
-    /// Ends the first passes that no live server is running. When `stopped` completes, it leaves
+    /// Ends the first looks that no live server is running. When `stopped` completes, it leaves
     /// this server's own to the others, or to the next start. Spawn it once, along with
     /// [`keep_summarizing`](Self::keep_summarizing), which finds the passes.
     pub async fn supervise_first_passes(self, stopped: impl Future<Output = ()>) {
@@ -94,7 +94,7 @@ impl Engine {
         omissions: &Omissions,
     ) {
         while let Err(error) = self.try_end(ledger, status, omissions).await {
-            tracing::warn!(%ledger, %error, "could not record the end of a first pass yet");
+            tracing::warn!(%ledger, %error, "could not record the end of a first look yet");
             sleep(INTERVAL).await;
         }
     }
@@ -209,7 +209,7 @@ fn list_cancellations(state: &State) -> Vec<Event> {
     let cancel = |evidence| Event::QueryEnded {
         evidence,
         how: QueryEnd::Cancelled,
-        why: "the first pass ended before its result".to_owned(),
+        why: "the first look ended before its result".to_owned(),
     };
     open.copied().filter(|id| state.is_from_first_pass(*id)).map(cancel).collect()
 }

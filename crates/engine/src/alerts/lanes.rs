@@ -1,4 +1,4 @@
-//! Queues the requests of all first passes by source, and leaves a failing source alone.
+//! Queues the requests of all first looks by source, and leaves a failing source alone.
 //!
 //! Each source has a lane for rules, one for charts and one for scans. A pass takes a [`Turn`] in a
 //! lane, and the answers that it gets are counted for all servers. For example, 50 alerts arrive

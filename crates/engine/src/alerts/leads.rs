@@ -1,4 +1,4 @@
-//! The leads of a first pass. They are recorded, so that the overview reads no scan.
+//! The leads of a first look. They are recorded, so that the overview reads no scan.
 //!
 //! What can change afterwards is applied when they are read: dismissals, later scans, and the text
 //! of timeline entries.
@@ -23,7 +23,7 @@ use serde_json::json;
 const MAX_POSTED: usize = 3;
 /// About one line beneath the chart.
 const MAX_ENTRY_CHARS: usize = 80;
-const OUTDATED: &str = "The scans have changed since the first pass.";
+const OUTDATED: &str = "The scans have changed since the first look.";
 
 /// It is stored, so its JSON must stay readable.
 #[derive(Clone, Default, Serialize, Deserialize)]

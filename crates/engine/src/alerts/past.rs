@@ -1,7 +1,7 @@
 //! Lists the alerts of the last two weeks, and opens an incident for one of them.
 //!
 //! Each source's history becomes `episodes` of alerts that fired together, and those become `rows`.
-//! `opening` turns a chosen episode into Alertmanager's JSON, which starts the usual first pass.
+//! `opening` turns a chosen episode into Alertmanager's JSON, which starts the usual first look.
 
 mod episodes;
 mod opening;

@@ -1,4 +1,4 @@
-//! Runs the analysis of "What changed" on the scans of a first pass.
+//! Runs the analysis of "What changed" on the scans of a first look.
 
 use super::leads::Leads;
 use crate::parsing::{has_read_all, hold_memory, require_reads};

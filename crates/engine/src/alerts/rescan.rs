@@ -1,4 +1,4 @@
-//! Starts a first pass later, or repeats its scans up to now, when a person asks for that.
+//! Starts a first look later, or repeats its scans up to now, when a person asks for that.
 
 use super::first_pass::{FirstPass, name_lease};
 use crate::access::source_access::authorize_contributor;

@@ -1,4 +1,4 @@
-//! Runs "What changed" on each source in a first pass, the automatic investigation of a new alert.
+//! Runs "What changed" on each source in a first look, the automatic investigation of a new alert.
 //!
 //! The pass charts the alert's rule to estimate the onset, which is when the fault began. A scan
 //! compares the windows before and after it. So that one slow source does not hold up the others, a

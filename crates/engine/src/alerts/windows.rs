@@ -1,4 +1,4 @@
-//! Chooses the times that a first pass compares.
+//! Chooses the times that a first look compares.
 //!
 //! The window is the first ten minutes from the onset, as far as they have passed. The baseline is
 //! the healthy stretch that the chart found, or else ten minutes that end safely before the onset.

@@ -138,7 +138,7 @@ impl Summaries {
         self.lock().remove(ledger);
     }
 
-    /// The incidents whose first pass had no end when they were last summarized.
+    /// The incidents whose first look had no end when they were last summarized.
     pub fn list_running_passes(&self) -> Vec<LedgerId> {
         self.list_matching(|summary| summary.has_running_pass)
     }

@@ -384,7 +384,7 @@ impl Engine {
         outcome
     }
 
-    /// After a redaction or deletion, the result of a first pass is not recorded. After a failure
+    /// After a redaction or deletion, the result of a first look is not recorded. After a failure
     /// here, the next sweep removes its response.
     async fn remove_if_withheld(&self, ledger: &LedgerId, evidence: EvidenceId, raw: &BodyRef) {
         let Ok(state) = self.state(ledger).await else { return };

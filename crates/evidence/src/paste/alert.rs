@@ -1,7 +1,7 @@
 //! Alertmanager JSON: a webhook payload, the response of `/api/v2/alerts`, or a single alert.
 //!
 //! One alert leads a group: the most severe of those that fire, and of these the first to begin. The
-//! title, the onset and the first pass all come from it.
+//! title, the onset and the first look all come from it.
 
 mod severity;
 mod title;

@@ -1,10 +1,10 @@
-//! Whether an incident's first pass runs, and how it ended.
+//! Whether an incident's first look runs, and how it ended.
 
 use crate::event::{Attribute, Event};
 use crate::id::EvidenceId;
 use crate::state::{Stamp, State};
 
-/// For how long after its start a first pass may query.
+/// For how long after its start a first look may query.
 pub const MAX_PASS_SECS: i64 = 600;
 
 /// Every status but [`Self::Running`] is final.
@@ -101,7 +101,7 @@ impl State {
                 .is_some_and(|start| self.at < start.at.plus_secs(MAX_PASS_SECS))
     }
 
-    /// Whether the first pass recorded this evidence.
+    /// Whether the first look recorded this evidence.
     pub fn is_from_first_pass(&self, id: EvidenceId) -> bool {
         let author = self.evidence.get(&id).map(|record| &record.recorded.by);
         self.find_pass_stamp().is_some_and(|stamp| Some(&stamp.by) == author)

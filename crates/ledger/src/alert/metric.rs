@@ -114,7 +114,7 @@ impl State {
         action.expects.as_ref().is_some_and(|(chosen, _)| Some(&chosen.by) == inquest)
     }
 
-    /// Whether Inquest may query the stream after its first pass, for the alert's chart or an action.
+    /// Whether Inquest may query the stream after its first look, for the alert's chart or an action.
     pub(crate) fn permits_following(&self, stream: &StreamKey) -> bool {
         let is_measured = |action: &Action| {
             action.expects.as_ref().is_some_and(|(_, effect)| effect.stream == *stream)

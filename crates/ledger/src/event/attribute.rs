@@ -74,7 +74,7 @@ pub enum Attribute {
     Supply,
     /// A [`PassStatus`](crate::alert::PassStatus).
     FirstPass,
-    /// The services that the first pass found, for the overview.
+    /// The services that the first look found, for the overview.
     FirstPassLeads,
     /// A [`PlaybookCheck`](crate::linked_runs::PlaybookCheck).
     PlaybookCheck,
@@ -162,8 +162,8 @@ impl Attribute {
             Self::FileView => "view of a file",
             Self::Alert => "alert",
             Self::Supply => "supplier",
-            Self::FirstPass => "status of the first pass",
-            Self::FirstPassLeads => "leads of the first pass",
+            Self::FirstPass => "status of the first look",
+            Self::FirstPassLeads => "leads of the first look",
             Self::PlaybookCheck => "check",
             Self::Assignee => "assignee",
             Self::Withdrawn => "withdrawal",

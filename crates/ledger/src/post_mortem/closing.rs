@@ -47,7 +47,7 @@ pub(super) fn list_follow_ups(state: &State) -> Vec<Block> {
     table(["Action", "Priority", "Owner", "Due", "Status"], rows.collect())
 }
 
-/// `in_report` holds what the report cites. Probes and the queries of the first pass count
+/// `in_report` holds what the report cites. Probes and the queries of the first look count
 /// only if they are cited, because no person asked for them.
 pub(super) fn list_metrics(state: &State, in_report: &BTreeSet<AnyId>) -> Vec<Block> {
     let mut cited = in_report | &state.pinned;

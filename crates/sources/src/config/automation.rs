@@ -20,7 +20,7 @@ pub struct AutomationConfig {
     webhook_proxy: Option<ProxyConfig>,
     /// The URL of an issue tracker's form, with `{title}` and `{description}` in its query.
     pub ticket_url: Option<String>,
-    /// Whether an alert that opens an incident starts a first pass.
+    /// Whether an alert that opens an incident starts a first look.
     pub runs_first_pass: bool,
     /// How long after its alerts have resolved an incident closes, if nobody has touched it.
     pub close_untouched_after: Option<Duration>,

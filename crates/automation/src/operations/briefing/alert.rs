@@ -1,4 +1,4 @@
-//! The alert that opened an incident, and whether its first pass ran.
+//! The alert that opened an incident, and whether its first look ran.
 
 use crate::context::{Context, non_empty};
 use api::alerts::{AlertReport, Alerts, Firing, Present};

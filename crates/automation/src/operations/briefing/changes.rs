@@ -20,7 +20,7 @@ use utoipa::ToSchema;
 pub(super) const MAX_CHANGES: usize = 8;
 /// Each list of commits costs a query, so only as many deploys get one as there are leading services.
 const MAX_FETCHED_DEPLOYS: usize = 3;
-/// A first pass or a first fetch that takes longer goes on while the agent reads its briefing.
+/// A first look or a first fetch that takes longer goes on while the agent reads its briefing.
 const MAX_WAIT_SECS: u64 = 20;
 /// The usual limit of a commit's subject is 72.
 const MAX_SUBJECT_CHARS: usize = 100;

@@ -98,7 +98,7 @@ impl Leads {
         }
     }
 
-    /// `skipped` is what the first pass left out.
+    /// `skipped` is what the first look left out.
     pub fn new(
         context: &Context,
         scans: &LatestScans,
@@ -110,9 +110,9 @@ impl Leads {
         let Some(mut summary) = scans.summarize(state) else {
             let (summary, hint) = match first_pass {
                 FirstPass::Running => {
-                    ("The first pass is still running, and has no leads yet.", WAIT_HINT)
+                    ("The first look is still running, and has no leads yet.", WAIT_HINT)
                 }
-                FirstPass::NotRun => ("No first pass ran, and there is no scan.", SCAN_HINT),
+                FirstPass::NotRun => ("No first look ran, and there is no scan.", SCAN_HINT),
                 _ => ("There is no scan to take leads from.", SCAN_HINT),
             };
             return Self::without_scan(first_pass, summary, hint, skipped);
@@ -195,7 +195,7 @@ fn list_unchecked(state: &State, scans: &LatestScans, skipped: &[String]) -> Vec
     let mut sentences = scans.result.warnings.clone();
     for sentence in skipped {
         if !sentences.contains(sentence) {
-            sentences.push(format!("First pass: {sentence}"));
+            sentences.push(format!("First look: {sentence}"));
         }
     }
     let mut scanned: Vec<&String> = scans.view.scans.iter().map(|scan| &scan.source).collect();

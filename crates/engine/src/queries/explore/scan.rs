@@ -138,7 +138,7 @@ impl Job {
         step: &str,
     ) -> Result<(), ApiError> {
         if let Selection::Window(Baseline::Window(baseline)) = selection {
-            // The patterns take the same two samples, which a first pass can copy once they are there.
+            // The patterns take the same two samples, which a first look can copy once they are there.
             let has_baseline = |state: &State| {
                 list_supporting(state, result)
                     .all(|(id, run)| run.query.window != baseline || !state.is_pending(id))

@@ -1,4 +1,4 @@
-//! Lets first passes share the responses to their scans.
+//! Lets first looks share the responses to their scans.
 //!
 //! Each incident records its own query and keeps its own copy of the response, so that it can be
 //! redacted, exported and deleted alone. Servers share only where the original is.
@@ -23,7 +23,7 @@ use store::coordination::{Retention, ServerId};
 /// Covers every pass that was waiting when the response arrived.
 const RETENTION: Retention = Retention::Expiring(Duration::from_secs(MAX_PASS_SECS.unsigned_abs()));
 const REMARK: &str =
-    "This is a copy of the response that a first pass received for the same request.";
+    "This is a copy of the response that a first look received for the same request.";
 
 /// Identifies what a scan sends, without revealing it.
 pub(super) struct ScanKey(String);
@@ -35,7 +35,7 @@ struct Original {
 }
 
 impl ScanKey {
-    /// `None` unless the request is a first pass's scan, or a part of one.
+    /// `None` unless the request is a first look's scan, or a part of one.
     pub fn of(request: &QueryRequest) -> Option<Self> {
         if request.who.0 != ids::SYSTEM {
             return None;

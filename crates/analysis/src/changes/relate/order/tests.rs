@@ -206,7 +206,7 @@ fn a_quiet_window_has_no_answers() {
     assert!(ask(&findings, "web", "none").is_empty());
 }
 
-/// What the first pass of a recorded incident found.
+/// What the first look of a recorded incident found.
 #[derive(Deserialize)]
 struct Recorded {
     labels: BTreeMap<String, String>,

@@ -27,7 +27,7 @@ impl LatestScans {
 
     /// Waits for running scans, until the call's deadline.
     pub async fn wait_for_end(context: &mut Context) -> Result<Self, Problem> {
-        // An event marks the end of a first pass, so that wait needs no analysis.
+        // An event marks the end of a first look, so that wait needs no analysis.
         if context.state.has_running_pass() {
             context.wait_until(u64::MAX, &|state| !state.has_running_pass()).await?;
             context.refresh().await?;
