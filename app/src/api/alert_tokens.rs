@@ -1,4 +1,4 @@
-//! The tokens with which Alertmanager delivers alerts. `revoke-token` ends one.
+//! The tokens with which Alertmanager delivers alerts. The `revoke-token` endpoint revokes them.
 
 use super::codec::Text;
 #[cfg(feature = "ssr")]
@@ -10,7 +10,8 @@ use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 
-/// A token in a list. The server words it, which keeps that code out of the browser's download.
+/// A token in a list. The server formats its texts, which keeps that code out of the browser's
+/// download.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListedAlertToken {
     pub(crate) id: String,

@@ -52,7 +52,7 @@ pub struct AlertScreen {
     pub(crate) current_until: Option<Micros>,
     #[serde(default)]
     pub(crate) offers: Vec<Offer>,
-    /// The label of the button that starts a pass. Empty if none can be started.
+    /// The label of the button that starts a first look. Empty if none can be started.
     #[serde(default)]
     pub(crate) scan: String,
 }
@@ -63,7 +63,7 @@ pub(crate) struct Offer {
     pub label: String,
     /// The address of its dialog. Empty if it adds a timeline entry at once.
     pub dialog: String,
-    /// Those of that entry.
+    /// The form fields of the timeline entry that is added if there is no dialog.
     pub fields: Vec<(String, String)>,
     pub needs_coordinator: bool,
 }
@@ -202,7 +202,7 @@ pub(super) async fn draw_alert_screen(
     report: api::alerts::AlertReport,
 ) -> AlertScreen {
     use crate::features::overview::first_screen::{Scene, is_first_screen};
-    // An earlier time has no present.
+    // A page that shows an earlier time gets no live reading.
     let present = match at {
         None => alerts.read_present(session, slug).await.unwrap_or_else(|_| {
             Some(api::alerts::Present::unknown(
@@ -214,7 +214,8 @@ pub(super) async fn draw_alert_screen(
     };
     let mut chart = None;
     if is_first_screen(state) || present.is_some() {
-        // Without it the overview shows the pinned chart's card, which says why it cannot be read.
+        // If the chart fails to load, the overview shows the pinned chart's card, which gives the
+        // reason.
         chart = alerts.load_alert_chart(session, slug, state).await.unwrap_or_default();
     }
     let api::alerts::AlertReport { view, leads, skipped, .. } = report;

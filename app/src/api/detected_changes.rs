@@ -66,7 +66,7 @@ pub struct DetectedChanges {
 
 #[cfg(feature = "ssr")]
 impl DetectedChanges {
-    /// `changes` are in order of relevance, so the cut comes before the sort.
+    /// Truncates `changes` before sorting them by time, because they arrive in order of relevance.
     fn keep_most_relevant(mut changes: Vec<DetectedChange>) -> Self {
         let omitted = changes.len().saturating_sub(MAX_OFFERED);
         changes.truncate(MAX_OFFERED);
@@ -109,7 +109,8 @@ struct Bounds {
     resolved: Option<Micros>,
 }
 
-/// Whether it is a release between the trigger, or else the onset, and the resolution.
+/// Whether `change` is an unrecorded, undismissed release during the incident. That period runs
+/// from the trigger or the onset, whichever is earlier, to the resolution.
 #[cfg(feature = "ssr")]
 fn is_offered(state: &State, times: &Bounds, change: &Event, scan: &Scan) -> bool {
     let began = times.onset.unwrap_or(scan.windows.incident.start);

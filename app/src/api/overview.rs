@@ -36,7 +36,7 @@ pub struct OverviewData {
     pub(crate) steps: Option<StepsView>,
     pub(crate) chart_statuses: Vec<(Pin, ChartStatus)>,
     pub(crate) chat_text: String,
-    /// Released. The page uses `alert_screen` instead.
+    /// Kept for compatibility with earlier releases. The page uses `alert_screen` instead.
     #[serde(skip_deserializing)]
     pub(crate) alert: Option<AlertView>,
     #[serde(default)]

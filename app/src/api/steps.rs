@@ -36,8 +36,8 @@ pub async fn load_steps(
     Ok(Some(draw_steps(&slug, &id, at).await?.view))
 }
 
-/// The steps with their evidence. Each current step also quotes the lines that it picks, which the
-/// pages leave to its proof.
+/// The steps with their evidence. Unless `at` is set, each written step also quotes its cited lines
+/// after its proof. The pages show only the proof.
 #[server(prefix = "/rpc", endpoint = "steps", input = GetUrl, output = Text)]
 pub async fn read_steps(
     slug: Slug,

@@ -160,7 +160,8 @@ impl Context {
         }
     }
 
-    /// Such as "Ada's agent". Only for credentials, since clients match the names of tokens.
+    /// Whether the name already says that this is an agent, as "Ada's agent" does. Always false for
+    /// a token, because clients match the names of tokens.
     fn is_named_as_agent(&self, actor: &ActorId, name: &str) -> bool {
         name.ends_with(" agent") && self.state.find_agent_owner(actor).is_some()
     }

@@ -156,8 +156,9 @@ impl Notifier {
             news = course::describe_verdict(&state, action)?;
         }
         if let Some(status) = PassStatus::find_end(&change.event) {
-            // The chat knows of the closing, and has heard about the source from earlier passes. Who
-            // scans again is looking at the result.
+            // Post nothing if the chat already knows that the incident closed or that the source
+            // fails. Also skip a rescan, because the person who asked for it is looking at the
+            // result.
             if matches!(status, PassStatus::Closed | PassStatus::LeftOut)
                 || state.alert()?.is_rescanned
             {
@@ -283,7 +284,7 @@ fn describe(event: &Event) -> Option<(String, &str)> {
             ("root cause".to_owned(), "")
         }
         _ if PassStatus::find_end(event).is_some() => ("first look ended".to_owned(), ""),
-        // Their words come from the state.
+        // The text for these events is built later, from the incident's state.
         _ if course::concerns_alert(event) || course::find_verdict(event).is_some() => {
             (String::new(), "")
         }

@@ -140,7 +140,8 @@ impl Operation {
         self
     }
 
-    /// Masks likely secrets in the result. This is for a result whose quotes nobody chose.
+    /// Masks likely secrets in the result. Use this for results that quote evidence which nobody
+    /// has selected.
     pub fn masking_secrets(self) -> Self {
         let handler = self.handler;
         let masking: Box<Handler> = Box::new(move |context, arguments| {
@@ -166,7 +167,7 @@ impl Operation {
         Self { is_cancellable: true, ..self }
     }
 
-    /// Saves loading the names.
+    /// Skips loading the names of people and agents, for a result that shows none.
     pub fn without_names(self) -> Self {
         Self { shows_names: false, ..self }
     }

@@ -40,7 +40,7 @@ use ledger::state::State;
 use ledger::view::timeline;
 use serde_json::json;
 
-/// Of one rule, which may fire for thousands of series.
+/// The limit per rule, because one rule may fire for thousands of series.
 const MAX_LISTED_ALERTS: usize = 50;
 
 #[async_trait]
@@ -100,9 +100,9 @@ impl Alerts for Engine {
             return self.record_alert(&ledger, &alert).await.map(drop);
         }
         alert.deadline = Some(now.plus_secs(MAX_PASS_SECS));
-        // Without the caller's token, whose limits do not apply to Inquest.
+        // Drop the caller's token, because its limits do not apply to Inquest's own queries.
         let pass = FirstPass::new(Self(self.0.clone(), None), ledger, opener, firing);
-        // In a task, so that a recorded pass starts even if the client disconnects.
+        // Spawn a task, so that a recorded first look starts even if the client disconnects.
         tokio::spawn(pass.start(alert)).await.map_err(failed)?
     }
 
@@ -130,7 +130,7 @@ impl Alerts for Engine {
             .map(|(at, origin)| format!("Impact began {} UTC ({origin})", at.clock()));
         let now = self.clock.now();
         let Some(status) = state.find_pass_status(now) else { return Ok(Some(report)) };
-        // A page of an earlier time must not wait for a pass that ended long ago.
+        // A page of an earlier time must not wait for a first look that ended long ago.
         let is_overdue = !alert.is_finished && !alert.is_running(now);
         let has_ended_since = is_overdue && current.find_pass_status(now) != Some(status);
         report.view.is_running = status == PassStatus::Running && !has_ended_since;
@@ -175,7 +175,7 @@ impl Alerts for Engine {
     async fn scan_again(&self, session: &Session, slug: &Slug) -> Result<(), ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         let (engine, actor) = (self.clone(), signed_in(session)?.actor.clone());
-        // In a task, so that a recorded pass starts even if the client disconnects.
+        // Spawn a task, so that a recorded first look starts even if the client disconnects.
         let start = async move { engine.start_pass_again(&actor, ledger, &state).await };
         tokio::spawn(start).await.map_err(failed)?
     }

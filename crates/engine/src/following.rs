@@ -1,4 +1,5 @@
-//! Follows an incident after its first look: its present, its actions and its chart.
+//! Follows an incident after its first look: the metric's current value, the actions and the
+//! alert's chart.
 //!
 //! `course` reads a metric. `present` shares one such reading among everybody who looks. `measure`
 //! stores the verdict on an action, and `chart` the alert's chart once the incident has moved on.
@@ -212,7 +213,7 @@ impl Engine {
     }
 }
 
-/// Whoever holds it may measure the incident's actions.
+/// The name of the lease that a server must hold to measure the incident's actions.
 fn name_lease(ledger: &LedgerId) -> String {
     format!("following/{ledger}")
 }

@@ -29,7 +29,7 @@ use tokio::sync::OnceCell;
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, timeout_at};
 
-/// Of one request.
+/// The limit on claims in one request.
 const MAX_CLAIMS: usize = 50;
 /// Fits the longest text that can be recorded.
 const MAX_TEXT_BYTES: usize = 100_000;
@@ -39,7 +39,7 @@ const MAX_FINDINGS: usize = 30;
 const MAX_MARKS: usize = 100;
 /// After this, the numbers of a request are reported as unsearched.
 const MAX_WAIT: Duration = Duration::from_secs(10);
-/// The same for an export, which nobody can reload.
+/// An export waits longer than `MAX_WAIT`, because a file cannot be reloaded.
 pub(crate) const MAX_EXPORT_WAIT: Duration = Duration::from_secs(30);
 
 /// The memory that a check reserves: for the indexes of its text, and the one that is being built.
@@ -183,7 +183,7 @@ struct Checker<'a> {
     engine: &'a Engine,
     ledger: &'a LedgerId,
     state: &'a State,
-    /// They say who is an agent. Loaded when the first index is built.
+    /// The names tell which authors are agents. They are loaded when the first index is built.
     names: &'a OnceCell<Names>,
 }
 

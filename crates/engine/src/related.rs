@@ -31,7 +31,7 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// The rules that one fault trips commonly wait between no time and a quarter of an hour.
+/// The `for` durations of the rules that one fault trips commonly range from 0 to 15 minutes.
 const NEARBY_SECS: i64 = 900;
 /// An alert's notification, and so its incident, can come this long after it.
 const MAX_NOTIFICATION_DELAY_SECS: i64 = 600;
@@ -114,7 +114,7 @@ impl Related for Engine {
         let (target, _) = self.authorize_incident(session, slug).await?;
         let (source, _) = self.authorize_incident(session, other).await?;
         let (engine, actor) = (Self(self.0.clone(), None), signed_in(session)?.actor.clone());
-        // In a task, so that it ends even if the client disconnects.
+        // Spawn a task, so that it ends even if the client disconnects.
         tokio::spawn(async move { engine.merge(&actor, &source, &target).await })
             .await
             .map_err(failed)?
@@ -128,7 +128,7 @@ impl Related for Engine {
     ) -> Result<Slug, ApiError> {
         let (source, _) = self.authorize_incident(session, slug).await?;
         let (engine, actor) = (Self(self.0.clone(), None), signed_in(session)?.actor.clone());
-        // In a task, so that it ends even if the client disconnects.
+        // Spawn a task, so that it ends even if the client disconnects.
         let moving = async move { engine.move_out(&actor, &source, entry).await };
         let destination = tokio::spawn(moving).await.map_err(failed)??;
         // Somebody else may have moved it earlier, to an incident that is private by now.
@@ -172,7 +172,8 @@ impl Engine {
 
 /// How long after `own` the other incident began, if that is near and both are in one environment.
 fn measure_offset(own: &Summary, other: &Summary) -> Option<i64> {
-    // Two incidents that people opened were told apart by people.
+    // At least one incident must have an alert. If people opened both, they meant them to be
+    // separate.
     own.alerts.first_fired.or(other.alerts.first_fired)?;
     let began = |summary: &Summary| summary.alerts.first_fired.or(summary.row.onset);
     let offset_secs = began(other)?.secs() - began(own)?.secs();

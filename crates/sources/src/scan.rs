@@ -39,7 +39,8 @@ impl Source {
         }
     }
 
-    /// Further permits for work that has one. A source that is busy, stressed or failing has none.
+    /// Takes extra permits for work that already holds one. Empty if the source is busy, stressed
+    /// or failing.
     pub(crate) async fn take_spare_permits(&self, wanted: usize) -> Vec<Ticket> {
         let is_failing = matches!(self.health().state, HealthState::Fails { .. });
         if is_failing || self.check_scan_mode().is_err() {
@@ -122,8 +123,8 @@ impl Sources {
         Ok(self.send_scan_steps(scan, step, &[]).await?.0)
     }
 
-    /// Sends `step`, and with it the first of the `later` ones for which the source has spare permits.
-    /// Returns its response, and theirs in order.
+    /// Sends `step` together with as many of the `later` steps as the source has spare permits for.
+    /// Returns the response to `step`, and the other responses in order.
     ///
     /// # Errors
     /// Why the scan must stop.

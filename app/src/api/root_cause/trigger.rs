@@ -106,7 +106,8 @@ async fn load_scanned_changes(slug: &Slug, state: &State) -> Result<Vec<Event>, 
     Ok(leads.map(|leads| leads.view.events).unwrap_or_default())
 }
 
-/// Gives the first Trigger step without a time the one that was `typed`. `None` if that is blank.
+/// Returns the command that gives the `typed` time to the first undated Trigger step. `None` if
+/// `typed` is blank.
 pub(super) async fn date_trigger(
     slug: &Slug,
     hypothesis: HypothesisId,

@@ -36,7 +36,8 @@ pub struct MeaningForm {
 
 #[cfg(feature = "ssr")]
 impl MeaningForm {
-    /// `text` is that of the finding which `batch` records, unless `finding` is given.
+    /// Adds the meaning to `batch`. It applies to `finding`, or else to the new finding with this
+    /// `text` that `batch` records.
     async fn add_to(
         &self,
         batch: Batch,

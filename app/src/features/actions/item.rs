@@ -45,7 +45,8 @@ pub fn action_page(page: ActionPage, context: StreamContext) -> AnyView {
     };
     let history = render_history(&row, chips, can_write);
     let add_metric = row.effect.as_ref().and_then(|effect| add_metric_button(effect, id, context));
-    // The action's own metric has one answer: its measurement.
+    // Leave the action's own metric out of the other metrics, because its measurement already
+    // covers it.
     let mut others = page.beside;
     if let Some(own) = &row.effect {
         let compact = |text: &str| strip_zero_fill(text).split_whitespace().collect::<String>();

@@ -32,7 +32,7 @@ fn choose_tone(question: Question) -> &'static str {
     }
 }
 
-/// Its time, icon, title and sentences, and then its chart.
+/// Draws an answer's time, icon, title and sentences, and then its chart.
 pub(crate) fn draw_answer(slug: &Slug, axis: Axis, question: Question, answer: &Answer) -> String {
     let change = answer.change.as_ref();
     let symbol = match (change, question) {
@@ -59,8 +59,8 @@ pub(crate) fn draw_answer(slug: &Slug, axis: Axis, question: Question, answer: &
     )
 }
 
-/// The title opens the row of its service, and lists there the commits of a deploy, or for another
-/// change those to the service's configuration.
+/// Draws an answer's title as a link to its service's row. The link also lists commits: a deploy's
+/// own, or for any other change the commits to the service's configuration.
 fn draw_heading(slug: &Slug, answer: &Answer) -> String {
     let change = answer.change.as_ref();
     let title = match change {
@@ -80,7 +80,8 @@ fn draw_heading(slug: &Slug, answer: &Answer) -> String {
     format!("<a {} data-service=\"{service}\">{title}</a>", link.write_attributes())
 }
 
-/// A sentence opens the query or the log lines behind it. One that states no measurement has neither.
+/// Draws a sentence as a link to its query or log lines. A sentence without a measurement has no
+/// link.
 fn draw_fact(slug: &Slug, sentence: &Sentence) -> String {
     let is_quote = matches!(sentence.target, Some(Target::Query { kind: ScanKind::Logs, .. }))
         && !sentence.emphasis.is_empty()

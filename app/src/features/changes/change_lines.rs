@@ -18,7 +18,8 @@ const FIXED_CHARS: usize = 14;
 #[derive(Clone, Default, PartialEq)]
 pub(super) struct ChangeLines {
     pub shown: Vec<Event>,
-    /// Those that are not on the axis, alerts, and the least relevant of too many.
+    /// The collapsed events: changes outside the axis, alerts, and the least relevant changes if
+    /// there are too many.
     pub folded: Vec<Event>,
     /// Such as `6 earlier changes and 1 alert`.
     pub fold_label: String,
@@ -83,7 +84,7 @@ pub(super) fn place_change(axis: Axis, event: &Event) -> Placement {
     }
 }
 
-/// Its icon, title and time.
+/// Draws a change's icon, title and time.
 pub(super) fn draw_change(axis: Axis, event: &Event) -> String {
     format!(
         "<span class=\"change-icon\"><span class=\"{}\"></span></span>\
@@ -129,7 +130,8 @@ pub(super) fn draw_time(axis: Axis, at: Micros, doubt: Option<String>) -> String
     )
 }
 
-/// For a timeline entry or an action, which the scan recognizes by the title at its start.
+/// The text of a timeline entry or an action that records `change`. It starts with the change's
+/// title, by which the scan recognizes it later.
 pub(crate) fn name_event(change: &Event) -> String {
     let title = escape_markdown(&change.title);
     let has_version = names_its_version(change);
@@ -141,12 +143,14 @@ pub(crate) fn name_event(change: &Event) -> String {
     }
 }
 
-/// The title of a deploy that an earlier release found lacks the version.
+/// Whether the title includes the version. Earlier releases of Inquest stored deploy titles without
+/// it.
 fn names_its_version(event: &Event) -> bool {
     event.kind == EventKind::Deploy && event.title.contains(&event.after)
 }
 
-/// The title with its subject in bold, and the values that it lacks.
+/// Draws the title with its subject in bold, and appends the changed values unless the title has
+/// the version.
 pub(super) fn draw_title(event: &Event) -> String {
     let Event { title, subject, after, .. } = event;
     let with_version = format!("{subject} {after}");

@@ -1,5 +1,5 @@
-//! The changes beneath the large chart, each with a menu of what can be done with it. Those in the
-//! order of events have their row there instead.
+//! The changes beneath the large chart, each with a menu. A change that appears in the order of
+//! events is listed there instead.
 
 use super::actions::{Link, render_dismiss, render_record, render_undo};
 use super::axis::Axis;
@@ -146,7 +146,8 @@ fn render_source(leads: Leads, change: &Event, scan: &Scan) -> Option<AnyView> {
     Some(link.render("menu-item", "Open query".to_owned()))
 }
 
-/// A release during the impact is a rollback or a fix.
+/// Offers "Measure effect" for a release after the impact began, which is probably a rollback or a
+/// fix.
 fn render_measure_link(axis: Axis, change: &Event, scan: &Scan) -> Option<AnyView> {
     let is_response = matches!(change.kind, EventKind::Deploy | EventKind::Rollout)
         && change.at > axis.find_impact();

@@ -14,7 +14,8 @@ const SPARK_HEIGHT_WITH_PEERS: f64 = 44.0;
 const MAX_UNBROKEN_BYTES: usize = 24;
 /// Keeps a line that did not move away from the top, where it would look like a peak.
 const STEADY_HEADROOM: f64 = 1.4;
-/// A rise by this factor would stand out, so after such a fall the baseline's value is not typical.
+/// If a signal fell by at least this factor, its baseline value is not shown as typical. A rise by
+/// the same factor would stand out.
 const FALL_FACTOR: f64 = 3.0;
 
 pub(super) const GUESS_HINT: &str = "Not in the catalog: read from the metric’s name and labels";

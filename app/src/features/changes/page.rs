@@ -86,7 +86,8 @@ impl Leads {
         self.view.read().find_scan(evidence, kind).cloned()
     }
 
-    /// That of the scan which `evidence` is, or else of the scan of logs that it is part of.
+    /// The stream of the scan that `evidence` is, or else of the log scan that `evidence` is part
+    /// of.
     pub fn find_stream(self, evidence: EvidenceId) -> Option<StreamKey> {
         let view = self.view.read();
         let services = self.services.read();
@@ -109,7 +110,8 @@ impl Leads {
         !self.is_running() && self.services.read().find_first_lead(&|_| true).is_none()
     }
 
-    /// Changes with what every row depends on: the scans, whether they can be cited, and the onset.
+    /// A key that changes when all rows must be redrawn. It covers the scans, whether they can be
+    /// cited, and the onset.
     pub fn find_revision(self) -> String {
         let onset = self.axis.get().and_then(|axis| axis.onset);
         let mut revision = format!("{} {}", onset.unwrap_or_default().0, self.is_running());

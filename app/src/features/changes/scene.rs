@@ -34,7 +34,8 @@ pub(super) fn render_scene(leads: Leads) -> AnyView {
         let first = services.find_first_lead(&is_shown).filter(|_| !leads.is_running());
         first.map(|service| service.second_line.clone()).unwrap_or_default()
     });
-    // The loudest service must not head a page on which the order of events names another as failing.
+    // The top-ranked service must not be in the headline if the order of events names only other
+    // services as failing.
     let is_beside_the_point = Memo::new(move |_| {
         let (services, order) = (leads.services.read(), leads.order.read());
         let mut answers = order.failing.iter();
@@ -111,7 +112,8 @@ fn draw_figure(leads: Leads) -> Option<Figure> {
     Some(Figure { caption, chart: draw_alert_chart(axis, alert, &events, CHART_HEIGHT) })
 }
 
-/// The alert's series was read once, so it can lack most of what a later scan has of the window.
+/// Whether the alert's chart covers less than half as much of the incident window as the scan does.
+/// This happens when the scan is newer than the chart.
 fn ends_early(axis: Axis, chart: &AlertChart, scanned: &MetricShift) -> bool {
     let start = axis.windows.incident.start.secs();
     let [own_secs, scanned_secs] = [&chart.points, &scanned.points]

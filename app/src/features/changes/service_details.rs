@@ -16,7 +16,8 @@ use crate::ui::reactive::Show;
 use api::changes::{Event, PatternLead, Service, Signal as Measured};
 use leptos::prelude::*;
 
-/// The rest repeat these for single routes and instances, and are in the scan's table.
+/// Further signals repeat the first ones for single routes and instances. The scan's table lists
+/// them.
 const MAX_SIGNALS: usize = 9;
 
 pub(super) fn render_details(
@@ -63,7 +64,8 @@ pub(super) fn render_details(
     .into_any()
 }
 
-/// The commits of its last deploy before the impact, or else of its first.
+/// The query for the commits of the service's last deploy before the impact, or else of its first
+/// deploy.
 pub(super) fn choose_commits(leads: Leads, axis: Axis, service: &Service) -> Option<CommitQuery> {
     let mut deploys = service.events.iter().filter(|event| event.find_revisions().is_some());
     let is_before =
@@ -71,7 +73,8 @@ pub(super) fn choose_commits(leads: Leads, axis: Axis, service: &Service) -> Opt
     CommitQuery::find(leads, deploys.clone().rfind(is_before).or_else(|| deploys.next())?)
 }
 
-/// Those of its sentences first, then what else moved, then the rest of its charts.
+/// Lists the signals that the service's sentences mention, then the other signals that moved, then
+/// its remaining charts.
 fn list_signals(service: &Service) -> Vec<&Measured> {
     let all = || service.signals.iter().chain(&service.charts);
     let keys = service.sentences.iter().map(|sentence| &sentence.key);
@@ -136,7 +139,7 @@ fn render_record(leads: Leads, service: &Service) -> Option<AnyView> {
     Some(button.into_any())
 }
 
-/// Follows a lead up, or drops it.
+/// The controls to follow up or dismiss a lead.
 fn render_verdicts(leads: Leads, service: &Service) -> Option<AnyView> {
     if !is_to_check(service.state) {
         return None;

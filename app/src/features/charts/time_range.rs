@@ -130,7 +130,7 @@ pub(crate) fn extend_to_now(page: PageContext, from: &str, to: &mut String) {
     }
 }
 
-/// A range from an earlier time until now would have too coarse a step.
+/// Whether a range from `from` until now is short enough to keep a fine query step.
 fn is_recent(from: &str, now: Micros) -> bool {
     parse_timestamp(from, now).is_ok_and(|start| start.plus_secs(MAX_DEFAULT_SECS) >= now)
 }

@@ -35,8 +35,8 @@ pub(crate) struct OpenedLine {
     pub(crate) line: Option<u32>,
 }
 
-/// The unanswered question that the evidence was collected for. Another is never a default, because
-/// an unrelated finding would answer it by accident.
+/// The unanswered question that the evidence was collected for. No other question is preselected,
+/// because an unrelated finding would answer it by accident.
 pub(crate) fn suggest_question(record: &EvidencePage) -> Option<QuestionId> {
     let (id, _) = record.question.as_ref()?;
     record.open.iter().find(|row| row.id == *id && is_unanswered(row)).map(|row| row.id)
@@ -94,7 +94,7 @@ pub fn FindingForm(
         picked.set(None);
         rules_out.set(false);
     });
-    // Another question comes with an empty verdict.
+    // Reset the verdict when another question is chosen.
     effect(move |_| {
         chosen.track();
         rules_out.set(false);

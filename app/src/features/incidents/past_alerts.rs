@@ -9,7 +9,7 @@ use crate::ui::submission::Submission;
 use leptos::prelude::*;
 use std::time::Duration;
 
-/// While a source is being read. Asking costs the source nothing.
+/// How often to poll while a source's history is being read. Polling adds no load to the source.
 const POLL_INTERVAL: Duration = Duration::from_millis(700);
 
 /// Never fails, so that the form beside the list always shows.

@@ -125,7 +125,7 @@ impl SearchInput {
     }
 }
 
-/// The language, the index, and the ways to the query editor.
+/// The choice of language and index, and the links to the query editor.
 #[component]
 fn SearchOptions(search: Search, source: Memo<SourceDescription>) -> impl IntoView {
     let SourceDescription { index, time_field, .. } = source.get_untracked();

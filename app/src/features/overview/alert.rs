@@ -15,11 +15,11 @@ use leptos::prelude::*;
 use server_fn::ServerFn;
 use std::time::Duration;
 
-/// A pass whose server is gone ends without an event.
+/// A running first look is polled, because no event arrives if its server dies.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The server reads the source at most every 15 seconds, however often pages ask.
 const PRESENT_INTERVAL: Duration = Duration::from_secs(5);
-/// In place of a reading that has not been renewed.
+/// The warning that replaces a live reading once it is out of date.
 const LATE: &str = "<p><span class=\"status warning\"><span class=\"icon i-warn\"></span>\
                     No current value.</span> This page has not been updated for a minute.</p>";
 
@@ -40,7 +40,7 @@ pub(crate) fn follow_alert(
 fn keep_alert_current(page: PageContext, loaded: RwSignal<Option<AlertScreen>>, seq: u64) {
     let is_stale = keep_current(loaded, seq, move |at| load_alert_screen(page.slug(), at));
     let live = use_context::<Live>().unwrap_or_default();
-    // The leads, their dismissals and the status of the pass are attributes of the incident.
+    // The leads, their dismissals and the status of the first look are attributes of the incident.
     let inputs = Memo::new(move |_| {
         let attribute_seq = live.shown(|incident| {
             incident?.state.attributes.iter().map(|(_, value)| value.stamp.seq).max()
@@ -59,7 +59,7 @@ fn keep_alert_current(page: PageContext, loaded: RwSignal<Option<AlertScreen>>, 
         alert if alert.is_running => Some(POLL_INTERVAL),
         alert => alert.current_until.map(|_| PRESENT_INTERVAL),
     });
-    // A page that nobody can see costs the source nothing.
+    // A hidden page does not reload, so that it causes no queries to the source.
     let reload = move || {
         if !document().hidden() {
             is_stale.set(true);

@@ -25,7 +25,8 @@ use ledger::view::steps::StepsView;
 use ledger::view::timeline_list::StripEntry;
 use leptos::prelude::*;
 
-/// The first screen's chart has the onset and the alert, so there the card waits for another entry.
+/// While the alert fills the overview, its chart already marks the onset and the alert. The card is
+/// then hidden until the timeline has another entry.
 #[component]
 pub(super) fn TimelineCard(
     page: PageContext,
@@ -53,8 +54,8 @@ pub(super) fn TimelineCard(
     }
 }
 
-/// The hypotheses beside the contradictions, each once there is one. Written steps need the full
-/// width, so they turn both into tabs of their card.
+/// Shows the hypotheses and the contradictions side by side, omitting an empty card. Written steps
+/// need the full width, so with steps both become tabs of the steps' card.
 #[component]
 pub(super) fn InvestigationCards(
     page: PageContext,
@@ -135,7 +136,7 @@ fn link_page(page: PageContext, path: &str) -> AnyView {
     .into_any()
 }
 
-/// The leading hypothesis is followed by the conclusion, and a root cause by its fix.
+/// Offers "Mark as root cause" for the leading hypothesis, and "Add action" for a root cause.
 fn offer_action(hypothesis: &HypothesisSummary, can_write: bool) -> Option<AnyView> {
     let (text, dialog) = match hypothesis.status {
         HypothesisStatus::Leading if can_write => ("Mark as root cause", "root-cause"),

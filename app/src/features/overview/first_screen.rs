@@ -270,7 +270,8 @@ impl Scene<'_> {
         Some(format!("<p class=\"badge warning scan-date\">{}</p>", escape_html(doubt)))
     }
 
-    /// The leads speak in the present tense, so their time comes first, with what has happened since.
+    /// Draws the "As of" badge. The leads are in the present tense, so the badge warns if a
+    /// recovery or a new outage came after the scan.
     fn draw_date(&self, scanned: Micros) -> String {
         let last = self.present.as_ref().and_then(|present| present.outages.last().copied());
         let recorded = || {

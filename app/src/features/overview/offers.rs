@@ -28,7 +28,7 @@ pub(super) fn list_offers(
     offers.into_iter().flatten().collect()
 }
 
-/// The end of the oldest period of the impact that has none yet.
+/// Offers to record the end of the oldest impact period that is still open.
 fn offer_recovery(state: &State, present: &Present) -> Option<Offer> {
     let periods = list_impact_periods(state);
     let next_starts = periods.iter().skip(1).map(|next| Some(next.began)).chain([None]);
@@ -57,7 +57,7 @@ fn offer_recovery_entry(at: Micros, now: Micros) -> Offer {
     offer_entry(label, at, "The alert's metric recovered", ("entry_type", "recovery"))
 }
 
-/// For an outage after a recorded recovery, of which no notification has told.
+/// Offers to record a new onset if the metric began to fail again after the last recorded recovery.
 fn offer_relapse(state: &State, present: &Present) -> Option<Offer> {
     let recovered = list_impact_periods(state).last()?.ended?;
     let at =
@@ -117,7 +117,8 @@ pub(super) fn offer_status(state: &State, present: Option<&Present>) -> Option<O
         .filter(|present| present.is_failing)
         .and_then(|present| present.outages.last())
         .is_some_and(|outage| outage.ended.is_none() && outage.began > incident.state_since);
-    // A current value decides. Only without one does a recorded fix suffice for the offer.
+    // A usable live reading decides whether the impact may be over. Without one, a recorded fix is
+    // enough.
     let may_be_over = match present.filter(|present| present.problem.is_none()) {
         Some(present) => present.find_recovery().is_some(),
         None => may_be_mitigated(state),

@@ -1,4 +1,5 @@
-//! Draws the present of an incident: the state of its alerts, the value now and the latest verdict.
+//! Draws the live state of an incident: its alerts, the metric's current value and the latest
+//! verdict.
 //!
 //! The functions return markup in which all text is escaped. It has no links, because it is replaced
 //! with every reading, which would take the focus from them.
@@ -57,7 +58,8 @@ pub(super) fn draw_now(state: &State, present: Option<&Present>) -> String {
     html + &draw_verdict(state, present).unwrap_or_default()
 }
 
-/// That of the action that is being measured, or else of the last one.
+/// Draws the most recently completed action with its verdict. A live verdict is preferred to the
+/// stored one.
 fn draw_verdict(state: &State, present: &Present) -> Option<String> {
     let active = state.actions.values().filter(|action| state.retraction_of(action.id).is_none());
     let (action, done) = active
@@ -96,7 +98,8 @@ fn draw_assessment(
         (_, ActionStatus::Worse) => (Tone::Danger, Icon::Stop),
         _ => (Tone::Unknown, Icon::Ask),
     };
-    // The figure above already has the values of a recovery that lasts.
+    // If the recovery has lasted, the current value shown above the verdict already gives these
+    // values.
     let is_lasting = assessment.judgement == Judgement::Recovered
         && assessment.failed_again_at.is_none()
         && present.find_recovery().is_some_and(|at| at <= assessment.window_after.end);
@@ -111,7 +114,8 @@ fn draw_assessment(
     let mut notes = assessment.list_remarks();
     notes.extend(list_doubts(state, action));
     if is_lasting && assessment.is_early() {
-        // The figure above says as of when it holds, which can be a scrape before this reading.
+        // Give only a duration. The current value above has its own time, which can be one scrape
+        // earlier than this reading.
         let Window { start, end } = assessment.window_after;
         notes.push(format!("{} measured so far", format_duration(end.0 - start.0)));
     } else {
@@ -125,7 +129,8 @@ fn draw_assessment(
     )
 }
 
-/// The share of the healthy time that the figure above covers. It can end a scrape before the verdict.
+/// The fraction of the assessment's `after` window that lies before `present.known_end`. The known
+/// data can end one scrape before that window does.
 fn measure_known_share(assessment: &Assessment, present: &Present) -> f64 {
     let Some((after, known_end)) = assessment.after.zip(present.known_end) else { return 1.0 };
     let known_secs = known_end.secs() - after.window.start.secs();

@@ -29,7 +29,7 @@ use leptos::prelude::*;
 
 /// A status or next step of this length is shown whole, so that a decision needs no further click.
 const MAX_DECISION_CHARS: usize = 320;
-/// The same for an impact or a description.
+/// An impact or a description of up to this length is shown whole.
 const MAX_REPORT_CHARS: usize = 200;
 /// About two lines. A text that is not shown whole ends after a sentence and links to the rest.
 const MAX_START_CHARS: usize = 130;
@@ -55,7 +55,8 @@ struct Filled {
 }
 
 impl Summary {
-    /// The first screen says more about an alert than its description, and so only links to that.
+    /// While the alert fills the overview, the incident's description is only linked, because the
+    /// alert's own section says more.
     pub(crate) fn new(
         page: PageContext,
         written: Memo<StatusSummary>,
@@ -171,7 +172,8 @@ impl Summary {
             if description.is_empty() {
                 return render_field(self.written.get().status, MAX_DECISION_CHARS, chips);
             }
-            // It is written before there is any evidence, so its numbers are not checked.
+            // The description is written before there is any evidence, so its numbers are not
+            // checked.
             Some(render_start(&description, MAX_REPORT_CHARS, |text| {
                 view! { <Prose text chips/> }.into_any()
             }))
@@ -233,8 +235,8 @@ impl Summary {
         (move || warning.get().map(render_stale_notice)).into_any()
     }
 
-    /// `None` unless there are several drafts. The status has no room for it, so it stands with the
-    /// next step's draft, or else with that of the impact.
+    /// The "Accept all drafts" button, if there are several drafts. The status box has no room for
+    /// it, so it goes with the draft of the next step, or else of the impact.
     fn offer_all(self) -> Option<AnyView> {
         let Drafts { impact, status, next_step, .. } = self.drafts.get();
         let fields: Vec<_> = [("impact", impact), ("status", status), ("next_step", next_step)]

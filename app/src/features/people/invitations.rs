@@ -40,8 +40,8 @@ pub(super) fn invite(request: &DialogRequest<'_>) -> Dialog {
     Dialog::new("Invite people", reveal_once(action, form.into_any(), show_links))
 }
 
-/// Asks who gets each stream that a newcomer could own. Two people share those with a source, unless
-/// the dialog was opened for one stream.
+/// Asks who gets each available stream. By default, the streams with a source alternate between two
+/// people, unless the dialog was opened for one stream.
 fn render_streams(request: &DialogRequest<'_>, is_investigator: RwSignal<bool>) -> Option<AnyView> {
     let incident = request.state.incident.as_ref()?;
     let mut available: Vec<_> = request.state.streams.iter().collect();

@@ -160,7 +160,7 @@ fn set_page_style(style: Memo<String>) {
     });
 }
 
-/// Changes when the preview may have.
+/// A value that changes whenever the preview may have changed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct Revision {
     seq: u64,

@@ -27,7 +27,7 @@ pub(crate) fn request_linked_run(event: &Event) {
     REQUESTED.set(closest(event, "a").and_then(|link| link.get_attribute("data-run")));
 }
 
-/// Like [`take_run_request`], but leaves the request for another query to the list that has that one.
+/// Like [`take_run_request`], but leaves a request for a different query in place.
 pub(crate) fn take_own_run_request(text: &str) -> bool {
     let mut requested = REQUESTED.take();
     let is_own = requested.take_if(|requested| requested == text).is_some();

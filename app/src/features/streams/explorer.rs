@@ -53,7 +53,8 @@ impl Explorer {
             || history.iter().filter(|row| row.by.by.is_me).filter_map(|row| row.query.as_ref());
         let url = use_location().search;
         let linked = Memo::new(move |_| find_linked_search(&url.read()));
-        // A result that the address names keeps its time range, and a recording answers no other.
+        // Do not extend the range of a result named in the URL, or of a recording, which can answer
+        // only its recorded range.
         let extend = move |from: &str, to: &mut String| {
             if !is_recording && find_param(&url.read_untracked(), "e").is_none() {
                 extend_to_now(page, from, to);
@@ -141,7 +142,7 @@ fn find_linked_search(url: &str) -> Option<LogQuery> {
     (!search.text.is_empty()).then_some(LogQuery { search, from, to })
 }
 
-/// Makes the address that of the new result, so that it can be reloaded and shared.
+/// Points the URL at the new result, so that the page can be reloaded and shared.
 fn link_after_search(search: Search) {
     let (url, navigate) = (use_location().search, use_navigate());
     effect(move |_| {

@@ -49,7 +49,7 @@ pub(crate) fn render_detected_changes(context: PageContext) -> AnyView {
     .into_any()
 }
 
-/// Changes when the offer may have.
+/// A value that changes whenever the list of offered changes may be out of date.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 struct Inputs {
     finished_analysis_queries: usize,

@@ -46,7 +46,7 @@ pub(crate) fn format_time(time: Occurred) -> String {
         Precision::Second | Precision::Minute => clock(time.at),
     };
     match time.until {
-        // Its end may only not have been reported yet, so it is not called ongoing.
+        // The entry may have ended without anyone reporting it, so it is not called ongoing.
         None if time.open => format!("From {start}"),
         Some(end) if end.day() != time.at.day() => format!("{start} to {}", format_day(end)),
         Some(end) if time.precision != Precision::Day && clock(end) != clock(time.at) => {

@@ -35,7 +35,7 @@ pub(super) fn keep_fitted(panels: [NodeRef<Section>; 7], track: impl Fn() + 'sta
     });
     let fit_overflowing = move || {
         for element in panels.iter().filter_map(|panel| panel.try_get_untracked().flatten()) {
-            // A panel that takes the focus is already at its smallest size.
+            // A panel with a `tabindex` is already at its smallest size.
             if overflows(&element) && !element.has_attribute("tabindex") {
                 fit(&element);
             }

@@ -94,7 +94,7 @@ fn render_wall(page: PageContext, data: WallData) -> AnyView {
         alert.with(|_| ());
         page.header.with(|_| ());
         charts.track();
-        // Their banners take height from the panels.
+        // These signals show banners, which take height from the panels.
         live.connection.track();
         live.warning.track();
         live.past.at.track();

@@ -120,7 +120,7 @@ fn notify_of_new_messages(page: PageContext, received: Memo<Vec<Message>>) {
 #[derive(Clone)]
 pub(super) struct Marks {
     name: String,
-    /// One on each line.
+    /// The keys of the marked messages, one per line.
     keys: String,
     /// Older messages need no mark.
     horizon: Micros,

@@ -1,4 +1,4 @@
-//! What the chat hears as an incident goes on: the state of its alerts, and the verdicts on its actions.
+//! The chat messages during an incident: the state of its alerts, and the verdicts on its actions.
 
 use ledger::alert::{FiringChange, STEADY_SECS};
 use ledger::assessment::{Assessment, Judgement};
@@ -47,7 +47,7 @@ pub(super) fn describe_change(state: &State, change: &FiringChange, is_steady: b
     format!("an alert is firing again, since {at} UTC\n{text}")
 }
 
-/// The action, if the event records a verdict on it that the chat should hear.
+/// The action whose verdict this event records, if that verdict should be posted to the chat.
 pub(super) fn find_verdict(event: &Event) -> Option<ActionId> {
     let Event::AttributeSet { item, attribute: Attribute::Assessment, value, .. } = event else {
         return None;

@@ -177,8 +177,8 @@ async fn record_conclusion(
     })
 }
 
-/// Whether an agent concludes against the root cause that a person marked. The overview and the
-/// report show the status, so its summary must not become that.
+/// Whether an agent concludes against the root cause that a person marked. Its summary must then
+/// not become the incident's status, which the overview and the report show.
 fn dissents_from_mark(context: &Context, concluded: HypothesisId) -> Result<bool, Problem> {
     let has_other_cause = root_cause(&context.state).is_some_and(|cause| cause.id != concluded);
     Ok(has_other_cause && context.actor()?.nature == ActorKind::Agent)

@@ -102,7 +102,8 @@ pub(crate) async fn join_for(
     };
     let needs_to_join = context.client.needs_to_join();
     if operation.is_read_only {
-        // Clients run these without asking their user, so they must not write.
+        // Clients run read-only tools without asking their user, so these tools must not join,
+        // which is a write.
         return if needs_to_join { Err(refuse_unjoined(context)) } else { Ok(()) };
     }
     if !is_query {

@@ -142,7 +142,7 @@ async fn start_from_alert(client: &Client, slug: &Slug, group: &AlertGroup) -> R
     if state.alert().is_some() || opener != session.me.as_ref().map(|me| &me.actor.id) {
         return Ok(());
     }
-    // A late pass would replace the scans of those who are already investigating.
+    // A late first look would replace the scans of those who are already investigating.
     let has_queries = state.evidence.values().any(|record| record.run().is_some());
     drop(state);
     let runs_first_pass = client.runs_first_pass && !has_queries;

@@ -24,7 +24,8 @@ impl Engine {
         account: &ActorId,
         disable: impl Future<Output = Result<bool, StoreError>>,
     ) -> Result<bool, ApiError> {
-        // Disabling revokes these, and revoked ones are not listed.
+        // List the tokens and credentials first: disabling revokes them, and revoked ones are not
+        // listed.
         let tokens = self.list_tokens().await?;
         let credentials = self.list_active_credentials().await?;
         if !disable.await.map_err(failed)? {

@@ -93,7 +93,8 @@ impl Engine {
             self.revoke_issued_credentials(session, slug, &ledger, &member).await?;
         }
         if assigned == Some(Some(Role::Responder)) {
-            // Their agents can no longer query either, so others must be able to take the streams.
+            // A responder's agents cannot query either, so release their streams for others to
+            // take.
             for token in self.list_tokens().await? {
                 if token.created_by == member && token.scope.incident() == Some(slug) {
                     self.release_stream(&token, &actor.id).await?;

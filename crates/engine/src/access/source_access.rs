@@ -90,7 +90,8 @@ impl Engine {
         }
     }
 
-    /// A token claims its stream first, so that a script never changes who coordinates.
+    /// Empty for a token, which must claim its stream explicitly, so that a script's query never
+    /// changes who coordinates.
     fn plan_taking(&self, state: &State, actor: &Actor, stream: &StreamKey) -> Vec<Event> {
         if self.token().is_some() { Vec::new() } else { plan_taking(state, actor, stream) }
     }

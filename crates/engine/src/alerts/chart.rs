@@ -43,8 +43,8 @@ use std::time::Duration;
 
 /// The usual chart spans an hour, which every source allows.
 const MIN_SECS_BEFORE: i64 = 3_000;
-/// Over a longer alert, the steps would be too coarse to date the onset. The chart that is stored after
-/// the pass then shows its end.
+/// Over a longer alert, the steps would be too coarse to date the onset. The chart that is stored
+/// after the first look then shows its end.
 const MAX_FIRING_SECS: i64 = 7_200;
 /// Nobody has asked for this query, so it stays moderate even for a rule that spans days.
 const MAX_SECS_BEFORE: i64 = 86_400;
@@ -53,13 +53,13 @@ const NORMAL_SECS: i64 = 1_200;
 /// A chart without an onset may begin inside the incident, so a second one reaches this much
 /// further.
 const WIDENING: u32 = 6;
-/// About as many as a chart is wide, however many the source allows.
+/// About one point per pixel of a chart's width, even if the source allows more.
 const MAX_POINTS: u32 = 750;
 /// The chart's samples and the rule's evaluations fall on different times, so a change may show
 /// this long after the condition began to hold.
 const EVALUATION_SECS: i64 = 60;
-/// A chart can show a fault about one range of a rate later than the logs do. Older errors are often
-/// those of a rollout, which passed.
+/// How far errors can move the onset back. A rate can show a fault about one range later than the
+/// logs do. Still older errors are often transient ones from a rollout.
 const MAX_ERROR_LEAD_SECS: i64 = 60;
 /// One small series, however many alerts there are.
 const FIRING_ALERTS: &str = r#"count(ALERTS{alertstate="firing"})"#;
@@ -147,8 +147,9 @@ impl FirstPass {
         Ok(())
     }
 
-    /// A series of errors that is new has a rate only from its second sample, so the chart shows it a
-    /// scrape late. The course of the metric tells such a series from one that was zero.
+    /// Finds an earlier onset for errors whose series is new. Such a series has a rate only from
+    /// its second sample, so the chart shows it one scrape late. `peek_outages` can tell a new
+    /// series from one that was zero.
     async fn date_new_errors(&self, measurement: &Measurement, chart: &Chart) -> Option<Micros> {
         let may_be_absent = fill_absent_errors(&measurement.text) != measurement.text;
         let onset = chart.estimate.filter(|onset| may_be_absent && onset.is_from_zero)?.at;
@@ -159,8 +160,8 @@ impl FirstPass {
         outages.iter().map(|outage| outage.began).rfind(|began| just_before.contains(began))
     }
 
-    /// A rule adds labels and overwrites those of its series, so only a result shows which of the
-    /// alert's labels select series: those of the series that shares the most.
+    /// Finds which of the alert's labels select series. A rule can add and overwrite labels, so
+    /// this runs a query and keeps the labels that the alert shares with the most similar series.
     async fn find_own_labels(&self, turn: &Turn, rule: &Rule) -> Result<Labels, Skip> {
         let started = self.firing.started;
         let ask = Ask::promql_instant(write_measurement(rule, &[])?);
@@ -222,7 +223,8 @@ impl FirstPass {
         Ok(Chart { id, window, step_secs, estimate: found.ok_or_else(no_series)?, took })
     }
 
-    /// How long an alert that has resolved was firing, as far as a chart of `chart_secs` can grow by it.
+    /// The seconds for which a resolved alert fired, capped so that a chart of `chart_secs` can be
+    /// extended by them.
     fn measure_past_firing(&self, turn: &Turn, chart_secs: i64) -> i64 {
         let FiringAlert { started, ended, .. } = self.firing;
         let source = self.engine.sources.find(&turn.source);
@@ -301,8 +303,9 @@ impl Measurement {
         self.lookback_secs / 2
     }
 
-    /// The earliest change among the alert's series. One that merely appeared counts only without
-    /// a change, because it may be a new instance, or a branch of the rule that never fired.
+    /// The earliest change among the alert's series. A series that merely appeared counts only if
+    /// no other changed, because it may be a new instance, or a branch of the rule that never
+    /// fired.
     fn find_onset(&self, all: &[Series], start: Micros, firing: Option<&Series>) -> Option<Onset> {
         let contradicts = |(name, value): &(String, String)| {
             self.labels.iter().any(|(own_name, own_value)| own_name == name && own_value != value)
@@ -315,8 +318,8 @@ impl Measurement {
         Some(onset)
     }
 
-    /// The change of one series. One that came while the condition already held only made things
-    /// worse, so an earlier one is then looked for.
+    /// Estimates the onset from one series. A change after the rule's condition already held cannot
+    /// be the onset, so the search is then repeated on the earlier data.
     fn estimate(&self, series: &Series, start: Micros, firing: Option<&Series>) -> Option<Onset> {
         let latest = self.held_since.plus_secs(EVALUATION_SECS).min(self.started);
         let estimate_until = |end| {
@@ -329,7 +332,7 @@ impl Measurement {
     }
 }
 
-/// The alert's labels that the series most like it has too.
+/// The labels that the alert shares with the most similar series.
 fn find_shared_labels(firing: &FiringAlert, all: &[Series]) -> Labels {
     let rank = |series: &&Series| {
         let labels = series.labels.iter();
@@ -378,8 +381,8 @@ fn list_chart_events(
     events
 }
 
-/// Moves an onset that Inquest chose back to errors that began shortly before it. Empty if there are
-/// none, and once the pass must end.
+/// The events that move an estimated onset back to errors that began shortly before it. Empty if
+/// there are no such errors, or the first look must stop.
 pub(super) fn list_earlier_onset_events(state: &State, error_starts: &[Micros]) -> Vec<Event> {
     let Some(onset) = timeline::onset(state) else { return Vec::new() };
     let has_moved = state.alert().is_some_and(|alert| alert.first_errors.is_some());

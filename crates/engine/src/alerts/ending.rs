@@ -1,4 +1,4 @@
-//! Records the end of a first look with what it left out, also for a pass whose server is gone.
+//! Records the end of a first look and what it left out, even if the server that ran it is gone.
 
 use super::chart::list_earlier_onset_events;
 use super::first_pass::{Skip, name_lease};
@@ -16,15 +16,17 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
-/// Between attempts to record an end, and between searches for lost passes.
+/// The delay between attempts to record an end, and between searches for first looks whose server
+/// is gone.
 const INTERVAL: Duration = Duration::from_secs(2);
-/// Ranking waits behind other large work, and a pass that is over must not look alive meanwhile.
+/// Ranking waits behind other large work, and a first look that is over must not look alive
+/// meanwhile.
 const MAX_WAIT_FOR_LEADS: Duration = Duration::from_secs(60);
 /// The sentences must fit in one event.
 const MAX_SENTENCES: usize = 30;
 const MAX_SENTENCE_CHARS: usize = 300;
 
-/// What a running pass knows about the parts that it left out.
+/// What a running first look knows about the parts that it left out.
 #[derive(Default)]
 pub(super) struct Omissions {
     pub onset: Option<Skip>,
@@ -32,7 +34,7 @@ pub(super) struct Omissions {
     pub scans: BTreeMap<String, Skip>,
 }
 
-/// `None` for a pass that was not cut short.
+/// `None` for a first look that was not cut short.
 pub(super) fn explain_stop(status: PassStatus) -> Option<String> {
     let why = match status {
         PassStatus::Redacted => "something was redacted",
@@ -46,9 +48,9 @@ pub(super) fn explain_stop(status: PassStatus) -> Option<String> {
 }
 
 impl Engine {
-    /// Ends the first looks that no live server is running. When `stopped` completes, it leaves
-    /// this server's own to the others, or to the next start. Spawn it once, along with
-    /// [`keep_summarizing`](Self::keep_summarizing), which finds the passes.
+    /// Ends the first looks that no live server is running. When `stopped` completes, this server's
+    /// own first looks are left to another server or to the next start. Spawn it once, along with
+    /// [`keep_summarizing`](Self::keep_summarizing), which finds the running first looks.
     pub async fn supervise_first_passes(self, stopped: impl Future<Output = ()>) {
         let search = async {
             loop {
@@ -65,7 +67,7 @@ impl Engine {
         }
     }
 
-    /// A running pass whose lease nobody holds has lost its server.
+    /// A running first look whose lease nobody holds has lost its server.
     async fn end_if_lost(&self, ledger: LedgerId) -> Result<(), ApiError> {
         let name = name_lease(&ledger);
         if self.coordination().is_held(&name).await.map_err(failed)? {
@@ -86,7 +88,7 @@ impl Engine {
     }
 
     /// Retries until the end is on record, so that a full disk loses nothing. Does nothing if the
-    /// pass has ended, or its incident was deleted.
+    /// first look has ended, or its incident was deleted.
     pub(super) async fn end_first_pass(
         &self,
         ledger: &LedgerId,
@@ -119,7 +121,7 @@ impl Engine {
         {
             let derive = |latest: &State| list_earlier_onset_events(latest, error_starts);
             self.record_events(ledger, &author, derive).await?;
-            // The sentences say how long before the onset a change came.
+            // Rank again, because the leads say how long before the onset each change came.
             state = self.state(ledger).await?;
             ranking = self.rank_in_time(ledger, &state).await;
         }
@@ -130,8 +132,8 @@ impl Engine {
             let status = settle_status(latest, status, omissions);
             let mut events = list_cancellations(latest);
             let mut skipped = Vec::new();
-            // Text from before a redaction must not be recorded after it. That rules out the
-            // ranking if one came meanwhile, and the pass's own notes after any.
+            // Text from before a redaction must not be recorded after it. So drop the ranking if a
+            // redaction came while it ran, and drop the collected omissions after any redaction.
             if latest.redactions.len() == state.redactions.len() {
                 let none = Omissions::default();
                 let omissions = if status == PassStatus::Redacted { &none } else { omissions };
@@ -203,7 +205,7 @@ fn settle_status(state: &State, status: PassStatus, omissions: &Omissions) -> Pa
     }
 }
 
-/// Ends the pass's open queries, which makes the servers that run them abort them.
+/// Ends the first look's open queries, which makes the servers that run them abort them.
 fn list_cancellations(state: &State) -> Vec<Event> {
     let open = state.evidence.keys().filter(|id| state.is_pending(**id));
     let cancel = |evidence| Event::QueryEnded {

@@ -18,7 +18,8 @@ use serde_json::json;
 pub(super) const MAX_TEXT_CHARS: usize = 400;
 /// Leaves a quarter of the event for the headline and the other fields.
 const MAX_BYTES: usize = MAX_BODY_BYTES / 4 * 3;
-/// Charts are large, and every browser loads the event. These cover the dismissal of two rows.
+/// Charts are large, and every browser loads the event. Two spare rows have charts, to replace
+/// dismissed rows.
 const ROWS_WITH_CHARTS: usize = FIRST_ROWS + 2;
 /// Far more than the overview has room for, so that dismissing some leaves enough.
 const MAX_CHANGES: usize = 30;
@@ -159,7 +160,7 @@ fn excerpt_sentence(sentence: &Sentence) -> Sentence {
     excerpt
 }
 
-/// That of the first sentence that has one, or else the row's first.
+/// The chart of the first sentence that has one, or else the service's first chart.
 fn choose_chart(service: &Service) -> Option<&Signal> {
     let drawable = || {
         let signals = service.charts.iter().chain(&service.signals);

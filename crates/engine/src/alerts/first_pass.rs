@@ -1,12 +1,13 @@
-//! Charts an alert, estimates the onset and scans each source, under Inquest's own name.
+//! The first look: charts an alert, estimates the onset and scans each source, under Inquest's own
+//! name.
 //!
-//! A pass finds the alert's `rule` and draws its `chart`. The onset gives the `windows` of the
-//! `scans`, whose results go through `ranking` and are recorded as `leads`. Every request waits in one
-//! of the `lanes`, and `ending` records what was left out. Passes that need the same scan copy it
-//! from each other, in `crates/engine/src/queries/runs/shared.rs`.
+//! A first look finds the alert's `rule` and draws its `chart`. The onset gives the `windows` of
+//! the `scans`, whose results go through `ranking` and are recorded as `leads`. Every request waits
+//! in one of the `lanes`, and `ending` records what was left out. First looks that need the same
+//! scan copy it from each other, in `crates/engine/src/queries/runs/shared.rs`.
 //!
-//! The ledger says whether a pass is running, and `may` lets it query only for so long. Its server
-//! holds a lease from before it records the start until it has recorded the end.
+//! The ledger says whether a first look is running, and `may` limits how long it can query. Its
+//! server holds a lease from before it records the start until it has recorded the end.
 
 mod consumer_groups;
 
@@ -32,15 +33,15 @@ use tokio::sync::Notify;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
-/// A minute less than a pass may query, so that it is never refused for its age.
+/// A minute less than a first look may query, so that it is never refused for its age.
 const MAX_WORK: Duration = Duration::from_secs(MAX_PASS_SECS.unsigned_abs() - 60);
 /// Scans that end within this time of each other have their leads ranked once. It is short, so that
 /// the leads from metrics show while the slower logs and traces are still scanned.
 const RANKING_DELAY: Duration = Duration::from_millis(500);
-/// After the incident could not be loaded.
+/// The delay before trying again to load the incident.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 
-/// What the passes of one server share.
+/// What the first looks of one server share.
 #[derive(Default)]
 pub(crate) struct FirstPasses {
     pub(super) lanes: Lanes,
@@ -52,10 +53,10 @@ pub(crate) struct FirstPasses {
 pub(super) struct FirstPass {
     pub engine: Engine,
     pub ledger: LedgerId,
-    /// The pass uses only the sources that this account may use.
+    /// The first look uses only the sources that this account may use.
     pub opener: ActorId,
     pub firing: FiringAlert,
-    /// Whether it only repeats the scans of an earlier pass, up to now.
+    /// Whether it only repeats the scans of an earlier first look, up to now.
     pub is_rescan: bool,
     /// Wakes the task that publishes the leads.
     pub scan_ended: Notify,
@@ -63,9 +64,9 @@ pub(super) struct FirstPass {
     omissions: Mutex<Omissions>,
 }
 
-/// Why a part of a pass was left out.
+/// Why a part of a first look was left out.
 pub(super) enum Skip {
-    /// The source of this name is left alone.
+    /// The named source has failed repeatedly, so it is not queried for a while.
     Failing(String),
     Because(String),
 }
@@ -142,8 +143,8 @@ impl FirstPass {
     }
 
     pub async fn run(self, _lease: Lease) {
-        // A stopping server records no end. The one that takes over does, and can still post it to
-        // the chat.
+        // A stopping server does not record the end. The server that takes over does, and can still
+        // post to the chat.
         let status = tokio::select! {
             biased;
             () = self.engine.0.first_passes.stopping.cancelled() => return,
@@ -158,7 +159,7 @@ impl FirstPass {
         self.engine.end_first_pass(&self.ledger, status, &omissions).await;
     }
 
-    /// `None` if the incident was deleted, or another server has ended the pass.
+    /// `None` if the incident was deleted, or another server has ended the first look.
     async fn wait_for_interruption(&self) -> Option<PassStatus> {
         let is_over =
             |state: &State| !state.has_running_pass() || state.find_pass_interruption().is_some();
@@ -204,12 +205,12 @@ impl FirstPass {
                 let ranking = self.engine.rank_leads(&self.ledger, &state).await?;
                 self.record(|_| vec![ranking.leads.to_event()]).await
             };
-            // The end of the pass ranks them again, and reports a failure.
+            // The end of the first look ranks them again, and reports a failure.
             let _ = publish.await;
         }
     }
 
-    /// Records nothing once the pass must end.
+    /// Records nothing once the first look must end.
     pub async fn record(
         &self,
         derive: impl Fn(&State) -> Vec<Event> + Send + Sync,

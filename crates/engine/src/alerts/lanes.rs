@@ -1,9 +1,9 @@
 //! Queues the requests of all first looks by source, and leaves a failing source alone.
 //!
-//! Each source has a lane for rules, one for charts and one for scans. A pass takes a [`Turn`] in a
-//! lane, and the answers that it gets are counted for all servers. For example, 50 alerts arrive
-//! while Prometheus is down. Two passes at a time ask for their charts. After three failures in a
-//! row, the others send nothing, until a minute has passed.
+//! Each source has a lane for rules, one for charts and one for scans. A first look takes a
+//! [`Turn`] in a lane, and the answers that it gets are counted for all servers. For example, 50
+//! alerts arrive while Prometheus is down. Two first looks at a time ask for their charts. After
+//! three failures in a row, the others send nothing, until a minute has passed.
 
 use super::first_pass::{FirstPass, Skip};
 use crate::{Engine, failed, is_queue_busy};
@@ -25,11 +25,11 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 const REST_SECS: i64 = 60;
 /// Older failures say nothing about the source.
 const FAILURE_RETENTION: Retention = Retention::Expiring(Duration::from_secs(600));
-/// How often a pass asks again whether a busy source admits its request.
+/// How often a first look asks again whether a busy source admits its request.
 ///
 /// There is no signal to wait for. Admission counts queries that are not in the source's queue yet,
 /// and sends none when one ends; waiting in the queue itself would take a place that is reserved
-/// for people. Only the few passes that hold a turn poll, and the others wait in their lane.
+/// for people. Only the few first looks that hold a turn poll, and the others wait in their lane.
 pub(super) const BUSY_DELAY: Duration = Duration::from_millis(250);
 /// The failures that the next query would meet too, unlike an error in one expression.
 const SOURCE_FAILURES: [&str; 13] = [
@@ -58,8 +58,8 @@ pub(super) enum Lane {
 }
 
 impl Lane {
-    /// How many passes of a server use it at once. It is small, so that people's queries find a
-    /// place in the source's queue too.
+    /// How many first looks of a server use it at once. It is small, so that people's queries find
+    /// a place in the source's queue too.
     fn width(self) -> usize {
         if self == Self::Charts { 2 } else { 1 }
     }
@@ -93,7 +93,7 @@ struct Failures {
     last: Micros,
 }
 
-/// A pass's place at the front of a lane, until it is dropped.
+/// A first look's place at the front of a lane, until it is dropped.
 pub(super) struct Turn {
     pub engine: Engine,
     pub source: String,
@@ -124,8 +124,8 @@ impl FirstPass {
         let state = self.engine.wait_until(&self.ledger, &has_ended, pending()).await?;
         let failure = match &state.find_run(id).ok_or(ApiError::Missing)?.progress {
             Progress::Answered(answer) => {
-                // A copy of another pass's response says nothing about the source now, so it is not
-                // counted.
+                // A copy of another first look's response says nothing about the source now, so it
+                // is not counted.
                 let is_copy = answer.summary.reason.is_none() && answer.executed_at < began;
                 if !is_copy {
                     turn.count_answer(answer).await;
@@ -170,7 +170,7 @@ impl Turn {
         if sources.is_stressed(&self.source) {
             return Err(Skip::because(format!("{} is stressed or paused", self.source)));
         }
-        // A source that cannot answer a single query is spared the rest too.
+        // If even the chart queries fail, the other lanes send nothing to the source either.
         if self.is_resting(Lane::Charts).await || self.is_resting(self.lane).await {
             return Err(Skip::Failing(self.source.clone()));
         }

@@ -29,9 +29,9 @@ const OUTDATED: &str = "The scans have changed since the first look.";
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Leads {
-    /// The last event that they take into account.
+    /// The last event that the leads take into account.
     seq: u64,
-    /// All evidence that they copy from.
+    /// All evidence that the leads copy from.
     pub scans: Vec<EvidenceId>,
     /// Empty without a scan.
     headline: String,
@@ -236,7 +236,7 @@ fn update_answer(state: &State, mut answer: Answer) -> Option<Answer> {
     let recorded_at = recorded.at;
     let change = add_entry(state, recorded)?;
     if change.at != recorded_at {
-        // They relate the entry's earlier time to what followed it.
+        // The sentences describe timing relative to the entry's old time, so they no longer hold.
         answer.sentences.clear();
     }
     answer.key = change.to_key();

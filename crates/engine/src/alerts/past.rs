@@ -19,7 +19,7 @@ use std::time::Duration;
 
 /// However many people open the page, a source is asked for what is new only this often.
 const REUSE_TIME: Duration = Duration::from_secs(30);
-/// Of a source's own message, which may quote a whole query.
+/// The limit on a source's error message, which may quote a whole query.
 const MAX_DETAIL_CHARS: usize = 200;
 
 impl Engine {

@@ -21,7 +21,7 @@ const MAX_CONCURRENT_RANKINGS: usize = 2;
 
 pub(super) struct Ranking {
     pub leads: Leads,
-    /// Of each source's latest scan.
+    /// The status of each source's latest scan.
     pub statuses: BTreeMap<String, ScanStatus>,
     /// When the errors began that the leads mention.
     pub error_starts: Vec<Micros>,
@@ -76,7 +76,7 @@ impl Engine {
         require_reads(hold_memory(analyze)).await
     }
 
-    /// The recorded leads, or for a pass of version 0.3.0 those that its scans give.
+    /// The recorded leads, or for a first look of version 0.3.0 those that its scans give.
     pub(super) async fn find_leads(
         &self,
         ledger: &LedgerId,
@@ -104,8 +104,8 @@ impl Engine {
     }
 }
 
-/// When each error began that a service which stands out has a sentence about: a new error in its
-/// logs, or a rise in its failures.
+/// The start times of the errors that the leads mention for services that stand out: new error
+/// patterns in logs, and rises in error metrics.
 fn list_error_starts(changes: &ChangesView, rows: &ServicesView) -> Vec<Micros> {
     let mut starts = Vec::new();
     for service in rows.services.iter().filter(|row| row.state == ServiceState::StandsOut) {

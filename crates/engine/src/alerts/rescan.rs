@@ -18,7 +18,8 @@ const OPERATION: &str = "could not scan";
 const USE_THE_PAGE: &str = "Scan the sources on What changed instead.";
 
 impl Engine {
-    /// Does nothing while a pass is running. The pass uses only the sources that the actor may use.
+    /// Does nothing while a first look is running. The first look uses only the sources that the
+    /// actor may use.
     pub(super) async fn start_pass_again(
         &self,
         actor: &Actor,
@@ -32,7 +33,8 @@ impl Engine {
         if state.find_pass_interruption().is_some() {
             return Err(refuse(OPERATION, "something in the incident was redacted", USE_THE_PAGE));
         }
-        // Without a chart, the whole pass runs, which needs the alert's labels and expression.
+        // Without a chart, the whole first look runs, which needs the alert's labels and
+        // expression.
         let notified = match alert.chart {
             None => self.read_first_notification(&ledger, state).await?,
             Some(_) => None,
@@ -57,7 +59,7 @@ impl Engine {
         };
         self.record_events(&ledger, &ids::SYSTEM.into(), derive).await?;
         if has_started.into_inner() {
-            // Without the caller's token, whose limits do not apply to Inquest.
+            // Drop the caller's token, because its limits do not apply to Inquest's own queries.
             let mut pass =
                 FirstPass::new(Self(self.0.clone(), None), ledger, actor.id.clone(), firing);
             pass.is_rescan = is_rescan;

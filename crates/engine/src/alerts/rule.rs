@@ -81,8 +81,8 @@ impl FirstPass {
 
     async fn list_candidates(&self, target: &Target) -> Result<Vec<Candidate>, Skip> {
         let turn = self.wait_for_turn(&target.source, Lane::Rules).await?;
-        // In a task, so that a request keeps its turn and is counted even if this pass stops
-        // waiting.
+        // Spawn a task, so that a request keeps its turn and is counted even if this first look
+        // stops waiting.
         let fetch = fetch_candidates(turn, target.clone(), self.firing.clone());
         tokio::spawn(fetch).await.map_err(failed)?
     }

@@ -1,10 +1,10 @@
 //! Runs "What changed" on each source in a first look, the automatic investigation of a new alert.
 //!
-//! The pass charts the alert's rule to estimate the onset, which is when the fault began. A scan
-//! compares the windows before and after it. So that one slow source does not hold up the others, a
-//! source that has waited ten seconds for the chart is scanned without it: around the incident's
-//! onset if it has one, or else the alert's start. It is scanned again only if the chart then gives
-//! clearly different windows.
+//! The first look charts the alert's rule to estimate the onset, which is when the fault began. A
+//! scan compares the windows before and after it. So that one slow source does not hold up the
+//! others, a source that has waited ten seconds for the chart is scanned without it: around the
+//! incident's onset if it has one, or else the alert's start. It is scanned again only if the chart
+//! then gives clearly different windows.
 
 use super::chart::Timing;
 use super::first_pass::{FirstPass, Skip};
@@ -26,8 +26,8 @@ use tokio::time::{sleep, timeout};
 
 /// How long other sources wait for the chart's onset before they are scanned without it.
 const MAX_WAIT_FOR_CHART: Duration = Duration::from_secs(10);
-/// How often a pass looks whether a scan of logs has ended: the first while the wait is short enough
-/// for the delay to be noticed, and then the second.
+/// How often to check whether a log scan has ended. After `SHORT_WAIT`, a delay is less noticeable,
+/// and `PROGRESS_INTERVAL` applies.
 ///
 /// There is no signal to wait for. No event marks that end, and a scan's progress is an expiring
 /// shared value, which signals nothing; a durable one would cost a disk sync for each step of every
@@ -75,7 +75,8 @@ impl Engine {
 }
 
 impl FirstPass {
-    /// Empty if the incident cannot be read. The end of the pass then names the unscanned sources.
+    /// Empty if the incident cannot be read. The end of the first look then names the unscanned
+    /// sources.
     pub(super) async fn list_targets(&self) -> Vec<Target> {
         let state = self.engine.state(&self.ledger).await;
         state.map(|state| self.engine.list_scan_targets(&state)).unwrap_or_default()
@@ -91,7 +92,7 @@ impl FirstPass {
     async fn try_scan(&self, target: &Target, from_chart: ChartWindows<'_>) -> Result<(), Skip> {
         if self.wait_for_chart(target, from_chart.clone()).await.is_err() {
             let turn = self.wait_for_turn(&target.source, Lane::Scans).await?;
-            // The chart may have arrived while the pass waited for its turn.
+            // The chart may have arrived while the first look waited for its turn.
             let early_windows = match from_chart.peek() {
                 Some(windows) => *windows,
                 // The default timing has no estimate from a chart.
@@ -129,7 +130,8 @@ impl FirstPass {
         target.is_recording || (self.may_have_rule(target) && chart_sources == 1)
     }
 
-    /// Keeps the turn until the scan has ended, so that the next pass can reuse its responses.
+    /// Keeps the turn until the scan has ended, so that the next first look can reuse its
+    /// responses.
     async fn scan_windows(
         &self,
         turn: Turn,

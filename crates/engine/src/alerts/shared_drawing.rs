@@ -35,7 +35,7 @@ impl Engine {
         draw: DrawAlert,
     ) -> Result<Option<AlertDrawing>, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
-        // Without a recorded status of the pass, the report also depends on the time.
+        // Without a recorded status of the first look, the report also depends on the time.
         if state.first_pass().is_none() {
             return Ok(None);
         }

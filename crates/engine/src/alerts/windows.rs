@@ -4,8 +4,8 @@
 //! the healthy stretch that the chart found, or else ten minutes that end safely before the onset.
 //!
 //! For example, a person has set the onset to 14:00, and it is now 14:06. The window is 14:00 to
-//! 14:06, and the baseline 13:48 to 13:58. If another pass has just used nearly the same times,
-//! those are taken.
+//! 14:06, and the baseline 13:48 to 13:58. If another first look has just used nearly the same
+//! times, those are taken.
 
 use super::chart::{Timing, update_alert};
 use super::first_pass::FirstPass;
@@ -28,12 +28,13 @@ const WINDOW_SECS: i64 = 600;
 const MIN_GAP_SECS: i64 = 120;
 /// A repeated scan covers at most this long, so that its cost stays like that of the first.
 const MAX_RESCAN_SECS: i64 = 1_800;
-/// Half of that gap, so that a shared baseline still ends before the onset.
+/// How far a window may move to share a scan. At half of `MIN_GAP_SECS`, a shared baseline still
+/// ends before the onset.
 const MAX_SHIFT_SECS: i64 = MIN_GAP_SECS / 2;
-/// More than the different onsets of one storm.
+/// Enough for all the different onsets in one storm of alerts.
 const MAX_REMEMBERED: usize = 64;
 
-/// The windows of this server's latest passes.
+/// The windows of this server's latest first looks.
 #[derive(Default)]
 pub(super) struct RecentWindows(Mutex<VecDeque<Windows>>);
 

@@ -122,7 +122,8 @@ impl EvidenceStore for IncidentContext<'_> {
     ) -> Result<Shared, ApiError> {
         let StoredEvidence { ledger, state, .. } = self.stored;
         let size_bytes = state.find_body(id).ok_or(ApiError::Missing)?.size_bytes;
-        // What comes of a large body must stay within its caller's share of the memory.
+        // A large body bypasses the cache, so that its parsed form stays within the caller's memory
+        // reservation.
         if size_bytes > MAX_ORDINARY_BODY_BYTES {
             return self.stored.parse_shared(id, name, parse).await;
         }

@@ -110,7 +110,7 @@ impl Commands for Engine {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         let incident = self.load_incident_through(&ledger, state.seq).await?;
         let cited_time = self.find_cited_time(&ledger, &state, batch.undated()).await;
-        // While the state is shared, a write needs a second one.
+        // Holding this reference would force the write to use a second copy of the state.
         drop(state);
         let actor = &signed_in(session)?.actor;
         let dependent = |created: &[AnyId]| batch.build_dated(created, cited_time);

@@ -185,8 +185,8 @@ impl Engine {
         }
         let secret = describe_secret(state, &form.text);
         let reach = Reach::find(state, &secret, form.evidence, &plan.matching);
-        // Writing the earlier copies would restore the text of another redaction, or leave out
-        // what has come within reach.
+        // Start over if another redaction came or this one now affects other items. The planned
+        // records would restore redacted text, or miss those items.
         if plan.redactions != state.redactions.len() || plan.reach != reach {
             plan.records.clear();
             (plan.scanned_seq, plan.redactions, plan.reach) = (0, state.redactions.len(), reach);

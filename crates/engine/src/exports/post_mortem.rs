@@ -27,7 +27,7 @@ const REBUILT: &str = "Rebuilt from the record, so it may differ from what was p
 pub struct ExportRequest {
     pub profile: Profile,
     pub format: ExportFormat,
-    /// If these are left as they were, a published version has those that it was published with.
+    /// If left at the default, a published version keeps the appendices that it was published with.
     pub appendices: Vec<Appendix>,
     /// Exports a published version, for the audience that it was published for.
     pub version: Option<u32>,

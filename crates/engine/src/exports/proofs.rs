@@ -96,8 +96,8 @@ async fn answer(context: ProofContext<'_>, request: &ProofRequest) -> Option<Pro
     Some(proof)
 }
 
-/// Lines and rows are titled without the catalog and the options. One whose response gave it a title,
-/// such as a commit's subject, keeps that.
+/// Replaces a proof's default title with one that follows the catalog and the options. A title that
+/// came from the response, such as a commit's subject, is kept.
 fn replace_query_title(context: ProofContext<'_>, proof: &mut Proof) {
     let state = context.stored.state;
     let Some(record) = state.evidence.get(&proof.evidence) else { return };
@@ -107,7 +107,8 @@ fn replace_query_title(context: ProofContext<'_>, proof: &mut Proof) {
     }
 }
 
-/// An excerpt of log lines says so itself.
+/// Warns that a tool's reply may be incomplete, unless the proof already says so, as a log excerpt
+/// does.
 fn add_reply_caveat(state: &State, proof: &mut Proof) {
     if state.rests_on_tool_reply(proof.evidence) && !proof.detail.contains("may be incomplete") {
         add_detail(proof, "The tool's reply may be incomplete");

@@ -44,7 +44,8 @@ impl Engine {
         saved_seq: u64,
     ) -> Result<StoredVersion, ApiError> {
         let version = drafted.published.pop().ok_or(ApiError::Missing)?;
-        // Results are cached by sequence number, and another write may still take the drafted ones.
+        // Results are cached by sequence number, and another write may still take the numbers of
+        // the unsaved events.
         drafted.seq = saved_seq;
         let build = async {
             let appendices = list_appendices(&drafted);

@@ -24,7 +24,7 @@ const FURTHER_ONSET_TEXT: &str =
 
 pub(super) struct ChartWork {
     effect: Effect,
-    /// The event that calls for it.
+    /// The event that makes a new chart necessary.
     pub seq: u64,
     /// Set if an alert has fired again since the last chart.
     fired_again: Option<Micros>,

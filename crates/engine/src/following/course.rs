@@ -1,4 +1,5 @@
-//! Runs the two queries of a metric's course, with or without storing them as evidence.
+//! Runs the two queries for a metric's course (its values over time, and the checks on them), with
+//! or without storing them as evidence.
 
 use crate::commands::effects::parse_series;
 use crate::exports::charts::parse_evidence;
@@ -35,7 +36,7 @@ pub(super) const BASELINE_SECS: i64 = 900;
 /// A reading of the present or of an action goes back at most this far. A longer one would need steps
 /// too coarse to date a recovery.
 const MAX_RECENT_SECS: i64 = 7_200;
-/// About as many as a chart is wide.
+/// About one point per pixel of a chart's width.
 const MAX_POINTS: u32 = 750;
 /// The step for a source whose scrape interval is unknown. It is at most a usual interval.
 const DEFAULT_STEP_SECS: i64 = 10;

@@ -35,7 +35,8 @@ const MAX_EARLY_REVISIONS: u32 = 8;
 const MAX_WRITE_SECS: i64 = 2;
 
 impl Engine {
-    /// Inquest queries the alert's own metric under its own name. Any other needs the metric's stream.
+    /// Inquest queries the alert's metric under its own name. For any other metric, the actor must
+    /// be able to query its stream.
     pub(crate) async fn query_and_measure(
         &self,
         actor: &Actor,
@@ -165,7 +166,7 @@ impl Engine {
         self.store_measurement(&system_actor(), ledger, &ids::command(), id, &effect).await
     }
 
-    /// Gives an action without a metric that of the alert.
+    /// Assigns the alert's metric to an action that has no metric.
     async fn adopt_alert_metric(&self, ledger: &LedgerId, id: ActionId) -> Result<(), ApiError> {
         let derive = |state: &State| {
             let action = state.actions.get(&id).filter(|action| action.expects.is_none());
@@ -234,7 +235,7 @@ pub(super) struct Setup {
     pub effect: Effect,
     pub before: Window,
     pub after: Window,
-    /// Whether nobody gave the action's time, which is then that of its record.
+    /// Whether the action's time defaulted to the time at which it was recorded.
     pub is_untimed: bool,
 }
 

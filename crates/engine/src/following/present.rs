@@ -1,4 +1,4 @@
-//! Reads how a metric stands now, at most once in 15 seconds for each incident.
+//! Reads a metric's current value, at most once in 15 seconds for each incident.
 //!
 //! Nothing is scheduled: a reading is taken when somebody needs one and the last is too old. Like a
 //! watch, it obeys the source's policy and queue, skips a stressed source and stores no response. The
@@ -59,7 +59,7 @@ impl Engine {
         let is_being_read =
             self.coordination().is_held(&name_reader(&key)).await.map_err(failed)?;
         let engine = self.clone();
-        // In a task, so that a slow reading is there for the next request.
+        // Spawn a task, so that a slow reading is there for the next request.
         let mut reading =
             tokio::spawn(
                 async move { engine.read_shared(&ledger, &state, &effect, &viewer).await },
@@ -175,7 +175,7 @@ fn describe(request: &Request, course: &Course, answers: &Answers, now: Micros) 
     present.unit = request.find_unit(&answers.values);
     present.points = course.list_points();
     present.data_end = course.find_data_end();
-    // A failing value is that of the newest sample. Only the claim of health can be a scrape behind.
+    // A failing value comes from the newest sample. Only a healthy value can be one scrape behind.
     present.known_end = condition.recovered.and(course.find_known_end());
     present.range_secs = request.plan.lookback_secs;
     present.normal = condition.normal;
@@ -217,7 +217,7 @@ fn name_reader(reading: &str) -> String {
     format!("{reading}/reader")
 }
 
-/// The name holds no text of the metric, which a redaction could not reach there.
+/// The name must not contain the metric's text, because a redaction could not remove it from there.
 fn name_reading(ledger: &LedgerId, effect: &Effect) -> String {
     let mut hasher = DefaultHasher::new();
     (&effect.source, effect.ask.text(), effect.direction).hash(&mut hasher);

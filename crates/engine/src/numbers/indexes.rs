@@ -22,7 +22,7 @@ use std::sync::Arc;
 const CACHE_BYTES: u64 = 64 * 1024 * 1024;
 /// Once the indexes for a text reach this size, about a million values, no more are loaded.
 const MAX_INDEX_BYTES: usize = 32 * 1024 * 1024;
-/// The same for the evidence that is read to build them.
+/// The limit on the evidence that is read to build the indexes for one text.
 const MAX_CITED_BYTES: u64 = 256 * 1024 * 1024;
 /// How much uncited evidence is searched for a number, newest first.
 const MAX_OTHER_BYTES: u64 = 8 * 1024 * 1024;
@@ -115,8 +115,9 @@ impl Checker<'_> {
         self.get_or_build(id, input, build).await?.pop().ok_or(ApiError::Missing)
     }
 
-    /// An agent has typed all of a text that it reported, and of whatever follows from a query of
-    /// its own that reads no data.
+    /// Marks the values that an agent typed instead of measuring. All values count as typed in a
+    /// text that the agent reported, and in any result derived from an agent's query that reads no
+    /// data.
     async fn mark_typed(self, id: EvidenceId, index: Index) -> Result<Index, ApiError> {
         let names = self.load_names().await?;
         let record = self.state.evidence.get(&id).ok_or(ApiError::Missing)?;

@@ -1,4 +1,4 @@
-//! Keeps the rows of a tool's reply in their places.
+//! Keeps the row numbers of a tool's reply stable across releases.
 //!
 //! Which part of a reply is its data is a judgement that a later release may make differently. So its
 //! lines or its table are stored as the JSON of a [`Reading`], in the record of stored rows that views
@@ -40,8 +40,8 @@ impl<'a> Parsable<'a> {
     }
 }
 
-/// `None` unless `bytes` are stored rows. Their record names the view `mcp`, as does the one from
-/// [`Parsable::find`]. A call names none, so no reply can pass for rows.
+/// `None` unless `bytes` are stored rows. Their record, as [`Parsable::find`] returns it, names the
+/// view `mcp`. A tool call names no view, so a raw reply cannot be mistaken for rows.
 pub(crate) fn read_rows(record: &Evidence, bytes: &[u8]) -> Option<Reading> {
     if record.run()?.query.ask.view_name() != mcp::LANGUAGE {
         return None;

@@ -223,7 +223,7 @@ impl Engine {
         let admission = self.admit_query(actor, &source)?;
         let incident = self.load_incident_through(ledger, state.seq).await?;
         let (engine, actor, command_id) = (self.clone(), actor.clone(), command_id.clone());
-        // In a task, so that a recorded query starts even if the client disconnects.
+        // Spawn a task, so that a recorded query starts even if the client disconnects.
         let task = self.0.runs.tasks.spawn(async move {
             let claim = engine.claim_run(&incident.ledger, &command_id).await?;
             let add_links = move |events: &mut Vec<Event>| {
@@ -376,7 +376,8 @@ impl Engine {
         if let (Some(key), QueryOutcome::Answered(answer)) = (&shared, &outcome)
             && answer.summary.reason.is_none()
             && !cancel.is_cancelled()
-            // A scan that a pause has cut short would outlast the pause.
+            // Do not share a scan that a pause may have cut short: it would be reused after the
+            // pause.
             && !self.sources.is_stressed(&source)
         {
             self.share_answer(key, &ledger, evidence).await;

@@ -98,7 +98,8 @@ impl Engine {
         refusal.map_or(Ok(()), |refusal| Err(refusal.into()))
     }
 
-    /// Writes what the incident's departures still owe to other incidents.
+    /// Completes each unfinished merge or move out of `source`, by writing to the destination
+    /// incident.
     pub(super) async fn complete_departures(&self, source: &LedgerId) -> Result<(), ApiError> {
         let _lease =
             self.coordination().lock(&format!("departing/{source}")).await.map_err(failed)?;
@@ -165,7 +166,8 @@ impl Engine {
         }
     }
 
-    /// The notifications that last told of the departing alerts, each with only those, oldest first.
+    /// Copies the latest notification of each departing alert, without the alerts that stay. Oldest
+    /// first.
     async fn copy_notifications(
         &self,
         ledger: &LedgerId,

@@ -1,7 +1,8 @@
 //! Finds the incident for each alert of a notification, and records it there.
 //!
-//! A group belongs to the newest incident that it opened, or to the one that this was merged into. An
-//! alert that was moved out belongs to its own incident until that has ended.
+//! An alert group belongs to the newest incident that it opened, or to the incident into which that
+//! one was merged. An alert that was moved out belongs to its own incident until that incident
+//! ends.
 
 use super::payload::Payload;
 use crate::backend::signed_in;
@@ -22,7 +23,8 @@ use store::coordination::Lease;
 
 /// The incident label that names the Alertmanager cluster.
 pub const SENDER_LABEL: &str = "alertmanager_sender";
-/// Far more moves than people make of one alert. It ends a circle, which only a crash can leave.
+/// Far more moves than people make of one alert. The limit breaks a cycle, which only a crash can
+/// leave.
 const MAX_HOPS: usize = 64;
 
 /// Where some of a notification's alerts belong.

@@ -27,7 +27,7 @@ const PIECE_TIME: Duration = Duration::from_secs(8);
 /// No further piece is begun after this time, or once the history has this size.
 const MAX_READ_TIME: Duration = Duration::from_secs(60);
 const MAX_HISTORY_BYTES: usize = 8 << 20;
-/// The names of so many rules fit in the 16 KiB that VictoriaMetrics allows a query.
+/// This many rule names fit in the 16 KiB that VictoriaMetrics allows a query.
 const MAX_RULES: usize = 300;
 /// About 3 MB of JSON.
 const MAX_SAMPLES: u32 = 150_000;

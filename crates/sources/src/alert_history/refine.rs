@@ -11,7 +11,7 @@ use evidence::promql::quote;
 use evidence::reading::Reason;
 use evidence::time::{Micros, Window};
 
-/// Each gives about 20 points within the one before.
+/// The query steps. Each divides the previous, coarser step into about 20 points.
 const STEPS_SECS: [u32; 2] = [20, 1];
 /// Two scrapes at the longest usual interval.
 const SILENCE_SECS: i64 = 120;
@@ -22,7 +22,7 @@ const MAX_LABELS: usize = 32;
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct ExactAlert {
-    /// Those that all alerts of its first five minutes share.
+    /// The labels that all alerts share in the first five minutes of the firing.
     pub labels: AlertLabels,
     /// From the first to the last evaluation.
     pub firing: Window,

@@ -12,7 +12,8 @@ use reqwest::header::HeaderMap;
 pub(crate) struct Endpoint {
     fetcher: Fetcher,
     params: Vec<(String, String)>,
-    /// Those of all requests so far, because a later response can repeat a rotated one.
+    /// The secrets of all requests so far, because a later response can repeat a secret that has
+    /// been rotated.
     secrets: SentSecrets,
 }
 

@@ -96,7 +96,8 @@ fn is_missing(program: &Path) -> bool {
     if program.components().count() > 1 {
         return !program.exists();
     }
-    // Without a search path the system has its own, and starting the program will tell.
+    // Without `PATH` the system uses a default, so only starting the program shows whether it
+    // exists.
     let Some((_, folders)) = std::env::vars_os().find(|(name, _)| name == "PATH") else {
         return false;
     };

@@ -99,7 +99,7 @@ fn render_table(place: Place, label: &'static str, operations: &[&Operation]) ->
 
 fn render_operation(place: Place, operation: &Operation, longest: f64) -> AnyView {
     let Operation { service, name, callers, change, slow_caller, .. } = operation;
-    // The factor is of geometric means, so it is shown only where the medians hide the slowdown.
+    // The factor is a ratio of geometric means. It is shown only if the medians hide the slowdown.
     let [before, after] = [&operation.baseline, &operation.window]
         .map(|timing| split_time(timing).iter().map(|(_, ms)| ms).sum::<f64>());
     let is_hidden = after < 2.0 * before;

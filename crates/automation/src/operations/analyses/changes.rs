@@ -25,7 +25,7 @@ use utoipa::ToSchema;
 
 const NO_SCAN: &str = "No scan yet. The owner of a metrics or logs stream starts one with \
     run_analysis_queries and `analysis` set to `changes`.";
-/// The default of MCP. REST has it too, so that both give the same result.
+/// MCP's default size limit. REST uses the same limit, so that both give the same result.
 const DEFAULT_BYTES: usize = 8_000;
 
 #[derive(Deserialize, ToSchema)]

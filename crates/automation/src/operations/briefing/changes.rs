@@ -118,7 +118,8 @@ async fn read_commits(context: &Context, deploy: &Event) -> Option<CommitList> {
     hold_memory(context.engine().reduce_response(ledger, state, evidence, list)).await.ok()?
 }
 
-/// A reversed list is that of the opposite deploy, so its right end is the version that was replaced.
+/// `is_reversed` means that the list was fetched for the opposite deploy, so its right side is the
+/// replaced version.
 fn describe_commit(evidence: EvidenceId, line: &Line, is_reversed: bool) -> String {
     let hash = abbreviate(line.find_field(field::COMMIT).unwrap_or_default());
     let replaced = if is_reversed { field::RIGHT_SIDE } else { field::LEFT_SIDE };

@@ -182,7 +182,8 @@ fn list_signals(state: &State, scans: &LatestScans, services: &[&Service]) -> Ve
     signals
 }
 
-/// Only a new pattern begins with its first line, and a sample may have missed that.
+/// When a new log pattern first appeared. `None` for an existing pattern, and for a sampled one,
+/// whose first line may have been missed.
 fn find_first_line(scans: &LatestScans, sentence: &Sentence) -> Option<Micros> {
     let pattern = &scans.view.patterns.iter().find(|lead| lead.key == sentence.key)?.pattern;
     if pattern.change != Some(Change::New) || pattern.current.is_estimate {

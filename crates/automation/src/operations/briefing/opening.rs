@@ -71,7 +71,7 @@ pub(super) async fn build_opening(
     if has_root_cause || is_closed {
         opening.lessons = describe_lessons(state);
     }
-    // The overview drops its leads then too.
+    // Like the overview, the briefing omits the leads once there is a root cause.
     if has_root_cause {
         return Ok(opening);
     }

@@ -124,7 +124,8 @@ impl AlertGroup {
         title.filter(|title| !title.trim().is_empty()).unwrap_or_else(|| "Alert".to_owned())
     }
 
-    /// It stands in for the status, so it leaves out dumps of values. The payload keeps them.
+    /// The description is shown until there is a status, so raw value dumps are removed. The stored
+    /// payload keeps them.
     pub fn description(&self) -> String {
         let description = self.common_annotations.as_ref().and_then(|all| all.get("description"));
         let description = description.map(|text| remove_raw_values(text)).unwrap_or_default();

@@ -24,7 +24,7 @@ use ledger::solo::has_contributed;
 use ledger::state::State;
 use store::child_tokens::ChildToken;
 
-/// Children are for one sitting. A lasting connection is what an agent credential is for.
+/// Child tokens are for one work session. A lasting connection uses an agent credential.
 const MAX_HOURS: u32 = 24;
 
 /// An agent to connect with a personal token.

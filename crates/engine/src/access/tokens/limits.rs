@@ -63,7 +63,8 @@ impl Engine {
         command: &Command,
     ) -> Result<(), ApiError> {
         if self.credential().is_some() {
-            // The ledger limits its streams, by the seat that `CredentialCaller::join` gave it.
+            // The ledger itself limits a credential's streams, by the seat from
+            // `CredentialCaller::join`.
             return match command {
                 Command::Watch(WatchCommand::Pin { .. }) => self.reject_token("start a watch"),
                 Command::Join { .. } => self.reject_token("choose a role"),

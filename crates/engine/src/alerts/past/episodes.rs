@@ -19,7 +19,7 @@ const TOGETHER_SECS: i64 = 300;
 const EVALUATION_SECS: i64 = 60;
 /// A longer firing is worth a look even if its alert often flaps.
 const BRIEF_SECS: i64 = 900;
-/// An alert flaps if it fired briefly on most days of the two weeks, or as often at once.
+/// An alert flaps if it has this many brief firings in the two weeks, however they are spread.
 const MIN_FLAPS: usize = 10;
 /// A rule flaps if its alerts, such as those of short-lived pods, do so at this many separate times.
 const MIN_RULE_FLAPS: usize = 50;

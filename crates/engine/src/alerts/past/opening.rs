@@ -31,7 +31,7 @@ const MAX_LABELS: usize = 32;
 const MAX_LABEL_CHARS: usize = 200;
 /// The first alerts of an episode are enough to name it and to chart it.
 const MAX_ALERTS: usize = 200;
-/// Each takes six queries to refine.
+/// Each summary takes six queries to refine.
 const MAX_SUMMARIES: usize = 5;
 /// How long a click waits for the newest samples, and for the rules. Neither is essential.
 const MAX_OPTIONAL_WAIT: Duration = Duration::from_secs(3);
@@ -42,7 +42,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(200);
 const CURRENT_SECS: i64 = 120;
 /// A start that was computed from a rule's `for` may be off by one usual evaluation.
 const USUAL_INTERVAL_US: i64 = 60_000_000;
-/// Each is loaded to see whether it has the alert. Those with the nearest onset come first.
+/// The limit on incidents that are loaded to look for the alert. The nearest onsets come first.
 const MAX_CANDIDATES: usize = 50;
 
 /// Identifies an episode by its first alert, on any server and after the history was read again.
@@ -85,7 +85,8 @@ impl Choice {
         json!(self).to_string()
     }
 
-    /// The rule may have become a summary since it was listed, or have ceased to be one.
+    /// Matches loosely if the rule's alerts are summarized in one track, either now or when they
+    /// were listed.
     fn matches(&self, firing: &Firing<'_>) -> bool {
         let Window { start, end } = firing.evaluated;
         let whole_rule = || json!({ RULE_LABEL: firing.rule() });
@@ -172,7 +173,7 @@ impl Engine {
         let command = Command::OpenIncident(plan_incident(&alerts, &json, permitted));
         let lock_name = format!("past-alert/{}/{}", choice.rule, choice.start.0);
         let (engine, session) = (self.clone(), session.clone());
-        // In a task, so that no incident is left without its alert if the client disconnects.
+        // Spawn a task, so that no incident is left without its alert if the client disconnects.
         let open = async move {
             let _lock = engine.coordination().lock(&lock_name).await.map_err(failed)?;
             if let Some(slug) = engine.find_incident_of(&session, &alerts).await? {
@@ -185,7 +186,7 @@ impl Engine {
         tokio::spawn(open).await.map_err(failed)?
     }
 
-    /// Has the newest samples read first, as the alerts may have ended since they were listed.
+    /// Refreshes the history first, because the alerts may have ended since they were listed.
     async fn wait_for_alerts(&self, choice: &Choice) -> Result<Vec<ChosenAlert>, ApiError> {
         let (started, clicked) = (Instant::now(), self.clock.now());
         let read = |reuse_time| self.sources.read_alert_history(&choice.source, reuse_time);
@@ -225,7 +226,7 @@ impl Engine {
         Ok(exact)
     }
 
-    /// The end of the data is no resolution, so the alerts that end with it were last seen firing.
+    /// Marks alerts as still firing if they ended only because the source's data ended.
     async fn reopen_cut_alerts(
         &self,
         source: &str,

@@ -40,7 +40,7 @@ impl<'a> Rewriter<'a> {
         let Content::Event(event) = decode::<Event>(record).event else {
             return self.secret.redact(record);
         };
-        // It has nobody's text, and a chance match in its digest would lose the version.
+        // This event holds no user text, and a chance match in its digest would lose the version.
         if matches!(event, Event::AttributeSet { attribute: Attribute::StoredVersion, .. }) {
             return Ok(None);
         }

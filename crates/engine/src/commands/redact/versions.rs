@@ -191,7 +191,8 @@ impl<'a> Eraser<'a> {
             chart.svg.clear();
         }
         proof.title = title;
-        // The rest comes from evidence that stays, so it keeps the words that the report lost.
+        // The rest of the proof comes from evidence that is kept, so only the secret itself is
+        // replaced there.
         edit_texts(proof, &|text| self.replace_secret(text))
     }
 

@@ -130,7 +130,7 @@ impl CardBuilder<'_> {
             }
             attempts += 1;
             let card = self.build(&Pin { evidence: id, view: String::new() }).await;
-            // It may be the evidence store's fault that the card has no chart.
+            // Keep a card without a chart if a failed read of the evidence store may be the reason.
             let may_have_chart =
                 check_reads().is_err() && record.summary().is_some_and(|it| it.series > 0);
             cards.extend(card.filter(|card| !card.html.is_empty() || may_have_chart));
@@ -167,7 +167,8 @@ impl CardBuilder<'_> {
         card.warning = find_warning(self.state, record).map(str::to_owned);
         if let EvidenceKind::Run(run) = &record.what {
             let is_timeless = run.query.ask.is_timeless() || run.query.ask.is_tool_call();
-            // The figure of a chart over time can pass for current only if its source goes on.
+            // Date instant queries, and range queries of a live source, whose value could be
+            // mistaken for the current one.
             let needs_date = run.query.ask.is_instant()
                 || !is_timeless && self.engine.is_live_source(&run.source);
             card.as_of = needs_date.then_some(run.query.window.end);
@@ -180,7 +181,7 @@ impl CardBuilder<'_> {
             && self.state.find_alert_chart().map(AnyId::from) == Some(id)
             && let Some(ChartSummary { figure, detail, html }) = self.crop_alert().await
         {
-            // Its detail says as of when.
+            // `detail` already includes the time.
             return ChartCard { figure, detail, html, as_of: None, ..card };
         }
         let is_unreadable = matches!(chart, Err(ApiError::Failed { .. }));
@@ -215,7 +216,8 @@ impl CardBuilder<'_> {
         card
     }
 
-    /// The fullest run of the alert's chart within its data, and with the figure of the first screen.
+    /// The alert's most complete chart, cropped to its data, with the same headline value as the
+    /// overview's alert section.
     async fn crop_alert(&self) -> Option<ChartSummary> {
         let alert = self.engine.summarize_alert_chart(self.ledger, self.state).await.ok()??;
         let data = Window { start: alert.points.first()?.0, end: alert.points.last()?.0 };

@@ -124,7 +124,8 @@ fn judge(state: &State, action: &Action) -> (String, Tone) {
         ActionStatus::Improved | ActionStatus::Mixed | ActionStatus::Inconclusive => Tone::Warning,
         _ => Tone::Neutral,
     };
-    // Its label blames a lack of data, but the windows may also be outdated.
+    // The usual label for this status blames a lack of data, but the windows may be outdated
+    // instead.
     if status == ActionStatus::Inconclusive && find_current_assessment(state, action).is_none() {
         return ("Inconclusive".to_owned(), tone);
     }

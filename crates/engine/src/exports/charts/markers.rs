@@ -59,7 +59,8 @@ pub(super) fn list_markers(
     let alert = alert.map(|(entry, at)| mark(entry, at, None));
     let places = moments.filter(|mark| is_active(mark.id)).chain(alert).chain(shown);
     let mut markers: Vec<Marker> = places.map(|place| Marker::new(state, place)).collect();
-    // A change that has nothing to do with the explanation must not name a cluster.
+    // A change that is unrelated to the explanation must not become the label of a cluster of
+    // markers.
     if !markers.is_empty() && !explanations(state).is_empty() {
         let key_entries = timeline_strip(state);
         for Marker { place, is_change, .. } in &mut markers {
@@ -74,7 +75,8 @@ pub(super) fn list_markers(
     (markers, omitted)
 }
 
-/// The trigger replaces the marker of its entry, and no other entry names a cluster before it does.
+/// Replaces the marker of the trigger's entry. The trigger takes precedence over other timeline
+/// entries as the label of a cluster of markers.
 fn add_trigger(markers: &mut Vec<Marker>, trigger: Marker) {
     markers.retain(|marker| marker.is_trigger || marker.place.id != trigger.place.id);
     for marker in markers.iter_mut() {
@@ -94,11 +96,11 @@ fn limit_changes(
     (shown, omitted)
 }
 
-/// Removes the words that readers outside the team must not see or cannot look up. They get those of
-/// actions, milestones and pinned entries.
+/// Gives a marker a generic label for readers outside the team. Actions, milestones and pinned
+/// entries keep their label unless it cites an item.
 pub(super) fn generalize(state: &State, marker: &mut Marker) {
     let id = marker.place.id;
-    // Neither the words of a finding nor the verdict that it was the trigger are theirs to see.
+    // Outside readers must see neither the finding's text nor that it was the trigger.
     if marker.is_trigger {
         *marker = Marker::new(state, marker.place.clone());
     }

@@ -12,8 +12,9 @@ use ledger::state::{Evidence, State};
 
 /// The proof of a claim that was made from an analysis. It wins over any other.
 ///
-/// Only a page with settings records that it drafted a finding. Any other claim counts as made from
-/// an analysis if that reads its first evidence, and no other evidence could show its numbers better.
+/// Only an analysis page with settings records that it drafted a finding. Any other claim counts as
+/// made from an analysis if the analysis reads its first evidence, and no other evidence could show
+/// its numbers better.
 pub(super) async fn prove_with_analysis(context: ProofContext<'_>, claim: &Claim) -> Option<Proof> {
     let state = context.stored.state;
     if claim.finding.is_some_and(|finding| state.find_drafting_analysis(finding).is_some()) {
@@ -109,8 +110,9 @@ fn remove_later_evidence(state: &State, claim: &Claim) -> State {
     earlier
 }
 
-/// An analysis chooses the newest evidence for whatever its settings leave open. It therefore gets
-/// only what the author of the finding could see, what was collected with the cited evidence, and names.
+/// Whether an analysis may use `record` to prove `claim`. An analysis defaults to the newest
+/// evidence, so it gets only evidence older than the finding, evidence collected with the cited
+/// evidence, and name lookups.
 pub(super) fn is_known_to_author(state: &State, claim: &Claim, record: &Evidence) -> bool {
     let Some(finding) = claim.finding.and_then(|id| state.findings.get(&id)) else { return true };
     let mut cited = claim.evidence.iter().filter_map(|cited| state.evidence.get(&cited.id));

@@ -1,6 +1,7 @@
 //! Every line that a finding or a step picks, with its number and its fields.
 //!
-//! A report shows one proof for each step. Released routes gave all of these lines, so they still do.
+//! A report shows one proof for each step. The routes of earlier releases returned all cited lines,
+//! and still do for compatibility.
 
 use super::excerpts::prove_with_lines;
 use crate::analyses::StoredEvidence;
@@ -112,12 +113,12 @@ async fn read_hits(stored: StoredEvidence<'_>, id: EvidenceId, numbers: Vec<u32>
         let cited = lines.into_iter().filter(|line| numbers.contains(&line.index));
         Some(cited.map(|line| views::summarize_line(record, line, true)).collect::<Vec<_>>())
     });
-    // The proof that takes their place says if the response could not be read.
+    // Without hits the caller falls back on the proof, which reports an unreadable response.
     hits.await.unwrap_or_default()
 }
 
 fn format_line(line: &Line) -> String {
-    // Text about a whole result is no row.
+    // Index 0 marks text about the whole result, which gets no row number.
     let number = if line.index == 0 { String::new() } else { format!("{}: ", line.index) };
     let time = line.at.map(|at| format!("{} ", at.clock())).unwrap_or_default();
     let mut text = format!("{number}{time}{}", line.message);

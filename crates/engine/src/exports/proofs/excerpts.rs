@@ -77,7 +77,8 @@ pub(super) async fn prove_with_lines(
     Some(LinesProof { proof, is_over_time: found.is_over_time })
 }
 
-/// For series that gave no chart. `is_readable` says that no failed read may be the reason.
+/// The proof for series that gave no chart. `is_readable` is false if a failed read may be the
+/// reason.
 pub(super) fn prove_with_outcome(
     state: &State,
     id: EvidenceId,
@@ -192,7 +193,8 @@ async fn read_view(
     let payload = views::load(&stored, view.filter(View::is_citable)).await?;
     let mut rows = payload.map(|payload| payload.quote(selection.picked())).unwrap_or_default();
     if rows.is_empty() {
-        // The number of a stored row is no position in the response.
+        // The numbers of stored rows do not match positions in the response, so picked rows cannot
+        // be read from there.
         let is_stored = view.is_some_and(|view| view.rows == Rows::Stored);
         return if is_stored && !selection.is_whole() { Err(ApiError::Missing) } else { Ok(None) };
     }
@@ -231,7 +233,8 @@ fn read_response(
     }
 }
 
-/// The lines of a document are no events, so a proof does not count those that look alike.
+/// Whether the lines form a document rather than a log. A proof does not group a document's similar
+/// lines.
 fn is_indented_document(data: &Data) -> bool {
     let Data::Lines { lines, .. } = data else { return false };
     lines.iter().all(|line| line.at.is_none() && line.fields.is_empty())
@@ -262,7 +265,7 @@ fn read_data(
         Data::Lines { .. } => excerpt_hits(reading, &roles, selection),
         Data::Table(table) => {
             let starts_with_time = |row: &Vec<Cell>| matches!(row.first(), Some(Cell::Time(_)));
-            // The author of a calculation saw a table.
+            // A calculation stays a table, because that is what its author saw.
             is_over_time = !ask.is_calculation() && table.rows.iter().all(starts_with_time);
             excerpt_table(table, selection)
         }

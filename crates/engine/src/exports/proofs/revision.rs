@@ -23,7 +23,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 /// Computes the revisions of the proofs of one state. They are not stable across builds.
 pub(super) struct Revisions<'a> {
     context: ProofContext<'a>,
-    /// Has hashed what every proof uses.
+    /// A hasher that already includes the inputs common to all proofs.
     shared: DefaultHasher,
 }
 

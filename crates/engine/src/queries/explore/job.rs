@@ -136,8 +136,8 @@ impl Job {
         let counts = hold_memory(planner.plan_counts(&self.open(&state), result)).await;
         self.send_round(result, counts, "count").await?;
 
-        // A reused result of an earlier release may be cited by rows that it no longer has. Storing
-        // today's rows would point those citations at others.
+        // A reused result from an earlier release may be cited by that release's row numbers.
+        // Storing the rows as they are computed now would point those citations at different rows.
         if !self.state.cited_by.contains_key(&result.into()) {
             self.engine.store_view(&self.ledger, result, None).await;
         }
@@ -179,7 +179,8 @@ impl Job {
         for alternatives in planner.plan_cluster() {
             queries.push(self.choose(alternatives).await?);
         }
-        // It waits for the first sample, so that a source that fails that is spared more.
+        // This empty round waits for the first sample, so that a failing source gets no further
+        // requests.
         let state = self.send_round(scan, Vec::new(), "cluster").await?;
         if !self.should_stop(&state, scan) {
             self.send_round(scan, queries, "cluster").await?;
@@ -200,7 +201,7 @@ impl Job {
         self.engine.open_context(&self.ledger, state)
     }
 
-    /// The patterns that may stand for all indices. A stressed source is spared them.
+    /// The patterns that may stand for all indices. Empty for a stressed source.
     fn list_index_patterns(&self) -> Vec<String> {
         if self.engine.sources.is_stressed(&self.source) {
             return Vec::new();

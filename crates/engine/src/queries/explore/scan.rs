@@ -101,7 +101,7 @@ impl Job {
             Box::pin(self.finish(patterns)),
             Box::pin(self.add_probes(&request, &schema, result, baseline)),
         );
-        // A smaller sample has replaced the result, which had nothing added if it was too large itself.
+        // If a smaller sample replaced the result, the replacement needs its own probes.
         if let Ok(RunStarted::InLine { evidence, .. }) = finished
             && evidence != result
         {
@@ -128,8 +128,8 @@ impl Job {
         );
     }
 
-    /// Waits for the first sample, so that a source that fails it is spared more. `step` goes into the
-    /// command IDs.
+    /// Waits for the first sample, so that a failing source gets no further requests. `step` goes
+    /// into the command IDs.
     async fn compare_fields(
         &self,
         request: &TaskRequest,
@@ -138,7 +138,8 @@ impl Job {
         step: &str,
     ) -> Result<(), ApiError> {
         if let Selection::Window(Baseline::Window(baseline)) = selection {
-            // The patterns take the same two samples, which a first look can copy once they are there.
+            // The search for patterns fetches the same two samples. Wait for them, so that a first
+            // look can copy them.
             let has_baseline = |state: &State| {
                 list_supporting(state, result)
                     .all(|(id, run)| run.query.window != baseline || !state.is_pending(id))

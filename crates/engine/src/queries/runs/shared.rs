@@ -20,7 +20,7 @@ use sources::{Answer, QueryRequest};
 use std::time::Duration;
 use store::coordination::{Retention, ServerId};
 
-/// Covers every pass that was waiting when the response arrived.
+/// Covers every first look that was waiting when the response arrived.
 const RETENTION: Retention = Retention::Expiring(Duration::from_secs(MAX_PASS_SECS.unsigned_abs()));
 const REMARK: &str =
     "This is a copy of the response that a first look received for the same request.";
@@ -53,7 +53,7 @@ impl ScanKey {
 }
 
 impl Engine {
-    /// Lets other passes reuse the result of a query, once it is recorded.
+    /// Lets other first looks reuse the result of a query, once it is recorded.
     pub(super) async fn share_answer(
         &self,
         key: &ScanKey,

@@ -90,9 +90,9 @@ struct Collected {
 struct Tally {
     window: Window,
     ids: HashSet<u128>,
-    /// For each search, how many of them it matches, whichever search returned them.
+    /// For each search, how many of the found traces match it, whichever search returned them.
     matches: Vec<usize>,
-    /// How many of them have each operation.
+    /// How many of the found traces have each operation.
     operations: BTreeMap<OperationName, usize>,
 }
 
@@ -222,7 +222,8 @@ impl SearchRun<'_> {
         tallies.iter().filter_map(cut).collect()
     }
 
-    /// Whether the last slice of a search may end early. Once that is so, it stays so.
+    /// Whether a sampling search has enough traces, so that its last slice may end early. Once
+    /// true, it stays true.
     fn has_share(&self, grid: Grid, search: usize, tally: &Tally) -> bool {
         self.collected.is_sample
             && tally.matches.get(search).is_some_and(|count| *count >= grid.share())
@@ -240,8 +241,9 @@ impl SearchRun<'_> {
         pages.take(self.session.source.config.policy.permits).collect()
     }
 
-    /// For a comparison whose operations were too many to search each, or could not be listed. It
-    /// fetches more of those that the samples have too few of, the most often seen first.
+    /// Fetches more traces of the operations that the samples have too few of, the most frequent
+    /// first. A comparison needs this if its operations could not be listed, or were too many to
+    /// search one by one.
     async fn fetch_rare_operations(&mut self, tallies: &[Tally]) -> Result<(), Stop> {
         let mut totals: BTreeMap<&OperationName, usize> = BTreeMap::new();
         for (operation, count) in tallies.iter().flat_map(|tally| &tally.operations) {

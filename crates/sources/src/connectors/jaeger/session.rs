@@ -37,7 +37,7 @@ pub(super) struct Session<'a> {
     has_accepted_search: bool,
     /// Quickwit rejects parameters that it does not know.
     pub rejects_raw: bool,
-    /// Cassandra has no index for that.
+    /// Cassandra has no index for searching by duration and tags together.
     rejects_duration_with_tags: bool,
     /// Quickwit and VictoriaTraces have only the older path for operations.
     lists_operations_by_path: bool,
@@ -78,8 +78,8 @@ impl<'a> Session<'a> {
         Ok(parse_operations(&response))
     }
 
-    /// Sends the first of the searches at the same time, as far as the source has spare permits. It
-    /// sends none until the server has shown which form it accepts.
+    /// Sends as many of the first `pages` concurrently as the source's spare permits allow. Sends
+    /// nothing until the server has shown which form of request it accepts.
     pub async fn search_together(
         &self,
         pages: &[Page],
@@ -192,7 +192,7 @@ enum Operation {
     WithKind {
         name: String,
     },
-    /// Under the older path.
+    /// The older API path returns bare names.
     Name(String),
 }
 

@@ -23,7 +23,7 @@ use std::pin::pin;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout_at};
 
-/// Ends a list whose cursors never do. The largest servers have a few hundred tools.
+/// Stops a listing whose cursors never end. The largest servers have a few hundred tools.
 const MAX_PAGES: usize = 100;
 
 /// The handshake and all pages of the list may have this many bytes together. Real lists of a few

@@ -15,7 +15,8 @@ use api::changes::ServiceState;
 
 /// Beyond the leading services, rows are listed while they take at most this percentage of the result.
 const SERVICES_PERCENT: usize = 60;
-/// No row has more than this share of the result in signals and changes, so that others have some too.
+/// One row's signals and changes get at most the size limit divided by this, which leaves room for
+/// other rows.
 const ROWS_IN_RESULT: usize = 5;
 /// The largest `max_bytes` that a caller may pass.
 const MAX_BYTES: usize = 1_000_000;

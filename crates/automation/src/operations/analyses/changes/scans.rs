@@ -9,7 +9,7 @@ use engine::hold_memory;
 use ledger::state::State;
 use std::time::Duration;
 
-/// No event marks the end of a scan of logs, and each look repeats the analysis.
+/// A log scan is polled because no event marks its end. Each poll repeats the analysis.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 pub(in crate::operations) struct LatestScans {

@@ -10,7 +10,8 @@ use serde_json::Value;
 use sse_stream::{Error as SseError, Sse, SseStream};
 use std::pin::pin;
 
-/// Each answer is a request to the source, and a server that is declined has no reason to go on.
+/// The limit on answers to the server's own requests. Each answer is an HTTP request, and a server
+/// that was declined has no reason to keep asking.
 const MAX_ANSWERS: usize = 16;
 
 #[derive(Debug, thiserror::Error)]
@@ -25,7 +26,8 @@ enum Interruption {
 struct Meter {
     received_bytes: u64,
     limit_bytes: u64,
-    /// Stored after a failure. Longer than that needs, so that a secret at the cut is recognized.
+    /// The start of the stream, which is stored after a failure. Extra bytes are kept, so that a
+    /// secret that spans the cut is still recognized.
     start: Vec<u8>,
 }
 
