@@ -84,7 +84,8 @@ impl Analysis for ChangesAnalysis {
         context: &dyn Context,
         params: &Params,
     ) -> Result<AnalysisResult, ApiError> {
-        // It is too large for the details, which the page loads again and again during a scan.
+        // The review is served separately. It is too large to include in the details, which the
+        // page reloads repeatedly during a scan.
         if let Some(scan) = params.0.get("review") {
             return interpretation::review(context, scan).await;
         }

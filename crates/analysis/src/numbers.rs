@@ -137,7 +137,8 @@ pub fn has_measurements(text: &str) -> bool {
     !extract(text, &Pin::list(text)).measurements.is_empty()
 }
 
-/// A pin is about one number, so it is skipped, or its words and time would describe the others.
+/// Extracts the measurements, skipping named pins. A pin refers to one number, and its words and
+/// time must not be taken to describe the others.
 fn extract(text: &str, pins: &[Pin]) -> Extracted {
     let named = pins.iter().filter(|pin| !pin.name.is_empty());
     measurement::extract(text, &named.map(|pin| pin.place.clone()).collect::<Vec<_>>())

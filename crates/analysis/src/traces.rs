@@ -79,7 +79,7 @@ const SCAN_TRACES: usize = 300;
 pub(crate) struct TracesAnalysis;
 pub(crate) struct TraceAnalysis;
 
-/// Either part can be read from its JSON.
+/// The JSON of this struct can be deserialized as either `TracesPage` or `TraceNotes`.
 #[derive(Serialize)]
 struct TraceDetails {
     #[serde(flatten)]

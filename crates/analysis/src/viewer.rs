@@ -161,7 +161,7 @@ fn split(splitter: &mut Splitter, line: &Line<'_>) -> Part {
 struct Matcher<'a> {
     filter: &'a Filter,
     search: String,
-    /// Those of the last line, which may have them from the lines above.
+    /// The time and level of the last line, which may be inherited from the lines above.
     at: Option<Micros>,
     level: Option<Level>,
     /// The level that the last line states.

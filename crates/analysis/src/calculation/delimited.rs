@@ -74,7 +74,7 @@ pub(super) fn read(
     figures::convert(&mut table, &units, &layout.format);
     settle_totals(&mut table, &totals);
     table.columns.iter_mut().for_each(|column| dates::convert(column, input));
-    // Such as those outside the bars of a Markdown table.
+    // Drops columns with no name and no values, such as those outside the bars of a Markdown table.
     let mut names = header.iter();
     table.columns.retain(|it| names.next() != Some("") || it.values().next().is_some());
     table.measure_values();

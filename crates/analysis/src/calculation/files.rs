@@ -57,7 +57,8 @@ pub fn read_file(
     };
     table.marks.missing.extend(input.describe_losses());
     let (_, mut warnings) = input.finish();
-    // The analysis of a table with its own columns has read it as something else.
+    // If a table layout was found, `analysis` read the file as another format, so its warnings do
+    // not apply.
     if layout.is_none() {
         warnings.extend_from_slice(&analysis.warnings);
     }

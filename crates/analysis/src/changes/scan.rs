@@ -28,11 +28,12 @@ use std::time::{Duration, Instant};
 
 /// A source with at most this many samples is read whole.
 const MAX_WHOLE_POINTS: i64 = 260_000;
-/// Of a larger one, so many samples of its symptoms and traffic are read whole,
+/// In a larger source, the budget of samples for the symptom and traffic metrics that are read
+/// whole.
 const MAX_SYMPTOM_POINTS: i64 = 140_000;
-/// so many of its other metrics,
+/// In a larger source, the budget of samples for the other metrics that are read whole.
 const MAX_SMALL_POINTS: i64 = 80_000;
-/// and so many of the totals by service of its large counters of requests.
+/// In a larger source, the budget of samples for the per-service totals of large request counters.
 const MAX_TOTAL_POINTS: i64 = 40_000;
 const MAX_TOTALLED_METRICS: usize = 16;
 const POINTS_PER_REQUEST: i64 = 70_000;
@@ -131,7 +132,7 @@ fn compare(
     scan.finish(client, &metrics, &changes)
 }
 
-/// Their titles name the report's instances.
+/// Stores the changes in the report, using `report.instances` to write their titles.
 fn set_events(report: &mut Report, changes: &Changes) {
     report.events = changes.to_events(&report.instances);
     report.changes = report.events.iter().filter_map(Event::to_change).collect();

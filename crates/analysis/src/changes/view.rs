@@ -19,7 +19,7 @@ use evidence::secrets::mask_in_place;
 use ledger::state::{Evidence, Progress, State};
 use serde::Serialize;
 
-/// Either view can be read from its JSON.
+/// The JSON of this struct can be deserialized as either of its two views.
 #[derive(Serialize)]
 pub(super) struct Details {
     #[serde(flatten)]

@@ -168,7 +168,7 @@ impl Course {
         Some(firing)
     }
 
-    /// The time that so many samples cover.
+    /// The time that `count` samples cover.
     pub(super) fn measure_secs(&self, count: usize) -> i64 {
         self.step_secs.saturating_mul(i64::try_from(count).unwrap_or(i64::MAX))
     }
@@ -237,7 +237,8 @@ fn list_part(checks: &[Series], part: &str) -> Vec<(Labels, Values)> {
     checks.iter().filter(is_part).map(split).collect()
 }
 
-/// One line for each series of the traffic, with the worst of the series that it is the traffic of.
+/// Makes one line for each traffic series, with the worst values of the metric's series that have
+/// its labels. A series without matching traffic gets its own line.
 fn group(all: &[(Labels, Values)], traffic: &[(Labels, Values)], form: Form) -> Vec<Line> {
     let mut lines: BTreeMap<&Labels, Line> = BTreeMap::new();
     for (labels, values) in traffic {

@@ -262,7 +262,8 @@ impl<'a> Subject<'a> {
     }
 
     /// Whether enough traffic arrived between `start` and `end`. An outage can halve the traffic or
-    /// double it by retries, so the lower of that before the outage and that at its start is usual.
+    /// double it by retries, so the reference is the lower of two rates: before the outage, and at
+    /// its start.
     pub fn has_traffic(&self, outage_began: i64, start: i64, end: i64) -> bool {
         let Some(traffic) = self.course.measure_traffic(self.line, start, end) else { return true };
         let before = self.line.find_usual_traffic(outage_began);

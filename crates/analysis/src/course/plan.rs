@@ -142,7 +142,7 @@ fn find_traffic_of_operation(binary: &BinaryExpr) -> Option<Traffic> {
         T_LOR => find_traffic(left),
         T_MUL | T_DIV if is_number(right) => find_traffic(left),
         T_MUL if is_number(left) => find_traffic(right),
-        // In `1 - successes / all`, absent successes are no zero.
+        // In `1 - successes / all`, absent successes do not mean that the result is zero.
         T_SUB if is_number(left) => Some(Traffic { is_filled: false, ..find_traffic(right)? }),
         T_DIV if is_rate(left) && is_rate(right) => {
             let modifier = binary.modifier.as_ref().and_then(|modifier| modifier.matching.as_ref());
@@ -234,8 +234,8 @@ fn write_traffic(traffic: &Expr) -> String {
     shorten_ranges(traffic, false).unwrap_or_else(|| traffic.to_string())
 }
 
-/// The expression over only the last two samples of each range. `None` if it has no range, or one that
-/// cannot be shortened. With `keeps_scale`, an increase stays one over its whole range.
+/// The expression over only the last two samples of each range. `None` if it has no range, or one
+/// that cannot be shortened. With `keeps_scale`, an increase is still scaled to its original range.
 fn shorten_ranges(expr: &Expr, keeps_scale: bool) -> Option<String> {
     let mut shortened = expr.clone();
     shorten(&mut shortened, keeps_scale)?;
@@ -281,7 +281,8 @@ fn write_last_rate(selector: &VectorSelector, range_secs: u64) -> String {
     )
 }
 
-/// The series that the same targets have whatever their requests do, and as few as possible.
+/// A selector for series that the same targets report however their requests end. It has no outcome
+/// matchers, and selects only the `+Inf` bucket of a histogram.
 fn choose_live_sibling(selector: &VectorSelector) -> VectorSelector {
     let mut sibling = selector.clone();
     remove_outcomes(&mut sibling);

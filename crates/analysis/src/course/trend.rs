@@ -16,7 +16,7 @@ pub(super) fn select(samples: &[Sample], start: i64, end: i64) -> &[Sample] {
 /// The weighted mean.
 pub(super) fn measure_level(samples: &[Sample]) -> Option<f64> {
     let weight: f64 = samples.iter().map(|sample| sample.weight).sum();
-    // From the first value, so that equal values give exactly that value.
+    // Sums the offsets from the first value, so that equal values give exactly that value.
     let first = samples.first()?.value;
     let excess: f64 = samples.iter().map(|sample| (sample.value - first) * sample.weight).sum();
     Some(first + excess / weight)

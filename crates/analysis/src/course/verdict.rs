@@ -23,17 +23,17 @@ use super::trend::{
 use evidence::time::{Micros, Window};
 use ledger::assessment::{Assessment, Judgement, Level};
 
-/// The earlier course is taken from this many holds, or about five minutes.
+/// The course before an action covers this many periods of `hold_secs`, or about five minutes.
 const EARLIER_HOLDS: i64 = 5;
-/// The latest level is that of this many holds. Bad news waits as long, because a rollout takes time,
-/// and a recovery that lasts less is brief.
+/// The latest level covers this many periods of `hold_secs`. A negative verdict waits that long
+/// too, because a rollout takes time. A shorter recovery counts as brief.
 const SETTLED_HOLDS: i64 = 2;
 /// A smaller share of the way from normal is no change that a responder would care about.
 const MIN_FALL_SHARE: f64 = 0.15;
 const MIN_RISE_SHARE: f64 = 0.25;
 /// A steady fall will go on, so it counts sooner.
 const MIN_STEADY_FALL_SHARE: f64 = 0.05;
-/// The same for a metric that was not failing, as a share of its level.
+/// The smallest change that counts for a metric that was not failing, as a share of its level.
 const MIN_SHARE_OF_LEVEL: f64 = 0.05;
 /// Chance explains a difference of this many standard errors.
 const CHANCE_ERRORS: f64 = 3.0;
@@ -257,7 +257,8 @@ impl<'a> Case<'a> {
         let levels = list_levels(earlier, hold_secs);
         let peak = levels.iter().copied().reduce(f64::max);
         let (Some(peak), Some(recent)) = (peak, levels.last()) else { return false };
-        // A line that swings has had such a fall before its peak, and came back from it.
+        // If the line fell this far before its peak and rose again, it is oscillating rather than
+        // improving.
         let began = self.outage.map_or(self.done, |outage| outage.began);
         let mut older = list_levels(self.select(began, self.done), hold_secs);
         let since_peak = levels.iter().rev().take_while(|level| **level < peak).count();

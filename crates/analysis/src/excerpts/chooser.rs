@@ -13,9 +13,10 @@ use std::collections::BTreeMap;
 
 /// Rows that hold the same terms are one candidate. Beyond this many, the lighter half is dropped.
 const MAX_CANDIDATES: usize = 2_000;
-/// A claim of up to this many words has no second one to offer.
+/// For a claim of up to this many words, one shared word makes a row relevant.
 const SHORT_CLAIM_WORDS: usize = 2;
-/// A claim of more words shares two of them with almost any line.
+/// A claim with more words than this shares two with almost any line, so a row needs a higher
+/// weight.
 const LONG_CLAIM_WORDS: usize = 15;
 /// Among more rows, some row has any given number by chance, so it also needs a word.
 const MAX_ROWS_FOR_BARE_NUMBERS: u32 = 50;

@@ -21,7 +21,7 @@ const MAX_LINES: usize = 8;
 const MAX_MATCHED_LINES: usize = 3;
 /// Hunks that nobody picked are added while they fit in these lines, about half a printed page.
 const MAX_DIFF_LINES: usize = 30;
-/// On each side of a marked line.
+/// The lines of context on each side of a marked line.
 const MAX_CONTEXT_LINES: u32 = 2;
 /// The same within a hunk: about a printed page. A new file is a single hunk of any length.
 pub(super) const MAX_HUNK_REACH: u32 = 60;
@@ -98,7 +98,8 @@ impl Row {
     }
 }
 
-/// Of lines that belong together. `None` if there are none, or the picked ones do not exist.
+/// Makes an excerpt of lines that belong together. `None` if there are none, or the picked ones do
+/// not exist.
 pub(super) fn excerpt_passage(rows: &[Row], selection: &Selection) -> Option<Excerpt> {
     if !selection.is_whole() {
         return excerpt_picked(rows, selection, MAX_CONTEXT_LINES);
@@ -131,7 +132,8 @@ struct RatedHunk {
     centre: usize,
 }
 
-/// Of a diff that is cited whole. Only added lines are marked, since a commit is cited for what it does.
+/// Makes an excerpt of a diff that is cited whole. Only added lines are marked, since a commit is
+/// cited for what it does.
 fn excerpt_diff(rows: &[Row], terms: &ClaimTerms) -> Excerpt {
     let weigh = |row: &Row| terms.weigh(row.find_terms(terms));
     let numbered: Vec<(usize, &Row)> = rows.iter().enumerate().collect();
@@ -169,7 +171,7 @@ fn excerpt_diff(rows: &[Row], terms: &ClaimTerms) -> Excerpt {
     build(rows, &shown, &marked, describe_part(count, changed.len(), "changed line"))
 }
 
-/// Of lines that stand alone, such as the matches of a search.
+/// Makes an excerpt of lines that stand alone, such as the matches of a search.
 pub(super) fn excerpt_items(rows: &[Row], selection: &Selection, noun: &str) -> Option<Excerpt> {
     if !selection.is_whole() {
         return excerpt_picked(rows, selection, 0);

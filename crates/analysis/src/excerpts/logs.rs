@@ -45,7 +45,8 @@ const MAX_TRACE_LINES: u32 = 5_000;
 /// Bounds the memory. Entries of further kinds are not counted.
 const MAX_KINDS: usize = 50_000;
 
-/// Of the hits of a search. `None` if there are none, or the picked ones do not exist.
+/// Makes an excerpt of the hits of a search. `None` if there are none, or the picked ones do not
+/// exist.
 pub fn excerpt_hits(reading: Reading, roles: &Roles, selection: &Selection) -> Option<Excerpt> {
     let Data::Lines { total, lines: hits } = reading.data else { return None };
     let is_complete = total == Total::Exact(hits.len() as u64)

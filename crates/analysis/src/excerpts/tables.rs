@@ -169,11 +169,11 @@ fn format_table(table: &Table, selection: &Selection) -> Candidate {
     Candidate { table: formatted, keys, hidden: Vec::new(), noun: "row" }
 }
 
-/// Such as those of `duration ns p95`, whose ten digits nobody can read.
+/// Converts columns in nanoseconds, such as `duration ns p95`, whose ten digits are hard to read.
 fn show_nanoseconds_as_milliseconds(formatted: &mut TableProof, table: &Table) {
     const NANOS_PER_MILLI: f64 = 1e6;
     for (position, (name, column)) in formatted.columns.iter_mut().zip(&table.columns).enumerate() {
-        // In `pods per ns`, it stands for a namespace.
+        // In `pods per ns`, `ns` stands for a namespace.
         let has_unit = (name.split(' ').zip(name.split(' ').skip(1))).any(|(before, word)| {
             word == "ns" && !["per", "by", "in", "distinct"].contains(&before)
         });

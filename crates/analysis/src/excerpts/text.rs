@@ -281,7 +281,7 @@ impl Hunk {
     }
 }
 
-/// Of names, or of the lines of a short text.
+/// Makes an excerpt of a list of names, or of the lines of a short text.
 pub fn excerpt_list<'a>(
     items: impl Iterator<Item = &'a str>,
     selection: &Selection,
@@ -290,7 +290,7 @@ pub fn excerpt_list<'a>(
     excerpt_items(&Vec::from_iter((1..).zip(items).map(to_row)), selection, "line")
 }
 
-/// Of the rows that a view quotes. One whose index is 0 has no number.
+/// Makes an excerpt of the rows that a view quotes. A row with index 0 is shown without a number.
 pub fn excerpt_rows(lines: &[Line], selection: &Selection) -> Option<Excerpt> {
     let to_row = |line: &Line| {
         let fields = line.fields.iter().map(|(name, value)| format!(" {name}={value}"));

@@ -87,7 +87,8 @@ impl Annotation {
         }
     }
 
-    /// The fields that only version 0.2.0 wrote mark the results whose rows are mined on each reading.
+    /// Only version 0.2.0 wrote `level_field` and `message_field`. Its results are mined again on
+    /// each reading, so they must keep that version's grouping.
     pub fn choose_grouping(&self) -> Grouping {
         if self.level_field.is_empty() && self.message_field.is_empty() {
             Grouping::ByHeadline
@@ -96,7 +97,8 @@ impl Annotation {
         }
     }
 
-    /// Its list of words would make a poor title.
+    /// Marks a page of the search for settings. The title is fixed, since the list of search words
+    /// would make a poor one.
     pub fn for_settings(self, page: usize) -> Self {
         let title = "Logs about flags and settings".to_owned();
         Self { title, settings_page: Some(page), ..self }

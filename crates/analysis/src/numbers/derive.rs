@@ -38,7 +38,7 @@ struct Excuse {
     expression: String,
     /// In the base unit of its dimension.
     value: f64,
-    /// That of an operand.
+    /// The evidence of one of the operands.
     evidence: Option<EvidenceId>,
     /// The position of the operand that the evidence lacks.
     missing_operand: Option<usize>,
@@ -75,7 +75,8 @@ fn confirm(entries: &[Entry], position: usize, times: &[NamedTime]) -> Option<Ve
     })
 }
 
-/// The result of the closest operands counts. Its rivals are the results of operands as close.
+/// Confirms the number with the matching calculation whose operands are closest to it in the text.
+/// The test for chance counts only calculations whose operands are at least as close.
 fn confirm_from(wanted: &Measurement, operands: &[Operand]) -> Option<Verdict> {
     let mut derivations = combine(wanted, operands);
     derivations.retain(|derivation| derivation.is_as_worded(&wanted.wording));

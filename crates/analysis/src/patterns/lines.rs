@@ -90,7 +90,7 @@ impl FileMiner {
     }
 }
 
-/// What a field is to a pattern.
+/// How a field affects the pattern of its entry.
 #[derive(Clone, Copy, PartialEq)]
 enum FieldUse {
     /// A stack trace, an error or a statement.

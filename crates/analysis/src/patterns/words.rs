@@ -82,7 +82,7 @@ impl Words {
         else {
             return;
         };
-        // It was taken for a value, and others may follow it.
+        // The status was first read as a value, and other values may follow it.
         let next = self.list.get(position).map_or(message.len(), |next| next.start);
         let follows_value =
             message.get(word.end..next).is_some_and(|it| it.contains(char::is_alphanumeric));
@@ -287,7 +287,7 @@ fn is_quantity(message: &[u8], start: usize) -> bool {
     !is_in_pair && (is_unit(word) || is_plural(word))
 }
 
-/// Words such as `was`, `access`, `status` and `this` are not.
+/// Whether the word looks like a plural. `was`, `access`, `status` and `this` do not.
 fn is_plural(word: &[u8]) -> bool {
     matches!(word, [_, _, .., letter, b's'] if !b"isu".contains(letter))
         && word.iter().all(u8::is_ascii_lowercase)

@@ -148,7 +148,8 @@ impl<'a> EntryReader<'a> {
         let Some(record) = assembler.take_unclosed(line.text) else { return };
         self.count_unclosed(record.number);
         if record.text != "{" {
-            // A reason to skip it is not that of `line`, and the warning names the record.
+            // The result is ignored: a reason to skip the record must not be reported for `line`,
+            // and a warning already names the record.
             let _ = self.read_whole_line(&line.with_text(record.number, &record.text));
         }
     }

@@ -17,7 +17,7 @@ const MAX_ENTRIES_BETWEEN: usize = 64;
 /// Shorter tags, such as `[worker]`, identify no request.
 const REQUEST_ID_DIGITS: usize = 32;
 
-/// What an error of Ruby's logger is to an exception.
+/// The part of a Rails exception that one error entry of Ruby's logger holds.
 #[derive(Clone, Copy)]
 pub(super) struct RailsPart {
     /// A hash of the process ID and the tags.

@@ -38,7 +38,7 @@ const LOGFMT_STARTS: &[&str] = &["time=", "ts=", "level="];
 /// The labels that Loki's tools print once, above the entries that share them.
 pub(super) type CommonLabels = Option<Arc<[(String, String)]>>;
 
-/// What a line is to its entry, and the time and level that it gives the entry.
+/// The role of a line in its entry, and the time and level that it gives the entry.
 #[derive(Clone, Copy)]
 pub(crate) struct Part {
     pub kind: PartKind,

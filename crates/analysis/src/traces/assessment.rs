@@ -52,15 +52,15 @@ pub(super) struct Shift {
     pub measure: Measure,
     /// Geometric means over the traces.
     pub means_ms: Sides<f64>,
-    /// Of the means, with 1 ms added to both.
+    /// The ratio of the means, with 1 ms added to both.
     pub ratio: f64,
-    /// Of the rank test.
+    /// The z score of the rank test.
     z: f64,
 }
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Failures {
-    /// Of the shares of failed requests.
+    /// The ratio of the shares of failed requests.
     pub ratio: f64,
     /// Whether most of them begin here, and not in an onward call.
     pub is_origin: bool,

@@ -19,7 +19,7 @@ use evidence::time::Micros;
 use evidence::traces::{Span, SpanAttributes, SpanKind, Trace};
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
-/// No system has more. Beyond it, the names of spans contain IDs.
+/// No real system has more operations. A higher count means that the names of spans contain IDs.
 pub(super) const MAX_DISTINCT_OPERATIONS: usize = 10_000;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -94,7 +94,7 @@ pub(super) struct Call<'a> {
     pub origin: &'a str,
     /// The pod or host that it went to.
     pub instance: Option<&'a str>,
-    /// Those of its server span, or else of its client span.
+    /// The attributes of its server span, or else of its client span.
     pub attributes: SpanAttributes<'a>,
     pub has_server: bool,
     pub is_queued: bool,
@@ -158,7 +158,7 @@ struct Destination<'a> {
 /// The calls of all traces.
 pub(super) struct Collected<'a> {
     pub operations: BTreeMap<OperationKey<'a>, Calls<'a>>,
-    /// Of each operation that publishes or consumes messages.
+    /// The topic of each operation that publishes or consumes messages.
     pub topics: BTreeMap<OperationKey<'a>, Agreed<'a>>,
     pub hosts: Hosts<'a>,
 }

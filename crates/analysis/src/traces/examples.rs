@@ -14,7 +14,8 @@ use ledger::id::EvidenceId;
 
 /// Enough calls of each kind to find a pod or a version.
 const MAX_DOCUMENTS: usize = 300;
-/// Of the span, and of its process. OpenTelemetry's SDKs allow as many on a span.
+/// The limit on a span's attributes, and separately on those of its process. OpenTelemetry's SDKs
+/// allow as many on a span.
 const MAX_FIELDS: usize = 128;
 /// A longer attribute is a statement or a stack trace, and names no place.
 const MAX_FIELD_BYTES: usize = 256;
@@ -36,7 +37,7 @@ const IGNORED_ATTRIBUTES: [&str; 9] = [
 
 pub(super) fn pick_examples(calls: &Calls<'_>, evidence: Sides<EvidenceId>) -> Vec<Example> {
     let (baseline, window) = (sort_by_time(&calls.baseline), sort_by_time(&calls.window));
-    // Of two calls, the typical one is already the slower.
+    // With only two calls, the "Typical" example is already the slower call.
     let slowest = if window.len() > 2 { window.last().copied() } else { None };
     let failed = window.iter().copied().chain(&calls.window).find(|call| call.has_failed());
     let unfinished = calls.window.iter().find(|call| call.total_ms().is_none());

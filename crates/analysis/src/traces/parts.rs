@@ -22,7 +22,8 @@ const MIN_INSTANCE_REQUESTS: usize = 5;
 const MIN_STEADY_SHARE: f64 = 0.5;
 /// A window often begins a little before the last call, so a tenth of the share may remain.
 const STOPPED_RATIO: f64 = 0.1;
-/// A new call began within the window if so many of it were due before the first.
+/// A new call began within the window if at least this many such calls would have been expected
+/// before the first that was seen.
 const MIN_MISSED_CALLS: f64 = 3.0;
 
 pub(super) type Operations<'a> = BTreeMap<OperationKey<'a>, Calls<'a>>;
@@ -64,7 +65,7 @@ pub(super) struct Outlier {
     pub instance: String,
     pub part: Part,
     pub peers: Sides<Timing>,
-    /// Of the time in which the instance is slower.
+    /// How the peers changed in the measure in which the instance is slower.
     pub peers_shift: Option<Shift>,
 }
 
@@ -154,8 +155,8 @@ fn find_stop<'a>(
     if has_stopped { Some(Sides { baseline, window }) } else { None }
 }
 
-/// Compares the caller's requests of the operations that now make the call. If those are new
-/// themselves, they are the news.
+/// Detects a call that the baseline lacks, by comparing the requests of the caller's operations
+/// that now make it. `None` if those operations are new themselves.
 fn find_new_call<'a>(
     caller: &'a str,
     calls: &Calls<'a>,
@@ -178,7 +179,8 @@ fn find_new_call<'a>(
     let share = Share { count, total: starts.len() };
     let after = share.value()?;
     let sizes = [earlier.len() as f64, share.total as f64];
-    // It makes no service stand out, so it needs no allowance for many operations.
+    // A new call never makes a service stand out, so the threshold is not corrected for multiple
+    // comparisons.
     if earlier.is_empty() || compare_shares([0.0, after], sizes) < SIGNIFICANT {
         return None;
     }
@@ -229,7 +231,7 @@ fn compare_with_peers<'a>(
     let own = with_past(own);
     let peers = with_past(&peers);
     let side_by_side = Sides { baseline: peers.window.clone(), window: own.window.clone() };
-    // This second test only confirms the first, so it needs no allowance for many operations.
+    // This second test only confirms the first, so it needs no correction for multiple comparisons.
     let confirming = Scope { threshold: SIGNIFICANT, ..scope };
     let is_slower = |calls: &Calls<'_>, measure: Measure| {
         Shift::find(calls, measure).is_some_and(|shift| shift.is_confirmed())

@@ -63,7 +63,8 @@ fn describe_frame(mut cause: RootCause<'_>) -> Option<String> {
     if cause.frame.is_empty() {
         return None;
     }
-    // Without these, a cause is displayed as its frame, followed by the file and the line.
+    // Without its exception and message, a cause is displayed as its frame, followed by the file
+    // and the line.
     cause.exception = "";
     cause.message = "";
     let place = cause.to_string();

@@ -152,10 +152,12 @@ fn find_line_start(text: &str, position: usize) -> usize {
     text.get(..position).and_then(|before| before.rfind('\n')).map_or(0, |end| end + 1)
 }
 
-/// The first row that reaches as far as the data does, unless it belongs to a block of notes.
+/// Returns the position of the header: normally the first row that is as wide as the data, unless
+/// that row belongs to a block of notes.
 fn find_header(rows: &[Row]) -> usize {
     let extents = rows.iter().skip(rows.len() / 2).map(Row::extent);
-    // The later rows decide, and among equals all rows with several values do.
+    // The data's width is the most common one in the second half of the rows. A tie is broken by
+    // counting all rows that have several values.
     let count = |extent: &usize| {
         let overall = rows.iter().filter(|row| row.count_filled() > 1 && row.extent() == *extent);
         (extents.clone().filter(|other| other == extent).count(), overall.count())

@@ -301,7 +301,7 @@ impl<'a> Client<'a> {
             && self.started.elapsed() < SCREENING_TIME
     }
 
-    /// Whether the two requests for a batch of figures fit.
+    /// Whether the scan's limits leave room for the two requests that a batch of figures needs.
     pub fn can_fetch_figures(&self) -> bool {
         self.stopped.is_none() && self.requests + 2 <= MAX_REQUESTS && self.bytes < FIGURE_BYTES
     }

@@ -74,7 +74,8 @@ pub(in crate::changes) fn select_all(names: &[&str], matchers: &str) -> String {
     format!("{{{}}}", join_matchers(&names, matchers))
 }
 
-/// Without this, `or` would drop the series of one metric that have the labels of another's.
+/// Stores the metric's name in the label `NAME_LABEL`. Without this, `or` would drop the series of
+/// one metric that have the labels of another's.
 pub(in crate::changes) fn tag(expression: &str, name: &str) -> String {
     let name = quote(&name.replace('$', "$$"));
     format!("label_replace({expression}, \"{NAME_LABEL}\", {name}, \"\", \"\")")

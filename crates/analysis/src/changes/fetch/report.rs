@@ -16,19 +16,19 @@ const COLUMNS: [&str; 6] = ["lead", "where", "before", "after", "began", "query"
 #[serde(default)]
 #[non_exhaustive]
 pub struct Report {
-    /// Metrics.
+    /// The number of metrics that were checked.
     pub checked: usize,
     pub total: usize,
     pub coverage: String,
     pub skipped: Vec<String>,
     /// Why the scan ended early.
     pub stopped: Option<Reason>,
-    /// Those of the events that have a released kind.
+    /// The `events` that the older `Change` type can represent.
     pub changes: Vec<Change>,
-    /// Each with the other label sets of its metric that moved.
+    /// Each lead, with the other label sets of its metric that moved.
     pub leads: Vec<(MetricShift, Vec<MetricShift>)>,
     pub weaker: Vec<MetricShift>,
-    /// Scans of 0.2.0 have neither of these.
+    /// `events` and `signals` are both empty in scans of 0.2.0.
     pub events: Vec<Event>,
     pub signals: Vec<Signal>,
     /// Empty in scans of 0.3.0 and earlier.
@@ -61,7 +61,8 @@ impl Report {
         self.leads.iter().flat_map(|(lead, similar)| std::iter::once(lead).chain(similar))
     }
 
-    /// With their rows in the table, which has the leads, then the events, and then the signals.
+    /// Returns the events and signals with their row numbers set. The report's table lists the
+    /// leads, then the events, and then the signals.
     pub(in crate::changes) fn number_rows(&self) -> (Vec<Event>, Vec<Signal>) {
         let (mut events, mut signals) = (self.events.clone(), self.signals.clone());
         if events.is_empty() {

@@ -151,7 +151,7 @@ pub(in crate::changes) fn choose_default(state: &State, now: Micros) -> Windows 
     Windows { baseline: choose_baseline(incident), incident }
 }
 
-/// The same as in the log explorer.
+/// Chooses the default baseline in the same way as the log explorer.
 fn choose_baseline(incident: Window) -> Window {
     choose_windows(incident, Some(incident.start), Baseline::Automatic).1.unwrap_or(incident)
 }

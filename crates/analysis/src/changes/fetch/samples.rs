@@ -14,11 +14,11 @@ const MAX_BASELINE_POINTS: i64 = 240;
 const LEAD_IN_SECS: i64 = 300;
 /// A rate needs several samples, of which one may be missing.
 pub(in crate::changes) const SCRAPES_PER_RATE: i64 = 4;
-/// A figure is of at least a minute.
+/// The rate behind a displayed figure covers at least a minute.
 const MIN_FIGURE_SECS: i64 = 60;
-/// Two of the minutes between the exports of OpenTelemetry.
+/// Two export intervals of OpenTelemetry, which exports once a minute by default.
 const TWO_EXPORTS_SECS: i64 = 120;
-/// The labels of a series, which come in two responses, are as large as this many samples.
+/// A series' labels arrive in two responses, and take as much space as this many samples.
 const POINTS_PER_LABEL_SET: i64 = 20;
 
 /// The times that a scan reads, in seconds.
@@ -70,7 +70,7 @@ impl Grid {
         format!("last_over_time({selector}[{secs}s])")
     }
 
-    /// How many series are together as large as this many samples.
+    /// How many series fit into a budget of `points` samples, allowing for their labels.
     pub fn count_series(self, points: i64) -> usize {
         let size = self.baseline.len() + self.recent.len() + POINTS_PER_LABEL_SET;
         usize::try_from(points / size).unwrap_or(0)
@@ -86,8 +86,9 @@ impl Grid {
         self.rate_secs().max(MIN_FIGURE_SECS).max(TWO_EXPORTS_SECS.min(2 * self.recent.step))
     }
 
-    /// The range of a figure's rate, for a series with a sample every `spacing_secs`. One that is longer
-    /// than the window would mix every value with the healthy time, so it then holds only two samples.
+    /// The range of a figure's rate, for a series with a sample every `spacing_secs`. A range
+    /// longer than the window would mix healthy time into every value, so such a range is shortened
+    /// to two samples.
     pub fn choose_range(self, spacing_secs: i64) -> i64 {
         if spacing_secs <= self.recent.step {
             return self.figure_secs();

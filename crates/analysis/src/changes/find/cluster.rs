@@ -33,7 +33,7 @@ const SAME_SECS: i64 = 60;
 /// Nobody reads a longer list.
 const MAX_CHANGES: usize = 30;
 
-/// What the events of one scan are read with.
+/// The Kubernetes events of one scan, and the context needed to interpret them.
 struct Cluster<'a> {
     /// In the order of time.
     events: &'a [ClusterEvent],
@@ -116,7 +116,8 @@ fn join_changes(
     skipped
 }
 
-/// Whether the metrics show a deploy that this logged rollout began, and that no other has dated.
+/// Whether `deploy`, found in metrics, is the same change as the logged `rollout`. A deploy that
+/// already has its time from a log line does not match.
 fn is_deploy_of(deploy: &Event, rollout: &Event) -> bool {
     let earliest = deploy.at.plus_secs(-deploy.uncertainty_secs - STARTUP_SECS);
     // A start time has whole seconds, and comes from another clock.
@@ -128,7 +129,8 @@ fn is_deploy_of(deploy: &Event, rollout: &Event) -> bool {
         && (earliest..=latest).contains(&rollout.at)
 }
 
-/// The deploy then cites the line, since its row in the scan of metrics has the later time.
+/// Gives the deploy the time of the logged rollout. The deploy then cites the line, since its row
+/// in the scan of metrics has the later time.
 fn date_deploy(deploy: &mut Event, rollout: &Event) {
     if deploy.uncertainty_secs > 0 && rollout.at <= deploy.at {
         deploy.at = rollout.at;

@@ -21,9 +21,9 @@ use evidence::telemetry::{LabelRole, POD_SUFFIX, Roles, VERSION_WORDS};
 use evidence::time::Micros;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Keeps a query that groups by them short.
+/// Queries group by the version labels, so this limit keeps the queries short.
 const MAX_VERSION_LABELS: usize = 40;
-/// The history of each is fetched, so this bounds the load on a source with many releases.
+/// The history of each unit is fetched, so this bounds the load on a source with many releases.
 const MAX_UNITS: usize = 50;
 /// A version that is missing from fewer steps than this may only have had failed scrapes.
 const MIN_ABSENT_STEPS: usize = 3;
@@ -51,7 +51,7 @@ struct UnitHistory {
     interval: i64,
 }
 
-/// What has a version, from the one that says most about a service.
+/// The part of a service that a version describes. Earlier variants say more about the service.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Component<'a> {
     Build,
@@ -116,7 +116,7 @@ fn choose_lookback(step: i64, interval: i64) -> i64 {
     step.max(3 * interval / 2)
 }
 
-/// Where a source may have versions.
+/// The metrics and labels in which a source may report versions.
 pub(super) struct VersionLabels<'a> {
     pub metrics: Vec<&'a str>,
     /// The labels that name a unit, and those that hold a version.
@@ -193,7 +193,7 @@ impl UnitHistory {
         }
     }
 
-    /// A version that is not the program's says whose it is.
+    /// Prefixes the version of a runtime or sidecar with that component's name.
     fn name_version(&self, version: String) -> String {
         match self.classify() {
             Component::Runtime if !version.is_empty() => format!("runtime {version}"),
@@ -246,7 +246,7 @@ impl UnitHistory {
     }
 }
 
-/// The `pod` of a unit is its workload.
+/// Writes the label matchers that select a unit. The `pod` of a unit is its workload.
 fn match_unit(unit: &Labels, listing: &Listing) -> String {
     let mut labels = unit.clone();
     let pods = labels
@@ -255,7 +255,7 @@ fn match_unit(unit: &Labels, listing: &Listing) -> String {
     join_matchers(&match_labels(&labels), &pods.unwrap_or_default())
 }
 
-/// Those of the units that had more than one version.
+/// Loads the version histories of the units that had more than one version.
 fn load_histories(
     client: &mut Client<'_>,
     search: &Search<'_>,

@@ -283,7 +283,8 @@ pub(in crate::changes) fn find_changes(client: &mut Client<'_>, search: &Search<
     Changes { changes, versions }
 }
 
-/// One for each series and step. Long before the window, only actions on the system are sought.
+/// Loads one event for each series and step that a rule's query returns. Long before the window,
+/// only actions on the system are sought.
 fn load_events(client: &mut Client<'_>, search: &Search<'_>) -> Vec<Merged> {
     let mut found = Vec::new();
     for range in search.ranges() {
@@ -395,7 +396,8 @@ fn explains(cause: &Event, effect: &Event) -> bool {
         && (cause.at.secs() - effect.at.secs()).abs() <= margin
 }
 
-/// The kinds of which an event at the same time is a side effect. None has a longer list itself.
+/// The kinds of event that can cause an event of `kind` as a side effect. No listed kind has a
+/// longer list than `kind` does.
 fn list_explanations(kind: EventKind) -> &'static [EventKind] {
     use EventKind::{Deploy, JobStart, JobUnfinished, OomKill, Restart, Rollout, Scaling};
     match kind {
@@ -427,7 +429,8 @@ pub fn sort_events(events: &mut [Event], onset: Micros) {
     events.sort_by_key(|event| rank(event, onset));
 }
 
-/// What precedes the onset can have caused it, so it counts as four times nearer than what follows.
+/// The sort key of an event. An event before the onset may be the cause, so it counts as four times
+/// nearer than an event equally long after the onset.
 fn rank(event: &Event, onset: Micros) -> (u8, i64) {
     let secs = event.at.secs() - onset.secs();
     (rank_kind(event.kind), if secs < 0 { -secs } else { 4 * secs })

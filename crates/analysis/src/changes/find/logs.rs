@@ -244,7 +244,8 @@ fn list_fields(
     leads
 }
 
-/// A lead's link must return its lines, so such a value cannot be masked.
+/// Whether the filter's field or value looks secret. Masking the value is not an option, because
+/// the lead's link would then find no lines.
 fn holds_secret(filter: &Filter) -> bool {
     is_secret_name(&filter.field) || matches!(mask(&filter.value), Cow::Owned(_))
 }

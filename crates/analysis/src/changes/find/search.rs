@@ -35,7 +35,8 @@ impl<'a> Search<'a> {
         let start = request.windows.incident.start.secs();
         let end = request.windows.incident.end.secs();
         let intervals = MAX_NEAR_POINTS.min(max_points - 1).max(1);
-        // A query frontend moves a range to multiples of its step, so the two meet at one.
+        // A query frontend moves a range to multiples of its step, so the boundary between the far
+        // and near ranges is such a multiple.
         let earliest = (start - LOOKBACK_SECS).max(end - max_secs);
         let far_step = FAR_STEP_SECS.max(scrape_secs).max(divide_up(start - earliest, intervals));
         let boundary = (start - NEAR_SECS).div_euclid(far_step) * far_step;

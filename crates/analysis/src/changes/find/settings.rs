@@ -124,7 +124,8 @@ fn list_events(logged: &[Logged], instances: &[Instance], skipped: &mut Vec<Stri
         }
         for (position, occasion) in occasions.iter().enumerate() {
             let first = occasion.first;
-            // Of two lines that only state the same value, nothing shows that the first changed it.
+            // Compares with the previous occasion, or with the second if this is the first. When
+            // two lines merely state the same value, neither shows a change.
             let previous = occasions.get(position.checked_sub(1).unwrap_or(1));
             let is_repeated = previous
                 .is_some_and(|other| other.first.assignment.has_same_value(&first.assignment));

@@ -69,7 +69,8 @@ impl Untitled {
     }
 }
 
-/// The service whose instances are the pods of this workload, as those of `prod-mail` can be of `mail`.
+/// Finds the service whose instances are this workload's pods. The workload must be named after the
+/// service, as `prod-mail` is after `mail`.
 pub(super) fn find_service<'a>(workload: &str, instances: &'a [Instance]) -> Option<&'a str> {
     let pods = instances.iter().filter(|instance| workload_of_pod(&instance.name) == workload);
     let service = find_only(pods.map(|instance| instance.service.as_str()))?;
@@ -141,9 +142,9 @@ fn write_place(event: &Event, names: &[String], is_partial: bool, count: usize) 
     }
 }
 
-/// What the text of a timeline entry or an action starts with, if it was made from this change: its
-/// title without the instances, of which a later scan may see more, or the title that releases up to
-/// 0.3.0 gave it.
+/// Lists the prefixes that identify a timeline entry or action made from this change. The first is
+/// the title without the instances, since a later scan may see more instances. The rest are the
+/// titles that releases up to 0.3.0 used.
 pub(in crate::changes) fn list_titles(event: &Event) -> Vec<String> {
     let endings: &[&str] = match event.kind {
         EventKind::Deploy => &[" deployed", " rolled back"],

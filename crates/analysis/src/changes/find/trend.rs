@@ -4,12 +4,14 @@ use api::changes::{PatternLead, Windows};
 use api::explore::{Change, PatternRow, Severity};
 use evidence::time::Micros;
 
-/// A line is steady work from one in 20 seconds. A rarer one can pause for minutes by chance.
+/// A pattern counts as steady if it averages at least one line in 20 seconds. A rarer pattern can
+/// pause for minutes by chance.
 const MIN_STEADY_LINES_PER_MINUTE: u64 = 3;
-/// It must also span most of the baseline. A burst, such as that of a startup, does not.
+/// A steady pattern must also span most of the baseline. A burst, such as that of a startup, does
+/// not.
 const MIN_STEADY_SHARE: f64 = 0.5;
-/// A line has stopped once it is missing for as long as this many took in the baseline. By chance,
-/// that happens less than once in 20,000 times.
+/// A pattern has stopped once this many lines are missing, going by its rate in the baseline. By
+/// chance, that happens less than once in 20,000 times.
 const MIN_MISSED_LINES: f64 = 10.0;
 
 /// Whether a line that is no error or warning was steady in the baseline, and has stopped.

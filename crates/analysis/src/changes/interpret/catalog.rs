@@ -149,7 +149,7 @@ impl Metric {
         self.entries.iter().find(|entry| entry.when.matches(labels)).unwrap_or(&self.fallback)
     }
 
-    /// All that a series can take, in order of preference.
+    /// All entries that can apply to a series of this metric, in order of preference.
     pub fn list_entries(&self) -> impl Iterator<Item = &Entry> {
         self.entries.iter().chain([&self.fallback]).map(Arc::as_ref)
     }
@@ -169,8 +169,9 @@ impl Metric {
         self.list_entries().filter(|entry| !entry.is_guess).find_map(|entry| entry.metric_type)
     }
 
-    /// The `when` by which its only entry for requests leaves out some routes, such as health checks.
-    /// Queries repeat it, since the routes are too many to list or to group by.
+    /// The `when` condition of the metric's only traffic entry, if it tests nothing but routes, for
+    /// example to exclude health checks. Queries repeat the condition, since there are too many
+    /// routes to list or group by.
     pub fn find_route_filter(&self) -> Option<&Condition> {
         let mut of_traffic = self.entries.iter().filter(|entry| entry.meaning.is_traffic());
         let (Some(only), None) = (of_traffic.next(), of_traffic.next()) else { return None };

@@ -73,8 +73,9 @@ struct Running {
 }
 
 impl Running {
-    /// Whether a count of instances would have it twice: under two kinds of name, such as a pod and an
-    /// ID, or beside its successor. `peers` are all of its service.
+    /// Whether this instance would be counted twice: it also appears under another kind of name,
+    /// such as a pod and an ID, or a successor has replaced it. `peers` holds all instances of its
+    /// service.
     fn is_repeat(&self, peers: &[&Self]) -> bool {
         let clearest = peers.iter().max_by_key(|peer| (peer.claim, peer.run.is_pod));
         let is_successor =
@@ -99,7 +100,7 @@ pub(in crate::changes) struct Directory {
     places: BTreeMap<String, BTreeSet<Place>>,
     /// By service and short name, the pods or addresses that have it.
     short_names: BTreeMap<(String, String), BTreeSet<String>>,
-    /// Those that ran in the window, by their pod or address.
+    /// The instances that ran in the window, by their pod or address.
     instances: BTreeMap<String, Running>,
 }
 
@@ -283,7 +284,8 @@ impl Directory {
         self.instances.get_mut(target).map(|running| &mut running.instance)
     }
 
-    /// Without repeats, unless a signal that stands out names one. Those of the services that have signals come first.
+    /// Lists the instances, starting with the services that have signals. A duplicate is left out
+    /// unless a signal that stands out names it.
     pub fn list_instances(&self, signals: &[Signal]) -> Vec<Instance> {
         let mut services: BTreeMap<&str, Vec<&Running>> = BTreeMap::new();
         for running in self.instances.values() {
@@ -326,7 +328,8 @@ pub(in crate::changes) fn find_versioned_app(labels: &Labels) -> Option<(&str, &
     is_named.then_some((app.as_str(), version.as_str()))
 }
 
-/// What is known only by its pod, such as restarts, goes to the service that the pod says it runs.
+/// Replaces workload names with service names. A series that names only its pod, such as a count of
+/// restarts, then belongs to the service that the pod reports running.
 fn rename_workloads(members: &mut [&mut Member<'_>]) {
     let mut services: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     for member in members.iter().filter(|member| member.entry.service.is_empty()) {
@@ -393,7 +396,8 @@ fn names_own_instance(member: &Member<'_>) -> bool {
     is_own && !is_relayed && !raw.is_total && !identity.instance.value.is_empty()
 }
 
-/// `None` unless all are of one service. Several of its instances leave the instance open.
+/// Returns the service that all places share, or `None` if they differ. The instance is set only if
+/// the places name exactly one.
 fn merge_places<'a>(places: impl Iterator<Item = &'a Place>) -> Option<Place> {
     let places: BTreeSet<&Place> = places.collect();
     let service = find_only(places.iter().map(|place| place.service.as_str()))?;
@@ -401,7 +405,7 @@ fn merge_places<'a>(places: impl Iterator<Item = &'a Place>) -> Option<Place> {
     Some(Place { service: service.to_owned(), instance: instance.map(str::to_owned) })
 }
 
-/// The name that all are equal to.
+/// Returns the name if all the names are equal.
 pub(in crate::changes) fn find_only<'a>(
     mut names: impl Iterator<Item = &'a str>,
 ) -> Option<&'a str> {

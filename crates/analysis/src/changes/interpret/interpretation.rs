@@ -61,7 +61,8 @@ impl ReadMetric<'_> {
         self.series.is_empty() || self.series.iter().any(|series| series.raw.is_picked)
     }
 
-    /// Whether a series took this entry. Without series, whether one without labels would.
+    /// Whether the entry of any series passes `test`. If no series was fetched, this tests the
+    /// entry that a series without labels would get.
     fn takes(&self, test: impl Fn(&Arc<Entry>) -> bool) -> bool {
         if self.series.is_empty() {
             return test(self.metric.find_entry(&Labels::new()));
@@ -156,7 +157,7 @@ fn list_custom_entries(listing: &Listing, metrics: &[ReadMetric<'_>]) -> Vec<Cus
 /// What the series of one service say about it.
 #[derive(Default)]
 struct ServiceFacts<'a> {
-    /// How many of its series each label named it in.
+    /// For each label, the number of series in which that label named the service.
     naming_labels: BTreeMap<&'a str, usize>,
     instances: BTreeSet<&'a str>,
 }

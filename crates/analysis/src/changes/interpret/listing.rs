@@ -160,7 +160,8 @@ impl Listing {
         answer
     }
 
-    /// The gauge of the requests that this share of successes is of, if the source has one.
+    /// Finds the gauge of the request rate that belongs to the success ratio `name`, if the source
+    /// has such a gauge.
     pub fn find_request_rate(&self, name: &str) -> Option<&str> {
         let candidates = guess::list_request_rates(name);
         candidates.iter().find_map(|rate| self.names.get(rate)).map(String::as_str)

@@ -41,14 +41,15 @@ pub(super) struct Reader<'a> {
     grid: Grid,
     is_counter: bool,
     holds_times: bool,
-    /// Whether any series has one. Some clients give a status only to the requests that fail.
+    /// Whether any series has a status label. Some clients give a status only to the requests that
+    /// fail.
     has_status: bool,
     has_foreign_status: bool,
     /// The time of the last sample of any series.
     end: i64,
     /// Whether an unknown metric has only series of failures, so that it has nothing to divide by.
     has_only_failures: bool,
-    /// The gauge of the requests that a share of successes is of.
+    /// If the metric is a success ratio, the gauge of the corresponding request rate.
     request_rate: Option<&'a str>,
     shares: ShareReader<'a>,
 }
@@ -159,7 +160,8 @@ impl<'a> Reader<'a> {
         let kind = if has_failed && is_alone && entry.meaning != Meaning::Detail {
             SignalKind::Errors
         } else if entry.meaning == Meaning::Cpu && member.is_shared_machine {
-            // It is the sum of several services, each of which has its own.
+            // A shared machine's CPU use is the sum of several services, each of which has its own
+            // CPU metric.
             SignalKind::Other
         } else {
             self.classify_rate(entry)

@@ -76,7 +76,8 @@ impl<'a> ShareReader<'a> {
         Self { listing, grid, limits: index_limits(metric, listing, samples), pools }
     }
 
-    /// Of the first of its limits that it has. A limit of zero or less means none.
+    /// Reads the used share of the time, or of the entry's first limit that has a matching series.
+    /// A limit of zero or less means none.
     pub fn read(&self, member: &Member<'_>) -> Option<Share> {
         let Member { entry, labels, .. } = member;
         let pool = self.pools.get(&PoolKey::of(member))?;

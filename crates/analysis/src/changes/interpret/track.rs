@@ -39,8 +39,8 @@ pub(in crate::changes) struct Key<'a> {
 }
 
 impl Key<'_> {
-    /// Whether it adds up requests however they ended. A share would otherwise divide the failures
-    /// by themselves.
+    /// Whether the track adds up requests of every status. A share would otherwise divide the
+    /// failures by themselves.
     pub fn covers_all_statuses(&self) -> bool {
         self.kind == SignalKind::Traffic || matches!(self.measure, Measure::Mean | Measure::Share)
     }
@@ -62,7 +62,7 @@ impl Key<'_> {
             && self.messages == other.messages
     }
 
-    /// Empty unless it is of one known topic.
+    /// The track's topic; empty unless the track measures one known topic.
     pub fn find_topic(&self) -> &str {
         match &self.messages {
             Some(Messages::Consumed { topic } | Messages::Published { topic }) => topic,
@@ -70,7 +70,7 @@ impl Key<'_> {
         }
     }
 
-    /// The same for all topics.
+    /// A copy of the key with an empty topic, which stands for all topics.
     fn without_topic(&self) -> Self {
         let messages = match self.messages {
             Some(Messages::Consumed { .. }) => Some(Messages::Consumed { topic: String::new() }),
@@ -92,7 +92,7 @@ pub(in crate::changes) struct Surroundings<'a> {
 
 pub(in crate::changes) struct Track<'a> {
     pub key: Key<'a>,
-    /// That of its first member.
+    /// The catalog entry of the track's first member.
     pub entry: Arc<Entry>,
     pub surroundings: Surroundings<'a>,
     pub members: Vec<Member<'a>>,
@@ -119,7 +119,8 @@ impl<'a> Track<'a> {
         self.is_new && self.key.measure == Measure::Rate && self.key.kind.is_symptom()
     }
 
-    /// What turns its values into its figures: restarts are per minute, and busy time is a share.
+    /// The factor that converts the track's values to displayed figures: restarts are per minute,
+    /// and busy time is a share.
     pub fn find_factor(&self) -> f64 {
         if self.key.kind == SignalKind::Restarts {
             60.0
@@ -366,7 +367,8 @@ impl<'a> Builder<'a, '_> {
             scope: member.identity.keep_lasting(&entry, labels, &self.listing.roles),
             is_total: false,
         };
-        // A proxy names the pods behind it. The name of a workload is no such name.
+        // Drops labels that name a pod, as a proxy's do for its backends. A value that is also the
+        // name of a service stays.
         key.scope
             .retain(|_, value| !self.pods.contains(value.as_str()) || directory.has_service(value));
 

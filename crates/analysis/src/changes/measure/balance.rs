@@ -15,7 +15,8 @@ use evidence::statistics::median;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-/// A share of fewer requests says more about chance than about the balancer.
+/// With fewer requests than this, an instance's share says more about chance than about the load
+/// balancer.
 const MIN_REQUESTS: f64 = 20.0;
 /// One of two instances cannot quite double its share, since the busier one has over half.
 const MIN_RATIO: f64 = 1.75;
@@ -96,7 +97,8 @@ fn count_requests(total: &Track<'_>, instance: &str) -> Values {
     combine(Measure::Rate, own.map(|member| &member.values))
 }
 
-/// Each share is of the time that a figure covers. Where the instance has no sample, it has no share.
+/// Lists the instance's share of all requests, each over the preceding `figure_secs`. A slot is
+/// skipped if the instance has no sample there, or if there are too few requests.
 fn list_shares(own: &Values, all: &Values, slots: &Range<usize>, grid: Grid) -> Points {
     let width = grid.count_slots(grid.figure_secs()).min(slots.len());
     let times = grid.times().enumerate().filter(|(slot, _)| slots.contains(slot));

@@ -20,7 +20,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The samples that all answers may have, which is about 2 MB.
 const MAX_POINTS: i64 = 80_000;
-/// A chart in a row is narrower than twice this many pixels.
+/// A row's chart is narrow, so this many points are already less than two pixels apart.
 const MAX_CHART_POINTS: usize = 60;
 /// Enough for a reader to round, and short in a stored report.
 pub(in crate::changes) const STORED_DIGITS: usize = 5;

@@ -10,7 +10,8 @@ use api::changes::SignalKind;
 
 /// An operation that is called less often can be missing from a baseline by chance.
 const MIN_CALLS: f64 = 30.0;
-/// So can a single burst, such as that of a job. Its calls fall into fewer samples than this.
+/// A new operation needs calls in at least this many slots. A single burst, such as a job's, can be
+/// missing from a baseline by chance.
 const MIN_BUSY_SLOTS: usize = 3;
 
 /// The name of the track's operation, if that is new. `tracks` are all of the scan.

@@ -61,8 +61,8 @@ pub fn estimate_onset(series: &Series, window: Window) -> Option<Onset> {
 }
 
 impl Onset {
-    /// Like [`estimate_onset`], for an expression whose ranges can hide a fault for
-    /// `hidden_secs`. The healthy time ends at least so long before a symptom.
+    /// Like [`estimate_onset`], for an expression whose ranges can hide a fault for `hidden_secs`.
+    /// The healthy time ends at least that long before a symptom.
     pub fn estimate(series: &Series, window: Window, hidden_secs: i64) -> Option<Self> {
         Self::estimate_among_alerts(series, window, hidden_secs, None)
     }
@@ -120,7 +120,7 @@ impl Onset {
 }
 
 /// The samples since the last long gap. A series that appeared within the window exists only while
-/// something fails, so for it any gap as long as a recovery is one.
+/// something fails, so any gap that is long enough to be a recovery counts as long.
 fn select_last_run(samples: &[Sample], window: Window) -> Option<&[Sample]> {
     let gaps = samples
         .iter()
@@ -186,7 +186,7 @@ fn find_change(samples: &[Sample], alerting: f64) -> Option<Change> {
 fn find_early_change(samples: &[Sample], count: usize, alerting: f64) -> Option<Change> {
     let Change { levels, last_normal } = Change::find(samples, count, alerting)?;
     let is_in_place = last_normal + 1 >= count && last_normal < samples.len().div_ceil(2);
-    // Both are shares of the way, and cover the time of `count` samples.
+    // Both drifts are fractions of the whole change, over the time of `count` samples.
     let (older, newer) = samples.get(..count)?.split_at(count / 2);
     let drift_before = 2.0 * (find_median(newer)? - find_median(older)?) / levels.rise();
     let drift_after = levels.to_progress(samples.get(last_normal + count)?.value)
@@ -195,7 +195,7 @@ fn find_early_change(samples: &[Sample], count: usize, alerting: f64) -> Option<
     (is_in_place && is_clear).then_some(Change { levels, last_normal })
 }
 
-/// The times of the samples at which more alerts fired than at most of them.
+/// The times of the samples at which clearly more alerts fired than the median number.
 fn list_troubled_times(before: &[Sample], firing: &Series) -> Vec<Micros> {
     // A count has no point while nothing fires.
     let count_at = |sample: &Sample| {

@@ -27,7 +27,8 @@ use floor::SharedFloors;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-/// What is no symptom must move twice as far, in doublings.
+/// The weight of a signal that is not a symptom. It needs twice as many doublings for the same
+/// score.
 pub(in crate::changes) const DETAIL_WEIGHT: f64 = 0.5;
 /// Below this many doublings, a track is described by its typical level instead of its worst.
 pub(in crate::changes) const MOVED: f64 = 0.5;
@@ -59,12 +60,13 @@ pub(in crate::changes) struct Scored<'a> {
     pub shift: Option<Shift>,
     /// The instances that moved, the worst first, unless most did.
     pub outliers: Vec<&'a str>,
-    /// Those of the worst outlier, if they say more than the track's.
+    /// The values of the worst outlier, if they say more than the track's.
     pub own_values: Option<Values>,
     pub is_left_over: bool,
     /// The name of its operation, if the baseline lacks that.
     pub new_operation: Option<String>,
-    /// Set if its doublings overstate it. It is then no lead of its own.
+    /// A cap on the score, set if the doublings overstate the change. A capped track is not a lead
+    /// by itself.
     pub max_score: Option<f64>,
 }
 

@@ -242,7 +242,8 @@ fn choose_totals<'a>(all: &[Candidate<'a>]) -> Vec<Candidate<'a>> {
             key.metric,
         )
     });
-    // Of a topic's publishing, a metric that names a callee also has failures and latency.
+    // For publishing to a topic, prefer a metric that names a callee, because it also gives
+    // failures and latency.
     let timed: BTreeSet<_> = (totals.iter().map(|one| one.key()))
         .filter(|key| key.callee.is_some())
         .filter_map(|key| key.messages.as_ref())
@@ -257,7 +258,8 @@ fn choose_totals<'a>(all: &[Candidate<'a>]) -> Vec<Candidate<'a>> {
     totals
 }
 
-/// First come the best of each kind and of each metric that stands out, then of the other metrics.
+/// Chooses the tracks that moved, apart from totals. The best track of each kind and of each metric
+/// that stands out comes first, and then the best of each other metric.
 fn choose_moved<'a>(all: &[Candidate<'a>], totals: &[Candidate<'_>]) -> Vec<Candidate<'a>> {
     let mut kinds = BTreeSet::new();
     let mut metrics = BTreeSet::new();
@@ -291,7 +293,7 @@ fn choose_moved<'a>(all: &[Candidate<'a>], totals: &[Candidate<'_>]) -> Vec<Cand
     ranked.into_iter().take(MAX_SIGNALS_PER_SERVICE).map(|(_, one)| one).collect()
 }
 
-/// Whether it is the work that stopped, or a part of it.
+/// Whether `key` measures the same work as the stopped track `stop`, or a part of that work.
 fn repeats_stop(key: &Key<'_>, stop: &Key<'_>) -> bool {
     key.is_parallel_to(stop)
         && key.metric == stop.metric
@@ -308,7 +310,8 @@ fn repeats_total(scored: &Scored<'_>, total: &Track<'_>) -> bool {
         && scored.outliers.is_empty()
 }
 
-/// Whether the other is the same level as a share of its limit, and says at least as much.
+/// Whether `other` shows the same gauge as `level`, as a share of its limit, and scores enough to
+/// replace `level`.
 fn is_shown_as_usage(level: &Scored<'_>, other: &Scored<'_>) -> bool {
     let own = &level.track.key;
     let usage = &other.track.key;

@@ -20,12 +20,14 @@ use std::ops::Range;
 const MINUTE_SECS: i64 = 60;
 /// A shorter baseline does not show that work is steady.
 const MIN_BASELINE_SECS: i64 = 120;
-/// So many minutes of the baseline must reach `STEADY_PART`. The rest leaves room for a restart.
+/// This fraction of the baseline's minutes must reach `STEADY_PART`. The rest leaves room for a
+/// restart.
 const STEADY_MINUTES: f64 = 0.75;
 const STEADY_PART: f64 = 1.0 / 3.0;
 /// Work below this part of its typical rate is next to none.
 const IDLE_PART: f64 = 0.1;
-/// Random arrivals practically never leave out so many in a row.
+/// A stop must miss at least this many expected events. Random arrivals practically never leave
+/// such a gap.
 const MIN_MISSED: f64 = 30.0;
 /// A stop is this many times as long as the longest pause in the baseline.
 const PAUSE_FACTOR: usize = 2;
@@ -33,10 +35,11 @@ const PAUSE_FACTOR: usize = 2;
 /// restarts can take over a minute to resume.
 const MIN_RESUMED_SECS: i64 = 90;
 const MAX_RESUMED_SECS: i64 = 300;
-/// An input below this part of its own rate explains the stop. One that is smaller than this part of
-/// the stopped work says nothing about it.
+/// An input that falls below this fraction of its usual rate explains the stop. An input is ignored
+/// if its usual rate is below this fraction of the stopped work's rate.
 const INPUT_PART: f64 = 0.25;
-/// An input above this part of its own rate continues, and a sibling above it has taken over.
+/// An input continues if it keeps this fraction of its usual rate. An idle sibling has taken over
+/// if it reaches this fraction of the stopped work's rate.
 const CONTINUING_PART: f64 = 0.5;
 /// As high as a fifth of all requests failing.
 const SCORE_WITH_INPUT: f64 = 3.5;
@@ -161,7 +164,7 @@ fn find_longest_pause(increases: &[f64], slots: Range<usize>, typical: f64) -> O
     pauses.into_iter().max_by_key(|pause| pause.idle)
 }
 
-/// Of the values that are present; zero without any.
+/// The mean of the values that are not NaN; zero if there are none.
 fn mean(values: &[f64]) -> f64 {
     let present = || values.iter().filter(|value| !value.is_nan());
     present().sum::<f64>() / present().count().max(1) as f64
@@ -205,7 +208,8 @@ impl Comparison<'_> {
                     matches!(other.entry.meaning, Meaning::Requests | Meaning::Messages)
                 })
                 .collect();
-            // What was guessed to be requests may be more of the work that stopped.
+            // Prefers known inputs, since a metric that was only guessed to count requests may
+            // count the stopped work itself.
             if inputs.iter().any(|input| !input.entry.is_guess) {
                 inputs.retain(|input| !input.entry.is_guess);
             }

@@ -110,7 +110,8 @@ fn describe(row: &Row<'_>, state: ServiceState, rows: &Rows<'_>) -> Service {
     service
 }
 
-/// Those of the sentences, then the strongest of each kind, then the rest, and last what is left over.
+/// Lists a row's signals: first those behind its sentences, then the strongest of each kind, then
+/// the others that moved, and last the levels left over from before the window.
 fn list_signals(row: &Row<'_>, facts: &[Fact<'_>], service: &Service) -> Vec<Signal> {
     let mut listed: Vec<&Signal> = Vec::new();
     for sentence in &service.sentences {

@@ -40,7 +40,8 @@ struct Measured {
 }
 
 impl Describer<'_> {
-    /// With a `stop`, it describes that instead of what was scored.
+    /// Builds the signal for a track. If `stop` is set, the signal describes that stop instead of
+    /// the scored shift.
     pub fn describe_signal(&self, scored: &Scored<'_>, stop: Option<Stop>) -> Signal {
         let track = scored.track;
         let Track { key, entry, .. } = track;
@@ -227,7 +228,7 @@ impl Describer<'_> {
         if has_stopped || *is_absent_zero { track.service_end } else { i64::MAX }
     }
 
-    /// In the minute that ends at this time.
+    /// Counts the requests in the `figure_secs` up to `end`.
     fn count_requests(&self, values: &Values, end: i64) -> f64 {
         let minute = end - self.grid.figure_secs() + 1..=end;
         let recent =
@@ -267,7 +268,8 @@ impl Describer<'_> {
         distinct
     }
 
-    /// Naming the route then adds nothing to naming the callee.
+    /// Whether `route` is the only route of the track's callee. Naming the route then adds nothing
+    /// to naming the callee.
     fn is_only_route_of_callee(&self, track: &Track<'_>, route: &str) -> bool {
         let mut others =
             self.list_siblings(&track.key).filter(|key| key.callee == track.key.callee);

@@ -46,7 +46,7 @@ impl Selection<'_> {
 }
 
 impl Findings {
-    /// Each once, those of the strongest signals first.
+    /// Lists the distinct queries, with those of the strongest signals first.
     pub fn list_queries(&self) -> Vec<&str> {
         let mut shifts: Vec<(f64, &MetricShift)> = Vec::new();
         for Signal { shift, peers, .. } in &self.signals {

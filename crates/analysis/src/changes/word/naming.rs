@@ -212,7 +212,7 @@ fn names_either_end(Track { key, entry, .. }: &Track<'_>, label: &str, value: &s
     name == key.service || key.callee.as_ref() == Some(&name) || entry.when.fixes(label, value)
 }
 
-/// As `format_figure` takes it.
+/// The track's unit, in the form that `format_figure` accepts.
 pub(super) fn find_unit(Track { key, entry, .. }: &Track<'_>) -> String {
     let unit = match entry.find_unit(key.metric) {
         Some(unit) => unit.symbol().to_owned(),

@@ -9,7 +9,8 @@ use crate::changes::measure::score::{DETAIL_WEIGHT, MOVED};
 use api::changes::{Messages, MetricShift, Signal, SignalKind};
 use evidence::display::{format_count, format_value};
 
-/// Of fewer requests, one failure moves a share by five points, so their number is shown.
+/// Below this many requests, one failure moves a share by over five points, so the sentence also
+/// gives the number of requests.
 const FEW_REQUESTS: f64 = 20.0;
 /// A smaller share is not worth two digits.
 const SMALLEST_SHARE: f64 = 0.001;
@@ -118,7 +119,8 @@ fn infer_requests(signal: &Signal, wording: &Wording<'_>) -> bool {
 fn find_trend(shift: &MetricShift) -> Trend {
     let Some(before) = shift.before else { return Trend::New };
     let after = shift.after.unwrap_or(0.0);
-    // A few failures are many times none, which says nothing unless they scored.
+    // Any share is a large multiple of zero, so a rise from 0% counts only if its score is high
+    // enough.
     let is_stray_failure = before == 0.0 && shift.after_text.ends_with('%');
     let has_moved = shift.score >= MOVED * DETAIL_WEIGHT
         || !is_stray_failure && after.max(before) >= NOTABLE_RATIO * after.min(before);
@@ -251,7 +253,8 @@ pub(crate) fn format_figure(value: f64, unit: &str) -> String {
         _ if value == 0.0 => "0".to_owned(),
         ("ms", _) if value >= 1e3 => format_figure(value / 1e3, "s"),
         ("s", _) => {
-            // Two digits of seconds are more than two of minutes.
+            // Rounds to two digits in the largest unit that fits, such as minutes, rather than in
+            // seconds.
             let size = LONG_UNITS_SECS.into_iter().find(|size| value >= *size).unwrap_or(1.0);
             format_value(size * round_to_digits(value / size, 2), unit)
         }

@@ -103,7 +103,8 @@ impl Occurrences {
         parts
     }
 
-    /// To the most frequent error among the lines of one service. `None` if that has not grown.
+    /// Narrows the pattern to the most frequent error among the lines of one service. `None` if
+    /// that has not grown.
     fn narrow(
         &self,
         pattern: &PatternRow,
@@ -171,7 +172,8 @@ fn to_count(estimate: f64) -> u64 {
     estimate.round() as u64
 }
 
-/// The source's own first and last time hold for the part that has the first or last sampled line.
+/// Scales the pattern's tally to the lines in `own`. The pattern's first or last time is kept if
+/// `own` has the first or last sampled line.
 fn narrow_tally(whole: Tally, own: &[&Occurrence], all: &[Occurrence]) -> Tally {
     let share = add_weights(own.iter().copied()) / add_weights(all);
     let own_times = || own.iter().filter_map(|line| line.at);

@@ -68,8 +68,8 @@ pub(super) fn list_operands(
     operands
 }
 
-/// For each dimension. A result with more digits is less likely to arise by chance, so it gets
-/// more.
+/// How many operands of each dimension may be tried. A result with more digits is less likely to
+/// arise by chance, so it is allowed more.
 fn count_allowed_operands(wanted: &Measurement) -> usize {
     match wanted.quantity.digits {
         0 => 0,

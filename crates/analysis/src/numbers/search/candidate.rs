@@ -222,7 +222,8 @@ impl Candidate<'_> {
         if place.is_empty() { None } else { Some(format!("{evidence}{place}")) }
     }
 
-    /// Such a label tells no series apart, so the citation of a sample leaves it out.
+    /// Whether this value is a sample, and every series has the label. Such a label tells no series
+    /// apart, so the citation of a sample leaves it out.
     fn is_label_of_all_series(&self, label: &str) -> bool {
         let Index { columns, names, .. } = self.index;
         let has_label =

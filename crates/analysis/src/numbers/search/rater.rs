@@ -80,7 +80,8 @@ struct RatedRow {
     is_other_named: bool,
     /// Whether it belongs to another service, broker or host than the sentence names.
     is_about_other: bool,
-    /// Whether, besides, the sentence spells out that other one, and the evidence has it.
+    /// Whether the sentence also spells out the name of another series or row that the evidence
+    /// has.
     is_ruled_out: bool,
 }
 
@@ -211,7 +212,8 @@ impl<'s, 'a> Rater<'s, 'a> {
         let of_column = self.scope.own_mask(self.column.name);
         let fits_better = |sibling: &WordMask| match self.column.kind {
             Kind::Samples => has_more(*sibling, of_column),
-            // Any line shares a word with a sentence now and then, so it takes two against none.
+            // One shared word can be chance. So another line fits better only if it shares at least
+            // two words with the clause, and this line shares none.
             Kind::Text => of_row | of_column == 0 && sibling.count_ones() > 1,
             _ => has_more(*sibling, of_row),
         };

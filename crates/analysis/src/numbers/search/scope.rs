@@ -38,7 +38,7 @@ pub(super) struct Scope<'a> {
     pub own_words: WordMask,
     /// The distinct [own masks](Self::own_mask) of the series.
     pub series_masks: BTreeSet<WordMask>,
-    /// Those of the columns of tables, with their dimensions.
+    /// The own masks of the columns of tables, with their dimensions.
     column_masks: BTreeSet<(Dimension, WordMask)>,
     /// The lines of this evidence that the text cites.
     pub lines: BTreeSet<u32>,
@@ -47,9 +47,9 @@ pub(super) struct Scope<'a> {
     pub statistics: Vec<Statistic>,
     /// The subjects that the sentence names, from all of the cited evidence.
     mentions: Rc<Vec<Mention>>,
-    /// Those of the measured values.
+    /// The dimensions of the measured values.
     dimensions: BTreeSet<Dimension>,
-    /// For each column.
+    /// The unit conversion for each column.
     conversions: OnceCell<Vec<Conversion>>,
     spelling: OnceCell<Spelling>,
     /// The masks of `spelling` for each series.

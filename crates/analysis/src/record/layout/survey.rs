@@ -177,8 +177,9 @@ pub(super) struct Notations {
     letters: usize,
     capitals: usize,
     lowercase: usize,
-    /// Sentences start with `error`, but hardly with `info` or `debug`, so half of the headers are
-    /// enough then. The others may have rarer levels, such as `fatal`, or be another program's.
+    /// Whether a header has `info` or `debug` in lower case. Unlike `error`, these rarely start a
+    /// sentence, so only half of the headers then need a lowercase level. The others may have rarer
+    /// levels, such as `fatal`, or be another program's.
     has_lowercase_info: bool,
 }
 
@@ -224,7 +225,7 @@ pub(in crate::record) struct Order {
     /// Whether a frame came before any error. `None` until one of the two has come.
     starts_with_frame: Option<bool>,
     is_from_loki: bool,
-    /// What the last line was to a stack trace.
+    /// Which part of a stack trace the last line was, if any.
     last_part: Option<TracePart>,
     /// Whether the first title that is next to a frame is below it.
     is_trace_reversed: Option<bool>,

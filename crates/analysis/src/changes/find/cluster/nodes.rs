@@ -56,7 +56,8 @@ pub(super) fn find_changes(cluster: &Cluster<'_>) -> Vec<Event> {
     changes
 }
 
-/// Without those that repeat an event of the same node shortly before.
+/// Lists the events of nodes, skipping any that repeats its node's previous event shortly
+/// afterwards.
 fn list_node_events(events: &[ClusterEvent]) -> Vec<&ClusterEvent> {
     let mut listed: Vec<&ClusterEvent> = Vec::new();
     for event in events.iter().filter(|event| event.object == Object::Node) {
@@ -161,7 +162,8 @@ fn describe_loss(
     }
 }
 
-/// Those of one service that follow closely are one change.
+/// Lists the evictions of pods that are not in `explained`. Evictions in one workload that are
+/// close in time become one change.
 fn list_evictions(cluster: &Cluster<'_>, explained: &BTreeSet<&str>) -> Vec<Event> {
     let mut groups: Vec<(&ClusterEvent, BTreeSet<&str>)> = Vec::new();
     for pod in cluster.events.iter().filter(|event| event.object == Object::Pod) {

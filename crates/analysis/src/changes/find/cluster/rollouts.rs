@@ -22,7 +22,8 @@ pub(super) struct Step<'a> {
     pub event: &'a ClusterEvent,
     pub set: &'a str,
     pub is_up: bool,
-    /// Some versions of Kubernetes leave it out for a new replica set, and those before 1.25 always do.
+    /// The previous number of replicas. Some versions of Kubernetes omit it for a new replica set,
+    /// and versions before 1.25 always omit it.
     from: Option<u32>,
     to: u32,
 }

@@ -68,7 +68,7 @@ impl CustomEntries {
         &self.entries
     }
 
-    /// Those that name the metric, in order of preference.
+    /// The entries that name the metric, in order of preference.
     pub(in crate::changes) fn find(&self, name: &str) -> Vec<Arc<Entry>> {
         self.index.find(&name.replace('.', "_"))
     }

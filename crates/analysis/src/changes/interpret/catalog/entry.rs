@@ -75,14 +75,16 @@ pub(in crate::changes) enum Meaning {
 }
 
 impl Meaning {
-    /// Whether it is among the first to be read whole, in a source that is too large for all.
+    /// Whether metrics with this meaning have first priority to be fetched in full, when a source
+    /// is too large to fetch everything.
     pub fn is_symptom_or_traffic(self) -> bool {
         use Meaning::{Cpu, Errors, Lag, Latency, Memory, Ready, Restarts, Success};
         self.is_traffic()
             || matches!(self, Latency | Errors | Success | Cpu | Memory | Restarts | Ready | Lag)
     }
 
-    /// Whether it is next to be read whole, since a single series of it says little.
+    /// Whether metrics with this meaning have second priority to be fetched in full, because one of
+    /// their series says little without the others.
     pub fn needs_all_series(self) -> bool {
         use Meaning::{Alarm, Busy, Finished, Remaining, Saturation, Waiting, Work};
         matches!(self, Saturation | Remaining | Waiting | Busy | Alarm | Finished | Work)
@@ -139,7 +141,7 @@ pub(in crate::changes) enum Unit {
 }
 
 impl Unit {
-    /// As `format_value` takes it.
+    /// The unit's symbol, in the form that `format_value` accepts.
     pub fn symbol(self) -> &'static str {
         match self {
             Self::Seconds => "s",
@@ -154,7 +156,7 @@ impl Unit {
         }
     }
 
-    /// How many of it are one second; `None` unless it is a time.
+    /// The number of these units in one second; `None` unless this is a unit of time.
     pub fn per_second(self) -> Option<f64> {
         match self {
             Self::Seconds => Some(1.0),
@@ -258,13 +260,15 @@ impl Entry {
         self.meaning == Meaning::Busy && !self.is_histogram_count(name)
     }
 
-    /// Whether its share is that of a counter's increase, of the time or of another counter's.
+    /// Whether the metric is a counter whose increase is read as a share, either of the elapsed
+    /// time or of another counter's increase.
     pub fn is_counted_share(&self) -> bool {
         self.metric_type == Some(MetricType::Counter)
             && (self.share_of_time || !self.limit.is_empty())
     }
 
-    /// Whether its share replaces its own value, and is what its sentence is about.
+    /// Whether the share replaces the metric's raw value, so that the entry's sentence describes
+    /// the share.
     pub fn describes_share(&self) -> bool {
         self.meaning == Meaning::Remaining || self.is_counted_share()
     }
@@ -274,12 +278,14 @@ impl Entry {
         if self.share_of_time { &self.merge } else { &[] }
     }
 
-    /// How many of its unit are one second. Without a unit of time, it is taken to be seconds.
+    /// The number of the entry's units in one second. An entry without a unit of time is assumed to
+    /// use seconds.
     pub fn count_per_second(&self) -> f64 {
         self.unit.and_then(Unit::per_second).unwrap_or(1.0)
     }
 
-    /// Whether it is of no known family, like a guess and the configured entry that repeats one.
+    /// Whether the entry belongs to no family of the catalog. That is true of a guess, and of a
+    /// configured entry copied from a guess.
     pub fn is_unlisted(&self) -> bool {
         self.family.is_empty()
     }

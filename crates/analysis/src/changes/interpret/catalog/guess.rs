@@ -81,7 +81,7 @@ const STEADY_RISES: usize = 10;
 const RISES_PER_RESET: usize = 20;
 /// A metric that is called a counter may restart more often before it is read as a gauge.
 const RISES_PER_RESET_IF_DECLARED: usize = 4;
-/// So many rises in a row that start in the window are a gauge's ramp.
+/// This many consecutive rises after the baseline indicate a gauge that is ramping up.
 const RAMP_STEPS: usize = 6;
 
 /// Holds the conditions that all guesses share, which are parsed once.
@@ -214,8 +214,9 @@ fn to_strings(names: &[&str]) -> Vec<String> {
     names.iter().map(|name| (*name).to_owned()).collect()
 }
 
-/// Each starts with the label that it is about. A numeric status decides where there is one, so
-/// `status="404",outcome="ERROR"` is no failure.
+/// Writes the conditions that mark a series as counting failures. Each starts with the label that
+/// it tests. A numeric status decides where there is one, so `status="404",outcome="ERROR"` is no
+/// failure.
 fn write_failures(source_labels: &[String]) -> Vec<String> {
     let exclude = |codes: &str| {
         let matchers = CODE_LABELS.iter().map(|label| format!(r#"{label}!~"{codes}""#));
@@ -352,7 +353,8 @@ pub(in crate::changes) fn has_foreign_status(entry: &Entry, labels: &Labels) -> 
         && entry.find_failure(labels).is_none()
 }
 
-/// Of several metrics that count a service's requests, the lowest most likely counts them all.
+/// A sort key for the metrics that count a service's requests. The metric with the lowest key is
+/// the most likely to count all requests.
 pub(in crate::changes) fn rank_name(name: &str) -> [bool; 3] {
     ["server", "http", "requests"].map(|word| !name.contains(word))
 }
@@ -388,16 +390,17 @@ pub(in crate::changes) fn behaves_as_counter(
     }
 }
 
-/// How the series of a metric moved from sample to sample. Early is in the baseline.
+/// How the series of a metric moved from sample to sample. The `early_` fields cover the baseline.
 #[derive(Default)]
 struct Movement {
     early_rises: usize,
     early_falls: usize,
     later_falls: usize,
-    /// Of any one series.
+    /// The highest number of rises in any one series.
     most_rises: usize,
     has_ramp: bool,
-    /// Between the baseline and the later samples, as a counter does in an earlier incident.
+    /// Whether a series rose between the baseline and the later samples, as a counter does during
+    /// an earlier incident.
     has_risen_unseen: bool,
 }
 

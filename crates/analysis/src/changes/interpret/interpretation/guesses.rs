@@ -24,7 +24,7 @@ const MAX_BYTES: usize = 60_000;
 
 pub(super) struct Guesses {
     pub count: usize,
-    /// Those that fit, the most important first.
+    /// The guesses that fit the size limit, the most important first.
     pub first: Vec<GuessedMetric>,
 }
 
@@ -90,7 +90,8 @@ fn join_parts<'a>(stem: &'a str, mut guesses: Vec<Guess<'a>>, part_count: usize)
 
 /// `None` unless a series of the metric was guessed.
 fn describe<'a>(inputs: &Inputs<'_>, read: &ReadMetric<'a>) -> Option<Guess<'a>> {
-    // Without series, there is no telling whether a metric of the catalog has any that it leaves open.
+    // If no series of a catalog metric was fetched, it is unknown whether any of them would need
+    // the guess.
     let is_listed = read.metric.list_entries().any(|entry| !entry.is_guess);
     let is_read_by_guess = |entry: &Arc<Entry>| entry.is_guess && entry.meaning != Meaning::Ignore;
     if read.series.is_empty() && is_listed || !read.takes(is_read_by_guess) {
@@ -121,7 +122,8 @@ fn list_labels(inputs: &Inputs<'_>, read: &ReadMetric<'_>) -> BTreeSet<String> {
     labels.into_iter().map(|label| label.replace('.', "_")).collect()
 }
 
-/// Adds what the scan took from the series, since it trusts a configured entry instead.
+/// Writes into the entry the corrections that the scan inferred from the series. The scan trusts a
+/// configured entry, and would not infer them again.
 fn settle(read: &ReadMetric<'_>, guessed: &Entry) -> Entry {
     let mut entry = guessed.clone();
     let series: Vec<&Raw> = read.series.iter().map(|series| series.raw).collect();
@@ -156,7 +158,8 @@ fn narrow(read: &ReadMetric<'_>, entry: &Entry, labels: &BTreeSet<String>) -> Op
     {
         names.retain(|name| spell(name).is_some());
     }
-    // Without a callee, it still says that a duration is that of requests served.
+    // A latency keeps `needs_known_callee` even without a callee label, because the flag also marks
+    // the duration as that of requests served.
     if narrowed.callee.is_empty() && entry.meaning != Meaning::Latency {
         narrowed.needs_known_callee = false;
     }

@@ -31,9 +31,10 @@ pub(super) const EVENTS_PER_MINUTE: f64 = 3.0;
 const INSTANCES: f64 = 0.25;
 /// A healthy consumer is a batch or so behind.
 const MESSAGES: f64 = 20.0;
-/// Of a limit, such as a pool's size.
+/// The floor for the used share of a limit, such as a pool's size.
 const USAGE: f64 = 0.05;
-/// A gauge that so many services report comes from their platform, and means the same in each.
+/// A gauge that at least this many services report comes from their platform, and means the same in
+/// each.
 const MIN_SHARING_SERVICES: usize = 5;
 /// A level without a unit must move by this share of a usual one.
 pub(super) const SHARE_OF_USUAL: f64 = 0.25;

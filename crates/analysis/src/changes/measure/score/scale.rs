@@ -21,9 +21,10 @@ const LEVEL_SECS: i64 = 60;
 const MIN_LEVEL_SAMPLES: usize = 3;
 /// Fewer levels do not show how unsteady a window is, so its single samples must.
 const MIN_LEVELS: usize = 4;
-/// A level of a mean needs so many requests that its median is not that of one slow request,
+/// A level of a mean needs this many requests, so that one slow request cannot decide its median.
 const MIN_LEVEL_REQUESTS: f64 = 3.0;
-/// unless it is this many floors, which is a second. A request that hangs is no chance.
+/// A latency of this many times the floor (one second) counts even with fewer than
+/// `MIN_LEVEL_REQUESTS`, because a request that hangs is not noise.
 const HANG_FLOORS: f64 = 100.0;
 /// Added to the room below a limit, so that 99% to 100% is no large change.
 const ROOM_MARGIN: f64 = 0.1;
@@ -48,7 +49,7 @@ enum Resource {
 pub(in crate::changes) struct Sample {
     pub slot: usize,
     pub value: f64,
-    /// Its share of a mean: the number of requests, or else 1.
+    /// The sample's weight in a mean: the number of requests, or else 1.
     weight: f64,
 }
 
@@ -64,7 +65,8 @@ fn sum_weights(samples: &[Sample]) -> f64 {
 #[derive(Clone, Copy)]
 pub(super) struct Level {
     pub measured: f64,
-    /// Without what is no evidence.
+    /// The level used for scoring, which discounts what chance could explain, such as a single
+    /// failure.
     scored: f64,
     /// The extremes of its samples. For a share, both are `scored`.
     least: f64,

@@ -121,7 +121,8 @@ fn find_earliest(event: &Event) -> Micros {
     event.at.plus_secs(-event.uncertainty_secs)
 }
 
-/// Whether it happens to a service, so that a decision at the same time says more.
+/// Whether this kind of event merely happens to a service. A deliberate change at the same time,
+/// such as a deploy, explains more.
 fn is_effect(kind: EventKind) -> bool {
     use EventKind::{Cordon, Eviction, OomKill, Restart, TargetDown, TargetVanished};
     matches!(kind, Cordon | Eviction | OomKill | Restart | TargetDown | TargetVanished)
@@ -170,7 +171,8 @@ impl<'a> Scene<'a, '_> {
         qualifies.then_some(Candidate { event, relation, sequel })
     }
 
-    /// `None` if its calls are measured, and lead elsewhere.
+    /// How `subject` is related to the failing service. `None` if its calls are measured and show
+    /// no relation.
     fn relate(&self, subject: &str) -> Option<Relation<'a>> {
         let failing = self.focus.row.name.as_str();
         let moved = || self.movements.iter().map(|movement| movement.row.name.as_str());
@@ -275,7 +277,8 @@ impl<'a> Scene<'a, '_> {
             Relation::Unmeasured => format!("Only its time links it to {}", sequel.place),
         };
         answer.sentences = vec![standing, describe_sequel(event, sequel)];
-        // What moved has its chart in its own answer.
+        // Only a new operation gets a chart here. Other signals have theirs under "What moved
+        // first?".
         answer.chart =
             sequel.signal.filter(|_| sequel.link == Link::NewOperation).and_then(find_chart);
         if let Some(chart) = &mut answer.chart

@@ -71,7 +71,8 @@ pub(super) fn find_focus<'a>(graph: &Graph<'a>, viewpoint: Viewpoint<'_>) -> Opt
     Some(Focus { row, path, failure, began })
 }
 
-/// The first line of an error dates it better than a metric does, unless it is of another time.
+/// Returns the time of the error's first log line, which is more exact, if it is shortly before the
+/// start that the metric shows. Otherwise returns `measured`.
 fn refine_start(measured: Micros, logged: Option<Micros>) -> Micros {
     let just_before = measured.plus_secs(-SAME_TIME_SECS)..measured;
     logged.filter(|at| just_before.contains(at)).unwrap_or(measured)
@@ -121,7 +122,8 @@ fn is_failing(row: &Row<'_>) -> bool {
     row.stands_out() && (!list_failures(row).is_empty() || find_error(row).is_some())
 }
 
-/// Its own and those that callers saw, the one that describes it best first.
+/// The failures that the service or its callers measured. The signal that best describes the
+/// failure comes first.
 fn list_failures<'a>(row: &Row<'a>) -> Vec<&'a Signal> {
     let seen = row.seen.iter().copied().filter(|signal| is_troubled_call(signal));
     let mut failures: Vec<&Signal> = row.own.iter().copied().chain(seen).collect();
@@ -281,8 +283,8 @@ pub(super) fn write_outage(name: &str, signal: &Signal) -> String {
     }
 }
 
-/// Those on the path from the alert, and any other whose troubled calls lead to the failing service.
-/// The nearest to that service come first.
+/// Lists the services that pass the failure on: those on the path from the alert, and any other
+/// whose troubled calls lead to the failing service. The nearest to that service come first.
 pub(super) fn list_passing_on<'a>(
     graph: &Graph<'a>,
     focus: &Focus<'a>,

@@ -41,7 +41,7 @@ pub(super) struct Movement<'a> {
     pub row: &'a Row<'a>,
     pub signal: &'a Signal,
     class: Class,
-    /// The failing service, unless it is known to use this one.
+    /// The name of the failing service, if no measured link leads from there to this row's service.
     unlinked_from: Option<&'a str>,
     onset: Micros,
 }
@@ -84,7 +84,8 @@ pub(super) fn choose<'a>(
     chosen
 }
 
-/// The most telling of a row, and of those the first.
+/// Finds the row's qualifying signal with the most telling `Class`. Among equals, the earliest
+/// wins.
 fn find_movement<'a>(
     row: &'a Row<'a>,
     graph: &Graph<'a>,

@@ -12,7 +12,7 @@ use evidence::time::Micros;
 
 /// What is left of a change once it is over, allowing for noise.
 const RECOVERED_SHARE: f64 = 0.05;
-/// Peers that went this share of the way that the instance did are nearer to it than to normal.
+/// The peers have the same trouble if they rose by at least this fraction of the instance's rise.
 const PEER_SHARE: f64 = 0.5;
 
 /// The metric that is 0 while an instance does not answer scrapes.

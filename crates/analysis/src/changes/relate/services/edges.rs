@@ -53,7 +53,8 @@ fn is_of_all_calls(signal: &Signal) -> bool {
     signal.is_total && signal.instance.is_none()
 }
 
-/// One that goes on if there is any, and of those one of all calls.
+/// Finds a changed signal of this kind. Prefers a signal that has not ended, and then a signal that
+/// covers all calls.
 fn find_changed<'a>(signals: &[&'a Signal], kind: SignalKind) -> Option<&'a Signal> {
     let changed =
         signals.iter().copied().filter(|signal| signal.kind == kind && has_changed(signal));

@@ -143,7 +143,8 @@ fn is_dropped_by(row: &Row<'_>, first_lead: Option<&Row<'_>>) -> bool {
     })
 }
 
-/// That scores nothing if the baseline had an idle minute, but the row must not say "No clear change".
+/// Whether the service's request rate fell to zero. That scores nothing if the baseline had an idle
+/// minute, but the row must not say "No clear change".
 fn has_gone_idle(row: &Row<'_>) -> bool {
     row.find_request_total(SignalKind::Traffic).is_some_and(|total| {
         total.shift.after == Some(0.0) && total.shift.before.is_some_and(|rate| rate > 0.0)
@@ -183,7 +184,8 @@ fn sort_by_weight<'a>(rows: &'a Rows<'a>, calls: &[Call]) -> Vec<&'a Row<'a>> {
     let follows = |name: &str| precedences.iter().any(|precedence| precedence.second == name);
     let heaviest = sorted.first().map(|row| row.name.as_str());
     let is_remote = |name: &str| {
-        // In a cycle of calls, every service follows one that follows.
+        // The heaviest service is exempt, because in a cycle of calls every service would count as
+        // remote.
         Some(name) != heaviest
             && precedences.iter().any(|pair| pair.second == name && follows(pair.first))
     };

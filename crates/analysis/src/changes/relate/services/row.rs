@@ -21,8 +21,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Fewer lines can be chance.
 const FLOOR_LINES_PER_MINUTE: f64 = 3.0;
-/// For a stop that only supports other evidence: of a line, which a release may have reworded, or of
-/// work that a caller no longer asks for.
+/// The score of a stop that only supports other evidence. It applies to a log line that stopped,
+/// which a release may have reworded, and to work that a caller no longer asks for.
 const SUPPORTING_SCORE: f64 = 1.0;
 /// A metric shows a change up to a minute late, so that much after the alert is still in time.
 const ALERT_GRACE_SECS: i64 = 60;

@@ -27,7 +27,8 @@ const SAME_TIME_SECS: i64 = 30;
 const METRIC_DELAY_SECS: i64 = 60;
 /// A part, such as a route, is described instead of its total if it moved twice as far.
 const TOTAL_BONUS: f64 = 1.0;
-/// What was half full cannot triple, so reaching this share of a limit counts as much.
+/// A resource that was half full cannot triple its use, so reaching this share of its limit counts
+/// as much as tripling.
 const NEARLY_FULL: f64 = 0.9;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -47,7 +48,8 @@ pub(super) struct Fact<'a> {
     /// `None` for a log pattern.
     pub signal: Option<&'a Signal>,
     importance: Importance,
-    /// The start of the impact, unless it stands out and its own start is known.
+    /// When the fact began, if it stands out and that time is known. Otherwise the start of the
+    /// impact.
     began: Micros,
     is_after_alert: bool,
     score: f64,
@@ -264,8 +266,9 @@ fn describe_event(event: &Event, row: &Row<'_>) -> Sentence {
     sentence
 }
 
-/// Of the facts that began at the same time, a specific one precedes a general one, any other the
-/// work that it stopped, a known one a guess, and a stronger one a weaker one.
+/// Sorts facts by importance and then by time. Among leads that began together, specific facts
+/// precede general ones, stopped work follows the service's errors or latency, and known metrics
+/// precede guesses. The score breaks any remaining tie.
 fn sort_facts<'a>(mut facts: Vec<Fact<'a>>, row: &Row<'_>) -> Vec<Fact<'a>> {
     facts.sort_by_key(|fact| (fact.importance, fact.is_after_alert, fact.began));
     let mut sorted = Vec::new();
@@ -354,8 +357,9 @@ pub(super) fn choose_sentences(
     sentences
 }
 
-/// The position of the fact to leave out of at least three. Ordinary signals go first, from the end.
-/// Restarts say more than a log pattern, and that more than a second sentence about saturation.
+/// The position of the fact to drop from a list of three or more. The first fact always stays.
+/// Ordinary signals are dropped first, from the end, then saturation, then the log pattern, and
+/// restarts last.
 fn find_least_needed(facts: &[&Fact<'_>], row: &Row<'_>) -> usize {
     let find_lead = |kind: SignalKind| {
         facts.iter().position(|fact| {

@@ -7,8 +7,9 @@ use crate::numbers::search::candidate::Candidate;
 use crate::numbers::search::scope::Scope;
 use claims::unit::Unit;
 
-/// Each has the words for one thing, in the normal form. A clause that speaks of it is about no value
-/// whose names do not. `5` is what remains of the pattern `5..`.
+/// Each list holds the words for one topic, in the normal form. A clause that mentions a topic can
+/// only be about a value whose names mention that topic too. `5` is what remains of the pattern
+/// `5..`.
 const TOPICS: [&[&str]; 10] = [
     &["error", "fail", "failur", "5xx", "5", "500", "502", "503", "504"],
     &["availability", "succes", "succeed", "successful"],

@@ -186,8 +186,8 @@ fn list_extremes(scope: &Scope<'_>, column: &Column) -> BTreeMap<Subset, Extreme
     extremes
 }
 
-/// What a value may be the extreme of: its column, the rows that are named like its own, and those
-/// of them that are in the period, if it is.
+/// The subsets in which a value may be the extreme: its whole column, the rows named like its own,
+/// and those rows within the sentence's period (if the value is in that period).
 fn list_subsets(scope: &Scope<'_>, value: &Value) -> [Subset; 3] {
     let words = scope.own_mask(value.row);
     [
