@@ -21,7 +21,8 @@ use {
 #[cfg(feature = "backend")]
 pub type AlertDrawing = Arc<dyn Any + Send + Sync>;
 
-/// Its result must depend on nothing but its arguments, because viewers share it.
+/// A function that draws an alert. Viewers share the drawing, so it must depend only on the
+/// function's arguments.
 #[cfg(feature = "backend")]
 pub type DrawAlert = fn(&Slug, &State, AlertReport, Option<AlertChart>, Present) -> AlertDrawing;
 

@@ -28,7 +28,8 @@ impl<'a> Meaning<'a> {
         Self { kind, hypothesis: hypothesis.trim(), at, author: None }
     }
 
-    /// A step that names no hypothesis then joins only one of the `author`'s own.
+    /// Sets the author. A step that names no hypothesis can then join only a hypothesis of this
+    /// author.
     #[must_use]
     pub fn by(self, author: &'a ActorId) -> Self {
         Self { author: Some(author), ..self }
@@ -113,7 +114,8 @@ struct AnsweredTest {
     is_refuted: bool,
 }
 
-/// A meaning that names no hypothesis goes to the tested one, if it agrees with the test's result.
+/// Finds the test that a finding in `batch` answers. A meaning that names no hypothesis applies to
+/// the tested hypothesis, provided that the meaning agrees with the test's result.
 fn find_test(batch: &Batch, state: &State) -> Option<AnsweredTest> {
     batch.commands().iter().find_map(|command| {
         let Command::RecordFinding { question, observed, .. } = command else { return None };

@@ -14,12 +14,13 @@ use crate::reading::{Data, Point, Reading, Series};
 use crate::search::series::AGGREGATION;
 use crate::time::Micros;
 
-/// A series that lacks this many points at the end has stopped. One may only be late.
+/// A series that lacks this many points at the end has stopped. A single missing point may only be
+/// late.
 const MISSING_POINTS: i64 = 2;
 /// How long Prometheus repeats the last sample of a series, unless a scraper marked its end.
 const STALE_SECS: i64 = 300;
-/// A longer range often belongs to a reference, such as a daily maximum, while a shorter one ends
-/// the result. So no more than this is left out.
+/// The most time that is cut off because a range selector fades. A longer range often belongs to a
+/// reference value, such as a daily maximum, and does not determine where the result ends.
 const MAX_FADE_SECS: i64 = 300;
 
 /// The end of a result's data, if that is before the end of its time range.
@@ -76,7 +77,8 @@ pub struct Tail {
 }
 
 impl Tail {
-    /// `None` for a query that filters its result, which also ends when nothing passes any more.
+    /// `None` for a query that filters its result, because its series also end when their values
+    /// stop matching the filter.
     pub fn of(query: &Query) -> Option<Self> {
         let (step_secs, text) = (query.ask.step_secs()?.max(1).into(), query.ask.text());
         let range_secs = measure_lookback(&parse(text).ok()?).as_secs();
@@ -108,7 +110,8 @@ fn has_stopped(last: Micros, end: Micros, step_secs: i64) -> bool {
     end.secs() - last.secs() >= MISSING_POINTS * step_secs
 }
 
-/// The series that last longest decide.
+/// Finds the end of the data from the series that last longest, ignoring series that stopped
+/// earlier.
 fn find_last_sample(series: &[Series], query: &Query) -> Option<DataEnd> {
     let find_last = |one: &Series| one.points.last().map(|point| point.at);
     let last = series.iter().filter_map(find_last).max()?;

@@ -6,8 +6,9 @@
 
 use std::cell::Cell;
 
-/// A value takes up to 200 bytes once it is a field of a line. A response of 32 MiB has more only
-/// if it spends under 14 bytes on each, including its name.
+/// The limit on the JSON values in a response. A value takes up to 200 bytes of memory as a field
+/// of a line. A response of 32 MiB exceeds the limit only if its values average under 14 bytes,
+/// including their names.
 pub(crate) const MAX_VALUES: u64 = 2_500_000;
 /// The limit on the spans of new evidence.
 pub const MAX_SPANS: usize = 500_000;
@@ -46,7 +47,7 @@ impl SizeLimits {
         max_lines_bytes: 48 * 1024 * 1024,
         // A longer key is data rather than a name. The raw response has it whole.
         key_chars: 200,
-        // That is also what parsing the JSON may cost, and far more than real names need.
+        // Parsing the JSON may cost this factor anyway, and real names need far less.
         name_growth: 20,
     };
 

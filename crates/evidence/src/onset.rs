@@ -54,7 +54,7 @@ const DRIFT_SLOWNESS: f64 = 8.0;
 const MIN_MOVEMENT: f64 = 0.01;
 /// A `rate` over one or two minutes spreads a step over its range, so a climb must take longer.
 const MIN_CLIMB_SECS: i64 = 120;
-/// From each third of a ramp to the next. A straight line gains 0.28.
+/// The least progress from each third of a ramp to the next. A straight line gains 0.28.
 const MIN_GAIN_PER_THIRD: f64 = 0.1;
 
 /// A finite value. Lists of samples are in order of time.
@@ -198,7 +198,8 @@ impl Levels {
         };
         let is_brief = end.at.secs() - first.at.secs() < MIN_CLIMB_SECS;
         if is_brief && plateau.len() >= climb.len() {
-            // A climb that has not yet been followed by a level may go on, however brief it is so far.
+            // A brief climb is a step only once the new level has lasted as long as the climb.
+            // Until then, the series may still be rising.
             return Shape::Step;
         }
         let measure_third = |index: usize| {

@@ -23,7 +23,7 @@ const MAX_ZONE_LEAD_SECS: i64 = 14 * 3_600;
 const BULLETS: [char; 5] = ['[', '-', '*', ' ', '\u{2022}'];
 /// Characters that may separate a time from its text.
 const SEPARATORS: [char; 8] = ['|', ']', ':', '-', '\u{2013}', '\u{2014}', ' ', ','];
-/// Words that mark a time as approximate, each before those that it starts with.
+/// Words that mark a time as approximate. A word is listed before any word that is its prefix.
 const APPROXIMATIONS: [&str; 10] =
     ["about", "approximately", "approx", "around", "roughly", "circa", "ca", "c.", "~", "\u{2248}"];
 
@@ -395,7 +395,7 @@ impl<'a> TimePrefix<'a> {
     }
 }
 
-/// The text from each of its first words on.
+/// The suffixes of `text` that start at each of its first few words.
 fn list_tails(text: &str) -> impl Iterator<Item = &str> {
     let starts =
         text.match_indices([' ', '(']).take(MAX_HEADING_WORDS).map(|(offset, _)| offset + 1);

@@ -30,10 +30,11 @@ pub const MIN_SCAN_SECS: i64 = 120;
 pub struct Alert {
     pub name: String,
     pub started: Micros,
-    /// When it resolved, if it already had when the incident began with it.
+    /// When the alert resolved. Set only if it had already resolved when the incident was started.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ended: Option<Micros>,
-    /// When the metric of such an alert became healthy again, as estimated from its chart.
+    /// For an alert that had already resolved, when its metric became healthy again, as estimated
+    /// from its chart.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recovered: Option<Micros>,
     /// As the alert gave it. Link only to [`Self::find_runbook`].
@@ -92,8 +93,8 @@ impl Alert {
         Event::AttributeSet { item: None, attribute: Attribute::Alert, value, cites: Vec::new() }
     }
 
-    /// Records it. With a deadline it also starts the first look, and marks its timeline entry,
-    /// added if needed, as the detection.
+    /// The events that record this alert. If the alert has a deadline, they also start the first
+    /// look and mark the alert's timeline entry as the detection, adding that entry if needed.
     pub fn list_first_events(&self, state: &State) -> Vec<Event> {
         let mut events = vec![self.to_event()];
         if self.deadline.is_none() {
@@ -147,8 +148,8 @@ impl State {
         ))
     }
 
-    /// Whether the incident is about an outage that was well over when it was opened. The present of
-    /// its metric then says nothing about it, unless one of its alerts fires.
+    /// Whether all of the incident's alerts had resolved well before the incident was opened. The
+    /// metric's current value then says nothing about the incident.
     pub fn is_about_past_alert(&self) -> bool {
         let (Some(incident), Some(ended)) =
             (&self.incident, self.alert().and_then(|alert| alert.ended))

@@ -57,7 +57,7 @@ impl Judgement {
         }
     }
 
-    /// The nearest released value.
+    /// The closest `ActionStatus`, which is a released enum with fewer distinctions.
     pub fn to_status(self) -> ActionStatus {
         match self {
             Self::Recovered | Self::Improved | Self::StillFailing => ActionStatus::Improved,
@@ -99,7 +99,7 @@ pub struct Assessment {
     pub after: Option<Level>,
     /// The level before the incident.
     pub normal: Option<f64>,
-    /// That of the alert, if this is its metric.
+    /// The alert's threshold, if the action is measured by the alert's metric.
     pub threshold: Option<f64>,
     pub recovered_at: Option<Micros>,
     pub failed_again_at: Option<Micros>,
@@ -148,7 +148,8 @@ impl Assessment {
         Event::AttributeSet { item, attribute: Attribute::Assessment, value, cites: Vec::new() }
     }
 
-    /// Whether the two tell a responder the same, whatever their figures.
+    /// Whether both assessments have the same judgement, and agree on whether the metric failed
+    /// again. Their figures may differ.
     pub fn agrees_with(&self, other: &Self) -> bool {
         self.judgement == other.judgement
             && self.failed_again_at.is_some() == other.failed_again_at.is_some()
@@ -186,7 +187,7 @@ impl Assessment {
         let format = |value: f64| format_value(value, &self.unit);
         let mut text = match (self.before, self.after, self.recovered_at) {
             (Some(before), Some(after), Some(recovered)) => {
-                // Only an early reading says as of when it holds.
+                // "Since" suits only an early reading, which is shown with an "as of" time.
                 let period = if self.is_early() && self.failed_again_at.is_none() {
                     format!("since about {}", recovered.clock())
                 } else {
@@ -215,7 +216,7 @@ impl Assessment {
         text
     }
 
-    /// What a reader of the verdict must know too.
+    /// The caveats to show with the verdict, such as a relapse or an early end of the data.
     pub fn list_remarks(&self) -> Vec<String> {
         let relapse =
             self.failed_again_at.map(|at| format!("failed again at about {}", at.clock()));

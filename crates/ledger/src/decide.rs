@@ -153,7 +153,8 @@ pub fn decide(
     Ok(decision)
 }
 
-/// Closes an open incident, for a caller who has decided that by another rule than the coordinator's.
+/// The events that close an open incident. This skips the check that the actor is the coordinator,
+/// so the caller must authorize the closing.
 pub fn list_closing_events(state: &State, why: String) -> Vec<Event> {
     let mut events = vec![Event::IncidentClosed { why }];
     source_mode::lift_when_incident_ends(state, &mut events);

@@ -64,8 +64,9 @@ pub fn plan_taking(state: &State, actor: &Actor, stream: &StreamKey) -> Vec<Even
     if may_take { plan_changes(state, &actor.id, stream) } else { Vec::new() }
 }
 
-/// Unlike its owner's, an agent's query also starts solo mode on a stream that the owner already
-/// has. Otherwise it would query several streams without the label.
+/// The events that let a person's own agent query a stream. Unlike the person's query, the agent's
+/// query starts solo mode even on a stream that the person already owns. Otherwise the agent could
+/// query several streams without the incident being marked as solo.
 fn plan_taking_by_agent(
     state: &State,
     agent: &Actor,
@@ -155,8 +156,8 @@ pub(crate) fn works_alone(state: &State, person: &ActorId) -> bool {
         && (coordinates || find_change(state, person) == Some(Change::CoordinateSolo))
 }
 
-/// Whether anyone investigates besides `person` and their own agents. An account does not if only a
-/// webhook has used it, nor does an agent whose owner has lost that role.
+/// Whether anyone investigates besides `person` and their own agents. An account that only a
+/// webhook has used does not count, nor does an agent whose owner may no longer investigate.
 pub(crate) fn has_team(state: &State, person: &ActorId) -> bool {
     state.members.iter().any(|(id, member)| match state.find_agent_owner(id) {
         Some(owner) => {
@@ -201,8 +202,8 @@ pub fn has_contributed(state: &State, actor: &ActorId) -> bool {
     list_manual_writes(state).any(|stamp| stamp.by == *actor)
 }
 
-/// When a person or an agent first wrote something. Every page asks, so it reads only the first item
-/// of each kind.
+/// When a person or an agent first wrote something. Every page calls this function, so it reads
+/// only the first item of each kind.
 pub(crate) fn find_first_manual_write(state: &State) -> Option<Micros> {
     let change = state.lifecycle.iter().find(|entry| !is_automatic(&entry.change));
     let evidence = state.evidence.values().find(|record| {

@@ -106,7 +106,8 @@ fn join_warnings(lapses: &[Lapse<'_>], retracted: Option<String>) -> Option<Stri
     if sentences.is_empty() { None } else { Some(sentences.join(" ")) }
 }
 
-/// Leaves out the retracted claims that the text names as retracted, by citing them afterwards.
+/// A warning about the retracted claims that a text depends on. A claim that the text cites
+/// directly is left out if it was already retracted when the text was written.
 pub(crate) fn describe_retractions(
     state: &State,
     impact: &RetractionImpact,
@@ -240,7 +241,7 @@ fn check_hypothesis<'a>(
     Some(Lapse { item, verb: "reopened", stamp: &reopening.stamp })
 }
 
-/// The first onset after an action, by which Inquest or a person has recorded that it did not last.
+/// Finds a further onset after the action, which shows that the action's effect did not last.
 fn check_relapse<'a>(state: &'a State, action: &Action) -> Option<Lapse<'a>> {
     let done = action.done.as_ref()?.at;
     let later = state.timeline_entries().filter(|entry| entry.occurred.at > done);
@@ -284,8 +285,8 @@ fn is_pending(action: &Action) -> bool {
     action.done.is_none() && !matches!(action.decided, Some((_, false, _)))
 }
 
-/// Whether a clause says so of the item, as `H-1 and H-2 are ruled out` does. In
-/// `H-1 is ruled out and H-2 leads`, the words belong to H-1, because they follow it.
+/// Whether a clause of `text` says that `item` is ruled out, as `H-1 and H-2 are ruled out` does.
+/// In `H-1 is ruled out and H-2 leads`, the words apply only to H-1, which precedes them.
 fn calls_ruled_out(text: &str, item: AnyId) -> bool {
     text.split(['.', ',', ';', '\n']).any(|clause| {
         let words = split_words(clause);

@@ -21,7 +21,7 @@ pub enum StepRole {
     ContributingFactor,
     Effect,
     Impact,
-    /// Of a stored step that cannot be read. It cannot be written.
+    /// The role of a stored step that cannot be read. A new step cannot have this role.
     #[serde(skip_deserializing)]
     Unknown,
 }
@@ -84,7 +84,8 @@ impl Step {
         self.finding.is_some_and(|id| state.retraction_of(id).is_some())
     }
 
-    /// Whether it is a current trigger whose time neither it nor a cited timeline entry gives.
+    /// Whether the step is an unretracted trigger that has no time, either of its own or from a
+    /// cited timeline entry.
     pub fn is_undated_trigger(&self, state: &State) -> bool {
         self.role == StepRole::Trigger
             && !self.is_retracted(state)

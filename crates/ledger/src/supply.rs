@@ -123,7 +123,8 @@ impl Sourcing {
     }
 }
 
-/// Completes a write: records the supplier of the evidence that it adds, unless it does already.
+/// For each piece of evidence that `events` add, appends an event that records the supplier, unless
+/// `events` already record that.
 pub fn record_supplies(events: &mut Vec<Event>, kind: ActorKind, delivery: Delivery) {
     let mut unrecorded = Vec::new();
     for event in events.iter() {
@@ -166,8 +167,9 @@ impl State {
         if is_earlier { SizeLimits::EARLIER } else { SizeLimits::CURRENT }
     }
 
-    /// What was supplied of `id` itself or, for a calculation, of its inputs at any depth. Empty if
-    /// Inquest fetched all of it. `names` decides only for evidence of earlier versions.
+    /// The supplied evidence among `id` and, for a calculation, its inputs at any depth. Empty if
+    /// Inquest fetched all of it. `names` is used only for evidence whose supplier an earlier
+    /// release did not record.
     pub fn list_supplies(&self, id: EvidenceId, names: &Names) -> Vec<Supply> {
         let origins = self.list_origins(id).into_iter();
         let mut supplies: Vec<Supply> =
@@ -194,8 +196,9 @@ impl State {
         Some(Sourcing { is_direct, supplies })
     }
 
-    /// What to say beside a citation. A finding passes on only an agent's part, because people
-    /// upload dumps and logs all the time, and a mark on every finding would hide that one.
+    /// The sourcing to show beside a citation. A finding has one only if an agent supplied some of
+    /// its evidence. People upload dumps and logs all the time, so marking every such finding would
+    /// bury the warning about agents.
     pub(crate) fn find_notable_sourcing(&self, id: AnyId, names: &Names) -> Option<Sourcing> {
         let sourcing = self.find_sourcing(id, names);
         sourcing.filter(|sourcing| matches!(id, AnyId::EvidenceId(_)) || sourcing.is_by_agent())
@@ -213,8 +216,8 @@ impl State {
 
 /// For evidence of version 0.3.0 and earlier.
 fn infer_supply(state: &State, material: &Material, by: &ActorId, names: &Names) -> Recorded {
-    // Guests and agents' tokens both join by link. After an import, the name of either is a
-    // placeholder that says neither.
+    // Guests and agents both join by link. After an import, their names are placeholders that do
+    // not tell a guest from an agent.
     let joined_by_link = state.members.get(by).is_some_and(|member| member.by_link);
     let supplier = match names.0.get(by) {
         Some(name) if name.agent => Supplier::Agent,

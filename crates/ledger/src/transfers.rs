@@ -39,7 +39,8 @@ pub struct Departure {
     pub to: LedgerId,
     /// The fingerprint of the one alert that left. `None` for a merge.
     pub alert: Option<String>,
-    /// The last event before it. An alert that is reported here again later has come back.
+    /// The sequence number of the last event before the departure. An alert that is reported here
+    /// after that has come back.
     pub after_seq: u64,
     pub by: ActorId,
     /// For one alert, the command that opens its incident.

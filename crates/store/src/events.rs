@@ -130,7 +130,7 @@ impl<T: Dialect> Ledgers for T {
     }
 
     async fn rename_ledger(&self, ledger: &LedgerId, slug: &Slug) -> Result<bool, StoreError> {
-        // A redaction of the title starts with this.
+        // Redacting a title begins with a rename, so renaming must work on a full disk too.
         with_reserve(self, &|| Box::pin(rename(self, ledger, slug))).await
     }
 

@@ -30,10 +30,11 @@ pub struct SqliteStore {
     listing: Arc<Mutex<Listing>>,
 }
 
-/// All ledgers, which every open overview asks for. Any commit of any process outdates the list.
+/// A cached list of all ledgers, which every open overview asks for. A commit by any process
+/// invalidates it.
 #[derive(Debug, Default)]
 struct Listing {
-    /// It was read before the rows.
+    /// The database's data version, read before `rows`.
     data_version: Option<i64>,
     rows: Vec<LedgerRow>,
 }

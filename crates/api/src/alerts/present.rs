@@ -8,7 +8,8 @@ use ledger::id::ActionId;
 use ledger::state::State;
 use serde::{Deserialize, Serialize};
 
-/// A usual step, and a rule's usual interval.
+/// How far apart a reading and a notification may date the same change of an alert. This is a usual
+/// query step, and a rule's usual evaluation interval.
 const MAX_DIFFERENCE_SECS: i64 = 60;
 
 /// A reading of the source. It is not stored as evidence.
@@ -26,7 +27,8 @@ pub struct Present {
     pub value: Option<f64>,
     /// Whether the last outage has ended, and the newest value is healthy too.
     pub is_healthy: bool,
-    /// Whether the newest value is part of an outage. For a while after one, neither holds.
+    /// Whether the newest value is part of an outage. For a while after an outage, both this field
+    /// and `is_healthy` are false.
     #[serde(default)]
     pub is_failing: bool,
     /// The time of the newest sample.

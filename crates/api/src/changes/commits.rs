@@ -24,7 +24,8 @@ impl Event {
         Some(format!("log {}", quote(&format!("{before}...{after}"))))
     }
 
-    /// The latest result that lists the commits of a deploy. The list of its rollback has the same ones.
+    /// The latest result that lists the commits of this deploy. A result for the opposite direction
+    /// counts too, because a rollback involves the same commits.
     pub fn find_commit_list(&self, state: &State) -> Option<EvidenceId> {
         let (before, after) = self.find_revisions()?;
         let ranges = [

@@ -9,8 +9,8 @@ pub const FIRST_ROWS: usize = 3;
 const MAX_GAP_SECS: i64 = 60;
 
 impl ServicesView {
-    /// If nothing stands out, the rows that came nearest replace those that only had a change, which
-    /// is listed anyway.
+    /// The first few rows, without unchanged services. If no service stands out, the services that
+    /// came nearest are preferred to those that only had a change, since changes are listed anyway.
     pub fn choose_first_rows(&self) -> Vec<&Service> {
         let mut rows: Vec<&Service> = self.services.iter().collect();
         rows.retain(|service| service.state != ServiceState::Unchanged);
@@ -21,9 +21,9 @@ impl ServicesView {
         rows
     }
 
-    /// Those in the order of events come first. Then come those that could have been the trigger, with
-    /// the last deploy of each leading service, which may be its rollback. Otherwise the order of the
-    /// rows holds.
+    /// Lists all changes, the most relevant first. Changes in the order of events come first. Next
+    /// come possible triggers, and the last deploy of each leading service, which may be a
+    /// rollback. Ties keep the order of the services' rows.
     pub fn rank_changes(&self, onset: Option<Micros>) -> Vec<&Event> {
         // Within a row, the latest change is the nearest to the incident.
         let of_services = self.services.iter().flat_map(|service| service.events.iter().rev());
@@ -59,7 +59,8 @@ fn find_observed_start(shift: &MetricShift) -> Option<Micros> {
     shift.points.iter().any(|(at, _)| just_before.contains(at)).then_some(began)
 }
 
-/// Whether it happens to a service, unlike a deploy or a setting, which somebody decides on.
+/// Whether this kind of event happens to a service, as a restart does. Deploys and settings are not
+/// symptoms, because somebody decides on them.
 fn is_symptom(kind: EventKind) -> bool {
     matches!(
         kind,

@@ -32,7 +32,8 @@ pub struct Answer {
     pub service: String,
     /// `None` if the data does not show when it began.
     pub at: Option<Micros>,
-    /// Whether that is the first sample of a metric to show it, so that it began somewhat earlier.
+    /// Whether `at` is the time of the first sample that shows the event, which then began somewhat
+    /// earlier.
     pub is_sampled: bool,
     /// Such as `redis reached its memory limit`, without a full stop.
     pub title: String,

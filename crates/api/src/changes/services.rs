@@ -85,8 +85,9 @@ impl ServicesView {
         summary
     }
 
-    /// With an onset that is set too late, a failing service does not differ from its baseline. A rate
-    /// that is high only in the window may instead reach back to failures after the baseline.
+    /// A sentence about the highest error rate, if that rate is high. When the onset is set too
+    /// late, a failing service does not differ from its baseline and would go unnoticed. The
+    /// sentence doubts the baseline only if the rate was high there too.
     fn warn_of_high_errors(
         &self,
         leads: &ChangesView,
@@ -167,7 +168,7 @@ pub struct Service {
     pub score: f64,
     /// Its traffic, errors and latency. A signal of another service is what that caller saw.
     pub overall: [Option<Signal>; 3],
-    /// What moved. Those of the sentences come first, and then the strongest.
+    /// The signals that moved. The signals behind `sentences` come first, and then the strongest.
     pub signals: Vec<Signal>,
     /// In the order of time. Empty for an unchanged service.
     pub events: Vec<Event>,
@@ -198,7 +199,7 @@ struct ErrorRate<'a> {
 }
 
 impl Service {
-    /// Those of the baseline and of the incident window.
+    /// The service's error rates in the baseline and in the incident window.
     fn list_error_rates(&self) -> impl Iterator<Item = ErrorRate<'_>> {
         (self.overall.iter().flatten())
             .filter(|signal| signal.kind == SignalKind::Errors && signal.is_share)

@@ -49,7 +49,7 @@ impl Target {
         Self::of_query(scan, query, Window { start, end: incident.end })
     }
 
-    /// Its query, or the page of its source.
+    /// The page that the signal links to, or else the signal's query.
     pub fn of_signal(view: &ChangesView, signal: &Signal) -> Option<Self> {
         if signal.link.is_empty() {
             return Self::of_series(view, signal.evidence?, &signal.shift.query);
@@ -77,7 +77,8 @@ impl Target {
         Self::of_query(scan, &change.query, Window { start, end: incident.end })
     }
 
-    /// That of its change, log pattern or signal. `None` for a deploy whose commits can be listed.
+    /// The target of the change, log pattern or signal that the sentence describes. `None` for a
+    /// deploy whose commits can be listed.
     pub fn of_sentence(view: &ChangesView, service: &Service, sentence: &Sentence) -> Option<Self> {
         if sentence.key.is_empty() {
             let change = service.events.iter().find(|event| event.cite() == sentence.citation)?;

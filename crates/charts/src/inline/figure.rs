@@ -54,7 +54,7 @@ pub struct FigureOptions {
     pub periods: Vec<ImpactPeriod>,
     /// When the last fix of each period was done, if there are several periods.
     pub fixes: Vec<Micros>,
-    /// A figure of another day than this time says which.
+    /// When the incident began. A figure that shows another day names that day.
     pub incident_start: Option<Micros>,
     /// The key chart is higher, and also marks the alert and the impact.
     pub is_key_chart: bool,
@@ -98,7 +98,8 @@ impl FigureOptions {
         self.times.impact_ended.or(self.times.fix.filter(is_of_last)).is_some()
     }
 
-    /// Empty on the incident's first day, and for an axis that passes midnight and so has a date.
+    /// The day that `axis` covers. Empty if that is the incident's first day, or if the axis
+    /// crosses midnight and so shows a date itself.
     fn name_other_day(&self, axis: TimeAxis) -> String {
         let [day, last_day] =
             [axis.start, axis.end].map(|at| Micros(at.saturating_mul(1_000)).day());
@@ -153,7 +154,8 @@ impl Figure {
         } else {
             draw_courses(metrics.collect(), 0, &claim, options)?
         };
-        // Like a NaN, these leave a gap, but they are beyond the high or low that the figure gives.
+        // Infinite values leave a gap, as NaN does. They lie beyond the high or low that the figure
+        // states, so the detail counts them.
         let points = series.iter().flat_map(|one| &one.points);
         let infinite = points.filter(|point| point.value.value().is_infinite()).count();
         if infinite > 0 {

@@ -34,8 +34,8 @@ pub struct LogRecord<'a> {
     pub(super) origin: &'a str,
     members: Members<'a>,
     object: &'a str,
-    /// The members of `object`, which spare parsing it again. They are not kept for a batch, for
-    /// very many members, or if a key has escapes.
+    /// The members of `object`, kept to avoid parsing it again. `None` for a batch, for very many
+    /// members, or if a key has escapes.
     pairs: Option<Vec<Pair<'a>>>,
     resource: &'a str,
     /// The labels and the text of a line of Loki that is not saved as JSON.

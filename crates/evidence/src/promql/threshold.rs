@@ -6,7 +6,8 @@ use promql_parser::parser::token::{self, TokenType};
 use promql_parser::parser::value::ValueType;
 use promql_parser::parser::{BinaryExpr, Expr, LabelModifier, MatrixSelector, ParenExpr};
 
-/// The functions whose result has other labels than their arguments, in ways that are not followed.
+/// Functions whose result has other labels than their arguments. `narrow` adds no matchers inside
+/// them.
 const SETS_LABELS: [&str; 2] = ["scalar", "info"];
 /// Numbers the branches of an `or`, which would otherwise drop all but the first of equal label sets.
 const BRANCH_LABEL: &str = "alert_branch";
@@ -70,8 +71,9 @@ pub fn infer_firing_side(condition: &Expr) -> Option<bool> {
     }
 }
 
-/// One for each branch of an `or`. `None` if there is no threshold. One inside the measurement
-/// stays, as in `count(up == 0) > 1`.
+/// The measurements that `expr` compares with a threshold, one for each branch of an `or`. `None`
+/// if there is no threshold. A comparison inside a measurement stays, as `up == 0` does in
+/// `count(up == 0) > 1`.
 fn find_measurements(expr: &Expr) -> Option<Vec<Expr>> {
     let mut outer = unwrap(expr).clone();
     match &outer {
@@ -144,7 +146,7 @@ fn compare(binary: &BinaryExpr) -> Expr {
     let is_plain = |side: &Expr| matches!(side, Expr::VectorSelector(_));
     let are_peers =
         matches!(binary.op.id(), token::T_EQLC | token::T_NEQ) || is_plain(lhs) && is_plain(rhs);
-    // Such as wanted and ready replicas, of which either can move.
+    // Either side can move, as with wanted and ready replicas, so measure their difference.
     if are_peers && !is_scalar(lhs) && !is_scalar(rhs) {
         return Expr::Binary(BinaryExpr {
             op: TokenType::new(token::T_SUB),

@@ -65,7 +65,7 @@ pub(super) fn read(text: &str) -> Option<Delimited<'_>> {
             return Some(Delimited { records, prose });
         }
         for separator in SEPARATORS.into_iter().filter(|byte| line.as_bytes().contains(byte)) {
-            // Otherwise a row could pass for the header of those below it.
+            // Look for rows above this line, so that a row of data is not mistaken for the header.
             let is_row = |title: &str| {
                 title.contains(char::from(separator)) && !title.trim_end().ends_with(':')
             };

@@ -96,8 +96,9 @@ impl<'a> Document<'a> {
         runs.filter(|run| run.first().is_some_and(is_value)).count() > 1
     }
 
-    /// Whether `structured` holds the same as the text. Servers wrap anything but an object in one,
-    /// and may send each item of a list as a block of its own. Python's SDK may repeat the blocks.
+    /// Whether `structured` holds the same data as the text. Servers wrap other values in an
+    /// object, and may send each item of a list as a separate block. Python's SDK may repeat the
+    /// blocks.
     pub fn is_repeated_by(&self, structured: &Json) -> bool {
         let wrapped = match structured.entries() {
             [(_, only)] => Some(only),

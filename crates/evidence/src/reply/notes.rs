@@ -59,7 +59,7 @@ pub(super) fn add_members<'a>(
 
 /// Whether a member counts more rows than the reply has.
 fn exceeds_rows(key: &str, value: &Json, data: &Data) -> bool {
-    // Beside a column of numbers, these may be its sum.
+    // If the data has a column of numbers, these keys may hold its sum instead of a row count.
     let may_be_sum = is_among(key, "recordsmatched total");
     if !may_be_sum && !is_among(key, "originallength totalcount totalitems totalresults totalrows")
     {

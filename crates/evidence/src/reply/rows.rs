@@ -21,7 +21,7 @@ use std::collections::HashMap;
 const MAX_ROWS: usize = 100_000;
 /// Room for a long stack trace. A whole reply on one line would otherwise be sent with every preview.
 const MAX_LINE_CHARS: usize = 32_000;
-/// How many records or lines decide what the others are.
+/// How many records or lines are sampled to detect the format of all of them.
 const SAMPLE_SIZE: usize = 200;
 /// Each line repeats the names of its fields, so the lines can be far larger than their reply. Real
 /// ones are at most a few times as large.
@@ -31,7 +31,7 @@ const MAX_GROWTH: usize = 8;
 #[derive(Clone, Copy)]
 pub(super) struct Budget {
     lines: usize,
-    /// Of the text of all lines together.
+    /// The bytes that are left for the text of all lines together.
     bytes: usize,
 }
 

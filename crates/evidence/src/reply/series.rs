@@ -95,7 +95,8 @@ fn list_samples(item: &Json) -> Option<Vec<Sample<'_>>> {
     }
 }
 
-/// An object with more than `size` members says more than a sample can.
+/// `None` unless the object has a timestamp, a value and exactly `size` members. A sample would
+/// lose any further members.
 fn to_sample(object: &Json, size: usize) -> Option<Sample<'_>> {
     let sample = Sample { time: object.get("timestamp")?, value: object.get("value")? };
     (object.entries().len() == size).then_some(sample)

@@ -106,7 +106,8 @@ fn read_prometheus(object: &Json) -> Option<Reading> {
     Some(reading)
 }
 
-/// The total stays only if it says that lines are missing, so that no count reads as "all".
+/// Reads a search response. An exact total is kept only if it exceeds the number of lines, so that
+/// the reply never appears to be complete.
 fn read_search(object: &Json) -> Option<Reading> {
     let mut reading = search::read_if_response(object)?;
     let is_zero = |total: Total| matches!(total, Total::Exact(0) | Total::AtLeast(0));

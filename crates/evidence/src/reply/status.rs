@@ -82,7 +82,8 @@ fn is_status(key: &str) -> bool {
     is_among(key, "status statuscode")
 }
 
-/// Counts of errors, and errors with a time or a count, are what a tool was asked for.
+/// Whether the value looks like an error message about the call. A count of errors, or an error
+/// with a time or a count, is the tool's data instead.
 fn is_error_message(value: &Json) -> bool {
     match value {
         Json::Text(text) => text.contains(char::is_alphabetic) && !is_among(text, "none null"),
@@ -96,8 +97,8 @@ fn is_error_message(value: &Json) -> bool {
     }
 }
 
-/// Whether an object that states a failure holds nothing else. One that starts with an error's
-/// message or flag may explain it in any plain values.
+/// Whether an object that states a failure holds no data. If its first member states the failure,
+/// all plain values count as details of the error.
 fn is_only_error(members: &[Member]) -> bool {
     let has_message = members.iter().any(|(key, value)| {
         has_word(key, "description detail err error errors message msg reason title")

@@ -19,7 +19,7 @@ const ENDINGS: [&str; 13] = [
 /// These are the last word of a secret's name only after another word: `DB_PASS`, but not `bypass`
 /// or the shell's `PWD`.
 const LAST_WORDS: [&str; 3] = ["pass", "pwd", "key"];
-/// After one of these words, a key identifies data and opens nothing.
+/// After one of these words, `key` means an identifier of data and not a credential.
 const DATA_KEYS: [&str; 17] = [
     "cache",
     "dedup",

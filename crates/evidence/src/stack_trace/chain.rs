@@ -145,7 +145,8 @@ impl<'a> AtReader<'a> {
 
     fn offer_title(&mut self, text: &'a str, line: &Line<'a>) {
         let (evidence, title) = weigh_title(text);
-        // Any message can look like a class, so of such lines only the one above the frames counts.
+        // Any message can look like a class name, so a later line always replaces such a weak
+        // match.
         if evidence > self.evidence || self.evidence == Evidence::AnyClass {
             self.evidence = evidence;
             self.outermost = Exception::new(title, line);
@@ -204,7 +205,7 @@ fn weigh_title(text: &str) -> (Evidence, Title<'_>) {
             title,
         );
     }
-    // Its message may quote another exception, so a class with a package is taken as it is.
+    // A class with a package is accepted at once, because its message may quote another exception.
     if let Some(title) = title.filter(|title| title.class.contains('.')) {
         return (Evidence::Mention, title);
     }
@@ -242,7 +243,8 @@ struct PythonReader<'a> {
     /// The traceback whose exception is still to come. Its outermost frame is first.
     open: Exception<'a>,
     frame_indent: usize,
-    /// Where the next exception goes. It wraps those before it, unless it is a group's member.
+    /// The index at which the next exception is inserted. An exception wraps those printed before
+    /// it, unless it is a member of a group.
     position: usize,
     /// Whether the last exception was a group of one, whose member is then its cause.
     has_sole_member: bool,

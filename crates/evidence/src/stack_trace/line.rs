@@ -129,7 +129,7 @@ impl<'a> Title<'a> {
     pub fn parse(text: &'a str) -> Option<Self> {
         let is_name = |byte: &u8| byte.is_ascii_alphanumeric() || b"._$".contains(byte);
         let (class, rest) = text.split_at_checked(text.bytes().take_while(is_name).count())?;
-        // This spares the search for the end of each frame and each sentence.
+        // Rejecting frames and sentences here avoids searching for their ends.
         let is_sentence = match rest.as_bytes() {
             [b':', ..] | [b' ', b'[' | b'(', ..] | [] => false,
             [b' ', next, ..] | [next, ..] => next.is_ascii_graphic(),

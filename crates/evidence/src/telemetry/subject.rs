@@ -54,7 +54,8 @@ const OWNERS: &[Kind] = &[
 ];
 /// The labels that Prometheus takes from the target that it scrapes.
 const TARGET_LABELS: [&str; 5] = ["job", "service", "app", "pod", "container"];
-/// It reports on a whole cluster, so not even its address says anything about a series.
+/// This exporter reports on a whole cluster, so even its `instance` label says nothing about the
+/// subject of a series.
 const CLUSTER_EXPORTER: &str = "kube-state-metrics";
 const EXPORTER_WORDS: [&str; 5] =
     ["exporter", CLUSTER_EXPORTER, "kubelet", "cadvisor", "kube-rbac-proxy"];
@@ -85,7 +86,7 @@ pub(crate) fn find_subject(labels: &[(String, String)]) -> Vec<SubjectPart<'_>> 
     let is_of_cluster = labels.iter().any(|(_, value)| value.contains(CLUSTER_EXPORTER));
     let is_telling = |part: &SubjectPart<'_>| match part.label {
         "instance" => !is_of_cluster,
-        // It is also the unit of a measure, and that of systemd ends like `.service`.
+        // `unit` can also hold a unit of measure. A systemd unit has a suffix such as `.service`.
         "unit" => part.value.contains('.'),
         // In Kubernetes, cAdvisor puts the ID of a container there.
         "name" => !labels.iter().any(|(label, value)| label == "job" && value == "kubelet"),

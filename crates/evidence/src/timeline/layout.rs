@@ -56,7 +56,7 @@ pub(super) fn split_blocks(text: &str, parser: &LineParser<'_>) -> Vec<Block> {
     let prose = || lines.iter().filter(|line| !line.is_code).map(|line| line.text);
     let is_chat =
         prose().take(2).any(|text| !is_heading(text) && split_chat_header(text).is_some());
-    // Without entries around them, fences hold the timeline itself.
+    // If there are no entries outside the code blocks, the timeline is inside them.
     if !is_chat && !prose().any(is_timed) {
         lines.iter_mut().for_each(|line| line.is_code = false);
     }

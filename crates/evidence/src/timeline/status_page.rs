@@ -72,7 +72,8 @@ pub(super) fn split_updates(lines: &[Line<'_>], parser: &LineParser<'_>) -> Opti
     if updates.first()?.stage >= updates.last()?.stage {
         updates.reverse();
     }
-    // A time without a date follows the update before it, so no other line may have set its date.
+    // A time without a date takes its day from the previous update. Give up if another line might
+    // have been meant to set that day.
     let is_dated = |update: &Update| update.time.as_ref().is_some_and(|time| parser.has_date(time));
     let has_stray_date = remarks.iter().any(|remark| parser.mentions_day_or_zone(&remark.text))
         || !is_dated(updates.first()?) && updates.iter().any(is_dated);

@@ -15,7 +15,7 @@ use std::borrow::Cow;
 const MIB: usize = 1024 * 1024;
 /// More than the distinct names and common values of a typical system.
 const RECENT_TEXTS: usize = 4096;
-/// Of a message that a warning quotes.
+/// The longest message that a warning quotes, in characters.
 const MAX_CAUSE_CHARS: usize = 200;
 /// Added to the number of a [late](TraceReader::is_late) span until all others are counted.
 const LATE_POSITIONS: u32 = 1 << 31;
@@ -27,8 +27,8 @@ pub struct TraceReader {
     /// The spans so far, valid or not, apart from the late ones.
     numbered_spans: u32,
     late_spans: u32,
-    /// Whether version 0.3.0 had given up on the current document by now. Its remaining spans are
-    /// numbered after all others, so that no stored citation moves.
+    /// Whether version 0.3.0 would have stopped reading the current document by this point. The
+    /// remaining spans are numbered after all others, so that no stored citation moves.
     pub(super) is_late: bool,
     /// Spans without a valid ID or time.
     pub(super) invalid_spans: usize,
@@ -159,7 +159,7 @@ impl TraceReader {
         self.read_document(text.get(start..).unwrap_or_default(), first_line);
     }
 
-    /// Files that were concatenated can have several on one line.
+    /// Reads each JSON document in `text`. Concatenated files can have several on one line.
     fn read_document(&mut self, text: &str, lines_before: usize) {
         let mut json = serde_json::Deserializer::from_str(text);
         self.is_late = false;

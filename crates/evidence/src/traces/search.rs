@@ -36,7 +36,7 @@ pub struct Search {
     pub operation: Option<String>,
     pub min_micros: Option<i64>,
     pub max_micros: Option<i64>,
-    /// Whether the span must have failed. If not, it may have.
+    /// Whether the span must have failed. If false, both failed and successful spans match.
     pub is_failed: bool,
     /// Each name with the value that it must have.
     pub attributes: Vec<(String, String)>,

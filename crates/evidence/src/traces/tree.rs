@@ -46,7 +46,8 @@ pub struct Span<'a> {
     pub is_orphan: bool,
     /// Whether its parent did not wait for it.
     pub is_async: bool,
-    /// If it lies outside a call that it answered: how far, at least, its clock is ahead of the caller's.
+    /// Set if the span lies outside the call that it answered: the least amount by which its clock
+    /// is ahead of the caller's.
     pub skew_micros: Option<i64>,
     attributes: SpanAttributes<'a>,
 }

@@ -10,7 +10,8 @@ use std::collections::BTreeMap;
 
 /// Changes that are closer together than this belong to one run of flapping.
 pub const STEADY_SECS: i64 = 600;
-/// A failed fix gives three changes: resolved, fired again, and resolved for good.
+/// How many changes in quick succession do not yet count as flapping. A failed fix causes three:
+/// resolved, fired again, and resolved for good.
 const MAX_STEADY_CHANGES: usize = 3;
 
 /// What was last reported of one alert.
@@ -36,11 +37,11 @@ pub struct FiringChange {
     pub is_firing: bool,
     /// The event that made it known.
     pub known: Stamp,
-    /// How many changes its run has so far, beyond those that a failed fix explains.
+    /// How many changes this run of flapping has had so far beyond `MAX_STEADY_CHANGES`.
     pub flaps: usize,
 }
 
-/// One time for which an alert fired.
+/// An interval during which an alert fired.
 struct Span<'a> {
     entry: &'a Moment,
     end: Option<Micros>,
@@ -87,12 +88,13 @@ impl State {
         ends.collect::<Option<Vec<Micros>>>()?.into_iter().max()
     }
 
-    /// Oldest first. The first alert is no change.
+    /// The times at which all alerts had resolved or an alert fired again, oldest first. The
+    /// initial firing is not listed.
     pub fn list_firing_changes(&self) -> Vec<FiringChange> {
         let mut spans: Vec<Span<'_>> = self.group_spans().into_values().flatten().collect();
         spans.sort_by_key(|span| span.entry.occurred.at);
         let mut changes = Vec::new();
-        // The end of the spans so far, unless another one overlaps them.
+        // The latest end of the spans so far. It is listed once no further span overlaps it.
         let mut resolution: Option<FiringChange> = None;
         for Span { entry, end } in spans {
             let start = entry.occurred.at;
@@ -118,8 +120,8 @@ impl State {
         count_flaps(changes)
     }
 
-    /// The spans of each alert, oldest first. An entry that is only an instant tells no state, nor does
-    /// one whose alert has moved to another incident.
+    /// The spans of each alert, oldest first. Skips entries that are only an instant, and entries
+    /// whose alert has moved to another incident.
     fn group_spans(&self) -> BTreeMap<&str, Vec<Span<'_>>> {
         let mut groups: BTreeMap<&str, Vec<Span<'_>>> = BTreeMap::new();
         let transfers = self.transfers();

@@ -12,15 +12,15 @@ pub const MAX_PASS_SECS: i64 = 600;
 #[non_exhaustive]
 pub enum PassStatus {
     Running,
-    /// It tried everything, although parts may have failed.
+    /// The first look tried everything, although parts may have failed.
     Finished,
-    /// It sent nothing, because the alert's source kept failing for other passes.
+    /// No query was sent, because the alert's source kept failing for other first looks.
     LeftOut,
     Redacted,
     Closed,
     TimedOut,
     ServerStopped,
-    /// The stored status is none of the others, so the pass may not go on. Never recorded.
+    /// The stored status is not recognized, so the first look must stop. This is never recorded.
     Unreadable,
 }
 
@@ -53,7 +53,7 @@ impl PassStatus {
         Self::STORED.into_iter().find(|status| status.as_str() == name).unwrap_or(Self::Unreadable)
     }
 
-    /// How a pass ended, if this event ends one.
+    /// How the first look ended, if this event ends it.
     pub fn find_end(event: &Event) -> Option<Self> {
         let Event::AttributeSet { attribute: Attribute::FirstPass, value, .. } = event else {
             return None;
@@ -73,8 +73,8 @@ impl PassStatus {
 }
 
 impl State {
-    /// The recorded status. `None` without a pass, and for one of version 0.3.0, which only the
-    /// [`Alert`](super::Alert) describes.
+    /// The recorded status of the first look. `None` if there was no first look, or if version
+    /// 0.3.0 ran it, which recorded only the [`Alert`](super::Alert).
     pub fn first_pass(&self) -> Option<PassStatus> {
         self.attribute(None, Attribute::FirstPass).map(PassStatus::parse)
     }
@@ -83,8 +83,8 @@ impl State {
         self.first_pass() == Some(PassStatus::Running)
     }
 
-    /// What must end a running pass. It has its own copy of the alert, so after any redaction it
-    /// could bring the text back.
+    /// Why a running first look must stop, if it must. The first look holds its own copy of the
+    /// alert, so after any redaction it could bring the redacted text back.
     pub fn find_pass_interruption(&self) -> Option<PassStatus> {
         if !self.redactions.is_empty() {
             return Some(PassStatus::Redacted);

@@ -9,7 +9,8 @@ use evidence::zero_fill::strip_zero_fill;
 
 /// The length of each window of an action whose metric Inquest chooses.
 const WINDOW_SECS: u32 = 600;
-/// The released form of a metric has a step. A measurement chooses a finer one.
+/// The query step that is stored with an action's metric, because the released format requires a
+/// step. Measurements choose their own.
 const STEP_SECS: u32 = 30;
 
 impl State {
@@ -63,8 +64,9 @@ impl State {
         charts.into_iter().chain([first]).max_by_key(|id| window_of(id).map(|window| window.end))
     }
 
-    /// The action's metric, or else the alert's, unless somebody has reported the outcome instead. The
-    /// alert's always has the alert's own text, because Inquest runs it under its own name.
+    /// The action's own metric. The alert's metric is the default, unless somebody has reported the
+    /// outcome instead. The alert's metric always uses the exact query of the alert's chart,
+    /// because Inquest runs that query under its own name.
     pub fn choose_metric(&self, action: &Action) -> Option<Effect> {
         match &action.expects {
             Some((_, effect)) if self.is_alert_metric(effect) => {
@@ -77,9 +79,10 @@ impl State {
         }
     }
 
-    /// The account with whose access Inquest measures the action by itself. For the alert's metric
-    /// it is the one that opened the incident. Any other metric needs the owner of its stream to have
-    /// chosen it, or to have recorded the action that had it. Otherwise a coordinator could query through Inquest.
+    /// The account whose access Inquest uses to measure the action automatically. For the alert's
+    /// metric, this is the account that opened the incident. For any other metric, it is the
+    /// stream's owner, who must have chosen the metric or recorded the action as done after the
+    /// choice. Otherwise a coordinator could query through Inquest.
     pub fn find_measuring_sponsor(&self, action: &Action) -> Option<&ActorId> {
         let incident = self.incident.as_ref().filter(|incident| incident.closed.is_none())?;
         let done = action.done.as_ref().filter(|_| self.retraction_of(action.id).is_none())?;
@@ -95,8 +98,8 @@ impl State {
         (may_query && (chosen.by == *owner || has_seen_it)).then_some(owner)
     }
 
-    /// Whether a redaction has deleted a result of the source. Inquest then stores no more of them
-    /// unasked, because they could bring the text back.
+    /// Whether a redaction has deleted a result of the source. Inquest then stores no further
+    /// results of that source on its own, because they could bring the redacted text back.
     pub fn has_redacted(&self, source: &str) -> bool {
         let is_deleted = |record: &Evidence| {
             let run = record.run().filter(|run| run.source == source);

@@ -50,7 +50,7 @@ pub(super) fn end_by_retraction(state: &mut State, stamp: &Stamp, claim: AnyId) 
     end(state, stamp, &format!("{claim} was retracted."), |open| open.sides.contains(&claim))
 }
 
-/// A dispute is about a finding's words, so it ends with them.
+/// Ends the disputes of an amended finding, because they were about its earlier wording.
 pub(super) fn end_by_amendment(state: &mut State, stamp: &Stamp, finding: FindingId) -> Touched {
     let is_its_dispute = |open: &Contradiction| open.disputed_finding() == Some(finding);
     end(state, stamp, &format!("{finding} was amended."), is_its_dispute)

@@ -68,9 +68,9 @@ fn expect(context: &Context<'_>, action: ActionId, effect: &Effect) -> Result<De
     Ok(expectation_event(context, action, effect)?.into())
 }
 
-/// A measured action keeps its metric, so that an unwelcome result cannot be replaced by another's.
-/// Its windows may change, which marks the metric as chosen afterwards. So does replacing the metric
-/// that Inquest chose.
+/// Sets an action's metric. A measured action keeps its metric, so that nobody can replace an
+/// unwelcome result. Its windows may still change, and a metric that Inquest chose may be replaced.
+/// Either change marks the metric as chosen afterwards.
 fn choose_metric(
     context: &Context<'_>,
     action: ActionId,

@@ -47,8 +47,10 @@ pub(super) fn conclude(
     Ok(events)
 }
 
-/// A new root cause replaces the status, and a reworded one only its own quote there. `None` if the
-/// author may not write the status. The coordinator is then offered a draft.
+/// The status to write with a conclusion. A new root cause replaces the whole status. Rewording
+/// replaces only the quote of the cause at the start of the status, and gives `None` without that
+/// quote. Also `None` if the author may not write the status, in which case the coordinator is
+/// offered a draft.
 fn word_status(context: &Context<'_>, events: &[Event], is_reworded: bool) -> Option<String> {
     let state = context.state;
     let write = Command::WriteStand { text: String::new() };

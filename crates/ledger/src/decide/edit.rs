@@ -206,7 +206,8 @@ pub(super) fn edit_text(
     Ok(Event::TextEdited { item, text, cites }.into())
 }
 
-/// A decision covers an action's wording, so changing it takes the right to decide.
+/// An approval or refusal applies to an action's exact wording. Until a decided action is done,
+/// only someone who may decide actions can reword it.
 fn check_may_reword(context: &Context<'_>, item: AnyId) -> Result<(), Refusal> {
     let AnyId::ActionId(id) = item else { return Ok(()) };
     let action = context.state.actions.get(&id);

@@ -58,10 +58,12 @@ struct Objection {
     sides: Vec<AnyId>,
 }
 
-/// Returns a person's decision as it is.
+/// Turns an agent's objections to a marked root cause into contradictions, and refuses its other
+/// changes to that cause. A person's decision is returned unchanged.
 pub(super) fn protect(context: &Context<'_>, decision: Decision) -> Result<Decision, Refusal> {
     let state = context.state;
-    // A mark outlasts a dismissal, so undoing a person's dismissal would change the cause too.
+    // Dismissed hypotheses count too. They keep their mark, so an agent that undid a person's
+    // dismissal would change the cause.
     let has_mark = state.hypotheses.values().any(|hypothesis| hypothesis.cause.is_some());
     if context.permit.actor().nature != ActorKind::Agent || !has_mark {
         return Ok(decision);
@@ -102,8 +104,9 @@ pub(super) fn apply_draft(context: &Context<'_>, draft: &mut State, event: &Even
     apply(draft, &Entry { seq, at, wall: at, actor, event: Content::Event(event.clone()) });
 }
 
-/// A ruling is an objection even if it does not count yet, because a later control query would make
-/// it count.
+/// The objection that `event` raises against a marked cause, if any. Ruling the cause out is an
+/// objection even if its evidence does not count yet, because a later control query would make that
+/// evidence count.
 fn find_objection(
     context: &Context<'_>,
     given: &GivenCause,
@@ -175,7 +178,8 @@ impl GivenCause {
         given
     }
 
-    /// The hypothesis that `later` tells differently, or `None` if both are the same.
+    /// A hypothesis that differs in `later`, or the first hypothesis if only the written text
+    /// differs. `None` if nothing differs.
     fn find_change(&self, later: &Self) -> Option<HypothesisId> {
         if self == later {
             return None;

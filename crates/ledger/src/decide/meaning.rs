@@ -36,7 +36,8 @@ pub(super) fn link(
     Ok(decision)
 }
 
-/// Puts a step after those of its own and earlier roles, in place of one with the same finding.
+/// Inserts a step after the steps with the same or an earlier role. If a step already has the same
+/// finding, that step is moved and gets the new role.
 pub(super) fn add_step(
     context: &Context<'_>,
     id: HypothesisId,
@@ -105,8 +106,8 @@ fn add_hint(decision: &mut Decision, hint: String) {
     });
 }
 
-/// A hypothesis that took its text from its first step takes that of its first cause instead. A
-/// dismissed one keeps the text that was dismissed.
+/// If a hypothesis copied its text from the finding of an earlier step, renames it after the
+/// finding of its first cause step. A marked or dismissed hypothesis keeps its text.
 fn rename_after_cause(
     context: &Context<'_>,
     id: HypothesisId,

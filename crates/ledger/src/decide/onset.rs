@@ -117,8 +117,8 @@ impl Naming<'_> {
     }
 }
 
-/// Keeps the `first` onset when an earlier period takes the milestone. If it has no entry, it gets
-/// one with `free_id`, which can happen only once.
+/// Turns the `first` onset into a further onset, when an earlier period takes the milestone. An
+/// onset without a timeline entry gets an entry with `free_id`, which can happen only once.
 fn keep_as_further(state: &State, first: &mut Onset, free_id: MomentId) -> Vec<Event> {
     first.is_further = true;
     if let Some(id) = first.entry {

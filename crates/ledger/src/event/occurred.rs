@@ -21,8 +21,8 @@ impl Occurred {
         Self { at, until: None, open: false, precision }
     }
 
-    /// Whether the seconds are known. They also are if they were typed without changing the
-    /// precision, whereas a time taken from the clock has a fraction.
+    /// Whether the seconds are known. This includes seconds that someone typed while leaving the
+    /// precision at a minute. A time from the clock is told apart by its fraction of a second.
     pub fn has_seconds(self) -> bool {
         let is_typed = |at: Micros| at.0 % 1_000_000 == 0 && at.secs() % 60 != 0;
         self.precision == Precision::Second

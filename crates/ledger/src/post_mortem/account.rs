@@ -122,7 +122,8 @@ fn explain(state: &State, causes: &[&Hypothesis], writer: &mut StepWriter<'_>) -
     for cause in causes {
         let hypothesis = state_hypothesis(state, cause);
         let steps = writer.explain(cause);
-        // The steps and tests are about the hypothesis, so a reader needs its own words once.
+        // A written root cause replaces the hypothesis on page one. The steps and tests are about
+        // the hypothesis, so quote it here.
         if written.is_some_and(|written| written != hypothesis)
             && state.find_conclusion(cause.id).is_none()
         {

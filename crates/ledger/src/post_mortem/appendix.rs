@@ -41,12 +41,13 @@ impl Appendix {
         Self::OpenPoints,
     ];
 
-    /// For an export that names none. Scripts expect it to have every finding.
+    /// The appendices of an export that does not choose any. Scripts expect such an export to have
+    /// every finding.
     pub fn defaults() -> Vec<Self> {
         vec![Self::Findings, Self::Evidence, Self::OpenPoints]
     }
 
-    /// Those that the post-mortem's page starts with.
+    /// The appendices that are selected when the post-mortem's page opens.
     pub fn preselected() -> Vec<Self> {
         vec![Self::Evidence, Self::OpenPoints]
     }
@@ -114,7 +115,8 @@ pub(super) fn to_appendix(section: Section) -> ReportSection {
     ReportSection::from_blocks(Section { heading, ..section }, Placement::Appendix)
 }
 
-/// Links to a part lead to its appendix until somebody writes that part.
+/// The anchor of an appendix. Until somebody writes `part`, the appendix takes that part's anchor,
+/// so that links to the part lead somewhere.
 fn choose_anchor(state: &State, part: Part, own: &'static str) -> &'static str {
     if state.parts.contains_key(&part) { own } else { part.anchor() }
 }
@@ -163,8 +165,8 @@ fn build_actions(state: &State, names: &Names, earlier: &[ReportSection]) -> Vec
     ]
 }
 
-/// Around the note stand the first and the last description of the incident, unless page one has
-/// them.
+/// The initial report, the running note and the last status update. The description and the status
+/// are left out if page one shows them.
 fn build_note(state: &State, names: &Names, earlier: &[ReportSection]) -> Vec<Section> {
     let mut initial = Vec::new();
     if let Some(incident) = &state.incident {
@@ -191,8 +193,8 @@ fn build_note(state: &State, names: &Names, earlier: &[ReportSection]) -> Vec<Se
     ]
 }
 
-/// The references, then what a number cannot stand for: evidence that somebody added to the
-/// post-mortem, and cited images and pasted texts.
+/// The table of references, followed by the evidence that is shown as an attachment: whatever
+/// somebody added to the post-mortem, and cited images and pasted texts.
 fn build_evidence(state: &State, names: &Names, earlier: &[ReportSection]) -> Vec<ReportSection> {
     let cited = list_cited(earlier);
     let is_attachment = |id: EvidenceId| {

@@ -74,7 +74,7 @@ pub(super) fn is_quoted(state: &State, id: EvidenceId) -> bool {
         }
         EvidenceKind::Run(_) => record.summary().is_some_and(|summary| {
             let has_lines = summary.items > 0 && !is_pinned(state, id);
-            // Patterns are stored rows, and no lines of the response.
+            // Log patterns are stored as separate rows, so `summary.items` does not count them.
             let has_rows = summary.items == 0 && state.find_stored_rows(id).is_some();
             summary.series == 0 && (has_lines || has_rows)
         }),

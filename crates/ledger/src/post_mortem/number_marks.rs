@@ -121,7 +121,7 @@ impl MarkedText<'_> {
         }
     }
 
-    /// A finding that starts a hypothesis lends it its text.
+    /// Also marks the hypotheses whose text was copied from this finding.
     fn mark_hypotheses_named_after(&self, state: &mut State) {
         let name = skip_cited_lines(self.text);
         for hypothesis in state.hypotheses.values_mut().filter(|other| other.text == name) {

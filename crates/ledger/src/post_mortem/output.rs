@@ -117,7 +117,8 @@ pub(super) struct ShownProof<'a> {
 }
 
 impl ShownProof<'_> {
-    /// What follows the title: why the proof is here, its detail, then those of its cautions.
+    /// The caption after the title: why the proof is here, the proof's detail, and the details of
+    /// its cautions.
     pub fn describe(&self) -> String {
         let cautions = self.cautions.iter().map(|caution| caution.detail.as_str());
         let mut details: Vec<&str> = Vec::new();

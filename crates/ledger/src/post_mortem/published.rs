@@ -36,7 +36,8 @@ impl State {
         }
     }
 
-    /// The last version, if it is followed only by its signatures, and no other release stored it.
+    /// The last published version, if only its signatures were recorded since. `None` if another
+    /// release of Inquest stored that version.
     pub(super) fn find_current_version(&self) -> Option<&Published> {
         let last: &Published = self.published.last()?;
         let is_latest = last.stamp.seq + last.signed.len() as u64 == self.seq;

@@ -57,7 +57,8 @@ pub(super) fn add_cautions(mut document: Document, state: &State, names: &Names)
 
 /// The start of a text, without its markup and its asides.
 fn quote_without_asides(state: &State, text: &str, max_chars: usize) -> String {
-    // Customers get no quotes, so this cannot come back here for a text that cites itself.
+    // The customer profile quotes no claims, which prevents endless recursion on a text that cites
+    // itself.
     let rewriter = Rewriter {
         state,
         names: &Names::default(),

@@ -138,8 +138,8 @@ fn is_resumed_since(state: &State, text: &AuthoredText) -> bool {
     find_relapse(state).is_some_and(|relapse| relapse.resumed.stamp.seq > text.stamp.seq)
 }
 
-/// Resolving writes the summary and then the same status. That summary ends when the incident is
-/// reopened.
+/// The written summary. A summary that was written on resolving the incident no longer applies once
+/// the incident is reopened. It is recognized by the status that was written with it.
 fn find_written_summary<'a>(state: &'a State, incident: &Incident) -> Option<&'a AuthoredText> {
     let summary = state.parts.get(&Part::Summary)?;
     let is_from_resolving = state.stand.iter().any(|status| is_same_write(summary, status));
@@ -189,8 +189,8 @@ pub(super) fn has_lost_summary(state: &State) -> bool {
         && is_overtaken(state, status)
 }
 
-/// The latest status update, unless it is overtaken, or only Inquest's own draft. One from before
-/// the incident ended says so.
+/// The row with the latest status update. `None` if later events made the update untrue, or if it
+/// is Inquest's unedited draft. An update from before the incident ended is labelled as such.
 fn describe_status(state: &State, incident: &Incident) -> Option<SummaryRow> {
     let status = state.stand.last()?;
     let is_before_end = (is_finished(incident) && status.stamp.at < incident.state_since)
@@ -230,7 +230,7 @@ fn describe_impact(state: &State, incident: &Incident) -> Vec<Statement> {
         return causes::quote_steps(state, StepRole::Impact, &mut BTreeSet::new());
     };
     let mut statement = Statement::new(&latest.text);
-    // Its tense and its numbers may be those of an incident that was still growing.
+    // Date a statement from before the recovery, because its tense and numbers may not be final.
     if is_finished(incident) && find_recovery(state).is_some_and(|end| latest.stamp.at < end) {
         let time = format_minute(state, latest.stamp.at);
         statement.remark = format!("As stated at {time}, during the incident.");
@@ -252,7 +252,8 @@ fn find_recovery(state: &State) -> Option<Micros> {
     fixes.chain(endings.filter_map(|time| time.at)).chain(ended).min()
 }
 
-/// The figures that people entered, after as many durations as fit, and at least one.
+/// The computed durations, followed by the figures that people entered. Durations are dropped to
+/// make room, except for the first.
 fn list_key_figures(state: &State) -> Vec<Content> {
     let mut figures = timeline::list_durations(state);
     let entered = state.key_figures();

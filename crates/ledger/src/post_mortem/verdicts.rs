@@ -65,7 +65,8 @@ fn to_table(columns: [&str; 2], rows: Vec<VerdictRow>) -> Option<Content> {
     Some(Content::Verdicts { columns: columns.map(str::to_owned), rows })
 }
 
-/// A finding that is `quoted` already is only cited. The others are added to `quoted`.
+/// The table of the cause's tests. A finding that is already in `quoted` is only cited. Other
+/// findings are quoted and added to that set.
 pub(super) fn list_tests(
     state: &State,
     cause: &Hypothesis,

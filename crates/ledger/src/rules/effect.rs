@@ -147,8 +147,8 @@ pub(crate) fn early_verdict(action: &Action) -> Option<Verdict> {
 }
 
 impl Action {
-    /// Whether not even the best sample after the action is better than usual before it, while the
-    /// impact lasted. Unlike a verdict, that needs only a few samples.
+    /// Whether the impact went on, and even the best sample after the action is no better than the
+    /// earlier median, allowing for noise. Unlike a verdict, this needs only a few samples.
     pub(crate) fn is_still_failing(&self, state: &State) -> bool {
         let (Some(done), Some((_, effect)), Some((_, before, after)), Some((_, window))) =
             (&self.done, &self.expects, &self.measured, measured_windows(state, self))

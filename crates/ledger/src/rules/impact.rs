@@ -117,7 +117,8 @@ pub fn list_impact_periods(state: &State) -> Vec<ImpactPeriod> {
             ends.retain(|end| began < *end);
             let healthy_from = ends.first().map(|first| span_end.unwrap_or(*first).max(*first));
             let again = healthy_from.and_then(|from| find_renewed_alert(&alerts, began, from));
-            // Without a recovery between them, the next onset is that of the alert's outage.
+            // If no recovery lies between the alert and the next onset, both belong to one outage,
+            // so the alert starts no period.
             let again = again.filter(|at| next.is_none() || ends.iter().any(|end| at < end));
             let own_ends = ends.iter().copied().filter(|end| again.is_none_or(|at| *end < at));
             let ended = own_ends.chain(span_end).max().filter(|end| began < *end);
@@ -149,8 +150,8 @@ pub fn find_onset_of(state: &State, window: Window) -> Option<Micros> {
     list_onsets(state).iter().any(|onset| onset.at == began).then_some(began)
 }
 
-/// The first of the sorted `alerts` after a recovery, unless it is only the late first alert of the
-/// period that `began` before.
+/// The first of the sorted `alerts` after `recovered`. If the period from `began` had no alert, an
+/// alert soon after the recovery is taken to be that period's late alert, and is skipped.
 fn find_renewed_alert(alerts: &[Micros], began: Micros, recovered: Micros) -> Option<Micros> {
     let was_alerted = alerts.iter().any(|at| (began..=recovered).contains(at));
     let earliest = if was_alerted { recovered } else { recovered.plus_secs(MAX_ALERT_DELAY_SECS) };

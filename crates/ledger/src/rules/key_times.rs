@@ -82,7 +82,7 @@ pub(crate) fn find_relapse(state: &State) -> Option<Relapse<'_>> {
     Some(Relapse { declared, resumed })
 }
 
-/// Those that are not retracted, oldest first.
+/// The actions that are done and not retracted, oldest first.
 pub(crate) fn list_done_actions(state: &State) -> Vec<&Action> {
     let mut done: Vec<&Action> = state.actions.values().map(AsRef::as_ref).collect();
     done.retain(|action| action.done.is_some() && state.retraction_of(action.id).is_none());
@@ -94,11 +94,12 @@ fn done_at(action: &Action) -> Option<Micros> {
     action.done.as_ref().map(|done| done.at)
 }
 
-/// The actions that helped, oldest first. If none is known to have in a period of impact that is
-/// over, it is the last one before its end whose effect is unknown. Show that one with its status.
+/// The actions that helped, oldest first. If a period of impact ended and no action is known to
+/// have helped, the last action before its end counts, provided that its effect is unknown. Callers
+/// must show such an action with its status.
 ///
-/// Each period has its own fixes. Within the last, what was done before a status that did not hold
-/// is no fix, unless the incident ended again without another action.
+/// Each period has its own fixes. In the last period, actions from before a Mitigated or Resolved
+/// status that did not hold are left out, unless the incident ended again without another action.
 pub fn list_fixes(state: &State) -> Vec<&Action> {
     let mut done = list_done_actions(state);
     let periods = list_impact_periods(state);
@@ -130,7 +131,8 @@ fn find_declared_end(state: &State, periods: &[ImpactPeriod]) -> Option<Micros> 
     [mitigated.at, resolved.at].into_iter().flatten().find(is_of_last)
 }
 
-/// The fixes among the actions of one period. Without an `end`, only those that are known to be one.
+/// The fixes among the actions of one period. Without an `end`, only the actions that are known to
+/// have helped count.
 fn choose_fixes<'a>(state: &State, done: &[&'a Action], end: Option<Micros>) -> Vec<&'a Action> {
     let mut helped = done.to_vec();
     helped.retain(|action| action_status(state, action).0 == ActionStatus::Improved);

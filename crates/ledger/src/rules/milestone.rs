@@ -20,7 +20,8 @@ pub struct MilestoneTime {
 }
 
 /// When the incident entered its current state: the matching milestone if assigned, otherwise the
-/// recorded state change. If that only came when a past incident was entered, it is that one's end.
+/// recorded state change. For an incident that was entered afterwards, the incident's actual end
+/// replaces the time of entering it.
 pub fn state_since(state: &State) -> Option<Micros> {
     let incident = state.incident.as_ref()?;
     let milestone = match incident.state {

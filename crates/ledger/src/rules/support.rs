@@ -85,8 +85,8 @@ pub(crate) fn list_linked_support(state: &State, hypothesis: &Hypothesis) -> Vec
     support
 }
 
-/// The unretracted findings that a hypothesis cites or that were linked to it. One that only shares
-/// their evidence may say anything about it.
+/// The unretracted findings that a hypothesis cites or that were linked to it. A finding that
+/// merely cites the same evidence is left out, because it may draw another conclusion.
 pub(crate) fn supporting_findings<'a>(
     state: &'a State,
     hypothesis: &Hypothesis,

@@ -150,7 +150,7 @@ impl State {
             && self.milestones.get(&Milestone::Onset) != Some(&id)
     }
 
-    /// The milestones that an entry marks. A further onset counts as one.
+    /// The milestones that an entry marks. A further onset counts as `Milestone::Onset`.
     pub fn list_milestones(&self, id: MomentId) -> Vec<Milestone> {
         let is_marked = |milestone: &Milestone| {
             self.milestones.get(milestone) == Some(&id)

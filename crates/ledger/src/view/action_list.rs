@@ -145,8 +145,9 @@ pub fn find_current_assessment(state: &State, action: &Action) -> Option<Assessm
     matches!(stage, MeasurementStage::Early | MeasurementStage::Final).then_some(assessment)
 }
 
-/// Whether the metric could have been picked for its result. The alert chose its own beforehand. A
-/// measurement without an assessment keeps its caveat, because it may be in a published report.
+/// Whether the metric could have been picked for its result. The alert's metric is exempt, because
+/// it was fixed beforehand. A measurement without an assessment is never exempt, because its caveat
+/// may be in a published report.
 pub(crate) fn is_picked_afterwards(state: &State, action: &Action) -> bool {
     let is_alerts =
         action.expects.as_ref().is_some_and(|(_, effect)| state.is_alert_metric(effect));

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cautions {
-    /// Grouped, because every page carries them and few suppliers have many items.
+    /// Items are grouped by supplier to keep this list small, because it is sent with every page.
     supplied: Vec<SuppliedItems>,
     /// The disputed findings, and the hypotheses and actions whose basis is in doubt, each with its
     /// warning.

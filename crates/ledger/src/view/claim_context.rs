@@ -19,7 +19,7 @@ const MAX_CHOICE_CHARS: usize = 70;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct ClaimContext {
-    /// Grouped, because every page carries them and few authors have many findings.
+    /// Findings are grouped by author to keep this list small, because it is sent with every page.
     authors: Vec<Author>,
     /// In the order of their IDs, so that a list does not move while someone chooses from it.
     pub hypotheses: Vec<HypothesisChoice>,

@@ -22,7 +22,8 @@ use crate::view::titles::{Statement, StepText, is_copy_of_finding};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 
-/// A status names the latest ones. The Hypotheses page has the others.
+/// How many eliminated hypotheses a drafted status names, latest first. The Hypotheses page has the
+/// others.
 const MAX_ELIMINATED: usize = 2;
 /// About two lines of the report's heading.
 const MAX_TITLE_CHARS: usize = 90;
@@ -56,7 +57,7 @@ struct Draft {
 }
 
 impl Draft {
-    /// One that fills an empty or stale field, but replaces nothing else.
+    /// A draft that is offered only for an empty or stale field.
     fn filler(text: impl Into<String>) -> Self {
         Self { text: text.into(), seq: 0 }
     }
@@ -126,7 +127,8 @@ pub struct ConclusionDraft {
     pub title: String,
 }
 
-/// The conclusion so far, or else an agent's, or else the hypothesis with the steps up to the impact.
+/// Starts from the existing conclusion, or else from a suggested draft that cites nothing
+/// retracted, or else from the hypothesis and its trigger, cause and effect steps.
 pub fn draft_conclusion(state: &State, hypothesis: &Hypothesis) -> ConclusionDraft {
     let id = hypothesis.id;
     let title = state.title(id).map(str::to_owned);
@@ -198,7 +200,8 @@ fn draft_status(
     let best = explanations(state);
     let mut parts: Vec<Draft> =
         best.iter().map(|best| describe_explanation(state, retractions, best)).collect();
-    // Beside an explanation, only those that the written status relied on are news.
+    // Once there is an explanation, name only the eliminated hypotheses that the written status
+    // relied on.
     let mut eliminated = if best.is_empty() {
         let all = state.hypotheses.values().filter(|found| state.retraction_of(found.id).is_none());
         all.filter_map(|hypothesis| find_elimination(state, hypothesis)).collect()
@@ -229,8 +232,8 @@ fn describe_explanation(
     let mut sentences = vec![format!("{label}: {}", cite(&cause, id))];
     let marked = hypothesis.cause.as_ref().map(|(stamp, _)| stamp);
     let mut seq = state.find_conclusion(hypothesis.id).or(marked).unwrap_or(&hypothesis.noted).seq;
-    // An accepted draft is replaced when another hypothesis takes its place, or when the steps give
-    // its own a new name.
+    // Offer a new draft if the accepted one names another hypothesis, or if the steps have renamed
+    // this hypothesis.
     if let Some(status) = state.stand.last().filter(|status| status.text.starts_with(label)) {
         let named = status.cites.iter().find(|cite| matches!(cite.id, AnyId::HypothesisId(_)));
         if named.is_some() && status.cites.iter().all(|cite| cite.id != id) {
@@ -306,7 +309,8 @@ fn draft_follow_on(state: &State, written: &AuthoredText) -> Draft {
     draft_test(state, &candidates).unwrap_or_else(|| Draft::filler("Look for another explanation."))
 }
 
-/// The length of an early reading is in no evidence, so the check of a status's numbers would mark it.
+/// The action's status, with the time of an early reading instead of its length. No evidence
+/// contains that length, so the number check would flag it.
 fn describe_verdict(state: &State, action: &Action) -> String {
     let status = describe_status(state, action);
     match find_current_assessment(state, action) {

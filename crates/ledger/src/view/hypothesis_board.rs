@@ -132,7 +132,8 @@ pub fn hypothesis_summaries(state: &State) -> Vec<HypothesisSummary> {
         status: match rules::state_of(state, hypothesis) {
             computed if best.iter().all(|best| best.id != hypothesis.id) => computed.into(),
             HypothesisState::Surviving(_) => rank,
-            // Only a person removes a mark. Its remark names what contradicts it.
+            // A marked root cause keeps its status even if it is contradicted, because only a
+            // person removes the mark. Its remark names the contradiction.
             _ if rank == HypothesisStatus::RootCause => rank,
             // A rank that was only computed must not hide a contradiction.
             computed => computed.into(),

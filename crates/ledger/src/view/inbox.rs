@@ -32,8 +32,8 @@ pub struct Message {
     /// The event that caused it.
     pub seq: u64,
     pub at: Micros,
-    /// False for what the viewer did, and for what they have acted on, and for what happened before they
-    /// joined or took stock, or before the incident was resolved.
+    /// False if the viewer caused the event or has acted on it. Also false for events from before
+    /// the viewer joined or last summed up the investigation, or before the incident was resolved.
     pub is_new: bool,
     pub item: Option<AnyId>,
     /// What is asked or was decided. Like the other texts, it is plain text.
@@ -119,7 +119,7 @@ pub fn list_messages(state: &State, names: &Names, me: &ActorId) -> Vec<Message>
     messages
 }
 
-/// Like [`list_messages`], without the news that is only history to the viewer.
+/// Like [`list_messages`], but keeps only tasks and the news that is new to the viewer.
 pub fn list_current(state: &State, names: &Names, me: &ActorId) -> Vec<Message> {
     let mut messages = list_messages(state, names, me);
     messages.retain(|message| message.kind.is_task() || message.is_new);

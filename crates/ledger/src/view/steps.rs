@@ -98,8 +98,9 @@ pub fn explanation_with_steps(state: &State) -> Option<HypothesisId> {
     ids.find(|id| state.attribute(Some((*id).into()), Attribute::Steps).is_some())
 }
 
-/// The hypothesis that the Hypotheses page features: the first explanation, unless mere support makes
-/// it lead a candidate that already has steps.
+/// The hypothesis that the Hypotheses page features, normally the first explanation. If that
+/// explanation is unmarked and has no steps or passed tests, the latest candidate with steps is
+/// preferred.
 pub fn main_hypothesis(state: &State) -> Option<HypothesisId> {
     let mut all = state.hypotheses.values().map(AsRef::as_ref);
     let has_steps =

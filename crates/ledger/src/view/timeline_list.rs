@@ -288,8 +288,8 @@ fn automatic_entries(state: &State, names: &Names) -> Vec<EntryRow> {
     onset.into_iter().chain(changes).collect()
 }
 
-/// The steps of the explanations, except those that a recorded entry already tells. One without a
-/// time appears as a discovery, when its finding was recorded.
+/// Timeline rows for the steps of the explanations, except steps that repeat a recorded entry. A
+/// step without a time appears as a discovery, at the time when its finding was recorded.
 pub(crate) fn step_entries(state: &State) -> Vec<EntryRow> {
     let mut entries = Vec::new();
     for hypothesis in explanations(state) {

@@ -43,7 +43,7 @@ pub struct Wall {
     /// A sentence for each dismissed hypothesis that findings support, and for each contradicted
     /// root cause.
     pub conflicts: Vec<String>,
-    /// `None` if the explanation or the status already tells it.
+    /// The latest decision. `None` if the explanation or the status already reports it.
     pub decision: Option<Message>,
     pub work: Vec<WorkLine>,
 }
@@ -134,7 +134,8 @@ fn quote(heading: &str, text: &str, at: Micros, stale: Option<String>) -> Statem
     Statement { heading: heading.to_owned(), text, at: Some(at), stale }
 }
 
-/// The root cause has its own panel, and a later status tells what became of the items that it cites.
+/// Whether the wall already reports the decision: it marked the root cause, which has its own
+/// panel, or a later status cites its item.
 fn is_told(state: &State, decision: &Message) -> bool {
     let later = state.stand.last().filter(|status| status.stamp.seq > decision.seq);
     decision.kind == Kind::CauseMarked

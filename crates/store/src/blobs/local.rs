@@ -17,7 +17,8 @@ use std::collections::{HashMap, HashSet};
 use std::io;
 use tokio::sync::mpsc::Receiver;
 
-/// Few enough to compress and hash without a blocking thread.
+/// The largest blob that is stored as a row. It is small enough to compress and hash without a
+/// blocking thread.
 const MAX_ROW_BYTES: usize = 32 * 1024;
 
 pub(crate) struct LocalBlobStore {

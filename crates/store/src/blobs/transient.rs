@@ -10,7 +10,8 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use tokio::sync::{Mutex, mpsc::Receiver};
 
-/// Few enough to hash without a blocking thread, and to hold while they wait to be parsed.
+/// The largest blob that is kept in memory. It is small enough to hash without a blocking thread,
+/// and to hold until it is parsed.
 const MAX_HELD_BYTES: usize = 256 * 1024;
 
 type HeldBlobs = Arc<Mutex<HashMap<BodyId, WholeBlob>>>;

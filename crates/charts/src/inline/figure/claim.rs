@@ -17,7 +17,7 @@ use std::collections::BTreeSet;
 
 /// A shorter label value, such as a partition's number, occurs in a sentence by chance.
 const MIN_NAME_CHARS: usize = 3;
-/// Each is compared with every sample.
+/// The most numbers that are read from a claim, because each is compared with every sample.
 const MAX_NUMBERS: usize = 12;
 
 pub(super) struct ClaimText {

@@ -96,7 +96,8 @@ impl Course {
         choose_range(&self.shown, self.metric.window, options)
     }
 
-    /// Without a cited value, the first subject then has its extreme marked.
+    /// Drops the samples and dots outside `axis`. If no dot is left, marks the extreme of the first
+    /// line.
     fn crop(&mut self, axis: TimeAxis) {
         for shown in &mut self.shown {
             shown.line.points.retain(|(at, _)| (axis.start..=axis.end).contains(at));
@@ -133,7 +134,7 @@ impl Course {
         drawing
     }
 
-    /// Only those within the time that was queried.
+    /// The gaps of `line` that lie within both `axis` and the queried time.
     fn list_gaps(&self, line: &Line, axis: TimeAxis) -> Vec<TimeAxis> {
         if self.metric.is_filtered {
             return Vec::new();

@@ -16,7 +16,8 @@ use ledger::proof::ChartProof;
 
 /// In pixels.
 const HEIGHT: f64 = 110.0;
-/// Older measurements pooled all their series. So many are drawn in each window.
+/// The most series that are drawn in each window. Older measurements pooled all their series in one
+/// row.
 const MAX_POOLED_LINES: usize = 8;
 /// Below this, a length that is not whole minutes is given in seconds.
 const MAX_EXACT_SECS: i64 = 600;
@@ -33,7 +34,8 @@ pub struct EffectFigure<'a> {
     /// What weakens the verdict. May be empty.
     pub caveat: &'a str,
     pub rows: Vec<EffectRow<'a>>,
-    /// Set if the two levels of a row are means over these stretches, and no medians of the windows.
+    /// The intervals over which a row's two levels were averaged. `None` if the levels are the
+    /// medians of the windows.
     pub means: Option<[Option<Window>; 2]>,
 }
 

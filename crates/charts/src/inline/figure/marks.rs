@@ -41,7 +41,8 @@ impl TimeMark {
     }
 }
 
-/// Those within the axis, in time order. A period without a known end is a line, not a band.
+/// The marks that lie within `axis`, in time order. A period of impact without a known end gets a
+/// mark at its start instead of a band.
 pub(super) fn list_marks(options: &FigureOptions, axis: TimeAxis) -> Vec<TimeMark> {
     let times = options.times;
     let locate = |at: Option<Micros>| {

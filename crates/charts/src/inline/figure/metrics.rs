@@ -16,7 +16,8 @@ use std::collections::BTreeSet;
 /// A step must stay small enough to share its page.
 const MAX_METRICS_OF_CLAIM: usize = 2;
 const MAX_METRICS: usize = 3;
-/// Of those that a claim names. One word can name hundreds, and this many fill a page.
+/// The most metrics that are shown when a claim names them. One word can name hundreds of metrics,
+/// and this many fill a page.
 const MAX_NAMED_METRICS: usize = 8;
 const BINARY_SIZES: [&str; 4] = ["KiB", "MiB", "GiB", "TiB"];
 /// Factors that differ by less are the same, apart from rounding.
@@ -24,7 +25,7 @@ const FACTOR_TOLERANCE: f64 = 1e-9;
 
 #[derive(Default)]
 pub(super) struct MetricLines {
-    /// As [`Metric`] has them.
+    /// `name` and `expression` are those of the [`Metric`].
     name: String,
     expression: String,
     pub unit: String,
@@ -35,7 +36,7 @@ pub(super) struct MetricLines {
     /// The time that was queried.
     pub window: Window,
     pub is_binary: bool,
-    /// Whether the query drops samples, so that a gap is no news.
+    /// Whether the query drops samples, so that gaps are expected and are not pointed out.
     pub is_filtered: bool,
 }
 
@@ -90,7 +91,8 @@ impl MetricLines {
         }
     }
 
-    /// Tells it from the other metrics of its result. Every audience reads this, so it is no query.
+    /// A title that distinguishes this metric from the others in its result. Every audience reads
+    /// the title, so it never quotes the query.
     pub fn title(&self) -> String {
         let metrics = promql::metric_names(&self.expression);
         if !self.name.is_empty() {
@@ -198,8 +200,8 @@ fn name_scaled_unit(expression: &str) -> Option<&'static str> {
     scaled.map(|unit| unit.symbol())
 }
 
-/// Nothing differs in a single series, but the labels of an aggregation say which group is left, unless
-/// the query asked for that group.
+/// Names a lone aggregated series by its label values, which say which group it is. Values that the
+/// query itself selects are left out. Empty for a series that is not aggregated.
 fn name_group(series: &Series, query: &str) -> String {
     if ["__name__", "job"].iter().any(|key| series.label(key).is_some()) {
         return String::new();

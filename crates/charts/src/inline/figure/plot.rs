@@ -115,7 +115,8 @@ impl LinePlot<'_> {
             )
         }));
         shapes.extend(self.marks.iter().map(|mark| mark.draw_rule(scale.bottom)));
-        // Dashed lines lie on the first, which is solid. Its bars would be hidden there.
+        // The first line is solid, so it is drawn beneath the dashed lines. Bars are drawn in
+        // reverse order, or the others would hide those of the first series.
         let mut lines: Vec<_> = self.lines.iter().zip(&runs).collect();
         if self.lines.iter().all(|shown| shown.line.kind == LineKind::Bars) {
             lines.reverse();
@@ -164,7 +165,7 @@ impl LinePlot<'_> {
         choose_ticks(range_with_zero(values()))
     }
 
-    /// Ticks show only some units. The highest gets any other that is a symbol.
+    /// Formats the ticks. If `format_tick` omits the unit, the highest tick gets the unit's symbol.
     fn label_ticks(&self, ticks: &[f64]) -> Vec<String> {
         let mut labels: Vec<String> =
             ticks.iter().map(|tick| format_tick(*tick, self.unit)).collect();

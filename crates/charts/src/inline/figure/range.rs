@@ -16,9 +16,11 @@ use crate::model::Line;
 use evidence::reading::ShiftKind;
 use evidence::time::{Micros, Window};
 
-/// The lead shows the normal level, as a share of what follows.
+/// How much time is shown before the first moment of interest, as a percentage of the time after
+/// that moment. This lead-in shows the normal level.
 const LEAD_PERCENT: i64 = 20;
-/// The least lead, and the least distance that is a gap and not a late sample.
+/// The shortest lead-in, in query steps. It is also the shortest distance between samples that
+/// counts as a gap rather than a late sample.
 const MIN_STEPS: i64 = 3;
 /// A shorter gap at either end of a query can be ingestion delay.
 const MIN_EDGE_GAP_MILLIS: i64 = 60_000;
@@ -79,8 +81,9 @@ pub(super) fn choose_range(
     Some(range)
 }
 
-/// The times of a line that must stay in view. An ordinary value, such as the normal level, may have
-/// been sampled at any time, and is not among them. A trend takes all the data.
+/// The times of a line that must stay in view: its marked extremes and its change. Other marked
+/// values, such as the normal level, could have been sampled at any time, so they do not count. A
+/// trend extends to the end of the data.
 fn list_moments(shown: &ShownLine, data: TimeAxis) -> Vec<i64> {
     let extremes = Extremes::of(&shown.line);
     let is_extreme =

@@ -17,10 +17,11 @@ use std::collections::BTreeMap;
 
 /// A result of up to this many lines needs no choice among them.
 const MAX_WHOLE_LINES: usize = 8;
-/// Of a larger one, lines that the claim does not name are added up to this many.
+/// For a result with more than `MAX_WHOLE_LINES` lines, unnamed lines are added to those that the
+/// claim names until the figure has this many.
 const MAX_LINES: usize = 4;
-/// Label values that more series share, such as a namespace, name none of them. There are as many
-/// colours.
+/// If more series than this share the label values in a claim, such as a namespace, the claim names
+/// none of them. The limit equals the number of colours.
 const MAX_NAMESAKES: usize = 10;
 /// These tell lines apart without colour, and let equal lines show through each other. Their number
 /// shares no factor with that of the colours, so a pair repeats only after 70 lines.
@@ -37,7 +38,7 @@ pub(super) struct ShownLine {
     pub dashes: &'static str,
     /// The samples that have a dot with their value.
     pub dots: Vec<Sample>,
-    /// Only that of a subject is looked for.
+    /// The line's largest change. It is computed only for subjects.
     pub change: Option<Change>,
 }
 
@@ -71,7 +72,7 @@ impl ShownLine {
     }
 }
 
-/// Of equal samples, each is the first.
+/// The lowest and highest samples of a line. Among equal values, the earliest sample is kept.
 #[derive(Clone, Copy)]
 pub(super) struct Extremes {
     pub lowest: Sample,
@@ -166,7 +167,7 @@ pub(super) fn choose_lines(
         shown.push(ShownLine { change, ..ShownLine::new_subject(one.line.clone(), shown.len()) });
     }
     mark_cited(&mut shown, &cited, claim.at.or(incident_start));
-    // Beside a subject that is zero throughout, the peers are the only scale.
+    // If the subjects are zero throughout, no peer can flatten them, so every peer fits.
     let fits =
         |one: &Candidate<'_>| highest == 0.0 || one.extremes.height() <= MAX_PEER_HEIGHT * highest;
     for peer in others.into_iter().filter(fits).take(limit - shown.len()) {
@@ -205,8 +206,9 @@ struct Match {
     is_extreme: bool,
 }
 
-/// A ramp passes through every value, so an extreme is the likeliest to be meant. Of several
-/// samples, it is the one nearest to `near`.
+/// Puts dots on the samples whose values the claim cites. A line's extreme is preferred, because a
+/// ramp passes through every value. Among several matching samples, the nearest to `near` gets the
+/// dot.
 fn mark_cited(subjects: &mut [ShownLine], cited: &[Cited], near: Option<i64>) {
     let mut found: Vec<Match> = Vec::new();
     for cited in cited {
@@ -233,8 +235,9 @@ fn mark_cited(subjects: &mut [ShownLine], cited: &[Cited], near: Option<i64>) {
     }
 }
 
-/// By the method of headlines, which needs the earliest of `all` to see that a line began late. That it
-/// began or ended is shown as a gap instead.
+/// Finds the change of `line` in the way that headlines do. The earliest line of `all` is included
+/// to reveal whether `line` began late. `None` if the line only began or ended, which the figure
+/// shows as a gap.
 fn find_change(line: &Line, all: &[Line]) -> Option<Change> {
     let to_point = |(at, value): Sample| {
         let at = Micros(at.saturating_mul(1_000));

@@ -41,7 +41,8 @@ pub(super) fn write_title(json: &Value, leading: &Leading<'_>) -> String {
     shorten(&format!("{headline}{suffix}"), MAX_TITLE_CHARS)
 }
 
-/// The summary that all leading alerts share, unless it has a passing value.
+/// The summary that all leading alerts share. `None` if it contains a number that may change at the
+/// next evaluation.
 fn find_summary(
     json: &Value,
     leading: &Leading<'_>,

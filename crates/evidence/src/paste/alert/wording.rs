@@ -51,7 +51,8 @@ pub fn remove_raw_values(annotation: &str) -> String {
     lines.join("\n").trim().to_owned()
 }
 
-/// Whether the text has a number that may differ at the next evaluation. Those in `labels` cannot.
+/// Whether the text has a number that may differ at the rule's next evaluation. Numbers that come
+/// from `labels` are fixed.
 pub(super) fn has_passing_value(text: &str, labels: &[(String, String)]) -> bool {
     let is_from_label =
         |word: &str| labels.iter().any(|(_, value)| split_words(value).any(|own| own == word));

@@ -90,7 +90,7 @@ impl<'a> StepWriter<'a> {
     }
 
     /// The findings that were added to the post-mortem, then the most severe and the most cited.
-    /// The `reasons` for ruling a cause out are told there.
+    /// Leaves out `reasons`, which appear with the causes that they ruled out.
     pub fn list_known_facts(&mut self, reasons: &BTreeSet<FindingId>) -> Vec<Content> {
         let state = self.state;
         let mut findings: Vec<&Finding> = active_findings(state).collect();
@@ -140,8 +140,8 @@ impl<'a> StepWriter<'a> {
         claim.evidence.iter().take(MAX_OWN_PROOFS).filter_map(prove).map(Content::Proof).collect()
     }
 
-    /// The first of the `findings` in order of time, and a count of the others, which are
-    /// `described` as in "2 more findings are on record".
+    /// Shows the first few `findings` in order of time, and counts the rest. `described` ends that
+    /// count, as "on record" does in "2 more findings are on record".
     fn list_findings(&mut self, mut findings: Vec<&Finding>, described: &str) -> Vec<Content> {
         let state = self.state;
         let others = findings.split_off(findings.len().min(MAX_FINDINGS));
@@ -176,7 +176,8 @@ impl<'a> StepWriter<'a> {
         ReportStep { time, ..self.describe(text, Some(claim), tags) }
     }
 
-    /// Nobody chose these entries, so they are introduced as what they are.
+    /// Shows related timeline entries in place of steps. Nobody chose these entries, so their
+    /// introduction says only that they relate to the hypothesis.
     fn list_related_entries(&self, cause: &Hypothesis) -> Vec<Content> {
         let rows = list_steps(self.state, cause);
         let format = TimeFormat::choose(self.state, rows.iter().filter_map(|row| row.occurred));

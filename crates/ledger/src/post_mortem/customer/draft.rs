@@ -110,7 +110,8 @@ fn find_recorded_time(state: &State, at: Micros) -> Occurred {
     Occurred::point(at, recorded.map_or(Precision::About, |time| time.precision))
 }
 
-/// A sentence for each period after the first. `named_day` follows the last day that they name.
+/// A sentence for each period of impact after the first. `named_day` is updated to the last day
+/// that the sentences name.
 fn describe_relapses(state: &State, named_day: &mut Option<String>) -> Vec<String> {
     let mut write = |occurred: Occurred| {
         let earlier_day = named_day.replace(occurred.at.day());

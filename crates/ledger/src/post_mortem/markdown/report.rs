@@ -72,7 +72,7 @@ impl<'a> ReportWriter<'a> {
         self.writer.retracted = self.report.list_flagged(section);
         let content =
             join_blocks(section.content.iter().map(|content| self.render_content(content)));
-        // The layout of a page needs no heading for these, but plain text does.
+        // These sections have no heading in HTML, but need one in Markdown.
         let heading = match (section.heading.as_str(), section.content.first()) {
             ("", Some(Content::KeyFigures(_))) => "Key figures",
             ("", Some(Content::Proof(_))) => "Key chart",
@@ -174,7 +174,7 @@ impl<'a> ReportWriter<'a> {
 
     fn render_retracted(&self, claim: &RetractedClaim) -> String {
         let mut tokens = tokenize_line(&claim.text.0);
-        // Markers inside the claim would end the line through it.
+        // The whole claim is struck through, and a `~~` inside it would end that early.
         tokens.retain(|token| {
             !matches!(
                 token,

@@ -45,7 +45,8 @@ impl Rewriter<'_> {
         is_in_sentence: bool,
         scope: Scope,
     ) -> Vec<String> {
-        // A finding passes on an agent's part even if that evidence is not among its numbers.
+        // A finding that rests on an agent's evidence gets the caution even if that evidence is not
+        // among the printed citations.
         let is_by_agent = |id: &AnyId| {
             let sourcing = self.state.find_sourcing(*id, self.names);
             sourcing.is_some_and(|sourcing| sourcing.is_by_agent())
@@ -92,8 +93,9 @@ impl Rewriter<'_> {
         }
     }
 
-    /// Whether each citation that would get a warning belongs to an item that `text` quotes, and
-    /// that has no flag on screen: a person confirmed it, or it is an action that came later.
+    /// Whether `text` needs no warning about retracted claims. Each affected citation must belong
+    /// to an item that `text` quotes and that is not flagged, either because a person confirmed the
+    /// item or because it is an action that came later.
     pub(super) fn is_cleared(&self, text: &str) -> bool {
         let is_quoted = |item: AnyId| {
             let words = find_text(self.state, item).map(|words| single_line(&words));
@@ -164,7 +166,8 @@ impl Rewriter<'_> {
         format!("{kind}{} that was later retracted", quote.unwrap_or_default())
     }
 
-    /// Customers get only the words that were accepted for them, and a post-mortem has roles.
+    /// Says who supplied the cited evidence. A post-mortem gives roles instead of names. Empty for
+    /// customers, who get only the text that was accepted for them.
     pub(super) fn describe_supplies(
         &self,
         ids: &[AnyId],

@@ -55,7 +55,7 @@ pub(in crate::post_mortem) fn resolve(
     report.retracted = mentioned.into_iter().filter(|id| state.fallen.contains_key(id)).collect();
 }
 
-/// The evidence that the answer to a request can be of.
+/// The evidence that the proof for `request` might show.
 pub(super) fn list_candidates(state: &State, request: &ProofRequest) -> Vec<EvidenceId> {
     match request {
         ProofRequest::Claim(claim) => claim.evidence.iter().map(|cited| cited.id).collect(),

@@ -32,7 +32,8 @@ pub(super) fn list_rows(state: &State, profile: Profile) -> [SummaryRow; 4] {
     let written = section_text(state, Part::Actions);
     let mut fixes = list_fixes(state);
     if written.is_some() {
-        // A written text need not be about an action whose effect is unknown, so that keeps a row.
+        // The written text may not mention an action whose effect is unknown, so such an action
+        // keeps its own row.
         fixes.retain(|fix| action_status(state, fix).0 == ActionStatus::Improved);
     }
     unclear.retain(|action| fixes.iter().all(|fix| fix.id != action.id));
@@ -111,7 +112,7 @@ fn describe_action(state: &State, action: &Action, profile: Profile) -> Statemen
     {
         remarks.push(format!("{}.", capitalize(caveat.label())));
     }
-    // The tag of an inconclusive action already has these.
+    // The tag of an inconclusive action already includes these notes.
     if let Some(assessment) = find_current_assessment(state, action)
         && assessment.judgement.to_status() != ActionStatus::Inconclusive
     {

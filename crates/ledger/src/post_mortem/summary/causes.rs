@@ -58,8 +58,9 @@ pub(in crate::post_mortem) fn is_still_open(
     is_candidate(state, hypothesis) && causes.iter().all(|cause| cause.id != hypothesis.id)
 }
 
-/// The written steps of the explanations that have this role and rest on nothing retracted. A step
-/// that only repeats its finding is left out if that is `quoted` already, and otherwise adds it.
+/// The explanations' written steps that have this role and rest on nothing retracted. A step
+/// without its own text is skipped if its finding is in `quoted`. Otherwise that finding is added
+/// to `quoted`.
 pub(super) fn quote_steps(
     state: &State,
     role: StepRole,
@@ -140,8 +141,8 @@ fn describe_causes(state: &State, profile: Profile) -> Vec<Statement> {
     if causes.iter().any(|cause| state.find_conclusion(cause.id).is_some()) {
         statements.extend(written.map(Statement::new));
     } else if let Some(written) = written {
-        // The counts are those of a hypothesis, which a written text need not be about unless
-        // it is the one that was marked.
+        // Keep the hypothesis's counts only if it is the one marked root cause. Otherwise the
+        // written text may be about something else.
         let statement = match (statements.pop(), root_causes(state).len()) {
             (Some(marked), 1) => Statement { text: written.into(), ..marked },
             _ => Statement::new(written),

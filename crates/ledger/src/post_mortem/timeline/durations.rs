@@ -24,7 +24,8 @@ use evidence::time::Micros;
 const SECS_PER_MINUTE: i64 = 60;
 /// Seconds are noise in a longer duration.
 const MAX_SECS_WITH_SECONDS: i64 = 15 * SECS_PER_MINUTE;
-/// An estimate is seldom better than a scrape interval, so a longer one may really exceed a minute.
+/// An estimated duration below this reads "under 1 min". Estimates can be off by a scrape interval,
+/// so a longer duration may really exceed a minute.
 const MAX_SECS_UNDER_A_MINUTE: i64 = 45;
 
 /// The most important first.
@@ -54,7 +55,7 @@ pub(in crate::post_mortem) fn list_durations(state: &State) -> Vec<KeyFigure> {
     };
     let to_fix = match detection.at {
         Some(_) => between(detection, fix),
-        // It would nearly repeat how long the impact lasted.
+        // "Impact to fix" would nearly repeat how long the impact lasted.
         None if lasted.is_some() => None,
         None => between(impact, fix),
     };

@@ -113,7 +113,8 @@ fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
     let (mut entries, mut others): (Vec<&Moment>, Vec<&Moment>) = distinct.partition(is_required);
     let total = entries.len() + others.len();
 
-    // Imported chat messages and log lines are not events until someone pins or types them.
+    // Imported chat messages and log lines are left out until someone pins them or sets their entry
+    // type.
     others.retain(|entry| {
         entry.told.is_empty()
             || entry.kind != MomentKind::Moment

@@ -26,7 +26,8 @@ impl TimeFormat {
     }
 
     pub fn format(&self, occurred: Occurred) -> String {
-        // Without its seconds, it would seem to be listed after later entries of the same minute.
+        // An approximate time keeps its seconds, or it would look out of order among the other
+        // entries of the same minute.
         let has_seconds = occurred.at.secs() % 60 != 0;
         let has_year = !occurred.is_in_year_of(self.report_date);
         let write = if has_year { Occurred::full } else { Occurred::short };

@@ -127,7 +127,7 @@ fn announce_approval(inbox: &Inbox<'_>, action: &Action, approval: &Stamp) -> Op
     };
     let stamp = if assignment.stamp.seq > approval.seq { &assignment.stamp } else { approval };
     let message = inbox.announce(Kind::ActionApproved, item, stamp, heading)?;
-    // Those who have read who will do it are not told again when that person starts.
+    // The key does not change when the assignee starts, so a message that was read stays read.
     let key = format!("Approved {} {} {}", action.id, approval.seq, assignment.person.0);
     Some(Message { key, ..message })
 }

@@ -66,8 +66,9 @@ fn list_contradictions(inbox: &Inbox<'_>) -> Vec<Message> {
     tasks
 }
 
-/// An open contradiction of a root cause goes to the person who marked that cause, and one of a
-/// finding to its author, or the owner of that agent. Both also go to the coordinator.
+/// The viewer's task for an open contradiction. A contradiction of a root cause goes to the person
+/// who marked the cause. A contradiction of a finding goes to the finding's author or, if that is
+/// an agent, to its owner. The coordinator gets both kinds.
 fn find_objection(inbox: &Inbox<'_>, contradiction: &Contradiction) -> Option<Message> {
     let Contradiction { id, text, sides, noted, explained: None } = contradiction else {
         return None;
