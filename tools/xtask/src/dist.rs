@@ -9,7 +9,8 @@ use crate::step::{self, Failure, Steps};
 use crate::workspace::Workspace;
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
-const NEEDS_DPKG: &str = "build the Debian package on Debian or Ubuntu; the tarball is complete";
+const NEEDS_DPKG: &str =
+    "build the Debian package on Debian or Ubuntu; the tarball of `dist` does not need it";
 
 /// Files of the checkout and where they are installed.
 const FILES: [(&str, &str); 5] = [
@@ -56,6 +57,14 @@ pub(crate) fn run(steps: &mut Steps, binary: Option<&Path>) -> Result<(), Failur
     steps.run("checksums", || write_checksums(&output))?;
     println!("\nThe packages are in {}", output.display());
     Ok(())
+}
+
+/// Packs `binary` as a Debian package in `output`, and keeps the other files of that folder.
+pub(crate) fn write_debian_package(binary: &Path, output: &Path) -> Result<(), Failure> {
+    let root = Workspace::find()?.root;
+    let tree = output.join(format!("inquest-staging-{}", std::process::id()));
+    let packed = stage(&root, binary, &tree).and_then(|()| pack_debian(&root, &tree, output));
+    packed.and(fs::remove_dir_all(&tree).map_err(|reason| write_failure(&tree, &reason)))
 }
 
 /// Lays out the installed files under `tree`.

@@ -42,6 +42,7 @@ usage: cargo xtask COMMAND
   dist                  pack a release build as a tarball and a Debian package, and the source with
                         its built web assets as an archive
   dist BINARY           pack only BINARY
+  deb BINARY FOLDER     pack BINARY as a Debian package in FOLDER
   lab                   start a real Prometheus and a real search engine that hold the demo's data
   lab RECORDING         start the same servers with an application: shop, shop-2, tickets, parcels or rides
   lab record            run the demo's queries against the lab and save the responses in server/demo/recording
@@ -74,6 +75,7 @@ fn main() -> ExitCode {
         ["site", "--release"] => build::rebuild_site(&mut steps, Profile::Release),
         ["dist"] => dist::run(&mut steps, None),
         ["dist", binary] => dist::run(&mut steps, Some(binary.as_ref())),
+        ["deb", binary, folder] => dist::write_debian_package(binary.as_ref(), folder.as_ref()),
         ["lab"] => lab::run(&mut steps, None),
         ["lab", recording @ ("shop" | "shop-2" | "tickets" | "parcels" | "rides")] => {
             lab::run(&mut steps, Some(recording))

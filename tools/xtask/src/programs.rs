@@ -77,6 +77,18 @@ pub const FAKETIME: Program = Program {
 };
 pub const VALGRIND: Program =
     Program { names: &["valgrind"], packages: &["valgrind"], purpose: "instruction counts" };
+pub const DEBOOTSTRAP: Program = Program {
+    names: &["debootstrap"],
+    packages: &["debootstrap"],
+    purpose: "a minimal system to install the package in",
+};
+pub const NSPAWN: Program = Program {
+    names: &["systemd-nspawn"],
+    packages: &["systemd-container"],
+    purpose: "a container that boots systemd",
+};
+pub const NSENTER: Program =
+    Program { names: &["nsenter"], packages: &["util-linux"], purpose: "commands in a container" };
 pub const PNGQUANT: Program =
     Program { names: &["pngquant"], packages: &["pngquant"], purpose: "small screenshots" };
 
@@ -168,6 +180,11 @@ pub fn find_postgres_folder() -> Option<PathBuf> {
 /// The first number of a version such as `javac 17.0.15` or `javac 25-ea`.
 fn parse_java_version(text: &str) -> Option<u32> {
     text.strip_prefix("javac ")?.split(|letter: char| !letter.is_ascii_digit()).next()?.parse().ok()
+}
+
+/// Whether this task runs as the superuser.
+pub fn is_root() -> bool {
+    step::read(Command::new("id").arg("-u"), "").is_ok_and(|id| id.trim() == "0")
 }
 
 /// The value of an environment variable.

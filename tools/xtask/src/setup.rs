@@ -90,7 +90,7 @@ fn plan_packages(workspace: &Workspace, missing: &[Program]) -> Action {
     if missing.contains(&programs::CHROMIUM) {
         packages.extend(FONTS.map(str::to_owned));
     }
-    let is_root = step::read(Command::new("id").arg("-u"), "").is_ok_and(|id| id.trim() == "0");
+    let is_root = programs::is_root();
     let mut command = workspace.command(if is_root { "sh" } else { "sudo" });
     if !is_root {
         command.arg("sh");

@@ -102,14 +102,22 @@ fn check_tools(plan: &Plan<'_>) -> Result<(), Failure> {
             Group::Sweeps,
             Group::Stress,
             Group::Counts,
+            Group::Package,
         ])
     {
-        let reason = "the groups servers, browser, sweeps, stress and counts measure and limit processes in ways that only Linux has";
+        let reason = "the groups servers, browser, sweeps, stress, counts and package measure and limit processes in ways that only Linux has";
         return Err(Failure::new("run these tests here", reason, "name other groups"));
     }
     let needed: Vec<Program> =
         groups.iter().flat_map(|group| group.list_programs()).copied().collect();
     programs::require(&needed)?;
+    if plan.has(Group::Package) && !programs::is_root() {
+        return Err(Failure::new(
+            "run the group package",
+            "it boots a container, which only root may do",
+            "run it as root, or name the other groups, which `cargo xtask help` lists",
+        ));
+    }
     toolchain::check_compilers(workspace)?;
     if plan.has_any(&[Group::Fmt, Group::Clippy, Group::Doc, Group::Pure, Group::Counts]) {
         toolchain::check_linters(workspace)?;

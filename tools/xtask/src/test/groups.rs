@@ -3,8 +3,9 @@
 use std::time::Duration;
 
 use crate::programs::{
-    ALERTMANAGER, CHROMIUM, FAKETIME, GIT, JDK, MAVEN, NGINX, OPENSSL, PGBOUNCER, POSTGRES,
-    PROMETHEUS, PROMTOOL, PYTHON, Program, VALGRIND, VICTORIA_METRICS, VIRTUALENV,
+    ALERTMANAGER, CHROMIUM, DEBOOTSTRAP, FAKETIME, GIT, JDK, MAVEN, NGINX, NSENTER, NSPAWN,
+    OPENSSL, PGBOUNCER, POSTGRES, PROMETHEUS, PROMTOOL, PYTHON, Program, VALGRIND,
+    VICTORIA_METRICS, VIRTUALENV,
 };
 use crate::step::Failure;
 
@@ -36,7 +37,9 @@ impl Tier {
         match self {
             Self::Basic => vec![Unit, Rules, Api],
             Self::System => vec![Fmt, Js, Clippy, Compat, Servers, Browser, Postgres, Lab],
-            Self::Release => vec![Site, Browser, Sweeps, Doc, Pure, Stress, Clients, Counts],
+            Self::Release => {
+                vec![Site, Browser, Sweeps, Doc, Pure, Stress, Clients, Counts, Package]
+            }
         }
     }
 }
@@ -62,10 +65,11 @@ pub enum Group {
     Stress,
     Clients,
     Counts,
+    Package,
 }
 
 impl Group {
-    pub const ALL: [Self; 18] = [
+    pub const ALL: [Self; 19] = [
         Self::Unit,
         Self::Rules,
         Self::Api,
@@ -84,6 +88,7 @@ impl Group {
         Self::Stress,
         Self::Clients,
         Self::Counts,
+        Self::Package,
     ];
 
     /// The name on the command line.
@@ -112,6 +117,7 @@ impl Group {
             Self::Stress => "load, the largest inputs and repeated crashes",
             Self::Clients => "API fuzzing and the SDKs of agents",
             Self::Counts => "the instruction counts of the hot paths",
+            Self::Package => "the Debian package and its sandbox, under systemd; needs root",
         }
     }
 
@@ -121,7 +127,7 @@ impl Group {
         use Group::*;
         Duration::from_mins(match self {
             Unit | Rules | Api | Fmt | Js | Compat | Servers | Browser | Postgres | Lab => 10,
-            Sweeps | Site | Stress | Clients | Counts => 30,
+            Sweeps | Site | Stress | Clients | Counts | Package => 30,
             // These may have to compile every dependency first.
             Clippy | Doc | Pure => 45,
         })
@@ -171,6 +177,7 @@ impl Group {
             Self::Stress => &[GIT, PYTHON, POSTGRES, NGINX],
             Self::Clients => &[PROMETHEUS, VIRTUALENV],
             Self::Counts => &[PROMETHEUS, VALGRIND],
+            Self::Package => &[DEBOOTSTRAP, NSPAWN, NSENTER],
         }
     }
 }

@@ -227,6 +227,13 @@ impl Plan<'_> {
             Group::Site => jobs = self.list_folder(group, "tests/site")?,
             Group::Clients => jobs = self.list_folder(group, "tests/clients")?,
             Group::Counts => jobs = self.list_folder(group, "tests/counts")?,
+            Group::Package => {
+                jobs = self.list_folder(group, "tests/package")?;
+                // The tests find this program in the target folder, and cache their system there.
+                for job in &mut jobs {
+                    job.command.env("CARGO_TARGET_DIR", &self.workspace.target);
+                }
+            }
             Group::Stress => {
                 jobs = self.list_folder(group, "tests/stress")?;
                 jobs.extend(self.list_files(group, &CRASH_TESTS, &STRESS_ROUNDS)?);
