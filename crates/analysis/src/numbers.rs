@@ -214,8 +214,9 @@ impl Sources<'_> {
     }
 }
 
-/// If the text also states the other value, its number is about something else, such as an earlier
-/// setting. Evidence that was not searched may have it too.
+/// Withdraws a contradiction if the text also states the contradicting value. The missing number is
+/// then about something else, such as an earlier setting. Also withdraws it if some evidence was
+/// not searched, since the number may be there.
 fn withdraw_contradictions(entries: &mut [Entry]) {
     let locate = |origin: &Origin| (origin.evidence, origin.value.to_bits());
     let mut stated = BTreeSet::new();

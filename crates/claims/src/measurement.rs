@@ -71,7 +71,8 @@ impl Measurement {
         (secs - period.start).rem_euclid(SECS_PER_DAY) < period.end - period.start
     }
 
-    /// Writes a value in its unit, with one more digit than it has and at least three.
+    /// Formats `value` in this measurement's unit, with one more digit than the measurement has,
+    /// and at least three digits.
     pub fn format(&self, value: f64) -> String {
         const MAX_DECIMALS: i32 = 12;
         /// Keeps a floating-point error in the step from adding a decimal.

@@ -16,7 +16,8 @@ const YEARS: std::ops::Range<f64> = 1990.0..2100.0;
 const MAX_MONTH_DISTANCE: usize = 6;
 /// People group the digits of a longer amount, so one without separators may be an ID.
 const MAX_UNGROUPED_DIGITS: usize = 6;
-/// `about 100` allows for 10 more or less, and not for the 50 that its zeros would.
+/// Caps the tolerance of an approximate number at a tenth of its value. `about 100` then allows
+/// ±10, instead of the ±50 that its zeros would imply.
 const MAX_APPROXIMATION_PARTS: f64 = 10.0;
 /// People quote a smaller count exactly, so its trailing zeros are not rounding.
 const MIN_ROUNDED_COUNT: f64 = 1_000.0;
@@ -192,7 +193,8 @@ impl<'a> Place<'a> {
             || self.follows(&APPROXIMATIONS)
     }
 
-    /// As in `index.js:45`, `1:1`, `1/3rd`, `rate(x[5m])`, `le="0.5"`, or the number of a list item.
+    /// Whether the number is part of a notation, as in `index.js:45`, `1:1`, `1/3rd`,
+    /// `rate(x[5m])`, `le="0.5"`, or the number of a list item.
     fn is_syntax(&self) -> bool {
         let is_location = (self.before.strip_suffix(':'))
             .is_some_and(|before| before.ends_with(char::is_alphanumeric));
@@ -275,7 +277,8 @@ impl<'a> Place<'a> {
             || (self.before.ends_with('[') && self.after.starts_with("]:"))
     }
 
-    /// As in `Kafka 3.9`, `JDK 17`, `upgraded to 2.7` or `order 48213377`.
+    /// Whether the number may be a version or an ID, as in `Kafka 3.9`, `JDK 17`, `upgraded to 2.7`
+    /// or `order 48213377`.
     pub fn may_be_name(&self) -> bool {
         let word = self.word_before();
         let has_point = self.text.contains('.');

@@ -129,7 +129,8 @@ fn is_in_word(letter: char) -> bool {
     letter.is_ascii_alphanumeric() || matches!(letter, '_' | '%')
 }
 
-/// As in `p95`, `#12`, `web-3`, `/orders/17` and `UTC+2`. In `5 ms-8 ms`, the letters are a unit.
+/// Whether digits after `before` are part of a word, as in `p95`, `#12`, `web-3`, `/orders/17` and
+/// `UTC+2`. In `5 ms-8 ms`, the letters are a unit.
 fn continues_word(before: &str) -> bool {
     let is_letter = |letter: char| letter.is_ascii_alphabetic();
     let Some(word) = before.strip_suffix(['-', '/', '+']) else {

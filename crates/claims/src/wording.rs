@@ -139,7 +139,7 @@ pub struct Wording {
     pub own_words: usize,
     /// A bit for each of the `words` between the nearest clause breaks.
     pub clause_words: u64,
-    /// A bit for each of those that say what it counts, as in `48 slow requests`.
+    /// A bit for each of the `words` that say what the number counts, as in `48 slow requests`.
     pub counted_words: u64,
     /// Where to look for its subject, in order and in lower case: the words around it, its own
     /// clause, and then the earlier ones.

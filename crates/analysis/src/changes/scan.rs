@@ -39,7 +39,8 @@ const MAX_TOTALLED_METRICS: usize = 16;
 const POINTS_PER_REQUEST: i64 = 70_000;
 const MAX_SERIES: usize = 500_000;
 const MAX_NAMED_METRICS: usize = 5;
-/// Results so far score every series again, so they are renewed no faster than a person reads them.
+/// Publishing interim results scores every series again, so it happens no faster than a person can
+/// read them.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The parts of a source's policy that shape the requests.

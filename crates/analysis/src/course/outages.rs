@@ -23,8 +23,8 @@ const NOISE_DEVIATIONS: f64 = 4.5;
 const MIN_OUTAGE_SHARE: f64 = 0.02;
 /// With less than this share of the usual traffic, an absence of failures proves nothing.
 const MIN_TRAFFIC_SHARE: f64 = 0.5;
-/// An outage that has had lulls must stay away twice as long as the longest, but at most this long, so
-/// that a verdict comes within three minutes.
+/// After an outage with lulls, the line must stay healthy for twice the longest lull. This caps
+/// that time, so that a verdict comes within three minutes.
 const MAX_HOLD_SECS: i64 = 150;
 /// A pause that is longer than this ends an outage for good, and says nothing about the next one.
 const MAX_LULL_SECS: i64 = 120;

@@ -77,8 +77,8 @@ struct Case<'a> {
 }
 
 impl Course {
-    /// Fills in `blank`, whose window before the action ends at the action. With `may_be_earlier`, that
-    /// is only the time at which somebody recorded it.
+    /// Fills in `blank`, whose window before the action ends at the action. With `may_be_earlier`,
+    /// the action may have happened before its recorded time.
     pub fn assess(
         &self,
         blank: &Assessment,

@@ -48,8 +48,8 @@ pub(crate) struct Cause {
     pub message: String,
 }
 
-/// One for each row. It reads the first samples of the window and the baseline, and only if a row
-/// lacks a service or may have an error.
+/// Returns one `Members` for each row. It reads the first samples of the window and the baseline,
+/// and only if a row lacks a service or may have an error.
 pub(crate) async fn describe_members(
     store: &dyn EvidenceStore,
     result: EvidenceId,

@@ -211,7 +211,8 @@ fn write_search(schema: &Schema, is_strict: bool) -> Option<String> {
     Some(format!("({})", alternatives.join(" or ")))
 }
 
-/// `from` is not one, because it usually holds a sender.
+/// Whether a field's name says that it holds a previous value. `from` does not count, because it
+/// usually holds a sender.
 fn holds_old_value(field: &str) -> bool {
     let key = split_words(field.rsplit('.').next().unwrap_or(field)).concat();
     key != "from" && is_in(pairs::OLD_KEYS, &key)

@@ -5,10 +5,11 @@ use super::words::{Kind, Word};
 use crate::readers::log::Level;
 use std::collections::{HashMap, HashSet};
 
-/// How many forms make a value of a word that is quoted, assigned, named or in a long message.
+/// A word that is quoted, assigned, named or in a long message is treated as a value once it has
+/// this many distinct forms.
 const MIN_LIKELY_FORMS: usize = 3;
 const MIN_TEXT_FORMS: usize = 4;
-/// For words that are more likely to carry the meaning of a message.
+/// The number of forms needed for words that are more likely to carry the meaning of a message.
 const MIN_MEANINGFUL_FORMS: usize = 16;
 /// With fewer words, each one is meaningful.
 const MIN_WORDS: usize = 3;

@@ -128,7 +128,7 @@ pub struct Miner {
     family_sizes: HashMap<Family, u8>,
     overflow: Shape,
     buckets: Option<Buckets>,
-    /// Of the entry that is being added.
+    /// The words of the entry that is being added.
     words: Words,
 }
 

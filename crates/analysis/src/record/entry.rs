@@ -56,8 +56,8 @@ enum Source {
     Text { line: String, content: Range<usize> },
     /// A line with one record.
     Record(String),
-    /// A record that is sure to be read, or one of several in a line that is too long to be kept
-    /// for each.
+    /// A record that is already parsed. Either it is sure to be read, or it shares a line with
+    /// other records, and that line is too long to copy for each.
     Parsed(Text),
 }
 

@@ -115,7 +115,7 @@ struct Open {
 /// What the lines have shown that the layout does not explain.
 #[derive(Default)]
 struct Doubts {
-    /// Grafana's words.
+    /// Grafana's note about its line limit, as written.
     line_limit: Option<String>,
     unreadable_times: usize,
     unreadable_records: usize,
@@ -508,7 +508,7 @@ impl Open {
         follows_untimed_line || follows_ordinary_entry && level >= Level::Warn
     }
 
-    /// For a file without times.
+    /// Whether `content` continues this entry, in a file without times.
     fn is_continued_by(self, content: &str) -> bool {
         if self.trace.expects(content) {
             return true;

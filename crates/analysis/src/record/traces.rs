@@ -25,7 +25,8 @@ pub(super) fn join_file_traces(lines: Vec<LogLine>) -> Vec<LogLine> {
     join(lines, &Roles::default(), is_own_event)
 }
 
-/// Whether the level of `line` shows that it starts no trace of `head`, although it looks so.
+/// Whether `line` is an event of its own, going by its level, although it looks like the start of a
+/// stack trace for `head`.
 fn is_own_event(head: &LogLine, line: &LogLine) -> bool {
     if !has_level(line) {
         return false;
@@ -193,7 +194,7 @@ fn is_flush_python_frame(line: &str) -> bool {
         && Progress::Outside.advance(line) == Progress::Traceback
 }
 
-/// Some loggers pad the level instead.
+/// Whether a line is indented. Spaces that only pad a level do not count.
 fn is_indented(line: &str) -> bool {
     line.starts_with([' ', '\t']) && Header::parse(line.trim_start()).level.is_none()
 }

@@ -19,7 +19,8 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 const MAX_ROWS: usize = 6;
-/// A span within a service is shown if this part of the trace was spent in it, or below it.
+/// A span within a service is shown if one part in this many of the trace's time was spent in it,
+/// or below it.
 const LONG_SPAN_PARTS: i64 = 20;
 /// A span may be named after a whole SQL statement.
 const MAX_NAME_CHARS: usize = 60;

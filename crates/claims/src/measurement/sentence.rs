@@ -133,7 +133,8 @@ impl<'a> Sentence<'a> {
         if between.contains(PLACEHOLDER) { None } else { Some((*next, between)) }
     }
 
-    /// Whether it has one number and one time, which says when something was.
+    /// Whether the sentence has exactly one number and one time, and the time follows a word such
+    /// as `at` or `around`.
     fn is_near_clock(&self) -> bool {
         let ([clock], [_]) = (self.clocks.as_slice(), self.quantities.as_slice()) else {
             return false;

@@ -45,7 +45,8 @@ pub(super) fn read_bound(lead: &[&str], trail: &[&str]) -> Option<Bound> {
     Some(if is_negated { Bound { is_lower: !bound.is_lower, is_inclusive: true } } else { bound })
 }
 
-/// As in `No broker reported a latency above`, but not in `No alert fired when latency was above`.
+/// Whether the clause's subject negates the bound, as in `No broker reported a latency above`, but
+/// not in `No alert fired when latency was above`.
 fn has_negative_subject(lead: &[&str]) -> bool {
     let starts_clause = |word: &&str| {
         is_in(&QUALIFIERS)(word)

@@ -93,13 +93,14 @@ fn is_event(subject: &[&str]) -> bool {
     !is_measure && subject.iter().any(|word| EVENT_WORDS.contains(word))
 }
 
-/// As in `The errors followed the deploy by 40 s`. The noun in `The lag grew by 40 s` passes too,
-/// which is tolerable because that difference is no level either.
+/// Whether the word puts two events in order, as in `The errors followed the deploy by 40 s`. The
+/// noun in `The lag grew by 40 s` also matches, which is harmless because that number is not a
+/// level either.
 fn is_succession(word: &str) -> bool {
     ["follow", "preced", "lag"].iter().any(|stem| word.starts_with(stem))
 }
 
-/// As `latency` and `p99` do.
+/// Whether the word names a duration, as `latency` and `p99` do.
 fn names_duration(word: &str) -> bool {
     is_percentile(word) || Dimension::Time.is_suggested_by(word)
 }

@@ -147,7 +147,8 @@ pub(super) fn find_line<'a>(body: &'a str, row: &Row) -> &'a str {
     body.get(row.start..).and_then(|rest| rest.lines().next()).unwrap_or_default()
 }
 
-/// Keeps the tab before an unnamed first column.
+/// The start of the line that contains `position`. Starting there keeps the tab before an unnamed
+/// first column.
 fn find_line_start(text: &str, position: usize) -> usize {
     text.get(..position).and_then(|before| before.rfind('\n')).map_or(0, |end| end + 1)
 }

@@ -21,7 +21,8 @@ const MAX_BYTES: usize = 9_500_000;
 const SCREENING_REQUESTS: usize = 440;
 const SCREENING_BYTES: usize = 6_500_000;
 const SCREENING_TIME: Duration = Duration::from_secs(300);
-/// Figures are estimated beyond this, so that fetching them never stops a scan.
+/// After this many bytes, figures are estimated instead of fetched, so that fetching them never
+/// stops a scan.
 const FIGURE_BYTES: usize = 9_000_000;
 /// A source that keeps failing is probably overloaded.
 const MAX_FAILURES_IN_A_ROW: usize = 3;

@@ -190,7 +190,7 @@ impl Raw {
         [differentiate(&old, false), differentiate(&new, is_new)].concat()
     }
 
-    /// The seconds between its samples, which some series have more of than others.
+    /// The usual seconds between this series' samples. Series of one source can differ in this.
     pub fn find_spacing(&self) -> i64 {
         let pairs = self.recent.iter().zip(self.recent.iter().skip(1));
         let mut gaps: Vec<i64> = pairs.map(|(old, new)| new.0 - old.0).collect();

@@ -129,8 +129,8 @@ fn is_deploy_of(deploy: &Event, rollout: &Event) -> bool {
         && (earliest..=latest).contains(&rollout.at)
 }
 
-/// Gives the deploy the time of the logged rollout. The deploy then cites the line, since its row
-/// in the scan of metrics has the later time.
+/// Moves a deploy whose time is uncertain back to the logged rollout. The deploy then cites the log
+/// line, since its row in the scan of metrics has the later time.
 fn date_deploy(deploy: &mut Event, rollout: &Event) {
     if deploy.uncertainty_secs > 0 && rollout.at <= deploy.at {
         deploy.at = rollout.at;

@@ -27,7 +27,8 @@ const MAX_VERSION_LABELS: usize = 40;
 const MAX_UNITS: usize = 50;
 /// A version that is missing from fewer steps than this may only have had failed scrapes.
 const MIN_ABSENT_STEPS: usize = 3;
-/// A version that returns beside another after this long is released again, rather than scraped again.
+/// A version that reappears beside another after this long counts as a new release. A shorter
+/// absence counts as missed scrapes.
 const MIN_RETURN_SECS: i64 = 900;
 /// The info metrics of one process change within this time.
 const SAME_DEPLOY_SECS: i64 = 60;

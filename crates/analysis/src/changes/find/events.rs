@@ -380,7 +380,8 @@ fn is_exact_start(event: &Event) -> bool {
     event.kind == EventKind::Restart && event.uncertainty_secs == 0
 }
 
-/// The start of its process, or an earlier rollout, dates a deploy better than its version does.
+/// Moves a deploy back to an earlier process start or rollout, which dates it better than the first
+/// report of its version.
 fn date_deploy(deploy: &mut Event, effect: &Event) {
     if (is_exact_start(effect) || effect.kind == EventKind::Rollout) && effect.at < deploy.at {
         deploy.at = effect.at;

@@ -134,7 +134,8 @@ fn has_unhealthy_baseline(view: &PatternsView) -> bool {
     ended.any(|row| row.severity == Severity::Error && row.baseline.count > frequent)
 }
 
-/// What has begun comes first, but leaves room for what has ended.
+/// Chooses the patterns to list. New and growing patterns come first, but a few places are reserved
+/// for declining patterns.
 fn choose_patterns(patterns: Vec<PatternRow>) -> Vec<PatternRow> {
     let (mut declining, mut growing): (Vec<_>, Vec<_>) =
         patterns.into_iter().filter(is_lead).partition(is_declining);
@@ -222,7 +223,7 @@ fn list_fields(
     skipped: &mut Vec<String>,
 ) -> Vec<FieldLead> {
     let FieldsView { differences, selection_label, others_label, .. } = fields;
-    // One long request is no change.
+    // Lines that share a trace ID are one long request, which is not a change.
     let is_trace = |field: &str| FieldRole::TraceId.rank(field).is_some();
     let mut leads = Vec::new();
     for mut difference in differences {

@@ -53,7 +53,7 @@ struct Logged {
 /// The lines in which the instances of a service logged one change.
 struct Occasion<'a> {
     first: &'a Logged,
-    /// When each first logged it.
+    /// When each host first logged the change.
     hosts: BTreeMap<&'a str, Micros>,
 }
 

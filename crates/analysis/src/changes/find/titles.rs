@@ -34,7 +34,7 @@ pub(super) struct Untitled {
 }
 
 impl Untitled {
-    /// What happens to a host is an event of the service that it runs.
+    /// Writes the title. An event on a host is attributed to the service that the host runs.
     pub fn finish(self, instances: &[Instance]) -> Event {
         let Self { mut event, variant, mut places, is_partial } = self;
         places.remove("");

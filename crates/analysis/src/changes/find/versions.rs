@@ -46,7 +46,8 @@ struct Arrival {
 }
 
 impl Arrival {
-    /// Whether it has the values that `read` takes from the labels that the deploy changed.
+    /// Whether the instance reported the deploy's old or new version. `read` chooses which, by
+    /// taking one value from each changed label.
     fn has_version(&self, deploy: &Deploy, read: fn(&LabelChange) -> &str) -> bool {
         let has = |label: &LabelChange| {
             self.labels.get(&label.name).map_or("", String::as_str) == read(label)
@@ -122,7 +123,8 @@ fn load_arrivals(
     arrivals
 }
 
-/// The instances and versions of a deploy's unit that a step has, and the step before it lacks.
+/// Writes the query for the instances and versions of a deploy's unit that are present at one step
+/// and absent at the step before.
 fn write_arrivals(deploy: &Deploy, by: &str, range: Range) -> String {
     let recent = format!("{}[{}s]", deploy.selector, deploy.choose_lookback(range.step));
     let now = format!("count by ({by}) (last_over_time({recent}))");

@@ -209,7 +209,8 @@ impl Directory {
         }
     }
 
-    /// A name with a domain fits one without only if it is numbered: `api.example.com` is not `api`.
+    /// Finds the service at a host name. A name with a domain matches its short form only if the
+    /// short form has a digit, so `api.example.com` does not match `api`.
     fn find_host(&self, host: &str) -> Option<Place> {
         let short = shorten_instance(host);
         if let Some(places) = self.places.get(host) {

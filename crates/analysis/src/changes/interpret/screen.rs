@@ -18,7 +18,7 @@ const MAX_METRICS_PER_REQUEST: usize = 20;
 const MAX_SERIES_PER_REQUEST: usize = 10_000;
 const CANDIDATES_PER_METRIC: usize = 5;
 const CANDIDATES_PER_REQUEST: usize = 25;
-/// Fetching this many takes the requests that screening leaves.
+/// Fetching this many candidates uses up the requests that remain after screening.
 const MAX_CANDIDATES: usize = 600;
 /// The samples that the candidates of a scan may have in all.
 const MAX_POINTS: i64 = 60_000;
@@ -122,7 +122,8 @@ impl Screen<'_> {
         self.grid.recent.end.max(self.grid.baseline.end)
     }
 
-    /// A rough form of the score. The largest series without a baseline get a fixed one.
+    /// Writes PromQL that approximates the score. The largest series without a baseline get a fixed
+    /// score of 1.
     fn write_score(&self, name: &str) -> String {
         let Grid { baseline, recent, start, .. } = self.grid;
         let [old, new] =

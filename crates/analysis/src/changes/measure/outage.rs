@@ -8,7 +8,8 @@ use crate::changes::interpret::track::Track;
 use api::changes::{STANDS_OUT, SignalKind};
 use std::collections::BTreeSet;
 
-/// Twice what it takes to stand out, so that it outweighs the slow requests of the warm-up after it.
+/// Twice the score needed to stand out, so that an outage outweighs the slow requests of the
+/// warm-up after it.
 pub(in crate::changes) const OUTAGE_SCORE: f64 = 2.0 * STANDS_OUT;
 
 pub(in crate::changes) struct Outage {

@@ -122,8 +122,9 @@ struct Leads<'a> {
     weaker: Vec<Candidate<'a>>,
 }
 
-/// Among thousands of series a few always move. So a lead must move more than its kind does within
-/// the baseline, and for a lasting time if the scan `is_quiet`, that is, has found no symptom.
+/// Among thousands of series a few always move. So a lead must stand out, or move more than tracks
+/// of its kind do within the baseline. If the scan found no symptom (`is_quiet`), the change must
+/// also last.
 fn choose_leads<'a>(candidates: &[Candidate<'a>], is_quiet: bool, grid: Grid) -> Leads<'a> {
     let slots = grid.find_slots();
     let mut controls: BTreeMap<SignalKind, f64> = BTreeMap::new();
@@ -171,7 +172,8 @@ fn counts_same_requests(key: &Key<'_>, other: &Key<'_>) -> bool {
         && key.scope == other.scope
 }
 
-/// A percentile stays where one slow request has put it, and work that was idle is mostly periodic.
+/// Whether the change lasted. A percentile never counts, because one slow request keeps it high.
+/// Nor does work that was idle in the baseline, which is usually periodic.
 fn is_lasting(scored: &Scored<'_>) -> bool {
     let Track { key, members, .. } = scored.track;
     let is_work = key.kind == SignalKind::Other && key.measure == Measure::Rate;

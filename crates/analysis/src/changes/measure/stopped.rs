@@ -31,8 +31,8 @@ const IDLE_PART: f64 = 0.1;
 const MIN_MISSED: f64 = 30.0;
 /// A stop is this many times as long as the longest pause in the baseline.
 const PAUSE_FACTOR: usize = 2;
-/// Work that resumes has paused for half of the window, within these bounds. A consumer that
-/// restarts can take over a minute to resume.
+/// If work resumes, its pause is a stop only if it lasted half the window, clamped to these bounds.
+/// A consumer that restarts can take over a minute to resume.
 const MIN_RESUMED_SECS: i64 = 90;
 const MAX_RESUMED_SECS: i64 = 300;
 /// An input that falls below this fraction of its usual rate explains the stop. An input is ignored
@@ -41,7 +41,8 @@ const INPUT_PART: f64 = 0.25;
 /// An input continues if it keeps this fraction of its usual rate. An idle sibling has taken over
 /// if it reaches this fraction of the stopped work's rate.
 const CONTINUING_PART: f64 = 0.5;
-/// As high as a fifth of all requests failing.
+/// The score of work that stopped while its input continued. It is as high as the score for a fifth
+/// of all requests failing.
 const SCORE_WITH_INPUT: f64 = 3.5;
 /// Enough to stand out, but the cause may well be another service.
 const SCORE_WITHOUT_INPUT: f64 = 2.0;
@@ -104,7 +105,8 @@ pub(super) fn find_stop(track: &Track<'_>, tracks: &[Track<'_>], grid: Grid) -> 
     Some(Stop { began, score })
 }
 
-/// Requests that no longer arrive are their callers' stop. Bytes and time repeat other counters.
+/// Whether the track counts work that can be reported as stopped. Incoming requests are excluded,
+/// since their stop is reported for the caller. Bytes and time only repeat other counters.
 fn can_stop(track: &Track<'_>) -> bool {
     let Track { key, entry, members, .. } = track;
     let unit =

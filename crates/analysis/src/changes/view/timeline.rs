@@ -67,8 +67,9 @@ struct Record<'a> {
 }
 
 impl Record<'_> {
-    /// It must have had the change's time, which a form rounds to seconds, and cite the change's row. A
-    /// record from an earlier scan or release cites no such row, so its first wording identifies it.
+    /// Whether this record was made from `change`. It must have had the change's time, which a form
+    /// rounds to seconds, and cite the change's row. A record from an earlier scan or release cites
+    /// no such row, so its first wording identifies it.
     fn is_made_from(&self, change: &Event) -> bool {
         let is_row = |cite: &Cite| {
             change.evidence.map(AnyId::from) == Some(cite.id)

@@ -220,7 +220,8 @@ impl Describer<'_> {
         Measured { shift, requests }
     }
 
-    /// After the last sample of its service, a rate fades, and a query may go on returning zero.
+    /// The time after which the query's values are ignored. After the last sample of its service, a
+    /// rate fades, and a query may go on returning zero.
     fn find_data_end(&self, Part { track, members, is_absent_zero, .. }: &Part<'_>) -> i64 {
         let spacings = members.iter().map(|member| member.raw.find_spacing());
         let spacing = spacings.fold(self.grid.recent.step, i64::max);

@@ -82,7 +82,8 @@ fn shorten_message(message: &str) -> String {
     }
 }
 
-/// Without its package. The JVM calls a lambda in the method `load` `lambda$load$0`.
+/// The frame's name without its package. A JVM lambda such as `lambda$load$0` is shown as its
+/// method, `load`.
 fn name_frame(frame: &str) -> String {
     let brief = describe_briefly("", frame);
     match brief.split_once("lambda$") {

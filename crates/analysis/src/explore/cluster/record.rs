@@ -24,7 +24,8 @@ const TIME_KEYS: [&str; 5] = [
     "eventTime",
 ];
 const NODE_KEYS: [&str; 3] = ["source.host", "deprecatedSource.host", "reportingInstance"];
-/// An event's own time has whole seconds, so that of its line is better unless it was shipped later.
+/// An event's own timestamp has only whole seconds. So the log line's timestamp is used instead,
+/// unless the line was shipped at least this much later.
 const MIN_DELAY_SECS: i64 = 3;
 /// A cluster keeps events for hours at most, so a longer delay shows that the field is wrong.
 const MAX_DELAY_SECS: i64 = 86_400;

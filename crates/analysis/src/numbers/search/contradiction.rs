@@ -150,7 +150,8 @@ fn find_meant<'s, 'a>(scopes: &'s [Scope<'a>]) -> Option<Meant<'s, 'a>> {
 }
 
 impl<'a> Meant<'_, 'a> {
-    /// Whether a value is worth rating. Most fit no better than these, and lie between them.
+    /// Whether `other` could change the set of best-fitting values, and so is worth rating. Most
+    /// values fit no better, and lie within the known range.
     fn may_change_with(&self, scope: &Scope<'_>, other: &Unrated<'_>) -> bool {
         let Some(value) = other.stored else { return true };
         let shared_words = scope.own_mask(value.row)
@@ -223,7 +224,8 @@ fn has_known_unit(wanted: &Measurement, candidate: &Unrated<'_>) -> bool {
     }
 }
 
-/// One series or row says nothing about several, and a total nothing about a part.
+/// Whether the value covers the same series or rows as the sentence. One series or row says nothing
+/// about several, and a total nothing about a part.
 fn has_same_extent(scope: &Scope<'_>, other: &Candidate<'_>) -> bool {
     let wording = &scope.wanted.wording;
     if is_whole(other) {

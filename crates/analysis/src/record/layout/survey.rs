@@ -144,7 +144,8 @@ impl Survey {
         }
     }
 
-    /// The message below each such header may have a time, so half of the lines are enough.
+    /// Whether the entries have headers without a time. The message below each header may have a
+    /// time, so the headers need to number only half as many as the timed lines.
     pub fn has_untimed_headers(&self) -> bool {
         self.untimed_headers > 0 && 2 * self.untimed_headers >= self.timed_lines
     }
@@ -322,7 +323,8 @@ impl Clocks {
         }
     }
 
-    /// The lines of a trace have only the collector's time, so half of the lines are enough.
+    /// A warning if the lines have two times that differ. The lines of a trace have only the
+    /// collector's time, so half of the lines are enough.
     pub fn describe_gap(&self) -> Option<String> {
         let gap = self.first.as_ref()?;
         if gap.secs == 0 || self.lines_with_gap < self.other_lines {

@@ -61,8 +61,9 @@ impl Condition {
         self.matchers.iter().map(|matcher| matcher.name.as_str())
     }
 
-    /// The matchers for series that have only the labels that `spell` finds, under the names that
-    /// it returns. `None` if no such series can match.
+    /// Writes the condition as PromQL matchers. `spell` returns a label's name as the series have
+    /// it, or `None` if they lack the label. Returns `None` if the condition needs a label that
+    /// they lack.
     pub fn write<'a>(&self, spell: impl Fn(&str) -> Option<&'a str>) -> Option<String> {
         let mut parts = Vec::new();
         for matcher in self.matchers.iter() {

@@ -17,7 +17,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Nobody notices a request that is this much slower.
 pub(super) const SECS: f64 = 0.01;
-/// One failure among the 50 requests that a quiet route has in a minute.
+/// The floor for a share of errors: one failure among the 50 requests that a quiet route has in a
+/// minute.
 const SHARE: f64 = 0.02;
 /// For a share that the source has computed, over more requests than a minute has.
 const SHORTFALL: f64 = 0.005;

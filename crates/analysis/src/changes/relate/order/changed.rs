@@ -128,8 +128,8 @@ fn is_effect(kind: EventKind) -> bool {
     matches!(kind, Cordon | Eviction | OomKill | Restart | TargetDown | TargetVanished)
 }
 
-/// A release that another one replaced well before the onset no longer ran then, and the start of a
-/// job says more than its first line.
+/// Whether `other` makes `event` irrelevant. A deploy is replaced by a later deploy that came well
+/// before the onset. A job's first log line is replaced by the job's start.
 fn is_replaced_by(event: &Event, other: &Event, onset: Micros) -> bool {
     event.subject == other.subject
         && match (event.kind, other.kind) {

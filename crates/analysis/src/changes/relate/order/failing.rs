@@ -155,8 +155,8 @@ fn find_error<'a, 'b>(row: &'b Row<'a>) -> Option<&'b Pattern<'a>> {
     row.patterns.iter().filter(is_error).find(|pattern| pattern.score >= STANDS_OUT)
 }
 
-/// The clearest first. Calls that have recovered do not account for a failure that goes on, and nor do
-/// those that went wrong only long after it began.
+/// Lists the service's failing or slow calls, the clearest first. Calls that have recovered do not
+/// account for a failure that goes on, and nor do those that went wrong only long after it began.
 fn list_troubled_calls<'a>(row: &Row<'a>) -> Vec<&'a Signal> {
     let failures = list_failures(row);
     let lasting = || failures.iter().filter(|signal| !has_recovered(signal));

@@ -44,7 +44,8 @@ impl<'a> Graph<'a> {
         self.uses.iter().any(|pair| pair.user == user && pair.used == used)
     }
 
-    /// Zero for the service itself, and `None` for one that it does not use, even through others.
+    /// The length of the shortest dependency path from `user` to `used`. Zero if they are the same
+    /// service, and `None` if there is no path.
     pub fn count_steps(&self, user: &str, used: &str) -> Option<usize> {
         let mut reached = BTreeSet::from([user]);
         let mut steps = 0;

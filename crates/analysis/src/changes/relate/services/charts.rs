@@ -44,7 +44,8 @@ fn name_measured(signal: &Signal) -> &str {
     signal.callee.as_deref().unwrap_or(&signal.service)
 }
 
-/// A service that does both is shown as a consumer, unless only its requests stand out.
+/// A service that both serves requests and consumes messages is shown as a consumer, unless only
+/// its requests stand out.
 fn list_totals<'a>(row: &Row<'a>) -> Vec<&'a Signal> {
     let requests: Vec<&Signal> =
         SignalKind::OVERALL.into_iter().filter_map(|kind| row.find_request_total(kind)).collect();

@@ -143,7 +143,7 @@ fn name_ended_output(output: &Signal, row: &Row<'_>) -> Option<String> {
     }
 }
 
-/// Those that changed just before the impact, the latest first.
+/// The service's callees and publishers that changed just before the impact, the latest first.
 pub(super) fn list_changed_dependencies<'a>(
     row: &Row<'_>,
     rows: &'a Rows<'a>,

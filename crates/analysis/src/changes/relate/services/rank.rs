@@ -163,7 +163,7 @@ fn is_worth_listing(row: &Row<'_>, position: usize) -> bool {
         })
 }
 
-/// Those that stand out come first, and among them those that did so before the alert.
+/// Services that stand out come first, and among them those that did so before the alert.
 fn sort_by_weight<'a>(rows: &'a Rows<'a>, calls: &[Call]) -> Vec<&'a Row<'a>> {
     let precedences = list_precedences(rows, calls);
     let own: BTreeMap<&str, f64> =

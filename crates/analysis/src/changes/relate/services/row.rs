@@ -229,8 +229,8 @@ impl<'a> Row<'a> {
         strongest.values().sum()
     }
 
-    /// Its own measurement of all requests. A caller's takes its place if there is none, or if only
-    /// the caller sees trouble: a service that is down counts no errors.
+    /// The service's own measurement of all requests. A caller's measurement takes its place if
+    /// there is none, or if only the caller sees trouble: a service that is down counts no errors.
     pub fn find_request_total(&self, kind: SignalKind) -> Option<&'a Signal> {
         let is_total =
             |signal: &&Signal| signal.is_total && signal.kind == kind && signal.messages.is_none();

@@ -107,7 +107,7 @@ impl<'s, 'a> RoleCheck<'s, 'a> {
         wanted.wording.is_qualified || !wanted.clocks.is_empty()
     }
 
-    /// For a single value that the sentence calls a mean or a median.
+    /// The doubt about a single value that the sentence calls a mean or a median.
     fn doubt_average(&self) -> Doubt {
         let wanted = self.scope.wanted;
         self.to_doubt(match self.column.kind {
@@ -122,7 +122,7 @@ impl<'s, 'a> RoleCheck<'s, 'a> {
         })
     }
 
-    /// For a value that the sentence calls the highest or lowest, and that is not.
+    /// The doubt about a value that the sentence calls the highest or lowest, although it is not.
     fn doubt_extreme(&self, value: Value) -> Doubt {
         let wanted = self.scope.wanted;
         let extreme = self.find_extreme_magnitude();
