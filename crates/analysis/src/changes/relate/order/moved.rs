@@ -84,8 +84,8 @@ pub(super) fn choose<'a>(
     chosen
 }
 
-/// Finds the row's qualifying signal with the most telling `Class`. Among equals, the earliest
-/// wins.
+/// Finds the row's qualifying signal with the most telling `Class`. Among equals, it prefers a
+/// signal that has not recovered, and then the earliest.
 fn find_movement<'a>(
     row: &'a Row<'a>,
     graph: &Graph<'a>,
