@@ -193,11 +193,15 @@ fn replay_scripts(
     Ok(replay::replay(ledger, entries, recording, &sources)?)
 }
 
-/// Returns a clock that continues from the ticket shop's story, which is the later of the two, or
-/// from the latest stored event.
+/// Returns a clock that continues from the end of the ticket shop's recording, which is the later of the
+/// two, or from the latest stored event.
 pub(crate) async fn clock(store: &dyn Ledgers) -> Result<Clock, DemoError> {
     let mut latest =
         parse_script(tickets::SCRIPT)?.iter().map(|entry| entry.at).fold(Micros(0), Micros::max);
+    let recording = tickets::recording()?;
+    for fix in recording.sources().iter().filter_map(|source| recording.find_fix(&source.name)) {
+        latest = latest.max(fix.window.end);
+    }
     for row in store.list_ledgers().await? {
         latest = latest.max(store.head(&row.ledger).await?.at);
     }

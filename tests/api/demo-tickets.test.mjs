@@ -73,6 +73,23 @@ test("what was not recorded says so, and offers what was", async () => {
   assert.match(JSON.stringify(refused.body), /does not contain this scan.*19:03:52 to 19:07:37/);
 });
 
+test("an action after the recording gets no verdict, and the real fix is measured as far as the recording goes", async () => {
+  const { offers } = await (await visitor.get(`/rpc/overview-first-screen?slug=${slug}`)).json();
+  assert.deepEqual(offers, [], "the fix would give the cause away");
+  const windows = { before_mins: "10", settle_mins: "0", after_mins: "10" };
+  const addAction = (text, at) => visitor.send("add-action", { slug, text, at, status: "done", chart: "alert", ...windows });
+
+  await addAction("Deployed pricing 3.5.1", "2026-12-26 19:07:52Z");
+  const { effect } = await rest.call("/items/A-1");
+  assert.deepEqual([effect.outcome, effect.basis], ["improved", "early_reading"]);
+  assert.ok(effect.after.window.to <= "2026-12-26T19:09:12Z", effect.after.window.to);
+  // During the incident, the 95th percentile had a mean of 2.18 s and a maximum of 2.42 s.
+  assert.ok(effect.verdict.before > 2.1 && effect.verdict.before < 2.42, effect.change);
+
+  const { hint } = await addAction("Restarted catalog", "2026-12-26 19:09:01Z");
+  assert.match(hint, /A-2 was not measured: the recording ends at .*19:09:10.*recorded fix was made at .*19:07:52/);
+});
+
 /** Runs a git query and a calculation, and returns the bundle, which also has the first look's scans. */
 async function exportNewRecords() {
   const { id } = await rest.call("/queries", { stream: "code", query: "log pricing/v3.5.0" });

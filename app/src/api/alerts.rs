@@ -187,8 +187,8 @@ fn draw_shared(
     present: api::alerts::Present,
 ) -> api::alerts::AlertDrawing {
     use crate::features::overview::first_screen::Scene;
-    let api::alerts::AlertReport { view, leads, skipped, .. } = report;
-    let scene = Scene { slug, state, view, chart, leads, skipped, present: Some(present) };
+    let api::alerts::AlertReport { view, leads, skipped, fix, .. } = report;
+    let scene = Scene { slug, state, view, chart, leads, skipped, fix, present: Some(present) };
     std::sync::Arc::new(scene.draw())
 }
 
@@ -218,6 +218,6 @@ pub(super) async fn draw_alert_screen(
         // reason.
         chart = alerts.load_alert_chart(session, slug, state).await.unwrap_or_default();
     }
-    let api::alerts::AlertReport { view, leads, skipped, .. } = report;
-    Scene { slug, state, view, chart, leads, skipped, present }.draw()
+    let api::alerts::AlertReport { view, leads, skipped, fix, .. } = report;
+    Scene { slug, state, view, chart, leads, skipped, fix, present }.draw()
 }

@@ -115,6 +115,15 @@ pub struct AlertReport {
     pub leads: Option<FirstLeads>,
     /// A sentence for each source without a complete result.
     pub skipped: Vec<String>,
+    /// Set only for a recorded incident with a root cause, because the fix would give the cause away.
+    pub fix: Option<KnownFix>,
+}
+
+/// The change that ended a recorded incident, such as the demo's.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct KnownFix {
+    pub text: String,
+    pub done_at: Micros,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -25,7 +25,8 @@ use crate::backend::signed_in;
 use crate::refusal::refuse;
 use crate::{Engine, failed};
 use api::alerts::{
-    AlertChart, AlertDrawing, AlertReport, AlertView, Alerts, DrawAlert, PastAlerts, Present,
+    AlertChart, AlertDrawing, AlertReport, AlertView, Alerts, DrawAlert, KnownFix, PastAlerts,
+    Present,
 };
 use api::backend::Session;
 use api::error::ApiError;
@@ -135,6 +136,8 @@ impl Alerts for Engine {
         let has_ended_since = is_overdue && current.find_pass_status(now) != Some(status);
         report.view.is_running = status == PassStatus::Running && !has_ended_since;
         if root_cause(state).is_some() {
+            let fix = state.find_alert_metric().and_then(|effect| self.find_recorded_fix(&effect));
+            report.fix = fix.map(|fix| KnownFix { text: fix.text, done_at: fix.done_at });
             return Ok(Some(report));
         }
         let leads = self.find_leads(&ledger, state, status).await?;

@@ -86,6 +86,18 @@ struct Coverage {
     examples: Vec<Query>,
     /// The baseline and the incident window of each recorded scan.
     scans: Vec<[Window; 2]>,
+    fix: Option<RecordedFix>,
+}
+
+/// The change that ended a recorded incident. It was made after the moment that the recording shows,
+/// and only the alert's metric is recorded beyond that moment.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct RecordedFix {
+    pub text: String,
+    pub done_at: Micros,
+    /// The window of the recorded queries that measure the fix.
+    pub window: Window,
 }
 
 /// The response to a scan's `GET` request.
@@ -181,6 +193,11 @@ impl Recording {
 
     pub fn sources(&self) -> &[RecordedSource] {
         &self.head.sources
+    }
+
+    /// The fix that a source's responses can measure, if they reach that far.
+    pub fn find_fix(&self, source: &str) -> Option<&RecordedFix> {
+        self.head.coverage.iter().find(|coverage| coverage.source == source)?.fix.as_ref()
     }
 
     /// In recording order.

@@ -1,4 +1,4 @@
-//! The ticket shop's incident, which visitors find unsolved three minutes after the page.
+//! The ticket shop's incident, which visitors find unsolved. Its sources show the third minute after the page.
 
 use super::{DemoError, ReplayedIncident, Script, replay_scripts};
 use api::alerts::Alerts;

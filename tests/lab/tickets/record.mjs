@@ -8,6 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { createToken, restClient } from "../../support/agents.mjs";
 import { freezeClock } from "../../browser/recordings.mjs";
 import { sample, startRoom } from "../../browser/stub.mjs";
+import { recordFix } from "./record-fix.mjs";
 
 const [METRICS, LOGS, CODE, TRACES] = ["metrics", "logs", "code", "traces"].map((name) => `ticketshop-${name}`);
 const SOURCES = {
@@ -242,6 +243,7 @@ async function save(folder, examples) {
       else lines.set(identify(request), { is: "answer", source, query: request, recorded_at, took_us, media_type, ...response });
     }
   }
+  const { fix, answers: afterFix } = await recordFix(process.env.LAB_PROMETHEUS, METRICS);
   const toWindow = ({ from, to }) => ({ start: micros(from), end: micros(to) });
   const describe = ([name, source]) => [
     { is: "source", name, ...source, build: builds[name] ?? "" },
@@ -252,11 +254,12 @@ async function save(folder, examples) {
       recorded_at: Date.now() * 1000,
       examples: examples[name].map((id) => state.evidence[id].what.run.query),
       scans: name === CODE ? [] : [[scan.baseline, scan.window].map(toWindow)],
+      fix: name === METRICS ? fix : undefined,
     },
   ];
   const write = (name, list) => writeFile(join(folder, name), list.map((line) => `${JSON.stringify(line)}\n`));
   await write("tickets-head.jsonl", [{ is: "recording", format: 1 }, ...Object.entries(SOURCES).flatMap(describe)]);
-  await write("tickets.jsonl", [...lines.values(), ...names]);
+  await write("tickets.jsonl", [...lines.values(), ...names, ...afterFix]);
   console.log(`${lines.size} responses of the ticket shop`);
 }
 

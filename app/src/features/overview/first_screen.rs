@@ -1,6 +1,6 @@
 //! Draws the alert, its present and the leads of its first look, with the parts of "What changed".
 
-use super::offers::{list_offers, offer_past_recovery, offer_status};
+use super::offers::{list_offers, offer_known_fix, offer_past_recovery, offer_status};
 use super::order::{align_charts, count_others, draw_order};
 use super::present::{draw_now, draw_other_alerts};
 use crate::api::alerts::AlertScreen;
@@ -10,7 +10,7 @@ use crate::features::changes::change_lines::draw_change_lines;
 use crate::features::changes::facts::{draw_cell, draw_sentence, link_row};
 use crate::features::changes::lead_link::{draw_headline_link, draw_lead_link};
 use crate::features::changes::map::draw_map;
-use api::alerts::{AlertChart, AlertView, FirstLeads, Outage, Present};
+use api::alerts::{AlertChart, AlertView, FirstLeads, KnownFix, Outage, Present};
 use api::changes::{Event, EventKind, FIRST_ROWS, Sentence, Service, ServiceState, Windows};
 use evidence::display::format_count;
 use evidence::time::{Micros, Window};
@@ -38,6 +38,7 @@ pub(crate) struct Scene<'a> {
     pub chart: Option<AlertChart>,
     pub leads: Option<FirstLeads>,
     pub skipped: Vec<String>,
+    pub fix: Option<KnownFix>,
     /// `None` if the source is not read for this incident, or the page shows an earlier time.
     pub present: Option<Present>,
 }
@@ -72,6 +73,7 @@ impl Scene<'_> {
             screen.current_until = Some(present.read_at.plus_secs(CURRENT_SECS));
             screen.offers = list_offers(self.state, present, self.leads.as_ref());
         }
+        screen.offers.extend(self.fix.as_ref().and_then(|fix| offer_known_fix(self.state, fix)));
         screen.offers.extend(offer_status(self.state, self.present.as_ref()));
         screen.offers.extend(offer_past_recovery(self.state));
         if let Some((leads, axis)) = self.find_ordered().zip(self.find_scanned_axis()) {

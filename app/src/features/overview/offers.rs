@@ -4,7 +4,7 @@
 use crate::api::alerts::Offer;
 use crate::features::changes::change_lines::name_event;
 use crate::ui::dialog::dialog_url;
-use api::alerts::{FirstLeads, Present};
+use api::alerts::{FirstLeads, KnownFix, Present};
 use api::changes::{Event, EventKind};
 use evidence::time::Micros;
 use ledger::event::IncidentState;
@@ -107,6 +107,17 @@ fn offer_correction(present: &Present) -> Option<Offer> {
     is_late.then(|| Offer {
         label: "Correct the time of the action".to_owned(),
         dialog: dialog_url("action-time", &[("item", &action.to_string())]),
+        ..Offer::default()
+    })
+}
+
+/// The fix of a recorded incident, until an action has its time.
+pub(super) fn offer_known_fix(state: &State, fix: &KnownFix) -> Option<Offer> {
+    let mut done = state.actions.values().filter_map(|action| action.done.as_ref());
+    let time = fix.done_at.day_time();
+    done.all(|done| done.at != fix.done_at).then(|| Offer {
+        label: format!("Record the fix that was made at {}", fix.done_at.clock()),
+        dialog: dialog_url("measure-change", &[("text", &fix.text), ("time", &time)]),
         ..Offer::default()
     })
 }

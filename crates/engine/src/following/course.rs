@@ -25,6 +25,7 @@ use ledger::linked_runs::RunLink;
 use ledger::state::{Progress, State};
 use ledger::view::timeline;
 use sources::config::Connection;
+use sources::recording::RecordedFix;
 use sources::{QueryOutcome, QueryRequest};
 use std::time::Duration;
 use store::blobs::{BlobStore, TransientBlobStore};
@@ -98,6 +99,10 @@ impl Engine {
     pub(super) async fn may_query_unasked(&self, source: &str) -> bool {
         self.sources.refresh_modes().await;
         self.is_live_source(source) && !self.sources.is_stressed(source)
+    }
+
+    pub(crate) fn find_recorded_fix(&self, effect: &Effect) -> Option<RecordedFix> {
+        self.sources.find(&effect.source)?.find_recorded_fix()
     }
 
     pub(crate) fn is_live_source(&self, source: &str) -> bool {

@@ -28,6 +28,7 @@ use ledger::state::{Action, State};
 use ledger::view::action::action_page;
 use ledger::view::action_list::find_current_assessment;
 use ledger::view::timeline::onset;
+use sources::recording::RecordedFix;
 
 /// Each revision stores two results, so a verdict that keeps changing waits for the end of its window.
 const MAX_EARLY_REVISIONS: u32 = 8;
@@ -52,6 +53,9 @@ impl Engine {
             return Err(refuse(OPERATION, why, "Mark it as done and choose a metric first."));
         };
         authorize_contributor(state, actor)?;
+        if let Some(fix) = self.find_recorded_fix(&effect) {
+            check_recorded(action, after, &fix)?;
+        }
         check_measurable(action, after, self.clock.now())?;
         let sponsor =
             state.find_measuring_sponsor(found).filter(|_| state.is_alert_metric(&effect));
@@ -196,10 +200,16 @@ impl Engine {
         if setup.effect != *authorized {
             return Ok(());
         }
-        let (now, judged) = (self.clock.now(), setup.clone());
+        // A recording answers for one window only, and knows nothing after its end.
+        let recorded = self.find_recorded_fix(&setup.effect).map(|fix| fix.window);
+        let now = recorded.map_or_else(|| self.clock.now(), |window| window.end);
+        let judged = setup.clone();
         let blank = setup.to_blank(now);
         let (start, end) = (blank.window_before.start, blank.window_after.end);
-        let request = self.plan_recent_course(&state, &setup.effect, start, end)?;
+        let request = match recorded {
+            Some(window) => self.plan_course(&state, &setup.effect, window)?,
+            None => self.plan_recent_course(&state, &setup.effect, start, end)?,
+        };
         drop(state);
         let runs = self.store_course(actor, ledger, command_id, &request, true).await?;
         let judge = move |answers: Answers| {
@@ -275,6 +285,16 @@ fn count_revision(state: &State, id: ActionId, mut assessment: Assessment) -> As
     assessment.revision =
         earlier.map_or(0, |earlier| earlier.revision) + u32::from(assessment.is_news);
     assessment
+}
+
+fn check_recorded(action: ActionId, after: Window, fix: &RecordedFix) -> Result<(), ApiError> {
+    if after.start.plus_secs(MIN_EARLY_SECS) <= fix.window.end {
+        return Ok(());
+    }
+    let end = fix.window.end.day_time();
+    let why = format!("the recording ends at {end} UTC, before {action} could have an effect");
+    let hint = format!("The recorded fix was made at {} UTC.", fix.done_at.day_time());
+    Err(refuse(OPERATION, why, &hint))
 }
 
 fn check_measurable(action: ActionId, after: Window, now: Micros) -> Result<(), ApiError> {

@@ -1,6 +1,6 @@
 //! Answers the requests of a source from its recording.
 
-use super::{Coverage, RecordedAnswer, Recording};
+use super::{Coverage, RecordedAnswer, RecordedFix, Recording};
 use crate::completion::reason;
 use crate::config::Connection;
 use crate::connectors::{Client, Response, async_trait};
@@ -48,6 +48,11 @@ impl Source {
     /// The moment that a recording shows, if it has one. `now` in its queries means that moment.
     pub fn recorded_until(&self) -> Option<Micros> {
         Some(self.replay()?.coverage()?.ends_at)
+    }
+
+    /// `None` for a live source, and for a recording that ends before its fix.
+    pub fn find_recorded_fix(&self) -> Option<RecordedFix> {
+        self.replay()?.recording.find_fix(&self.config.name).cloned()
     }
 
     /// Where the responses of a scan come from. `None` for a live source.
