@@ -6,16 +6,12 @@
 // Alone, on labs that it starts, or on running ones:
 // INQUEST_BIN=$PWD/target/release/inquest node tools/bench/first-screen.mjs [RECORDING=CONFIG...]
 
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { readFile } from "node:fs/promises";
 import process from "node:process";
-import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { listIncidents, openFromAlert } from "../../tests/browser/recordings.mjs";
 import { launchBrowser } from "../../tests/browser/support.mjs";
+import { startLab } from "../../tests/support/lab.mjs";
 import { CHAINS, judgeEvents, judgeRows, lookAtOverview } from "../../tests/support/order.mjs";
 import { GOALS, printFigure } from "./goals.mjs";
 
@@ -25,31 +21,6 @@ import { GOALS, printFigure } from "./goals.mjs";
 
 const RECORDINGS_WITH_TRACES = ["tickets", "parcels", "rides"];
 const TIMED_ROUNDS = 5;
-
-/**
- * Serves a recording as `cargo xtask lab` does.
- * @param {string} recording
- * @returns {Promise<Lab>}
- */
-async function startLab(recording) {
-  const folder = await mkdtemp(join(tmpdir(), "inquest-bench-lab-"));
-  const cwd = fileURLToPath(new URL("../..", import.meta.url));
-  const lab = spawn("cargo", ["run", "--quiet", "--bin", "lab", "--", folder, recording], { cwd, stdio: ["ignore", "pipe", "inherit"] });
-  const ended = once(lab, "exit");
-  await new Promise((resolve, reject) => {
-    createInterface({ input: lab.stdout }).on("line", (line) => line.startsWith("Search engine:") && resolve(undefined));
-    ended.then(() => reject(new Error(`the lab of ${recording} ended before it was ready`)), reject);
-  });
-  return {
-    sources: await readFile(join(folder, "inquest.toml"), "utf8"),
-    async stop() {
-      lab.kill();
-      await ended;
-      // The servers end a moment after the lab, and write until then.
-      await rm(folder, { recursive: true, force: true, maxRetries: 10 });
-    },
-  };
-}
 
 /**
  * Each round has a new server, so only the sources are warm.

@@ -5,7 +5,9 @@ import { hydrated, startDemo } from "../../tests/browser/demo.mjs";
 import { serveSamples } from "../../tests/browser/prometheus.mjs";
 import { startRoom } from "../../tests/browser/stub.mjs";
 import { launchBrowser, openPage } from "../../tests/browser/support.mjs";
+import { startLab } from "../../tests/support/lab.mjs";
 import { savePicture } from "./camera.mjs";
+import { INCIDENT_PICTURES, showIncident } from "./incident.mjs";
 import { SCREENS } from "./screens.mjs";
 import { TUTORIAL } from "./tutorial.mjs";
 import { Visitor } from "./visitor.mjs";
@@ -70,6 +72,10 @@ const [browser, demo] = await Promise.all([launchBrowser(), startDemo()]);
 try {
   await showScreens();
   if (isWanted("results")) await showDiagnosis();
+  if (INCIDENT_PICTURES.some(isWanted)) {
+    const lab = await startLab("rides");
+    await showIncident(browser, lab.sources, takePicture).finally(lab.stop);
+  }
   if (names.length === 0 || missing.size > 0) await showTutorial();
   if (missing.size > 0) throw new Error(`there is no picture named ${[...missing].join(" or ")}`);
 } finally {

@@ -19,7 +19,6 @@ export const SCREENS = {
   overview: { path: "", frame: ({ page }) => [page.locator("body")] },
   hypotheses: { path: "/hypotheses", frame: ({ main }) => [main, main.locator(".explanation")] },
   timeline: { path: "/timeline", frame: ({ main }) => [main, main.getByText("Last failed batch").last()] },
-  actions: { path: "/A-2", frame: ({ main }) => [main.locator(".card").first(), main.getByRole("table").first()] },
   charts: { path: "/s/metrics?e=E-112", frame: ({ main }) => [main.getByRole("article")] },
   files: { path: "/thread-dumps", frame: ({ main }) => [main, main.locator(".card", { hasText: "Thread pools by state" }).last()] },
   playbooks: { path: "/playbooks", frame: ({ main }) => [main, main.locator(".card").first()] },
