@@ -214,28 +214,57 @@ fn render_trace(spans: &[SpanRow]) -> String {
     let render = |span: &SpanRow| {
         format!(
             "<div><span style=\"padding-left:{}px\"><b>{}</b> {}</span>\
-             <span class=\"proof-track\">{}{}</span><span>{}</span></div>",
+             <span class=\"proof-track\">{}{}</span><span>{}</span></div>{}",
             span.depth.min(MAX_SPAN_DEPTH) * PIXELS_PER_LEVEL,
             escape_html(&span.service),
             escape_html(&span.operation),
             Bar::new(span.interval, whole).render("is-span", ""),
             span.marks.iter().map(|mark| render_mark(mark, whole)).collect::<String>(),
-            span.format_duration()
+            span.format_duration(),
+            render_labels_below(span, whole)
         )
     };
     format!("<div class=\"proof-trace\">{}</div>", spans.iter().map(render).collect::<String>())
 }
 
-/// A label that does not fit in its bar stands on the side that has more room.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum LabelPlace {
+    Inside,
+    Before,
+    After,
+    Below,
+}
+
+/// A label goes in its bar, or else on the side that has more room, or else on a line of its own.
+fn place_label(mark: &SpanMark, whole: Interval) -> LabelPlace {
+    let Bar { left, width } = Bar::new(mark.interval, whole);
+    let right = 100.0 - left - width;
+    let needed = mark.label.chars().count() as f64 * PERCENT_PER_LETTER;
+    if needed <= width {
+        LabelPlace::Inside
+    } else if needed > left.max(right) {
+        LabelPlace::Below
+    } else if left > right {
+        LabelPlace::Before
+    } else {
+        LabelPlace::After
+    }
+}
+
+fn render_labels_below(span: &SpanRow, whole: Interval) -> String {
+    let below = span.marks.iter().filter(|mark| place_label(mark, whole) == LabelPlace::Below);
+    let render = |mark: &SpanMark| format!("<small>{}</small>", escape_html(&mark.label));
+    below.map(render).collect()
+}
+
 fn render_mark(mark: &SpanMark, whole: Interval) -> String {
     let bar = Bar::new(mark.interval, whole);
     let label = escape_html(&mark.label);
-    let label = if mark.label.chars().count() as f64 * PERCENT_PER_LETTER <= bar.width {
-        label
-    } else if bar.left > 100.0 - bar.left - bar.width {
-        format!("<span class=\"is-before\">{label}</span>")
-    } else {
-        format!("<span class=\"is-after\">{label}</span>")
+    let label = match place_label(mark, whole) {
+        LabelPlace::Inside => label,
+        LabelPlace::Before => format!("<span class=\"is-before\">{label}</span>"),
+        LabelPlace::After => format!("<span class=\"is-after\">{label}</span>"),
+        LabelPlace::Below => String::new(),
     };
     bar.render(if mark.is_failure { "is-mark is-failure" } else { "is-mark" }, &label)
 }
@@ -275,4 +304,22 @@ fn holds_numbers(table: &TableProof, column: usize) -> bool {
     column > 0
         && cells.clone().all(|cell| cell.chars().count() <= MAX_NUMBER_CHARS)
         && cells.any(|cell| cell.bytes().any(|byte| byte.is_ascii_digit()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_label_without_room_on_its_track_gets_a_line_of_its_own() {
+        let render = |label: &str| {
+            let mark = SpanMark::new(Interval { start: 0, end: 20 }, label.to_owned(), true);
+            let whole = Interval { start: 0, end: 100 };
+            render_trace(&[SpanRow::new(0, "web".into(), "call".into(), whole, true, vec![mark])])
+        };
+        assert!(render("Failed here").contains("\"is-after\">Failed here<"));
+        let long = "Failed here. Ended 4.9 s before the callee started";
+        assert!(render(long).contains(&format!("</div><small>{long}</small>")));
+        assert_eq!(render(long).matches(long).count(), 1);
+    }
 }
