@@ -34,7 +34,7 @@ impl FirstPass {
         };
         let turn = self.wait_for_turn(&run.source, Lane::Charts).await?;
         self.run_query(&turn, || self.submit_group_queries(&query)).await?;
-        // The end of the pass would cancel those that are slower than the snapshot.
+        // The end of the first look would cancel the queries that are slower than the snapshot.
         let have_ended = |state: &State| {
             let is_own = |id: EvidenceId| {
                 state.find_analysis_run(id).is_some_and(|run| run.analysis == NAME)
