@@ -1,6 +1,4 @@
 // The benchmark's goals. A figure has one only if a user would notice a miss, and the others are just recorded.
-//
-// docs/performance.md lists the same goals.
 
 import { GOALS as FIRST_SCREEN } from "../../tests/support/order.mjs";
 
