@@ -12,7 +12,7 @@ import { failWithPage } from "./ui.mjs";
 
 const MANUAL_PAGE = new URL("../../docs/tutorial.md", import.meta.url);
 
-test("the tutorial leads from the alert to a post-mortem with the true cause", async () => {
+test("the tutorial leads from the alert to a post-mortem with the true cause and the measured fix", async () => {
   const sections = [...(await readFile(MANUAL_PAGE, "utf8")).matchAll(/^## \d+\. (.+)\n([^]*?)(?=^## )/gm)];
   assert.deepEqual(sections.map(([, heading]) => heading), Object.keys(TUTORIAL));
   const { page, complaints } = await openPage(browser);
@@ -33,6 +33,7 @@ test("the tutorial leads from the alert to a post-mortem with the true cause", a
   const report = await readFile(await (await download).path(), "utf8");
   assert.match(report, /Root cause[^]*hashes the code once per voucher[^]*ruled out[^]*The catalog release/);
   for (const proof of ["9449386", "pbkdf2Sync", "aborted due to timeout", "POST /v1/vouchers/check", "<svg"]) assert.ok(report.includes(proof), proof);
+  assert.match(report, /pricing 3\.5\.1 deployed[^]*improved so far/i);
   assert.doesNotMatch(report, /its evidence does not confirm/);
   assert.deepEqual(complaints, []);
 });

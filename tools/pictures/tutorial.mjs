@@ -13,6 +13,7 @@ export const TUTORIAL = {
     const leads = you.main.getByRole("region", { name: "Leads" });
     await leads.getByRole("list", { name: "Where it fails" }).getByRole("heading", { name: /pricing/ }).waitFor({ timeout: 180_000 });
     await you.main.getByText("First look running").waitFor({ state: "detached", timeout: 180_000 });
+    await you.see("Order of events");
     for (const stream of ["Metrics", "Traces", "Logs", "Code"]) await you.see(stream, you.sidebar);
     await you.takePicture("tutorial-start", you.page.locator("body"), leads);
     await you.click("Open What changed");
@@ -101,6 +102,17 @@ export const TUTORIAL = {
     await you.main.getByRole("heading", { name: "Root cause", exact: true }).waitFor();
     await you.main.locator(".proof").nth(3).waitFor();
     await you.takePicture("tutorial-cause", you.main, you.main.locator(".explanation"));
+  },
+
+  async "Measure the fix"(you) {
+    await you.click("Overview", you.sidebar);
+    await you.click("Record the fix");
+    await you.submit("Measure");
+    await you.click("Actions");
+    await you.click("A-1", you.main.getByRole("tabpanel", { name: "Actions" }));
+    await you.see("Improved so far", you.dialog);
+    await you.takePicture("tutorial-fix", you.dialog, you.dialog.getByRole("table").first());
+    await closeDrawer(you);
   },
 
   async "Export the post-mortem"(you) {

@@ -23,14 +23,15 @@ export class Visitor {
   }
 
   /**
-   * Clicks the first link, button or menu whose name starts with `name`.
+   * Clicks the first link, button, tab or menu whose name starts with `name`.
    * @param {string} name
    * @param {Locator} scope
    */
   async click(name, scope = this.main) {
     const start = this.#match(name);
     const menu = scope.locator("summary").filter({ hasText: start });
-    const control = scope.getByRole("link", { name: start }).or(scope.getByRole("button", { name: start })).or(menu);
+    const tab = scope.getByRole("tab", { name: start });
+    const control = scope.getByRole("link", { name: start }).or(scope.getByRole("button", { name: start })).or(tab).or(menu);
     await control.filter({ visible: true }).first().click();
   }
 
