@@ -32,7 +32,8 @@ jobs:
       # Debian has packages of all the servers and of Chromium.
       image: rust:1.95-bookworm
       # The crash tests leave orphaned processes, which something must reap.
-      options: --init
+      # The release tier's group `package` boots systemd in a nested container, which needs root with all its privileges.
+      options: ${{ matrix.tier == 'release' && '--init --privileged' || '--init' }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -56,8 +57,10 @@ jobs:
       - run: cargo xtask test ${{ matrix.tier }}
         env:
           INQUEST_LINT_BUILDS: ${{ matrix.tier == 'system' && 1 || 0 }}
-      - name: Keep the project's own programs out of the cache
-        run: find target -type f -size +100M -perm -u+x -delete
+      - name: Keep the project's own programs and the test container out of the cache
+        run: |
+          rm -rf target/package
+          find target -type f -size +100M -perm -u+x -delete
 
   dependencies:
     runs-on: ubuntu-24.04
