@@ -123,7 +123,8 @@ fn verify_fix(finding: &Finding) -> Option<Dialog> {
 
 fn retract(state: &State, id: AnyId) -> Option<Dialog> {
     let (action, claim) = (Submission::to::<RetractClaim>(), quote(state, id)?);
-    let effect = "It stays visible, marked as retracted. Whatever depends on it is flagged.";
+    let effect = "A retraction cannot be undone. The claim stays visible, and whatever depends on \
+                  it is flagged.";
     let form = view! {
         <DialogForm action name=format!("retract-{id}") submit="Retract" danger=true>
             {hidden("claim", id)} {claim}
