@@ -109,10 +109,10 @@ export const TUTORIAL = {
     await you.click("Record the fix");
     await you.submit("Measure");
     await you.click("Actions");
-    await you.click("A-1", you.main.getByRole("tabpanel", { name: "Actions" }));
-    await you.see("Improved so far", you.dialog);
-    await you.takePicture("tutorial-fix", you.dialog, you.dialog.getByRole("table").first());
-    await closeDrawer(you);
+    await you.see("Improved so far", you.main.getByRole("tabpanel", { name: "Actions" }));
+    await you.takePicture("tutorial-fix", you.main);
+    await you.click("Mark as mitigated");
+    await you.submit("Change status");
   },
 
   async "Export the post-mortem"(you) {
