@@ -25,7 +25,7 @@ const LIMITS: [(Limit, i32); 5] = [
 /// These reach outside the database, differ between runs, or take quadratic time.
 const DENIED_FUNCTIONS: [&str; 6] =
     ["fts3_tokenizer", "load_extension", "random", "randomblob", "sqlite_log", "unhex"];
-/// Steps of SQLite's virtual machine. So many take microseconds, and hide the cost of a check.
+/// Steps of SQLite's virtual machine. This many take microseconds, and hide the cost of a check.
 const STEPS_PER_CHECK: i32 = 500;
 /// SQLite plans nested queries recursively.
 const STACK_BYTES: usize = 32 * 1024 * 1024;

@@ -39,7 +39,7 @@ const SPIKE_DEVIATIONS: f64 = 8.0;
 const SPIKE_SHARE: f64 = 0.25;
 /// More spikes than this, with no quiet time before them, are the series' normal behaviour.
 const MAX_LONE_SPIKES: usize = 2;
-/// A change of level exceeds the sum of so many standard deviations of its two sides. The quieter
+/// A change of level exceeds the sum of this many standard deviations of its two sides. The quieter
 /// one counts most: errors that begin are noisy, and traffic that stops is not.
 const QUIETER_SIDE_DEVIATIONS: f64 = 3.0;
 const NOISIER_SIDE_DEVIATIONS: f64 = 0.5;

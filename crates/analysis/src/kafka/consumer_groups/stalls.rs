@@ -22,7 +22,7 @@ use std::collections::BTreeMap;
 const MIN_STALL_SECS: i64 = 90;
 /// A transaction's marker leaves a lag of 1 on an idle partition, however well it is consumed.
 const IDLE_LAG: u32 = 1;
-/// Only so many partitions with the most lag are read, so that a large cluster's response is small.
+/// Only this many partitions with the most lag are read, so that a large cluster's response is small.
 const MAX_PARTITIONS: usize = 100;
 /// As in the summary's other lists of groups.
 const MAX_NAMED_GROUPS: usize = 3;
