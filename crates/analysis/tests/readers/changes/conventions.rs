@@ -185,7 +185,10 @@ fn list_service_cases() -> Vec<Case> {
         case(&["no-input"], &[own("web", Stopped, 0.0)], &[]),
         case(&["stops", "never-counts"], &[own("mailer", Stopped, 0.0)], &[])
             .saying(&["letters_sent_total fell to 0, from 5/s"]),
-        case(&["periodic", "pauses", "restarts", "data-ends"], &[], &[]),
+        case(&["periodic", "pauses", "data-ends"], &[], &[]),
+        case(&["restarts"], &[own("mailer", Down, 1.0)], &[]).saying(&[
+            "The series of its only instance stopped after 01:01:00, and restarted by 01:08:00",
+        ]),
         case(
             &["unknown-health"],
             &[
@@ -287,6 +290,9 @@ impl Figure {
 
 /// Each figure must be a point of the chart, and what Prometheus returns at that time.
 fn check_figures(server: &Prometheus, shift: &MetricShift) -> Option<String> {
+    if shift.query.starts_with("sum(resets(") {
+        return check_resets(server, shift);
+    }
     for figure in [shift.before, shift.after].into_iter().flatten() {
         let point = shift.points.iter().find(|(_, value)| *value == figure);
         let returned = point.and_then(|(at, _)| evaluate(server, &shift.query, at.secs()));
@@ -295,6 +301,14 @@ fn check_figures(server: &Prometheus, shift: &MetricShift) -> Option<String> {
         }
     }
     None
+}
+
+/// An outage has no chart. Its figures must be the counts at the onset and at the highest minute after it.
+fn check_resets(server: &Prometheus, shift: &MetricShift) -> Option<String> {
+    let count_at = |minute: i64| evaluate(server, &shift.query, ONSET + 60 * minute);
+    let returned = [count_at(0), (1..=10).filter_map(count_at).reduce(f64::max)];
+    let stated = [shift.before, shift.after];
+    (returned != stated).then(|| format!("{} gives {returned:?}, not {stated:?}", shift.query))
 }
 
 fn evaluate(server: &Prometheus, query: &str, at: i64) -> Option<f64> {
