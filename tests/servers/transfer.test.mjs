@@ -68,6 +68,7 @@ test("released data keeps every row, hash and credential through migration, back
   const link = await ada.send("join-link", { slug, role: "reader", hours: "1" });
   const token = createToken(data, "Script", { user: "Ada" });
   const credential = createToken(data, "Laptop", { user: "Ada", agent: true });
+  const [alertToken] = (await ada.send("create-alert-token", { name: "Alertmanager" })).steps.match(/inq_alerts_\w+/);
   const deleted = await openIncident(ada, "False alarm");
   succeed(["incident", "delete", deleted, "--confirm", deleted, "--data", data]);
   succeed(["user", "disable", "Bob", "--data", data]);
@@ -96,6 +97,8 @@ test("released data keeps every row, hash and credential through migration, back
   await assert.rejects(signIn(address, "Bob", PASSWORD));
   assert.equal((await post(address, undefined, "join", { secret: link.address.split("/").pop(), name: "Gil" })).status, 200);
   for (const secret of [token, credential]) assert.equal((await restClient(address, secret).call("/incidents")).items.length, 3);
+  const alerts = JSON.parse(await sample("tickets/alert-1.json"));
+  assert.ok((await restClient(address, alertToken).call("/webhooks/alertmanager", alerts)).incident);
 });
 
 test("a migration refuses damaged data, and can be repeated after being killed before or after its commit", async (t) => {
