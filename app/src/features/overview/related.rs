@@ -20,7 +20,13 @@ pub(super) fn follow_related(
     seq: u64,
 ) -> Memo<RelatedScreen> {
     let loaded = RwSignal::new(initial);
-    let is_stale = keep_current(loaded, seq, move |at| load_related(page.slug(), at));
+    let is_stale = keep_current(loaded, seq, move |at| {
+        let slug = page.slug();
+        async move {
+            // Other incidents are known only as they are now, so an earlier time needs no request.
+            if at.is_some() { Ok(RelatedScreen::default()) } else { load_related(slug, None).await }
+        }
+    });
     let live = use_context::<Live>().unwrap_or_default();
     let inputs = Memo::new(move |_| {
         let moved_seq = live.shown(|incident| {
