@@ -119,7 +119,7 @@ fn list_changes(report: &Report, kind: ChangeKind) -> Vec<String> {
 }
 
 #[test]
-#[ignore = "starts Prometheus; `cargo xtask test servers` runs it"]
+#[ignore = "starts Prometheus; `cargo xtask test sweeps` runs it"]
 fn the_shop_incidents_lead_to_their_causes() {
     let folder = tempfile::tempdir().unwrap();
     let server = serve(folder.path(), "shop/tsdb.tar.gz");
@@ -162,7 +162,7 @@ fn the_shop_incidents_lead_to_their_causes() {
 }
 
 #[test]
-#[ignore = "starts Prometheus; `cargo xtask test servers` runs it"]
+#[ignore = "starts Prometheus; `cargo xtask test sweeps` runs it"]
 fn the_kafka_faults_lead_to_their_brokers_and_a_failed_scrape_is_no_restart() {
     let folder = tempfile::tempdir().unwrap();
     let server = serve(folder.path(), "kafka-recording/prometheus-tsdb.tar.gz");
@@ -184,7 +184,7 @@ fn the_kafka_faults_lead_to_their_brokers_and_a_failed_scrape_is_no_restart() {
 
 /// What happened is in the recording's `TRUTH.md`.
 #[test]
-#[ignore = "starts Prometheus; `cargo xtask test servers` runs it"]
+#[ignore = "starts Prometheus; `cargo xtask test sweeps` runs it"]
 fn the_parcel_incidents_show_the_stopped_calls_and_the_instance_that_differs() {
     let folder = tempfile::tempdir().unwrap();
     let server = serve(folder.path(), "parcels/tsdb.tar.gz");
@@ -313,7 +313,7 @@ fn generate_cluster() -> String {
 }
 
 #[test]
-#[ignore = "starts Prometheus; `cargo xtask test servers` runs it"]
+#[ignore = "starts Prometheus; `cargo xtask test sweeps` runs it"]
 fn a_large_cluster_is_scored_at_the_source_and_within_its_policy() {
     let folder = tempfile::tempdir().unwrap();
     let server = Prometheus::load(folder.path(), &generate_cluster()).unwrap();

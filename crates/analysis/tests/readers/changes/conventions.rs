@@ -373,7 +373,7 @@ fn check_instances(report: &Report) {
 }
 
 #[test]
-#[ignore = "starts Prometheus; `cargo xtask test servers` runs it"]
+#[ignore = "starts Prometheus; `cargo xtask test sweeps` runs it"]
 fn common_instrumentation_is_read_as_its_makers_mean_it() {
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/readers/changes/make-metrics.py");
     let output = Command::new("python3").arg(script).output().unwrap();

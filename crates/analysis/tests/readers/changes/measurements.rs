@@ -60,7 +60,7 @@ fn generate() -> String {
 }
 
 #[test]
-#[ignore = "starts Prometheus; `cargo xtask test servers` runs it"]
+#[ignore = "starts Prometheus; `cargo xtask test sweeps` runs it"]
 fn leftovers_shares_outages_spikes_and_new_commands_are_told_apart() {
     let folder = tempfile::tempdir().unwrap();
     let server = Prometheus::load(folder.path(), &generate()).unwrap();

@@ -193,7 +193,7 @@ fn score_ticket_log() -> Rates {
 }
 
 #[test]
-#[ignore = "starts Prometheus; `cargo xtask test servers` runs it"]
+#[ignore = "starts Prometheus; `cargo xtask test sweeps` runs it"]
 fn the_rates_on_large_evidence_meet_their_targets() {
     let mut all = Rates::default();
     for score in [score_kafka_metrics, score_ticket_metrics, score_ticket_log] {
