@@ -128,6 +128,16 @@ test("a list of evidence cuts long queries", async () => {
   assert.equal((await lead.call("get_item", { id })).text, text);
 });
 
+test("a citation in a list of evidence is refused with the place where it belongs", async () => {
+  const tools = { record_finding: {}, answer_question: { id: "Q-1" }, record_test_result: { id: "Q-1", result: "refuted" }, add_timeline_entry: { at: window.from } };
+  for (const [tool, fields] of Object.entries(tools)) {
+    const { detail } = await metrics.refuse(tool, { ...fields, text: "It is up.", evidence: ["E-1:4-9"] });
+    assert.match(detail, /"E-1:4-9" cites only a part of E-1; list E-1 here, and write the citation in `text`/, tool);
+  }
+  const { detail } = await metrics.refuse("record_finding", { text: "It is up.", evidence: ["F-1"] });
+  assert.match(detail, /"F-1" is not a valid ID/);
+});
+
 test("a dismissed investigator stops waiting", async () => {
   const waiting = code.call("wait_for_questions", { wait_secs: 50 });
   await lead.call("dismiss_agents", { streams: ["code"] });

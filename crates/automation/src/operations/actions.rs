@@ -3,7 +3,7 @@
 use super::numbers::{CheckedReceipt, check_item};
 use crate::context::{Context, Receipt};
 use crate::operation::{Access, Operation, Route};
-use crate::operations::results::TimeRange;
+use crate::operations::results::{TimeRange, deserialize_evidence};
 use crate::problem::{Problem, ProblemCode};
 use crate::streams::StreamClue;
 use api::actions::{MeasurementSteps, cite_hypothesis};
@@ -327,7 +327,7 @@ struct AddTimelineEntry {
     kind: Option<EntryKind>,
     milestone: Option<EntryMilestone>,
     /// Evidence IDs.
-    #[serde(default)]
+    #[serde(default, deserialize_with = "deserialize_evidence")]
     #[schema(value_type = Vec<String>)]
     evidence: Vec<EvidenceId>,
 }

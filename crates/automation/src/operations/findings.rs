@@ -4,6 +4,7 @@ use super::hypotheses::{TestResult, find_tested, warn_of_earlier_result};
 use super::items::{Preview, describe_item};
 use super::numbers::{Measurement, check_item, list_warnings};
 use super::questions::check_not_a_test;
+use super::results::deserialize_evidence;
 use crate::context::{Context, Receipt};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
@@ -52,6 +53,7 @@ struct RecordFinding {
     /// The fact in up to ten words.
     title: Option<String>,
     /// Evidence IDs, such as E-3.
+    #[serde(deserialize_with = "deserialize_evidence")]
     #[schema(value_type = Vec<String>)]
     evidence: Vec<EvidenceId>,
     /// The question that this answers, such as Q-1.

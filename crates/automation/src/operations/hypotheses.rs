@@ -3,6 +3,7 @@
 use super::items::{Item, describe_item};
 use super::numbers::{Measurement, check_text, list_warnings};
 use super::questions::close_unanswered;
+use super::results::deserialize_evidence;
 use super::updates::with_title;
 use crate::context::{Context, Receipt};
 use crate::operation::{Access, Operation, Route};
@@ -129,7 +130,7 @@ struct RecordTestResult {
     /// What you measured. With `cannot_tell`: what you would need.
     text: String,
     /// Evidence IDs. Required unless the result is `cannot_tell`.
-    #[serde(default)]
+    #[serde(default, deserialize_with = "deserialize_evidence")]
     #[schema(value_type = Vec<String>)]
     evidence: Vec<EvidenceId>,
 }

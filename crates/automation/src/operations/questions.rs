@@ -2,6 +2,7 @@
 
 use super::items::is_moot;
 use super::numbers::{CheckedReceipt, check_item};
+use super::results::deserialize_evidence;
 use crate::context::{Context, Receipt, to_strings};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::{Problem, ProblemCode};
@@ -72,7 +73,7 @@ struct AnswerQuestion {
     /// The answer. With `cannot_tell`: what you checked and what you would need.
     text: String,
     /// Evidence IDs. Required unless `cannot_tell` is set.
-    #[serde(default)]
+    #[serde(default, deserialize_with = "deserialize_evidence")]
     #[schema(value_type = Vec<String>)]
     evidence: Vec<EvidenceId>,
     #[serde(default)]

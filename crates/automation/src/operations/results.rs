@@ -17,7 +17,7 @@ pub(super) use cited::open_citation;
 pub(super) use data::{Table, format_table};
 pub(super) use logs::{LogPattern, describe_file_summary, find_query_writer, number_differences};
 pub(super) use query::{Outcome, QuerySpec, TimeRange};
-pub(super) use reference::Reference;
+pub(super) use reference::{Reference, deserialize_evidence};
 
 use super::diagnosis::Diagnosis;
 use super::traps::{TrapWarning, list_warnings};

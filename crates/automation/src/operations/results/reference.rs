@@ -1,8 +1,8 @@
-//! An ID or a citation, as a caller sends it to open something.
+//! An ID or a citation, as a caller sends it.
 
 use analysis::numbers::Pin;
 use ledger::id::{AnyId, EvidenceId};
-use serde::Deserialize;
+use serde::{Deserialize, Deserializer, de};
 use std::collections::BTreeSet;
 
 /// More rows than this fit no page, and are read with a cursor instead.
@@ -60,6 +60,20 @@ impl TryFrom<String> for Reference {
         }
         Ok(Self::Citation(evidence, Part::Rows(rows)))
     }
+}
+
+/// Reads the `evidence` of a claim. Results show citations such as `E-4:26`, so callers send them
+/// here too. The refusal says where a citation belongs.
+pub(in crate::operations) fn deserialize_evidence<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<Vec<EvidenceId>, D::Error> {
+    let parse = |text: String| match Reference::try_from(text.clone()) {
+        Ok(Reference::Citation(id, _)) => Err(de::Error::custom(format!(
+            "\"{text}\" cites only a part of {id}; list {id} here, and write the citation in `text`"
+        ))),
+        _ => text.parse().map_err(de::Error::custom),
+    };
+    Vec::<String>::deserialize(deserializer)?.into_iter().map(parse).collect()
 }
 
 /// Reads `26` or `26-30`. Rows are numbered from 1.
