@@ -68,6 +68,9 @@ pub fn title_query(ask: &Ask) -> String {
         _ if ask.is_calculation() => find_comment(&text).unwrap_or(&text).to_owned(),
         _ if ask.language_key() == SCAN => "What changed in the metrics".to_owned(),
         _ if ask.language_key() == "git" => format!("git {}", text.trim_start_matches("git ")),
+        _ if ask.language_key() == "traces" && is_trace_search(&text) => {
+            format!("Traces matching {text}")
+        }
         _ => text.into_owned(),
     };
     // Masking comes first, because a secret that is cut may no longer look like one.
@@ -82,9 +85,14 @@ pub fn is_named_by_response(state: &State, id: EvidenceId) -> bool {
     let text = statement.text.trim();
     match statement.language {
         "git" => text.trim_start_matches("git ").starts_with("show") && !text.contains(':'),
-        "traces" => !text.trim_start_matches("trace=").contains(['=', '*']),
+        "traces" => !is_trace_search(text),
         _ => false,
     }
+}
+
+/// Whether a query of traces has conditions or the wildcard, instead of the ID of one trace.
+fn is_trace_search(text: &str) -> bool {
+    text.trim().trim_start_matches("trace=").contains(['=', '*'])
 }
 
 fn find_comment(sql: &str) -> Option<&str> {

@@ -1,7 +1,7 @@
 //! A title is the author's or the query itself, and only the team sees a query.
 
 use crate::fixture::{Fixture, person};
-use evidence::query::Ask;
+use evidence::query::{Ask, Statement};
 use evidence::reading::Outcome;
 use ledger::command::Command;
 use ledger::event::Attribute;
@@ -34,4 +34,12 @@ fn other_audiences_get_a_typed_title_but_never_the_query() {
     let rename = Command::set_attribute(Some(id.into()), Attribute::Title, "Heap");
     fixture.execute(&person("max"), rename);
     assert_eq!(list_titles(&fixture), ["Heap", "Heap"]);
+}
+
+#[test]
+fn a_search_for_traces_says_what_it_searched() {
+    let title = |text| title_query(&Statement::new("traces", text).into());
+    assert_eq!(title("*"), "Traces matching *");
+    assert_eq!(title("service=web min=2s"), "Traces matching service=web min=2s");
+    assert_eq!(title("trace=0b2a9123f0c73137"), "trace=0b2a9123f0c73137");
 }
