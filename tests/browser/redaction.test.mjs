@@ -66,7 +66,7 @@ test("a secret is looked for, taken out with a reason, and gone from files, page
   assert.equal(await databaseContains(room.data, secret), false);
   const verified = spawnSync(process.env.INQUEST_BIN, ["verify", room.slug, "--data", room.data]);
   assert.equal(verified.status, 0, String(verified.stdout));
-  assert.match(String(verified.stdout), /2 in parts, 1 bodies, 1 of them taken out|[23] in parts/);
+  assert.match(String(verified.stdout), /[23] partly redacted/);
   for (const path of [`/i/${room.slug}/state`, `/i/${room.slug}/post-mortem.json`, `/i/${room.slug}/post-mortem.html?${ALL_APPENDICES}`]) {
     assert.ok(!(await (await room.ada.get(path)).text()).includes(secret), path);
   }

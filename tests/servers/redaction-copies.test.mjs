@@ -89,7 +89,7 @@ test("no part of a redacted marker remains, in any letter case", async (t) => {
   assert.ok(!bodies.some(({ bytes }) => hasPart(Buffer.from(bytes, "base64"))));
   const unpacked = await scratchFolder(t);
   const backup = join(unpacked, "backup.tar");
-  assert.match(inquest(["backup", backup, "--data", data]).stdout, / and 4 bodies/);
+  assert.match(inquest(["backup", backup, "--data", data]).stdout, / and 4 blobs/);
   for (const path of [backup, ...(await listFiles(data))]) assert.ok(!hasPart((await readFile(path)).toString("latin1")), path);
   // A backup of PostgreSQL has a file for every blob, and a copy of SQLite keeps its rows.
   const files = execFileSync("tar", ["xvf", backup], { cwd: unpacked, encoding: "utf8" }).match(/\.zst$/gm) ?? [];

@@ -104,7 +104,7 @@ test("released data keeps every row, hash and credential through migration, back
 test("a migration refuses damaged data, and can be repeated after being killed before or after its commit", async (t) => {
   const [damaged, data, database] = [await unpackFixture(t, "data"), await unpackFixture(t, "data"), postgres.createDatabase()];
   await rm(join(damaged, "bodies"), { recursive: true });
-  assertFails(["migrate", "--data", damaged, "--database", database], /is damaged: event \d+: body .* is missing/);
+  assertFails(["migrate", "--data", damaged, "--database", database], /is damaged: event \d+: blob .* is missing/);
 
   const migrate = ["migrate", "--data", data, "--database", database];
   for (const [table, hasEvents] of [["previews", "f"], ["docs", "t"]]) {
@@ -189,7 +189,7 @@ test("a lost blob is reported at backup time, and the archive holds the other in
     const work = await scratchFolder(t);
     const { status, stderr } = inquest(["backup", join(work, "backup.tar"), ...flags]);
     assert.equal(status, 2, stderr);
-    assert.match(stderr, /lock-convoy is damaged: event \d+: body .* is missing/);
+    assert.match(stderr, /lock-convoy is damaged: event \d+: blob .* is missing/);
     execFileSync("tar", ["-xf", "backup.tar"], { cwd: work });
     assert.ok(succeed(["verify", "small-incident", "--data", work]).stdout.includes(INCIDENTS["small-incident"].head));
   }
@@ -265,7 +265,7 @@ test("a damaged or unsafe archive is refused and leaves nothing behind", async (
     [tar("--transform=s|newer|FORMAT|", "newer", "empty"), /has format 2, and this version of Inquest reads up to 1/],
     [alter(current, "inquest backup"), /names no backup format/],
     [tar("FORMAT", "inquest.db", "bodies"), /has no SHA256SUMS/],
-    [tar("inquest.db"), /body .* is missing/],
+    [tar("inquest.db"), /blob .* is missing/],
     [tar("bodies"), /has no inquest.db/],
     [entry("empty", "inquest.db"), /inquest.db is damaged/],
     [entry("empty", "../outside"), /unexpected entry/],

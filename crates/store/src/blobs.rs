@@ -182,17 +182,17 @@ pub enum BlobError {
         source: io::Error,
     },
     /// A malformed ID, which could escape the directory.
-    #[error("\"{0}\" is not a valid ledger or body ID")]
+    #[error("\"{0}\" is not a valid ledger or blob ID")]
     NotAnId(String),
     /// The blob was never written, or was swept or redacted.
-    #[error("body {body} is missing from the evidence store")]
+    #[error("blob {body} is missing from the evidence store")]
     Missing { body: BodyId },
-    #[error("body {body} is damaged: {what}; restore it from a backup")]
+    #[error("blob {body} is damaged: {what}; restore it from a backup")]
     Damaged { body: BodyId, what: String },
-    #[error("could not get random bytes for the salt of a body")]
+    #[error("could not get random bytes for the salt of a blob")]
     Random(#[source] getrandom::Error),
     /// The writer ended because of an earlier failure, a redaction or a shutdown.
-    #[error("writing the body was aborted")]
+    #[error("writing the blob was aborted")]
     GivenUp,
 }
 

@@ -175,7 +175,7 @@ pub fn find_problems(bundle: &Bundle) -> Vec<String> {
         bundle.records.iter().filter_map(blob_ref).map(|raw| (raw.body.clone(), raw)).collect();
     for body in &bundle.bodies {
         match referenced.get(&body.body) {
-            None => problems.push(format!("no event refers to body {}", body.body)),
+            None => problems.push(format!("no event refers to blob {}", body.body)),
             Some(raw) => problems.extend(check_blob(body, raw)),
         }
     }
@@ -183,18 +183,18 @@ pub fn find_problems(bundle: &Bundle) -> Vec<String> {
     for body in referenced.keys().filter(|body| {
         !redacted.contains(body) && !bundle.bodies.iter().any(|bundled| bundled.body == **body)
     }) {
-        problems.push(format!("body {body} is missing"));
+        problems.push(format!("blob {body} is missing"));
     }
     problems
 }
 
 fn check_blob(body: &BundledBody, raw: &BodyRef) -> Option<String> {
     let (Some(salt), Ok(bytes)) = (parse_salt(&body.salt), STANDARD.decode(&body.bytes)) else {
-        return Some(format!("body {} cannot be read", body.body));
+        return Some(format!("blob {} cannot be read", body.body));
     };
     let digest = hex::encode(Sha256::new_with_prefix(salt).chain_update(&bytes).finalize());
     let is_intact = digest == raw.digest && u64::try_from(bytes.len()) == Ok(raw.size_bytes);
-    (!is_intact).then(|| format!("body {} does not match the digest in its event", body.body))
+    (!is_intact).then(|| format!("blob {} does not match the digest in its event", body.body))
 }
 
 fn parse_salt(text: &str) -> Option<[u8; 32]> {

@@ -6,6 +6,7 @@ use super::transfer::{create_progress_printer, explain};
 use super::{EXIT_CHECK_FAILED, EXIT_SUCCESS};
 use clap::Args;
 use engine::audit::{AuditAction, Entry, record};
+use evidence::display::format_count;
 use sources::clock::Clock;
 use std::path::PathBuf;
 use store::transfer::{Backup, back_up};
@@ -44,7 +45,7 @@ pub(super) async fn run(Arguments { file, storage: options }: Arguments) -> Resu
     storage.close().await;
     let Backup { contents, damage, .. } =
         written.map_err(|error| explain(&options, &context, &error))?;
-    println!("{}: the database and {} bodies", file.display(), contents.bodies);
+    println!("{}: the database and {}", file.display(), format_count(contents.bodies, "blob"));
     if contents.definitions > 0 {
         println!("playbooks and traps: {}", contents.definitions);
     }

@@ -5,6 +5,7 @@ use super::error::CliError;
 use super::storage::StorageOptions;
 use super::verify::read_bundle;
 use clap::Args;
+use evidence::display::format_count;
 use ledger::id::Slug;
 use sources::Restrictions;
 use sources::clock::Clock;
@@ -72,8 +73,9 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
         println!("{slug}: already up to date");
     } else {
         println!(
-            "{slug}: {events} events, {} bodies; head {}",
-            bundle.bodies.len(),
+            "{slug}: {}, {}; head {}",
+            format_count(events, "event"),
+            format_count(bundle.bodies.len(), "blob"),
             bundle.head.hash
         );
     }

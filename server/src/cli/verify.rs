@@ -4,6 +4,7 @@ use super::error::CliError;
 use super::storage::{StorageOptions, make_optional};
 use super::{EXIT_CHECK_FAILED, EXIT_SUCCESS};
 use clap::Args;
+use evidence::display::format_count;
 use ledger::id::Slug;
 use std::path::Path;
 use store::bundle::{Bundle, find_problems};
@@ -58,11 +59,11 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     store.close().await;
     let head = &report.chain.head;
     println!(
-        "{slug}: {} events, {} of them redacted, {} in parts, {} bodies, {} of them taken out",
-        head.seq,
+        "{slug}: {} ({} redacted, {} partly redacted), {} ({} redacted)",
+        format_count(head.seq, "event"),
         report.redacted,
         report.chain.rewritten(),
-        report.blobs.len(),
+        format_count(report.blobs.len(), "blob"),
         report.redacted_blobs.len()
     );
     println!("head: event {}, hash {}", head.seq, hex::encode(head.hash));
@@ -99,10 +100,10 @@ fn verify_bundle(file: &Path) -> Result<u8, CliError> {
     let bundle = read_bundle(file, &format!("could not check {}", file.display()))?;
     let redacted = bundle.records.iter().filter(|record| record.body.is_none()).count();
     println!(
-        "{}: {} events, {redacted} of them without their content, {} bodies",
+        "{}: {} ({redacted} redacted), {}",
         bundle.slug,
-        bundle.records.len(),
-        bundle.bodies.len()
+        format_count(bundle.records.len(), "event"),
+        format_count(bundle.bodies.len(), "blob")
     );
     println!("head: event {}, hash {}", bundle.head.seq, bundle.head.hash);
     let problems = find_problems(&bundle);

@@ -374,7 +374,7 @@ mod verify {
         assert_eq!(
             result.out,
             format!(
-                "lock-convoy: 2 events, 0 of them redacted, 0 in parts, 1 bodies, 0 of them taken out\nhead: event 2, hash {hash}\nwhole\n"
+                "lock-convoy: 2 events (0 redacted, 0 partly redacted), 1 blob (0 redacted)\nhead: event 2, hash {hash}\nwhole\n"
             )
         );
     }
@@ -385,7 +385,7 @@ mod verify {
         fs::write(fixture.body_file(), b"something else").unwrap();
         let result = verify(&fixture).await;
         assert!(
-            result.code == 2 && result.out.contains("not whole: event 2: body "),
+            result.code == 2 && result.out.contains("not whole: event 2: blob "),
             "{}",
             result.out
         );
@@ -397,7 +397,7 @@ mod verify {
         fs::remove_file(fixture.body_file()).unwrap();
         let result = verify(&fixture).await;
         assert!(
-            result.code == 2 && result.out.contains("not whole: event 2: body "),
+            result.code == 2 && result.out.contains("not whole: event 2: blob "),
             "{}",
             result.out
         );

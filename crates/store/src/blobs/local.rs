@@ -27,18 +27,18 @@ pub(crate) struct LocalBlobStore {
 }
 
 pub(crate) fn delete_row(ledger: &LedgerId, body: &BodyId) -> Statement {
-    sql("delete a body", "delete from small_blobs where ledger_id = $1 and body_id = $2")
+    sql("delete a blob", "delete from small_blobs where ledger_id = $1 and body_id = $2")
         .bind(&ledger.0)
         .bind(&body.0)
 }
 
 pub(crate) fn delete_all_rows(ledger: &LedgerId) -> Statement {
-    sql("delete the bodies of an incident", "delete from small_blobs where ledger_id = $1")
+    sql("delete the blobs of an incident", "delete from small_blobs where ledger_id = $1")
         .bind(&ledger.0)
 }
 
 pub(crate) async fn count_rows(database: &Database) -> Result<usize, StoreError> {
-    let select = sql("count the bodies", "select count(*) from small_blobs");
+    let select = sql("count the blobs", "select count(*) from small_blobs");
     let (count,): (i64,) = select.fetch_one(database).await?;
     Ok(count.try_into().unwrap_or_default())
 }
@@ -55,7 +55,7 @@ impl LocalBlobStore {
         body: &BodyId,
     ) -> Result<Option<(String, Vec<u8>)>, BlobError> {
         sql(
-            "read a body",
+            "read a blob",
             "select metadata, bytes from small_blobs where ledger_id = $1 and body_id = $2",
         )
         .bind(check_id(&ledger.0)?)
@@ -152,7 +152,7 @@ impl BlobStore for LocalBlobStore {
 
     async fn list_finished(&self, ledger: &LedgerId) -> Result<Vec<BodyId>, BlobError> {
         let rows: Vec<(String,)> =
-            sql("list the bodies", "select body_id from small_blobs where ledger_id = $1")
+            sql("list the blobs", "select body_id from small_blobs where ledger_id = $1")
                 .bind(&ledger.0)
                 .fetch_all(&self.database)
                 .await
@@ -172,7 +172,7 @@ impl BlobStore for LocalBlobStore {
 
     async fn sweep(&self, known: &HashSet<(LedgerId, BodyId)>) -> Result<u64, BlobError> {
         let old: Vec<(String, String)> =
-            sql("list the bodies", "select ledger_id, body_id from small_blobs where body_id < $1")
+            sql("list the blobs", "select ledger_id, body_id from small_blobs where body_id < $1")
                 .bind(&self.files.first.0)
                 .fetch_all(&self.database)
                 .await
@@ -198,9 +198,9 @@ async fn write_row(
     let WholeBlob { raw, metadata, content } =
         receive_whole(messages, media_type, MAX_ROW_BYTES).await?;
     let packed = zstd::bulk::compress(&content, ZSTD_LEVEL)
-        .map_err(io_error("compress", "a body".as_ref()))?;
+        .map_err(io_error("compress", "a blob".as_ref()))?;
     sql(
-        "write a body",
+        "write a blob",
         "insert into small_blobs (ledger_id, body_id, metadata, bytes) values ($1, $2, $3, $4)",
     )
     .bind(&ledger.0)

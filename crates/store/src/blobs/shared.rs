@@ -60,7 +60,7 @@ impl SharedBlobStore {
         body: &BodyId,
     ) -> Result<(String, BlobMetadata), BlobError> {
         let found: Option<(String, String)> = sql(
-            "look up a body",
+            "look up a blob",
             "select upload_id, metadata from blobs \
              where ledger_id = $1 and body_id = $2 and metadata is not null \
              order by started_at desc limit 1",
@@ -77,7 +77,7 @@ impl SharedBlobStore {
     /// Deletes the row last, so that the job can be finished after a failure.
     async fn delete_upload(&self, upload: &str) -> Result<(), BlobError> {
         self.chunks.delete_all(upload).await?;
-        let delete = sql("delete a body", "delete from blobs where upload_id = $1").bind(upload);
+        let delete = sql("delete a blob", "delete from blobs where upload_id = $1").bind(upload);
         let transaction = self.database.begin(upload).await.map_err(database_error)?;
         transaction.commit_with(vec![delete, purge::schedule()]).await.map_err(database_error)
     }
@@ -136,7 +136,7 @@ impl BlobStore for SharedBlobStore {
 
     async fn list_finished(&self, ledger: &LedgerId) -> Result<Vec<BodyId>, BlobError> {
         let rows: Vec<(String,)> = sql(
-            "list the bodies",
+            "list the blobs",
             "select distinct body_id from blobs where ledger_id = $1 and metadata is not null",
         )
         .bind(&ledger.0)
@@ -161,13 +161,13 @@ impl BlobStore for SharedBlobStore {
 
     async fn finish_removals(&self) -> Result<(), BlobError> {
         let hidden = "select upload_id from blobs where started_at = '-infinity'";
-        self.delete_selected(sql("list the removed bodies", hidden)).await
+        self.delete_selected(sql("list the removed blobs", hidden)).await
     }
 
     async fn sweep(&self, known: &HashSet<(LedgerId, BodyId)>) -> Result<u64, BlobError> {
         // Another server may still be writing a younger blob, or the event that refers to it.
         let old: Vec<(String, String, String, bool)> = sql(
-            "list the bodies",
+            "list the blobs",
             "select upload_id, ledger_id, body_id, metadata is not null from blobs \
              where started_at < now() - interval '24 hours' order by started_at desc",
         )

@@ -78,7 +78,7 @@ async fn prepare_ledger(
 async fn write_blobs(bodies: &dyn BlobStore, bundle: &Bundle) -> Result<(), BundleError> {
     for body in &bundle.bodies {
         let (Some(salt), Ok(bytes)) = (parse_salt(&body.salt), STANDARD.decode(&body.bytes)) else {
-            return Err(BundleError::NotWhole(format!("body {} cannot be read", body.body)));
+            return Err(BundleError::NotWhole(format!("blob {} cannot be read", body.body)));
         };
         let known = BlobIdentity { body: body.body.clone(), salt };
         let mut writer = bodies.begin_known(&bundle.ledger, known, &body.media_type).await?;

@@ -24,7 +24,7 @@ pub(crate) fn schedule() -> Statement {
 /// Erases a blob's metadata and marks its uploads for deletion. Returns their IDs.
 pub(crate) fn hide_blob(ledger: &LedgerId, body: &BodyId) -> Statement {
     sql(
-        "remove a body",
+        "remove a blob",
         "update blobs set metadata = null, started_at = '-infinity' \
          where ledger_id = $1 and body_id = $2 returning upload_id",
     )
@@ -35,7 +35,7 @@ pub(crate) fn hide_blob(ledger: &LedgerId, body: &BodyId) -> Statement {
 /// Like [`hide_blob`], for all blobs of a ledger.
 pub(crate) fn hide_all_blobs(ledger: &LedgerId) -> Statement {
     sql(
-        "remove the bodies of an incident",
+        "remove the blobs of an incident",
         "update blobs set metadata = null, started_at = '-infinity' \
          where ledger_id = $1 returning upload_id",
     )
@@ -45,7 +45,7 @@ pub(crate) fn hide_all_blobs(ledger: &LedgerId) -> Statement {
 /// Marks a ledger's unfinished uploads for deletion, which also keeps them from finishing.
 pub(crate) fn hide_unfinished_blobs(ledger: &LedgerId) -> Statement {
     sql(
-        "remove unfinished bodies",
+        "remove unfinished blobs",
         "update blobs set started_at = '-infinity' where ledger_id = $1 and metadata is null",
     )
     .bind(&ledger.0)

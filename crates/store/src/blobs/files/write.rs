@@ -30,14 +30,14 @@ pub(super) fn write_blob(
         match receiver.blocking_recv() {
             Some(Message::Bytes(bytes)) => {
                 digests.update(&bytes);
-                encoder.write(&bytes).map_err(io_error("write a body into", folder))?;
+                encoder.write(&bytes).map_err(io_error("write a blob into", folder))?;
             }
             Some(Message::Finish { cut }) => break cut,
             // The writer was dropped. Returning deletes the temporary file.
             None => return Err(BlobError::GivenUp),
         }
     };
-    let finished = encoder.finish().map_err(io_error("write a body into", folder))?;
+    let finished = encoder.finish().map_err(io_error("write a blob into", folder))?;
     let (raw, metadata) = digests.finish(body.clone(), media_type, cut);
     let mut sidecar_file = create_temp_file(&body, folder)?;
     sidecar_file
@@ -103,7 +103,7 @@ fn publish(files: [(NamedTempFile, PathBuf); 2], folder: &Path) -> Result<(), Bl
         let persisted = file.persist(&path).map_err(|error| error.error);
         renamed.push(persisted.map_err(io_error("rename a file to", &path))?);
     }
-    sync_concurrently(&renamed, folder).map_err(io_error("sync a body in", folder))
+    sync_concurrently(&renamed, folder).map_err(io_error("sync a blob in", folder))
 }
 
 /// Concurrent syncs can share one journal commit and one flush of the disk's cache.

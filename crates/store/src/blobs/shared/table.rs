@@ -11,7 +11,7 @@ pub(super) struct ChunkTable(pub Database);
 impl ChunkStore for ChunkTable {
     async fn put(&self, upload: &str, index: u32, bytes: Vec<u8>) -> Result<(), BlobError> {
         sql(
-            "write a body",
+            "write a blob",
             "insert into blob_chunks (upload_id, number, bytes) values ($1, $2, $3)",
         )
         .bind(upload)
@@ -25,7 +25,7 @@ impl ChunkStore for ChunkTable {
 
     async fn get(&self, upload: &str, index: u32) -> Result<Option<Vec<u8>>, BlobError> {
         let found = sql(
-            "read a body",
+            "read a blob",
             "select bytes from blob_chunks where upload_id = $1 and number = $2",
         )
         .bind(upload)
@@ -37,7 +37,7 @@ impl ChunkStore for ChunkTable {
     }
 
     async fn delete_all(&self, upload: &str) -> Result<(), BlobError> {
-        sql("delete a body", "delete from blob_chunks where upload_id = $1")
+        sql("delete a blob", "delete from blob_chunks where upload_id = $1")
             .bind(upload)
             .execute(&self.0)
             .await

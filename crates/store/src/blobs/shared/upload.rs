@@ -67,7 +67,7 @@ impl Upload {
         self.chunks_started += 1;
         if index == 0 {
             sql(
-                "start a body",
+                "start a blob",
                 "insert into blobs (upload_id, ledger_id, body_id) values ($1, $2, $3)",
             )
             .bind(&self.id)
@@ -79,7 +79,7 @@ impl Upload {
         }
         let compress = move || {
             zstd::bulk::compress(&chunk, ZSTD_LEVEL)
-                .map_err(io_error("compress", "a body".as_ref()))
+                .map_err(io_error("compress", "a blob".as_ref()))
         };
         let packed = run_blocking(compress).await?;
         self.stored_bytes += packed.len();
@@ -94,7 +94,7 @@ impl Upload {
     /// Nothing else would delete the chunks that are written after the row is gone.
     async fn stop_if_removed(&self) -> Result<(), BlobError> {
         let row: Option<(String,)> = sql(
-            "look up a body",
+            "look up a blob",
             "select upload_id from blobs where upload_id = $1 and started_at > '-infinity'",
         )
         .bind(&self.id)
@@ -111,7 +111,7 @@ impl Upload {
     /// Fails if the upload has been removed, or is so old that a sweep could be deleting it.
     async fn publish(&self, metadata: &BlobMetadata) -> Result<(), BlobError> {
         let updated = sql(
-            "finish a body",
+            "finish a blob",
             "update blobs set metadata = $2, stored_bytes = $3 \
              where upload_id = $1 and started_at > now() - interval '12 hours'",
         )
