@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { copyFile, mkdir, readFile, readdir, rename, rmdir } from "node:fs/promises";
+import { copyFile, mkdir, readFile, readdir, rename, rmdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
 import { createToken, restClient } from "../support/agents.mjs";
@@ -96,6 +96,20 @@ test("no part of a redacted marker remains, in any letter case", async (t) => {
   assert.equal(files.length + (onPostgres ? 0 : countSmallBlobs(unpacked)), 4);
   for (const part of [...PARTS, ...NAME.split(" "), ...NAME.toUpperCase().split(" ")]) assert.equal(await databaseContains(data, part), false, part);
   assert.equal(inquest(["verify", slug, "--data", data]).status, 0);
+});
+
+test("a text that is only in an archive is not said to be absent, and goes with the whole file", async (t) => {
+  const { ada, address, api, slug } = await start(t);
+  const folder = await scratchFolder(t);
+  await writeFile(join(folder, "app.log"), `mail to ${ADDRESS}\n`.repeat(100));
+  const body = execFileSync("tar", ["czf", "-", "app.log"], { cwd: folder });
+  await fetch(`${address}/i/${slug}/s/logs/upload?name=logs.tar.gz`, { method: "PUT", headers: { cookie: ada.cookie }, body });
+  assert.equal((await api.call("/exports/bundle")).bodies.length, 1);
+
+  const redact = (fields) => ada.send("redact", { slug, why: "Personal data.", ...fields });
+  await assert.rejects(redact({ text: ADDRESS }), /or text file of this incident.*cannot search archives, images or PDFs, so redact such a file whole/);
+  await redact({ text: "", evidence: "E-1" });
+  assert.deepEqual((await api.call("/exports/bundle")).bodies, []);
 });
 
 test("a redaction erases a small response, and spares the others", async (t) => {

@@ -361,8 +361,9 @@ fn check_not_empty(plan: &RedactionPlan) -> Result<(), ApiError> {
     if plan.records.is_empty() && plan.evidence.is_empty() {
         return Err(refuse(
             REDACTION_FAILED,
-            "no event, query result or file of this incident contains it",
-            "Check the spelling: only upper and lower case may differ.",
+            "no event, query result or text file of this incident contains it",
+            "Check the spelling: only upper and lower case may differ. Inquest cannot search \
+             archives, images or PDFs, so redact such a file whole.",
         ));
     }
     Ok(())
