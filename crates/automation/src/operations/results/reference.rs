@@ -2,7 +2,7 @@
 
 use analysis::numbers::Pin;
 use ledger::id::{AnyId, EvidenceId};
-use serde::{Deserialize, Deserializer, de};
+use serde::{Deserialize, Deserializer};
 use std::collections::BTreeSet;
 
 /// More rows than this fit no page, and are read with a cursor instead.
@@ -62,18 +62,31 @@ impl TryFrom<String> for Reference {
     }
 }
 
-/// Reads the `evidence` of a claim. Results show citations such as `E-4:26`, so callers send them
-/// here too. The refusal says where a citation belongs.
+/// One entry in the `evidence` of a claim. Results show citations such as `E-4:26`, so callers send
+/// them here too. The refusal says where a citation belongs.
+#[derive(Deserialize)]
+#[serde(try_from = "String")]
+struct ListedEvidence(EvidenceId);
+
+impl TryFrom<String> for ListedEvidence {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Self, String> {
+        match Reference::try_from(text.clone()) {
+            Ok(Reference::Citation(id, _)) => Err(format!(
+                "\"{text}\" cites only a part of {id}; list {id} here, and write the citation in `text`"
+            )),
+            _ => text.parse::<EvidenceId>().map(Self).map_err(|error| error.to_string()),
+        }
+    }
+}
+
+/// Reads the `evidence` of a claim. Each entry is read by itself, so that an error names its position.
 pub(in crate::operations) fn deserialize_evidence<'de, D: Deserializer<'de>>(
     deserializer: D,
 ) -> Result<Vec<EvidenceId>, D::Error> {
-    let parse = |text: String| match Reference::try_from(text.clone()) {
-        Ok(Reference::Citation(id, _)) => Err(de::Error::custom(format!(
-            "\"{text}\" cites only a part of {id}; list {id} here, and write the citation in `text`"
-        ))),
-        _ => text.parse().map_err(de::Error::custom),
-    };
-    Vec::<String>::deserialize(deserializer)?.into_iter().map(parse).collect()
+    let entries = Vec::<ListedEvidence>::deserialize(deserializer)?;
+    Ok(entries.into_iter().map(|ListedEvidence(id)| id).collect())
 }
 
 /// Reads `26` or `26-30`. Rows are numbered from 1.
