@@ -22,6 +22,8 @@ const RECORD_HINT = "run `INQUEST_RECORD=1 cargo xtask test counts` and commit t
 const COUNTED_FUNCTION = "hot_paths::run_counted";
 /** Above these sizes, glibc copies and fills memory with one instruction, which Callgrind counts again for each byte. */
 const GLIBC_TUNABLES = ["movsb", "stosb"].map((name) => `glibc.cpu.x86_rep_${name}_threshold=${2 ** 30}`).join(":");
+/** A scan scores its interim results once a second. On a running clock, a slower machine would therefore count more instructions. */
+const STOPPED_CLOCK = { LD_PRELOAD: "/usr/$LIB/faketime/libfaketimeMT.so.1", FAKETIME: "2027-01-01 00:00:00" };
 
 const program = process.env.INQUEST_HOT_PATHS;
 assert.ok(program, "INQUEST_HOT_PATHS is not set. Run `cargo xtask test counts`.");
@@ -36,7 +38,7 @@ async function measure(t, args, input = "") {
   t.after(() => rm(folder, { recursive: true }));
   const profile = join(folder, "profile");
   const flags = ["--quiet", "--tool=callgrind", `--callgrind-out-file=${profile}`, `--dump-before=${COUNTED_FUNCTION}`, `--dump-after=${COUNTED_FUNCTION}`];
-  const running = promisify(execFile)("valgrind", [...flags, program, ...args], { env: { PATH: process.env.PATH, GLIBC_TUNABLES }, maxBuffer: Infinity });
+  const running = promisify(execFile)("valgrind", [...flags, program, ...args], { env: { PATH: process.env.PATH, GLIBC_TUNABLES, ...STOPPED_CLOCK }, maxBuffer: Infinity });
   // If the program ends early, its own message says more than the broken pipe.
   running.child.stdin.on("error", () => {}).end(input);
   const result = JSON.parse((await running).stdout);

@@ -176,7 +176,7 @@ impl Group {
             Self::Site => &[CHROMIUM],
             Self::Stress => &[GIT, PYTHON, POSTGRES, NGINX],
             Self::Clients => &[PROMETHEUS, VIRTUALENV],
-            Self::Counts => &[PROMETHEUS, VALGRIND],
+            Self::Counts => &[PROMETHEUS, VALGRIND, FAKETIME],
             Self::Package => &[DEBOOTSTRAP, NSPAWN, NSENTER],
         }
     }
