@@ -109,7 +109,7 @@ enum Rule<'a> {
     Contribute,
     /// Like [`Rule::Contribute`], but excludes agents because it needs human judgement.
     Judge,
-    /// Like [`Rule::Contribute`]. An upload token may also add files to its stream.
+    /// Like [`Rule::Contribute`]. An upload token may also add files and images to its stream.
     AddEvidence(&'a StreamKey, &'a Material),
     /// Like [`Rule::Contribute`]. An upload token may also add entries to its stream.
     AddMoments(&'a [NewMoment]),
@@ -388,7 +388,8 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
         Rule::Judge => contributes && actor.nature == ActorKind::Person,
         Rule::AddEvidence(stream, material) => match &actor.via {
             AuthMethod::Upload { stream: own } if access == AccessLevel::Upload => {
-                own == stream && matches!(material, Material::File { .. })
+                own == stream
+                    && matches!(material, Material::File { .. } | Material::Picture { .. })
             }
             _ => contributes,
         },

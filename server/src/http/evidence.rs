@@ -24,8 +24,9 @@ pub async fn raw(
     let found = async {
         let (declared_type, mut chunks) = state.engine.download_raw(&session, &slug, id).await?;
         let first = chunks.try_next().await.map_err(engine::failed)?.unwrap_or_default();
-        let media_type =
-            verify_image_type(&declared_type, &first).unwrap_or("text/plain; charset=utf-8");
+        let media_type = engine::detect_image_type(&first)
+            .filter(|detected| *detected == declared_type)
+            .unwrap_or("text/plain; charset=utf-8");
         Ok::<_, ApiError>((media_type, stream_download(stream::iter([Ok(first)]).chain(chunks))))
     };
     match found.await {
@@ -170,19 +171,6 @@ pub fn svg_response(drawing: &str, file: Option<String>) -> Response {
         (header::CONTENT_DISPOSITION, disposition),
     ];
     (headers, text).into_response()
-}
-
-/// Returns an image's media type only if its magic bytes match the declared type.
-fn verify_image_type(media_type: &str, bytes: &[u8]) -> Option<&'static str> {
-    match media_type {
-        "image/png" if bytes.starts_with(b"\x89PNG\r\n\x1a\n") => Some("image/png"),
-        "image/jpeg" if bytes.starts_with(b"\xff\xd8\xff") => Some("image/jpeg"),
-        "image/webp" if bytes.starts_with(b"RIFF") && bytes.get(8..12) == Some(b"WEBP") => {
-            Some("image/webp")
-        }
-        "image/gif" if bytes.starts_with(b"GIF8") => Some("image/gif"),
-        _ => None,
-    }
 }
 
 /// A plain-text error, for routes other than server functions.

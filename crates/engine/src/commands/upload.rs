@@ -3,6 +3,7 @@
 use crate::audit::{AuditAction, Entry};
 use crate::backend::signed_in;
 use crate::exports::downloads::ByteStream;
+use crate::images::{SIGNATURE_BYTES, detect_image_type};
 use crate::refusal::{forbid, refuse};
 use crate::{Engine, Executed, failed, ids, is_redacted, raw_of};
 use analysis::readers::find_view;
@@ -38,6 +39,7 @@ pub struct NewUpload {
     /// Defaults to the file name if empty.
     pub title: String,
     pub media_type: String,
+    /// A file in a known image format is stored as an image even if this is false.
     pub is_image: bool,
     /// The capture time as the user typed it; may be empty.
     pub taken_at: String,
@@ -78,15 +80,31 @@ impl From<TimeFieldError> for UploadError {
 }
 
 impl NewUpload {
+    /// Marks the upload as an image if its content is one, and returns the whole content again.
+    /// The declared type cannot decide this, because curl and most scripts declare a generic one.
+    async fn detect_image(&mut self, chunks: ByteStream) -> Result<ByteStream, UploadError> {
+        // A short file ends within this loop, and the caller then polls the stream once more.
+        let mut chunks = chunks.fuse();
+        let mut head = Vec::new();
+        while head.len() < SIGNATURE_BYTES {
+            let Some(chunk) = chunks.next().await else { break };
+            head.extend(chunk.map_err(|_| UploadError::Interrupted)?);
+        }
+        if let Some(media_type) = detect_image_type(&head) {
+            media_type.clone_into(&mut self.media_type);
+            self.is_image = true;
+        }
+        Ok(futures::stream::iter([Ok(head)]).chain(chunks).boxed())
+    }
+
     fn to_command(&self, taken_at: Option<Micros>, raw: Option<BodyRef>) -> Command {
+        let label = non_blank(&self.title).or(non_blank(&self.name));
         let material = if self.is_image {
-            Material::Picture {
-                shows: non_blank(&self.title).unwrap_or("a picture from the clipboard").to_owned(),
-            }
+            Material::Picture { shows: label.unwrap_or("a picture from the clipboard").to_owned() }
         } else {
             Material::File { name: self.name.clone() }
         };
-        let title = non_blank(&self.title).or(non_blank(&self.name)).unwrap_or("a file").to_owned();
+        let title = label.unwrap_or("a file").to_owned();
         Command::AddEvidence {
             stream: self.stream.clone(),
             title: capture_time::append(title, taken_at),
@@ -269,7 +287,7 @@ impl Engine {
         &self,
         actor: &Actor,
         ledger: &LedgerId,
-        upload: NewUpload,
+        mut upload: NewUpload,
         taken_at: Option<Micros>,
         chunks: ByteStream,
     ) -> Result<UploadReceipt, UploadError> {
@@ -277,6 +295,7 @@ impl Engine {
         // Authorize before writing anything to disk.
         may(&state, actor, Act::Write(&upload.to_command(taken_at, None)))
             .map_err(ApiError::from)?;
+        let chunks = upload.detect_image(chunks).await?;
         let mut head = Vec::new();
         let (raw, sha256) = self.store_body(ledger, &upload.media_type, chunks, &mut head).await?;
         // Alertmanager retries until it succeeds, and resends unchanged alerts every few hours.
