@@ -159,6 +159,28 @@ test("a handover gives the successor's stream and its questions to the outgoing 
   assert.match(page, /You coordinate, so you ask instead of querying\. Ada runs this stream.*Ask Ada to run this query/s);
 });
 
+test("a handover to somebody other than the preselected person leaves that person's stream alone", async () => {
+  const slug = await openWithStreams();
+  const [first, second] = await invite(slug, ["prometheus", "second"]);
+  await joinAsGuest(first, "Ivy");
+  await joinAsGuest(second, "Jo");
+  const html = await acceptProposal(slug, "hand-over", "hand-over-with-streams", { to: await findId(slug, "Jo") });
+  assert.match(html, /As coordinator, Ivy/);
+  assert.deepEqual(await listOwners(slug), ["Ivy", null]);
+});
+
+for (const endpoint of ["end-solo-with-streams", "remove-member-with-streams"]) {
+  test(`${endpoint} leaves a stream alone that changed hands while the form was open`, async () => {
+    const slug = await openWithStreams({ solo: "on" });
+    const [secret] = await invite(slug, []);
+    for (const name of ["Ivy", "Jo"]) await joinAsGuest(secret, name);
+    await room.ada.send("own-stream", { slug, stream: "second", owner: await findId(slug, "Ivy") });
+    const { hint } = await room.ada.send(endpoint, { slug, member: await findId(slug, "Jo"), "owners[0]": "second:" });
+    assert.equal((await listOwners(slug))[1], "Ivy");
+    assert.match(hint, /^Second keeps its owner\./);
+  });
+}
+
 test("ending solo mode spreads the streams, and removing a member passes theirs on", async () => {
   const slug = await openWithStreams({ solo: "on" });
   await room.ada.send("own-stream", { slug, stream: "second", owner: await findId(slug, "Ada") });

@@ -1,7 +1,8 @@
 //! Changes to who works on what: invitations for streams, and handovers that give each stream an
 //! owner.
 //!
-//! Each of `owners` is `STREAM:MEMBER`, or `STREAM:` to leave that stream without an owner.
+//! Each of `owners` is `STREAM:MEMBER`, or `STREAM:` to leave that stream without an owner. A
+//! choice never takes a stream from a member whom the change does not concern.
 
 use api::error::ApiError;
 use api::records::JoinLink;
@@ -18,6 +19,7 @@ use {
     ledger::command::Command,
     ledger::may::{Act, may},
     ledger::refusal::{Refusal, RefusalKind},
+    ledger::state::{State, Stream},
     std::collections::{BTreeMap, BTreeSet},
 };
 
@@ -147,18 +149,46 @@ async fn execute_with_owners(
     change: Command,
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
+    let snapshot = load_snapshot(&slug, None).await?;
     let mut commands = Vec::new();
+    let mut hints = Vec::new();
     for choice in owners {
         let (stream, owner) = choice.split_once(':').ok_or_else(|| {
             invalid("assign the streams", &format!("\"{choice}\" is not STREAM:MEMBER"))
         })?;
         let stream = StreamKey::from(stream);
         let owner = non_blank(owner.to_owned()).map(ActorId);
+        if let Some(kept) = snapshot.state.stream(&stream)
+            && kept.owner != owner
+            && belongs_to_bystander(&snapshot.state, kept, &change)
+        {
+            hints.push(format!("{} keeps its owner.", kept.name));
+            continue;
+        }
         if let Some(owner) = &owner {
             backend.administration()?.check_stream_owner(&session, &slug, &stream, owner).await?;
         }
         commands.push(Command::OwnStream { stream, owner });
     }
+    drop(snapshot);
     commands.push(change);
-    execute(slug, command_id, commands).await
+    let mut result = execute(slug, command_id, commands).await?;
+    hints.extend(result.hint.take());
+    result.hint = non_blank(hints.join(" "));
+    Ok(result)
+}
+
+/// Whether the owner of `stream` is somebody other than the member who gives up streams in `change`.
+///
+/// A form can still name such a stream. Without scripts it lists the streams of the preselected
+/// successor, and any stream can change hands while the form is open.
+#[cfg(feature = "ssr")]
+fn belongs_to_bystander(state: &State, stream: &Stream, change: &Command) -> bool {
+    let releasing = match change {
+        Command::TransferCommand { to: member, .. } | Command::SetMember { member, .. } => {
+            Some(member)
+        }
+        _ => state.incident.as_ref().map(|incident| &incident.coordinator),
+    };
+    stream.owner.is_some() && stream.owner.as_ref() != releasing
 }
