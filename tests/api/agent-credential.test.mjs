@@ -41,6 +41,15 @@ const close = (slug) => ada.call(`/incidents/${slug}/status`, { status: "closed"
 const workIn = (incident) => ({ call: (name, args) => agent.call(name, { incident, ...args }), refuse: (name, args) => agent.refuse(name, { incident, ...args }) });
 const loadState = async (slug) => (await (await room.ada.get(`/i/${slug}/state`)).json()).state;
 
+test("the field that Gemini CLI adds to every tool is ignored, unlike other unknown fields", async (context) => {
+  const reader = await connectHttp(room.address, createToken(room.data, "Gemini", { incident: room.slug, role: "reader" }));
+  context.after(() => reader.client.close());
+  for (const [caller, tool] of [[agent, "list_incidents"], [agent, "get_instructions"], [agent, "get_briefing"], [reader, "get_briefing"]]) {
+    for (const wait_for_previous of [true, false]) await caller.call(tool, { wait_for_previous });
+    assert.match((await caller.refuse(tool, { wait_for_next: true })).detail, /wait_for_next/);
+  }
+});
+
 test("the tool list is small, and the instructions need no incident and name only listed tools", async () => {
   const { tools } = await agent.client.listTools();
   const listed = JSON.stringify(tools);

@@ -222,6 +222,12 @@ test("a user connects their own agent once, sees it among an incident's people, 
   await dialog(page).getByRole("tab", { name: "Claude Code" }).click();
   const line = await dialog(page).getByRole("textbox", { name: "configuration" }).inputValue();
   const [, secret] = line.match(/^claude mcp add .*Bearer (inq_\w+)'$/);
+  for (const [name, start] of Object.entries({ Codex: /^\[mcp_servers\.inquest\]/, "Gemini CLI": /^\{\s+"mcpServers"/, opencode: /^\{\s+"mcp"/ })) {
+    await dialog(page).getByRole("tab", { name }).click();
+    const configuration = await dialog(page).getByRole("tabpanel", { name }).getByRole("textbox").inputValue();
+    assert.match(configuration, start);
+    assert.ok(configuration.includes(`"${room.address}/mcp"`) && configuration.includes(`"Bearer ${secret}"`), configuration);
+  }
   assert.deepEqual(await findBarriers(page), []);
   assert.deepEqual(await (await room.ben.get("/rpc/agent-credentials")).json(), []);
   assert.match(cli("token", "list").stdout, /agent-of:Ada +Ada's agent/);

@@ -1,6 +1,7 @@
 //! An incident's members: roles, handover, invitations and agents.
 
 pub(crate) mod arrival;
+pub(crate) mod connection;
 pub(crate) mod dialogs;
 mod handover;
 pub(crate) mod invitations;

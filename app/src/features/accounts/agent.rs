@@ -1,10 +1,9 @@
 //! The card on which a user connects their own agent to every incident.
 
 use crate::api::credentials::{CreateCredential, RevokeCredential, list_credentials};
+use crate::features::people::connection::{Connection, show_connection};
 use crate::features::people::secret::reveal_once;
-use crate::features::people::tokens::{
-    Connection, revocable_row, show_connection, show_revocation,
-};
+use crate::features::people::tokens::{revocable_row, show_revocation};
 use crate::ui::dialog::{DialogForm, Modal};
 use crate::ui::field::{SelectField, TextField, options};
 use crate::ui::form::FormResponse;

@@ -1,13 +1,13 @@
 //! Connecting an agent, and the form parts that all API tokens share.
 
+use super::connection::{Connection, show_connection};
 use super::dialogs::describe_stream;
 use super::secret::reveal_once;
 use crate::api::people::{ConnectAgent, RevokeToken};
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
-use crate::ui::field::{CopyField, SelectField, TextField, hidden, options};
+use crate::ui::field::{SelectField, TextField, hidden, options};
 use crate::ui::form::FormResponse;
 use crate::ui::submission::Submission;
-use crate::ui::tabs::{TabPanel, Tabs};
 use api::records::{IssuedToken, NewToken, TokenInfo};
 use leptos::prelude::*;
 
@@ -49,55 +49,6 @@ pub(super) fn connect_agent(request: &DialogRequest<'_>) -> Dialog {
 fn show_configuration(token: IssuedToken) -> AnyView {
     let IssuedToken { secret, info, server_url } = &token;
     show_connection(&Connection { agent: &info.name, url: server_url, secret, is_lasting: false })
-}
-
-/// What an agent's MCP client needs.
-pub(crate) struct Connection<'a> {
-    pub agent: &'a str,
-    pub url: &'a str,
-    pub secret: &'a str,
-    /// Whether it is for every incident, and so for every folder that the agent starts in.
-    pub is_lasting: bool,
-}
-
-/// The connection in the form of each kind of client.
-pub(crate) fn show_connection(connection: &Connection<'_>) -> AnyView {
-    let Connection { agent, url, secret, is_lasting } = *connection;
-    let panel = |key, label, text: String| {
-        let rows = u32::try_from(text.lines().count()).unwrap_or_default() + 3;
-        TabPanel::new(key, label, move || {
-            view! { <CopyField text=text.clone() what="configuration" rows/> }.into_any()
-        })
-    };
-    let scope = if is_lasting { " --scope user" } else { "" };
-    let command = format!(
-        "claude mcp add --transport http{scope} inquest {url}/mcp \
-         --header 'Authorization: Bearer {secret}'"
-    );
-    let http = [
-        r#""type": "http""#.to_owned(),
-        format!(r#""url": "{url}/mcp""#),
-        format!(r#""headers": {{ "Authorization": "Bearer {secret}" }}"#),
-    ];
-    let stdio = [
-        r#""command": "inquest""#.to_owned(),
-        format!(r#""args": ["mcp", "--server", "{url}"]"#),
-        format!(r#""env": {{ "INQUEST_TOKEN": "{secret}" }}"#),
-    ];
-    let panels = vec![
-        panel("http", "HTTP", format_mcp_json("mcpServers", &http)),
-        panel("stdio", "stdio", format_mcp_json("mcpServers", &stdio)),
-        panel("claude", "Claude Code", command),
-        panel("vscode", "VS Code", format_mcp_json("servers", &http)),
-        panel("token", "Token", secret.to_owned()),
-    ];
-    let next_step = format!("Add this to the MCP client of {agent}.");
-    view! { <p>{next_step}</p> <Tabs label="Client" param="client" panels/> }.into_any()
-}
-
-fn format_mcp_json(key: &str, fields: &[String]) -> String {
-    let fields = fields.join(",\n      ");
-    format!("{{\n  \"{key}\": {{\n    \"inquest\": {{\n      {fields}\n    }}\n  }}\n}}")
 }
 
 /// The expiry and budget of a new token. `lifetimes` pairs hours with their labels.

@@ -22,6 +22,8 @@ const KAFKA_TOOLS: [&str; 3] =
     ["analyze_leadership", "analyze_request_path", "analyze_consumer_groups"];
 /// These can call a tool of an MCP source, which may change or delete anything.
 const TOOL_CALLERS: [&str; 2] = ["run_query", "run_comparison"];
+/// Gemini CLI adds this field to every tool to order its own calls, and then sends it along.
+const CLIENT_SCHEDULING_FIELD: &str = "wait_for_previous";
 
 pub(super) fn list(operations: &Operations, context: &Context, style: SchemaStyle) -> Vec<Tool> {
     let has_source = context.has_source();
@@ -67,8 +69,9 @@ pub(super) async fn call(
     operations: &Operations,
     client: &Client,
     name: &str,
-    arguments: Object,
+    mut arguments: Object,
 ) -> Result<CallToolResult, Problem> {
+    arguments.shift_remove(CLIENT_SCHEDULING_FIELD);
     let result = if !client.holds_credential() {
         let context = load_own_incident(client).await?;
         run(find(operations, name)?, context, arguments).await
