@@ -39,6 +39,22 @@ export const queryFields = (stream, text) => ({ stream, text, language: "promql"
 export const describeSource = (name, { address }, policy = "") => `[[source]]\nname = "${name}"\nkind = "prometheus"\nurl = "${address}"\npolicy = { ${policy} }\n`;
 export const readCookie = (response) => response.headers.getSetCookie().find((line) => line.startsWith("inquest=")).split(";")[0];
 
+export async function uploadText(server, slug, body) {
+  const headers = { cookie: server.ada.cookie, "sec-fetch-site": "same-origin" };
+  const response = await fetch(`${server.address}/i/${slug}/s/files/upload?name=notes.log`, { method: "PUT", headers, body });
+  assert.ok(response.ok, await response.text());
+}
+
+/** Reads a live stream until it matches. */
+export async function readUntil(response, pattern) {
+  let text = "";
+  for await (const chunk of response.body.pipeThrough(new TextDecoderStream(), { signal: AbortSignal.timeout(60_000) })) {
+    text += chunk;
+    if (pattern.test(text)) return text;
+  }
+  assert.fail(`the stream ended without ${pattern}: ${text}`);
+}
+
 /** A Prometheus that counts concurrent requests. A query that contains "held" waits in `held` until its entry is called. */
 export async function startCountingSource() {
   const answer = await sample("prometheus3/range.json");

@@ -1,11 +1,11 @@
-// What one server does must hold on the other.
+// What one server does must hold on the other. tests/servers/cluster.test.mjs has the main cases.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { restClient } from "../support/agents.mjs";
-import { PASSWORD, describeSource, loadState, openSoloIncident, queryFields, readCookie, retry, startCluster, startCountingSource } from "./cluster.mjs";
+import { describeSource, loadState, openSoloIncident, queryFields, readUntil, retry, startCluster, startCountingSource, uploadText } from "./cluster.mjs";
 import { hydrated } from "./demo.mjs";
-import { desk, post, signIn } from "./desk.mjs";
+import { signIn } from "./desk.mjs";
 import { inquest } from "../support/operator.mjs";
 import { psql } from "../support/postgres.mjs";
 import { startSource } from "./stub.mjs";
@@ -50,22 +50,6 @@ function createClients(name, flags, prefix = "") {
 }
 const createAgent = (name, slug, ...flags) => createClients(name, ["--incident", slug, "--stream", "metrics", ...flags], `/incidents/${slug}`);
 
-async function uploadText(server, slug, body) {
-  const headers = { cookie: server.ada.cookie, "sec-fetch-site": "same-origin" };
-  const response = await fetch(`${server.address}/i/${slug}/s/files/upload?name=notes.log`, { method: "PUT", headers, body });
-  assert.ok(response.ok, await response.text());
-}
-
-/** Reads a live stream until it matches. */
-async function readUntil(response, pattern) {
-  let text = "";
-  for await (const chunk of response.body.pipeThrough(new TextDecoderStream(), { signal: AbortSignal.timeout(60_000) })) {
-    text += chunk;
-    if (pattern.test(text)) return text;
-  }
-  assert.fail(`the stream ended without ${pattern}: ${text}`);
-}
-
 test("concurrent writes on both servers all succeed, and each is visible on the other at once", async () => {
   const slug = await openSoloIncident(a.ada, "Writes", "metrics");
   await Promise.all(range(40).map(async (index) => {
@@ -76,33 +60,6 @@ test("concurrent writes on both servers all succeed, and each is visible on the 
   assert.equal(Object.keys((await loadState(a.ada, slug)).paragraphs).length, 40);
 });
 
-test("redacted text is not served by a server that missed the notification", async () => {
-  const slug = await openSoloIncident(a.ada, "Leak", "metrics");
-  await uploadText(a, slug, "2026-09-10 13:18:00 the password is hunter2\n");
-  await waitForOutcome(a, slug, await startQuery(a, slug, 'up{key="hunter2"}', "metrics"));
-  await a.ada.send("write-stand", { slug, text: "Rotating hunter2." });
-  const pages = ["", "/state", "/log", "/E-1", "/E-1/raw", "/E-2", "/post-mortem.json"].map((path) => `/i/${slug}${path}`);
-  const paths = [...pages, "/", "/search?q=Rotating", `/rpc/file-text?slug=${slug}&evidence=E-1&filter[search]=password`];
-  async function listLeaks() {
-    const texts = await Promise.all(paths.map(async (path) => (await fetch(b.address + path, { headers: { cookie: b.ada.cookie } })).text()));
-    return paths.filter((_, index) => texts[index].includes("hunter2"));
-  }
-  assert.deepEqual(await listLeaks(), paths);
-
-  b.process.kill("SIGSTOP");
-  try {
-    await cluster.postgres.restart();
-    await retry("the first server", async () => (await a.readiness()) === 200);
-    await a.ada.send("redact", { slug, text: "hunter2", why: "A password." });
-  } finally {
-    b.process.kill("SIGCONT");
-  }
-  assert.deepEqual(await listLeaks(), []);
-  await waitForReadiness(200);
-  assert.deepEqual(await listLeaks(), []);
-  assert.doesNotMatch(await readUntil(await b.ada.get(`/i/${slug}/live?after=0`), /A password\./), /hunter2/);
-});
-
 test("concurrent redactions on both servers keep each other's changes", async () => {
   const slug = await openSoloIncident(a.ada, "Two leaks", "metrics");
   await a.ada.send("write-paragraph", { slug, text: "Keys: secret0 and secret1." });
@@ -111,22 +68,6 @@ test("concurrent redactions on both servers keep each other's changes", async ()
     ...range(5).map((number) => ada.send("write-paragraph", { slug, text: `Meanwhile ${number}` })),
   ]));
   await onBoth(async ({ ada }) => assert.doesNotMatch(JSON.stringify(await loadState(ada, slug)), /secret\d/));
-});
-
-test("signing out or revoking a link ends the live stream on the other server", async () => {
-  const slug = await openSoloIncident(a.ada, "Revocation", "metrics");
-  const user = await signIn(a.address, "Ada", PASSWORD);
-  const secret = (await a.ada.send("join-link", { slug, role: "reader", hours: "1" })).address.split("/").pop();
-  const guest = readCookie(await post(b.address, undefined, "join", { secret, name: "Gus" }));
-  const [{ id: link }] = await a.ada.send("list-join-links", { slug });
-  const cases = [["User", user.cookie, () => user.send("sign-out")], ["Guest", guest, () => a.ada.send("revoke-join-link", { slug, link })]];
-  for (const [name, cookie, revoke] of cases) {
-    const stream = await desk(b.address, cookie).get(`/i/${slug}/live`);
-    await revoke();
-    await a.ada.send("write-paragraph", { slug, text: `${name} has left.` });
-    assert.ok(!(await readUntil(stream, /event: reload/)).includes(`${name} has left.`));
-    await assert.rejects(loadState(desk(b.address, cookie), slug), /401/);
-  }
 });
 
 test("a server shows and cancels the other's queries", async () => {

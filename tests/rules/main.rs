@@ -8,6 +8,7 @@ mod crates;
 mod docs;
 mod features;
 mod files;
+mod guarantees;
 mod queries;
 mod stages;
 mod words;

@@ -1,4 +1,5 @@
 // Migration, backup and restore between SQLite and PostgreSQL, and the flags that select the database.
+// restore.test.mjs has the main path.
 
 import assert from "node:assert/strict";
 import { execFile, execFileSync, spawn, spawnSync } from "node:child_process";
@@ -7,23 +8,17 @@ import { cp, mkdir, readFile, readdir, rm, symlink, writeFile } from "node:fs/pr
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { promisify } from "node:util";
-import { createToken, restClient } from "../support/agents.mjs";
 import { queryFields } from "../browser/cluster.mjs";
-import { desk, post, signIn, until } from "../browser/desk.mjs";
+import { signIn, until } from "../browser/desk.mjs";
 import { inquest, openIncident, runSql, scratchFolder } from "../support/operator.mjs";
 import { findProgram, psql, startPostgres } from "../support/postgres.mjs";
 import {
   INCIDENTS, PASSWORD, assertFails, assertReleasedContent, assertReleasedHeads, fixturePath, readFixture, succeed, unpackFixture,
 } from "../support/released.mjs";
+import { dumpRows } from "../support/tables.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 import { startServer } from "../browser/support.mjs";
 
-/** Every other table of PostgreSQL must be copied row by row. */
-const NOT_COPIED = {
-  "rebuilt from events": ["docs", "summaries", "previews"],
-  "copied as evidence": ["blobs", "blob_chunks"],
-  "specific to one database": ["_sqlx_migrations", "settings", "pending_purges", "servers", "shared_values"],
-};
 const TRAPS = new URL("../../crates/traps/catalog", import.meta.url);
 const PLAYBOOK = new URL("../../crates/analysis/playbooks/bad-deploy.toml", import.meta.url);
 
@@ -35,13 +30,6 @@ async function serve(t, flags, data) {
   t.after(() => server.stop());
   return server;
 }
-
-function listCopiedTables(database) {
-  const tables = psql(database, "select tablename from pg_tables where schemaname = 'public' order by 1").split("\n");
-  return tables.filter((table) => !Object.values(NOT_COPIED).flat().includes(table));
-}
-
-const dumpRows = (database) => psql(database, listCopiedTables(database).map((table) => `select t::text from ${table} t order by 1;`).join(""));
 
 /** Starts a command and returns once it waits for a lock on `table`. `resume` releases the lock. */
 async function pauseAt(t, database, table, args) {
@@ -57,49 +45,6 @@ async function pauseAt(t, database, table, args) {
   }
   return { finished, resume };
 }
-
-test("released data keeps every row, hash and credential through migration, backup and restore", async (t) => {
-  const [data, database] = [await unpackFixture(t, "data"), postgres.createDatabase()];
-  const migrate = ["migrate", "--data", data, "--database", database];
-  const old = await serve(t, [], data);
-  const ada = await signIn(old.address, "Ada", PASSWORD);
-  const slug = await openIncident(ada, "Größe");
-  await ada.send("upload-token", { slug, stream: "files" });
-  const link = await ada.send("join-link", { slug, role: "reader", hours: "1" });
-  const token = createToken(data, "Script", { user: "Ada" });
-  const credential = createToken(data, "Laptop", { user: "Ada", agent: true });
-  const [alertToken] = (await ada.send("create-alert-token", { name: "Alertmanager" })).steps.match(/inq_alerts_\w+/);
-  const deleted = await openIncident(ada, "False alarm");
-  succeed(["incident", "delete", deleted, "--confirm", deleted, "--data", data]);
-  succeed(["user", "disable", "Bob", "--data", data]);
-  runSql(data, "insert into identities select actor_id, 'https://id.example', 'bob', '[]', 1 from people where name = 'Bob'");
-  runSql(data, "create table _replication_tool (id)");
-  assertFails(migrate, /a server or another command is using/);
-  await old.stop();
-
-  const { stdout, stderr } = succeed(migrate);
-  assert.match(stderr, /Copying events: (\d+) of \1\n/);
-  for (const { head } of Object.values(INCIDENTS)) assert.ok(stdout.includes(head));
-  assertReleasedHeads(["--database", database]);
-  assert.equal(psql(database, "select count(*) from pg_stats where tablename = 'ledgers' and attname = 'slug'"), "0", "a redaction could not reach these samples");
-  const counts = listCopiedTables(database).map((table) => `select '${table}', count(*) from ${table}`).join(" union ") + " order by 1";
-  assert.equal(psql(database, counts), runSql(data, counts));
-  assert.doesNotMatch(psql(database, counts), /\|0$/m, "this test must put a row into every table");
-
-  const [archive, restored, rows] = [join(data, "backup.tar"), postgres.createDatabase(), dumpRows(database)];
-  succeed(["backup", archive, "--database", database]);
-  succeed(["restore", archive, "--database", restored]);
-  assert.equal(dumpRows(restored), rows);
-
-  const { address } = await serve(t, ["--database", restored]);
-  await assertReleasedContent(desk(address, ada.cookie));
-  await signIn(address, "Ada", PASSWORD);
-  await assert.rejects(signIn(address, "Bob", PASSWORD));
-  assert.equal((await post(address, undefined, "join", { secret: link.address.split("/").pop(), name: "Gil" })).status, 200);
-  for (const secret of [token, credential]) assert.equal((await restClient(address, secret).call("/incidents")).items.length, 3);
-  const alerts = JSON.parse(await sample("tickets/alert-1.json"));
-  assert.ok((await restClient(address, alertToken).call("/webhooks/alertmanager", alerts)).incident);
-});
 
 test("a migration refuses damaged data, and can be repeated after being killed before or after its commit", async (t) => {
   const [damaged, data, database] = [await unpackFixture(t, "data"), await unpackFixture(t, "data"), postgres.createDatabase()];

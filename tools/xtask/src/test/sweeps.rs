@@ -1,7 +1,8 @@
 //! The files that the group `sweeps` runs before a release, instead of their own groups on every change.
 //!
 //! A file belongs here if it is slow, and either repeats a job in another setting or tries every case
-//! of something whose main path another file covers.
+//! of something whose main path another file covers. `tests/rules/guarantees.rs` reads this list, and
+//! checks that every guarantee keeps a test outside it.
 
 use super::groups::Group;
 
@@ -81,7 +82,6 @@ pub const SWEEPS: [Sweeps; 5] = [
             "tests/lab/explorer.test.mjs",
             "tests/lab/first-screen.test.mjs",
             "tests/lab/kql.test.mjs",
-            "tests/lab/offers.test.mjs",
             "tests/lab/settings.test.mjs",
             "tests/lab/shippers.test.mjs",
             "tests/lab/traps.test.mjs",
