@@ -1,6 +1,7 @@
-// Runs the suite against each server named on the command line, or all of them, and prints the table of docs/sources.md.
+// Runs the suite against each server or agent program named on the command line, or all of them, and prints the table of docs/sources.md.
 
 import { test } from "node:test";
+import { agentPrograms } from "./agent-programs.mjs";
 import { jaegers } from "./jaegers.mjs";
 import { mcpServers } from "./mcp-servers.mjs";
 import { metricStores } from "./metric-stores.mjs";
@@ -10,8 +11,8 @@ import { searchEngines } from "./search-engines.mjs";
 import { prepareSearchChecks } from "./searches.mjs";
 import { prepareTraceChecks } from "./traces.mjs";
 
-const COLUMNS = ["Health", "Outcomes", "Windows", "Languages", "Completion", "Options", "Diagnosis", "Explorer", "Replies"];
-const servers = { ...metricStores, ...searchEngines, recordings, ...jaegers, ...mcpServers };
+const COLUMNS = ["Health", "Outcomes", "Windows", "Languages", "Completion", "Options", "Diagnosis", "Explorer", "Replies", "Agents"];
+const servers = { ...metricStores, ...searchEngines, recordings, ...jaegers, ...mcpServers, ...agentPrograms };
 const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(servers);
 const unknown = names.find((name) => !Object.hasOwn(servers, name));
 if (unknown) {

@@ -1,4 +1,4 @@
-//! `cargo xtask matrix`: tests Inquest against each supported source.
+//! `cargo xtask matrix`: tests Inquest against each supported source and agent program.
 
 use crate::step::{self, Failure, Steps};
 use crate::web::Profile;
