@@ -10,8 +10,16 @@ import { startMcpReplay } from "../support/mcp-replay.mjs";
 
 const stream = "tools";
 const MAX_PAGE_BYTES = 2_000_000;
-/** Four requests must fit in what a server with 1 GiB has left when it is idle. */
-const MAX_GROWTH_MIB = 200;
+/**
+ * Four requests must fit in what a server with 1 GiB has left when it is idle, which gives each 200 MiB. Of those, 65 are for the
+ * freed memory that the allocator normally keeps.
+ */
+const MAX_GROWTH_MIB = 135;
+/**
+ * By default the allocator keeps freed memory for a second, and takes huge pages when the kernel has some. The peak would then
+ * depend on the machine's speed and load. With these settings, it follows the memory that the server has in use.
+ */
+const EXACT_ALLOCATOR = { MIMALLOC_PURGE_DELAY: "0", MIMALLOC_ALLOW_THP: "0" };
 
 const listOf = (length, build) => Array.from({ length }, (_, index) => build(index));
 const objectOf = (length, build) => Object.fromEntries(listOf(length, build));
@@ -22,7 +30,7 @@ const replyWith = (value) => () => ({ content: [{ type: "text", text: typeof val
 async function start(context, tool) {
   const replay = await startMcpReplay("opensearch-mcp", [{ name: "run", ...tool }]);
   context.after(() => replay.close());
-  const room = await startRoom(`[[source]]\nname = "${stream}"\nkind = "mcp"\nurl = "${replay.url}"\ntools = ["run"]\n`, stream);
+  const room = await startRoom(`[[source]]\nname = "${stream}"\nkind = "mcp"\nurl = "${replay.url}"\ntools = ["run"]\n`, stream, EXACT_ALLOCATOR);
   context.after(() => room.stop());
   const readPeakMib = () => Number(readFileSync(`/proc/${room.pid}/status`, "utf8").match(/VmHWM:\s+(\d+)/)[1]) / 1024;
   await (await room.ada.get(`/i/${room.slug}`)).text();
@@ -35,7 +43,9 @@ async function start(context, tool) {
         const { byteLength } = await (await room.ada.get(`/i/${room.slug}/${page}`)).arrayBuffer();
         assert.ok(byteLength <= MAX_PAGE_BYTES, `${page} has ${byteLength} bytes`);
       }
-      assert.ok(readPeakMib() - idleMib <= MAX_GROWTH_MIB, `the server grew from ${idleMib} to ${readPeakMib()} MiB`);
+      const growthMib = readPeakMib() - idleMib;
+      context.diagnostic(`the server grew by ${Math.round(growthMib)} MiB`);
+      assert.ok(growthMib <= MAX_GROWTH_MIB, `the server grew by ${growthMib} MiB`);
     },
   };
 }
@@ -63,7 +73,10 @@ test("a list of tools with too many values is refused with its limit", async (co
   const inputSchema = { type: "object", examples: listOf(1_500_000, () => 0) };
   const { room, assertSmall } = await start(context, { inputSchema });
   const loadObstacle = async () => (await (await room.ada.get(`/rpc/tool-form?${new URLSearchParams({ slug: room.slug, stream, text: "run" })}`)).json()).obstacle;
-  const obstacle = await until("the list of tools", async () => /not listed its tools yet|busy/.test(await loadObstacle()) ? undefined : String(await loadObstacle()));
+  const obstacle = await until("the list of tools", async () => {
+    const current = String(await loadObstacle());
+    return !/not listed its tools yet|busy/.test(current) && current;
+  });
   assert.match(obstacle, /list of tools is too large/);
   await assertSmall(`s/${stream}`);
 });
