@@ -24,8 +24,12 @@ mod public_paths_0_2;
 #[path = "../../../tests/compat/ba209210/public_paths.rs"]
 mod public_paths_0_3;
 #[rustfmt::skip]
+#[macro_use]
 #[path = "../../../tests/compat/808096a8/public_paths.rs"]
 mod public_paths_0_4;
+#[rustfmt::skip]
+#[path = "../../../tests/compat/c5ed646d/public_paths.rs"]
+mod public_paths_0_5;
 #[path = "../../../crates/store/tests/store/support.rs"]
 mod support;
 mod traps;

@@ -44,12 +44,13 @@ const STRESS_ROUNDS: [(&str, &str); 2] =
     [("INQUEST_CRASH_ROUNDS", "20"), ("INQUEST_KILL_ROUNDS", "12")];
 
 /// One for each release.
-const COMPATIBILITY_CHECKS: [&str; 5] = [
+const COMPATIBILITY_CHECKS: [&str; 6] = [
     "tests/compat/check.py",
     "tests/compat/b425576/check.py",
     "tests/compat/74d5f83/check.py",
     "tests/compat/ba209210/check.py",
     "tests/compat/808096a8/check.py",
+    "tests/compat/c5ed646d/check.py",
 ];
 
 /// These start first, so that no core is idle while one of them ends the run alone.
