@@ -21,6 +21,17 @@ pub struct Meaning<'a> {
     author: Option<&'a ActorId>,
 }
 
+/// What release 0.4.0 chose for the blank parts of a step. A part is `None` if the outcome is the
+/// same today.
+#[derive(Clone, Copy, Debug, Default)]
+#[non_exhaustive]
+pub struct LegacyDefaults {
+    /// The leading hypothesis, whoever proposed it.
+    pub hypothesis: Option<HypothesisId>,
+    /// The single time in the finding, whatever the role of the step.
+    pub at: Option<Micros>,
+}
+
 impl<'a> Meaning<'a> {
     /// `kind` is a [`StepRole`], `supports`, `rules_out` or `none`. `hypothesis` is the ID or text
     /// of an existing one, or the text of a new one. `at` is the time of a step.
@@ -33,6 +44,31 @@ impl<'a> Meaning<'a> {
     #[must_use]
     pub fn by(self, author: &'a ActorId) -> Self {
         Self { author: Some(author), ..self }
+    }
+
+    /// Finds where release 0.4.0 would differ from [`add_to`](Self::add_to) with these arguments.
+    pub fn find_legacy_defaults(
+        self,
+        batch: &Batch,
+        (finding, text): (Option<FindingId>, &str),
+        state: &State,
+        times: &TimeContext,
+    ) -> LegacyDefaults {
+        let Some(role) = StepRole::parse(self.kind) else { return LegacyDefaults::default() };
+        let choose = |author| match self.hypothesis {
+            "" => choose_for_step(find_test(batch, state), state, author),
+            name => find_hypothesis(state, name),
+        };
+        let joined = choose(None);
+        let steps = joined.map(|id| state.steps(id)).unwrap_or_default();
+        // A finding that is already a step keeps its time.
+        let existing = steps.iter().find(|step| finding.is_some() && step.finding == finding);
+        let kept_time = existing.and_then(|step| step.at);
+        let is_undated = role != StepRole::Trigger && self.at.trim().is_empty();
+        LegacyDefaults {
+            hypothesis: joined.filter(|_| joined != choose(self.author)),
+            at: find_time(text, state, times).filter(|at| is_undated && Some(*at) != kept_time),
+        }
     }
 
     /// Extends `batch` to give this meaning to `finding`, or else to the finding that the batch
@@ -57,15 +93,12 @@ impl<'a> Meaning<'a> {
                 return Err(refuse(&format!("\"{other}\" is not a meaning"), next_step));
             }
         };
-        let is_in_favour = role.is_some() || attribute == Attribute::SupportedBy;
+        let is_in_favour = attribute == Attribute::SupportedBy;
         let test = find_test(&batch, state);
         let existing = match self.hypothesis {
+            "" if role.is_some() => choose_for_step(test, state, self.author),
             "" if test.is_some_and(|test| test.is_refuted != is_in_favour) => {
                 test.map(|test| test.hypothesis)
-            }
-            "" if role.is_some() => {
-                let main = main_hypothesis(state);
-                self.author.map_or(main, |author| find_own_hypothesis(state, main, author))
             }
             "" => return Err(refuse("no hypothesis is named", "Choose one, or type a new one.")),
             name => find_hypothesis(state, name),
@@ -76,8 +109,7 @@ impl<'a> Meaning<'a> {
         let entered = if role.is_some() { times.parse_optional("at", self.at)? } else { None };
         // A trigger is an event. The time in any other finding may be that of a reading, not of its start.
         let is_trigger = role == Some(StepRole::Trigger);
-        let at =
-            entered.or_else(|| find_time(text, times).filter(|at| is_trigger && *at <= state.at));
+        let at = entered.or_else(|| find_time(text, state, times).filter(|_| is_trigger));
         let name = if self.hypothesis.is_empty() {
             skip_cited_lines(text.trim())
         } else {
@@ -105,6 +137,19 @@ impl<'a> Meaning<'a> {
             })
         }))
     }
+}
+
+/// Chooses the hypothesis of a step that names none. Without an `author`, it can be anybody's.
+fn choose_for_step(
+    test: Option<AnsweredTest>,
+    state: &State,
+    author: Option<&ActorId>,
+) -> Option<HypothesisId> {
+    if let Some(AnsweredTest { hypothesis, is_refuted: false }) = test {
+        return Some(hypothesis);
+    }
+    let main = main_hypothesis(state);
+    author.map_or(main, |author| find_own_hypothesis(state, main, author))
 }
 
 /// The test that a new finding answers.
@@ -157,33 +202,9 @@ pub fn find_hypothesis(state: &State, name: &str) -> Option<HypothesisId> {
     id.or_else(|| Some(current.find(|found| simplify(&found.text) == simplify(name))?.id))
 }
 
-/// The time that a text mentions, if it has exactly one and names no zone other than UTC.
-fn find_time(text: &str, times: &TimeContext) -> Option<Micros> {
-    let words = text.split_whitespace().flat_map(|word| word.split('–'));
-    let words: Vec<_> =
-        words.map(|word| word.trim_matches(|c: char| !c.is_alphanumeric())).collect();
-    let is_time = |word: &str| {
-        word.starts_with(|c: char| c.is_ascii_digit()) && matches!(word.find(':'), Some(2 | 13))
-    };
-    let index = words.iter().position(|word| is_time(word))?;
-    let (before, [word, after @ ..]) = words.split_at(index) else { return None };
-    let is_local = after.first().is_some_and(|next| {
-        ["am", "pm", "local"].contains(&next.to_lowercase().as_str())
-            || next.len() <= 4 && next.ends_with('T')
-    });
-    let before = if before.last() == Some(&"at") { before.split_last()?.1 } else { before };
-    let is_unclear = before.last().is_some_and(|last| {
-        ["until", "before", "by", "yesterday"].contains(&last.to_lowercase().as_str())
-    });
-    let is_range = word.find(':') == Some(2) && word.contains('-');
-    if is_local || is_unclear || is_range || after.iter().any(|other| is_time(other)) {
-        return None;
-    }
-    // Up to three words before it can be its date.
-    (0..=3_usize).rev().find_map(|count| {
-        let day = before.get(before.len().checked_sub(count)?..)?.join(" ");
-        times.parse("at", format!("{day} {word}").trim()).ok()
-    })
+/// The time that a finding mentions, unless that is later than the incident's last event.
+fn find_time(text: &str, state: &State, times: &TimeContext) -> Option<Micros> {
+    times.find_mentioned_time(text).filter(|at| *at <= state.at)
 }
 
 fn refuse(why: &str, next_step: &str) -> ApiError {

@@ -21,6 +21,7 @@ pub(crate) struct Authenticator {
     engine: Engine,
     requests_per_minute: NonZeroU32,
     runs_first_pass: bool,
+    has_legacy_step_defaults: bool,
     stopped: watch::Receiver<bool>,
 }
 
@@ -30,13 +31,23 @@ impl Authenticator {
         config: &AutomationConfig,
         stopped: watch::Receiver<bool>,
     ) -> Arc<Self> {
-        let AutomationConfig { requests_per_minute, runs_first_pass, .. } = *config;
-        Arc::new(Self { engine, requests_per_minute, runs_first_pass, stopped })
+        let AutomationConfig {
+            requests_per_minute, runs_first_pass, has_legacy_step_defaults, ..
+        } = *config;
+        Arc::new(Self {
+            engine,
+            requests_per_minute,
+            runs_first_pass,
+            has_legacy_step_defaults,
+            stopped,
+        })
     }
 
     async fn identify(&self, secret: String) -> Result<Client, ApiError> {
         let bearer = self.engine.authenticate_bearer(&secret).await?;
-        Ok(Client::new(bearer, secret, self.runs_first_pass, self.stopped.clone()))
+        let mut client = Client::new(bearer, secret, self.runs_first_pass, self.stopped.clone());
+        client.has_legacy_step_defaults = self.has_legacy_step_defaults;
+        Ok(client)
     }
 
     /// Serves a notification that has an alert token, and notes the outcome for the token's owner.

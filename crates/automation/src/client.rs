@@ -22,6 +22,8 @@ pub(crate) struct Client {
     seat: Option<Seat>,
     /// Whether its alerts start a first look, as the configuration or its alert token asks.
     pub runs_first_pass: bool,
+    /// Whether its steps get the default hypothesis and time of release 0.4.0.
+    pub has_legacy_step_defaults: bool,
     secret: String,
     stopped: watch::Receiver<bool>,
 }
@@ -44,7 +46,14 @@ impl Client {
         runs_first_pass: bool,
         stopped: watch::Receiver<bool>,
     ) -> Self {
-        Self { bearer, seat: None, runs_first_pass, secret, stopped }
+        Self {
+            bearer,
+            seat: None,
+            runs_first_pass,
+            has_legacy_step_defaults: false,
+            secret,
+            stopped,
+        }
     }
 
     /// Seats a credential in an incident, without writing anything. A token stays as it is.

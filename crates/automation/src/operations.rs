@@ -18,6 +18,7 @@ mod instructions;
 mod items;
 pub(crate) mod lessons;
 mod logs;
+mod meaning;
 mod note;
 mod numbers;
 mod queries;

@@ -1,5 +1,6 @@
 //! UTC timestamps and windows, with parsing and formatting.
 
+mod mentioned;
 mod parse;
 mod typed;
 pub(crate) mod written;

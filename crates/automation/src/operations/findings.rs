@@ -2,6 +2,7 @@
 
 use super::hypotheses::{TestResult, find_tested, warn_of_earlier_result};
 use super::items::{Preview, describe_item};
+use super::meaning::MeaningFields;
 use super::numbers::{Measurement, check_item, list_warnings};
 use super::questions::check_not_a_test;
 use super::results::deserialize_evidence;
@@ -10,7 +11,6 @@ use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
 use crate::streams::StreamClue;
 use api::batch::Batch;
-use api::meaning::Meaning;
 use ledger::command::Command;
 use ledger::event::{Attribute, Observed};
 use ledger::id::{AnyId, EvidenceId, QuestionId};
@@ -144,9 +144,8 @@ async fn record_finding(
             title.as_deref().map(|text| Command::set_attribute(Some(item), Attribute::Title, text));
         has_details.then_some(details).into_iter().chain(title).collect()
     });
-    let [meaning, hypothesis, at] = [meaning, hypothesis, at].map(Option::unwrap_or_default);
-    let meaning = Meaning::new(&meaning, &hypothesis, &at).by(&context.actor()?.id);
-    let batch = meaning.add_to(batch, (None, text.as_str()), &context.state, &context.times())?;
+    let meaning = MeaningFields { meaning, hypothesis, at };
+    let batch = meaning.add_to(batch, (None, text.as_str()), &context, &mut warnings)?;
     let saved = context.execute(batch).await?;
     if tested.is_some() {
         context.refresh().await?;

@@ -15,6 +15,8 @@ const DEFAULT_REQUESTS_PER_MINUTE: NonZeroU32 = NonZeroU32::new(6_000).unwrap();
 pub struct AutomationConfig {
     /// The limit on REST and MCP requests per token.
     pub requests_per_minute: NonZeroU32,
+    /// Whether steps from REST and MCP get the default hypothesis and time of release 0.4.0.
+    pub has_legacy_step_defaults: bool,
     /// Where to post notifications. Chat services put the credential in this URL.
     pub webhook_url: Option<Secret>,
     webhook_proxy: Option<ProxyConfig>,
@@ -50,9 +52,10 @@ struct AlertsTable {
 }
 
 #[derive(Default, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(default, deny_unknown_fields)]
 struct ApiTable {
     requests_per_minute: Option<NonZeroU32>,
+    legacy_step_defaults: bool,
 }
 
 #[derive(Deserialize)]
@@ -81,6 +84,7 @@ impl Default for AutomationConfig {
     fn default() -> Self {
         Self {
             requests_per_minute: DEFAULT_REQUESTS_PER_MINUTE,
+            has_legacy_step_defaults: false,
             webhook_url: None,
             webhook_proxy: None,
             ticket_url: None,
@@ -115,6 +119,7 @@ impl AutomationConfig {
             toml::from_str(text).map_err(|error| error.to_string())?;
         Ok(Self {
             requests_per_minute: api.requests_per_minute.unwrap_or(DEFAULT_REQUESTS_PER_MINUTE),
+            has_legacy_step_defaults: api.legacy_step_defaults,
             webhook_url: webhook.as_ref().map(read_webhook_url).transpose()?,
             webhook_proxy: webhook.and_then(|table| table.proxy).map(read_proxy).transpose()?,
             ticket_url: tickets.map(read_ticket_url).transpose()?,
@@ -185,6 +190,7 @@ mod tests {
             ("[tickets]\nurl = 'https://a.example/new'", "needs {title}"),
             ("[tickets]\nurl = 'https://a.example/?a={title}&b={body}'", "needs {title}"),
             ("[alerts]\nclose_untouched_after_minutes = 0", "nonzero"),
+            ("[api]\nlegacy_step_defaults = 'yes'", "expected a boolean"),
             ("[api]\nrequests_per_minute = 0", "nonzero"),
         ] {
             let error = AutomationConfig::parse(text).unwrap_err();
