@@ -2,6 +2,7 @@
 
 mod inputs;
 mod lane;
+mod legacy;
 
 pub(crate) use lane::Turn;
 
@@ -12,7 +13,7 @@ use crate::queries::runs::find_evidence;
 use crate::refusal::refuse;
 use crate::{Engine, failed};
 use analysis::calculation::{
-    CalculationError, Database, InputTable, MAX_TABLES, TIME_LIMIT, build_catalog,
+    CalculationError, Database, InputTable, MAX_TABLES, TIME_LIMIT, UnknownColumn, build_catalog,
     build_comparison, has_workers,
 };
 use api::backend::Session;
@@ -182,17 +183,36 @@ impl Engine {
         // If the client leaves, this future is dropped, but a blocking thread is not.
         let _process = database.guard_process();
         let (mut next, mut windows) = (None::<InputTable>, Vec::new());
+        let mut restored = Vec::new();
         let result = loop {
-            let (sql, table) = (sql.to_owned(), next.take());
+            let (statement, table) = (sql.to_owned(), next.take());
             let attempt = turn.run_blocking(move || {
                 let span = table.as_ref().and_then(InputTable::span);
                 let loaded = table.map_or(Ok(()), |table| database.load(table));
-                let result = loaded.and_then(|()| database.run(&sql, TIME_LIMIT));
+                let result = loaded.and_then(|()| database.run(&statement, TIME_LIMIT));
                 (database, span, result)
             });
             let (returned, span, result) = attempt.await?;
             database = returned;
             windows.extend(span);
+            if let Err(error) = &result
+                && let Some(column) = UnknownColumn::find(error, sql)
+            {
+                let is_large = |id| legacy::has_large_body(state, id);
+                if lane == Lane::Small && database.list_inputs().into_iter().any(is_large) {
+                    return Ok(None);
+                }
+                let restored_before = restored.len();
+                let restoring =
+                    self.restore_tables((ledger, state), database, &column, &mut restored, &turn);
+                database = match restoring.await? {
+                    Err(CalculationError::Memory) if lane == Lane::Small => return Ok(None),
+                    loaded => loaded.map_err(|error| explain(&error, ""))?,
+                };
+                if restored.len() > restored_before {
+                    continue;
+                }
+            }
             let Err(CalculationError::MissingTable(id)) = result else { break result };
             if lane == Lane::Small && self.choose_lane(ledger, state, &[id]).await == Lane::Large {
                 return Ok(None);

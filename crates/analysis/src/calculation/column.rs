@@ -64,7 +64,7 @@ const PLACEHOLDERS: &[&str] = &[
     "-∞",
 ];
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Column {
     pub name: String,
     pub kind: ColumnType,

@@ -28,12 +28,12 @@ pub struct Database {
     runner: Runner,
     tables: Vec<LoadedTable>,
     columns: Vec<Profile>,
-    size_bytes: usize,
 }
 
 struct LoadedTable {
     schema: TableSchema,
     marks: Marks,
+    size_bytes: usize,
 }
 
 enum Runner {
@@ -64,7 +64,7 @@ impl Database {
         } else {
             Runner::InProcess(Sqlite::open(SHARED_HEAP_BYTES)?)
         };
-        Ok(Self { runner, tables: Vec::new(), columns: Vec::new(), size_bytes: 0 })
+        Ok(Self { runner, tables: Vec::new(), columns: Vec::new() })
     }
 
     /// Lets another thread end the work. `None` if it runs in this process.
@@ -75,12 +75,17 @@ impl Database {
         }
     }
 
+    /// Replaces any table of the same evidence.
+    ///
     /// # Errors
     /// If the tables become too many or too large.
     pub fn load(&mut self, table: InputTable) -> Result<(), CalculationError> {
         let id = table.evidence;
-        self.size_bytes += table.size_bytes();
-        if self.size_bytes > MAX_BYTES || self.tables.len() == MAX_TABLES {
+        self.tables.retain(|loaded| loaded.schema.evidence != id);
+        self.columns.retain(|column| column.evidence != id);
+        let size_bytes = table.size_bytes();
+        let loaded_bytes: usize = self.tables.iter().map(|loaded| loaded.size_bytes).sum();
+        if loaded_bytes + size_bytes > MAX_BYTES || self.tables.len() == MAX_TABLES {
             return Err(CalculationError::InputSize { id });
         }
         match &mut self.runner {
@@ -89,7 +94,7 @@ impl Database {
                 .insert(&Definition::of(&table), table.list_cells().map(ToSqlOutput::Borrowed))?,
         }
         self.columns.extend(table.columns.iter().map(|column| Profile::of(id, column)));
-        self.tables.push(LoadedTable { schema: table.describe(), marks: table.marks });
+        self.tables.push(LoadedTable { schema: table.describe(), marks: table.marks, size_bytes });
         Ok(())
     }
 

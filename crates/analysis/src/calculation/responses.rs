@@ -9,7 +9,7 @@ use api::explore::LogLine;
 use evidence::display::format_grouped;
 use evidence::query::Query;
 use evidence::reading::{Cell, ColumnRole, Data, RemarkLevel, Series, Summary, Table, Total};
-use evidence::reply::MAY_BE_INCOMPLETE;
+use evidence::reply::{MAY_BE_INCOMPLETE, read_legacy_rows};
 use evidence::search::sample::{self, Slice};
 use evidence::telemetry::Roles;
 use ledger::id::EvidenceId;
@@ -50,6 +50,20 @@ pub fn read_response(
     table.marks.missing.extend(summary.missing.iter().cloned());
     table.marks.truncated.extend(summary.truncated.clone());
     table.finish()
+}
+
+/// Reads the raw reply of an MCP tool as release 0.4.0 did. Returns `None` if that gives no table.
+pub fn read_legacy_reply(
+    id: EvidenceId,
+    query: &Query,
+    summary: &Summary,
+    body: &[u8],
+) -> Option<InputTable> {
+    let reading = read_legacy_rows(body, query.window.end)?;
+    let mut table = read_response(id, (query, summary), reading.data, body).ok()?;
+    table.marks.truncated.extend(reading.truncated);
+    table.marks.truncated.dedup();
+    Some(table)
 }
 
 fn list_samples(id: EvidenceId, series: &[Series]) -> InputTable {

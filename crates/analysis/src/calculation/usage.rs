@@ -27,7 +27,7 @@ const UNIT_FUNCTIONS: [&str; 10] =
 
 /// What remains known of a column once its values are loaded.
 pub(super) struct Profile {
-    evidence: EvidenceId,
+    pub evidence: EvidenceId,
     pub name: String,
     pub kind: ColumnType,
     unit: &'static str,

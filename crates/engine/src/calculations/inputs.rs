@@ -19,7 +19,7 @@ use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::State;
 
 /// The table of a body up to this size takes a few MiB at most.
-const SMALL_INPUT_BYTES: u64 = 1024 * 1024;
+pub(super) const SMALL_INPUT_BYTES: u64 = 1024 * 1024;
 /// The share of the largest permitted response to aim for, because later lines may be longer.
 const RESPONSE_PERCENT: u64 = 80;
 

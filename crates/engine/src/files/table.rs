@@ -4,7 +4,7 @@ use super::StoredFile;
 use crate::Engine;
 use crate::calculations::Turn;
 use crate::parsing::scan_body;
-use analysis::calculation::{CalculationError, InputTable, read_file};
+use analysis::calculation::{CalculationError, InputTable, read_file, read_legacy_file};
 use api::error::ApiError;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::State;
@@ -23,6 +23,24 @@ impl Engine {
         scan_body(self.bodies.as_ref(), ledger, file.body, move |body| {
             let _turn = turn;
             read_file(id, &analysis, body, &options)
+        })
+        .await
+    }
+
+    /// Returns the table that release 0.4.0 made of the file, if that may differ from today's.
+    pub(crate) async fn read_legacy_file_table(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        id: EvidenceId,
+        turn: Turn,
+    ) -> Result<Option<InputTable>, ApiError> {
+        let file = StoredFile::find(state, id)?;
+        let analysis = self.analyze_file(ledger, state, id).await?;
+        let options = file.build_options(state);
+        scan_body(self.bodies.as_ref(), ledger, file.body, move |body| {
+            let _turn = turn;
+            read_legacy_file(id, &analysis, body, &options)
         })
         .await
     }
