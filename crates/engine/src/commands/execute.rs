@@ -10,6 +10,7 @@ use api::batch::Batch;
 use api::error::ApiError;
 use api::services::Commands;
 use async_trait::async_trait;
+use evidence::secrets::mask;
 use evidence::time::Micros;
 use futures::FutureExt;
 use ledger::actor::{Actor, ActorKind, AuthMethod};
@@ -522,7 +523,8 @@ fn suggest_slug(command: &Command) -> Option<String> {
         Command::OpenPrivateIncident(_) => {
             Some(format!("p-{:.12}", Uuid::new_v4().simple().to_string()))
         }
-        Command::OpenIncident(new) => match slug_of(&new.title) {
+        // Without its punctuation, a secret could not be recognized and masked later.
+        Command::OpenIncident(new) => match slug_of(&mask(&new.title)) {
             slug if slug.is_empty() => Some("incident".to_owned()),
             slug => Some(slug),
         },

@@ -5,6 +5,7 @@ use super::REDACTION_FAILED;
 use crate::refusal::refuse;
 use crate::{Engine, failed};
 use api::error::ApiError;
+use evidence::secrets::mask;
 use ledger::apply::Content;
 use ledger::event::Event;
 use ledger::id::{LedgerId, Slug, slug_of};
@@ -38,8 +39,12 @@ impl Engine {
 
 fn replacement_slug(current: &str, title: &str, text: &str) -> Option<String> {
     let redacted = Secret::new(text, Vec::new()).replace(title)?;
-    let (before, after) = (slug_of(title), slug_of(&redacted));
-    (!slug_of(text).is_empty() && before != after && current.starts_with(&before)).then_some(after)
+    let after = slug_of(&mask(&redacted));
+    // Up to 0.5.0, a slug was derived from the unmasked title.
+    let is_affected = [slug_of(&mask(title)), slug_of(title)]
+        .iter()
+        .any(|before| *before != after && current.starts_with(before));
+    (!slug_of(text).is_empty() && is_affected).then_some(after)
 }
 
 #[cfg(test)]

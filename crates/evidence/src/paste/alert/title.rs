@@ -3,10 +3,14 @@
 //! What has happened is the summary of the leading alert, or else its name. For example, two
 //! `KubePodCrashLooping` alerts and a less severe one of another rule give
 //! `Pod is crash looping (pod web-1 and 1 more) and 1 other alert`.
+//!
+//! A title reaches addresses, file names and the chat, so its secrets are masked. That comes before
+//! any shortening, which could leave a secret that is no longer recognized.
 
 use super::wording::{has_passing_value, mentions, remove_raw_values};
 use super::{Leading, find_text, list_labels};
 use crate::display::{format_count, shorten};
+use crate::secrets::{Masker, mask};
 use crate::telemetry::find_subject;
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -29,7 +33,10 @@ pub fn title_alerts(json: &str) -> Option<String> {
 pub(super) fn write_title(json: &Value, leading: &Leading<'_>) -> String {
     let mut labels = list_labels(leading.first);
     labels.truncate(MAX_LABELS);
-    let name = collapse(find_text(leading.first, "/labels/alertname"));
+    for (name, value) in &mut labels {
+        Masker::default().mask_named(name, value);
+    }
+    let name = collapse(&mask(find_text(leading.first, "/labels/alertname")));
     let headline = find_summary(json, leading, &labels).unwrap_or(name);
     let headline = if headline.is_empty() { UNNAMED } else { &headline };
     let suffix = write_suffix(json, leading, &labels, headline);
@@ -48,12 +55,14 @@ fn find_summary(
     leading: &Leading<'_>,
     labels: &[(String, String)],
 ) -> Option<String> {
+    let clean =
+        |text: &str| collapse(&remove_raw_values(&shorten(&mask(text), 2 * MAX_TITLE_CHARS)));
+    let common = clean(find_text(json, "/commonAnnotations/summary"));
     let read = |alert: &Value| {
-        let own = Some(find_text(alert, "/annotations/summary")).filter(|own| !own.is_empty());
-        let summary = own.unwrap_or_else(|| find_text(json, "/commonAnnotations/summary"));
-        let summary = collapse(&remove_raw_values(&shorten(summary, 2 * MAX_TITLE_CHARS)));
+        let own = find_text(alert, "/annotations/summary");
+        let summary = if own.is_empty() { common.clone() } else { clean(own) };
         // Many rules end every summary like this, even if the instance is an exporter or is absent.
-        let ending = format!(" (instance {})", find_text(alert, "/labels/instance"));
+        let ending = format!(" (instance {})", mask(find_text(alert, "/labels/instance")));
         summary.strip_suffix(&ending).unwrap_or(&summary).to_owned()
     };
     let summary = read(leading.first);
