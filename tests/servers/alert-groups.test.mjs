@@ -116,9 +116,16 @@ test("resolving alerts takes one write for every 500", async () => {
 test("an import in several writes is refused before the first", async () => {
   const tomorrow = new Date(Date.now() + 86_400_000).toISOString();
   const alerts = [...repeat(500, (index) => alert({ pod: `web-${index}` })), alert({ pod: "last" }, { startsAt: tomorrow })];
-  const { incident, timeline } = await notify("refused last", alerts);
-  assert.match(timeline, /^Nothing went on the timeline: .*in the future/);
-  assert.deepEqual(Object.keys((await readState(incident)).moments), []);
+  // A mere list of alerts is no notification, whose times would be replaced.
+  const request = { method: "POST", headers: { cookie: room.ada.cookie, origin: room.address }, body: JSON.stringify({ alerts }) };
+  const response = await fetch(`${room.address}/i/${room.slug}/s/prometheus/upload?name=alerts.json&timeline=alerts`, request);
+  assert.match(await response.text(), /Nothing went on the timeline: .*in the future/);
+  assert.deepEqual(Object.keys((await readState(room.slug)).moments), []);
+});
+
+test("alerts that are too many for the timeline count as unknown", async () => {
+  const { incident } = await notify("too many", repeat(5_001, (index) => alert({ pod: `web-${index}` })));
+  assert.match(await (await room.ada.get(`/i/${incident}?dialog=resolve`)).text(), /alerts are not on the timeline/);
 });
 
 test("equal groups of different senders get separate incidents", async () => {

@@ -2,6 +2,8 @@
 
 import { createToken, restClient } from "./agents.mjs";
 import { answerAsQueue, describeSource, FAULT, startChat, startWatchedSource, toTime } from "./alerts.mjs";
+import { inquest } from "./operator.mjs";
+import { signIn, until } from "../browser/desk.mjs";
 import { startRoom } from "../browser/stub.mjs";
 
 /** An alert as Alertmanager sends it. Its times are seconds after the fault, and its name is its fingerprint. */
@@ -12,11 +14,13 @@ export function buildAlert(name, { started = 300, ended, labels = {} } = {}) {
 }
 
 /** `keys` are further lines of the table `[alerts]`. */
-export async function startRelatedSite(context, keys = "") {
+export async function startRelatedSite(context, keys = "", { firstLook = true } = {}) {
   const [chat, source] = await Promise.all([startChat(context), startWatchedSource(context, answerAsQueue)]);
-  const room = await startRoom(chat.config.replace("[alerts]\n", `[alerts]\n${keys}\n`) + describeSource("metrics", "prometheus", source), "metrics");
+  const room = await startRoom(chat.config.replace("first_pass = true", `first_pass = ${firstLook}\n${keys}`) + describeSource("metrics", "prometheus", source), "metrics");
   context.after(() => room.stop());
   const tokens = Object.fromEntries(["Ada", "Ben"].map((user) => [user, createToken(room.data, user, { user })]));
+  let administrator;
+  let blips = 0;
   const site = {
     room,
     chat,
@@ -27,6 +31,22 @@ export async function startRelatedSite(context, keys = "") {
     /** Returns the receipt. */
     notify: (groupKey, ...alerts) => site.ada.call("/webhooks/alertmanager", { groupKey, alerts }),
     open: async (groupKey, ...alerts) => (await site.notify(groupKey, ...alerts)).incident,
+    async remove(slug) {
+      if (!administrator) inquest(["user", "add", "Root", "--admin", "--data", room.data], room.password);
+      administrator ??= signIn(room.address, "Root", room.password);
+      await (await administrator).send("delete-incident", { slug, confirmation: slug });
+    },
+    waitForClosing: (slug) => until(`${slug} to close`, async () => (await site.ada.call("/incidents?limit=1"), await site.getStatus(slug)) === "closed", 60_000),
+    /** Waits until the server has closed a newer incident and told the chat, so that it has had its chance with the others. */
+    async waitForTidying() {
+      const name = `Blip${++blips}`;
+      const slug = await site.open(name, buildAlert(name));
+      await site.notify(name, buildAlert(name, { ended: 400 }));
+      await site.waitForClosing(slug);
+      await site.hear(slug, "closed");
+    },
+    listMessages: (slug, news) => chat.messages.filter((text) => text.includes(`/i/${slug}|`) && text.includes(news)),
+    hear: (slug, news) => until(`the message "${news}" about ${slug}`, () => site.listMessages(slug, news)[0], 60_000),
     getStatus: async (slug) => (await site.ada.call(`/incidents/${slug}`)).status,
     listRelated: (slug, client = site.ada) => client.call(`/incidents/${slug}/related`),
     /** The alerts on a timeline, in order of their names and starts. */

@@ -48,7 +48,10 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         "edit-incident" => edit(page.header.get_untracked(), request.state),
         "change-status" => {
             let state = request.param("state")?;
-            let fields = (hidden("state", state), reason(false, ""));
+            let is_doubtful = state == "mitigated" && request.state.may_other_alerts_fire();
+            let firing = request.state.describe_firing_alerts().filter(|_| is_doubtful);
+            let warning = firing.map(|text| notice(Tone::Warning, text));
+            let fields = (warning, hidden("state", state), reason(false, ""));
             form(
                 &format!("Mark as {state}"),
                 "Change status",

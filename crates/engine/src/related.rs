@@ -1,12 +1,14 @@
 //! Keeps one outage in one incident.
 //!
 //! This module lists the incidents that may be the same outage. `moving` merges them or moves an alert
-//! out, `routing` sends later notifications after their alerts, and `closing` closes an incident that
-//! nobody needed. All of them start from the cached summaries, so that none loads every incident.
+//! out, `routing` sends later notifications after their alerts, `gaps` notes which groups have
+//! unknown alerts, and `closing` closes an incident that nobody needed. All of them start from the
+//! cached summaries, so that none loads every incident.
 
 mod closing;
+mod gaps;
 mod moving;
-mod payload;
+pub(crate) mod payload;
 mod routing;
 
 pub use routing::{AlertRoute, Episode, SENDER_LABEL};
@@ -20,14 +22,16 @@ use api::related::{Link, LinkKind, Nearby, Related, Relatives};
 use async_trait::async_trait;
 use evidence::telemetry::LabelRole;
 use evidence::time::Micros;
+use ledger::alert::KnownFirings;
 use ledger::event::IncidentState;
 use ledger::id::{LedgerId, MomentId, Slug};
 use ledger::solo::is_unattended;
 use ledger::state::State;
 use ledger::transfers::{Transfers, check_merge};
 use ledger::view::timeline;
+use payload::Identity;
 use serde::{Deserialize, Serialize};
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -40,13 +44,15 @@ const MAX_NEARBY: usize = 5;
 /// How often to look for unfinished moves and for incidents to close.
 const TIDY_INTERVAL: Duration = Duration::from_secs(2);
 
-/// What the summary of an incident keeps about its alerts.
+/// What the summary of an incident keeps about its alerts. A saved summary that lacks a field is
+/// computed again.
 #[derive(Default, Serialize, Deserialize)]
-#[serde(default)]
 pub(crate) struct AlertFacts {
     /// When its first alert began to fire.
     first_fired: Option<Micros>,
     groups: Vec<String>,
+    incomplete_groups: BTreeSet<String>,
+    firings: KnownFirings,
     transfers: Transfers,
     /// When its last alert resolved, if none is firing and nobody has taken charge.
     unattended_since: Option<Micros>,
@@ -59,10 +65,20 @@ impl AlertFacts {
         Self {
             first_fired: state.find_first_firing(),
             groups: state.list_alert_groups(),
+            incomplete_groups: state.list_incomplete_groups(),
+            firings: KnownFirings::of(state),
             transfers: state.transfers(),
             unattended_since: is_unattended(state).then(|| state.find_all_resolved()).flatten(),
             is_closed_by_inquest: closed.is_some_and(|(stamp, _)| stamp.by.0 == ids::SYSTEM),
         }
+    }
+
+    fn has_group(&self, group: &str) -> bool {
+        self.groups.iter().any(|own| own == group)
+    }
+
+    fn has_firing(&self, alert: &Identity) -> bool {
+        self.firings.contains(&alert.fingerprint, alert.reported_start())
     }
 }
 

@@ -2,10 +2,14 @@
 
 mod firings;
 mod first_pass;
+mod gaps;
 mod metric;
+mod starts;
 
 pub use firings::{FiringChange, ReportedAlert, STEADY_SECS};
 pub use first_pass::{MAX_PASS_SECS, PassStatus};
+pub use gaps::{plan_gap_end, plan_gap_start};
+pub use starts::{KnownFirings, UNKNOWN_START, record_reported_start};
 
 use crate::event::{
     Attribute, Direction, Event, Milestone, MomentKind, Occurred, Precision, Provenance,
@@ -24,6 +28,9 @@ const MAX_URL_BYTES: usize = 2_000;
 pub const AFTERMATH_SECS: i64 = 600;
 /// A shorter window has too few samples, so the scan of a fresh outage starts before its onset.
 pub const MIN_SCAN_SECS: i64 = 120;
+/// What to tell people while [`State::has_unknown_alerts`] holds.
+pub const UNKNOWN_ALERTS_WARNING: &str =
+    "Some of Alertmanager's alerts are not on the timeline, and may still be firing.";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -101,9 +108,10 @@ impl Alert {
             return events;
         }
         events.push(PassStatus::Running.to_event());
-        let own = state.moments.values().find(|entry| {
-            entry.kind == MomentKind::Alert && entry.occurred.at.secs() == self.started.secs()
-        });
+        let own = state
+            .moments
+            .values()
+            .find(|entry| entry.kind == MomentKind::Alert && self.begins_with(state, entry));
         let moment = own.map_or(MomentId::next(&state.moments), |entry| entry.id);
         if own.is_none() {
             let start = Occurred::point(self.started, Precision::Second);
@@ -128,7 +136,8 @@ impl State {
         serde_json::from_str(self.attribute(None, Attribute::Alert)?).ok()
     }
 
-    /// A warning that names the alerts whose timeline entries have no end. `None` without any.
+    /// A warning that names the alerts whose timeline entries have no end, or else says that some
+    /// alerts are unknown. `None` if neither is the case.
     pub fn describe_firing_alerts(&self) -> Option<String> {
         let transfers = self.transfers();
         let firing: Vec<String> = (self.timeline_entries())
@@ -138,7 +147,7 @@ impl State {
             .map(|entry| entry.id.to_string())
             .collect();
         let subject = match firing.len() {
-            0 => return None,
+            0 => return self.has_unknown_alerts().then(|| UNKNOWN_ALERTS_WARNING.to_owned()),
             1 => "An alert".to_owned(),
             count => format!("{count} alerts"),
         };
@@ -146,6 +155,14 @@ impl State {
         Some(format!(
             "{subject} may still be firing: no end time is recorded for {entries} on the timeline."
         ))
+    }
+
+    /// Whether Alertmanager has an alert that fires or is unknown, besides the one that the incident
+    /// began with. The chart of that one says nothing about the others.
+    pub fn may_other_alerts_fire(&self) -> bool {
+        let is_other = |alert: &ReportedAlert| alert.is_firing && !alert.is_opening;
+        !self.list_alert_groups().is_empty()
+            && (self.has_unknown_alerts() || self.list_reported_alerts().iter().any(is_other))
     }
 
     /// Whether all of the incident's alerts had resolved well before the incident was opened. The

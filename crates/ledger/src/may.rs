@@ -8,10 +8,10 @@ use crate::command::{
     ActionCommand, Command, DocumentCommand, FixCommand, MomentCommand, NewMoment, NewStream,
     WatchCommand,
 };
-use crate::event::{Attribute, Material, Role};
+use crate::event::{Attribute, Material, MomentKind, Role};
 use crate::id::{ActionId, ActorId, AnyId, EvidenceId, MomentId, QuestionId, StreamKey};
 use crate::refusal::{Refusal, RefusalKind};
-use crate::solo::was_replaced;
+use crate::solo::{WEBHOOK_STREAM, was_replaced};
 use crate::state::{EvidenceKind, State};
 use crate::trap::TrapCommand;
 use evidence::calculation::SOURCE;
@@ -114,7 +114,7 @@ enum Rule<'a> {
     /// Like [`Rule::Contribute`]. An upload token may also add entries to its stream.
     AddMoments(&'a [NewMoment]),
     /// Like [`Rule::Contribute`]. An upload token may also correct its stream's ongoing entries,
-    /// for example to resolve an alert.
+    /// for example to resolve an alert. In the webhook's stream, an alert that has ended can resume.
     CorrectMoment(MomentId),
     /// The stream's owner, if their role may run queries.
     Ask(&'a StreamKey),
@@ -402,7 +402,9 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
         Rule::CorrectMoment(moment) => match &actor.via {
             AuthMethod::Upload { stream } if access == AccessLevel::Upload => {
                 state.moments.get(&moment).is_some_and(|moment| {
-                    moment.occurred.open && moment.stream.as_ref() == Some(stream)
+                    let is_notified =
+                        stream.0 == WEBHOOK_STREAM && moment.kind == MomentKind::Alert;
+                    (moment.occurred.open || is_notified) && moment.stream.as_ref() == Some(stream)
                 })
             }
             _ => contributes,

@@ -9,7 +9,8 @@ use crate::actor::Actor;
 use crate::command::Command;
 use crate::decide::list_closing_events;
 use crate::event::{
-    Attribute, CitationKind, Cite, Event, MomentKind, Occurred, Precision, Provenance,
+    Attribute, CitationKind, Cite, Event, IncidentState, MomentKind, Occurred, Precision,
+    Provenance,
 };
 use crate::id::{ActorId, AnyId, CommandId, EvidenceId, LedgerId, MomentId};
 use crate::may::{Act, Audience, may};
@@ -19,7 +20,6 @@ use crate::state::{Moment, State};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use std::collections::BTreeMap;
 
 const MERGE: &str = "could not merge the incidents";
 const MOVE: &str = "could not move the alert";
@@ -56,6 +56,9 @@ pub struct Arrival {
     pub is_merge: bool,
     /// The alert groups whose notifications may now come here.
     pub groups: Vec<String>,
+    /// Those of `groups` of which a merged incident had only single alerts that were moved to it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub partial_groups: Vec<String>,
 }
 
 /// The place in a stored notification that last told of an alert.
@@ -80,6 +83,13 @@ impl Transfers {
     pub fn find_move(&self, fingerprint: &str) -> Option<&LedgerId> {
         let is_own = |departure: &&Departure| departure.alert.as_deref() == Some(fingerprint);
         self.departures.iter().rfind(is_own).map(|departure| &departure.to)
+    }
+
+    /// Whether a merge has brought the whole group here, and not only single alerts of it.
+    pub fn has_inherited(&self, group: &str) -> bool {
+        let is_among = |groups: &[String]| groups.iter().any(|own| own == group);
+        let mut merges = self.arrivals.iter().filter(|arrival| arrival.is_merge);
+        merges.any(|merge| is_among(&merge.groups) && !is_among(&merge.partial_groups))
     }
 
     pub fn find_incomplete(&self) -> Option<&Departure> {
@@ -135,6 +145,13 @@ pub fn check_merge(source: &State, target: &State, actor: &Actor) -> Result<(), 
     }
     if !is_writable(source) || source.transfers().find_merge().is_some() {
         return Err(conflict("the other incident is closed or merged", "Choose an open one."));
+    }
+    // Otherwise no ongoing incident would show the alerts.
+    if is_resolved(target) && !is_resolved(source) && may_fire(source) {
+        return Err(conflict(
+            "this incident is resolved, and an alert of the other one may still be firing",
+            "Mark this incident as investigating first, or merge it into the other one.",
+        ));
     }
     // Otherwise the link or the copied alerts would reveal a private incident.
     if Audience::of(source) != Audience::of(target) {
@@ -209,15 +226,32 @@ pub fn plan_move(
 pub fn list_last_reports(state: &State, departure: &Departure) -> Vec<LastReport> {
     let transfers = state.transfers();
     let is_leaving = |entry: &Moment| transfers.find_departure(entry) == Some(departure);
-    let mut entries: Vec<&Moment> = state.timeline_entries().collect();
-    entries.retain(|entry| is_leaving(entry) && state.retraction_of(entry.id).is_none());
-    entries.sort_by_key(|entry| entry.occurred.at);
-    let mut latest = BTreeMap::new();
-    for entry in entries {
-        let key = if entry.told.id.is_empty() { &entry.text } else { &entry.told.id };
-        latest.extend(find_last_report(state, entry).map(|report| (key, report)));
-    }
-    latest.into_values().collect()
+    let entries = state.list_current_firings(is_leaving);
+    entries.into_iter().filter_map(|entry| find_last_report(state, entry)).collect()
+}
+
+/// Forgets that alerts were once moved out of `state`, if a departure from `source` brings them back.
+/// Their notifications then update the entries that they had here.
+pub fn plan_return(state: &State, source: &State, departure: &Departure) -> Vec<Event> {
+    let mut transfers = state.transfers();
+    let count = transfers.departures.len();
+    forget_returning(&mut transfers, source, departure);
+    Vec::from_iter((transfers.departures.len() < count).then(|| transfers.to_event()))
+}
+
+fn forget_returning(transfers: &mut Transfers, source: &State, departure: &Departure) {
+    let reports = list_last_reports(source, departure);
+    transfers.departures.retain(|earlier| {
+        !reports.iter().any(|report| earlier.alert.as_ref() == Some(&report.fingerprint))
+    });
+}
+
+/// The groups of which the incident has only single alerts.
+fn list_partial_groups(state: &State) -> Vec<String> {
+    let own = state.incident.as_ref().and_then(|incident| incident.labels.get(WEBHOOK_LABEL));
+    let (mut groups, transfers) = (state.list_alert_groups(), state.transfers());
+    groups.retain(|group| own != Some(group) && !transfers.has_inherited(group));
+    groups
 }
 
 /// Records in `state` that the alerts of a departure from `source` have come. Empty if it already does.
@@ -231,17 +265,18 @@ pub fn plan_arrival(
 ) -> Vec<Event> {
     let mut transfers = state.transfers();
     let is_merge = departure.alert.is_none();
-    let arrival = Arrival { from: from.clone(), is_merge, groups: source.list_alert_groups() };
+    let arrival = Arrival {
+        from: from.clone(),
+        is_merge,
+        groups: source.list_alert_groups(),
+        partial_groups: if is_merge { list_partial_groups(source) } else { Vec::new() },
+    };
     let is_known = |known: &Arrival| known.from == *from && known.is_merge == is_merge;
     if transfers.arrivals.iter().any(is_known) {
         return Vec::new();
     }
     transfers.arrivals.push(arrival);
-    // An alert that was once moved out of here has come back.
-    let reports = list_last_reports(source, departure);
-    transfers.departures.retain(|earlier| {
-        !reports.iter().any(|report| earlier.alert.as_ref() == Some(&report.fingerprint))
-    });
+    forget_returning(&mut transfers, source, departure);
     let mut events = vec![transfers.to_event()];
     if is_merge {
         let text = "Another incident was merged into this one.".to_owned();
@@ -268,15 +303,14 @@ pub fn plan_completion(state: &State, to: &LedgerId) -> Vec<Event> {
 /// An import cites one more notification whenever it updates an entry, so the last one is the newest.
 fn find_last_report(state: &State, entry: &Moment) -> Option<LastReport> {
     let cites = entry.cites.iter().filter(|_| entry.kind == MomentKind::Alert);
-    let reports = cites.filter_map(|cite| match cite.id {
+    cites.rev().find_map(|cite| match cite.id {
         AnyId::EvidenceId(id) if is_notification(state, id) => Some(LastReport {
             notification: id,
             position: cite.line?,
             fingerprint: entry.told.id.clone(),
         }),
         _ => None,
-    });
-    reports.max_by_key(|report| report.notification)
+    })
 }
 
 fn add_departure(
@@ -312,6 +346,14 @@ fn add_entry(state: &State, now: Micros, text: String, cites: Vec<Cite>) -> Even
 
 fn is_writable(state: &State) -> bool {
     state.unreadable == 0 && state.incident.as_ref().is_some_and(|found| found.closed.is_none())
+}
+
+fn is_resolved(state: &State) -> bool {
+    state.incident.as_ref().is_some_and(|incident| incident.state == IncidentState::Resolved)
+}
+
+fn may_fire(state: &State) -> bool {
+    state.has_unknown_alerts() || state.list_reported_alerts().iter().any(|alert| alert.is_firing)
 }
 
 fn is_contributing_account(state: &State, actor: &Actor) -> bool {

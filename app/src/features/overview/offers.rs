@@ -131,7 +131,7 @@ pub(super) fn offer_status(state: &State, present: Option<&Present>) -> Option<O
     // A usable live reading decides whether the impact may be over. Without one, a recorded fix is
     // enough.
     let may_be_over = match present.filter(|present| present.problem.is_none()) {
-        Some(present) => present.find_recovery().is_some(),
+        Some(present) => present.find_recovery().is_some() && !state.may_other_alerts_fire(),
         None => may_be_mitigated(state),
     };
     let status = match incident.state {

@@ -9,6 +9,7 @@ use crate::ui::status::Tone;
 use api::alerts::{Firing, Present};
 use evidence::display::{format_duration, format_value};
 use evidence::time::Window;
+use ledger::alert::UNKNOWN_ALERTS_WARNING;
 use ledger::assessment::{Assessment, Judgement};
 use ledger::state::{Action, State};
 use ledger::text::{escape_html, one_line};
@@ -156,6 +157,10 @@ pub(super) fn draw_other_alerts(state: &State) -> String {
             "<li class=\"meta\">The timeline has {} more, {firing} of them firing.</li>",
             rest.len()
         );
+    }
+    if state.has_unknown_alerts() && !is_closed {
+        let label = draw_label("status", Tone::Warning, Icon::Warn, "Unknown");
+        items += &format!("<li>{label} {UNKNOWN_ALERTS_WARNING}</li>");
     }
     if items.is_empty() {
         return items;

@@ -81,10 +81,31 @@ async fn process_notification(
     let id = group.id(sender);
     // The members of an Alertmanager cluster may send the same notification at once.
     let _lock = caller.engine.lock_alert_group(&id).await?;
+    let receipt = match deliver(client, sender, &group, &payload).await {
+        // Somebody closed or deleted the incident just now, so its alerts belong elsewhere.
+        Err(Problem { code: ProblemCode::Conflict | ProblemCode::NotFound, .. }) => {
+            deliver(client, sender, &group, &payload).await?
+        }
+        delivered => delivered?,
+    };
+    caller.engine.reconcile_notification(&caller.session, &id, &payload).await?;
+    Ok(receipt)
+}
+
+/// Records each alert in the incident to which it belongs. Repeating it changes nothing.
+async fn deliver(
+    client: &Client,
+    sender: &str,
+    group: &AlertGroup,
+    payload: &str,
+) -> Result<AlertReceipt, Problem> {
+    let Caller { engine, session, .. } = client.require_alert_sender()?;
     let mut receipt = AlertReceipt::default();
-    for route in caller.engine.route_notification(&caller.session, &id, &payload).await? {
+    for route in engine.route_notification(session, &group.id(sender), payload).await? {
         let own = match route.part {
-            None => update_incident(client, sender, route.episode, &group, payload.clone()).await?,
+            None => {
+                update_incident(client, sender, route.episode, group, payload.to_owned()).await?
+            }
             Some(part) => {
                 let (group, payload) = parse_group(part.into()).await?;
                 update_incident(client, sender, route.episode, &group, payload).await?
@@ -111,12 +132,7 @@ async fn update_incident(
     payload: String,
 ) -> Result<AlertReceipt, Problem> {
     let caller = client.require_alert_sender()?;
-    // Alertmanager repeats notifications, so only an alert that began after the end of the latest
-    // incident starts another.
-    let opened = match &latest {
-        None => group.is_firing(),
-        Some(episode) => episode.ended.is_some_and(|ended| group.has_alert_since(ended)),
-    };
+    let opened = latest.is_none() && group.is_firing();
     let (slug, ongoing_at_seq) = match latest {
         _ if opened => (open_incident(caller, group, sender).await?, None),
         Some(Episode { slug, is_closed: false, ended, seq, .. }) => {

@@ -1,6 +1,7 @@
 //! Imports timestamped entries from query results and files into the timeline.
 
 mod edits;
+mod notification;
 mod service;
 pub(crate) mod spans;
 
@@ -23,11 +24,12 @@ use evidence::reading::{Data, Outcome};
 use evidence::time::{LocalError, Micros, Zone, read_zone};
 use ledger::actor::Actor;
 use ledger::command::{Command, CommandResult, MAX_MOMENTS, MomentCommand, NewMoment};
-use ledger::event::{CitationKind, MomentKind, Occurred, Precision, Provenance};
+use ledger::event::{CitationKind, Event, MomentKind, Occurred, Precision, Provenance};
 use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId};
 use ledger::may::{Act, may};
 use ledger::state::{Evidence, EvidenceKind, Moment, Progress, State};
 use ledger::text::quote_unknown_ids;
+use notification::{Notification, collect_alerts};
 use spans::{is_manually_corrected, update_span};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -117,21 +119,20 @@ impl Engine {
         let record = state.evidence.get(&form.evidence).ok_or(ApiError::Missing)?;
         let operation = format!("put entries of {} on the timeline", form.evidence);
         let invalid = |why: &str, hint: &str| refuse(operation.as_str(), why, hint);
-        let (found, overview) = match self
-            .parse_entries(ledger, &state, form.evidence, &operation, collect_entries)
-            .await
-        {
-            Err(error) if error == ApiError::unavailable() => return Err(error),
-            // An empty result is normal when a feed is refreshed.
-            Err(ApiError::Refused { .. }) if form.all && is_complete_result(record) => {
-                return Ok(CommandResult {
-                    seq: state.seq,
-                    hint: Some("Nothing new.".to_owned()),
-                    ..CommandResult::default()
-                });
-            }
-            found => found?,
-        };
+        let collect = if form.kind == MomentKind::Alert { collect_alerts } else { collect_entries };
+        let Found { entries: found, overview, notification } =
+            match self.parse_entries(ledger, &state, form.evidence, &operation, collect).await {
+                Err(error) if error == ApiError::unavailable() => return Err(error),
+                // An empty result is normal when a feed is refreshed.
+                Err(ApiError::Refused { .. }) if form.all && is_complete_result(record) => {
+                    return Ok(CommandResult {
+                        seq: state.seq,
+                        hint: Some("Nothing new.".to_owned()),
+                        ..CommandResult::default()
+                    });
+                }
+                found => found?,
+            };
         let channel = match form.channel.trim() {
             "" => String::new(),
             text => slack_channel(text).ok_or_else(|| {
@@ -190,7 +191,10 @@ impl Engine {
             let entry = apply_zone(entry, &time_zone).map_err(|error| {
                 invalid(&error.to_string(), "Choose the others, and add this one by hand.")
             })?;
-            let occurred = occurred(&entry, now);
+            let occurred = match &notification {
+                Some(notification) => notification.place(&entry),
+                None => occurred(&entry, now),
+            };
             let may_continue = second_point.is_some_and(|second| entry.at < second);
             let Some(moment) = existing.find(form.evidence, &entry, may_continue) else {
                 if let Some(moment) = messages.find_original(&entry, &found) {
@@ -233,8 +237,12 @@ impl Engine {
                 continue;
             };
             known += 1;
-            if let Some(occurred) = update_span(moment, occurred)
-                .filter(|_| !state.fallen.contains_key(&moment.id.into()))
+            let updated = match &notification {
+                Some(notification) => notification.update(&state, moment, &entry),
+                None => update_span(moment, occurred),
+            };
+            if let Some(occurred) =
+                updated.filter(|_| !state.fallen.contains_key(&moment.id.into()))
             {
                 let revised = NewMoment {
                     occurred,
@@ -293,12 +301,17 @@ impl Engine {
             self.validate_all(actor, (ledger, &state), &commands).await?;
         }
         let incident = self.load_incident(ledger).await?;
+        let amend = |events: &mut Vec<Event>| {
+            if let Some(notification) = &notification {
+                notification.keep_reported_starts(events);
+            }
+        };
         for (index, commands) in writes.iter().enumerate() {
             // Counted from the end, because a retry has only the remaining writes.
             let id = ids::derive_command(command_id, &format!("batch-{}", writes.len() - index));
-            self.execute_all(actor, &incident, &id, commands, &|_| ()).await?;
+            self.execute_all(actor, &incident, &id, commands, &amend).await?;
         }
-        let done = self.execute_all(actor, &incident, command_id, &last, &|_| ()).await?;
+        let done = self.execute_all(actor, &incident, command_id, &last, &amend).await?;
         let summary =
             if done.repeated { "These entries were already imported.".to_owned() } else { summary };
         Ok(CommandResult { hint: Some(summary), ..done.made })
@@ -357,11 +370,20 @@ enum EntrySource<'a> {
     Body(&'a Evidence, &'a [u8]),
 }
 
-fn collect_entries(source: EntrySource<'_>) -> Option<Result<(Entries, Overview), EntriesError>> {
+/// What a piece of evidence has to import.
+struct Found {
+    entries: Entries,
+    overview: Overview,
+    /// Set if the entries are the alerts of a webhook.
+    notification: Option<Notification>,
+}
+
+fn collect_entries(source: EntrySource<'_>) -> Option<Result<Found, EntriesError>> {
     let mut entries = Vec::new();
     let overview = visit_entries(source, |entry| entries.push(entry))?;
     Some(overview.map(|overview| {
-        (Entries { form: overview.form, entries, left_out: overview.left_out }, overview)
+        let entries = Entries { form: overview.form, entries, left_out: overview.left_out };
+        Found { entries, overview, notification: None }
     }))
 }
 
@@ -434,10 +456,16 @@ struct TimelineIndex<'a> {
 impl<'a> TimelineIndex<'a> {
     fn new(state: &'a State, include_retracted: bool) -> Self {
         let mut existing = Self::default();
+        let transfers = state.transfers();
+        // An alert that was moved out needs a new entry if it comes back.
+        let is_here = |moment: &&Moment| {
+            transfers.find_departure(moment).is_none_or(|departure| departure.alert.is_none())
+        };
         let (retracted, active): (Vec<&Moment>, Vec<&Moment>) = state
             .moments
             .values()
             .map(AsRef::as_ref)
+            .filter(is_here)
             .partition(|moment| state.fallen.contains_key(&moment.id.into()));
         // Active entries are inserted last, so they win over retracted duplicates.
         for moment in retracted.into_iter().filter(|_| include_retracted).chain(active) {
@@ -448,7 +476,9 @@ impl<'a> TimelineIndex<'a> {
             }
             // Index earlier versions too, because the source still reports the uncorrected entry.
             let earlier = moment.earlier.iter().map(|(_, occurred, text)| (occurred.at, text));
+            let reported_start = state.find_reported_start(moment.id);
             for (at, text) in earlier.chain([(moment.occurred.at, &moment.text)]) {
+                let at = reported_start.unwrap_or(at);
                 existing.versions.insert((at, identify(&moment.told.id, text)), moment);
             }
         }
@@ -478,8 +508,9 @@ impl<'a> TimelineIndex<'a> {
                 .flatten()
                 .map(|(_, moment)| moment)
         };
-        self.lines
-            .get(&(evidence, entry.index))
+        // An ID is surer than a line, which an earlier entry of a returned alert may cite.
+        (self.versions.get(&key).filter(|_| !entry.id.is_empty()))
+            .or_else(|| self.lines.get(&(evidence, entry.index)))
             .or_else(|| self.versions.get(&key))
             .or_else(earlier)
             .copied()

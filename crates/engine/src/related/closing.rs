@@ -72,7 +72,9 @@ fn is_touched(state: &State, records: &[Record]) -> bool {
         match event {
             Event::EvidenceAdded { evidence, .. } => is_notification(state, evidence),
             _ if record.actor.0 == ids::SYSTEM || Some(&record.command) == opening => true,
-            Event::AttributeSet { attribute, .. } => attribute == Attribute::Supply,
+            Event::AttributeSet { attribute, .. } => {
+                matches!(attribute, Attribute::Supply | Attribute::ReportedStart)
+            }
             Event::MomentAdded { kind, cites, .. } => {
                 kind == MomentKind::Alert && cites.iter().any(|cite| is_notified(cite.id))
             }

@@ -12,6 +12,7 @@ use api::backend::Session;
 use api::error::ApiError;
 use evidence::paste::{parse_severity, title_alerts};
 use ledger::actor::Actor;
+use ledger::alert::plan_gap_start;
 use ledger::command::{Command, NewIncident, NewStream};
 use ledger::event::{Event, Role};
 use ledger::id::{EvidenceId, LedgerId, MomentId};
@@ -19,7 +20,8 @@ use ledger::refusal::Refusal;
 use ledger::solo::{MOVED_NOTIFICATION_TITLE, WEBHOOK_STREAM};
 use ledger::state::State;
 use ledger::transfers::{
-    Departure, check_merge, list_last_reports, plan_arrival, plan_completion, plan_merge, plan_move,
+    Departure, check_merge, list_last_reports, plan_arrival, plan_completion, plan_merge,
+    plan_move, plan_return,
 };
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
@@ -149,6 +151,14 @@ impl Engine {
             let command = Command::OpenStream(Self::plan_alert_stream());
             self.execute(&actor, &ledger, &ids::command(), &command).await?;
         }
+        if departure.alert.is_none() {
+            for group in source.list_incomplete_groups() {
+                let derive = |state: &State| plan_gap_start(state, &group);
+                self.record_events(&ledger, &ids::SYSTEM.into(), derive).await?;
+            }
+            let derive = |state: &State| plan_return(state, source, departure);
+            self.record_events(&ledger, &actor.id, derive).await?;
+        }
         for notification in notifications {
             let stored =
                 self.store_notification(&actor, &ledger, MOVED_NOTIFICATION_TITLE, notification);
@@ -211,10 +221,11 @@ impl Engine {
         let now = self.clock.now();
         let first = Payload::parse(notification).and_then(|payload| payload.list_alerts().next());
         let alert = first.map(|(_, alert)| alert).unwrap_or_default();
+        let severity = alert.labels.get("severity").and_then(|label| parse_severity(label));
         let new = NewIncident {
             title: title_alerts(notification).unwrap_or_else(|| "Moved alert".to_owned()),
-            severity: parse_severity(&alert.labels.severity).unwrap_or(incident.severity),
-            onset: alert.find_start(now).map(|start| start.min(now)),
+            severity: severity.unwrap_or(incident.severity),
+            onset: alert.find_start().map(|start| start.min(now)),
             description: String::new(),
             labels,
             streams: sources.chain([Self::plan_alert_stream()]).collect(),

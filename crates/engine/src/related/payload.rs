@@ -1,12 +1,13 @@
-//! Takes some of the alerts out of a notification, and leaves the rest of it as it came.
+//! Reads the alerts of a notification. It can take some of them out, and leaves the rest of it as it came.
 
 use evidence::time::{Micros, parse_timestamp};
-use serde::Deserialize;
+use ledger::alert::UNKNOWN_START;
+use serde::{Deserialize, Deserializer};
 use serde_json::value::{RawValue, to_raw_value};
 use std::collections::BTreeMap;
 
 /// Its members stay unparsed, because parsed JSON can take a hundred times its size.
-pub(super) struct Payload<'a> {
+pub(crate) struct Payload<'a> {
     members: BTreeMap<String, &'a RawValue>,
     alerts: Vec<&'a RawValue>,
 }
@@ -14,23 +15,48 @@ pub(super) struct Payload<'a> {
 /// What decides where an alert goes, and how its own incident begins.
 #[derive(Default, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
-pub(super) struct Identity {
+pub(crate) struct Identity {
+    #[serde(deserialize_with = "read_text")]
     pub fingerprint: String,
-    pub labels: Labels,
+    pub labels: BTreeMap<String, String>,
+    status: String,
     starts_at: String,
+    #[serde(deserialize_with = "read_text")]
+    ends_at: String,
 }
 
-#[derive(Default, Deserialize)]
-#[serde(default)]
-pub(super) struct Labels {
-    pub severity: String,
+/// Reads any other value as an empty text, so that an odd optional field does not cost the alert.
+fn read_text<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
+    let value = <&RawValue>::deserialize(deserializer)?;
+    Ok(serde_json::from_str(value.get()).unwrap_or_default())
 }
 
 impl Identity {
-    /// `now` supplies what a time leaves out.
-    pub fn find_start(&self, now: Micros) -> Option<Micros> {
-        parse_timestamp(&self.starts_at, now).ok()
+    pub fn is_firing(&self) -> bool {
+        self.status == "firing"
     }
+
+    pub fn is_resolved(&self) -> bool {
+        self.status == "resolved"
+    }
+
+    pub fn find_start(&self) -> Option<Micros> {
+        parse_time(&self.starts_at)
+    }
+
+    /// The start by which this firing is recognized.
+    pub fn reported_start(&self) -> Micros {
+        self.find_start().unwrap_or(UNKNOWN_START)
+    }
+
+    pub fn find_end(&self) -> Option<Micros> {
+        parse_time(&self.ends_at)
+    }
+}
+
+fn parse_time(text: &str) -> Option<Micros> {
+    // Alertmanager writes an unset time as the year 1.
+    parse_timestamp(text, Micros(0)).ok().filter(|at| at.0 > 0)
 }
 
 impl<'a> Payload<'a> {
@@ -38,6 +64,21 @@ impl<'a> Payload<'a> {
         let members: BTreeMap<String, &'a RawValue> = serde_json::from_str(text).ok()?;
         let list: &'a RawValue = members.get("alerts")?;
         Some(Self { alerts: serde_json::from_str(list.get()).ok()?, members })
+    }
+
+    /// Whether a webhook sent it. Other lists of alerts belong to no group.
+    pub fn has_group(&self) -> bool {
+        self.members.contains_key("groupKey")
+    }
+
+    /// Whether the group has alerts that are not listed. Alertmanager computes the group's status after
+    /// truncating, so `resolved` does not speak for those.
+    pub fn omits_alerts(&self) -> bool {
+        let member = |name: &str| self.members.get(name).map_or("", |value| value.get());
+        let is_truncated = member("truncatedAlerts").parse::<u64>().is_ok_and(|count| count > 0);
+        is_truncated
+            || member("status") == r#""firing""#
+                && !self.list_alerts().any(|(_, alert)| alert.is_firing())
     }
 
     /// Each alert with its position, which starts at 1.

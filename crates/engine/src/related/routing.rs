@@ -2,9 +2,10 @@
 //!
 //! An alert group belongs to the newest incident that it opened, or to the incident into which that
 //! one was merged. An alert that was moved out belongs to its own incident until that incident
-//! ends.
+//! ends. Each incident knows which groups and alerts it has received, so they still reach it after the
+//! incidents that they came from are deleted.
 
-use super::payload::Payload;
+use super::payload::{Identity, Payload};
 use crate::backend::signed_in;
 use crate::incidents::listing::Summary;
 use crate::{Engine, NewUpload, UploadError, UploadReceipt, failed, ids};
@@ -13,10 +14,12 @@ use api::error::ApiError;
 use evidence::time::Micros;
 use futures::{StreamExt, stream};
 use ledger::actor::{Actor, AuthMethod};
-use ledger::command::NewStream;
+use ledger::command::{Command, NewStream};
 use ledger::event::MomentKind;
 use ledger::id::{LedgerId, Slug, StreamKey};
+use ledger::may::{Act, may};
 use ledger::solo::{NOTIFICATION_TITLE, WEBHOOK_LABEL, WEBHOOK_STREAM};
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use store::coordination::Lease;
@@ -30,7 +33,7 @@ const MAX_HOPS: usize = 64;
 /// Where some of a notification's alerts belong.
 #[non_exhaustive]
 pub struct AlertRoute {
-    /// `None` if they have no incident, so that any firing alert is news.
+    /// `None` if they have no incident or have outlived it, so that any firing alert is news.
     pub episode: Option<Episode>,
     /// The notification with only those alerts. `None` if that is all of it.
     pub part: Option<String>,
@@ -78,10 +81,10 @@ impl Engine {
         payload: &str,
     ) -> Result<Vec<AlertRoute>, ApiError> {
         let mut visible = self.list_summaries(session).await?;
-        let is_involved = |summary: &Summary| summary.alerts.groups.iter().any(|own| own == group);
         let mut unfinished = visible.clone();
-        unfinished
-            .retain(|one| is_involved(one) && one.alerts.transfers.find_incomplete().is_some());
+        unfinished.retain(|one| {
+            one.alerts.has_group(group) && one.alerts.transfers.find_incomplete().is_some()
+        });
         // Otherwise the copy of an older notification could follow this one, and undo it.
         for summary in &unfinished {
             Self(self.0.clone(), None).complete_departures(&summary.ledger).await?;
@@ -89,28 +92,14 @@ impl Engine {
         if !unfinished.is_empty() {
             visible = self.list_summaries(session).await?;
         }
-        let is_own = |summary: &&Arc<Summary>| {
-            summary.labels.get(WEBHOOK_LABEL).is_some_and(|own| own == group)
+        let home = find_home(&visible, group);
+        let Some(payload) = Payload::parse(payload) else {
+            return Ok(vec![AlertRoute { episode: home.and_then(Episode::of), part: None }]);
         };
-        let latest = visible.iter().find(is_own).and_then(|own| follow(&visible, own, ""));
-        let whole = AlertRoute { episode: latest.and_then(Episode::of), part: None };
-
-        // The summaries are newest first, so the newest move of an alert counts.
-        let mut moved: BTreeMap<&str, &Summary> = BTreeMap::new();
-        for summary in visible.iter().filter(|summary| is_involved(summary)) {
-            let departures = summary.alerts.transfers.departures.iter();
-            for fingerprint in departures.filter_map(|departure| departure.alert.as_deref()) {
-                if let Some(destination) = follow(&visible, summary, fingerprint) {
-                    moved.entry(fingerprint).or_insert(destination);
-                }
-            }
+        if payload.omits_alerts() {
+            self.start_gap(home, group).await?;
         }
-        moved.retain(|_, moved_to| latest.is_none_or(|latest| latest.ledger != moved_to.ledger));
-        let payload = if moved.is_empty() { None } else { Payload::parse(payload) };
-        Ok(match payload {
-            Some(payload) => split(&payload, whole, &moved),
-            None => vec![whole],
-        })
+        Ok(split(&payload, home, &locate_moved(&visible, group, home)))
     }
 
     /// Keeps a notification as evidence, and puts its alerts on the timeline.
@@ -123,7 +112,11 @@ impl Engine {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         let mut actor = signed_in(session)?.actor.clone();
         // A token that follows its alerts to another incident does not make its owner a member there.
-        if !state.members.contains_key(&actor.id) {
+        // Nor does it stop delivering when its owner may only read.
+        let addition = Command::AddMoments { moments: Vec::new() };
+        if !state.members.contains_key(&actor.id)
+            || may(&state, &actor, Act::Write(&addition)).is_err()
+        {
             actor.via = AuthMethod::Upload { stream: WEBHOOK_STREAM.into() };
         }
         drop(state);
@@ -153,6 +146,64 @@ impl Engine {
     }
 }
 
+/// The incident of a group as a whole: one that is ongoing, or else the one that ended last.
+pub(super) fn find_home<'a>(visible: &'a [Arc<Summary>], group: &str) -> Option<&'a Summary> {
+    let opened =
+        visible.iter().find(|one| one.labels.get(WEBHOOK_LABEL).is_some_and(|own| own == group));
+    let heirs = visible.iter().filter(|one| one.alerts.transfers.has_inherited(group));
+    let candidates = opened.into_iter().chain(heirs).filter_map(|start| follow(visible, start, ""));
+    candidates.min_by_key(|candidate| candidate.ended().map(Reverse))
+}
+
+/// The incident of each alert that has left the group's `home`, by its fingerprint.
+fn locate_moved<'a>(
+    visible: &'a [Arc<Summary>],
+    group: &str,
+    home: Option<&Summary>,
+) -> BTreeMap<&'a str, &'a Summary> {
+    // The summaries are newest first, so the newest move of an alert counts.
+    let mut involved: Vec<&Summary> =
+        visible.iter().map(Arc::as_ref).filter(|one| one.alerts.has_group(group)).collect();
+    involved.sort_by_key(|one| one.ended().is_some());
+    let mut moved = BTreeMap::new();
+    for &summary in &involved {
+        let has_whole_group = summary.alerts.transfers.has_inherited(group)
+            || summary.labels.get(WEBHOOK_LABEL).is_some_and(|own| own == group);
+        let has_received = !summary.alerts.transfers.arrivals.is_empty();
+        // Once an incident of the whole group has ended, the next one takes over all its alerts.
+        if has_received && (!has_whole_group || summary.ended().is_none()) {
+            for fingerprint in summary.alerts.firings.list_fingerprints() {
+                moved.entry(fingerprint).or_insert(summary);
+            }
+        }
+    }
+    // An alert whose notification was redacted has no entry in its new incident yet.
+    for &summary in &involved {
+        let departures = summary.alerts.transfers.departures.iter();
+        for fingerprint in departures.filter_map(|departure| departure.alert.as_deref()) {
+            if let Some(destination) = follow(visible, summary, fingerprint) {
+                moved.entry(fingerprint).or_insert(destination);
+            }
+        }
+    }
+    if let Some(home) = home {
+        moved.retain(|fingerprint, moved_to| {
+            let is_back = home.ended().is_none() && home.alerts.firings.has_alert(fingerprint);
+            !is_back && moved_to.ledger != home.ledger
+        });
+    }
+    moved
+}
+
+/// Whether an incident has ended, and this firing is no part of it. Alertmanager repeats notifications,
+/// so a firing that is on record stays with its incident, whatever the sender's clock says.
+fn has_outlived(alert: &Identity, incident: &Summary) -> bool {
+    let Some(ended) = incident.ended() else { return false };
+    // A closed incident takes no more alerts, even one that began in its time.
+    let is_too_late = incident.row.closed.is_some() || alert.find_start() > Some(ended);
+    incident.alerts.is_closed_by_inquest || is_too_late && !incident.alerts.has_firing(alert)
+}
+
 /// The incident in which an alert of `start` has ended up. An empty fingerprint follows only merges.
 /// `None` if that is deleted or hidden, which to the caller is the same.
 fn follow<'a>(
@@ -174,21 +225,22 @@ fn follow<'a>(
 /// Divides a notification among the group's incident and those of its `moved` alerts.
 fn split(
     payload: &Payload<'_>,
-    whole: AlertRoute,
+    home: Option<&Summary>,
     moved: &BTreeMap<&str, &Summary>,
 ) -> Vec<AlertRoute> {
     let mut staying = Vec::new();
+    let mut is_news = false;
     let mut leaving: BTreeMap<&LedgerId, Vec<u32>> = BTreeMap::new();
     for (position, alert) in payload.list_alerts() {
-        let has_outlived = |own: &Summary| {
-            own.alerts.is_closed_by_inquest
-                || own.ended().is_some_and(|at| alert.find_start(at) > Some(at))
-        };
-        match moved.get(alert.fingerprint.as_str()).filter(|own| !has_outlived(own)) {
+        match moved.get(alert.fingerprint.as_str()).filter(|own| !has_outlived(&alert, own)) {
             Some(own) => leaving.entry(&own.ledger).or_default().push(position),
-            None => staying.push(position),
+            None => {
+                is_news |= alert.is_firing() && home.is_some_and(|home| has_outlived(&alert, home));
+                staying.push(position);
+            }
         }
     }
+    let whole = AlertRoute { episode: home.filter(|_| !is_news).and_then(Episode::of), part: None };
     if leaving.is_empty() {
         return vec![whole];
     }

@@ -3,7 +3,8 @@
 //! For example, one alert fires from 10:00 to 10:08, another from 10:02 to 10:09, and the first again
 //! from 10:15. The incident then has two changes: all resolved at 10:09, and one fired again at 10:15.
 
-use crate::event::MomentKind;
+use super::gaps::Gaps;
+use crate::event::{Attribute, MomentKind};
 use crate::state::{Moment, Stamp, State};
 use evidence::time::Micros;
 use std::collections::BTreeMap;
@@ -55,13 +56,13 @@ impl State {
             let firsts = groups.values().filter_map(|spans| Some(spans.first()?.entry));
             // Several alerts of a group often begin in the same second.
             firsts
-                .filter(|entry| entry.occurred.at.secs() == alert.started.secs())
+                .filter(|entry| alert.begins_with(self, entry))
                 .min_by_key(|entry| (!entry.text.contains(&alert.name), entry.id))
                 .map(|entry| entry.id)
         });
         let mut alerts = Vec::new();
         for spans in groups.values() {
-            let (Some(first), Some(last)) = (spans.first(), spans.last()) else { continue };
+            let (Some(first), Some(last)) = (spans.first(), find_current(spans)) else { continue };
             let is_opening = opening == Some(first.entry.id);
             alerts.push(ReportedAlert {
                 text: last.entry.text.clone(),
@@ -82,23 +83,29 @@ impl State {
         starts.chain(self.alert().map(|alert| alert.started)).min()
     }
 
-    /// When the last alert resolved. `None` without alerts, and while one is firing.
+    /// When the last alert resolved. `None` without alerts, and while one is firing or unknown.
     pub fn find_all_resolved(&self) -> Option<Micros> {
+        if self.has_unknown_alerts() {
+            return None;
+        }
         let ends = self.group_spans().into_values().flatten().map(|span| span.end);
         ends.collect::<Option<Vec<Micros>>>()?.into_iter().max()
     }
 
     /// The times at which all alerts had resolved or an alert fired again, oldest first. The
-    /// initial firing is not listed.
+    /// initial firing is not listed, nor is a time at which unknown alerts may have been firing.
     pub fn list_firing_changes(&self) -> Vec<FiringChange> {
         let mut spans: Vec<Span<'_>> = self.group_spans().into_values().flatten().collect();
         spans.sort_by_key(|span| span.entry.occurred.at);
+        let gaps = Gaps::of(self);
         let mut changes = Vec::new();
         // The latest end of the spans so far. It is listed once no further span overlaps it.
         let mut resolution: Option<FiringChange> = None;
         for Span { entry, end } in spans {
             let start = entry.occurred.at;
-            if let Some(resolved) = resolution.take_if(|resolved| resolved.at < start) {
+            if let Some(resolved) = resolution.take_if(|resolved| resolved.at < start)
+                && !gaps.covers(&resolved.known, &entry.recorded)
+            {
                 let known = entry.recorded.clone();
                 changes.push(resolved);
                 changes.push(FiringChange { at: start, is_firing: true, known, flaps: 0 });
@@ -116,17 +123,40 @@ impl State {
                 latest.known = known.clone();
             }
         }
-        changes.extend(resolution);
+        if let Some(mut resolved) = resolution.filter(|_| !self.has_unknown_alerts()) {
+            // Only the end of a gap shows that no other alert fires.
+            if let Some(gap_end) = self.authored_attribute(None, Attribute::AlertGaps)
+                && gap_end.stamp.seq > resolved.known.seq
+            {
+                resolved.known = gap_end.stamp.clone();
+            }
+            changes.push(resolved);
+        }
         count_flaps(changes)
     }
 
-    /// The spans of each alert, oldest first. Skips entries that are only an instant, and entries
-    /// whose alert has moved to another incident.
+    /// For each alert among the selected entries, the entry that tells its present state.
+    pub(crate) fn list_current_firings(
+        &self,
+        is_selected: impl Fn(&Moment) -> bool,
+    ) -> Vec<&Moment> {
+        let groups = self.group_selected_spans(is_selected);
+        groups.values().filter_map(|spans| Some(find_current(spans)?.entry)).collect()
+    }
+
+    /// The spans of each alert that has not moved to another incident.
     fn group_spans(&self) -> BTreeMap<&str, Vec<Span<'_>>> {
-        let mut groups: BTreeMap<&str, Vec<Span<'_>>> = BTreeMap::new();
         let transfers = self.transfers();
-        let is_here = |entry: &&Moment| transfers.find_departure(entry).is_none();
-        for entry in self.timeline_entries().filter(is_here) {
+        self.group_selected_spans(|entry| transfers.find_departure(entry).is_none())
+    }
+
+    /// The spans of each alert, oldest first. Skips entries that are only an instant.
+    fn group_selected_spans(
+        &self,
+        is_selected: impl Fn(&Moment) -> bool,
+    ) -> BTreeMap<&str, Vec<Span<'_>>> {
+        let mut groups: BTreeMap<&str, Vec<Span<'_>>> = BTreeMap::new();
+        for entry in self.timeline_entries().filter(|entry| is_selected(entry)) {
             let is_span = entry.occurred.open || entry.occurred.until.is_some();
             if entry.kind == MomentKind::Alert && is_span && self.retraction_of(entry.id).is_none()
             {
@@ -136,15 +166,29 @@ impl State {
         }
         for spans in groups.values_mut() {
             spans.sort_by_key(|span| span.entry.occurred.at);
-            // Alertmanager reports no end if the alert fires again before its next notification.
-            let mut next_start = None;
-            for span in spans.iter_mut().rev() {
-                span.end = span.end.or(next_start);
-                next_start = Some(span.entry.occurred.at);
-            }
+            infer_ends(spans);
         }
         groups
     }
+}
+
+/// Ends each open span where the next one starts, because Alertmanager reports no end if the alert
+/// fires again before its next notification. An older report does not end a newer one: its start may
+/// be later only because the sender's clock was set back.
+fn infer_ends(spans: &mut [Span<'_>]) {
+    let mut following: Vec<&Moment> = Vec::new();
+    for span in spans.iter_mut().rev() {
+        while following.last().is_some_and(|next| next.recorded.at < span.entry.recorded.at) {
+            following.pop();
+        }
+        span.end = span.end.or(following.last().map(|next| next.occurred.at));
+        following.push(span.entry);
+    }
+}
+
+/// The span that is still open, or else the last one.
+fn find_current<'a, 'state>(spans: &'a [Span<'state>]) -> Option<&'a Span<'state>> {
+    spans.iter().rfind(|span| span.end.is_none()).or(spans.last())
 }
 
 fn count_flaps(mut changes: Vec<FiringChange>) -> Vec<FiringChange> {

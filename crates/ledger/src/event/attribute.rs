@@ -110,6 +110,15 @@ pub enum Attribute {
     /// A [`StoredVersion`](crate::post_mortem::published::StoredVersion). Each value adds to the
     /// earlier ones.
     StoredVersion,
+    /// The alert groups of which some alerts are unknown. See
+    /// [`plan_gap_start`](crate::alert::plan_gap_start).
+    AlertGaps,
+    /// The start that an alert's sender gave, if its timeline entry could not have it. See
+    /// [`record_reported_start`](crate::alert::record_reported_start).
+    ReportedStart,
+    /// `true` on a dispute, directly before an agent amends its finding. That amendment leaves the
+    /// dispute open.
+    AgentAmendment,
 }
 
 impl Attribute {
@@ -176,6 +185,9 @@ impl Attribute {
             Self::ReportEdition => "edition of the report",
             Self::StoredVersion => "content of a version",
             Self::Transfers => "list of moved alerts",
+            Self::AgentAmendment => "amendment by an agent",
+            Self::AlertGaps => "list of incomplete alert groups",
+            Self::ReportedStart => "reported start",
             Self::Conclusion => "conclusion",
             Self::DraftConclusion => "draft of the conclusion",
         }
@@ -204,6 +216,7 @@ impl Attribute {
             | Self::Appendices
             | Self::ReportEdition
             | Self::Transfers
+            | Self::AlertGaps
             | Self::StoredVersion
             | Self::PostMortemOwner => item.is_none(),
             Self::Title => item.is_some(),
@@ -222,9 +235,10 @@ impl Attribute {
             | Self::UnlinkedFinding => {
                 matches!(item, Some(AnyId::HypothesisId(_)))
             }
-            Self::EntryType | Self::MergedInto | Self::FurtherOnset => {
+            Self::EntryType | Self::MergedInto | Self::FurtherOnset | Self::ReportedStart => {
                 matches!(item, Some(AnyId::MomentId(_)))
             }
+            Self::AgentAmendment => matches!(item, Some(AnyId::ContradictionId(_))),
             Self::Priority => matches!(item, Some(AnyId::FollowUpId(_))),
             Self::Outcome | Self::OutcomeNote | Self::Assignee | Self::Assessment => {
                 matches!(item, Some(AnyId::ActionId(_)))
@@ -255,8 +269,9 @@ impl Attribute {
         matches!(self, Self::AnalysisRun | Self::FileView | Self::Alert | Self::Supply)
             || matches!(self, Self::FirstPass | Self::FirstPassLeads | Self::PlaybookCheck)
             || matches!(self, Self::SoloStart | Self::Invitations | Self::AgentOwner)
-            || self == Self::StoredVersion
+            || matches!(self, Self::StoredVersion | Self::AgentAmendment)
             || matches!(self, Self::Assessment | Self::ReportEdition | Self::Transfers)
+            || matches!(self, Self::AlertGaps | Self::ReportedStart)
     }
 
     /// Whether the value is Markdown that can cite items.

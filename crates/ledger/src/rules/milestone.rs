@@ -140,4 +140,5 @@ pub fn may_be_mitigated(state: &State) -> bool {
         && state.past_onset().is_none()
         && super::root_cause(state).is_some()
         && done.any(|done| done.recorded.at >= incident.state_since)
+        && !state.may_other_alerts_fire()
 }

@@ -4,6 +4,7 @@ use crate::json_text::normalize_object;
 use crate::problem::Problem;
 use crate::rest::idempotency::digest;
 use evidence::paste::{parse_severity, rank_severity, remove_raw_values, title_alerts};
+use evidence::secrets::mask;
 use evidence::time::{Micros, parse_timestamp};
 use ledger::text::printable;
 use serde::{Deserialize, Serialize};
@@ -91,11 +92,6 @@ impl AlertGroup {
         self.firing().next().is_some()
     }
 
-    pub fn has_alert_since(&self, time: Micros) -> bool {
-        self.firing()
-            .any(|alert| parse_timestamp(&alert.starts_at, time).is_ok_and(|start| start > time))
-    }
-
     /// The highest severity of the firing alerts whose one-based position `is_selected` accepts.
     pub fn find_severity(&self, is_selected: impl Fn(u32) -> bool) -> Option<u8> {
         (1..)
@@ -124,12 +120,12 @@ impl AlertGroup {
         title.filter(|title| !title.trim().is_empty()).unwrap_or_else(|| "Alert".to_owned())
     }
 
-    /// The description is shown until there is a status, so raw value dumps are removed. The stored
-    /// payload keeps them.
+    /// The description is shown until there is a status, so raw value dumps are removed and secrets are
+    /// masked. The stored payload keeps both.
     pub fn description(&self) -> String {
         let description = self.common_annotations.as_ref().and_then(|all| all.get("description"));
         let description = description.map(|text| remove_raw_values(text)).unwrap_or_default();
-        clip(&description, MAX_DESCRIPTION_CHARS)
+        clip(&mask(&description), MAX_DESCRIPTION_CHARS)
     }
 
     /// The labels that all alerts share.

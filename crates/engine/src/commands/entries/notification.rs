@@ -1,0 +1,130 @@
+//! Makes a timeline entry of every alert in an Alertmanager notification.
+//!
+//! Other imports refuse a time in the future and skip what they cannot read, and a person then corrects
+//! the input. Nobody reads the answer to a webhook. So an alert's `status` alone says whether it fires,
+//! and the arrival of the notification replaces a time that is missing or later.
+
+use super::spans::update_span;
+use super::{EntrySource, Found, collect_entries};
+use crate::related::payload::{Identity, Payload};
+use evidence::display::shorten;
+use evidence::entries::{Entries, EntriesError, Entry};
+use evidence::secrets::mask;
+use evidence::time::Micros;
+use ledger::alert::{UNKNOWN_START, record_reported_start};
+use ledger::event::{Event, Occurred, Precision};
+use ledger::id::AnyId;
+use ledger::state::{Moment, State};
+use std::collections::BTreeMap;
+
+/// As many as other imported entries have. The evidence keeps the rest.
+const MAX_TEXT_CHARS: usize = 1_000;
+
+pub(super) struct Notification {
+    arrived: Micros,
+    /// The start that the sender gave, by the alert's position.
+    starts: BTreeMap<u32, Micros>,
+}
+
+/// Like [`collect_entries`], but reads a notification as such.
+pub(super) fn collect_alerts(source: EntrySource<'_>) -> Option<Result<Found, EntriesError>> {
+    let EntrySource::Body(record, bytes) = source else { return collect_entries(source) };
+    let general = collect_entries(source);
+    let payload = std::str::from_utf8(bytes).ok().and_then(Payload::parse);
+    let has_status = |alert: Identity| alert.is_firing() || alert.is_resolved();
+    let Some(payload) = payload.filter(|payload| {
+        payload.has_group() && payload.list_alerts().all(|(_, alert)| has_status(alert))
+    }) else {
+        return general;
+    };
+    let (mut described, mut warnings) = (BTreeMap::new(), Vec::new());
+    if let Some(Ok(found)) = general {
+        described.extend(found.entries.entries.into_iter().map(|entry| (entry.index, entry)));
+        warnings = found.overview.warnings;
+    }
+    let entries: Vec<Entry> = (payload.list_alerts())
+        .map(|(position, alert)| build_entry(position, alert, described.remove(&position)))
+        .collect();
+    let starts = entries.iter().map(|entry| (entry.index, entry.at)).collect();
+    let entries = Entries { form: "notification", entries, left_out: 0 };
+    let mut overview = entries.summarize();
+    overview.warnings = warnings;
+    let notification = Some(Notification { arrived: record.recorded.at, starts });
+    Some(Ok(Found { entries, overview, notification }))
+}
+
+/// An entry with the sender's times. `described` is what the general reader made of the alert.
+fn build_entry(position: u32, alert: Identity, described: Option<Entry>) -> Entry {
+    let described =
+        described.unwrap_or_else(|| Entry { text: describe(&alert), ..Entry::default() });
+    Entry {
+        index: position,
+        at: alert.reported_start(),
+        until: alert.find_end(),
+        open: alert.is_firing(),
+        local: false,
+        text: mask(&described.text).into_owned(),
+        id: alert.fingerprint,
+        ..described
+    }
+}
+
+fn describe(alert: &Identity) -> String {
+    let name = alert.labels.get("alertname").map_or("without a name", String::as_str);
+    let others = alert.labels.iter().filter(|(label, _)| *label != "alertname");
+    let subject =
+        Vec::from_iter(others.map(|(label, value)| format!("{label} {value}"))).join(", ");
+    let text = if subject.is_empty() {
+        format!("Alert {name}")
+    } else {
+        format!("Alert {name} ({subject})")
+    };
+    shorten(&mask(&text), MAX_TEXT_CHARS)
+}
+
+impl Notification {
+    /// The span of an alert that is new to the timeline.
+    pub fn place(&self, entry: &Entry) -> Occurred {
+        let reported_end = entry.until.filter(|end| !entry.open && *end >= entry.at);
+        let end = reported_end.map_or(self.arrived, |end| end.min(self.arrived));
+        Occurred {
+            at: if entry.at == UNKNOWN_START { end } else { entry.at.min(end) },
+            until: (!entry.open).then_some(end),
+            open: entry.open,
+            precision: Precision::Second,
+        }
+    }
+
+    /// The new span of an alert that is on the timeline, if it has changed.
+    pub fn update(&self, state: &State, known: &Moment, entry: &Entry) -> Option<Occurred> {
+        // Each repetition arrives later, and would move that end again.
+        if !entry.open && ends_at_arrival(state, known) {
+            return None;
+        }
+        let at = known.occurred.at;
+        let span = update_span(known, Occurred { at, ..self.place(entry) })?;
+        // An entry without an end would be an instant, and not a resolved alert.
+        Some(Occurred { until: (!span.open).then_some(span.until.unwrap_or(at)), ..span })
+    }
+
+    /// Adds the sender's start to each new entry among `events` that begins at another time.
+    pub fn keep_reported_starts(&self, events: &mut Vec<Event>) {
+        let keep = |event: &Event| {
+            let Event::MomentAdded { moment, occurred, cites, .. } = event else { return None };
+            let reported = *self.starts.get(&cites.first()?.line?)?;
+            (reported != occurred.at).then(|| record_reported_start(*moment, reported))
+        };
+        let kept: Vec<Event> = events.iter().filter_map(keep).collect();
+        events.extend(kept);
+    }
+}
+
+fn ends_at_arrival(state: &State, entry: &Moment) -> bool {
+    entry.cites.iter().any(|cite| {
+        let AnyId::EvidenceId(id) = cite.id else { return false };
+        state
+            .evidence
+            .get(&id)
+            .is_some_and(|record| Some(record.recorded.at) == entry.occurred.until)
+    })
+}
