@@ -70,6 +70,11 @@ test("mentions are broken, and email addresses are not", async () => {
   assert.ok(text.includes("|@\u200bchannel (@\u200bhere) ada@example.com>"), text);
 });
 
+test("a vertical bar in a title does not end up in the link's markup", async () => {
+  const [{ text }] = await announce("prod | checkout");
+  assert.match(text, /^<[^|]+\|prod ¦ checkout>: opened/);
+});
+
 test("a refused Alertmanager notification is logged", async () => {
   await api.send("/webhooks/alertmanager?sender=staging", { groupKey: "empty", alerts: [] });
   await until("the warning", () => /refused an Alertmanager notification.*staging.*alerts is empty/.test(log));

@@ -17,15 +17,17 @@ const MAX_TEXT_CHARS: usize = 200;
 pub(super) fn concerns_alert(event: &Event) -> bool {
     matches!(
         event,
-        Event::MomentAdded { kind: MomentKind::Alert, .. } | Event::MomentCorrected { .. }
+        Event::MomentAdded { kind: MomentKind::Alert, .. }
+            | Event::MomentCorrected { .. }
+            | Event::AttributeSet { attribute: Attribute::AlertGaps, .. }
     )
 }
 
-/// The change that this event made known, unless a later one has overtaken it. Only Alertmanager's
+/// The change of the alerts that has overtaken all others, which are no news. Only Alertmanager's
 /// notifications count, and not a list that somebody has imported.
-pub(super) fn find_change(state: &State, seq: u64) -> Option<FiringChange> {
+pub(super) fn find_last_change(state: &State) -> Option<FiringChange> {
     state.list_alert_groups().first()?;
-    state.list_firing_changes().pop().filter(|change| change.known.seq == seq)
+    state.list_firing_changes().pop()
 }
 
 /// The notice of flapping names no state, because it may be the last message for a long time.

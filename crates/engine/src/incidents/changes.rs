@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::pin::pin;
 use std::sync::Arc;
+use std::time::Instant;
 use store::coordination::{Lease, Retention, ServerId};
 use store::{LedgerKind, LedgerRow};
 
@@ -25,6 +26,8 @@ const FEED: &str = "changes";
 pub struct ChangeFeed {
     engine: Engine,
     started: Micros,
+    /// When this server began to follow the feed, by a clock that cannot be set.
+    joined: Instant,
     lease: Option<Lease>,
     /// The last sequence number read from each ledger.
     positions: BTreeMap<LedgerId, u64>,
@@ -76,7 +79,7 @@ impl Engine {
     }
 
     pub async fn follow_changes(&self) -> Result<ChangeFeed, ApiError> {
-        let now = self.clock.now();
+        let (now, joined) = (self.clock.now(), Instant::now());
         let ledgers = self.store.list_ledgers().await.map_err(failed)?;
         let positions = ledgers.into_iter().map(|row| (row.ledger, row.last_seq)).collect();
         let own = Origin { started: now, positions };
@@ -86,7 +89,7 @@ impl Engine {
         let Origin { started, positions } =
             self.coordination().update(FEED, Retention::Durable, agree).await.map_err(failed)?;
         let started = started.max(now.plus_secs(-MAX_BACKLOG_SECS));
-        Ok(ChangeFeed { engine: self.clone(), started, lease: None, positions })
+        Ok(ChangeFeed { engine: self.clone(), started, joined, lease: None, positions })
     }
 }
 
@@ -97,23 +100,24 @@ impl ChangeFeed {
     }
 
     /// Reads the events since the last poll, except the history of imported incidents. Empty while
-    /// another server receives them.
+    /// another server receives them. An incident that cannot be read is left for the next poll.
     pub async fn poll(&mut self) -> Result<Vec<Change>, ApiError> {
         let mut changes = Vec::new();
         if !self.take_lease().await? {
             return Ok(changes);
         }
-        let mut reached = Vec::new();
+        let mut reached = BTreeMap::new();
         for row in self.engine.store.list_ledgers().await.map_err(failed)? {
             // A position beyond the end belongs to a deleted incident with the same ID.
             let known = self.positions.get(&row.ledger).filter(|seq| **seq <= row.last_seq);
-            let after = known.copied().unwrap_or(0);
-            if row.kind == LedgerKind::Incident && row.last_seq > after {
-                let seq = self.read_changes(&row, after, &mut changes).await?;
-                reached.push((row.ledger, seq));
+            let mut seq = known.copied().unwrap_or(0);
+            if row.kind == LedgerKind::Incident && row.last_seq > seq {
+                // A failure is logged, and one damaged incident must not hold up the others.
+                seq = self.read_changes(&row, seq, &mut changes).await.unwrap_or(seq);
             }
+            reached.insert(row.ledger, seq);
         }
-        self.positions.extend(reached);
+        self.positions = reached;
         Ok(changes)
     }
 
@@ -132,6 +136,12 @@ impl ChangeFeed {
         Ok(self.lease.is_some())
     }
 
+    /// The time before which events are history. It moves back with a clock that is set back.
+    fn find_start(&self) -> Micros {
+        let elapsed_us = i64::try_from(self.joined.elapsed().as_micros()).unwrap_or(i64::MAX);
+        self.started.min(Micros(self.engine.clock.now().0.saturating_sub(elapsed_us)))
+    }
+
     /// Returns the sequence number that it reached.
     async fn read_changes(
         &self,
@@ -139,9 +149,9 @@ impl ChangeFeed {
         after: u64,
         changes: &mut Vec<Change>,
     ) -> Result<u64, ApiError> {
-        let Self { engine, started, .. } = self;
+        let engine = &self.engine;
         let ledger = &row.ledger;
-        if engine.store.head(ledger).await.map_err(failed)?.at < *started {
+        if engine.store.head(ledger).await.map_err(failed)?.at < self.find_start() {
             return Ok(row.last_seq);
         }
         let acknowledged: u64 = engine.coordination().get(&to_key(ledger)).await.map_err(failed)?;
@@ -149,7 +159,7 @@ impl ChangeFeed {
         for entry in engine.read_without_ratings(ledger, seq, BATCH_SIZE).await? {
             seq = entry.seq;
             if let Content::Event(event) = entry.event
-                && entry.wall >= *started
+                && entry.wall >= self.find_start()
             {
                 changes.push(Change { ledger: ledger.clone(), seq, event });
             }

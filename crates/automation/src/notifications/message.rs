@@ -1,0 +1,148 @@
+//! Which events the chat hears of, and in which words.
+
+use super::course;
+use super::poster::{Poster, Timing, wait_for_store};
+use api::alerts::Alerts;
+use engine::{Change, command_line_session};
+use evidence::secrets::mask;
+use ledger::alert::PassStatus;
+use ledger::event::{Attribute, Event, IncidentState};
+use ledger::id::AnyId;
+use ledger::state::State;
+use ledger::text::one_line;
+use ledger::view::chip::chip;
+
+const MAX_REASON_CHARS: usize = 500;
+
+impl Poster {
+    /// `None` if there is nothing to say any more, or the incident is private.
+    pub(super) async fn format_message(&self, change: &Change, timing: Timing) -> Option<String> {
+        let (mut news, mut reason) = describe(&change.event)?;
+        let slug = wait_for_store(|| self.find_slug(&change.ledger)).await?;
+        let state = wait_for_store(|| self.engine.state(&change.ledger)).await?;
+        if state.is_private() {
+            return None;
+        }
+        if let Event::ClaimRetracted { claim, .. } = &change.event
+            && let Some(preview) = chip(&state, *claim)
+        {
+            news = format!("{news}: \"{}\"", preview.text);
+        }
+        if let Event::AttributeSet {
+            item: Some(AnyId::HypothesisId(id)),
+            attribute: Attribute::Conclusion,
+            ..
+        } = &change.event
+        {
+            news = format!("{news}: {}", one_line(&state.hypotheses.get(id)?.text, usize::MAX));
+        }
+        if let Event::IncidentClosed { .. } = change.event
+            && let Some(url) = self.find_merge_url(&state).await
+        {
+            (news, reason) = (format!("merged into {url}"), "");
+        }
+        if course::concerns_alert(&change.event) {
+            let found =
+                course::find_last_change(&state).filter(|last| last.known.seq == change.seq)?;
+            news = course::describe_change(&state, &found, timing == Timing::OnceSteady);
+        }
+        if let Some(action) = course::find_verdict(&change.event) {
+            news = course::describe_verdict(&state, action)?;
+        }
+        if let Some(status) = PassStatus::find_end(&change.event) {
+            // Post nothing if the chat already knows that the incident closed or that the source
+            // fails. Also skip a rescan, because the person who asked for it is looking at the
+            // result.
+            if matches!(status, PassStatus::Closed | PassStatus::LeftOut)
+                || state.alert()?.is_rescanned
+            {
+                return None;
+            }
+            let session = command_line_session();
+            let alert = self.engine.describe_alert(&session, &slug, &state).await.ok()??;
+            if !alert.leads.is_empty() || !alert.order.is_empty() {
+                "first look, with leads to check".clone_into(&mut news);
+            }
+            let mut leads = alert.order;
+            if leads.is_empty() {
+                leads.push(alert.headline);
+                leads.extend(alert.leads.iter().map(|lead| format!("• {lead}")));
+            } else {
+                leads.push("Leads to check, not causes.".to_owned());
+            }
+            let lines = [news].into_iter().chain(alert.onset).chain(leads);
+            let until = alert.scanned_until.map(|at| format!("As of {} UTC.", at.clock()));
+            let lines: Vec<_> =
+                lines.chain(until).chain(alert.skipped).filter(|line| !line.is_empty()).collect();
+            news = lines.join("\n");
+        }
+        let may_be_redacted =
+            state.redactions.iter().any(|redaction| redaction.stamp.seq > change.seq);
+        let reason = if may_be_redacted { "" } else { reason };
+        // Mattermost shows no link whose text has a vertical bar.
+        let title = escape(&mask(&state.incident.as_ref()?.title)).replace('|', "¦");
+        let body = escape(&format!("{news}\n{}", one_line(reason, MAX_REASON_CHARS)));
+        let text = format!("<{}/i/{slug}|{title}>: {}", self.engine.public_url, body.trim_end());
+        Some(mask(&text).into_owned())
+    }
+
+    /// The address of the incident that this one was merged into, unless that is private.
+    async fn find_merge_url(&self, state: &State) -> Option<String> {
+        let target = state.transfers().find_merge()?.clone();
+        let slug = self.find_slug(&target).await.ok()?;
+        let is_private = self.engine.state(&target).await.ok()?.is_private();
+        (!is_private).then(|| format!("{}/i/{slug}", self.engine.public_url))
+    }
+}
+
+pub(super) fn may_be_news(event: &Event) -> bool {
+    describe(event).is_some()
+}
+
+/// Returns the news and the reason given for it, if the event is worth a notification.
+fn describe(event: &Event) -> Option<(String, &str)> {
+    Some(match event {
+        Event::IncidentOpened { severity, .. } => (format!("opened as SEV{severity}"), ""),
+        Event::StateChanged { state, why } => {
+            let status = match state {
+                IncidentState::Investigating => "investigating",
+                IncidentState::Mitigated => "mitigated",
+                IncidentState::Resolved => "resolved",
+            };
+            (format!("status changed to {status}"), why)
+        }
+        Event::SeverityChanged { severity, why } => {
+            (format!("severity changed to SEV{severity}"), why)
+        }
+        Event::IncidentClosed { why } => ("closed".to_owned(), why),
+        Event::IncidentReopened { why } => ("reopened".to_owned(), why),
+        Event::ClaimRetracted { claim, why, .. } => (format!("{claim} was retracted"), why),
+        Event::AttributeSet { attribute: Attribute::Conclusion, .. } => {
+            ("root cause".to_owned(), "")
+        }
+        _ if PassStatus::find_end(event).is_some() => ("first look ended".to_owned(), ""),
+        // The text for these events is built later, from the incident's state.
+        _ if course::concerns_alert(event) || course::find_verdict(event).is_some() => {
+            (String::new(), "")
+        }
+        _ => return None,
+    })
+}
+
+/// Keeps user text from becoming a link or a mention: `<!channel>` in Slack, or `@channel` in
+/// Mattermost, which a zero-width space breaks. Email addresses stay intact.
+fn escape(text: &str) -> String {
+    let mut escaped = String::new();
+    for letter in text.chars() {
+        match letter {
+            '&' => escaped.push_str("&amp;"),
+            '<' => escaped.push_str("&lt;"),
+            '>' => escaped.push_str("&gt;"),
+            '@' if !escaped.ends_with(|last: char| last.is_ascii_alphanumeric()) => {
+                escaped.push_str("@\u{200b}");
+            }
+            _ => escaped.push(letter),
+        }
+    }
+    escaped
+}
