@@ -2,42 +2,45 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { setTimeout } from "node:timers/promises";
-import { FAULT, answerAsQueue, buildGroup, describeSource, hang, startAlertRoom, startWatchedSource, toTime } from "../support/alerts.mjs";
+import { FAULT, answerAsQueue, buildGroup, createGate, describeSource, hang, startAlertRoom, startWatchedSource, toTime } from "../support/alerts.mjs";
 import { until } from "../browser/desk.mjs";
 
-/** Long enough for the requests that were sent with one to arrive. */
-const RESPONSE_MS = 40;
 const NAMES = ["up", "process_start_time_seconds", "node_boot_time_seconds", "node_vmstat_oom_kill"];
 const isForEvents = ({ query }) => query.startsWith("topk(20,");
 
 /** `intercept` may answer in place of the source. `load.peak` is the most searches for events that ran at once. */
 async function start(context, permits, intercept = () => undefined) {
   const load = { running: 0, peak: 0 };
+  const gate = createGate();
   const metrics = await startWatchedSource(context, async (request) => {
     const answer = await intercept(request);
     if (isForEvents(request)) {
       load.running += 1;
       load.peak = Math.max(load.peak, load.running);
-      await setTimeout(RESPONSE_MS);
+      await gate.promise;
       load.running -= 1;
     }
     return answer ?? (request.path.includes("__name__") ? NAMES : answerAsQueue(request));
   });
   const room = await startAlertRoom(context, describeSource("metrics", "prometheus", metrics, `permits = ${permits}`));
-  const runPass = async () => {
+  /** The source answers no search until `expected` have arrived, so a slow machine cannot lower the peak. */
+  const runPass = async (expected) => {
     const slug = await room.notify(buildGroup("Backlog"));
+    await until("the searches", () => load.running >= expected);
+    // Any surplus search was sent together with these, and so before this write.
+    await room.api.call(`/incidents/${room.slug}/status`, { status: "mitigated" });
+    gate.resolve();
     await room.waitForEnd(slug);
     return slug;
   };
   return { metrics, room, load, runPass };
 }
 
-test("a scan leaves one permit free, and its record does not depend on their number", async (context) => {
+test("a first look leaves a permit for people and one for readings, and its record does not depend on their number", async (context) => {
   const records = [];
-  for (const [permits, expected] of [[4, 3], [1, 1]]) {
+  for (const [permits, expected] of [[4, 2], [1, 1]]) {
     const { room, load, runPass } = await start(context, permits);
-    const slug = await runPass();
+    const slug = await runPass(expected);
     assert.equal(load.peak, expected);
     const [{ evidence }] = (await room.api.call(`/incidents/${slug}/analyses/changes`)).scans;
     records.push(await (await room.ada.get(`/i/${slug}/${evidence}/raw`)).text());
@@ -48,7 +51,7 @@ test("a scan leaves one permit free, and its record does not depend on their num
 
 test("after a server error, a scan sends one request at a time", async (context) => {
   const { load, runPass } = await start(context, 4, ({ path }) => (path.endsWith("/metadata") ? 503 : undefined));
-  await runPass();
+  await runPass(1);
   assert.equal(load.peak, 1);
 });
 
@@ -59,7 +62,7 @@ test("running queries count against a scan's permits", async (context) => {
     await room.api.call(`/incidents/${room.slug}/queries`, { stream: "metrics", query, from: toTime(FAULT), to: toTime(FAULT + 60), wait_secs: 0 });
   }
   await until("both queries", () => metrics.requests.filter(isSlow).length === 2);
-  await runPass();
+  await runPass(1);
   assert.equal(load.peak, 1);
 });
 

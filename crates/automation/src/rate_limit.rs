@@ -2,7 +2,7 @@
 
 use engine::Engine;
 use evidence::time::Micros;
-use sources::clock::Clock;
+use sources::clock::{Clock, is_ahead};
 use std::num::NonZeroU32;
 use std::time::Duration;
 use store::coordination::{Retention, ServerId};
@@ -25,6 +25,10 @@ pub(crate) async fn count_request(
 
 /// `full_at` is when the token has its whole allowance again.
 fn spend(full_at: &mut Micros, now: Micros, per_minute: NonZeroU32) -> Result<(), Duration> {
+    // An allowance returns within a minute, so a later time was noted before the clock was set back.
+    if is_ahead(Micros(full_at.0 - MINUTE_US), now) {
+        *full_at = now;
+    }
     let next = now.max(*full_at).0 + MINUTE_US / i64::from(per_minute.get());
     let excess = next - now.0 - MINUTE_US;
     if excess > 0 {

@@ -10,7 +10,7 @@ mod refine;
 
 pub use refine::ExactAlert;
 
-use crate::Sources;
+use crate::{Initiator, Sources};
 use evidence::reading::Reason;
 use evidence::time::{Micros, Window};
 use std::collections::BTreeMap;
@@ -190,7 +190,7 @@ impl Sources {
             let (sources, name) = (self.clone(), source.to_owned());
             tokio::spawn(async move {
                 if let Some(target) = sources.find(&name) {
-                    let read = reader::read(target, history, now);
+                    let read = Initiator::Inquest.scope(reader::read(target, history, now));
                     sources.0.stopping.run_until_cancelled(read).await;
                 }
             });

@@ -5,6 +5,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::{SystemTime, UNIX_EPOCH};
 
+/// Servers share the times that they remember, and even synchronized clocks differ a little.
+const MAX_SKEW_SECS: i64 = 2;
+
 /// The system clock, a shifted one for the demo, or a manual one for tests.
 #[derive(Clone, Debug)]
 pub struct Clock(Mode);
@@ -46,9 +49,31 @@ impl Clock {
     }
 }
 
+/// Whether a remembered time lies in the future, which shows that the clock has been set back.
+pub fn is_ahead(remembered: Micros, now: Micros) -> bool {
+    remembered > now.plus_secs(MAX_SKEW_SECS)
+}
+
+/// Whether less than `secs` have passed since a remembered time. One that [is ahead](is_ahead) has an
+/// unknown age, and so is not recent.
+pub fn is_recent(remembered: Micros, secs: i64, now: Micros) -> bool {
+    !is_ahead(remembered, now) && now < remembered.plus_secs(secs)
+}
+
 #[expect(clippy::disallowed_methods, reason = "the only place that reads the system time")]
 fn system_now() -> i64 {
     SystemTime::now()
         .duration_since(UNIX_EPOCH)
         .map_or(0, |since| i64::try_from(since.as_micros()).unwrap_or(i64::MAX))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_time_is_recent_unless_it_is_old_or_clearly_in_the_future() {
+        let judge = |secs| is_recent(Micros::from_secs(secs), 15, Micros::from_secs(100));
+        assert_eq!([85, 86, 102, 103].map(judge), [false, true, true, false]);
+    }
 }

@@ -2,7 +2,7 @@
 
 use super::Source;
 use crate::browse::has_words;
-use crate::clock::Clock;
+use crate::clock::{Clock, is_recent};
 use crate::offload::offload_response;
 use evidence::reading::{Cell, Data, Outcome, Reading, Reason};
 use evidence::time::{Micros, Window};
@@ -96,7 +96,7 @@ pub(super) async fn complete_within(
     let cached_items = target
         .with_completions(|cache| cache.get(&key).map(|cached| (cached.at, cached.items.clone())));
     if let Some((at, items)) = &cached_items
-        && (stressed || clock.now() < at.plus_secs(CACHE_TTL_SECS))
+        && (stressed || is_recent(*at, CACHE_TTL_SECS, clock.now()))
     {
         return Ok(items.clone());
     }

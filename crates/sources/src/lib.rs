@@ -16,6 +16,7 @@ mod description;
 mod execute;
 mod fetch;
 mod health;
+mod initiator;
 mod lookup;
 pub mod memory;
 mod offload;
@@ -38,6 +39,7 @@ pub use connectors::LookupScope;
 pub use execute::{Answer, QueryOutcome, QueryRequest};
 pub use fetch::parse_retry_after;
 pub use health::{Health, HealthState};
+pub use initiator::Initiator;
 pub use offload::offload_if_large;
 pub use policy::{Offer, QueryRejection};
 pub use reading::parse_response;
@@ -456,7 +458,7 @@ impl Sources {
     /// Keeps every source's health and mode current until [`drain`](Self::drain). Spawn this once.
     pub async fn keep_probing(self) {
         let modes = self.0.stopping.run_until_cancelled(self.keep_refreshing_modes());
-        tokio::join!(self.keep_checking_health(), modes);
+        tokio::join!(Initiator::Inquest.scope(self.keep_checking_health()), modes);
     }
 
     async fn keep_checking_health(&self) {

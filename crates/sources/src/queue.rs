@@ -7,10 +7,10 @@
 
 mod schedule;
 
-use super::QueuedQuery;
+use super::{Initiator, QueuedQuery};
 use evidence::time::Micros;
 use ledger::id::{LedgerId, StreamKey};
-use schedule::{Schedule, ServerTickets};
+use schedule::{Demand, Schedule, ServerTickets};
 use serde::{Deserialize, Serialize};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, Weak};
 use std::time::Duration;
@@ -62,9 +62,9 @@ impl State {
         self.schedule.may_run(&self.own, ticket)
     }
 
-    fn count_free(&self) -> usize {
+    fn count_spare(&self, initiator: Initiator) -> usize {
         let taken = self.own.tickets.len() + self.schedule.count_except(self.own.server);
-        self.own.permits.saturating_sub(taken)
+        self.own.permits.saturating_sub(taken + initiator.count_reserved(self.own.permits) + 1)
     }
 
     /// What the next merge will produce, unless another server writes first.
@@ -112,7 +112,7 @@ impl QueryQueue {
         Ok(ticket)
     }
 
-    /// Takes a permit only if one is free and no query is waiting.
+    /// Takes a permit only if one is free that no waiting query may take.
     pub async fn try_enter(self: &Arc<Self>) -> Option<Ticket> {
         let ticket = self.issue_ticket(None).ok()?;
         self.merge(self.coordination.get()?).await;
@@ -121,8 +121,9 @@ impl QueryQueue {
     }
 
     /// Takes up to `wanted` free permits, but never the last, so that the next query need not wait.
+    /// Automatic work leaves one more, or a first look would hold up all readings and charts.
     pub async fn take_spare(self: &Arc<Self>, wanted: usize) -> Vec<Ticket> {
-        let spare = self.lock().count_free().saturating_sub(1).min(wanted);
+        let spare = self.lock().count_spare(Initiator::current()).min(wanted);
         let mut tickets: Vec<Ticket> =
             (0..spare).map_while(|_| self.issue_ticket(None).ok()).collect();
         if let Some(coordination) = self.coordination.get().filter(|_| spare > 0) {
@@ -139,6 +140,10 @@ impl QueryQueue {
             QueuedQuery { ledger, evidence, stream, since, running: place == 0, place }
         };
         schedule.into_places().into_iter().map(to_queued).collect()
+    }
+
+    pub fn is_user_waiting(&self) -> bool {
+        self.lock().predict().count_waiting(Initiator::User) > 0
     }
 
     /// The number of queued and running requests of other servers.
@@ -163,12 +168,14 @@ impl QueryQueue {
         if state.closed {
             return Err(EnqueueError::Closed);
         }
-        if state.predict().count_waiting() >= MAX_WAITING {
+        let initiator = Initiator::current();
+        // Each initiator has its own places, so automatic work cannot fill the queue for users.
+        if state.predict().count_waiting(initiator) >= MAX_WAITING {
             return Err(EnqueueError::Full);
         }
         state.next_number += 1;
         let number = state.next_number;
-        state.own.tickets.insert(number, entry);
+        state.own.tickets.insert(number, Demand { initiator, entry });
         Ok(Ticket { queue: self.clone(), number })
     }
 

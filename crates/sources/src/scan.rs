@@ -74,8 +74,7 @@ impl Source {
 
     async fn yield_to_queries(&self) {
         let started = Instant::now();
-        while started.elapsed() < MAX_YIELD && self.queue.list_queue().iter().any(|it| !it.running)
-        {
+        while started.elapsed() < MAX_YIELD && self.queue.is_user_waiting() {
             tokio::time::sleep(YIELD_INTERVAL).await;
         }
     }

@@ -24,6 +24,7 @@ use ledger::alert::{Alert, MAX_PASS_SECS, PassStatus};
 use ledger::event::Event;
 use ledger::id::{ActorId, LedgerId};
 use ledger::state::State;
+use sources::Initiator;
 use std::future::pending;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -153,7 +154,7 @@ impl FirstPass {
                 None => return,
             },
             () = sleep(MAX_WORK) => PassStatus::TimedOut,
-            () = Box::pin(self.work()) => PassStatus::Finished,
+            () = Initiator::Inquest.scope(Box::pin(self.work())) => PassStatus::Finished,
         };
         let omissions = std::mem::take(&mut *self.omissions());
         self.engine.end_first_pass(&self.ledger, status, &omissions).await;

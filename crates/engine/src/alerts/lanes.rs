@@ -14,6 +14,7 @@ use evidence::time::Micros;
 use ledger::id::EvidenceId;
 use ledger::state::{Answered, Progress, State};
 use serde::{Deserialize, Serialize};
+use sources::clock::is_recent;
 use std::collections::HashMap;
 use std::future::pending;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -182,7 +183,7 @@ impl Turn {
         // An error counts as no failures: without the database, no query can be recorded either.
         let failures: Failures = self.engine.coordination().get(&key).await.unwrap_or_default();
         failures.count >= lane.max_failures()
-            && self.engine.clock.now() < failures.last.plus_secs(REST_SECS)
+            && is_recent(failures.last, REST_SECS, self.engine.clock.now())
     }
 
     /// A partial result and an error in the query show neither that the source works nor that it

@@ -11,6 +11,7 @@ use crate::failed;
 use evidence::paste::FiringAlert;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
+use sources::Initiator;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
@@ -84,7 +85,7 @@ impl FirstPass {
         // Spawn a task, so that a request keeps its turn and is counted even if this first look
         // stops waiting.
         let fetch = fetch_candidates(turn, target.clone(), self.firing.clone());
-        tokio::spawn(fetch).await.map_err(failed)?
+        tokio::spawn(Initiator::Inquest.scope(fetch)).await.map_err(failed)?
     }
 }
 

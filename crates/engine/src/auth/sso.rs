@@ -11,6 +11,7 @@ use api::sign_in::SsoFailure;
 use evidence::time::Micros;
 use ledger::id::ActorId;
 use ledger::system::SystemEvent;
+use sources::clock::is_recent;
 use store::StoreError;
 use store::identities::Identity;
 use store::people::Person;
@@ -88,7 +89,7 @@ impl Auth {
             && session_id(&sha256) == id
             && let Some(session) = self.people.find_session(&sha256).await?
             && session.link.is_none()
-            && now < session.created_at.plus_secs(LINK_WINDOW_SECS)
+            && is_recent(session.created_at, LINK_WINDOW_SECS, now)
             && self.session(cookie, now).await?.is_some()
         {
             return Ok(session.actor);

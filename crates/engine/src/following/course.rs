@@ -26,7 +26,7 @@ use ledger::state::{Progress, State};
 use ledger::view::timeline;
 use sources::config::Connection;
 use sources::recording::RecordedFix;
-use sources::{QueryOutcome, QueryRequest};
+use sources::{Initiator, QueryOutcome, QueryRequest};
 use std::time::Duration;
 use store::blobs::{BlobStore, TransientBlobStore};
 use tokio_util::sync::CancellationToken;
@@ -218,8 +218,8 @@ impl Engine {
             who: who.clone(),
         };
         let bodies = TransientBlobStore::new(self.bodies.clone());
-        let outcome = self.sources.ask(sent, &bodies, CancellationToken::new()).await;
-        let answer = match outcome {
+        let ask = self.sources.ask(sent, &bodies, CancellationToken::new());
+        let answer = match Initiator::Inquest.scope(ask).await {
             QueryOutcome::Answered(answer) => answer,
             QueryOutcome::Refused(reason) => return Err(reason.what),
             QueryOutcome::Cancelled | QueryOutcome::ServerStopped => {

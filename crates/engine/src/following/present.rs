@@ -15,6 +15,7 @@ use evidence::time::Micros;
 use ledger::event::{Direction, Effect, IncidentState};
 use ledger::id::{ActorId, LedgerId};
 use ledger::state::State;
+use sources::clock::is_recent;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 use std::time::Duration;
@@ -74,7 +75,7 @@ impl Engine {
                 self.coordination().get(&key).await.map_err(failed)?
             }
         };
-        if present.read_at.plus_secs(MAX_AGE_SECS) < now {
+        if !is_recent(present.read_at, MAX_AGE_SECS, self.clock.now()) {
             return Ok(Some(Present::unknown(now, format!("{source} has not answered yet."))));
         }
         Ok(Some(present))
@@ -118,7 +119,7 @@ impl Engine {
     }
 
     fn is_fresh_reading(&self, present: &Present) -> bool {
-        self.clock.now() < present.read_at.plus_secs(INTERVAL_SECS)
+        is_recent(present.read_at, INTERVAL_SECS, self.clock.now())
     }
 
     async fn take_present(

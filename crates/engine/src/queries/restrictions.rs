@@ -11,6 +11,7 @@ use ledger::id::ActorId;
 use ledger::may::Audience;
 use ledger::state::{EvidenceKind, Progress, State};
 use sources::Restrictions;
+use sources::clock::is_recent;
 
 /// How long a stressed source refuses a query that has failed.
 const RETRY_BAN_SECS: i64 = 5 * 60;
@@ -61,12 +62,14 @@ impl Engine {
         if !self.sources.is_stressed(source) {
             return Vec::new();
         }
-        let since = self.clock.now().plus_secs(-RETRY_BAN_SECS);
+        let now = self.clock.now();
         let failures = state.evidence.values().filter_map(|evidence| {
             let EvidenceKind::Run(run) = &evidence.what else { return None };
             let Progress::Answered(answer) = &run.progress else { return None };
-            let is_recent = answer.executed_at.plus_secs(answer.took_us / 1_000_000) > since;
-            (is_recent && answer.summary.outcome == Outcome::CouldNotAsk && run.source == source)
+            let ban_secs = answer.took_us / 1_000_000 + RETRY_BAN_SECS;
+            (is_recent(answer.executed_at, ban_secs, now)
+                && answer.summary.outcome == Outcome::CouldNotAsk
+                && run.source == source)
                 .then(|| run.query.clone())
         });
         failures.collect()

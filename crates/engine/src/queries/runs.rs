@@ -28,7 +28,7 @@ use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::State;
 use shared::ScanKey;
 use sources::connectors::QueryForm;
-use sources::{Admission, QueryOutcome, QueryRejection, QueryRequest};
+use sources::{Admission, Initiator, QueryOutcome, QueryRejection, QueryRequest};
 use std::collections::HashMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -144,6 +144,11 @@ impl RunRequest {
             state.evidence.get(&earlier).zip(state.find_run(earlier)).ok_or(ApiError::Missing)?;
         Ok(Self::new(record.stream.clone(), run.source.clone(), query))
     }
+}
+
+/// The queries that Inquest records under its own name are automatic work.
+pub(super) fn find_initiator(request: &QueryRequest) -> Initiator {
+    if request.who.0 == ids::SYSTEM { Initiator::Inquest } else { Initiator::User }
 }
 
 impl Engine {
@@ -371,7 +376,12 @@ impl Engine {
         }
         let outcome = match ScanRequest::from_query(&request.query) {
             Some(scan) => Box::pin(self.run_scan(evidence, scan, request, cancel.clone())).await,
-            None => self.sources.ask(request, self.bodies.as_ref(), cancel.clone()).await,
+            None => {
+                let initiator = find_initiator(&request);
+                initiator
+                    .scope(self.sources.ask(request, self.bodies.as_ref(), cancel.clone()))
+                    .await
+            }
         };
         if let (Some(key), QueryOutcome::Answered(answer)) = (&shared, &outcome)
             && answer.summary.reason.is_none()

@@ -1,5 +1,6 @@
 //! Runs a scan of metrics as one query, and shares the progress of scans between servers.
 
+use super::runs::find_initiator;
 use crate::Engine;
 use analysis::changes::{
     self, CustomEntries, Interruption, Limits, Reply, Report, Request, ScanRequest, Transport,
@@ -152,6 +153,7 @@ impl Transport for SourceTransport {
     ) -> Result<Reply, Interruption> {
         let later: Vec<ScanStep<'_>> = later.iter().map(to_step).collect();
         let send = self.engine.sources.send_scan_steps(&self.request, to_step(request), &later);
+        let send = find_initiator(&self.request).scope(send);
         let sent = self.runtime.block_on(self.cancel.run_until_cancelled(send));
         let (response, others) =
             sent.unwrap_or_else(|| Err(explain_cancellation())).map_err(Interruption::Stopped)?;

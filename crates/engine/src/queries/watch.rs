@@ -15,7 +15,8 @@ use ledger::command::SystemCommand;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::{EvidenceKind, Run, State};
-use sources::{QueryOutcome, QueryRequest};
+use sources::clock::is_recent;
+use sources::{Initiator, QueryOutcome, QueryRequest};
 use std::collections::{HashMap, HashSet};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
@@ -29,10 +30,23 @@ const RETRY_DELAY_SECS: i64 = 60;
 
 /// The watched evidence of each incident, and when it is next due.
 #[derive(Default)]
-pub(crate) struct Watches(Mutex<HashMap<LedgerId, (EvidenceId, Micros)>>);
+pub(crate) struct Watches(Mutex<HashMap<LedgerId, (EvidenceId, Due)>>);
 
-/// The due time of a watch that is currently running.
-const RUNNING: Micros = Micros(i64::MAX);
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Due {
+    /// The start of the wait is kept, because it shows whether the clock has been set back.
+    After {
+        since: Micros,
+        secs: i64,
+    },
+    Running,
+}
+
+impl Due {
+    fn has_come(self, now: Micros) -> bool {
+        matches!(self, Self::After { since, secs } if !is_recent(since, secs, now))
+    }
+}
 
 impl Watches {
     /// Updates the schedule to match a ledger's state.
@@ -42,23 +56,23 @@ impl Watches {
             due.remove(ledger);
             return;
         };
-        if due.get(ledger) != Some(&(evidence, RUNNING)) {
+        if due.get(ledger) != Some(&(evidence, Due::Running)) {
             due.insert(ledger.clone(), (evidence, at));
         }
     }
 
     fn take_due(&self, now: Micros) -> Vec<(LedgerId, EvidenceId)> {
         let mut due = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let ready = due.iter_mut().filter(|(_, (_, at))| *at <= now);
+        let ready = due.iter_mut().filter(|(_, (_, at))| at.has_come(now));
         ready
             .map(|(ledger, (evidence, at))| {
-                *at = RUNNING;
+                *at = Due::Running;
                 (ledger.clone(), *evidence)
             })
             .collect()
     }
 
-    fn reschedule(&self, ledger: &LedgerId, evidence: EvidenceId, at: Micros) {
+    fn reschedule(&self, ledger: &LedgerId, evidence: EvidenceId, at: Due) {
         let mut due = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(entry) = due.get_mut(ledger).filter(|entry| entry.0 == evidence) {
             entry.1 = at;
@@ -130,7 +144,7 @@ impl Engine {
                         engine.0.watches.reschedule(
                             &ledger,
                             evidence,
-                            engine.clock.now().plus_secs(RETRY_DELAY_SECS),
+                            Due::After { since: engine.clock.now(), secs: RETRY_DELAY_SECS },
                         );
                     }
                 });
@@ -146,7 +160,9 @@ impl Engine {
         let _lock = self.coordination().lock(&format!("watch/{ledger}")).await.map_err(failed)?;
         let state = self.state(ledger).await?;
         match find_next_reading(&state).filter(|(watched, _)| *watched == evidence) {
-            Some((_, at)) if at <= self.clock.now() => self.read_watch(ledger, evidence).await?,
+            Some((_, at)) if at.has_come(self.clock.now()) => {
+                self.read_watch(ledger, evidence).await?
+            }
             Some((_, at)) => self.0.watches.reschedule(ledger, evidence, at),
             None => {}
         }
@@ -157,7 +173,7 @@ impl Engine {
         let state = self.state(ledger).await?;
         self.sources.refresh_modes().await;
         let every = state.watch.as_ref().map_or(60, |watch| watch.every_secs);
-        let next = self.clock.now().plus_secs(i64::from(every));
+        let next = Due::After { since: self.clock.now(), secs: every.into() };
         if let (Some(found), Some(watch)) = (state.evidence.get(&evidence), &state.watch)
             && let EvidenceKind::Run(run) = &found.what
             && self.find_watch_obstacle(run).is_none()
@@ -198,7 +214,8 @@ impl Engine {
             other => other?,
         }
         let (ledger, query) = (request.ledger.clone(), request.query.clone());
-        match self.sources.ask(request, self.bodies.as_ref(), CancellationToken::new()).await {
+        let ask = self.sources.ask(request, self.bodies.as_ref(), CancellationToken::new());
+        match Initiator::Inquest.scope(ask).await {
             QueryOutcome::Answered(answer) => {
                 if let Err(error) = self.share_live_chart(&ledger, state, query, &answer).await {
                     tracing::warn!(%ledger, %error, "the chart of the watch was not drawn");
@@ -217,12 +234,14 @@ impl Engine {
 }
 
 /// The watched evidence of an open incident, and when it is due.
-fn find_next_reading(state: &State) -> Option<(EvidenceId, Micros)> {
+fn find_next_reading(state: &State) -> Option<(EvidenceId, Due)> {
     let is_open = state.incident.as_ref()?.closed.is_none();
     let watch = state.watch.as_ref().filter(|_| is_open)?;
-    let next =
-        watch.readings.last().map(|last| last.executed_at.plus_secs(watch.every_secs.into()));
-    Some((watch.evidence, next.unwrap_or(watch.pinned.at)))
+    let next = match watch.readings.last() {
+        Some(last) => Due::After { since: last.executed_at, secs: watch.every_secs.into() },
+        None => Due::After { since: watch.pinned.at, secs: 0 },
+    };
+    Some((watch.evidence, next))
 }
 
 /// The same query over a window of the same length that ends now. Errors that are absent while their

@@ -1,6 +1,8 @@
-//! Decides which requests run: FIFO within a stream and round-robin across streams.
+//! Decides which requests run: FIFO within a stream and round-robin across streams. The last free
+//! permit is kept for users, whose requests therefore pass automatic ones.
 
 use super::Entry;
+use crate::Initiator;
 use ledger::id::{LedgerId, StreamKey};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
@@ -13,8 +15,16 @@ pub(super) struct ServerTickets {
     pub server: ServerId,
     /// The concurrency limit as this server knows it.
     pub permits: usize,
-    /// By number, which is the order of arrival. A background request has no entry.
-    pub tickets: BTreeMap<u64, Option<Entry>>,
+    /// By number, which is the order of arrival.
+    pub tickets: BTreeMap<u64, Demand>,
+}
+
+/// What a ticket was issued for.
+#[derive(Clone)]
+pub(super) struct Demand {
+    pub initiator: Initiator,
+    /// `None` for a background request, which starts at once or not at all.
+    pub entry: Option<Entry>,
 }
 
 /// The requests of all servers.
@@ -34,6 +44,9 @@ struct Request {
     number: u64,
     /// While servers disagree about the limit, the lowest applies.
     permits: usize,
+    /// A schedule that an earlier release stored has none.
+    #[serde(default)]
+    initiator: Initiator,
     entry: Option<Entry>,
 }
 
@@ -46,22 +59,27 @@ impl Schedule {
             request.server != server || own.tickets.contains_key(&request.number)
         });
         let mut background = Vec::new();
-        for (&number, entry) in &own.tickets {
-            let request = Request { server, number, permits, entry: entry.clone() };
+        for (&number, demand) in &own.tickets {
+            let Demand { initiator, entry } = demand.clone();
+            let request = Request { server, number, permits, initiator, entry };
             if let Some(known) = self.find_mut(server, number) {
                 *known = request;
             } else if previous.find_running(server, number).is_some() {
                 // The others considered this server dead, but its request is still running.
                 self.running.push(request);
-            } else if entry.is_some() {
+            } else if request.entry.is_some() {
                 self.waiting.push(request);
             } else {
                 background.push(request);
             }
         }
         self.start_waiting();
-        let free = self.limit().min(permits).saturating_sub(self.running.len());
-        self.running.extend(background.into_iter().take(free));
+        let limit = self.limit().min(permits);
+        for request in background {
+            if request.may_start(self.running.len(), limit) {
+                self.running.push(request);
+            }
+        }
         if self.running.is_empty() {
             self.turns.clear();
         }
@@ -76,8 +94,8 @@ impl Schedule {
         self.find_running(own.server, number).is_some_and(|position| position < own.permits)
     }
 
-    pub fn count_waiting(&self) -> usize {
-        self.waiting.len()
+    pub fn count_waiting(&self, initiator: Initiator) -> usize {
+        self.waiting.iter().filter(|request| request.initiator == initiator).count()
     }
 
     pub fn count_except(&self, server: ServerId) -> usize {
@@ -86,8 +104,11 @@ impl Schedule {
 
     /// Pairs each query with its queue position, which is 0 while it runs.
     pub fn into_places(mut self) -> Vec<(Entry, u32)> {
+        let limit = self.limit();
+        let goes_first = |request: &Request| request.initiator.count_reserved(limit) == 0;
         let running = std::mem::take(&mut self.running).into_iter().map(|request| (request, 0));
-        let waiting = std::iter::from_fn(|| self.take_next()).zip(1..);
+        let take = || self.take_next(goes_first).or_else(|| self.take_next(|_| true));
+        let waiting = std::iter::from_fn(take).zip(1..);
         running
             .chain(waiting)
             .filter_map(|(request, place)| Some((request.entry?, place)))
@@ -95,17 +116,20 @@ impl Schedule {
     }
 
     fn start_waiting(&mut self) {
-        while self.running.len() < self.limit()
-            && let Some(next) = self.take_next()
-        {
+        let limit = self.limit();
+        for running in self.running.len()..limit {
+            let Some(next) = self.take_next(|request| request.may_start(running, limit)) else {
+                return;
+            };
             self.running.push(next);
         }
     }
 
-    /// Removes the earliest request of the stream that was served least recently.
-    fn take_next(&mut self) -> Option<Request> {
-        let last_turns = self.waiting.iter().map(|request| self.find_turn(request));
-        let (index, last_turn) = last_turns.enumerate().min_by_key(|(_, turn)| *turn)?;
+    /// Removes the earliest eligible request of the stream that was served least recently.
+    fn take_next(&mut self, is_eligible: impl Fn(&Request) -> bool) -> Option<Request> {
+        let eligible = self.waiting.iter().enumerate().filter(|(_, request)| is_eligible(request));
+        let last_turns = eligible.map(|(index, request)| (index, self.find_turn(request)));
+        let (index, last_turn) = last_turns.min_by_key(|(_, turn)| *turn)?;
         if let Some(outdated) = last_turn.or((self.turns.len() >= MAX_TURNS).then_some(0)) {
             self.turns.remove(outdated);
         }
@@ -143,6 +167,10 @@ impl Schedule {
 }
 
 impl Request {
+    fn may_start(&self, running: usize, limit: usize) -> bool {
+        running + self.initiator.count_reserved(limit) < limit
+    }
+
     fn is(&self, server: ServerId, number: u64) -> bool {
         self.server == server && self.number == number
     }
@@ -159,7 +187,14 @@ mod tests {
             let (stream, evidence) = (name.get(..1)?.into(), (*name).to_owned());
             Some(Entry { ledger: "incident".into(), evidence, stream, since: Micros(0) })
         });
-        ServerTickets { server: ServerId(server), permits, tickets: (0..).zip(entries).collect() }
+        let demands = entries.map(|entry| Demand { initiator: Initiator::User, entry });
+        ServerTickets { server: ServerId(server), permits, tickets: (0..).zip(demands).collect() }
+    }
+
+    fn build_automatic(server: i64, permits: usize, names: &[&str]) -> ServerTickets {
+        let mut own = build_tickets(server, permits, names);
+        own.tickets.values_mut().for_each(|demand| demand.initiator = Initiator::Inquest);
+        own
     }
 
     fn merge_all(servers: &[&ServerTickets]) -> Schedule {
@@ -173,6 +208,22 @@ mod tests {
     fn describe(schedule: Schedule) -> Vec<String> {
         let places = schedule.into_places().into_iter();
         places.map(|(entry, place)| format!("{place} {}", entry.evidence)).collect()
+    }
+
+    #[test]
+    fn the_automatic_work_of_all_servers_leaves_the_last_permit_to_users() {
+        let first = build_automatic(1, 3, &["a1"]);
+        let second = build_automatic(2, 3, &["", "b1", "b2"]);
+        let schedule = merge_all(&[&first, &second, &build_tickets(3, 3, &["b3", "b4"])]);
+        assert!(!schedule.may_run(&second, 0));
+        assert_eq!(describe(schedule), ["0 a1", "0 b1", "0 b3", "1 b4", "2 b2"]);
+    }
+
+    #[test]
+    fn automatic_work_takes_turns_with_users_for_an_only_permit() {
+        let automatic = build_automatic(1, 1, &["a1", "b1"]);
+        let schedule = merge_all(&[&automatic, &build_tickets(2, 1, &["c1"])]);
+        assert_eq!(describe(schedule), ["0 a1", "1 b1", "2 c1"]);
     }
 
     #[test]
