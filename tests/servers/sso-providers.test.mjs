@@ -9,7 +9,7 @@ import { createServer } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { until } from "../browser/desk.mjs";
+import { desk, until } from "../browser/desk.mjs";
 import { createToken, restClient } from "../support/agents.mjs";
 import { answerAsQueue, buildGroup, describeSource, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
 import { startService } from "./service.mjs";
@@ -88,14 +88,49 @@ test("an empty key set is logged as a missing signing key", async () => {
   await service.waitForLog(/publishes no signing key; select one/);
 });
 
-test("the drawing of an alert that viewers share shows its current value only to the source's groups", async (context) => {
+/** An alert's incident, whose source Cleo may query and Ben may not. `member` is Cleo's cookie. */
+async function openRestrictedIncident(context, ageSecs = 60) {
   const source = await startWatchedSource(context, answerAsQueue);
   const oidc = `[sign_in.oidc]\nissuer = "${issuer}"\nclient_id = "inquest"\nca_file = "${join(folder, "provider.pem")}"\nsource_groups.metrics = ["staff"]\n`;
   const site = await startAlertRoom(context, describeSource("metrics", "prometheus", source) + oidc);
   const member = await openSession(site.address, { sub: "cleo", name: "Cleo" });
   const api = restClient(site.address, createToken(site.data, "Staff alerts", { user: "Cleo" }));
-  const { incident: slug } = await api.call("/webhooks/alertmanager", buildGroup("Backlog", { started: Math.floor(Date.now() / 1000) - 60 }));
+  const { incident: slug } = await api.call("/webhooks/alertmanager", buildGroup("Backlog", { started: Math.floor(Date.now() / 1000) - ageSecs }));
   await site.waitForEnd(slug);
+  return { source, site, member, slug };
+}
+
+test("the opener's access to a source is lent only for the incident's period", async (context) => {
+  const { source, site, member, slug } = await openRestrictedIncident(context);
+  const dayAgo = Date.now() / 1000 - 86_400;
+  const countOldQueries = () => source.requests.filter(({ form }) => form.has("start") && form.get("start") < dayAgo).length;
+  const isMeasured = async (action) => Boolean((await site.loadState(slug)).actions[action].measured);
+  await site.ben.send("record-action", { slug, text: "Long ago", at: "now-9d" });
+  await assert.rejects(site.ben.send("measure-action", { slug, action: "A-1" }), /restricted to these groups/);
+  await site.ben.send("record-action", { slug, text: "Just before the alert", at: "now-15m" });
+  // Inquest measures the actions of an incident in order.
+  await until("the second verdict", () => isMeasured("A-2"));
+  const { hint } = await site.ben.send("choose-metric", { slug, action: "A-2", metric: "depth", stream: "metrics", direction: "down", before_mins: "1440" });
+  assert.match(hint, /A-2 was not measured.*restricted to these groups/);
+  assert.equal(countOldQueries(), 0);
+
+  await desk(site.address, member).send("measure-action", { slug, action: "A-1" });
+  assert.ok(await isMeasured("A-1"));
+});
+
+test("an onset that an outsider enters does not stretch the chart of a restricted source", async (context) => {
+  // The first chart ends ten minutes after the alert began, so a later one is longer.
+  const { source, site, member, slug } = await openRestrictedIncident(context, 1_200);
+  const outsider = restClient(site.address, createToken(site.data, "Script", { user: "Ben" }), `/incidents/${slug}`);
+  await outsider.call("/timeline", { text: "It began", at: "now-20h", milestone: "onset" });
+  const earlier = source.requests.length;
+  await desk(site.address, member).send("change-state", { slug, state: "mitigated", why: "" });
+  const { form } = await until("the chart", () => source.requests.slice(earlier).find(({ path }) => path.endsWith("query_range")));
+  assert.ok(form.get("end") - form.get("start") < 2 * 3_600, String(form));
+});
+
+test("the drawing of an alert that viewers share shows its current value only to the source's groups", async (context) => {
+  const { site, member, slug } = await openRestrictedIncident(context);
   const look = async (cookie) => (await (await fetch(`${site.address}/rpc/overview-first-screen?slug=${slug}`, { headers: { cookie } })).json()).now;
 
   await until("the value", async () => (await look(member)).includes("now-value"));

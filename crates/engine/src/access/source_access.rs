@@ -24,8 +24,7 @@ impl Engine {
         actor: &ActorId,
         source: &str,
     ) -> Result<(), ApiError> {
-        let required = self.auth.oidc().and_then(|oidc| oidc.source_groups.get(source));
-        let Some(required) = required else { return Ok(()) };
+        let Some(required) = self.find_source_groups(source) else { return Ok(()) };
         let sponsor = self.auth.people.find_sponsor(actor).await.map_err(failed)?;
         let groups = self.auth.list_groups(&sponsor, self.clock.now()).await.map_err(failed)?;
         // Whoever can use the command line can also read the source's credentials.
@@ -39,6 +38,11 @@ impl Engine {
             "Ask one of their members for a new token or invite link."
         };
         Err(forbid(format!("could not query {source}"), &reason, hint))
+    }
+
+    /// The groups that may query a source. `None` if everybody may.
+    pub(crate) fn find_source_groups(&self, source: &str) -> Option<&[String]> {
+        self.auth.oidc()?.source_groups.get(source).map(Vec::as_slice)
     }
 
     /// Whether a stream's source is restricted to groups that the actor is not in.

@@ -67,8 +67,14 @@ impl Engine {
             return Ok(());
         }
         self.authorize_source(&incident.opened.by, &work.effect.source).await?;
-        let request =
-            self.plan_course(&state, &work.effect, choose_window(&state, self.clock.now()))?;
+        let mut window = choose_window(&state, self.clock.now());
+        // The window follows from times that somebody without access may have entered.
+        if self.find_source_groups(&work.effect.source).is_some() {
+            let lent = state.find_lending_period().ok_or(ApiError::Missing)?;
+            let [start, end] = [window.start, window.end].map(|at| at.clamp(lent.start, lent.end));
+            window = Window { start, end };
+        }
+        let request = self.plan_course(&state, &work.effect, window)?;
         let known = state.find_fullest_alert_chart().and_then(|id| state.find_run(id));
         let is_longer = known.is_none_or(|run| run.query.window.end < request.window.end);
         let past =

@@ -28,6 +28,7 @@ use ledger::state::{Action, State};
 use ledger::view::action::action_page;
 use ledger::view::action_list::find_current_assessment;
 use ledger::view::timeline::onset;
+use sources::clock::is_ahead;
 use sources::recording::RecordedFix;
 
 /// Each revision stores two results, so a verdict that keeps changing waits for the end of its window.
@@ -46,7 +47,7 @@ impl Engine {
         action: ActionId,
     ) -> Result<CommandResult, ApiError> {
         let found = state.actions.get(&action).ok_or(ApiError::Missing)?;
-        let (Some(effect), Some((_, after))) =
+        let (Some(effect), Some((before, after))) =
             (state.choose_metric(found), effect_windows(state, found))
         else {
             let why = format!("{action} is not done or has no metric");
@@ -61,7 +62,9 @@ impl Engine {
             state.find_measuring_sponsor(found).filter(|_| state.is_alert_metric(&effect));
         let author = match sponsor {
             Some(sponsor) => {
-                self.authorize_source(sponsor, &effect.source).await?;
+                if self.authorize_source(sponsor, &effect.source).await.is_err() {
+                    self.authorize_source(&actor.id, &effect.source).await?;
+                }
                 system_actor()
             }
             None if self.authorize_stream(state, actor, &effect.stream).is_err() => {
@@ -75,7 +78,8 @@ impl Engine {
         };
         let _lease = self.coordination().lock(&name_lease(ledger)).await.map_err(failed)?;
         self.adopt_alert_metric(ledger, action).await?;
-        self.store_measurement(&author, ledger, command_id, action, &effect).await?;
+        let authorized = Authorized { effect, done_at: before.end };
+        self.store_measurement(&author, ledger, command_id, action, &authorized).await?;
         let state = self.state(ledger).await?;
         let hint = onset(&state).is_none().then(|| {
             "The incident has no start time, so the verdict has no healthy level to compare with."
@@ -135,7 +139,7 @@ impl Engine {
         let state = self.state(ledger).await?;
         let action = state.actions.get(&id).filter(|action| self.is_being_measured(&state, action));
         let Some(action) = action else { return Ok(()) };
-        let (Some(Setup { effect, after, .. }), Some(sponsor)) =
+        let (Some(Setup { effect, before, after, .. }), Some(sponsor)) =
             (Setup::find(&state, id), state.find_measuring_sponsor(action))
         else {
             return Ok(());
@@ -156,6 +160,9 @@ impl Engine {
             }
             let present = self.read_shared(ledger, &state, &effect, sponsor).await?;
             let measured = action.measured.as_ref().map(|(stamp, ..)| stamp.at);
+            // Stamps do not follow a clock that is set back, but the end of a measured window does.
+            let measured = (measured.filter(|at| !is_ahead(*at, now)))
+                .or_else(|| Some(state.find_assessment(action)?.window_after.end));
             let is_newer = present.action == Some(id) && Some(present.read_at) > measured;
             let stored = find_current_assessment(&state, action);
             let is_news = |found: &Assessment| {
@@ -167,7 +174,8 @@ impl Engine {
             }
         }
         drop(state);
-        self.store_measurement(&system_actor(), ledger, &ids::command(), id, &effect).await
+        let authorized = Authorized { effect, done_at: before.end };
+        self.store_measurement(&system_actor(), ledger, &ids::command(), id, &authorized).await
     }
 
     /// Assigns the alert's metric to an action that has no metric.
@@ -185,19 +193,19 @@ impl Engine {
         self.record_events(ledger, &ids::SYSTEM.into(), derive).await
     }
 
-    /// Sends no query unless the action's metric is still the `authorized` one. Somebody without access
-    /// to the source may have replaced it since that check.
+    /// Sends no query unless the action's metric and time are still the `authorized` ones. Somebody
+    /// without access to the source may have replaced them since that check.
     async fn store_measurement(
         &self,
         actor: &Actor,
         ledger: &LedgerId,
         command_id: &CommandId,
         id: ActionId,
-        authorized: &Effect,
+        authorized: &Authorized,
     ) -> Result<(), ApiError> {
         let state = self.state(ledger).await?;
         let setup = Setup::find(&state, id).ok_or(ApiError::Missing)?;
-        if setup.effect != *authorized {
+        if setup.effect != authorized.effect || setup.before.end != authorized.done_at {
             return Ok(());
         }
         // A recording answers for one window only, and knows nothing after its end.
@@ -237,6 +245,12 @@ impl Engine {
         };
         self.record_events(ledger, &actor.id, derive).await
     }
+}
+
+/// What an action was like when access to its source was checked.
+struct Authorized {
+    effect: Effect,
+    done_at: Micros,
 }
 
 /// What the measurement of an action depends on.

@@ -2,9 +2,10 @@
 
 use crate::event::{Attribute, Effect};
 use crate::id::{ActorId, EvidenceId, StreamKey};
-use crate::rules::incident_start;
+use crate::rules::{incident_start, requested_windows};
 use crate::state::{Action, Evidence, State};
 use evidence::query::Ask;
+use evidence::time::{Micros, Window};
 use evidence::zero_fill::strip_zero_fill;
 
 /// The length of each window of an action whose metric Inquest chooses.
@@ -12,6 +13,8 @@ const WINDOW_SECS: u32 = 600;
 /// The query step that is stored with an action's metric, because the released format requires a
 /// step. Measurements choose their own.
 const STEP_SECS: u32 = 30;
+/// People act before an alert fires and after it has resolved, and an action's windows reach further.
+const LENDING_MARGIN_SECS: i64 = 3_600;
 
 impl State {
     /// The alert's chart as the metric of an action. `None` unless it is known which way is better.
@@ -79,11 +82,41 @@ impl State {
         }
     }
 
-    /// The account whose access Inquest uses to measure the action automatically. For the alert's
-    /// metric, this is the account that opened the incident. For any other metric, it is the
-    /// stream's owner, who must have chosen the metric or recorded the action as done after the
-    /// choice. Otherwise a coordinator could query through Inquest.
+    /// The times for which Inquest reads a metric with one account's access at another's request. The
+    /// onset has no part in it, because every contributor can move that.
+    pub fn find_lending_period(&self) -> Option<Window> {
+        let (opened, alert) = (self.incident.as_ref()?.opened.at, self.alert());
+        let began = alert.as_ref().map_or(opened, |alert| alert.onset.unwrap_or(alert.started));
+        let ended = alert.and_then(|alert| alert.ended).filter(|_| self.is_about_past_alert());
+        let end = ended.unwrap_or(Micros(i64::MAX)).plus_secs(LENDING_MARGIN_SECS);
+        Window::new(began.plus_secs(-LENDING_MARGIN_SECS), end)
+    }
+
+    /// The account whose access Inquest uses to measure the action automatically. Within the
+    /// [lending period](Self::find_lending_period), that is the incident's opener or the stream's
+    /// owner. Beyond it, it is whoever last set the action's time or windows.
     pub fn find_measuring_sponsor(&self, action: &Action) -> Option<&ActorId> {
+        let lender = self.find_lender(action)?;
+        let (before, after) = requested_windows(action)?;
+        let covers = |period: Window| period.start <= before.start && after.end <= period.end;
+        if self.find_lending_period().is_some_and(covers) {
+            return Some(lender);
+        }
+        // The result borrows from the state, and not from the argument.
+        let action = self.actions.get(&action.id)?;
+        let timed = action.done.as_ref()?.latest_stamp();
+        match &action.expects {
+            Some((chosen, _)) if chosen.seq > timed.seq && !self.has_default_metric(action) => {
+                Some(&chosen.by)
+            }
+            _ => Some(&timed.by),
+        }
+    }
+
+    /// For the alert's metric, this is the account that opened the incident. For any other metric, it
+    /// is the stream's owner, who must have chosen the metric or recorded the action as done after the
+    /// choice. Otherwise a coordinator could query through Inquest.
+    fn find_lender(&self, action: &Action) -> Option<&ActorId> {
         let incident = self.incident.as_ref().filter(|incident| incident.closed.is_none())?;
         let done = action.done.as_ref().filter(|_| self.retraction_of(action.id).is_none())?;
         let effect =
