@@ -28,12 +28,13 @@ test("released data keeps every row, hash and credential through migration, back
   const credential = createToken(data, "Laptop", { user: "Ada", agent: true });
   const [alertToken] = (await ada.send("create-alert-token", { name: "Alertmanager" })).steps.match(/inq_alerts_\w+/);
   const deleted = await openIncident(ada, "False alarm");
-  succeed(["incident", "delete", deleted, "--confirm", deleted, "--data", data]);
   succeed(["user", "disable", "Bob", "--data", data]);
   runSql(data, "insert into identities select actor_id, 'https://id.example', 'bob', '[]', 1 from people where name = 'Bob'");
   runSql(data, "create table _replication_tool (id)");
   assertFails(migrate, /a server or another command is using/);
   await old.stop();
+  // Beside a running server, this command may have to leave the erasing to that server, and then fails.
+  succeed(["incident", "delete", deleted, "--confirm", deleted, "--data", data]);
 
   const { stdout, stderr } = succeed(migrate);
   assert.match(stderr, /Copying events: (\d+) of \1\n/);
