@@ -253,7 +253,9 @@ const writes = [
   ["publish", { profile: "internal", why: "One more." }, CONTRIBUTORS],
   ["publish-version", { profile: "internal", why: "With evidence.", appendices: "evidence" }, CONTRIBUTORS],
   ["look-for-text", { text: "a text that nothing holds" }, [401, 404, 403, 403, 403, 403, 422]],
+  ["look-for-text-scope", { text: "a text that nothing holds" }, [401, 404, 403, 403, 403, 403, 422]],
   ["redact", { text: "a text that nothing holds", why: "A name." }, [401, 404, 403, 403, 403, 403, 422]],
+  ["redact-scope", { text: "a text that nothing holds", why: "A name." }, [401, 404, 403, 403, 403, 403, 422]],
   // The incident has no alert to scan for.
   ["scan-again", {}, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],
   // The entry is no alert, and the other incident is this one.

@@ -4,7 +4,7 @@
 
 use crate::api::codec::Text;
 use api::error::ApiError;
-use api::records::{ActiveLink, Frame, Incidents, Page};
+use api::records::{ActiveLink, Frame, Incidents, Page, RedactionScope};
 use evidence::time::Micros;
 use ledger::command::CommandResult;
 use ledger::event::{MomentKind, Part, Precision};
@@ -29,6 +29,7 @@ use {
     },
     crate::api::{
         people::create_incident,
+        redaction::{apply_redaction, preview_redaction},
         streams::explain_with_evidence,
         write::{add_dated_paste, save_finding},
     },
@@ -155,6 +156,28 @@ pub async fn explain_contradiction(
     text: String,
 ) -> Result<CommandResult, ApiError> {
     explain_with_evidence(slug, command_id, contradiction, text, String::new()).await
+}
+
+/// Keeps the released signature. Its successor serves the released route, with one more field.
+#[server(prefix = "/rpc", endpoint = "look-for-text-scope")]
+pub async fn look_for_text(
+    slug: Slug,
+    #[server(default)] text: String,
+    #[server(default)] evidence: String,
+) -> Result<RedactionScope, ApiError> {
+    Ok(preview_redaction(slug, text, evidence).await?.scope)
+}
+
+/// Keeps the released signature, as [`look_for_text`] does.
+#[server(prefix = "/rpc", endpoint = "redact-scope")]
+pub async fn redact(
+    slug: Slug,
+    command_id: CommandId,
+    #[server(default)] text: String,
+    #[server(default)] evidence: String,
+    why: String,
+) -> Result<RedactionScope, ApiError> {
+    Ok(apply_redaction(slug, command_id, text, evidence, why).await?.scope)
 }
 
 #[server(name = ListIncidents, prefix = "/rpc", endpoint = "incidents", input = GetUrl, output = Text)]

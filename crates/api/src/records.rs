@@ -23,7 +23,7 @@ pub use people::{
     SourceStatus,
 };
 pub use queue_map::{QueueMapPage, QueueMapParams, QueueMapQueryForm, QueueMapSubmission};
-pub use search::{Hit, Hits, RedactForm, RedactionScope};
+pub use search::{Hit, Hits, RedactForm, RedactionScope, describe_unsearched};
 pub use secrets::{ActiveLink, JoinLink, UploadToken};
 pub use source::SourceDescription;
 pub use text::{TextFilter, TextLine, TextPage};

@@ -1,6 +1,6 @@
 //! Permanently removes a secret or personal data from an incident.
 
-use crate::api::redaction::{LookForText, Redact};
+use crate::api::redaction::{ApplyRedaction, PreviewRedaction, RedactionReply};
 use crate::ui::dialog::{Dialog, DialogForm};
 use crate::ui::error::FormError;
 use crate::ui::field::{TextField, hidden};
@@ -10,7 +10,7 @@ use crate::ui::page::PageContext;
 use crate::ui::picker::ItemPicker;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
-use api::records::RedactionScope;
+use api::records::{RedactionScope, describe_unsearched};
 use evidence::display::format_count;
 use ledger::id::EvidenceId;
 use leptos::html;
@@ -26,6 +26,15 @@ impl FormResponse for RedactionScope {
     }
 }
 
+impl FormResponse for RedactionReply {
+    fn told(&self) -> FormOutcome {
+        match describe_unsearched(&self.unsearched) {
+            Some(warning) => FormOutcome::Hint(format!("Redacted. {warning}")),
+            None => self.scope.told(),
+        }
+    }
+}
+
 pub(super) fn build_dialog(page: PageContext, evidence: Option<EvidenceId>) -> Dialog {
     let target = match evidence {
         Some(id) => view! {
@@ -38,6 +47,7 @@ pub(super) fn build_dialog(page: PageContext, evidence: Option<EvidenceId>) -> D
                 <summary class="link">"Or choose a whole result or file"</summary>
                 <ItemPicker name="evidence" label="Evidence" kinds="E" single=true/>
             </details>
+            <p class="meta">"Archives, images and PDFs are not searched. The preview lists them."</p>
             <Preview/>
         }
         .into_any(),
@@ -46,7 +56,7 @@ pub(super) fn build_dialog(page: PageContext, evidence: Option<EvidenceId>) -> D
         .map(|(author, reason)| view! { <p class="meta">{author.at.short()} ": " {reason}</p> })
         .collect();
     let form = view! {
-        <DialogForm action={Submission::to::<Redact>()} name="redact" submit="Redact" danger=true>
+        <DialogForm action={Submission::to::<ApplyRedaction>()} name="redact" submit="Redact" danger=true>
             {target}
             <TextField name="why" label="Reason (stays on record)" required=true/>
             {notice(Tone::Warning, WARNING)}
@@ -59,7 +69,7 @@ pub(super) fn build_dialog(page: PageContext, evidence: Option<EvidenceId>) -> D
 /// Shows what the enclosing form would remove.
 #[component]
 fn Preview() -> impl IntoView {
-    let preview = Submission::to::<LookForText>();
+    let preview = Submission::to::<PreviewRedaction>();
     let button = NodeRef::<html::Button>::new();
     let send = move |_| {
         let form = button.get_untracked().and_then(|button| button.form());
@@ -72,13 +82,21 @@ fn Preview() -> impl IntoView {
             ]);
         }
     };
-    let scope = move || preview.value.get()?.ok().map(describe_scope);
+    let scope = move || preview.value.get()?.ok().map(describe_preview);
     view! {
         <div class="cluster needs-script">
             <button type="button" class="button" node_ref=button on:click=send>"Preview"</button>
             <p class="grow" role="status">{scope}</p>
         </div>
         <FormError error=form_error(preview)/>
+    }
+}
+
+fn describe_preview(reply: RedactionReply) -> String {
+    let scope = describe_scope(reply.scope);
+    match describe_unsearched(&reply.unsearched) {
+        Some(warning) => format!("{scope} {warning}"),
+        None => scope,
     }
 }
 

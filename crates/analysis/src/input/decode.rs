@@ -23,6 +23,8 @@ const ARCHIVES: [(&str, usize, &[u8]); 4] = [
     ("Zstandard", 0, b"\x28\xb5\x2f\xfd"),
     ("xz", 0, b"\xfd7zXZ"),
 ];
+/// The starts of PDF, bzip2 and RAR files, which can pass for text although their content is packed.
+const PACKED_STARTS: [&[u8]; 3] = [b"%PDF-", b"BZh", b"Rar!"];
 
 pub struct Decoder<'a> {
     source: io::Take<Box<dyn Read + 'a>>,
@@ -93,6 +95,20 @@ impl<'a> Decoder<'a> {
             }
             Some(_) => {}
         }
+    }
+
+    /// Whether decoding a file yields all its content, so that a search of the text is complete.
+    pub fn can_read_whole(source: &'a mut dyn Read) -> io::Result<bool> {
+        let mut decoder = Self::open(source)?;
+        if PACKED_STARTS.iter().any(|start| decoder.pending.starts_with(start)) {
+            return Ok(false);
+        }
+        // Only the end of gzip data shows whether it is damaged or too large.
+        while decoder.is_gzip && !decoder.is_exhausted {
+            decoder.pending.clear();
+            decoder.read_block()?;
+        }
+        Ok(decoder.encoding.is_some() && decoder.problem.is_none())
     }
 
     pub(super) fn discard_rest(&mut self) {

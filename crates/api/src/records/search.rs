@@ -48,3 +48,15 @@ pub struct RedactionScope {
     /// Evidence whose response or file is deleted entirely.
     pub evidence: Vec<EvidenceId>,
 }
+
+/// Warns of the files that a redaction could not search. `None` if there are none.
+pub fn describe_unsearched(files: &[EvidenceId]) -> Option<String> {
+    let ids: Vec<String> = files.iter().map(ToString::to_string).collect();
+    (!ids.is_empty()).then(|| {
+        format!(
+            "The text may remain in {}. Inquest cannot search archives, images or PDFs, so \
+             redact such a file whole. The same goes for other binary or damaged files.",
+            ids.join(", ")
+        )
+    })
+}

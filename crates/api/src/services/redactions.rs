@@ -4,7 +4,7 @@ use crate::backend::Session;
 use crate::error::ApiError;
 use crate::records::{RedactForm, RedactionScope};
 use async_trait::async_trait;
-use ledger::id::{CommandId, Slug};
+use ledger::id::{CommandId, EvidenceId, Slug};
 
 #[async_trait]
 pub trait Redactions {
@@ -22,4 +22,12 @@ pub trait Redactions {
         command_id: CommandId,
         form: RedactForm,
     ) -> Result<RedactionScope, ApiError>;
+    /// Lists the files in which a redaction could miss a text, such as archives, images and PDFs.
+    async fn list_unsearchable_files(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+    ) -> Result<Vec<EvidenceId>, ApiError> {
+        Ok(Vec::new())
+    }
 }

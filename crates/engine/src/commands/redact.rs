@@ -9,6 +9,7 @@ mod derived;
 mod purge;
 mod rewrite;
 mod slug;
+mod unsearchable;
 mod versions;
 
 pub(crate) use caches::AppliedRedactions;
@@ -23,7 +24,7 @@ use crate::{Engine, failed, raw_of};
 use analysis::input::Decoder;
 use api::backend::Session;
 use api::error::ApiError;
-use api::records::{RedactForm, RedactionScope};
+use api::records::{RedactForm, RedactionScope, describe_unsearched};
 use api::services::Redactions;
 use async_trait::async_trait;
 use derived::Reach;
@@ -85,7 +86,7 @@ impl Redactions for Engine {
         check_form(&form)?;
         let mut plan = RedactionPlan::default();
         self.extend_plan(&mut plan, &ledger, &state, &form).await?;
-        check_not_empty(&plan)?;
+        self.check_not_empty(&plan, &ledger, &state).await?;
         Ok(summarize(&plan))
     }
 
@@ -103,6 +104,16 @@ impl Redactions for Engine {
         tokio::spawn(async move { engine.redact(&actor, &ledger, &command_id, &form).await })
             .await
             .map_err(failed)?
+    }
+
+    async fn list_unsearchable_files(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<Vec<EvidenceId>, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        may(&state, &signed_in(session)?.actor, Act::Redact)?;
+        self.find_unsearchable(&ledger, &state).await
     }
 }
 
@@ -133,7 +144,7 @@ impl Engine {
                 return self.confirm_purged().await.map(|()| RedactionScope::default());
             }
             self.extend_plan(&mut plan, ledger, &folded.state, form).await?;
-            check_not_empty(&plan)?;
+            self.check_not_empty(&plan, ledger, &folded.state).await?;
             plan.strays = self.find_strays(ledger, &folded.state, form).await?;
             // First, so that a redaction interrupted between the two steps can be repeated.
             self.redact_slug(ledger, &form.text).await?;
@@ -163,6 +174,23 @@ impl Engine {
             self.discard_versions(ledger, &folded.state, &versions.copies).await?;
         }
         Err(write_conflict().into())
+    }
+
+    async fn check_not_empty(
+        &self,
+        plan: &RedactionPlan,
+        ledger: &LedgerId,
+        state: &State,
+    ) -> Result<(), ApiError> {
+        if !plan.records.is_empty() || !plan.evidence.is_empty() {
+            return Ok(());
+        }
+        let mut hint = "Check the spelling: only upper and lower case may differ.".to_owned();
+        if let Some(warning) = describe_unsearched(&self.find_unsearchable(ledger, state).await?) {
+            hint = format!("{hint} {warning}");
+        }
+        let why = "no event, query result or text file of this incident contains it";
+        Err(refuse(REDACTION_FAILED, why, &hint))
     }
 
     /// Scans the bodies and events of `state` that the plan does not cover yet.
@@ -355,18 +383,6 @@ fn to_event(plan: &RedactionPlan, versions: &[BodyId], form: &RedactForm) -> Eve
         bodies: evidence.chain(&plan.strays).chain(versions).cloned().collect(),
         why: form.why.trim().to_owned(),
     }
-}
-
-fn check_not_empty(plan: &RedactionPlan) -> Result<(), ApiError> {
-    if plan.records.is_empty() && plan.evidence.is_empty() {
-        return Err(refuse(
-            REDACTION_FAILED,
-            "no event, query result or text file of this incident contains it",
-            "Check the spelling: only upper and lower case may differ. Inquest cannot search \
-             archives, images or PDFs, so redact such a file whole.",
-        ));
-    }
-    Ok(())
 }
 
 fn check_reason(form: &RedactForm) -> Result<(), ApiError> {

@@ -1,0 +1,38 @@
+//! Finds the files in which a redaction could miss its text.
+
+use super::list_bodies;
+use crate::Engine;
+use crate::parsing::scan_for_redaction;
+use analysis::input::Decoder;
+use api::error::ApiError;
+use ledger::event::Material;
+use ledger::id::{EvidenceId, LedgerId};
+use ledger::state::{EvidenceKind, State};
+use std::io::Read;
+
+impl Engine {
+    /// Judges a file by its content, because its name and media type are only the uploader's word.
+    pub(super) async fn find_unsearchable(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+    ) -> Result<Vec<EvidenceId>, ApiError> {
+        let mut files = Vec::new();
+        for (id, body) in list_bodies(state).collect::<Vec<_>>() {
+            let kind = state.evidence.get(&id).map(|record| &record.what);
+            let Some(EvidenceKind::Material { material, .. }) = kind else { continue };
+            let scan = |source: &mut dyn Read| Decoder::can_read_whole(source);
+            if matches!(material, Material::Picture { .. }) {
+                files.push(id);
+                continue;
+            }
+            match scan_for_redaction(self.bodies.as_ref(), ledger, body, scan).await {
+                Ok(true) => {}
+                Err(error) if error == ApiError::unavailable() => return Err(error),
+                // A damaged file must not keep anyone from redacting it whole.
+                Ok(false) | Err(_) => files.push(id),
+            }
+        }
+        Ok(files)
+    }
+}
