@@ -4,6 +4,7 @@
 //! |---|---|
 //! | The value of a name that says so | `DB_PASSWORD=[masked]`, `"apiKey": "[masked]"` |
 //! | The `value` that follows such a `name`, as in Kubernetes | `{"name":"DB_PASSWORD","value":"[masked]"}` |
+//! | The text of an XML element with such a name | `<password>[masked]</password>` |
 //! | The password in a URL | `postgres://app:[masked]@db/orders` |
 //! | A token with a well-known start | `Bearer [masked]` |
 //! | The body of a private key | |
@@ -11,13 +12,14 @@
 //! This is a guess, so it only changes what is quoted. The stored evidence stays whole.
 
 mod assignments;
+mod elements;
 mod names;
 #[cfg(test)]
 mod tests;
 
 pub use names::is_secret_name;
 
-use crate::reading::{Cell, Data, Line, Table};
+use crate::reading::{Cell, Data, Line, Series, Table};
 use std::borrow::Cow;
 use std::ops::Range;
 
@@ -28,6 +30,8 @@ const TOKEN_PREFIXES: [&str; 8] =
 const BEARER_SCHEMES: [&str; 2] = ["Bearer ", "bearer "];
 /// Words are shorter than this, and generated tokens are longer.
 const MIN_TOKEN_BYTES: usize = 16;
+/// Only this much of a URL is searched for the end of its login, so that the work stays linear.
+const MAX_LOGIN_BYTES: usize = 512;
 const PRIVATE_KEY_MARK: &str = "PRIVATE KEY-----";
 const PEM_END: &str = "-----END";
 
@@ -120,6 +124,7 @@ impl Masker {
                 false
             }
             "value" | "Value" | "VALUE" => std::mem::take(&mut self.awaits_value),
+            _ if names::is_pwd(name) => !is_folder(value),
             _ => is_secret_name(name),
         }
     }
@@ -132,6 +137,7 @@ impl Masker {
         find_tokens(text, |range| add(SecretKind::AccessToken, range));
         find_url_passwords(text, |range| add(SecretKind::UrlPassword, range));
         self.find_assigned(text, &mut add);
+        self.find_in_elements(text, |range| add(SecretKind::NamedValue, range));
         secrets
     }
 
@@ -176,7 +182,16 @@ pub fn mask_data(data: &mut Data) {
             *text = text.lines().map(|line| masker.mask(line)).collect::<Vec<_>>().join("\n");
         }
         Data::Names { names } => names.iter_mut().for_each(mask_in_place),
-        Data::Nothing | Data::Series { .. } | Data::Total(_) => {}
+        Data::Series { series } => series.iter_mut().for_each(mask_labels),
+        Data::Nothing | Data::Total(_) => {}
+    }
+}
+
+/// Do this before naming a series, because a legend omits the names of labels and shortens their values.
+pub fn mask_labels(series: &mut Series) {
+    let mut masker = Masker::default();
+    for (name, value) in &mut series.labels {
+        masker.mask_named(name, value);
     }
 }
 
@@ -215,9 +230,7 @@ fn find_url_passwords(text: &str, mut add: impl FnMut(Range<usize>)) {
     for (position, mark) in text.match_indices("://") {
         let start = position + mark.len();
         let rest = text.get(start..).unwrap_or_default();
-        let ends_authority = |letter: char| letter.is_whitespace() || "/\",".contains(letter);
-        let authority = rest.split(ends_authority).next().unwrap_or_default();
-        let Some((login, _)) = authority.rsplit_once('@') else { continue };
+        let Some(login) = find_login(rest) else { continue };
         match login.split_once(':') {
             Some((user, password)) if assignments::is_real_value(password) => {
                 add(start + user.len() + 1..start + login.len());
@@ -227,6 +240,32 @@ fn find_url_passwords(text: &str, mut add: impl FnMut(Range<usize>)) {
             _ => {}
         }
     }
+}
+
+/// What precedes the `@` in a URL, which is given without its scheme.
+fn find_login(url: &str) -> Option<&str> {
+    let ends_url = |letter: char| letter.is_whitespace() || letter == '"';
+    let ends_authority = |letter: char| ends_url(letter) || matches!(letter, '/' | ',');
+    let authority = url.split(ends_authority).next()?;
+    if let Some((login, _)) = authority.rsplit_once('@') {
+        return Some(login);
+    }
+    // People do not escape a slash or comma in a password, whose start then stands in place of a port.
+    let (host, port) = authority.split_once(':')?;
+    let is_drive = host.len() == 1 && port.is_empty();
+    if port.parse::<u16>().is_ok() || host.starts_with('[') || is_drive {
+        return None;
+    }
+    let url = url.get(..url.floor_char_boundary(MAX_LOGIN_BYTES))?.split(ends_url).next()?;
+    Some(url.rsplit_once('@')?.0)
+}
+
+/// Whether a value starts like `/srv`, `~/app` or `C:`.
+fn is_folder(value: &str) -> bool {
+    matches!(
+        value.as_bytes(),
+        [b'/', ..] | [b'~', b'/', ..] | [_, b':'] | [_, b':', b'/' | b'\\', ..]
+    )
 }
 
 /// Whether a value is too long and too mixed to be a word.

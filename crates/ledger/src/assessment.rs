@@ -8,6 +8,7 @@ use crate::id::{ActionId, EvidenceId};
 use crate::state::{Action, State};
 use crate::view::action_list::ActionStatus;
 use evidence::display::{format_duration, format_value};
+use evidence::secrets::mask;
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -206,7 +207,7 @@ impl Assessment {
         }
         if !self.series.is_empty() {
             // In backticks, so that a label is not read as a citation.
-            text += &format!(", for `{}`", self.series.replace('`', "'"));
+            text += &format!(", for `{}`", mask(&self.series).replace('`', "'"));
         }
         if self.recovered_at.is_none() {
             text.extend(self.normal.map(|normal| format!("; normally {}", format(normal))));

@@ -1,8 +1,9 @@
 //! Finds the values of secret names in JSON, YAML, `name=value` lists, headers and command lines.
 //!
 //! The text is not parsed, because it is often a fragment, or escaped inside another format. Instead,
-//! each `=` and `:` is read with the name before it and the value after it.
+//! each `=`, `=>` and `:` is read with the name before it and the value after it.
 
+use super::names::is_pwd;
 use super::{Masker, SecretKind, is_generated, is_secret_name};
 use std::ops::Range;
 
@@ -14,6 +15,8 @@ const EMPTY_VALUES: [&str; 7] = ["null", "none", "nil", "true", "false", "redact
 const MAX_VALUE_BYTES: usize = 8 * 1024;
 /// The end of a name says what it holds, so no more of it is read.
 const MAX_NAME_BYTES: usize = 100;
+/// `env` and `get` are the shortest usual names of functions that return a secret.
+const MIN_FUNCTION_BYTES: usize = 3;
 
 /// The name before a separator.
 struct Name<'a> {
@@ -36,10 +39,16 @@ impl Masker {
             let (before, after) = text.split_at(position);
             let Some(name) = read_name(before, after) else { continue };
             let is_bare_key = name.text.eq_ignore_ascii_case("key");
-            if !(is_bare_key || is_pair_member(name.text) || is_secret_name(name.text)) {
+            let depends_on_value = is_bare_key || is_pair_member(name.text) || is_pwd(name.text);
+            if !(depends_on_value || is_secret_name(name.text)) {
                 continue;
             }
-            let range = find_value(text, position + 1, byte == b':' && !name.is_in_prose);
+            let is_long = after.starts_with("=>") || after.starts_with(":=");
+            let range = find_value(
+                text,
+                position + 1 + usize::from(is_long),
+                byte == b':' && !name.is_in_prose,
+            );
             let Some(value) = text.get(range.clone()) else { continue };
             let is_secret =
                 self.take_name(name.text, value) || (is_bare_key && is_generated(value));
@@ -82,7 +91,16 @@ fn read_name<'a>(before: &'a str, after: &str) -> Option<Name<'a>> {
     }
     let is_flag = after.starts_with(' ');
     let spaced = if is_flag { before } else { before.trim_end_matches(' ') };
-    let unquoted = if is_flag { before } else { spaced.trim_end_matches(['"', '\'', '\\']) };
+    // PHP and web forms put a name in brackets, as in `user[password]=`.
+    let bare = spaced.strip_suffix(']').filter(|_| after.starts_with('=')).unwrap_or(spaced);
+    let unquoted = if is_flag { before } else { bare.trim_end_matches(['"', '\'', '\\']) };
+    // Without quotes on either side, an arrow is a function, as in `token => token.id`.
+    if let Some(body) = after.strip_prefix("=> ")
+        && unquoted.len() == spaced.len()
+        && !body.starts_with(['"', '\'', '\\'])
+    {
+        return None;
+    }
     // Markdown puts a backslash before an underscore.
     let is_name = |byte: &u8| byte.is_ascii_alphanumeric() || b"_-.\\".contains(byte);
     let length = unquoted.bytes().rev().take(MAX_NAME_BYTES).take_while(is_name).count();
@@ -108,9 +126,9 @@ fn find_value(text: &str, start: usize, may_have_spaces: bool) -> Range<usize> {
     let rest = rest.get(..rest.floor_char_boundary(MAX_VALUE_BYTES)).unwrap_or_default();
     let padded = rest.trim_start_matches([' ', '\t']);
     // In `password= user=ada`, the password is empty.
-    let is_empty =
-        text.get(..start).is_some_and(|before| before.ends_with('=') && !before.ends_with(" ="))
-            && padded.len() < rest.len();
+    let is_empty = text.get(..start).is_some_and(|before| {
+        before.ends_with('=') && !before.ends_with(" =") && !before.ends_with(":=")
+    }) && padded.len() < rest.len();
     let start = start + rest.len() - padded.len();
     if is_empty {
         return start..start;
@@ -121,14 +139,44 @@ fn find_value(text: &str, start: usize, may_have_spaces: bool) -> Range<usize> {
         let start = start + quote.len();
         return start..start + measure_quoted(inside, quote);
     }
+    // A connection string quotes with braces, as in `Pwd={a;b};`.
+    if let Some((inside, after)) = rest.strip_prefix('{').and_then(|open| open.split_once('}'))
+        && after.starts_with(';')
+    {
+        return start + 1..start + 1 + inside.len();
+    }
     let scheme = SCHEMES.iter().find(|scheme| starts_with_ignoring_case(padded, scheme));
     let skipped = scheme.filter(|_| may_have_spaces).map_or(0, |scheme| scheme.len());
-    let word = padded.get(skipped..).unwrap_or_default();
-    let ends_value = |letter: char| letter.is_whitespace() || "\"'`,;&}]\\".contains(letter);
-    let word = word.split(ends_value).next().unwrap_or_default();
-    // In source code, `token = read_token()` names where the secret comes from.
-    let is_code = word.contains(['(', '[']);
-    start..if is_code { start } else { start + skipped + word.len() }
+    let value = padded.get(skipped..).unwrap_or_default();
+    start..if is_code(value) { start } else { start + skipped + measure_unquoted(value) }
+}
+
+fn measure_unquoted(value: &str) -> usize {
+    let mut has_bracket = false;
+    let ends_value = |letter: char| {
+        has_bracket |= matches!(letter, '[' | '{');
+        letter.is_whitespace()
+            || "\"'`,;&\\".contains(letter)
+            || (matches!(letter, ']' | '}') && !has_bracket)
+    };
+    value.find(ends_value).unwrap_or(value.len())
+}
+
+/// Whether a value starts with a call or a lookup, such as `read_token(path)` or `env["TOKEN"]`, which
+/// only says where the secret comes from. A bracket in a password rarely has that form.
+fn is_code(value: &str) -> bool {
+    let is_path = |letter: char| letter.is_ascii_alphanumeric() || "_.:$->".contains(letter);
+    let rest = value.trim_start_matches(is_path);
+    let Some(inside) = rest.strip_prefix(['(', '[']) else { return false };
+    let inside = inside.lines().next().unwrap_or_default();
+    let is_complete = inside.split_once([')', ']']).is_some_and(|(_, after)| {
+        after
+            .chars()
+            .next()
+            .is_none_or(|next| next.is_whitespace() || ".,;?()[]}\"`\\".contains(next))
+    });
+    let continues_below = inside.is_empty() || inside.ends_with([',', '{', '(']);
+    value.len() - rest.len() >= MIN_FUNCTION_BYTES && (is_complete || continues_below)
 }
 
 /// The length up to the closing `quote`, or to the end of a line that was cut off.

@@ -61,6 +61,11 @@ pub fn is_secret_name(name: &str) -> bool {
             && !is_among(&DATA_KEYS, qualifier))
 }
 
+/// This name is a password in a connection string, and the current folder in a shell.
+pub(super) fn is_pwd(name: &str) -> bool {
+    name.trim_start_matches('-').eq_ignore_ascii_case("pwd")
+}
+
 /// Splits `db.api_key` and `dbApiKey` alike before their last word.
 fn split_last_word(name: &str) -> (&str, &str) {
     let name = name.trim_end_matches(|letter: char| !letter.is_ascii_alphanumeric());

@@ -5,7 +5,7 @@ use evidence::secrets::{Masker, mask_in_place};
 
 impl Proof {
     /// Masks the values of passwords, tokens and keys. This sees only what the proof shows, so whoever
-    /// chooses or shortens lines masks them before that too.
+    /// chooses or shortens lines, or draws labels, masks them before that too.
     pub fn mask_secrets(&mut self) {
         self.further.iter_mut().for_each(Self::mask_secrets);
         mask_in_place(&mut self.title);

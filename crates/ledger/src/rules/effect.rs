@@ -12,6 +12,7 @@ use crate::view::action_list::{
 };
 use evidence::display::{format_relative_change, format_rounded, format_significant};
 use evidence::reduce::MIN_POINTS;
+use evidence::secrets::mask;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
@@ -416,9 +417,9 @@ pub fn describe_change(before: &Measurement, after: &Measurement) -> String {
     parts.join("; ")
 }
 
-/// Wraps a name in backticks so that labels are not parsed as citations.
+/// Wraps a name in backticks so that labels are not parsed as citations, and masks its secrets.
 fn quote_name(name: &str) -> String {
-    format!("`{}`", name.replace('`', "'"))
+    format!("`{}`", mask(name).replace('`', "'"))
 }
 
 fn join_truncated(all: impl ExactSizeIterator<Item = String>) -> String {

@@ -12,6 +12,7 @@ use charts::distinguishing_names;
 use charts::inline::{EffectFigure, EffectRow, Tone, name_unit};
 use evidence::promql::{infer_share_unit, split_by_metric};
 use evidence::reading::Series;
+use evidence::secrets::mask_labels;
 use evidence::zero_fill::strip_zero_fill;
 use ledger::event::Measurement;
 use ledger::evidence_title::title_evidence;
@@ -45,7 +46,7 @@ pub(crate) async fn prove_effect(
     let earlier_count = first.series.len();
     let mut all = first.series;
     all.extend(second.series);
-    let names = distinguishing_names(&all);
+    let names = list_masked_names(&all);
     let query = strip_zero_fill(effect.ask.text());
     let metrics = split_by_metric(query, &all);
     let set_unit = state.find_unit(after.evidence).or_else(|| infer_share_unit(query, &all));
@@ -88,6 +89,14 @@ pub(crate) async fn prove_effect(
     };
     let content = ProofContent::Chart(figure.to_chart().ok_or(ApiError::Missing)?);
     Ok(Proof::new(after.evidence, title_evidence(state, record), detail, content))
+}
+
+/// Masks copies, because a measurement identifies its series by their real labels.
+fn list_masked_names(series: &[Series]) -> Vec<String> {
+    let copy_labels = |one: &Series| Series::new(one.labels.clone(), Vec::new(), 0);
+    let mut copies: Vec<Series> = series.iter().map(copy_labels).collect();
+    copies.iter_mut().for_each(mask_labels);
+    distinguishing_names(&copies)
 }
 
 /// The keys of [`Measurement::series`] to show. An empty one stands for the whole measurement.

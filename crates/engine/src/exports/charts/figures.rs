@@ -10,12 +10,13 @@ use charts::inline::{Figure, FigureOptions};
 use charts::{Chart, ChartParams};
 use evidence::promql::{metric_names, split_by_metric};
 use evidence::reading::Data;
+use evidence::secrets::mask_data;
 use evidence::time::Window;
 use ledger::id::EvidenceId;
 use ledger::proof::{ChartProof, ProofContent};
 use ledger::state::EvidenceKind;
 
-/// `Missing` if there is nothing to draw.
+/// Draws a proof, with likely secrets masked. `Missing` if there is nothing to draw.
 pub(crate) async fn load_figure(
     stored: StoredEvidence<'_>,
     id: EvidenceId,
@@ -27,7 +28,8 @@ pub(crate) async fn load_figure(
         if let EvidenceKind::Material { .. } = record.what {
             return preview::build_chart(bytes)?.to_figure(&options);
         }
-        let (query, reading) = parse_response(record, bytes)?;
+        let (query, mut reading) = parse_response(record, bytes)?;
+        mask_data(&mut reading.data);
         let is_truncated = reading.truncated.is_some();
         let last_match = reading.find_data_end(query).and_then(|end| end.last_match);
         let mut figure =

@@ -93,6 +93,8 @@ pub(super) async fn draw_effect(context: ProofContext<'_>, id: ActionId) -> Opti
 
 /// Makes a chart's file stand alone, or drops it if none is needed.
 pub(super) fn finish_chart(context: ProofContext<'_>, mut proof: Proof) -> Proof {
+    // The file has its title and detail drawn in, where they could not be masked later.
+    proof.mask_secrets();
     if let ProofContent::Chart(chart) = &mut proof.content {
         chart.svg = if context.options.needs_svg {
             let file =
