@@ -9,6 +9,7 @@ pub(crate) mod dialog;
 pub(crate) mod dom;
 pub mod draft;
 pub mod error;
+pub(crate) mod external_link;
 pub mod field;
 pub(crate) mod focus;
 pub mod form;

@@ -6,6 +6,7 @@ mod post_mortem;
 pub(crate) mod proofs;
 pub(crate) mod render;
 mod steps;
+mod stored_markup;
 mod titles;
 pub(crate) mod versions;
 

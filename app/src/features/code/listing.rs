@@ -1,6 +1,7 @@
 //! Commits, diffs and files with line numbers. A line or a range can be cited, as in `E-28:4-9`.
 
 use super::links::{CodeLinks, StreamPageLinks};
+use crate::ui::external_link::external_link;
 use crate::ui::item::context::{is_in_drawer, use_cited_lines};
 use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
@@ -109,13 +110,9 @@ fn find_changes(lines: &[Line]) -> Option<Span> {
     Some((first, changed.last().map_or(first, |(last, _)| last)))
 }
 
-fn link_out(url: String, label: String) -> AnyView {
-    view! { <a href=url rel="external noopener noreferrer">{label}</a> }.into_any()
-}
-
 fn render_host_link(line: &Line) -> Option<AnyView> {
     let url = line.find_field(field::URL)?;
-    Some(link_out(url.to_owned(), format!("Open on {}", url.split('/').nth(2)?)))
+    Some(external_link(url.to_owned(), format!("Open on {}", url.split('/').nth(2)?)))
 }
 
 fn render_heading(line: &Line) -> AnyView {
@@ -217,7 +214,7 @@ impl Listing {
     fn render_line(self, line: &Line, kind: LineKind, file_url: Option<&str>) -> AnyView {
         let number = line.find_field(field::NEW).or(line.find_field(field::LINE));
         let number = number.map(|number| match file_url {
-            Some(url) => link_out(format!("{url}#L{number}"), number.to_owned()),
+            Some(url) => external_link(format!("{url}#L{number}"), number.to_owned()),
             None => number.to_owned().into_any(),
         });
         let class = match kind {

@@ -4,6 +4,7 @@ use crate::features::query::refusal::describe_range;
 use crate::format::millis;
 use crate::ui::chip::id_chip;
 use crate::ui::count::{grouped, grouped_len};
+use crate::ui::external_link::external_link;
 use crate::ui::item::details::{Properties, stream_link};
 use evidence::connector::FieldName;
 use evidence::query::{Query, QueryKind};
@@ -132,9 +133,7 @@ pub(super) fn list_material(list: &mut Properties, material: &Material) {
         Material::Paste => list.add("Type", "Pasted text"),
         Material::Picture { shows } => list.add("Image", shows),
         Material::Link { url, .. } => {
-            let link =
-                view! { <a href=url.clone() rel="external noopener noreferrer">{url.clone()}</a> };
-            list.add_view("URL", link);
+            list.add_view("URL", external_link(url.clone(), url.clone()));
         }
         Material::Code { repository, commit, path, lines } => {
             list.add("Repository", repository);

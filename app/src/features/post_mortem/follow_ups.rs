@@ -4,6 +4,7 @@ use crate::api::document::CloseFollowUp;
 use crate::api::post_mortem::read_ticket_template;
 use crate::ui::chip::{Chip, id_chip};
 use crate::ui::dialog::dialog_button;
+use crate::ui::external_link::external_link;
 use crate::ui::item::retraction::render_retraction_warning;
 use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
@@ -125,8 +126,8 @@ pub fn follow_up_page(page: FollowUpPage, chips: Signal<Chips>, writes: bool) ->
         view! { <div class="cluster">{buttons}</div> }
     });
     let ticket = (!ticket.is_empty()).then(|| {
-        let href = ticket.clone();
-        view! { <dt>"Ticket"</dt> <dd><a href=href rel="external noreferrer">{ticket}</a></dd> }
+        let link = external_link(ticket.clone(), ticket);
+        view! { <dt>"Ticket"</dt> <dd>{link}</dd> }
     });
     let reason = closed.map(|(_, _, reason)| reason).filter(|reason| !reason.0.is_empty());
     view! {

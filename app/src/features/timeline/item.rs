@@ -6,6 +6,7 @@ use crate::api::document::Pin;
 use crate::api::hypotheses::AnnotateItem;
 use crate::live::live_view;
 use crate::ui::chip::id_chip;
+use crate::ui::external_link::external_link;
 use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
 use crate::ui::item::details::{render_cited_by, render_evidence_list, stream_link};
@@ -87,9 +88,8 @@ fn render_properties(entry: &MomentView) -> AnyView {
     let author = |step: &Attribution| {
         view! { {step.by.name.clone()} " · " {short_time(step.at)} }.into_any()
     };
-    let link = (!origin.link.is_empty()).then(|| {
-        view! { <a href=origin.link.clone() rel="external noopener noreferrer">"Open original"</a> }.into_any()
-    });
+    let link = (!origin.link.is_empty())
+        .then(|| external_link(origin.link.clone(), "Open original".to_owned()));
     let rows = [
         ("Time (UTC)", text(&entry.occurred.full())),
         ("Stream", entry.stream.as_ref().map(|stream| stream_link(stream).into_any())),

@@ -189,6 +189,7 @@ impl Engine {
                 == published::encode_appendices(&own);
         if is_as_published && let Some(stored) = find_content(current, version) {
             let mut content = self.read_version(ledger, &stored).await?;
+            content.isolate_unknown_markup();
             content.report.update_redactions(current);
             let proofs = content.proofs.into_iter().map(|answer| (answer.request, answer.proof));
             return Ok((content.report, Some(proofs.collect())));

@@ -73,6 +73,7 @@ impl Engine {
         self.store_bytes(ledger, "application/json", &json).await.map_err(failed)
     }
 
+    /// Call [`VersionContent::isolate_unknown_markup`] before rendering the result.
     pub(crate) async fn read_version(
         &self,
         ledger: &LedgerId,

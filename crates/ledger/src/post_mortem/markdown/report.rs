@@ -225,7 +225,7 @@ fn render_reference_table(references: &[Reference]) -> String {
     let rows = (1..).zip(references).map(|(number, reference)| {
         let mut cells = render_reference(number, reference);
         if has_results {
-            cells.extend([code_span(&reference.hash), render_code_cell(&reference.result)]);
+            cells.extend([render_code_cell(&reference.hash), render_code_cell(&reference.result)]);
         }
         cells
     });

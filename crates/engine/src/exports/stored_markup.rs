@@ -1,0 +1,123 @@
+//! Keeps the markup of a stored version from running, because it may come from anybody's bundle.
+//!
+//! Nothing is repaired. Markup that consists only of the shapes and text that Inquest draws stays as it
+//! is. Any other is embedded whole as an image, in which a browser runs no script and loads nothing.
+
+use super::versions::VersionContent;
+use crate::drawing::to_standalone_svg;
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use ledger::post_mortem::Block;
+use ledger::post_mortem::report::Content;
+use ledger::proof::{Proof, ProofContent};
+use ledger::text::escape_html;
+use regex::Regex;
+use std::sync::LazyLock;
+
+/// None of these elements and attributes can run code, link or animate. Stored versions need them all,
+/// so keep a name even if no chart uses it any more.
+const ELEMENTS: &str =
+    "circle|div|g|line|p|path|pattern|rect|small|span|strong|svg|text|title|tspan";
+const ATTRIBUTES: &str = "aria-hidden|class|cx|cy|d|data-axis|dx|dy|fill|font-family|font-size|\
+    font-weight|height|id|overflow|paint-order|patternUnits|pointer-events|preserveAspectRatio|r|\
+    role|rx|stroke|stroke-dasharray|stroke-linecap|stroke-linejoin|stroke-width|text-anchor|\
+    text-decoration|transform|vector-effect|viewBox|width|x|x1|x2|y|y1|y2";
+/// A value has no escapes, and only these functions, so it cannot refer to another file.
+const VALUE: &str = r"(?:[-0-9A-Za-z #%.,/)]|(?:translate|var)\(|url\(#)*";
+const NAMESPACE: &str = r#"xmlns="http://www.w3.org/2000/svg""#;
+/// An image is scaled to fit this box, which is as wide as a chart's file.
+const IMAGE_BOX: &str = r#"width="720" height="360" viewBox="0 0 720 360""#;
+
+/// Every `<` must start a known tag, written exactly as Inquest writes it. That leaves no comment,
+/// declaration or unusual quoting, which the parsers of HTML and XML could read differently.
+#[expect(clippy::unwrap_used, reason = "a fixed pattern, compiled by the tests below")]
+static KNOWN_MARKUP: LazyLock<Regex> = LazyLock::new(|| {
+    let namespace = regex::escape(NAMESPACE);
+    let attribute = format!(
+        r#"(?:{ATTRIBUTES})="{VALUE}"|aria-label="[^"<>]*"|style="--axis:[0-9]+px"|{namespace}"#
+    );
+    let tag = format!("<(?:{ELEMENTS})(?: +(?:{attribute}))* */?>|</(?:{ELEMENTS})>");
+    Regex::new(&format!(r"\A(?:[^<]|{tag})*\z")).unwrap()
+});
+
+impl VersionContent {
+    /// The result must not be stored, because a redaction cannot search an image.
+    pub(crate) fn isolate_unknown_markup(&mut self) {
+        for content in self.report.sections.iter_mut().flat_map(|section| &mut section.content) {
+            if let Content::Block(Block::Drawing { svg, .. }) = content
+                && !KNOWN_MARKUP.is_match(svg)
+            {
+                *svg = embed_as_image(svg, "Timeline");
+            }
+        }
+        for answer in &mut self.proofs {
+            isolate_charts(&mut answer.proof);
+        }
+    }
+}
+
+fn isolate_charts(proof: &mut Proof) {
+    proof.further.iter_mut().for_each(isolate_charts);
+    let ProofContent::Chart(chart) = &mut proof.content else { return };
+    if !KNOWN_MARKUP.is_match(&chart.html) {
+        chart.html = if chart.svg.is_empty() {
+            format!("<p class=\"proof-note\">{}</p>", escape_html(&chart.description))
+        } else {
+            let image = embed_as_image(&chart.svg, &chart.description);
+            format!("<div class=\"figure-drawing\">{image}</div>")
+        };
+    }
+    if !KNOWN_MARKUP.is_match(&chart.svg) {
+        chart.svg = embed_as_image(&chart.svg, &chart.description);
+    }
+}
+
+/// Returns an SVG element that works both in a page and as a file.
+fn embed_as_image(svg: &str, description: &str) -> String {
+    let mut file = to_standalone_svg(svg);
+    // The timeline is drawn for a page, where it needs no namespace.
+    if !file.contains(NAMESPACE) {
+        file = file.replacen("<svg ", &format!("<svg {NAMESPACE} "), 1);
+    }
+    format!(
+        "<svg {NAMESPACE} {IMAGE_BOX} role=\"img\" aria-label=\"{}\">\
+         <image width=\"100%\" height=\"100%\" href=\"data:image/svg+xml;base64,{}\"/></svg>",
+        escape_html(description),
+        BASE64_STANDARD.encode(file)
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_label_may_hold_any_escaped_text() {
+        let label = escape_html("<script>\"größe\" url(a) onload='b'\n");
+        let markup = format!("<svg aria-label=\"{label}\"><text x=\"1.5%\">{label}</text></svg>");
+        assert!(KNOWN_MARKUP.is_match(&markup));
+    }
+
+    #[test]
+    fn markup_that_could_run_or_load_something_is_unknown() {
+        for markup in [
+            "<svg/>\n<script>run()</script>",
+            r#"<svg onload="run"/>"#,
+            r#"<svg x="1"onload="run"/>"#,
+            r#"<svg aria-label=""#,
+            r#"<a href="javascript:run()">a</a>"#,
+            r#"<set attributeName="onload" to="run"/>"#,
+            r#"<rect fill="url(other.svg#a)"/>"#,
+            r#"<rect fill="url&#40;other.svg)"/>"#,
+            r#"<p style="--axis:1px;background:url(a.png)">"#,
+            r#"<title><g aria-label="</title><img src=a onerror=run()>">"#,
+            r#"<p xmlns="http://www.w3.org/1999/xhtml"/>"#,
+            r#"<?xml-stylesheet href="a.xsl"?>"#,
+            r#"<!DOCTYPE svg SYSTEM "a.dtd">"#,
+            "<foreignObject/>",
+            "<style>",
+            "<plaintext>",
+        ] {
+            assert!(!KNOWN_MARKUP.is_match(markup), "{markup}");
+        }
+    }
+}
