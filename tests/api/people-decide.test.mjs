@@ -100,6 +100,41 @@ test("an agent disputes a step of the root cause, which is marked until a person
   assert.doesNotMatch(await readReport(), /disputed/i);
 });
 
+const settlements = {
+  "upholds it": (slug) => room.ada.send("explain-with-evidence", { slug, contradiction: "X-1", text: "That is right.", evidence: "" }),
+  "amends it": (slug) => room.ada.send("amend-finding", { slug, finding: "F-4", text: "One resolver was down", why: "sharper_reading" }),
+};
+for (const [name, settle] of Object.entries(settlements)) {
+  test(`a finding stays disputed through an agent's amendments, until a person ${name}`, async () => {
+    const { agent, ada, ben, slug, read } = await markRootCause();
+    const readReport = () => ada.call("/exports/post-mortem?format=markdown");
+    await ben.call("/items/F-4", { dispute: "Lookups worked." });
+    for (const text of ["DNS was down.", "DNS was slow."]) {
+      const { warnings } = await agent.call("/items/F-4", { text });
+      assert.match(await readReport(), /DNS was.*disputed/i);
+      assert.match(warnings.join(), /X-1 stays open until a person accepts/);
+    }
+    assert.match(await (await room.ben.get(`/i/${slug}/hypotheses`)).text(), /amended a disputed finding/);
+    assert.match(await read("/hypotheses?dialog=uphold&item=F-4"), /accepts the amendment.*“DNS was down”/);
+    await settle(slug);
+    assert.doesNotMatch(await readReport(), /disputed/i);
+  });
+}
+
+test("of an agent's changes to a disputed finding, only retracting it ends the dispute", async () => {
+  const { agent, loadState } = await markRootCause();
+  const isOpen = async () => !(await loadState()).contradictions["X-1"].explained;
+  // A person could now only comment on this dispute, so it is not the agent's to end either.
+  await agent.call("/items/F-4", { dispute: "I may be wrong." });
+  await agent.call("/items/F-4", { text: "DNS was down.", title: "DNS" });
+  await agent.send("/items/F-4", { dispute: "" });
+  await agent.send("/retractions", { claim: "X-1", reason: "It is settled." });
+  await agent.call("/retractions", { claim: "E-4", reason: "It is another host.", refuted_by: ["E-3"] });
+  assert.equal(await isOpen(), true);
+  await agent.call("/retractions", { claim: "F-4", reason: "It is wrong.", refuted_by: ["E-3"] });
+  assert.equal(await isOpen(), false);
+});
+
 test("an agent cannot reword the root cause, its steps or their findings", async () => {
   const incident = await markRootCause();
   for (const id of ["H-1", "F-1", "F-2"]) {

@@ -13,7 +13,8 @@ use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use ledger::id::{AnyId, ContradictionId, FindingId};
 use ledger::rules::find_dispute;
-use ledger::state::{Finding, State};
+use ledger::state::{Contradiction, Finding, State};
+use ledger::text::one_line;
 use ledger::view::chip::chip;
 use leptos::prelude::*;
 
@@ -155,7 +156,7 @@ fn dispute(state: &State, id: FindingId) -> Option<Dialog> {
     let (action, claim) = (Submission::to::<NoteContradiction>(), quote(state, id.into())?);
     let placeholder = "Why it is wrong. Cite evidence by its ID, such as E-4.";
     let effect = "Its author and the coordinator get a task. The finding is marked as disputed \
-                  until it is retracted, amended or upheld.";
+                  until it is retracted, or a person amends or upholds it.";
     let form = view! {
         <DialogForm action name=format!("dispute-{id}") submit="Dispute">
             {hidden("sides", id)} {claim}
@@ -178,10 +179,24 @@ fn flag_contradiction(side: Option<AnyId>) -> Dialog {
     Dialog::new("Flag a contradiction", form)
 }
 
+/// Quotes the wording that was disputed, if an agent has changed it since.
+fn describe_amendment(state: &State, dispute: &Contradiction) -> Option<String> {
+    dispute.find_agent_amendment(state)?;
+    let finding = state.findings.get(&dispute.disputed_finding()?)?;
+    let (.., wording) = finding.amended.iter().find(|(stamp, ..)| stamp.seq > dispute.noted.seq)?;
+    Some(format!(
+        "An agent has amended this finding, and upholding it accepts the amendment. \
+         When it was disputed, it read: “{}”",
+        one_line(wording, usize::MAX)
+    ))
+}
+
 /// Explaining a dispute upholds its finding.
 fn explain(state: &State, id: ContradictionId) -> Option<Dialog> {
     let (action, claim) = (Submission::to::<ExplainWithEvidence>(), quote(state, id.into())?);
-    let disputed = state.contradictions.get(&id)?.disputed_finding().map(AnyId::from);
+    let contradiction = state.contradictions.get(&id)?;
+    let disputed = contradiction.disputed_finding().map(AnyId::from);
+    let amendment = describe_amendment(state, contradiction).map(|text| notice(Tone::Info, text));
     let finding = disputed.and_then(|finding| quote(state, finding));
     let (submit, placeholder) = match disputed {
         Some(_) => ("Uphold", "Why the finding holds. Its author must also cite evidence."),
@@ -189,7 +204,7 @@ fn explain(state: &State, id: ContradictionId) -> Option<Dialog> {
     };
     let form = view! {
         <DialogForm action name=format!("explain-{id}") submit>
-            {hidden("contradiction", id)} {finding} {claim}
+            {hidden("contradiction", id)} {finding} {claim} {amendment}
             <TextAreaField name="text" label="Explanation" placeholder required=true/>
             <ItemPicker name="evidence" label="Evidence" kinds="EFR"/>
         </DialogForm>

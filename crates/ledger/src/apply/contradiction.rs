@@ -4,6 +4,7 @@ use super::links::{link, link_all, unlink_all};
 use super::{Touched, ensure_new, get_mut};
 use crate::event::Event;
 use crate::id::{AnyId, FindingId};
+use crate::rules::find_dispute;
 use crate::state::{Contradiction, Explanation, Stamp, State};
 use std::sync::Arc;
 
@@ -50,8 +51,14 @@ pub(super) fn end_by_retraction(state: &mut State, stamp: &Stamp, claim: AnyId) 
     end(state, stamp, &format!("{claim} was retracted."), |open| open.sides.contains(&claim))
 }
 
-/// Ends the disputes of an amended finding, because they were about its earlier wording.
+/// Ends the disputes of an amended finding, because they were about its earlier wording. An
+/// amendment that is marked as an agent's ends none. Records up to 0.5.0 have no such marks.
 pub(super) fn end_by_amendment(state: &mut State, stamp: &Stamp, finding: FindingId) -> Touched {
+    let mark =
+        find_dispute(state, finding.into()).and_then(|open| open.find_agent_amendment(state));
+    if mark.is_some_and(|mark| mark.seq + 1 == stamp.seq) {
+        return Touched::CONTRADICTIONS | Touched::HYPOTHESES;
+    }
     let is_its_dispute = |open: &Contradiction| open.disputed_finding() == Some(finding);
     end(state, stamp, &format!("{finding} was amended."), is_its_dispute)
 }

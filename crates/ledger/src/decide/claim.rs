@@ -1,6 +1,7 @@
 //! Decides commands that record, complete, amend and fix findings.
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS};
+use super::contradiction::keep_dispute_open;
 use super::hypothesis::test_hint;
 use super::{Context, Decision};
 use crate::command::FixCommand;
@@ -158,7 +159,10 @@ pub(super) fn amend(
         let next_step = "Keep at least one piece of evidence in the text, or retract the finding.";
         return Err(context.invalid("the new text cites no supporting evidence", next_step));
     }
-    Ok(Event::FindingAmended { finding, old: existing.text.clone(), new, cites, why }.into())
+    let mut decision = keep_dispute_open(context, finding).unwrap_or_default();
+    let old = existing.text.clone();
+    decision.events.push(Event::FindingAmended { finding, old, new, cites, why });
+    Ok(decision)
 }
 
 /// Adds a citation without duplicating it. Support takes precedence over a mention.

@@ -2,8 +2,9 @@
 
 use super::check::MAX_SENTENCE_CHARS;
 use super::{Context, Decision};
-use crate::event::{CitationKind, Event};
-use crate::id::{AnyId, ContradictionId};
+use crate::actor::ActorKind;
+use crate::event::{Attribute, CitationKind, Event};
+use crate::id::{AnyId, ContradictionId, FindingId};
 use crate::refusal::Refusal;
 use crate::rules::{find_dismissal, find_dispute, find_support_conflict};
 
@@ -93,6 +94,23 @@ pub(super) fn explain(
         return Err(context.invalid("the explanation cites no supporting evidence", next_step));
     }
     Ok(Event::ContradictionExplained { contradiction, text, cites }.into())
+}
+
+/// What must directly precede an agent's amendment of a disputed finding. A dispute that an agent
+/// opened is kept too, because a finding has only one, and people add their objections to it.
+pub(super) fn keep_dispute_open(context: &Context<'_>, finding: FindingId) -> Option<Decision> {
+    if context.permit.actor().nature != ActorKind::Agent {
+        return None;
+    }
+    let dispute = find_dispute(context.state, finding.into())?.id;
+    let mark = Event::AttributeSet {
+        item: Some(dispute.into()),
+        attribute: Attribute::AgentAmendment,
+        value: true.to_string(),
+        cites: Vec::new(),
+    };
+    let hint = format!("The dispute {dispute} stays open until a person accepts your amendment.");
+    Some(Decision { events: vec![mark], hint: Some(hint) })
 }
 
 fn is_dismissed(context: &Context<'_>, side: AnyId) -> bool {

@@ -1,12 +1,13 @@
 //! Finds the open disputes of findings.
 //!
-//! A dispute is a contradiction whose only side is a finding. It ends when the finding is retracted
-//! or amended, or when a person upholds the finding by explaining the contradiction. Until then the
+//! A dispute is a contradiction whose only side is a finding. It ends when the finding is retracted,
+//! or when a person amends the finding or upholds it by explaining the contradiction. Until then the
 //! finding still counts, but it is marked, and so is each hypothesis that it supports.
 
 use super::supporting_findings;
+use crate::event::Attribute;
 use crate::id::{AnyId, FindingId};
-use crate::state::{Contradiction, State};
+use crate::state::{Contradiction, Stamp, State};
 
 pub(crate) const DISPUTED_BASIS: &str = "based on a disputed finding";
 
@@ -17,6 +18,11 @@ impl Contradiction {
             [AnyId::FindingId(id)] => Some(*id),
             _ => None,
         }
+    }
+
+    /// When an agent last amended the finding during this dispute.
+    pub fn find_agent_amendment<'a>(&self, state: &'a State) -> Option<&'a Stamp> {
+        Some(&state.authored_attribute(Some(self.id.into()), Attribute::AgentAmendment)?.stamp)
     }
 }
 

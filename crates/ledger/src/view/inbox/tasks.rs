@@ -68,7 +68,8 @@ fn list_contradictions(inbox: &Inbox<'_>) -> Vec<Message> {
 
 /// The viewer's task for an open contradiction. A contradiction of a root cause goes to the person
 /// who marked the cause. A contradiction of a finding goes to the finding's author or, if that is
-/// an agent, to its owner. The coordinator gets both kinds.
+/// an agent, to its owner. The coordinator gets both kinds. Once an agent has amended a disputed
+/// finding, the objector is asked to review it too.
 fn find_objection(inbox: &Inbox<'_>, contradiction: &Contradiction) -> Option<Message> {
     let Contradiction { id, text, sides, noted, explained: None } = contradiction else {
         return None;
@@ -85,7 +86,14 @@ fn find_objection(inbox: &Inbox<'_>, contradiction: &Contradiction) -> Option<Me
         }
     }
     let mut findings = state.findings.values().filter(|found| sides.contains(&found.id.into()));
-    let finding = findings.find(|found| answers_for(&found.recorded))?;
+    let amendment = contradiction.find_agent_amendment(state);
+    let reviews_amendment = amendment.is_some() && noted.by == *inbox.me;
+    let finding = findings.find(|found| reviews_amendment || answers_for(&found.recorded))?;
+    if let Some(amendment) = amendment {
+        let heading = format!("{} amended a disputed finding", inbox.name(&amendment.by));
+        let task = inbox.address(Kind::Contradiction, Some(finding.id.into()), amendment, heading);
+        return Some(task.with_detail("Disputed because", text));
+    }
     if contradiction.disputed_finding().is_none() {
         let heading = format!("{objector} flagged a contradiction with {}", finding.id);
         return Some(address((*id).into(), heading));
