@@ -137,6 +137,21 @@ test("each version keeps the appendices that it was published with", async () =>
   assert.doesNotMatch(changes, /blames the disks/);
 });
 
+test("the changes since a version include its title and facts", async () => {
+  const { slug, send } = await openIncident("Headers");
+  const compare = async (version) => (await room.ada.get(`/rpc/since?slug=${slug}&version=${version}`)).json();
+  const text = "Some orders were late.";
+  await send("change-severity", { severity: "3", why: "" });
+  await send("accept-for-customers", { title: "Late orders", text });
+  await send("publish", { profile: "management" });
+  await send("publish", { profile: "customer", why: "Ready." });
+  assert.deepEqual([await compare(1), await compare(2)], [[], []]);
+  await send("change-severity", { severity: "1", why: "All orders." });
+  await send("accept-for-customers", { title: "Lost orders", text });
+  assert.deepEqual(await compare(1), [{ section: "Severity", was: "SEV 3", now: "SEV 1" }]);
+  assert.deepEqual(await compare(2), [{ section: "Title", was: "Late orders", now: "Lost orders" }]);
+});
+
 test("a version that directly follows another has only its own number", async () => {
   const { send, read } = await openIncident("Twice");
   await send("publish", { profile: "management" });

@@ -98,6 +98,8 @@ pub async fn changed_since(slug: Slug, version: u32) -> Result<Vec<Difference>, 
     let appendices = list_appendices(&then);
     let document = |state| {
         let mut document = build(state, published.profile, &appendices)?;
+        // A report has its date in the header, which a document lacks.
+        document.facts.push(("Date".to_owned(), ledger::rules::incident_start(state).day()));
         // Publishing adds a row there, which would make every version differ from the draft.
         document.sections.retain(|section| section.anchor != "versions");
         Some(document)

@@ -1,12 +1,12 @@
 //! Compares two versions of a post-mortem.
 
-use super::{Block, Document, Section};
-use crate::text::Prose;
+use super::{Block, DRAFT, Document, Section};
+use crate::text::{Prose, escape_markdown};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Difference {
-    /// The section heading.
+    /// The section heading, "Title", or the name of a fact such as "Severity".
     pub section: String,
     /// The old text; `None` if added. Table cells are joined with ` | `.
     pub was: Option<Prose>,
@@ -17,7 +17,7 @@ pub struct Difference {
 /// Lists differences in document order. Rows are matched by their first cell, prose by its full
 /// text.
 pub fn diff(before: &Document, now: &Document) -> Vec<Difference> {
-    let mut differences = Vec::new();
+    let mut differences = compare_headers(before, now);
     for section in &now.sections {
         let old = before.sections.iter().find(|old| old.anchor == section.anchor);
         compare(
@@ -37,6 +37,28 @@ pub fn diff(before: &Document, now: &Document) -> Vec<Difference> {
     differences
 }
 
+/// Compares the titles and the facts, except for the version, which always differs.
+fn compare_headers(before: &Document, now: &Document) -> Vec<Difference> {
+    let to_prose = |text: &str| Prose(escape_markdown(text));
+    let mut rows = vec![Difference {
+        section: "Title".to_owned(),
+        was: Some(to_prose(&before.title)),
+        now: Some(to_prose(&now.title)),
+    }];
+    for (name, _) in now.facts.iter().chain(&before.facts) {
+        if name.starts_with(DRAFT.0) || rows.iter().any(|row| row.section == *name) {
+            continue;
+        }
+        let [was, now] = [before, now].map(|document| {
+            let fact = document.facts.iter().find(|(other, _)| other == name);
+            fact.map(|(_, value)| to_prose(value))
+        });
+        rows.push(Difference { section: name.clone(), was, now });
+    }
+    rows.retain(|row| row.was != row.now);
+    rows
+}
+
 /// The matching key and the text of a row or paragraph.
 type Piece = (String, String);
 
@@ -45,7 +67,9 @@ fn split_section(section: &Section) -> Vec<Piece> {
     for block in &section.blocks {
         match block {
             // A drawing's entries are compared through the table below it.
-            Block::Heading(_) | Block::Drawing { .. } => {}
+            Block::Drawing { .. } => {}
+            // A step has its role and its time only in its heading.
+            Block::Heading(text) => pieces.push((text.clone(), escape_markdown(text))),
             Block::Prose(Prose(text)) | Block::Chart { caption: Prose(text), .. } => {
                 pieces.push((text.clone(), text.clone()))
             }
