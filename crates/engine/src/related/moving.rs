@@ -221,7 +221,7 @@ impl Engine {
         let now = self.clock.now();
         let first = Payload::parse(notification).and_then(|payload| payload.list_alerts().next());
         let alert = first.map(|(_, alert)| alert).unwrap_or_default();
-        let severity = alert.labels.get("severity").and_then(|label| parse_severity(label));
+        let severity = alert.parse_labels().get("severity").and_then(|label| parse_severity(label));
         let new = NewIncident {
             title: title_alerts(notification).unwrap_or_else(|| "Moved alert".to_owned()),
             severity: severity.unwrap_or(incident.severity),

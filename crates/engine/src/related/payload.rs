@@ -18,7 +18,8 @@ pub(crate) struct Payload<'a> {
 pub(crate) struct Identity {
     #[serde(deserialize_with = "read_text")]
     pub fingerprint: String,
-    pub labels: BTreeMap<String, String>,
+    /// Unparsed, because routing does not need them and they can fill a whole request.
+    labels: Option<Box<RawValue>>,
     status: String,
     starts_at: String,
     #[serde(deserialize_with = "read_text")]
@@ -32,6 +33,11 @@ fn read_text<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Er
 }
 
 impl Identity {
+    pub fn parse_labels(&self) -> BTreeMap<String, String> {
+        let labels = self.labels.as_ref();
+        labels.and_then(|labels| serde_json::from_str(labels.get()).ok()).unwrap_or_default()
+    }
+
     pub fn is_firing(&self) -> bool {
         self.status == "firing"
     }

@@ -70,8 +70,9 @@ fn build_entry(position: u32, alert: Identity, described: Option<Entry>) -> Entr
 }
 
 fn describe(alert: &Identity) -> String {
-    let name = alert.labels.get("alertname").map_or("without a name", String::as_str);
-    let others = alert.labels.iter().filter(|(label, _)| *label != "alertname");
+    let labels = alert.parse_labels();
+    let name = labels.get("alertname").map_or("without a name", String::as_str);
+    let others = labels.iter().filter(|(label, _)| *label != "alertname");
     let subject =
         Vec::from_iter(others.map(|(label, value)| format!("{label} {value}"))).join(", ");
     let text = if subject.is_empty() {
