@@ -3,12 +3,12 @@
 //! The parser compiles every regular expression, and one as short as `\w{100}` takes megabytes. Only the source ever runs them, so the
 //! parser is given numbered placeholders, and the patterns are restored in the tree as text.
 
-use super::SyntaxError;
 use super::literals::{check_durations, unquote};
+use super::{SyntaxError, edit_selectors};
 use crate::query::MAX_QUERY_CHARS;
 use crate::scanner::{self, Token, TokenKind};
-use promql_parser::label::MatchOp;
-use promql_parser::parser::{self, Expr, MatrixSelector};
+use promql_parser::label::{MatchOp, Matchers};
+use promql_parser::parser::{self, Expr};
 use promql_parser::util::escape_string;
 use regex_syntax::ast::ErrorKind;
 
@@ -189,42 +189,18 @@ fn count_operators(code: &str) -> usize {
 }
 
 fn restore_patterns(expr: &mut Expr, patterns: &[String]) {
-    let children = match expr {
-        Expr::VectorSelector(selector)
-        | Expr::MatrixSelector(MatrixSelector { vs: selector, .. }) => {
-            let matchers = selector
-                .matchers
-                .matchers
-                .iter_mut()
-                .chain(selector.matchers.or_matchers.iter_mut().flatten());
-            for matcher in
-                matchers.filter(|matcher| matches!(matcher.op, MatchOp::Re(_) | MatchOp::NotRe(_)))
-            {
-                if let Some(pattern) = matcher
-                    .value
-                    .trim_end_matches('|')
-                    .parse::<usize>()
-                    .ok()
-                    .and_then(|number| patterns.get(number))
-                {
-                    matcher.value.clone_from(pattern);
-                }
+    edit_selectors(expr, &|selector| {
+        let Matchers { matchers, or_matchers } = &mut selector.matchers;
+        let all = matchers.iter_mut().chain(or_matchers.iter_mut().flatten());
+        for matcher in
+            all.filter(|matcher| matches!(matcher.op, MatchOp::Re(_) | MatchOp::NotRe(_)))
+        {
+            let number = matcher.value.trim_end_matches('|').parse::<usize>().ok();
+            if let Some(pattern) = number.and_then(|number| patterns.get(number)) {
+                matcher.value.clone_from(pattern);
             }
-            return;
         }
-        Expr::Aggregate(aggregate) => {
-            aggregate.param.iter_mut().chain([&mut aggregate.expr]).collect()
-        }
-        Expr::Binary(binary) => vec![&mut binary.lhs, &mut binary.rhs],
-        Expr::Unary(unary) => vec![&mut unary.expr],
-        Expr::Paren(paren) => vec![&mut paren.expr],
-        Expr::Subquery(subquery) => vec![&mut subquery.expr],
-        Expr::Call(call) => call.args.args.iter_mut().collect(),
-        Expr::NumberLiteral(_) | Expr::StringLiteral(_) | Expr::Extension(_) => return,
-    };
-    for child in children {
-        restore_patterns(child, patterns);
-    }
+    });
 }
 
 /// Extracts the position from a parser message, if it has one.

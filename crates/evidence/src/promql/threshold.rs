@@ -1,14 +1,11 @@
 //! Turns the condition of an alerting rule into the measurement that it watches.
 
-use super::{parse, selectors};
+use super::{narrow, parse, selectors};
 use promql_parser::label::{MatchOp, Matcher};
 use promql_parser::parser::token::{self, TokenType};
 use promql_parser::parser::value::ValueType;
-use promql_parser::parser::{BinaryExpr, Expr, LabelModifier, MatrixSelector, ParenExpr};
+use promql_parser::parser::{BinaryExpr, Expr, LabelModifier, ParenExpr};
 
-/// Functions whose result has other labels than their arguments. `narrow` adds no matchers inside
-/// them.
-const SETS_LABELS: [&str; 2] = ["scalar", "info"];
 /// Numbers the branches of an `or`, which would otherwise drop all but the first of equal label sets.
 const BRANCH_LABEL: &str = "alert_branch";
 
@@ -19,7 +16,9 @@ pub fn remove_threshold(text: &str, labels: &[(String, String)]) -> Option<Strin
     let condition = parse(text).ok()?;
     let mut branches = find_measurements(&condition).unwrap_or_else(|| vec![condition]);
     for branch in &mut branches {
-        labels.iter().for_each(|(name, value)| narrow(branch, name, value));
+        for (name, value) in labels {
+            narrow(branch, &Matcher::new(MatchOp::Equal, name, value));
+        }
     }
     if let [only] = branches.as_slice() {
         return Some(only.to_string());
@@ -40,33 +39,57 @@ pub struct Threshold {
 
 /// `None` unless one number is the threshold of everything that [`remove_threshold`] returns.
 pub fn find_threshold(condition: &Expr) -> Option<Threshold> {
-    let Expr::Binary(binary) = unwrap(condition) else { return None };
+    let binary = match unwrap(condition) {
+        Expr::Binary(binary) => binary,
+        Expr::Aggregate(outer) if matches!(outer.op.id(), token::T_MAX | token::T_MIN) => {
+            return find_threshold(&outer.expr);
+        }
+        _ => return None,
+    };
     let is_left_smaller = match binary.op.id() {
         token::T_LAND | token::T_LUNLESS => return find_threshold(&binary.lhs),
         token::T_LSS | token::T_LTE => true,
         token::T_GTR | token::T_GTE => false,
         _ => return None,
     };
-    match (unwrap(&binary.lhs), unwrap(&binary.rhs)) {
-        (_, Expr::NumberLiteral(number)) => {
-            Some(Threshold { value: number.val, fires_below: is_left_smaller })
-        }
-        (Expr::NumberLiteral(number), _) => {
-            Some(Threshold { value: number.val, fires_below: !is_left_smaller })
-        }
+    match (evaluate_constant(&binary.lhs), evaluate_constant(&binary.rhs)) {
+        (_, Some(value)) => Some(Threshold { value, fires_below: is_left_smaller }),
+        (Some(value), _) => Some(Threshold { value, fires_below: !is_left_smaller }),
         _ => None,
     }
+}
+
+/// The value of arithmetic on numbers, such as `14.4 * (1 - 0.999)`.
+fn evaluate_constant(expr: &Expr) -> Option<f64> {
+    let binary = match unwrap(expr) {
+        Expr::NumberLiteral(number) => return Some(number.val),
+        Expr::Binary(binary) => binary,
+        _ => return None,
+    };
+    let (left, right) = (evaluate_constant(&binary.lhs)?, evaluate_constant(&binary.rhs)?);
+    let value = match binary.op.id() {
+        token::T_ADD => left + right,
+        token::T_SUB => left - right,
+        token::T_MUL => left * right,
+        token::T_DIV => left / right,
+        token::T_POW => left.powf(right),
+        _ => return None,
+    };
+    // Twelve digits drop the error of binary fractions, which would show as 0.014400000000000013.
+    format!("{value:.11e}").parse().ok().filter(|_| value.is_finite())
 }
 
 /// Whether a rule without a threshold fires for high values: `absent(up)` does, and `up == 0` does not.
 /// `None` for any other form.
 pub fn infer_firing_side(condition: &Expr) -> Option<bool> {
     match unwrap(condition) {
-        Expr::Call(call) if call.func.name == "absent" => Some(true),
-        Expr::Binary(binary) if binary.op.id() == token::T_EQLC => {
-            matches!(unwrap(&binary.rhs), Expr::NumberLiteral(number) if number.val == 0.0)
-                .then_some(false)
-        }
+        Expr::Call(call) if call.func.name.starts_with("absent") => Some(true),
+        Expr::Binary(binary) => match (binary.op.id(), evaluate_constant(&binary.rhs)) {
+            (token::T_LAND | token::T_LUNLESS, _) => infer_firing_side(&binary.lhs),
+            (token::T_EQLC, Some(0.0)) | (token::T_LSS | token::T_LTE, _) => Some(false),
+            (token::T_EQLC, Some(1.0)) | (token::T_GTR | token::T_GTE, _) => Some(true),
+            _ => None,
+        },
         _ => None,
     }
 }
@@ -161,12 +184,8 @@ fn compare(binary: &BinaryExpr) -> Expr {
     }
 }
 
-fn unwrap(expr: &Expr) -> &Expr {
+pub(super) fn unwrap(expr: &Expr) -> &Expr {
     if let Expr::Paren(paren) = expr { unwrap(&paren.expr) } else { expr }
-}
-
-fn is_literal(expr: &Expr, text: &str) -> bool {
-    matches!(unwrap(expr), Expr::StringLiteral(literal) if literal.val == text)
 }
 
 fn enclose(expr: Expr) -> Expr {
@@ -174,36 +193,4 @@ fn enclose(expr: Expr) -> Expr {
         Expr::Binary(_) => Expr::Paren(ParenExpr { expr: Box::new(expr) }),
         other => other,
     }
-}
-
-/// Adds a matcher wherever the label passes to the result, so that no remaining value changes.
-fn narrow(expr: &mut Expr, name: &str, value: &str) {
-    let keeps = |modifier: &LabelModifier| {
-        modifier.is_include() == modifier.labels().labels.iter().any(|label| label == name)
-    };
-    let operands = match expr {
-        Expr::MatrixSelector(MatrixSelector { vs: it, .. }) | Expr::VectorSelector(it) => {
-            let matchers = &mut it.matchers.matchers;
-            if !matchers.iter().any(|it| it.name == name && it.op == MatchOp::Equal) {
-                matchers.push(Matcher::new(MatchOp::Equal, name, value));
-            }
-            return;
-        }
-        Expr::Aggregate(it) if it.modifier.as_ref().is_some_and(keeps) => vec![&mut it.expr],
-        Expr::Binary(it) => match it.modifier.as_ref().and_then(|it| it.matching.as_ref()) {
-            Some(matching) if !keeps(matching) => return,
-            _ => vec![&mut it.lhs, &mut it.rhs],
-        },
-        Expr::Paren(it) => vec![&mut it.expr],
-        Expr::Subquery(it) => vec![&mut it.expr],
-        Expr::Call(call) if call.func.name.starts_with("label_") => {
-            match call.args.args.as_mut_slice() {
-                [input, target, ..] if !is_literal(target, name) => vec![input],
-                _ => return,
-            }
-        }
-        Expr::Call(it) if !SETS_LABELS.contains(&it.func.name) => it.args.args.iter_mut().collect(),
-        _ => return,
-    };
-    operands.into_iter().for_each(|operand| narrow(operand, name, value));
 }
