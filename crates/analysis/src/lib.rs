@@ -13,6 +13,7 @@ mod compat;
 pub mod course;
 pub mod diagnosis;
 pub mod dumps;
+pub mod episodes;
 pub mod excerpts;
 pub mod explore;
 pub mod fields;

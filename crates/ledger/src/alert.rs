@@ -9,7 +9,10 @@ mod starts;
 pub use firings::{FiringChange, ReportedAlert, STEADY_SECS};
 pub use first_pass::{MAX_PASS_SECS, PassStatus};
 pub use gaps::{plan_gap_end, plan_gap_start};
+pub use metric::describe_alert_metric;
 pub use starts::{KnownFirings, UNKNOWN_START, record_reported_start};
+
+pub(crate) use firings::Span;
 
 use crate::event::{
     Attribute, Direction, Event, Milestone, MomentKind, Occurred, Precision, Provenance,

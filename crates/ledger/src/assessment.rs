@@ -3,6 +3,7 @@
 //! The server reaches it from the course of the action's metric, and records it in the same write as
 //! the measurement. A measurement without one is judged by its medians, in `rules::effect`.
 
+use crate::episodes::RuleFindings;
 use crate::event::{Attribute, Event};
 use crate::id::{ActionId, EvidenceId};
 use crate::state::{Action, State};
@@ -14,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 /// A recovery is dated to within about one usual scrape interval.
-const ESTIMATE_ERROR_SECS: i64 = 15;
+pub(crate) const ESTIMATE_ERROR_SECS: i64 = 15;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -114,6 +115,12 @@ pub struct Assessment {
     pub revision: u32,
     /// Whether it differs from the verdict before it.
     pub is_news: bool,
+    /// Whether it is settled, and the verdict before it was not or was another.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_settled_news: bool,
+    /// `None` for an action with its own metric, or in an incident without rules.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rules: Option<RuleFindings>,
 }
 
 impl Assessment {
@@ -137,6 +144,8 @@ impl Assessment {
             checks: None,
             revision: 0,
             is_news: false,
+            is_settled_news: false,
+            rules: None,
         }
     }
 
@@ -160,13 +169,28 @@ impl Assessment {
         self.window_after.secs() < self.planned_secs
     }
 
+    /// Whether more data is unlikely to change the verdict, except by a relapse.
+    pub fn is_settled(&self) -> bool {
+        let awaits_rule = self.rules.as_ref().is_some_and(|rules| rules.awaits_rule);
+        self.recovered_at.is_some()
+            || !self.is_early() && !awaits_rule && self.judgement != Judgement::TooEarly
+    }
+
+    /// Notes how it differs from the verdict that it replaces.
+    pub fn count_revision(&mut self, earlier: Option<&Self>) {
+        self.is_news = earlier.is_none_or(|earlier| !earlier.agrees_with(self));
+        self.is_settled_news =
+            self.is_settled() && (self.is_news || !earlier.is_some_and(Self::is_settled));
+        self.revision = earlier.map_or(0, |earlier| earlier.revision) + u32::from(self.is_news);
+    }
+
     /// The label, with "so far" if the rest of the window may well change it, and "for a time" if a
     /// recovery has not lasted.
     pub fn name_verdict(&self) -> String {
         use Judgement::{Improved, NoEffect, Recovered, StillFailing, Worse};
         let ending = match self.judgement {
             Recovered if self.failed_again_at.is_some() => " for a time",
-            Improved | NoEffect | StillFailing | Worse if self.is_early() => " so far",
+            Improved | NoEffect | StillFailing | Worse if !self.is_settled() => " so far",
             _ => "",
         };
         format!("{}{ending}", self.judgement.label())
@@ -186,7 +210,14 @@ impl Assessment {
     /// Such as `0% since about 18:58:04, from 54%, over about 809 requests`.
     pub fn describe_values(&self) -> String {
         let format = |value: f64| format_value(value, &self.unit);
-        let mut text = match (self.before, self.after, self.recovered_at) {
+        // The last rule can clear after the time that the level covers.
+        let recovered = self.recovered_at.filter(|at| {
+            self.rules.is_none()
+                || self
+                    .after
+                    .is_some_and(|after| *at <= after.window.start.plus_secs(ESTIMATE_ERROR_SECS))
+        });
+        let mut text = match (self.before, self.after, recovered) {
             (Some(before), Some(after), Some(recovered)) => {
                 // "Since" suits only an early reading, which is shown with an "as of" time.
                 let period = if self.is_early() && self.failed_again_at.is_none() {
@@ -209,6 +240,8 @@ impl Assessment {
             // In backticks, so that a label is not read as a citation.
             text += &format!(", for `{}`", mask(&self.series).replace('`', "'"));
         }
+        let rule = self.rules.as_ref().and_then(|rules| rules.name.as_ref());
+        text.extend(rule.map(|name| format!(", for `{}`", name.replace('`', "'"))));
         if self.recovered_at.is_none() {
             text.extend(self.normal.map(|normal| format!("; normally {}", format(normal))));
             let threshold = self.threshold.map(format);
@@ -219,12 +252,15 @@ impl Assessment {
 
     /// The caveats to show with the verdict, such as a relapse or an early end of the data.
     pub fn list_remarks(&self) -> Vec<String> {
-        let relapse =
-            self.failed_again_at.map(|at| format!("failed again at about {}", at.clock()));
+        let done = self.window_before.end;
+        let relapse = self
+            .failed_again_at
+            .map(|at| format!("failed again at about {}", format_near(at, done)));
         let end = self.data_ended_at.map(|at| format!("the data ends at {}", at.clock()));
         let lead = self.find_lead_secs().filter(|_| self.judgement == Judgement::Recovered);
         let lead = lead.map(|_| "the recovery began before the action was recorded".to_owned());
-        lead.into_iter().chain(relapse).chain(end).collect()
+        let details = self.rules.iter().flat_map(|rules| rules.details.clone());
+        details.chain(lead).chain(relapse).chain(end).collect()
     }
 
     /// How long before the action's time the metric recovered, if that is more than the estimate's error.
@@ -232,6 +268,11 @@ impl Assessment {
         let lead_secs = self.window_before.end.secs() - self.recovered_at?.secs();
         (lead_secs > ESTIMATE_ERROR_SECS).then_some(lead_secs)
     }
+}
+
+/// The time of day, with the date unless it is that of the action.
+pub(crate) fn format_near(at: Micros, done: Micros) -> String {
+    if at.day() == done.day() { at.clock() } else { at.short() }
 }
 
 impl State {

@@ -13,6 +13,7 @@ pub mod calculations;
 pub mod command;
 mod compat;
 pub mod decide;
+pub mod episodes;
 pub mod event;
 pub mod evidence_title;
 pub mod history;

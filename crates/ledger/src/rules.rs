@@ -44,7 +44,8 @@ pub use effect::{
 };
 pub(crate) use effect::{early_verdict, latest_possible_time, measured_verdict, stated_afterwards};
 pub use effect_windows::{
-    MeasurementStage, effect_windows, lookback_secs, measured_windows, measurement_stage,
+    MeasurementStage, effect_windows, find_next_action, lookback_secs, measured_windows,
+    measurement_stage,
 };
 pub(crate) use effect_windows::{find_competing_change, requested_windows};
 pub use feed::{Feed, feeds};

@@ -1,6 +1,7 @@
 //! Turns the results of a [`Plan`] into lines that end where their data does.
 
 use super::plan::{FIRING, Form, LATEST, PART_LABEL, Plan, SCRAPED, TRAFFIC};
+use super::trend::{measure_level, select};
 use api::alerts::Firing;
 use evidence::reading::Series;
 use evidence::statistics::median;
@@ -50,6 +51,7 @@ pub(super) struct Line {
     pub absent: BTreeSet<i64>,
 }
 
+#[derive(Clone)]
 pub struct Course {
     pub(super) lines: Vec<Line>,
     /// The worst value of the metric as it is written, at each time.
@@ -166,6 +168,24 @@ impl Course {
         let mut firing = Firing::of_reading(true, Micros::from_secs(start));
         firing.began_earlier = start <= self.start;
         Some(firing)
+    }
+
+    /// The mean of the worst series since `start`. `None` if the course does not reach back that far.
+    pub fn measure_since(&self, start: Micros) -> Option<f64> {
+        let samples = self.list_samples(&Line::join(&self.lines));
+        let level = measure_level(select(&samples, start.secs(), self.end))?;
+        (self.start <= start.secs()).then(|| self.restore(level))
+    }
+
+    /// The worst of all series as one line, which is the series that an alert rule fires for. A fault
+    /// with pauses longer than `hold_secs` keeps the rule's own range, because single samples would
+    /// show either a burst or nothing.
+    pub(super) fn join_for_rule(&self, pause_secs: i64) -> Self {
+        let mut line = Line::join(&self.lines);
+        if pause_secs > self.hold_secs {
+            line.values.clone_from(&self.chart);
+        }
+        Self { lines: vec![line], hold_secs: self.hold_secs.max(pause_secs), ..self.clone() }
     }
 
     /// The time that `count` samples cover.

@@ -5,6 +5,7 @@ use evidence::zero_fill::{add_zero_fill, strip_zero_fill};
 use promql_parser::label::{MatchOp, Matcher};
 use promql_parser::parser::token::{T_COUNT, T_DIV, T_LOR, T_MUL, T_SUB, T_SUM};
 use promql_parser::parser::{BinaryExpr, Call, Expr, LabelModifier, VectorSelector};
+use std::time::Duration;
 
 /// The label that tells the parts of the checks apart, and its values.
 pub(super) const PART_LABEL: &str = "inquest_check";
@@ -24,6 +25,8 @@ const SUMMARIES: [&str; 4] = ["avg_over_time", "min_over_time", "max_over_time",
 const FRESH_INTERVALS: f64 = 1.5;
 /// Samples are counted over at least this long, so that the few that a rollout loses hardly matter.
 const MIN_COUNTED_SECS: u64 = 300;
+/// A forecast magnifies noise, so its latest slope needs more than two samples.
+const SLOPE_RANGE: Duration = Duration::from_secs(300);
 
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -104,6 +107,20 @@ pub fn fill_absent_errors(metric: &str) -> String {
         parse(&filled).is_ok().then_some(filled)
     };
     fill().unwrap_or_else(|| metric.to_owned())
+}
+
+/// The requests per second behind a metric. `None` unless it counts or measures some of them.
+pub(crate) fn write_request_rate(metric: &str) -> Option<String> {
+    let traffic = find_traffic(&parse(strip_zero_fill(metric)).ok()?)?;
+    Some(write_traffic(&parse(&traffic.text).ok().filter(is_rate)?))
+}
+
+/// Whether the expression begins with a counter of errors, or selects some outcomes of a counter.
+pub(crate) fn is_error_rate(expr: &Expr) -> bool {
+    selectors(expr).into_iter().next().is_some_and(|mut first| {
+        let is_counter = ["_total", "_count"].iter().any(|end| name_of(&first).ends_with(end));
+        name_of(&first).contains("error") || is_counter && !remove_outcomes(&mut first).is_empty()
+    })
 }
 
 fn find_traffic(expr: &Expr) -> Option<Traffic> {
@@ -236,13 +253,20 @@ fn write_traffic(traffic: &Expr) -> String {
 
 /// The expression over only the last two samples of each range. `None` if it has no range, or one
 /// that cannot be shortened. With `keeps_scale`, an increase is still scaled to its original range.
-fn shorten_ranges(expr: &Expr, keeps_scale: bool) -> Option<String> {
+pub(crate) fn shorten_ranges(expr: &Expr, keeps_scale: bool) -> Option<String> {
     let mut shortened = expr.clone();
     shorten(&mut shortened, keeps_scale)?;
     (shortened != *expr).then(|| shortened.to_string())
 }
 
 fn shorten(expr: &mut Expr, keeps_scale: bool) -> Option<()> {
+    if let Expr::Call(call) = expr
+        && call.func.name == "predict_linear"
+        && let Some(Expr::MatrixSelector(range)) = call.args.args.first_mut().map(AsMut::as_mut)
+    {
+        range.range = range.range.min(SLOPE_RANGE);
+        return Some(());
+    }
     if let Expr::Call(call) = expr
         && let Some(Expr::MatrixSelector(range)) = call.args.args.first().map(AsRef::as_ref)
     {
@@ -283,7 +307,7 @@ fn write_last_rate(selector: &VectorSelector, range_secs: u64) -> String {
 
 /// A selector for series that the same targets report however their requests end. It has no outcome
 /// matchers, and selects only the `+Inf` bucket of a histogram.
-fn choose_live_sibling(selector: &VectorSelector) -> VectorSelector {
+pub(crate) fn choose_live_sibling(selector: &VectorSelector) -> VectorSelector {
     let mut sibling = selector.clone();
     remove_outcomes(&mut sibling);
     if name_of(selector).ends_with("_bucket") {
@@ -312,7 +336,7 @@ fn write_last_scrape(metric: &Expr, traffic: Option<&Expr>) -> Option<String> {
 fn write_firing(name: &str, labels: &[(String, String)]) -> String {
     let mut matchers = format!("alertname={},alertstate=\"firing\"", quote(name));
     for (label, value) in labels {
-        matchers += &format!(",{label}={}", quote(value));
+        matchers += &format!(",{}", Matcher::new(MatchOp::Equal, label, value));
     }
     format!("max(ALERTS{{{matchers}}})")
 }

@@ -22,6 +22,7 @@ use super::trend::{
 };
 use evidence::time::{Micros, Window};
 use ledger::assessment::{Assessment, Judgement, Level};
+use ledger::episodes::{Episode, Lane, RuleFindings};
 
 /// The course before an action covers this many periods of `hold_secs`, or about five minutes.
 const EARLIER_HOLDS: i64 = 5;
@@ -98,9 +99,40 @@ impl Course {
             lines.push(&joined);
         }
         let judge = |line| {
-            Case::new(Subject::new(self, line, reference), blank, may_be_earlier).judge(blank)
+            Case::new(Subject::new(self, line, reference), None, blank, may_be_earlier).judge(blank)
         };
         combine(lines.into_iter().map(judge).collect()).unwrap_or_else(|| blank.clone())
+    }
+
+    /// Like [`Self::assess`], for the metric of an alert rule, whose episodes say when it was failing.
+    /// The result is only the metric's movement, until [`ledger::episodes::Lanes::judge`] has seen it.
+    pub fn assess_for_rule(
+        &self,
+        blank: &Assessment,
+        reference: Reference,
+        lane: &Lane,
+        may_be_earlier: bool,
+    ) -> Assessment {
+        let episode = lane.find_episode_at(blank.window_before.end);
+        let mut course = self.join_for_rule(episode.map_or(0, |episode| episode.pause_secs));
+        course.lag_secs = lane.lag_secs.min(blank.planned_secs / 2);
+        let Some(line) = course.lines.first() else { return blank.clone() };
+        let end = blank.window_after.end;
+        let to_span = |episode: &Episode| Span {
+            began: episode.began.secs(),
+            ended: episode.stopped.filter(|at| *at < end).map(Micros::secs),
+            lull_secs: episode.pause_secs,
+        };
+        let spans = lane.episodes.iter().filter(|episode| episode.began < end).map(to_span);
+        let subject = Subject::new(&course, line, reference);
+        let case = Case::new(subject, Some(spans.collect()), blank, may_be_earlier);
+        let mut assessment = case.judge(blank).assessment;
+        // For a rule that was not read, the course has the only baseline.
+        if lane.as_of.is_some() {
+            assessment.normal = lane.normal;
+        }
+        assessment.rules = Some(RuleFindings::new(lane.rule, assessment.judgement, may_be_earlier));
+        assessment
     }
 }
 
@@ -131,13 +163,19 @@ fn combine(mut all: Vec<Judged>) -> Option<Assessment> {
 }
 
 impl<'a> Case<'a> {
-    fn new(mut subject: Subject<'a>, blank: &Assessment, may_be_earlier: bool) -> Self {
+    /// Without `known_spans`, the outages are found in the line itself.
+    fn new(
+        mut subject: Subject<'a>,
+        known_spans: Option<Vec<Span>>,
+        blank: &Assessment,
+        may_be_earlier: bool,
+    ) -> Self {
         let (start, end) = (blank.window_after.start.secs(), blank.window_after.end.secs());
         let done = blank.window_before.end.secs();
         subject.samples.retain(|sample| sample.secs <= end);
         let from = subject.reference.onset.unwrap_or(blank.window_before.start).secs();
         let scale = subject.find_scale(from.min(blank.window_before.start.secs()), done);
-        let spans = scale.map(|scale| subject.list_spans(scale)).unwrap_or_default();
+        let spans = known_spans.or_else(|| Some(subject.list_spans(scale?))).unwrap_or_default();
         let outage = spans.iter().rfind(|span| span.began < done).copied();
         let next_outage = spans.iter().find(|span| span.began >= done).copied();
         // A recovery that had not yet held when the action was recorded may well be its effect.

@@ -3,7 +3,8 @@
 use evidence::display::{format_duration, format_value};
 use evidence::time::Micros;
 use ledger::alert::ReportedAlert;
-use ledger::assessment::Assessment;
+use ledger::assessment::{Assessment, Level};
+use ledger::episodes::{Lane, Lanes, RuleStatus};
 use ledger::id::ActionId;
 use ledger::state::State;
 use serde::{Deserialize, Serialize};
@@ -50,6 +51,12 @@ pub struct Present {
     /// The action that is being measured, and its verdict so far.
     pub action: Option<ActionId>,
     pub assessment: Option<Assessment>,
+    /// The incident's rules. If one of them counts, they give `outages`, `is_healthy` and `is_failing`.
+    #[serde(default)]
+    pub lanes: Lanes,
+    /// The metric's mean since the rules' last recovery, if the reading reaches back that far.
+    #[serde(default)]
+    pub since_recovery: Option<Level>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -84,6 +91,18 @@ impl Firing {
         Self { is_approximate: true, ..Self::new(is_firing, step) }
     }
 
+    /// `None` unless the source has shown the rule's state.
+    fn of_lane(lane: &Lane) -> Option<Self> {
+        let last = lane.as_of.and(lane.episodes.last())?;
+        match (lane.status, last.cleared) {
+            (RuleStatus::Firing, None) => Some(Self::of_reading(true, last.began)),
+            (RuleStatus::Clear | RuleStatus::Pending, Some(at)) => {
+                Some(Self::of_reading(false, at))
+            }
+            _ => None,
+        }
+    }
+
     pub fn of_report(alert: &ReportedAlert) -> Self {
         Self { is_reported: true, ..Self::new(alert.is_firing, alert.since) }
     }
@@ -102,7 +121,9 @@ impl Firing {
         // A reading has only whole steps, and a notification has the exact time.
         let is_same = reported.is_firing == read.is_firing
             && ((reported.since.secs() - read.since.secs()).abs() <= MAX_DIFFERENCE_SECS
-                || read.began_earlier && reported.since < read.since);
+                || read.began_earlier && reported.since < read.since
+                // An episode begins before its alert fires.
+                || read.is_firing && read.since < reported.since);
         // The newest step of a reading may be a little older than the reading.
         let is_newer =
             reported.since > read.since && reported.since.plus_secs(MAX_DIFFERENCE_SECS) > read_at;
@@ -138,6 +159,35 @@ impl Present {
         Self { read_at, problem: Some(problem), ..Self::default() }
     }
 
+    /// Lets the rules decide whether the incident is broken, if any of them counts.
+    pub fn follow_rules(&mut self, lanes: Lanes) {
+        self.lanes = lanes;
+        let outages = self.lanes.list_outages();
+        if outages.is_empty() {
+            return;
+        }
+        let recovery = self.lanes.find_recovery();
+        let is_failing = |lane: &Lane| {
+            lane.status == RuleStatus::Firing
+                && lane.episodes.last().is_some_and(|last| last.stopped.is_none())
+        };
+        self.is_healthy = recovery.is_some();
+        self.is_failing = self.lanes.rules.iter().any(is_failing);
+        self.outages = outages
+            .iter()
+            .map(|outage| Outage::new(outage.began, outage.find_recovery()))
+            .collect();
+        self.firing =
+            self.lanes.rules.iter().find(|lane| lane.is_opening).and_then(Firing::of_lane);
+        self.since_recovery =
+            self.since_recovery.filter(|level| Some(level.window.start) == recovery);
+        self.value = self.since_recovery.map(|level| level.value).or(self.value);
+    }
+
+    pub fn has_rules(&self) -> bool {
+        self.lanes.list_counted().next().is_some()
+    }
+
     /// `18:56:19`, with the day unless it is that of `now`.
     pub fn format_time(at: Micros, now: Micros) -> String {
         if at.day() == now.day() {
@@ -157,7 +207,16 @@ impl Present {
             Some(figure) => {
                 format!("{figure} {} (as of {})", self.qualify_figure(), self.format_as_of())
             }
-            None => format!("No current value. {}", self.problem.as_deref().unwrap_or_default()),
+            None => match self.find_recovery() {
+                Some(at) => format!(
+                    "Recovered at about {}. The alert's series ended with the fault (as of {})",
+                    Self::format_time(at, self.read_at),
+                    self.format_as_of(),
+                ),
+                None => {
+                    format!("No current value. {}", self.problem.as_deref().unwrap_or_default())
+                }
+            },
         }
     }
 
@@ -184,12 +243,21 @@ impl Present {
             secs => format!("over the last {}", format_duration(Micros::from_secs(secs).0)),
         };
         if let Some(recovered) = self.find_recovery() {
+            if self.has_rules() && self.since_recovery.is_none() {
+                return format!("{text}; recovered at about {}", time(recovered));
+            }
             text = format!("since about {}", time(recovered));
             text.extend(self.worst.map(|worst| format!(", from {} at worst", format(worst))));
             return text;
         }
         text.extend(self.normal.map(|normal| format!(", normally {}", format(normal))));
+        let stopped = self.lanes.list_outages().last().and_then(|last| last.stopped);
         match self.outages.as_slice() {
+            [.., Outage { ended: None, .. }] if self.has_rules() && !self.is_failing => {
+                let describe =
+                    |at| format!(". The newest samples stopped failing at about {}", time(at));
+                text.extend(stopped.map(describe));
+            }
             [earlier @ .., Outage { ended: None, .. }] if !self.is_failing => {
                 text += ". It is too early to call this a recovery";
                 if !earlier.is_empty() {

@@ -5,6 +5,7 @@
 
 use super::gaps::Gaps;
 use crate::event::{Attribute, MomentKind};
+use crate::id::MomentId;
 use crate::state::{Moment, Stamp, State};
 use evidence::time::Micros;
 use std::collections::BTreeMap;
@@ -43,27 +44,20 @@ pub struct FiringChange {
 }
 
 /// An interval during which an alert fired.
-struct Span<'a> {
-    entry: &'a Moment,
-    end: Option<Micros>,
+pub(crate) struct Span<'a> {
+    pub entry: &'a Moment,
+    pub end: Option<Micros>,
 }
 
 impl State {
     /// The firing ones come first.
     pub fn list_reported_alerts(&self) -> Vec<ReportedAlert> {
         let groups = self.group_spans();
-        let opening = self.alert().and_then(|alert| {
-            let firsts = groups.values().filter_map(|spans| Some(spans.first()?.entry));
-            // Several alerts of a group often begin in the same second.
-            firsts
-                .filter(|entry| alert.begins_with(self, entry))
-                .min_by_key(|entry| (!entry.text.contains(&alert.name), entry.id))
-                .map(|entry| entry.id)
-        });
+        let opening = self.find_opening_entry();
         let mut alerts = Vec::new();
         for spans in groups.values() {
-            let (Some(first), Some(last)) = (spans.first(), find_current(spans)) else { continue };
-            let is_opening = opening == Some(first.entry.id);
+            let Some(last) = find_current(spans) else { continue };
+            let is_opening = spans.iter().any(|span| opening == Some(span.entry.id));
             alerts.push(ReportedAlert {
                 text: last.entry.text.clone(),
                 fingerprint: last.entry.told.id.clone(),
@@ -74,6 +68,16 @@ impl State {
         }
         alerts.sort_by_key(|alert| (!alert.is_firing, alert.since));
         alerts
+    }
+
+    /// The timeline entry of the alert that the incident began with.
+    pub fn find_opening_entry(&self) -> Option<MomentId> {
+        let alert = self.alert()?;
+        // Several alerts of a group often begin in the same second.
+        (self.timeline_entries())
+            .filter(|entry| entry.kind == MomentKind::Alert && alert.begins_with(self, entry))
+            .min_by_key(|entry| (!entry.text.contains(&alert.name), entry.id))
+            .map(|entry| entry.id)
     }
 
     /// When the incident's earliest alert began to fire.
@@ -95,7 +99,7 @@ impl State {
     /// The times at which all alerts had resolved or an alert fired again, oldest first. The
     /// initial firing is not listed, nor is a time at which unknown alerts may have been firing.
     pub fn list_firing_changes(&self) -> Vec<FiringChange> {
-        let mut spans: Vec<Span<'_>> = self.group_spans().into_values().flatten().collect();
+        let mut spans: Vec<Span<'_>> = self.group_current_spans().into_values().flatten().collect();
         spans.sort_by_key(|span| span.entry.occurred.at);
         let gaps = Gaps::of(self);
         let mut changes = Vec::new();
@@ -145,7 +149,7 @@ impl State {
     }
 
     /// The spans of each alert that has not moved to another incident.
-    fn group_spans(&self) -> BTreeMap<&str, Vec<Span<'_>>> {
+    pub(crate) fn group_spans(&self) -> BTreeMap<&str, Vec<Span<'_>>> {
         let transfers = self.transfers();
         self.group_selected_spans(|entry| transfers.find_departure(entry).is_none())
     }

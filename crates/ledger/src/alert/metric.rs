@@ -1,7 +1,7 @@
 //! The alert's own metric, and what Inquest may measure under its own name.
 
-use crate::event::{Attribute, Effect};
-use crate::id::{ActorId, EvidenceId, StreamKey};
+use crate::event::{Attribute, Direction, Effect};
+use crate::id::{ActorId, EvidenceId, MomentId, StreamKey};
 use crate::rules::{incident_start, requested_windows};
 use crate::state::{Action, Evidence, State};
 use evidence::query::Ask;
@@ -16,30 +16,70 @@ const STEP_SECS: u32 = 30;
 /// People act before an alert fires and after it has resolved, and an action's windows reach further.
 const LENDING_MARGIN_SECS: i64 = 3_600;
 
+/// The metric of an alert, as that of an action. `direction` is the way in which the alert recovers.
+pub fn describe_alert_metric(
+    stream: StreamKey,
+    source: String,
+    text: &str,
+    direction: Direction,
+) -> Effect {
+    Effect {
+        stream,
+        source,
+        ask: Ask::promql_range(text, STEP_SECS),
+        direction,
+        before_secs: WINDOW_SECS,
+        settle_secs: 0,
+        after_secs: WINDOW_SECS,
+    }
+}
+
 impl State {
     /// The alert's chart as the metric of an action. `None` unless it is known which way is better.
     pub fn find_alert_metric(&self) -> Option<Effect> {
         let record = self.evidence.get(&self.find_alert_chart()?)?;
         let run = record.run()?;
-        Some(Effect {
-            stream: record.stream.clone(),
-            source: run.source.clone(),
-            ask: Ask::promql_range(run.query.ask.text(), STEP_SECS),
-            direction: self.alert()?.recovery?,
-            before_secs: WINDOW_SECS,
-            settle_secs: 0,
-            after_secs: WINDOW_SECS,
-        })
+        let (stream, source) = (record.stream.clone(), run.source.clone());
+        Some(describe_alert_metric(stream, source, run.query.ask.text(), self.alert()?.recovery?))
     }
 
-    /// Whether the effect is that the alert's chart moves the way in which the alert recovers.
+    /// The metric that shows the present. It is that of the opening alert for all workloads that its
+    /// rule has fired for, or without a chart that of another rule.
+    pub fn find_main_metric(&self) -> Option<Effect> {
+        let mut rules = self.list_alert_rules().into_values();
+        if self.alert()?.chart.is_none() {
+            return rules.find_map(|mut rule| rule.metrics.pop());
+        }
+        self.find_alert_chart()?;
+        let opening = self.find_opening_entry();
+        let own = rules.find(|rule| opening.is_some_and(|entry| rule.alerts.contains(&entry)));
+        own.and_then(|mut rule| rule.metrics.pop()).or_else(|| self.find_alert_metric())
+    }
+
+    /// Whether the effect is that the metric of an alert moves the way in which that alert recovers.
     pub fn is_alert_metric(&self, effect: &Effect) -> bool {
-        self.find_alert_metric().is_some_and(|own| {
-            let spellings = [own.ask.text(), strip_zero_fill(own.ask.text())].map(compact);
-            own.source == effect.source
-                && own.direction == effect.direction
-                && spellings.contains(&compact(effect.ask.text()))
-        })
+        self.find_same_alert_metric(effect).is_some()
+    }
+
+    /// The rules that have this metric. A warning and a critical alert often share one.
+    pub fn list_rules_of_metric(&self, effect: &Effect) -> Vec<MomentId> {
+        let is_charted = self.find_alert_metric().is_some_and(|own| is_same_metric(&own, effect));
+        let opening = self.find_opening_entry().filter(|_| is_charted);
+        let mut rules = self.list_alert_rules();
+        rules.retain(|_, rule| {
+            opening.is_some_and(|entry| rule.alerts.contains(&entry))
+                || rule.metrics.iter().any(|own| is_same_metric(own, effect))
+        });
+        rules.into_keys().collect()
+    }
+
+    fn find_same_alert_metric(&self, effect: &Effect) -> Option<Effect> {
+        self.list_alert_metrics().find(|own| is_same_metric(own, effect))
+    }
+
+    fn list_alert_metrics(&self) -> impl Iterator<Item = Effect> {
+        let of_rules = self.list_alert_rules().into_values().flat_map(|rule| rule.metrics);
+        self.find_alert_metric().into_iter().chain(of_rules)
     }
 
     /// The runs of the alert's chart over time that are not retracted, oldest first.
@@ -72,13 +112,12 @@ impl State {
     /// because Inquest runs that query under its own name.
     pub fn choose_metric(&self, action: &Action) -> Option<Effect> {
         match &action.expects {
-            Some((_, effect)) if self.is_alert_metric(effect) => {
-                let Effect { stream, ask, .. } = self.find_alert_metric()?;
-                Some(Effect { stream, ask, ..effect.clone() })
-            }
-            Some((_, effect)) => Some(effect.clone()),
+            Some((_, effect)) => Some(match self.find_same_alert_metric(effect) {
+                Some(Effect { stream, ask, .. }) => Effect { stream, ask, ..effect.clone() },
+                None => effect.clone(),
+            }),
             None if self.stated_outcome(action.id).is_some() => None,
-            None => self.find_alert_metric(),
+            None => self.find_main_metric(),
         }
     }
 
@@ -161,6 +200,13 @@ impl State {
                 effect.stream == *stream && !self.has_redacted(&effect.source)
             }) || self.actions.values().any(|action| is_measured(action)))
     }
+}
+
+fn is_same_metric(own: &Effect, effect: &Effect) -> bool {
+    let spellings = [own.ask.text(), strip_zero_fill(own.ask.text())].map(compact);
+    own.source == effect.source
+        && own.direction == effect.direction
+        && spellings.contains(&compact(effect.ask.text()))
 }
 
 fn measure_the_same(one: &Ask, other: &Ask) -> bool {

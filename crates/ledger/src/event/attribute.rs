@@ -119,6 +119,12 @@ pub enum Attribute {
     /// `true` on a dispute, directly before an agent amends its finding. That amendment leaves the
     /// dispute open.
     AgentAmendment,
+    /// The [`AlertRule`](crate::episodes::AlertRule) whose first alert is this timeline entry.
+    AlertRule,
+    /// The [`History`](crate::episodes::History) of that rule.
+    Episodes,
+    /// What a person has [set aside](crate::episodes::SetAside) of that rule.
+    SetAside,
 }
 
 impl Attribute {
@@ -187,6 +193,9 @@ impl Attribute {
             Self::Transfers => "list of moved alerts",
             Self::AgentAmendment => "amendment by an agent",
             Self::AlertGaps => "list of incomplete alert groups",
+            Self::AlertRule => "alert rule",
+            Self::Episodes => "list of episodes",
+            Self::SetAside => "choice of unrelated episodes",
             Self::ReportedStart => "reported start",
             Self::Conclusion => "conclusion",
             Self::DraftConclusion => "draft of the conclusion",
@@ -235,7 +244,13 @@ impl Attribute {
             | Self::UnlinkedFinding => {
                 matches!(item, Some(AnyId::HypothesisId(_)))
             }
-            Self::EntryType | Self::MergedInto | Self::FurtherOnset | Self::ReportedStart => {
+            Self::EntryType
+            | Self::MergedInto
+            | Self::FurtherOnset
+            | Self::ReportedStart
+            | Self::AlertRule
+            | Self::Episodes
+            | Self::SetAside => {
                 matches!(item, Some(AnyId::MomentId(_)))
             }
             Self::AgentAmendment => matches!(item, Some(AnyId::ContradictionId(_))),
@@ -272,6 +287,7 @@ impl Attribute {
             || matches!(self, Self::StoredVersion | Self::AgentAmendment)
             || matches!(self, Self::Assessment | Self::ReportEdition | Self::Transfers)
             || matches!(self, Self::AlertGaps | Self::ReportedStart)
+            || matches!(self, Self::AlertRule | Self::Episodes)
     }
 
     /// Whether the value is Markdown that can cite items.

@@ -118,6 +118,11 @@ pub fn lookback_secs(effect: &Effect) -> u32 {
     ranges.max().unwrap_or(0)
 }
 
+/// The time of the first action after `at`.
+pub fn find_next_action(state: &State, at: Micros) -> Option<Micros> {
+    action_times(state).map(|(_, other)| other).filter(|other| *other > at).min()
+}
+
 fn onset(state: &State) -> Option<Micros> {
     let [onset, ..] = milestone_times(state);
     onset.at

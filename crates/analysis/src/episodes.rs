@@ -1,0 +1,28 @@
+//! Reads the [episodes](ledger::episodes) of alert rules from a Prometheus source.
+//!
+//! # Method
+//!
+//! 1. `survey` asks once which series a rule read when it fired. With `scope`, that narrows the rule
+//!    to the workload and cluster of its alerts.
+//! 2. `query` writes one query for all rules. For each, it asks whether the rule holds, whether its
+//!    newest samples fail, and whether its data and traffic go on.
+//! 3. `steps` turns the result into one observation for each step.
+//! 4. `advance` carries the rule's history through those observations. A reading therefore needs only
+//!    the time since the last one, however old the incident is.
+//!
+//! # Example
+//!
+//! Half of all requests fail until 14:02, under a rule with a range of five minutes. At 14:03 the
+//! episode has *stopped* at 14:02. The rule holds until 14:06:30, and a minute later the episode has
+//! *cleared*. Only then is it a recovery.
+
+mod advance;
+mod query;
+mod ranges;
+mod scope;
+mod steps;
+mod survey;
+
+pub use query::{Batch, Limits};
+pub use scope::{add_labels, identify_rule, is_place_label};
+pub use survey::{RuleMetric, Survey};

@@ -1,0 +1,23 @@
+//! Says whether the incident is broken, by the team's own alert rules.
+//!
+//! An *episode* is a period in which one of the incident's rules holds. The present state, recoveries,
+//! relapses and verdicts all follow from the episodes.
+//!
+//! - `rule` records what the server has learned about a rule, and `history` what it has read of it.
+//! - `lanes` joins those records with the notifications, and with what people have set aside.
+//! - `verdict` says what the rules did after an action.
+//!
+//! A rule is identified by the first timeline entry of its alerts, and its records are attributes of
+//! that entry.
+
+mod history;
+mod lanes;
+mod rule;
+mod set_aside;
+mod verdict;
+
+pub use history::{Episode, Histories, History, Progress, RuleStatus};
+pub use lanes::{Lane, Lanes};
+pub use rule::{AlertRule, LabelValues, RuleQuery, Symptom, UnassignedAlert};
+pub use set_aside::SetAside;
+pub use verdict::RuleFindings;
