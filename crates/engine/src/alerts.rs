@@ -19,6 +19,7 @@ mod windows;
 pub(crate) use figure::FigureKey;
 pub(crate) use first_pass::FirstPasses;
 pub(crate) use leads::Leads;
+pub(crate) use scans::Target;
 pub(crate) use shared_drawing::SharedDrawing;
 
 use crate::backend::signed_in;

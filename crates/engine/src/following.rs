@@ -1,8 +1,9 @@
 //! Follows an incident after its first look: the metric's current value, the actions and the
 //! alert's chart.
 //!
-//! `course` reads a metric. `present` shares one such reading among everybody who looks. `measure`
-//! stores the verdict on an action, and `chart` the alert's chart once the incident has moved on.
+//! `rules` records the rules behind the alerts, and `episodes` reads them. `course` reads a metric, and
+//! `present` shares one such reading among everybody who looks. `measure` stores the verdict on an
+//! action, and `chart` the alert's chart once the incident has moved on.
 //!
 //! What is left to do follows from the ledger alone, so a restart or another server carries on. Every
 //! server checks the incidents that it has loaded, and the first to take an incident's lease does its
@@ -10,11 +11,16 @@
 
 mod chart;
 mod course;
+mod episodes;
 mod measure;
 mod pace;
+mod peek;
 mod present;
+mod rules;
 
 pub(crate) use pace::ReadingPaces;
+pub(crate) use peek::Reader;
+pub(crate) use rules::{describe_rule, fit_event, write_survey};
 
 use crate::{Engine, failed};
 use api::error::ApiError;
@@ -43,6 +49,7 @@ const RECENT_ACTION_SECS: i64 = 3_600;
 /// A failure is on record as evidence, so each further attempt waits four times as long.
 const FIRST_RETRY_DELAY: Duration = Duration::from_secs(30);
 const RETRY_FACTOR: u32 = 4;
+const FIRST_POLL_DELAY: Duration = Duration::from_secs(15);
 
 /// The incidents that may have open work.
 #[derive(Default)]
@@ -54,7 +61,7 @@ struct Turn {
     /// The incident's last event, and the one at which its check began.
     seq: u64,
     checked_seq: u64,
-    /// The tasks that have failed.
+    /// The tasks that have failed, or that repeat.
     retries: HashMap<Task, Retry>,
 }
 
@@ -62,8 +69,17 @@ struct Turn {
 /// not wait for the failures of the old one.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum Task {
-    Chart { seq: u64 },
-    Measurement { action: ActionId, seq: u64 },
+    /// Reading the rules.
+    Rules,
+    /// Recording what follows from the episodes.
+    Consequences,
+    Chart {
+        seq: u64,
+    },
+    Measurement {
+        action: ActionId,
+        seq: u64,
+    },
 }
 
 struct Retry {
@@ -80,9 +96,15 @@ impl Followed {
             return;
         }
         let due = Instant::now() + CHECK_INTERVAL;
-        let fresh =
-            Turn { due, is_running: false, seq: 0, checked_seq: 0, retries: HashMap::new() };
-        self.lock().entry(ledger.clone()).or_insert(fresh).seq = state.seq;
+        // The first look has the source to itself at first.
+        let first_poll = Retry { delay: FIRST_POLL_DELAY, due: Instant::now() + FIRST_POLL_DELAY };
+        let retries = HashMap::from([(Task::Rules, first_poll)]);
+        let fresh = Turn { due, is_running: false, seq: 0, checked_seq: 0, retries };
+        let mut turns = self.lock();
+        let turn = turns.entry(ledger.clone()).or_insert(fresh);
+        if turn.seq != state.seq {
+            (turn.seq, turn.due) = (state.seq, turn.due.min(due));
+        }
     }
 
     fn take_due(&self) -> Vec<LedgerId> {
@@ -100,16 +122,23 @@ impl Followed {
     fn finish(&self, ledger: &LedgerId, delay: Option<Duration>) {
         let mut turns = self.lock();
         let Some(turn) = turns.get_mut(ledger) else { return };
-        match delay.or((turn.seq != turn.checked_seq).then_some(CHECK_INTERVAL)) {
+        match (turn.seq != turn.checked_seq).then_some(CHECK_INTERVAL).or(delay) {
             Some(delay) => (turn.is_running, turn.due) = (false, Instant::now() + delay),
             None => drop(turns.remove(ledger)),
         }
     }
 
-    fn is_resting(&self, ledger: &LedgerId, task: Task) -> bool {
+    /// How long the task must still wait.
+    fn measure_rest(&self, ledger: &LedgerId, task: Task) -> Duration {
         let turns = self.lock();
         let retry = turns.get(ledger).and_then(|turn| turn.retries.get(&task));
-        retry.is_some_and(|retry| Instant::now() < retry.due)
+        retry.map(|retry| retry.due.saturating_duration_since(Instant::now())).unwrap_or_default()
+    }
+
+    fn repeat_after(&self, ledger: &LedgerId, task: Task, delay: Duration) {
+        if let Some(turn) = self.lock().get_mut(ledger) {
+            turn.retries.insert(task, Retry { delay, due: Instant::now() + delay });
+        }
     }
 
     fn postpone(&self, ledger: &LedgerId, task: Task) {
@@ -136,6 +165,12 @@ impl Engine {
                     max_age_secs = RECENT_ACTION_SECS;
                 }
                 sleep(DISCOVERY_INTERVAL).await;
+                let oldest = self.clock.now().plus_secs(-episodes::MAX_UNATTENDED_SECS);
+                for ledger in self.0.summaries.list_matching(|summary| summary.fires_since(oldest))
+                {
+                    // Loading an incident schedules its check.
+                    let _ = self.state(&ledger).await;
+                }
             }
         };
         let check = async {
@@ -174,13 +209,20 @@ impl Engine {
         if tasks.is_empty() {
             return Ok(None);
         }
-        tasks.retain(|task| !self.0.followed.is_resting(ledger, *task));
+        let measure_rest = |task: &Task| self.0.followed.measure_rest(ledger, *task);
+        let rest = tasks.iter().map(measure_rest).min().unwrap_or_default();
+        tasks.retain(|task| measure_rest(task).is_zero());
         if !tasks.is_empty()
             && let Some(_lease) =
                 self.coordination().try_lock(&name_lease(ledger)).await.map_err(failed)?
         {
             for task in tasks {
                 let result = match task {
+                    Task::Rules => {
+                        let delay = self.poll_rules(ledger).await;
+                        delay.map(|delay| self.0.followed.repeat_after(ledger, task, delay))
+                    }
+                    Task::Consequences => self.record_consequences(ledger).await,
                     Task::Chart { .. } => self.update_alert_chart(ledger).await,
                     Task::Measurement { action, .. } => {
                         self.continue_measuring(ledger, action).await
@@ -192,7 +234,7 @@ impl Engine {
                 }
             }
         }
-        Ok(Some(CHECK_INTERVAL))
+        Ok(Some(rest.max(CHECK_INTERVAL)))
     }
 
     /// Empty while a first look runs. Its end changes the incident, and so brings the next check.
@@ -209,7 +251,14 @@ impl Engine {
             })
         };
         let chart = self.find_chart_work(state).map(|work| Task::Chart { seq: work.seq });
-        self.list_open_measurements(state).into_iter().filter_map(to_task).chain(chart).collect()
+        let has_consequences =
+            self.reads_rules(state) && !episodes::list_consequences(state).is_empty();
+        let of_rules = [
+            self.awaits_rules(state).then_some(Task::Rules),
+            has_consequences.then_some(Task::Consequences),
+        ];
+        let measurements = self.list_open_measurements(state).into_iter().filter_map(to_task);
+        of_rules.into_iter().flatten().chain(measurements).chain(chart).collect()
     }
 }
 

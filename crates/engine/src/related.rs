@@ -57,6 +57,8 @@ pub(crate) struct AlertFacts {
     /// When its last alert resolved, if none is firing and nobody has taken charge.
     unattended_since: Option<Micros>,
     is_closed_by_inquest: bool,
+    /// When the newest of its firing alerts began, if it has had a first look.
+    firing_since: Option<Micros>,
 }
 
 impl AlertFacts {
@@ -69,6 +71,11 @@ impl AlertFacts {
             firings: KnownFirings::of(state),
             transfers: state.transfers(),
             unattended_since: is_unattended(state).then(|| state.find_all_resolved()).flatten(),
+            firing_since: state.first_pass().and_then(|_| {
+                let firing =
+                    state.list_reported_alerts().into_iter().filter(|alert| alert.is_firing);
+                firing.map(|alert| alert.since).max()
+            }),
             is_closed_by_inquest: closed.is_some_and(|(stamp, _)| stamp.by.0 == ids::SYSTEM),
         }
     }
@@ -79,6 +86,13 @@ impl AlertFacts {
 
     fn has_firing(&self, alert: &Identity) -> bool {
         self.firings.contains(&alert.fingerprint, alert.reported_start())
+    }
+}
+
+impl Summary {
+    /// Whether the incident goes on, has had a first look, and has a firing alert newer than `oldest`.
+    pub(crate) fn fires_since(&self, oldest: Micros) -> bool {
+        self.ended().is_none() && self.alerts.firing_since > Some(oldest)
     }
 }
 

@@ -1,16 +1,13 @@
 //! The chat messages during an incident: the state of its alerts, and the verdicts on its actions.
 
 use ledger::alert::{FiringChange, STEADY_SECS};
-use ledger::assessment::{Assessment, Judgement};
+use ledger::assessment::Assessment;
 use ledger::event::{Attribute, Event, MomentKind};
 use ledger::id::{ActionId, AnyId};
 use ledger::state::State;
 use ledger::text::one_line;
 use ledger::view::action_list::{describe_status, find_current_assessment};
 
-/// A verdict may well go from no effect to better to recovered. One that changes more often is posted
-/// again only when it is final.
-const MAX_EARLY_VERDICTS: u32 = 4;
 const MAX_TEXT_CHARS: usize = 200;
 
 /// Whether the event may say that an alert has fired or resolved.
@@ -57,17 +54,14 @@ pub(super) fn find_verdict(event: &Event) -> Option<ActionId> {
     let (Some(AnyId::ActionId(action)), assessment) = (item, Assessment::parse(value)?) else {
         return None;
     };
-    let is_due = match assessment.revision {
-        ..=MAX_EARLY_VERDICTS => assessment.is_news,
-        _ => !assessment.is_early(),
-    };
-    (is_due && assessment.judgement != Judgement::TooEarly).then_some(*action)
+    assessment.is_settled_news.then_some(*action)
 }
 
-/// `None` if the action has lost its verdict meanwhile.
+/// `None` if the action has lost its settled verdict meanwhile.
 pub(super) fn describe_verdict(state: &State, id: ActionId) -> Option<String> {
     let action = state.actions.get(&id)?;
-    let values = find_current_assessment(state, action)?.describe_values();
+    let values =
+        find_current_assessment(state, action).filter(Assessment::is_settled)?.describe_values();
     let text = one_line(&action.text, MAX_TEXT_CHARS);
     Some(format!(
         "the effect of {id}, \"{text}\"\n{}: {values}. Times are UTC.",

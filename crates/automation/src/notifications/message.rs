@@ -45,6 +45,17 @@ impl Poster {
             let found =
                 course::find_last_change(&state).filter(|last| last.known.seq == change.seq)?;
             news = course::describe_change(&state, &found, timing == Timing::OnceSteady);
+            if !found.is_firing
+                && (found.flaps == 0 || timing == Timing::OnceSteady)
+                && let Some(doubt) =
+                    wait_for_store(|| self.engine.doubt_resolution(&change.ledger, found.at))
+                        .await?
+            {
+                news = format!(
+                    "its alerts were last reported at {} UTC, but {doubt}",
+                    found.at.clock()
+                );
+            }
         }
         if let Some(action) = course::find_verdict(&change.event) {
             news = course::describe_verdict(&state, action)?;

@@ -1,6 +1,6 @@
 //! Charts the series behind an alert, and estimates the onset from them.
 //!
-//! The rule's expression is queried without its threshold, for the alert's own labels. The onset is
+//! The rule's expression is queried without its threshold, for the alert's workload. The onset is
 //! the earliest change of those series, and no later than the time from which the condition held.
 //!
 //! For example, `latency{service="cart"} > 1` with `for: 30m` fires at 14:00, so it held from
@@ -22,13 +22,11 @@ use crate::queries::runs::RunRequest;
 use crate::{ids, series_of};
 use analysis::changes::Onset;
 use analysis::course::fill_absent_errors;
+use analysis::episodes::RuleMetric;
 use analysis::registry::EvidenceStore;
 use api::error::ApiError;
 use evidence::paste::FiringAlert;
-use evidence::promql::{
-    Threshold, find_threshold, infer_firing_side, measure_delay, measure_lookback, parse,
-    remove_threshold,
-};
+use evidence::promql::{Threshold, measure_delay, measure_lookback, parse};
 use evidence::query::{Ask, Query};
 use evidence::reading::Series;
 use evidence::telemetry::name_subject;
@@ -85,8 +83,8 @@ struct Measurement {
     held_since: Micros,
     /// How far back the rule's expression reads, as `[5m]` does.
     lookback_secs: i64,
-    /// Whether the rule fires for high values, if its text says so without a threshold.
-    fires_above: Option<bool>,
+    /// Which way the series must move for the rule to clear, if its text says so.
+    recovery: Option<Direction>,
 }
 
 struct Chart {
@@ -110,7 +108,8 @@ impl FirstPass {
 
     /// Fills in `timing` as far as it gets, because the scans use it even after a failure.
     async fn try_chart(&self, timing: &mut Timing) -> Result<(), Skip> {
-        let rule = self.find_rule().await?;
+        let mut rule = self.find_rule().await?;
+        self.record_pasted_rule(&rule).await?;
         let started = self.firing.started;
         let held_since = started.plus_secs(-rule.hold_secs);
         if held_since < started {
@@ -119,15 +118,17 @@ impl FirstPass {
         }
         let condition = parse(&rule.condition).ok();
         let lookback_secs = to_secs(condition.as_ref().map(measure_lookback).unwrap_or_default());
-        let threshold = condition.as_ref().and_then(find_threshold);
         timing.hidden_secs = lookback_secs;
 
         let turn = self.wait_for_turn(&rule.target.source, Lane::Charts).await?;
-        let labels = self.find_own_labels(&turn, &rule).await?;
-        let text = write_measurement(&rule, &labels)?;
-        let fires_above = condition.as_ref().and_then(infer_firing_side);
+        let mut labels = self.find_own_labels(&turn, &rule).await?;
+        if let Some(condition) = self.separate_clusters(&rule, &labels).await {
+            rule.condition = condition;
+            labels = self.find_own_labels(&turn, &rule).await?;
+        }
+        let RuleMetric { text, threshold, recovery, .. } = rule.describe_metric(&labels)?;
         let measurement =
-            Measurement { text, labels, started, held_since, lookback_secs, fires_above };
+            Measurement { text, labels, started, held_since, lookback_secs, recovery };
         let chart = self.draw_until_onset(&turn, &rule, &measurement).await?;
         self.record(|state| list_chart_events(state, &chart, &measurement, threshold)).await?;
 
@@ -164,7 +165,7 @@ impl FirstPass {
     /// this runs a query and keeps the labels that the alert shares with the most similar series.
     async fn find_own_labels(&self, turn: &Turn, rule: &Rule) -> Result<Labels, Skip> {
         let started = self.firing.started;
-        let ask = Ask::promql_instant(write_measurement(rule, &[])?);
+        let ask = Ask::promql_instant(rule.describe_metric(&[])?.text);
         let query = Query { ask, window: Window { start: started, end: started } };
         let firing = self.firing.clone();
         let find_shared = move |all: Vec<Series>| find_shared_labels(&firing, &all);
@@ -344,11 +345,6 @@ fn find_shared_labels(firing: &FiringAlert, all: &[Series]) -> Labels {
     firing.labels.iter().filter(|label| closest.labels.contains(label)).cloned().collect()
 }
 
-fn write_measurement(rule: &Rule, labels: &[(String, String)]) -> Result<String, Skip> {
-    remove_threshold(&rule.condition, labels)
-        .ok_or_else(|| Skip::because("its expression is not PromQL"))
-}
-
 fn to_secs(range: Duration) -> i64 {
     i64::try_from(range.as_secs()).map_or(MAX_SECS_BEFORE, |secs| secs.min(MAX_SECS_BEFORE))
 }
@@ -369,14 +365,14 @@ fn list_chart_events(
     ];
     let has_risen = chart.estimate.and_then(|onset| onset.has_risen);
     let fires_above = threshold.map(|threshold| !threshold.fires_below).or(has_risen);
-    let fires_above = fires_above.or(measurement.fires_above);
     events.extend(update_alert(state, |alert| {
         alert.chart = Some(chart.id);
         alert.labels = Some(measurement.labels.clone());
         alert.onset = chart.estimate.map(|onset| onset.at);
         alert.threshold = threshold.map(|threshold| threshold.value.to_string());
-        alert.recovery =
-            fires_above.map(|is_above| if is_above { Direction::Down } else { Direction::Up });
+        alert.recovery = fires_above
+            .map(|is_above| if is_above { Direction::Down } else { Direction::Up })
+            .or(measurement.recovery);
     }));
     events
 }

@@ -8,9 +8,13 @@ use super::first_pass::{FirstPass, Skip};
 use super::lanes::{BUSY_DELAY, Lane, Turn};
 use super::scans::Target;
 use crate::failed;
+use crate::following::{Reader, describe_rule, fit_event, write_survey};
+use analysis::episodes::{RuleMetric, Survey, add_labels, is_place_label};
 use evidence::paste::FiringAlert;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
+use ledger::episodes::LabelValues;
+use ledger::state::State;
 use sources::Initiator;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
@@ -32,7 +36,50 @@ struct Candidate {
     is_certain: bool,
 }
 
+impl Rule {
+    /// The condition without its threshold, for the workload of `labels`.
+    pub fn describe_metric(&self, labels: &[(String, String)]) -> Result<RuleMetric, Skip> {
+        let mut values = LabelValues::new();
+        add_labels(&mut values, labels);
+        RuleMetric::of_condition(&self.condition, &values)
+            .ok_or_else(|| Skip::because("its expression is not PromQL"))
+    }
+}
+
 impl FirstPass {
+    /// Records the rule of an alert that no notification describes, so that it can be followed too.
+    pub(super) async fn record_pasted_rule(&self, rule: &Rule) -> Result<(), Skip> {
+        let derive = |state: &State| {
+            let entry = state.moments.get(&state.find_opening_entry()?)?;
+            let is_new = state.find_notification(entry).is_none()
+                && state.find_alert_rule(entry.id).is_none();
+            let mut record = describe_rule(&self.firing);
+            record.alerts.push(entry.id);
+            record.source = Some(rule.target.source.clone());
+            (record.expression, record.hold_secs) = (Some(rule.condition.clone()), rule.hold_secs);
+            (is_new && self.engine.is_live_source(&rule.target.source))
+                .then(|| fit_event(entry.id, &record))
+        };
+        Ok(self.record(|state| Vec::from_iter(derive(state))).await?)
+    }
+
+    /// The condition for the alert's own cluster. `None` unless the source is known to hold several,
+    /// which the labels of the rule's result do not tell apart.
+    pub(super) async fn separate_clusters(
+        &self,
+        rule: &Rule,
+        own_labels: &[(String, String)],
+    ) -> Option<String> {
+        let Target { stream, source, .. } = &rule.target;
+        let mut added = self.firing.labels.iter().filter(|label| !own_labels.contains(label));
+        added.find(|(name, _)| is_place_label(name) && self.engine.is_live_source(source))?;
+        let mut survey = Survey::new(&rule.condition, &describe_rule(&self.firing).labels)?;
+        let reader = Reader { ledger: &self.ledger, who: &self.opener, stream, source };
+        let result =
+            self.engine.peek_series(reader, write_survey(&survey, self.firing.started)).await;
+        survey.separate_clusters(&result.ok()?).then(|| survey.write_condition())
+    }
+
     pub(super) async fn find_rule(&self) -> Result<Rule, Skip> {
         let mut targets = self.list_targets().await;
         targets.retain(|target| self.may_have_rule(target));
@@ -58,7 +105,9 @@ impl FirstPass {
         let mut possible = Vec::new();
         let mut problem = Skip::because(match (&self.firing.expression, &self.firing.source) {
             (Some(_), None) => "it is not known which source the alert's expression is for",
-            _ => "the alert's expression was not found on a source",
+            _ => {
+                "the alert's expression was not found on a source (VictoriaMetrics lists the rules of vmalert only with -vmalert.proxyURL)"
+            }
         });
         while let Some(listed) = lists.next().await {
             match listed {

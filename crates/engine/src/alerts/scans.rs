@@ -41,7 +41,7 @@ type ChartWindows<'a> = Shared<BoxFuture<'a, Windows>>;
 
 /// A source with metrics, logs or traces, and the first stream that uses it.
 #[derive(Clone)]
-pub(super) struct Target {
+pub(crate) struct Target {
     pub stream: StreamKey,
     pub source: String,
     pub has_metrics: bool,
@@ -50,7 +50,7 @@ pub(super) struct Target {
 }
 
 impl Engine {
-    pub(super) fn list_scan_targets(&self, state: &State) -> Vec<Target> {
+    pub(crate) fn list_scan_targets(&self, state: &State) -> Vec<Target> {
         let mut targets: Vec<Target> = Vec::new();
         for stream in &state.streams {
             let source = stream.source.as_deref().and_then(|name| self.sources.find(name));

@@ -10,6 +10,7 @@ use api::alerts::{AlertDrawing, Alerts, DrawAlert};
 use api::backend::Session;
 use api::error::ApiError;
 use evidence::time::Micros;
+use ledger::episodes::Lanes;
 use ledger::id::Slug;
 
 #[derive(Clone)]
@@ -25,6 +26,7 @@ struct Inputs {
     read_at: Micros,
     /// It is set whenever a reading is withheld from the viewer, or is too old.
     problem: Option<String>,
+    lanes: Lanes,
 }
 
 impl Engine {
@@ -48,6 +50,7 @@ impl Engine {
             seq: state.seq,
             read_at: present.read_at,
             problem: present.problem.clone(),
+            lanes: present.lanes.clone(),
         };
         let last = incident.lock().await.alert_drawing.clone();
         if let Some(last) = last.filter(|last| last.inputs == inputs) {

@@ -109,10 +109,9 @@ impl FirstPass {
     /// When the alert's metric last began to fail after a recovery. An onset that the timeline has for
     /// that outage is preferred, because a person may have corrected it.
     async fn find_relapse(&self, state: &State) -> Option<Micros> {
-        let now = self.engine.query_now(state);
-        let outages = self.engine.peek_outages(&self.ledger, state, &self.opener, now).await?;
+        let outages = self.engine.read_lanes(&self.ledger, &self.opener).await.ok()?.list_outages();
         let [previous, last] = outages.last_chunk()?;
-        let recovered = previous.ended?;
+        let recovered = previous.find_recovery()?;
         let onsets = state.timeline_entries().filter(|entry| {
             state.is_further_onset(entry.id) && state.retraction_of(entry.id).is_none()
         });

@@ -1,17 +1,17 @@
 //! Stores the alert's chart again when the incident has moved on, so that the record covers all of it.
 //!
 //! That is when all alerts have resolved, one fires again, a recovery is recorded, or the incident is
-//! mitigated or resolved. An alert that fires again also gets its own onset from that chart, and
+//! mitigated or resolved. An alert that fires again also gets its own onset from its episode, and
 //! an alert that had resolved before the incident was opened gets the time of its recovery.
 
-use super::course::{Answers, BASELINE_SECS};
+use super::course::BASELINE_SECS;
 use super::{MAX_DELAY_SECS, MAX_ONGOING_SECS};
 use crate::commands::execute::system_actor;
 use crate::{Engine, ids};
-use api::alerts::Outage;
 use api::error::ApiError;
 use evidence::time::{Micros, Window};
 use ledger::alert::AFTERMATH_SECS;
+use ledger::episodes::Episode;
 use ledger::event::{CitationKind, Cite, Effect, EntryType, Event, IncidentState};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::rules::{incident_start, list_further_onset_events, list_impact_periods};
@@ -82,20 +82,18 @@ impl Engine {
         let resolved = past.and_then(|alert| alert.ended);
         drop(state);
         let (mut relapse, mut recovered) = (None, None);
-        // Only the checks tell a recovery from a loss of traffic.
-        let has_checks = work.fired_again.is_some() || resolved.is_some();
-        if is_longer || has_checks {
+        let needs_outages = work.fired_again.is_some() || resolved.is_some();
+        if is_longer || needs_outages {
             let actor = system_actor();
-            let runs =
-                self.store_course(&actor, ledger, &ids::command(), &request, has_checks).await?;
-            if has_checks {
-                let read = move |answers: Answers| {
-                    request.read(&answers).find_condition(request.reference)
-                };
-                let outages = self.read_stored_course(ledger, runs, read).await?.outages;
-                relapse =
-                    work.fired_again.and_then(|fired| Relapse::find(&outages, fired, runs.values));
-                recovered = resolved.and_then(|resolved| find_recovery(&outages, resolved));
+            let runs = self.store_course(&actor, ledger, &ids::command(), &request, false).await?;
+            if needs_outages {
+                let mut lanes = self.check_lanes(ledger).await?;
+                relapse = (work.fired_again)
+                    .and_then(|fired| Relapse::find(&lanes.list_outages(), fired, runs.values));
+                // A notification alone does not tell a recovery from a loss of data or traffic.
+                lanes.rules.retain(|lane| lane.as_of.is_some());
+                recovered =
+                    resolved.and_then(|resolved| find_recovery(&lanes.list_outages(), resolved));
             }
         }
         let derive = |state: &State| {
@@ -111,8 +109,8 @@ impl Engine {
 }
 
 /// The end of the outage behind an alert that resolved at `resolved`.
-fn find_recovery(outages: &[Outage], resolved: Micros) -> Option<Micros> {
-    outages.iter().rfind(|outage| outage.began < resolved)?.ended
+fn find_recovery(outages: &[Episode], resolved: Micros) -> Option<Micros> {
+    outages.iter().rfind(|outage| outage.began < resolved)?.find_recovery()
 }
 
 /// From the baseline to now, or for an old incident or a past alert to its last known time.
@@ -138,10 +136,10 @@ struct Relapse {
 }
 
 impl Relapse {
-    fn find(outages: &[Outage], fired: Micros, chart: EvidenceId) -> Option<Self> {
+    fn find(outages: &[Episode], fired: Micros, chart: EvidenceId) -> Option<Self> {
         let mut earlier = outages.iter().rev().filter(|outage| outage.began <= fired);
         let (own, previous) = (earlier.next()?, earlier.next()?);
-        Some(Self { began: own.began, previous: previous.ended?, chart })
+        Some(Self { began: own.began, previous: previous.find_recovery()?, chart })
     }
 
     /// Empty if somebody has already recorded an onset for it.

@@ -1,13 +1,14 @@
 //! Runs the two queries for a metric's course (its values over time, and the checks on them), with
 //! or without storing them as evidence.
 
+use super::peek::Reader;
 use crate::commands::effects::parse_series;
 use crate::exports::charts::parse_evidence;
 use crate::ids::derive_command;
-use crate::parsing::{compute, hold_memory, parse_body};
+use crate::parsing::{compute, hold_memory};
 use crate::queries::runs::RunRequest;
 use crate::refusal::refuse;
-use crate::{Engine, failed, series_of};
+use crate::{Engine, failed};
 use analysis::course::{Course, Plan, Reference, Results};
 use api::alerts::Outage;
 use api::error::ApiError;
@@ -19,17 +20,15 @@ use evidence::reading::{Outcome, Series, Summary};
 use evidence::time::{Micros, Window};
 use evidence::zero_fill::strip_zero_fill;
 use ledger::actor::Actor;
+use ledger::alert::Alert;
 use ledger::event::{Attribute, Effect, Event};
-use ledger::id::{ActorId, CommandId, EvidenceId, LedgerId};
+use ledger::id::{ActorId, CommandId, EvidenceId, LedgerId, MomentId};
 use ledger::linked_runs::RunLink;
 use ledger::state::{Progress, State};
 use ledger::view::timeline;
 use sources::config::Connection;
 use sources::recording::RecordedFix;
-use sources::{Initiator, QueryOutcome, QueryRequest};
 use std::time::Duration;
-use store::blobs::{BlobStore, TransientBlobStore};
-use tokio_util::sync::CancellationToken;
 
 pub(super) const OPERATION: &str = "could not measure the effect";
 /// A course starts this long before the onset, which gives it a baseline.
@@ -51,6 +50,8 @@ const CHECKS_TITLE: &str = "Traffic and latest values behind a metric";
 #[derive(Clone)]
 pub(super) struct Request {
     pub effect: Effect,
+    /// The alert rules that have this metric.
+    pub rules: Vec<MomentId>,
     pub plan: Plan,
     pub reference: Reference,
     pub window: Window,
@@ -95,12 +96,6 @@ impl Request {
 }
 
 impl Engine {
-    /// Whether Inquest may query the source without being asked: it is live and not under stress.
-    pub(super) async fn may_query_unasked(&self, source: &str) -> bool {
-        self.sources.refresh_modes().await;
-        self.is_live_source(source) && !self.sources.is_stressed(source)
-    }
-
     pub(crate) fn find_recorded_fix(&self, effect: &Effect) -> Option<RecordedFix> {
         self.sources.find(&effect.source)?.find_recorded_fix()
     }
@@ -131,35 +126,54 @@ impl Engine {
         effect: &Effect,
         window: Window,
     ) -> Result<Request, ApiError> {
-        let alert = state.alert().filter(|_| state.is_alert_metric(effect)).unwrap_or_default();
-        let own = alert.labels.as_deref().map(|labels| (alert.name.as_str(), labels));
+        let rules = state.list_rules_of_metric(effect);
+        let rule = rules
+            .iter()
+            .filter_map(|id| state.find_alert_rule(*id))
+            .find(|rule| rule.query.is_some());
+        let is_charted = |alert: &Alert| {
+            rule.as_ref()
+                .map_or_else(|| state.is_alert_metric(effect), |rule| rule.name == alert.name)
+        };
+        let alert = state.alert().filter(is_charted).unwrap_or_default();
+        // The state of a rule that can be read comes with its episodes.
+        let labels = alert.labels.as_deref().filter(|_| rule.is_none());
+        let own = labels.map(|labels| (alert.name.as_str(), labels));
         let plan = Plan::new(effect.ask.text(), own);
         let max_points = self.find_source(&effect.source)?.max_points.clamp(3, MAX_POINTS);
         let source = self.sources.find(&effect.source).ok_or(ApiError::Missing)?;
         let allowed = source.config().policy.max_window_hours.map(|hours| i64::from(hours) * 3_600);
         let secs = allowed.map_or(window.secs(), |allowed| allowed.min(window.secs())).max(1);
 
-        let mut intervals = self.sources.list_scrape_intervals();
-        let scrape_secs = intervals.find(|(name, _)| *name == effect.source).map(|(_, secs)| secs);
-        let finest = match (scrape_secs, plan.lookback_secs) {
-            (Some(secs), _) => i64::from(secs),
-            (None, 0) => DEFAULT_STEP_SECS,
-            (None, range) => (range / SCRAPES_PER_RANGE).min(DEFAULT_STEP_SECS),
-        }
-        .max(1);
+        let finest = self.choose_finest_step(&effect.source, plan.lookback_secs);
         let step_secs = finest * (secs / (finest * i64::from(max_points - 1)) + 1);
         let end = Micros::from_secs(window.end.secs() - window.end.secs().rem_euclid(step_secs));
         Ok(Request {
             effect: effect.clone(),
+            rules,
             plan,
             reference: Reference {
                 onset: timeline::onset(state),
-                threshold: alert.threshold.and_then(|text| text.parse().ok()),
+                threshold: match rule.and_then(|rule| rule.query) {
+                    Some(query) => query.threshold,
+                    None => alert.threshold.and_then(|text| text.parse().ok()),
+                },
             },
             window: Window { start: end.plus_secs(-(secs / step_secs).max(1) * step_secs), end },
             step_secs: u32::try_from(step_secs).map_err(failed)?,
             unit: alert.chart.and_then(|id| state.find_unit(id)).map(str::to_owned),
         })
+    }
+
+    /// The source's scrape interval, as far as it is known or a query's range suggests it.
+    pub(super) fn choose_finest_step(&self, source: &str, range_secs: i64) -> i64 {
+        let configured = self.sources.list_scrape_intervals().find(|(name, _)| *name == source);
+        match (configured, range_secs) {
+            (Some((_, secs)), _) => i64::from(secs),
+            (None, 0) => DEFAULT_STEP_SECS,
+            (None, range) => (range / SCRAPES_PER_RANGE).min(DEFAULT_STEP_SECS),
+        }
+        .max(1)
     }
 
     /// The outages of the alert's metric until `end`, including one that has only just begun. `None`
@@ -172,10 +186,7 @@ impl Engine {
         end: Micros,
     ) -> Option<Vec<Outage>> {
         let effect = state.find_alert_metric()?;
-        self.authorize_source(who, &effect.source).await.ok()?;
-        if !self.may_query_unasked(&effect.source).await {
-            return None;
-        }
+        self.check_unasked_reading(who, &effect.source).await.ok()?;
         let request = self.plan_recent_course(state, &effect, end, end).ok()?;
         let answers = self.peek_course(ledger, who, &request).await.ok()?;
         let read = move || {
@@ -193,49 +204,14 @@ impl Engine {
         who: &ActorId,
         request: &Request,
     ) -> Result<Answers, String> {
-        let values = self.peek(ledger, who, request, &request.plan.values).await?;
+        let Effect { stream, source, .. } = &request.effect;
+        let reader = Reader { ledger, who, stream, source };
+        let values = self.peek_series(reader, request.to_query(&request.plan.values)).await?;
         let checks = match &request.plan.checks {
-            Some(text) => self.peek(ledger, who, request, text).await?,
+            Some(text) => self.peek_series(reader, request.to_query(text)).await?,
             None => Vec::new(),
         };
         Ok(Answers { values, checks })
-    }
-
-    async fn peek(
-        &self,
-        ledger: &LedgerId,
-        who: &ActorId,
-        request: &Request,
-        text: &str,
-    ) -> Result<Vec<Series>, String> {
-        let query = request.to_query(text);
-        let sent = QueryRequest {
-            source: request.effect.source.clone(),
-            query: query.clone(),
-            ledger: ledger.clone(),
-            evidence: String::new(),
-            stream: request.effect.stream.clone(),
-            who: who.clone(),
-        };
-        let bodies = TransientBlobStore::new(self.bodies.clone());
-        let ask = self.sources.ask(sent, &bodies, CancellationToken::new());
-        let answer = match Initiator::Inquest.scope(ask).await {
-            QueryOutcome::Answered(answer) => answer,
-            QueryOutcome::Refused(reason) => return Err(reason.what),
-            QueryOutcome::Cancelled | QueryOutcome::ServerStopped => {
-                return Err("the server is stopping".to_owned());
-            }
-        };
-        let flaw = find_flaw(&answer.summary);
-        let Some(raw) = &answer.raw else { return flaw.map_or(Ok(Vec::new()), Err) };
-        let (status, media_type) = (answer.status.unwrap_or(200), raw.media_type.clone());
-        let parse = move |bytes: &[u8]| {
-            series_of(sources::parse_response(&query, status, &media_type, bytes, usize::MAX).data)
-        };
-        let series = parse_body(&bodies, ledger, raw.into(), parse).await;
-        // After a failure here, the next sweep removes the response.
-        let _ = bodies.remove(ledger, &raw.body).await;
-        flaw.map_or(series.map_err(|error| error.to_string()), Err)
     }
 
     /// Stores the results as evidence. Without `has_checks`, it stores only the values.
@@ -325,7 +301,7 @@ impl Engine {
 }
 
 /// Why a result cannot be used. Missing data would look like a drop in the metric.
-fn find_flaw(summary: &Summary) -> Option<String> {
+pub(super) fn find_flaw(summary: &Summary) -> Option<String> {
     if summary.outcome == Outcome::CouldNotAsk {
         let reason = summary.reason.as_ref();
         return Some(reason.map_or("no reason given", |reason| &reason.what).to_owned());

@@ -21,18 +21,21 @@ use ledger::actor::{Actor, Names};
 use ledger::assessment::{Assessment, Judgement};
 use ledger::command::{ActionCommand, Command, CommandResult};
 use ledger::decide::summarize_events;
+use ledger::episodes::Lanes;
 use ledger::event::{Effect, Event};
-use ledger::id::{ActionId, CommandId, LedgerId};
-use ledger::rules::{MeasurementStage, effect_windows, measurement_stage};
+use ledger::id::{ActionId, ActorId, CommandId, LedgerId};
+use ledger::rules::{MeasurementStage, effect_windows, find_next_action, measurement_stage};
 use ledger::state::{Action, State};
 use ledger::view::action::action_page;
 use ledger::view::action_list::find_current_assessment;
 use ledger::view::timeline::onset;
-use sources::clock::is_ahead;
+use sources::clock::{is_ahead, is_recent};
 use sources::recording::RecordedFix;
 
 /// Each revision stores two results, so a verdict that keeps changing waits for the end of its window.
 const MAX_EARLY_REVISIONS: u32 = 8;
+/// How often an action is measured again if its metric is not read live.
+const REMEASURE_SECS: i64 = 120;
 /// A default time of "now" is at most this much older than the event that records it.
 const MAX_WRITE_SECS: i64 = 2;
 
@@ -47,7 +50,7 @@ impl Engine {
         action: ActionId,
     ) -> Result<CommandResult, ApiError> {
         let found = state.actions.get(&action).ok_or(ApiError::Missing)?;
-        let (Some(effect), Some((before, after))) =
+        let (Some(mut effect), Some((before, after))) =
             (state.choose_metric(found), effect_windows(state, found))
         else {
             let why = format!("{action} is not done or has no metric");
@@ -77,7 +80,25 @@ impl Engine {
             None => actor.clone(),
         };
         let _lease = self.coordination().lock(&name_lease(ledger)).await.map_err(failed)?;
+        if sponsor.is_some() {
+            self.check_lanes(ledger).await?;
+        }
         self.adopt_alert_metric(ledger, action).await?;
+        // The metric of another rule on the same source needs no other access.
+        let current = self.state(ledger).await?;
+        if let Some(Setup { effect: adopted, .. }) = Setup::find(&current, action)
+            && sponsor.is_some()
+            && current.is_alert_metric(&adopted)
+            && adopted
+                == (Effect {
+                    ask: adopted.ask.clone(),
+                    direction: adopted.direction,
+                    ..effect.clone()
+                })
+        {
+            effect = adopted;
+        }
+        drop(current);
         let authorized = Authorized { effect, done_at: before.end };
         self.store_measurement(&author, ledger, command_id, action, &authorized).await?;
         let state = self.state(ledger).await?;
@@ -135,6 +156,7 @@ impl Engine {
         ledger: &LedgerId,
         id: ActionId,
     ) -> Result<(), ApiError> {
+        self.check_lanes(ledger).await?;
         self.adopt_alert_metric(ledger, id).await?;
         let state = self.state(ledger).await?;
         let action = state.actions.get(&id).filter(|action| self.is_being_measured(&state, action));
@@ -151,43 +173,61 @@ impl Engine {
             return Ok(());
         }
         self.authorize_source(sponsor, &effect.source).await?;
-        if now < after.end {
-            if state
-                .find_assessment(action)
-                .is_some_and(|found| found.revision >= MAX_EARLY_REVISIONS)
-            {
-                return Ok(());
-            }
-            let present = self.read_shared(ledger, &state, &effect, sponsor).await?;
-            let measured = action.measured.as_ref().map(|(stamp, ..)| stamp.at);
-            // Stamps do not follow a clock that is set back, but the end of a measured window does.
-            let measured = (measured.filter(|at| !is_ahead(*at, now)))
-                .or_else(|| Some(state.find_assessment(action)?.window_after.end));
-            let is_newer = present.action == Some(id) && Some(present.read_at) > measured;
-            let stored = find_current_assessment(&state, action);
-            let is_news = |found: &Assessment| {
-                found.judgement != Judgement::TooEarly
-                    && stored.as_ref().is_none_or(|stored| !stored.agrees_with(found))
-            };
-            if !is_newer || !present.assessment.as_ref().is_some_and(is_news) {
-                return Ok(());
-            }
+        if now < after.end && !self.has_early_news(ledger, &state, action, &effect, sponsor).await?
+        {
+            return Ok(());
         }
         drop(state);
         let authorized = Authorized { effect, done_at: before.end };
         self.store_measurement(&system_actor(), ledger, &ids::command(), id, &authorized).await
     }
 
-    /// Assigns the alert's metric to an action that has no metric.
+    /// Whether a measurement is worth storing while its window is still open.
+    async fn has_early_news(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        action: &Action,
+        effect: &Effect,
+        sponsor: &ActorId,
+    ) -> Result<bool, ApiError> {
+        let (now, stored) = (self.clock.now(), find_current_assessment(state, action));
+        if state.find_assessment(action).is_some_and(|found| found.revision >= MAX_EARLY_REVISIONS)
+        {
+            return Ok(false);
+        }
+        // Only the main metric is read live, so that further rules cost no further queries.
+        if state.is_alert_metric(effect)
+            && state.find_main_metric().is_some_and(|main| main.ask != effect.ask)
+        {
+            let is_old = |found: Assessment| {
+                let mut revised = found.clone();
+                state.list_lanes().judge(&mut revised, None);
+                !revised.agrees_with(&found)
+                    || !is_recent(found.window_after.end, REMEASURE_SECS, now)
+            };
+            return Ok(stored.is_none_or(is_old));
+        }
+        let present = self.read_shared(ledger, effect, sponsor).await?;
+        let measured = action.measured.as_ref().map(|(stamp, ..)| stamp.at);
+        // Stamps do not follow a clock that is set back, but the end of a measured window does.
+        let measured = (measured.filter(|at| !is_ahead(*at, now)))
+            .or_else(|| Some(state.find_assessment(action)?.window_after.end));
+        let is_newer = present.action == Some(action.id) && Some(present.read_at) > measured;
+        let is_news = |found: &Assessment| {
+            found.judgement != Judgement::TooEarly
+                && stored.as_ref().is_none_or(|stored| !stored.agrees_with(found))
+        };
+        Ok(is_newer && present.assessment.as_ref().is_some_and(is_news))
+    }
+
+    /// Gives an action without a metric of its own that of the alert which suits it best.
     async fn adopt_alert_metric(&self, ledger: &LedgerId, id: ActionId) -> Result<(), ApiError> {
         let derive = |state: &State| {
-            let action = state.actions.get(&id).filter(|action| action.expects.is_none());
-            let effect = action.and_then(|action| state.choose_metric(action)).map(Box::new);
+            let effect = choose_better_metric(state, id).map(Box::new);
             Vec::from_iter(effect.map(|effect| Event::MetricChosen { action: id, effect }))
         };
-        // An action never loses its metric, so one that has it needs no write.
-        if self.state(ledger).await?.actions.get(&id).is_some_and(|action| action.expects.is_some())
-        {
+        if derive(&*self.state(ledger).await?).is_empty() {
             return Ok(());
         }
         self.record_events(ledger, &ids::SYSTEM.into(), derive).await
@@ -218,10 +258,12 @@ impl Engine {
             Some(window) => self.plan_course(&state, &setup.effect, window)?,
             None => self.plan_recent_course(&state, &setup.effect, start, end)?,
         };
+        let lanes = state.list_lanes();
         drop(state);
         let runs = self.store_course(actor, ledger, command_id, &request, true).await?;
         let judge = move |answers: Answers| {
-            let assessment = judged.assess(&request, &request.read(&answers), &answers.values, now);
+            let assessment =
+                judged.assess(&request, &request.read(&answers), &answers.values, &lanes, now);
             let [before, after] = [blank.window_before, blank.window_after]
                 .map(|window| within(&answers.values, window));
             (assessment, compare_windows((runs.values, &before), (runs.values, &after)))
@@ -240,7 +282,10 @@ impl Engine {
                 return Vec::new();
             }
             let (before, after) = measured.clone();
-            let assessment = count_revision(state, id, assessment.clone());
+            let mut assessment = assessment.clone();
+            state.list_lanes().judge(&mut assessment, setup.next_action);
+            let earlier = state.actions.get(&id).and_then(|action| state.find_assessment(action));
+            assessment.count_revision(earlier.as_ref());
             vec![Event::EffectMeasured { action: id, before, after }, assessment.to_event(id)]
         };
         self.record_events(ledger, &actor.id, derive).await
@@ -261,6 +306,7 @@ pub(super) struct Setup {
     pub after: Window,
     /// Whether the action's time defaulted to the time at which it was recorded.
     pub is_untimed: bool,
+    next_action: Option<Micros>,
 }
 
 impl Setup {
@@ -271,7 +317,13 @@ impl Setup {
         let done = action.done.as_ref()?;
         let is_untimed =
             done.corrected.is_none() && done.recorded.at < done.at.plus_secs(MAX_WRITE_SECS);
-        Some(Self { effect: state.choose_metric(action)?, before, after, is_untimed })
+        Some(Self {
+            effect: state.choose_metric(action)?,
+            before,
+            after,
+            is_untimed,
+            next_action: find_next_action(state, done.at),
+        })
     }
 
     /// An assessment with only the windows, as far as they have passed.
@@ -285,20 +337,44 @@ impl Setup {
         request: &Request,
         course: &Course,
         values: &[Series],
+        lanes: &Lanes,
         now: Micros,
     ) -> Assessment {
-        let mut assessment = course.assess(&self.to_blank(now), request.reference, self.is_untimed);
+        let blank = self.to_blank(now);
+        let mut ranked =
+            lanes.rank_for_action(self.before.end, self.after).into_iter().chain(&lanes.rules);
+        let mut assessment = match ranked.find(|lane| request.rules.contains(&lane.rule)) {
+            Some(lane) => course.assess_for_rule(&blank, request.reference, lane, self.is_untimed),
+            None => course.assess(&blank, request.reference, self.is_untimed),
+        };
         assessment.unit = request.find_unit(values);
+        lanes.judge(&mut assessment, self.next_action);
         assessment
     }
 }
 
-fn count_revision(state: &State, id: ActionId, mut assessment: Assessment) -> Assessment {
-    let earlier = state.actions.get(&id).and_then(|action| state.find_assessment(action));
-    assessment.is_news = earlier.as_ref().is_none_or(|earlier| !earlier.agrees_with(&assessment));
-    assessment.revision =
-        earlier.map_or(0, |earlier| earlier.revision) + u32::from(assessment.is_news);
-    assessment
+/// The metric of an alert that was firing at the action. `None` if the action already has it, or has a
+/// metric of its own.
+fn choose_better_metric(state: &State, id: ActionId) -> Option<Effect> {
+    let Setup { effect, before, after, .. } = Setup::find(state, id)?;
+    let action = state.actions.get(&id)?;
+    let default = action.expects.is_none().then(|| effect.clone());
+    // Choosing for a person must not make Inquest the sponsor of windows that they have set.
+    let lent = state.find_lending_period()?;
+    let earliest = before.end.plus_secs(-i64::from(effect.before_secs));
+    let latest = after.start.plus_secs(effect.after_secs.into());
+    if !state.is_alert_metric(&effect) || earliest < lent.start || lent.end < latest {
+        return default;
+    }
+    let lanes = state.list_lanes();
+    let ranked = lanes.rank_for_action(before.end, after).into_iter();
+    let mut metrics = ranked.filter_map(|lane| state.find_alert_rule(lane.rule)?.metrics.pop());
+    match metrics.find(|metric| metric.source == effect.source) {
+        Some(Effect { ask, direction, .. }) if ask != effect.ask => {
+            Some(Effect { ask, direction, ..effect })
+        }
+        _ => default,
+    }
 }
 
 fn check_recorded(action: ActionId, after: Window, fix: &RecordedFix) -> Result<(), ApiError> {

@@ -9,9 +9,11 @@ use super::measure::Setup;
 use crate::parsing::compute;
 use crate::{Engine, failed};
 use analysis::course::Course;
-use api::alerts::Present;
+use api::alerts::{Outage, Present};
 use api::error::ApiError;
-use evidence::time::Micros;
+use evidence::time::{Micros, Window};
+use ledger::assessment::Level;
+use ledger::episodes::Lanes;
 use ledger::event::{Direction, Effect, IncidentState};
 use ledger::id::{ActorId, LedgerId};
 use ledger::state::State;
@@ -21,9 +23,9 @@ use std::sync::Arc;
 use std::time::Duration;
 use store::coordination::Retention;
 
-const INTERVAL_SECS: i64 = 15;
+pub(super) const INTERVAL_SECS: i64 = 15;
 /// A reading that has outlasted three intervals no longer describes the present.
-const MAX_AGE_SECS: i64 = 3 * INTERVAL_SECS;
+pub(super) const MAX_AGE_SECS: i64 = 3 * INTERVAL_SECS;
 /// A page waits this long for a slow source, and then shows what is known.
 const MAX_WAIT: Duration = Duration::from_secs(1);
 const RETENTION: Retention = Retention::Expiring(Duration::from_secs(300));
@@ -38,33 +40,54 @@ impl Engine {
     ) -> Result<Option<Present>, ApiError> {
         let is_ongoing = (state.incident.as_ref())
             .is_some_and(|found| found.closed.is_none() && found.state != IncidentState::Resolved);
-        let effect = state.find_alert_metric().filter(|effect| self.is_live_source(&effect.source));
+        let effect = state.find_main_metric().filter(|effect| self.is_live_source(&effect.source));
         let Some(effect) = effect.filter(|_| is_ongoing && !state.is_about_past_alert()) else {
             return Ok(None);
         };
+        let mut present = self.read_briefly(ledger.clone(), effect, viewer).await?;
+        // A notification or a person may have changed the lanes since the reading.
+        let state = self.state(&ledger).await?;
+        present.follow_rules(self.load_lanes(&ledger, &state).await?);
+        // A recovery is known only to within a step, so it is not dated just before an action.
+        let done = || state.actions.values().filter_map(|action| Some(action.done.as_ref()?.at));
+        for ended in present.outages.iter_mut().filter_map(|outage| outage.ended.as_mut()) {
+            let step = *ended..=ended.plus_secs(INTERVAL_SECS);
+            *ended = done().find(|at| step.contains(at)).unwrap_or(*ended);
+        }
+        if let Some(assessment) = &mut present.assessment {
+            present.lanes.judge(assessment, None);
+        }
+        Ok(Some(present))
+    }
+
+    /// The shared reading, or why the viewer cannot have a current one.
+    async fn read_briefly(
+        &self,
+        ledger: LedgerId,
+        effect: Effect,
+        viewer: ActorId,
+    ) -> Result<Present, ApiError> {
         let (source, now) = (effect.source.clone(), self.clock.now());
         match self.authorize_source(&viewer, &source).await {
             Err(ApiError::Refused { .. }) => {
-                return Ok(Some(Present::unknown(now, format!("You have no access to {source}."))));
+                return Ok(Present::unknown(now, format!("You have no access to {source}.")));
             }
             authorized => authorized?,
         }
         if !self.may_query_unasked(&source).await {
-            return Ok(Some(describe_stress(&source, now)));
+            return Ok(describe_stress(&source, now));
         }
         let key = name_reading(&ledger, &effect);
         let known: Present = self.coordination().get(&key).await.map_err(failed)?;
         if self.is_fresh_reading(&known) {
-            return Ok(Some(known));
+            return Ok(known);
         }
         let is_being_read =
             self.coordination().is_held(&name_reader(&key)).await.map_err(failed)?;
         let engine = self.clone();
         // Spawn a task, so that a slow reading is there for the next request.
         let mut reading =
-            tokio::spawn(
-                async move { engine.read_shared(&ledger, &state, &effect, &viewer).await },
-            );
+            tokio::spawn(async move { engine.read_shared(&ledger, &effect, &viewer).await });
         let present = match tokio::time::timeout(MAX_WAIT, &mut reading).await {
             Ok(read) => read.map_err(failed)??,
             Err(_) => {
@@ -76,16 +99,15 @@ impl Engine {
             }
         };
         if !is_recent(present.read_at, MAX_AGE_SECS, self.clock.now()) {
-            return Ok(Some(Present::unknown(now, format!("{source} has not answered yet."))));
+            return Ok(Present::unknown(now, format!("{source} has not answered yet.")));
         }
-        Ok(Some(present))
+        Ok(present)
     }
 
     /// The caller has authorized `who` for the source.
     pub(super) async fn read_shared(
         &self,
         ledger: &LedgerId,
-        state: &State,
         effect: &Effect,
         who: &ActorId,
     ) -> Result<Present, ApiError> {
@@ -112,7 +134,7 @@ impl Engine {
         if !self.may_query_unasked(&effect.source).await {
             return Ok(describe_stress(&effect.source, self.clock.now()));
         }
-        let present = self.take_present(ledger, state, effect, who).await?;
+        let present = Box::pin(self.take_present(ledger, effect, who)).await?;
         let replace = |shared: &mut Present, _: &[_]| shared.clone_from(&present);
         coordination.update(&key, RETENTION, replace).await.map_err(failed)?;
         Ok(present)
@@ -125,11 +147,12 @@ impl Engine {
     async fn take_present(
         &self,
         ledger: &LedgerId,
-        state: &State,
         effect: &Effect,
         who: &ActorId,
     ) -> Result<Present, ApiError> {
-        let now = self.clock.now();
+        let is_of_rule = self.state(ledger).await?.is_alert_metric(effect);
+        let lanes = if is_of_rule { self.read_lanes(ledger, who).await? } else { Lanes::default() };
+        let (state, now) = (&*self.state(ledger).await?, self.clock.now());
         let is_measured_now = |setup: &Setup| {
             (setup.after.start..setup.after.end).contains(&now)
                 && name_reading(ledger, &setup.effect) == name_reading(ledger, effect)
@@ -148,20 +171,13 @@ impl Engine {
                 ));
             }
         };
-        let done = Vec::from_iter(
-            state.actions.values().filter_map(|action| Some(action.done.as_ref()?.at)),
-        );
         compute(ledger, move || {
             let course = request.read(&answers);
-            let mut present = describe(&request, &course, &answers, now);
-            // A recovery is known only to within a step, so it is not dated just before an action.
-            for ended in present.outages.iter_mut().filter_map(|outage| outage.ended.as_mut()) {
-                let step = *ended..=ended.plus_secs(request.step_secs.into());
-                *ended = done.iter().copied().find(|at| step.contains(at)).unwrap_or(*ended);
-            }
+            let mut present = describe(&request, &course, &answers, &lanes, now);
             if let Some((id, setup)) = open {
                 present.action = Some(id);
-                present.assessment = Some(setup.assess(&request, &course, &answers.values, now));
+                present.assessment =
+                    Some(setup.assess(&request, &course, &answers.values, &lanes, now));
             }
             present
         })
@@ -169,7 +185,13 @@ impl Engine {
     }
 }
 
-fn describe(request: &Request, course: &Course, answers: &Answers, now: Micros) -> Present {
+fn describe(
+    request: &Request,
+    course: &Course,
+    answers: &Answers,
+    lanes: &Lanes,
+    now: Micros,
+) -> Present {
     let condition = course.find_condition(request.reference);
     let mut present = Present::default();
     present.read_at = now;
@@ -184,7 +206,19 @@ fn describe(request: &Request, course: &Course, answers: &Answers, now: Micros) 
     present.is_healthy = condition.recovered.is_some();
     present.is_failing = condition.is_failing;
     present.outages = condition.outages;
-    if let Some(outage) = present.outages.last() {
+    if let Some(last) = lanes.list_outages().last() {
+        let recovery = lanes.find_recovery();
+        present.outages = vec![Outage::new(last.began, recovery)];
+        present.value = course.find_newest_value();
+        present.known_end = recovery.and(course.find_known_end());
+        present.since_recovery = recovery.filter(|_| present.value.is_some()).and_then(|start| {
+            Some(Level { value: course.measure_since(start)?, window: Window { start, end: now } })
+        });
+        let own = lanes.rules.iter().find(|lane| request.rules.contains(&lane.rule));
+        present.normal =
+            own.filter(|lane| lane.as_of.is_some()).map_or(present.normal, |lane| lane.normal);
+    }
+    if let Some(outage) = present.outages.last().filter(|last| last.began >= request.window.start) {
         let during = present.points.iter().filter(|(at, _)| *at >= outage.began);
         let worse = if request.effect.direction == Direction::Down { f64::max } else { f64::min };
         present.worst = during.map(|(_, value)| *value).reduce(worse);
@@ -193,10 +227,13 @@ fn describe(request: &Request, course: &Course, answers: &Answers, now: Micros) 
     present.firing = course.find_firing().filter(|firing| firing.is_firing || course.is_current());
     let has_value = course.find_newest_value().is_some();
     present.problem = match present.data_end {
-        None => Some(format!(
-            "The metric has no data since {}.",
-            Present::format_time(request.window.start, now)
-        )),
+        // The rules have checked the data and the traffic themselves.
+        _ if lanes.find_recovery().is_some()
+            && lanes.list_counted().all(|lane| lane.as_of.is_some()) =>
+        {
+            None
+        }
+        None => Some("The metric has no recent data.".to_owned()),
         Some(end) if !course.is_current() => {
             Some(format!("The data ends at {}.", Present::format_time(end, now)))
         }

@@ -16,11 +16,10 @@ use ledger::id::{EvidenceId, LedgerId};
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::{EvidenceKind, Run, State};
 use sources::clock::is_recent;
-use sources::{Initiator, QueryOutcome, QueryRequest};
+use sources::{QueryOutcome, QueryRequest};
 use std::collections::{HashMap, HashSet};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
-use tokio_util::sync::CancellationToken;
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// How often to look for watches that were started through another server.
@@ -214,17 +213,16 @@ impl Engine {
             other => other?,
         }
         let (ledger, query) = (request.ledger.clone(), request.query.clone());
-        let ask = self.sources.ask(request, self.bodies.as_ref(), CancellationToken::new());
-        match Initiator::Inquest.scope(ask).await {
-            QueryOutcome::Answered(answer) => {
-                if let Err(error) = self.share_live_chart(&ledger, state, query, &answer).await {
-                    tracing::warn!(%ledger, %error, "the chart of the watch was not drawn");
-                }
-                if let Some(raw) = &answer.raw {
-                    self.bodies.remove(&ledger, &raw.body).await.map_err(failed)?;
-                }
-                Ok(Some((answer.executed_at, answer.summary)))
-            }
+        let peeked = self.peek(request).await;
+        if let QueryOutcome::Answered(answer) = &peeked.outcome
+            && let Err(error) =
+                self.share_live_chart(&peeked.blobs, &ledger, state, query, answer).await
+        {
+            tracing::warn!(%ledger, %error, "the chart of the watch was not drawn");
+        }
+        peeked.discard(&ledger).await;
+        match peeked.outcome {
+            QueryOutcome::Answered(answer) => Ok(Some((answer.executed_at, answer.summary))),
             QueryOutcome::Refused(Reason { code, what, detail, todo }) => {
                 Ok(Some((now, Reading::failed(&code, what, detail, todo).summary())))
             }

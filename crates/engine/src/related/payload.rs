@@ -87,6 +87,11 @@ impl<'a> Payload<'a> {
                 && !self.list_alerts().any(|(_, alert)| alert.is_firing())
     }
 
+    /// The JSON of the alert at a position, which starts at 1.
+    pub fn find_text(&self, position: u32) -> Option<&str> {
+        Some(self.alerts.get(usize::try_from(position).ok()?.checked_sub(1)?)?.get())
+    }
+
     /// Each alert with its position, which starts at 1.
     pub fn list_alerts(&self) -> impl Iterator<Item = (u32, Identity)> {
         let read = |alert: &&RawValue| serde_json::from_str(alert.get()).unwrap_or_default();

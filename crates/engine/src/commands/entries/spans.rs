@@ -1,15 +1,18 @@
 //! Updates the end of an imported span when its source reports more.
 
+use crate::ids;
 use ledger::event::Occurred;
-use ledger::state::Moment;
+use ledger::state::{Moment, Stamp};
 
 /// Returns the new span if an ongoing entry has ended or a closed one lasted longer. A manually
-/// corrected end is kept.
+/// corrected end is kept, and so is one that was read from the rule, unless its alert still fires.
 pub(super) fn update_span(moment: &Moment, reported: Occurred) -> Option<Occurred> {
     let (known, end) = (moment.occurred, reported.until.unwrap_or(reported.at));
     let known_end = known.until.unwrap_or(known.at);
     // A report that starts after the known end was read in a different time zone.
-    let is_longer = reported.at <= known_end && (reported.open || known_end < end);
+    let is_longer = reported.at <= known_end
+        && (reported.open
+            || known_end < end && !moment.corrected.as_ref().is_some_and(is_by_inquest));
     let has_changed =
         if known.open { !reported.open } else { is_longer && !is_manually_corrected(moment) };
     has_changed.then_some(Occurred {
@@ -19,10 +22,16 @@ pub(super) fn update_span(moment: &Moment, reported: Occurred) -> Option<Occurre
     })
 }
 
-/// Every automatic update cites one more line, so a version without one is a manual correction.
+/// Every reported update cites one more line, so a person's version without one is a correction.
 pub(crate) fn is_manually_corrected(moment: &Moment) -> bool {
     let lines = moment.cites.iter().filter(|cite| cite.line.is_some()).count();
-    moment.corrected.is_some() && lines <= moment.earlier.len()
+    let stamps = moment.earlier.iter().skip(1).map(|(stamp, ..)| stamp).chain(&moment.corrected);
+    let updates = stamps.filter(|stamp| !is_by_inquest(stamp)).count();
+    updates > 0 && lines <= updates
+}
+
+fn is_by_inquest(stamp: &Stamp) -> bool {
+    stamp.by.0 == ids::SYSTEM
 }
 
 #[cfg(test)]
@@ -31,7 +40,6 @@ mod tests {
     use evidence::time::Micros;
     use ledger::event::{CitationKind, Cite, MomentKind, Precision, Provenance};
     use ledger::id::{EvidenceId, MomentId};
-    use ledger::state::Stamp;
 
     /// A span from minute 10 to minute `end`; ongoing if `end` is `None`.
     fn until(end: Option<i64>) -> Occurred {

@@ -5,6 +5,7 @@
 use super::derived::Reach;
 use crate::alerts::Leads;
 use ledger::apply::Content;
+use ledger::episodes::AlertRule;
 use ledger::event::{Attribute, CitationKind, Cite, Event, Measurement};
 use ledger::id::{AnyId, EvidenceId};
 use ledger::record::{REDACTED, Record, RedactionError, Secret, decode};
@@ -121,6 +122,11 @@ impl<'a> Rewriter<'a> {
                 attribute: Attribute::DismissedLead | Attribute::RestoredLead,
                 ..
             } if self.reach.has_leads => edit(record, |body| erase(body, &["/value"])),
+            Event::AttributeSet { attribute: Attribute::AlertRule, value, .. }
+                if AlertRule::parse(value)?.notifications.iter().any(is_erased) =>
+            {
+                edit(record, |body| replace(body, "/value", "".into()))
+            }
             Event::AttributeSet { attribute: Attribute::FirstPassLeads, value, .. } => {
                 let is_affected = |scan: &EvidenceId| self.reach.affected.contains(scan);
                 if self.reach.has_leads || Leads::parse(value)?.scans.iter().any(is_affected) {

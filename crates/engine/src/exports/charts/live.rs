@@ -18,6 +18,7 @@ use ledger::state::State;
 use serde::{Deserialize, Serialize};
 use sources::Answer;
 use std::time::Duration;
+use store::blobs::BlobStore;
 use store::coordination::Retention;
 
 /// A chart outlasts this many missed readings, as on a source that is under stress.
@@ -38,6 +39,7 @@ impl Engine {
     /// Draws a reading of the watch, whose response must still be stored.
     pub(crate) async fn share_live_chart(
         &self,
+        blobs: &dyn BlobStore,
         ledger: &LedgerId,
         state: &State,
         query: Query,
@@ -53,7 +55,7 @@ impl Engine {
             let chart = palette.paint(result_chart(&query, reading, None, unit.as_deref())?);
             chart.with_markers(&markers, omitted).fit_to_data().summarize()
         };
-        let drawn = parse_body(self.bodies.as_ref(), ledger, raw.into(), draw).await?;
+        let drawn = parse_body(blobs, ledger, raw.into(), draw).await?;
         let chart = drawn.map(|ChartSummary { figure, detail, html }| LiveChart {
             executed_at: answer.executed_at,
             redactions: state.redactions.len(),
