@@ -5,14 +5,16 @@
 //! whether the lines stopped or only their ingestion did. Headlines and charts leave those points out.
 //!
 //! For example, the samples of `errors_total` stop at 14:03:00. With a step of 15 seconds,
-//! `rate(errors_total[1m])` fades until 14:03:45, and then has no value. It is cut one range earlier.
+//! `rate(errors_total[1m])` fades until 14:03:45, and then has no value. The samples ended
+//! early in that last range, so it is cut where it begins to fall there.
 
 use crate::dsl::bucket_secs;
-use crate::promql::{filters_result, measure_lookback, parse};
+use crate::promql::{filters_result, measure_lookback, parse, share_unit_of};
 use crate::query::Query;
 use crate::reading::{Data, Point, Reading, Series};
 use crate::search::series::AGGREGATION;
 use crate::time::Micros;
+use std::collections::BTreeMap;
 
 /// A series that lacks this many points at the end has stopped. A single missing point may only be
 /// late.
@@ -22,6 +24,8 @@ const STALE_SECS: i64 = 300;
 /// The most time that is cut off because a range selector fades. A longer range often belongs to a
 /// reference value, such as a daily maximum, and does not determine where the result ends.
 const MAX_FADE_SECS: i64 = 300;
+/// A rate that keeps this share of its peak has not faded. Noise explains the rest.
+const UNFADED_SHARE: f64 = 0.95;
 
 /// The end of a result's data, if that is before the end of its time range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -74,6 +78,8 @@ pub struct Tail {
     step_secs: i64,
     /// Zero for a query without a range.
     fade_secs: i64,
+    /// Both sides of a share lose the same samples, so its fall is a real one.
+    is_share: bool,
 }
 
 impl Tail {
@@ -83,7 +89,8 @@ impl Tail {
         let (step_secs, text) = (query.ask.step_secs()?.max(1).into(), query.ask.text());
         let range_secs = measure_lookback(&parse(text).ok()?).as_secs();
         let fade_secs = i64::try_from(range_secs).unwrap_or(i64::MAX).min(MAX_FADE_SECS);
-        if filters_result(text) { None } else { Some(Self { step_secs, fade_secs }) }
+        let is_share = share_unit_of(text).is_some();
+        if filters_result(text) { None } else { Some(Self { step_secs, fade_secs, is_share }) }
     }
 
     /// The time after which the points of one series lack some of their samples. `None` if the
@@ -96,13 +103,26 @@ impl Tail {
         }
         if self.fade_secs > 0 {
             let start = last.plus_secs(-self.fade_secs);
-            return (start >= first.plus_secs(self.step_secs)).then_some(start);
+            return (start >= first.plus_secs(self.step_secs))
+                .then(|| self.find_last_unfaded(points, start));
         }
         let changed = points.iter().rposition(|(_, value)| value.total_cmp(&last_value).is_ne())?;
         let &(unchanged_since, _) = points.get(changed + 1)?;
         // Both ends of the repetition may lie between two points.
         let is_repeated = last.secs() - unchanged_since.secs() >= STALE_SECS - 2 * self.step_secs;
         Some(if is_repeated { unchanged_since.max(last.plus_secs(-STALE_SECS)) } else { last })
+    }
+
+    /// A rate needs two samples, so its last range begins one scrape before the last sample, and its
+    /// points are whole until one scrape after it. That is at most half of a usual range.
+    fn find_last_unfaded(self, points: &[(Micros, f64)], range_start: Micros) -> Micros {
+        let from = points.partition_point(|(at, _)| *at <= range_start).saturating_sub(1);
+        let latest = range_start.plus_secs(self.fade_secs / 2);
+        let candidates = points.iter().skip(from).take_while(|(at, _)| *at <= latest);
+        let peak = candidates.clone().map(|(_, value)| value.abs()).fold(0.0, f64::max);
+        let unfaded =
+            candidates.filter(|(_, value)| self.is_share || value.abs() >= UNFADED_SHARE * peak);
+        unfaded.map(|(at, _)| *at).fold(range_start, Micros::max)
     }
 }
 
@@ -126,8 +146,23 @@ fn find_last_sample(series: &[Series], query: &Query) -> Option<DataEnd> {
     };
     let is_lasting =
         |one: &&Series| find_last(one).is_some_and(|own| !has_stopped(own, last, step_secs));
-    let last_point = series.iter().filter(is_lasting).filter_map(find_start).max()?;
+    let lasting = series.iter().filter(is_lasting);
+    let last_point = if tail.fade_secs > 0 {
+        // All rates fade together, but one that is idle or has just risen does not show it.
+        tail.find_start(&add_magnitudes(lasting), query.window.end)?
+    } else {
+        lasting.filter_map(find_start).max()?
+    };
     Some(DataEnd { last_point, last_match: None })
+}
+
+fn add_magnitudes<'a>(series: impl Iterator<Item = &'a Series>) -> Vec<(Micros, f64)> {
+    let mut totals = BTreeMap::<Micros, f64>::new();
+    for point in series.flat_map(|one| &one.points) {
+        let value = point.value.value();
+        *totals.entry(point.at).or_default() += if value.is_finite() { value.abs() } else { 0.0 };
+    }
+    totals.into_iter().collect()
 }
 
 /// While another series has matches, the source is receiving lines, and a zero is a real one.
@@ -172,13 +207,30 @@ mod tests {
 
     /// The last scrape is at 600 s. A rate over a minute has its last two samples until 645 s.
     #[test]
-    fn a_rate_ends_no_later_than_its_last_sample() {
+    fn a_rate_ends_with_its_last_sample() {
         let fading = || build_series([8; 41].into_iter().chain([6, 4, 2]));
-        assert_eq!(find_promql_end("rate(errors_total[1m])", &[fading()]), Some(585));
+        assert_eq!(find_promql_end("rate(errors_total[1m])", &[fading()]), Some(600));
         assert_eq!(find_promql_end("rate(errors_total[1m]) > 1", &[fading()]), None);
         assert_eq!(find_promql_end("rate(errors_total[1m])", &[build_series([6, 4, 2])]), None);
         let beside_another = [fading(), build_series([8; 121])];
         assert_eq!(find_promql_end("rate(errors_total[1m])", &beside_another), None);
+    }
+
+    #[test]
+    fn a_change_in_the_last_scrapes_is_kept() {
+        let ending = |last: [u64; 4]| build_series([40; 40].into_iter().chain(last));
+        let rate = "rate(calls_total[1m])";
+        assert_eq!(find_promql_end(rate, &[ending([50, 60, 45, 25])]), Some(615));
+        let beside_idle = [ending([60, 45, 30, 15]), build_series([0; 44])];
+        assert_eq!(find_promql_end(rate, &beside_idle), Some(600));
+        let share = "100 * rate(served_total[1m]) / rate(calls_total[1m])";
+        assert_eq!(find_promql_end(share, &[ending([30, 20, 10, 0])]), Some(615));
+    }
+
+    #[test]
+    fn the_edge_of_the_window_is_not_the_end_of_the_data() {
+        let falling = build_series([8; 117].into_iter().chain([6, 4, 2]));
+        assert_eq!(find_promql_end("rate(errors_total[1m])", &[falling]), None);
     }
 
     /// The last scrape is at 600 s, and Prometheus repeats it until 900 s.
