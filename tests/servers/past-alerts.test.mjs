@@ -10,7 +10,7 @@ import { investigate, loadPastAlerts } from "../support/past-alerts.mjs";
 
 const [DAY, INTERVAL] = [86_400, 15];
 const NOW = Math.floor(Date.now() / 1000);
-const [BLIP, CUT, DISK, STORM, PAGED] = [13, 11, 9, 6, 2].map((days) => NOW - days * DAY - 1234);
+const [BLIP, CUT, DISK, STORM, OUTAGE, RELAPSE, PAGED] = [13, 11, 9, 6, 5, 4, 2].map((days) => NOW - days * DAY - 1234);
 /** More than the list keeps apart. */
 const STORM_ALERTS = 2000;
 
@@ -25,6 +25,13 @@ function writeSamples() {
   for (let pod = 0; pod < STORM_ALERTS; pod++) fire(`alertname="TargetDown",cluster="eu",pod="web-${pod}"`, STORM + (pod % 7) * INTERVAL, 4);
   fire('alertname="Crash"', CUT, 4);
   for (let index = -20; index < 4; index++) lines.push(`up{job="shop"} 1 ${CUT + index * INTERVAL}\n`);
+  // Both alerts pause for eight minutes, but only around the first do the scrapes pause too.
+  for (const [name, start] of [["Interrupted", OUTAGE], ["Relapsed", RELAPSE]]) {
+    for (const index of [0, 52]) fire(`alertname="${name}"`, start + index * INTERVAL, 20);
+    for (let index = 0; index < 90; index++) {
+      if (start === RELAPSE || index < 20 || index >= 48) lines.push(`up{job="shop"} 1 ${start + index * INTERVAL}\n`);
+    }
+  }
   fire('alertname="QueueFull",queue="mail"', PAGED, 10);
   lines.push(`ALERTS{alertstate="pending",alertname="NeverFired"} 1 ${PAGED}\n`);
   return `${lines.join("")}# EOF\n`;
@@ -41,7 +48,7 @@ const toSecs = (micros) => micros / 1e6;
 
 test("every alert that fired is listed, also for a single evaluation", async () => {
   const { buttons, rows } = await loadPastAlerts(room.ada);
-  assert.deepEqual(buttons.map(({ label }) => label.split(" ")[0]), ["QueueFull", "TargetDown", "DiskFull", "DiskFull", "Crash", "Blip"]);
+  assert.deepEqual(buttons.map(({ label }) => label.split(" ")[0]), ["QueueFull", "Relapsed", "Relapsed", "Interrupted", "TargetDown", "DiskFull", "DiskFull", "Crash", "Blip"]);
   assert.match(rows, /1 earlier time.*With WritesFail on service orders/);
   assert.equal(toSecs((await investigate(room.ada, /^Blip/)).alert.at), BLIP);
 });
@@ -57,6 +64,11 @@ test("an earlier time of an alert opens with its own start, end and shared label
 test("an alert that ends with the scrapes is not called resolved", async () => {
   const { alert } = await investigate(room.ada, /^Crash/);
   assert.deepEqual([toSecs(alert.at), alert.until ?? null], [CUT, null]);
+});
+
+test("an alert goes on across an outage of its source", async () => {
+  const { alert } = await investigate(room.ada, /^Interrupted/);
+  assert.deepEqual([alert.at, alert.until].map(toSecs), [OUTAGE, OUTAGE + 72 * INTERVAL]);
 });
 
 test("a storm opens with the exact start, and only the labels that its alerts share", async () => {

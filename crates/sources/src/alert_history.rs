@@ -2,8 +2,10 @@
 //!
 //! Each server keeps one history per source for all users. Asking for it never waits: `reader` fills
 //! it in the background, newest first, and later adds only what is new. A rule with too many alerts
-//! is kept as one rough summary, of which `refine` makes a chosen firing exact.
+//! is kept as one rough summary, of which `refine` makes a chosen firing exact. `outages` joins the
+//! firings that only an outage of the source has divided.
 
+mod outages;
 mod queries;
 mod reader;
 mod refine;
@@ -46,6 +48,7 @@ pub struct AlertHistory {
     /// What ended the latest reading.
     pub failure: Option<Reason>,
     begun: Micros,
+    pauses: Vec<outages::Pause>,
 }
 
 /// The firings of one alert, or of all alerts of a rule.

@@ -2,6 +2,7 @@
 
 use analysis::changes::{Onset, estimate_onset};
 use evidence::number::Number;
+use evidence::promql::{find_threshold, parse};
 use evidence::reading::{Outcome, Point, Series};
 use evidence::time::{Micros, Window};
 
@@ -10,14 +11,17 @@ fn at(minute: i32) -> Micros {
 }
 
 /// NaN stands for a missing sample.
-fn estimate(value: impl Fn(i32) -> f64) -> Option<Onset> {
+fn build_series(value: impl Fn(i32) -> f64) -> Series {
     let to_point = |minute| Point {
         at: at(minute),
         value: Number::parse(&value(minute).to_string()).expect("a number"),
     };
     let points = (0..=60).map(to_point).collect();
-    let series = Series { labels: Vec::new(), outcome: Outcome::Value, points, histograms: 0 };
-    estimate_onset(&series, Window { start: at(0), end: at(50) })
+    Series { labels: Vec::new(), outcome: Outcome::Value, points, histograms: 0 }
+}
+
+fn estimate(value: impl Fn(i32) -> f64) -> Option<Onset> {
+    estimate_onset(&build_series(value), Window { start: at(0), end: at(50) })
 }
 
 #[test]
@@ -82,4 +86,38 @@ fn other_incidents_are_kept_apart() {
     let healthy = Window { start: at(23), end: at(33) };
     assert_eq!(found.map(|it| (it.at, it.healthy)), Some((at(46), Some(healthy))));
     assert_eq!(found.and_then(|it| it.ended), Some(at(55)));
+}
+
+#[test]
+fn an_earlier_episode_is_not_the_normal_level() {
+    let threshold = find_threshold(&parse("commit_ms > 4000").expect("a rule"));
+    for earlier in [4_500.0, 5_000.0, 5_100.0, 9_000.0] {
+        let series = build_series(|minute| match minute {
+            ..=20 => earlier,
+            21..=47 => 300.0,
+            _ => 5_000.0,
+        });
+        let window = Window { start: at(0), end: at(50) };
+        let onset =
+            Onset::estimate_for_rule(&series, window, 0, None, threshold).expect("an onset");
+        assert_eq!((onset.at, onset.has_risen), (at(47), Some(true)), "{earlier}");
+        assert_eq!(onset.healthy, Some(Window { start: at(35), end: at(45) }));
+    }
+}
+
+#[test]
+fn a_gap_with_the_same_level_on_both_sides_is_bridged() {
+    let date = |normal: f64, before_gap: f64| {
+        let found = estimate(|minute| match minute {
+            ..=25 => normal,
+            26..=41 => before_gap,
+            42..=48 => f64::NAN,
+            _ => 0.4,
+        });
+        found.map(|onset| onset.at)
+    };
+    assert_eq!(date(0.01, 0.38), Some(at(25)));
+    assert_eq!(date(0.38, 0.38), None, "it began before the chart");
+    assert_eq!(date(0.01, 0.01), Some(at(49)), "it began in the gap");
+    assert_eq!(date(f64::NAN, 0.4), Some(at(49)), "the series exists only during a fault");
 }

@@ -11,6 +11,8 @@ use std::time::{Duration, Instant};
 /// People's queries go first. A source that has no free permit for this long is reported as busy.
 const MAX_BUSY_TIME: Duration = Duration::from_secs(10);
 const BUSY_DELAY: Duration = Duration::from_millis(100);
+/// Two scrapes at the longest usual interval.
+pub(super) const SILENCE_SECS: i64 = 120;
 
 /// Sends one query at a time to a source.
 pub(super) struct Session<'a> {
@@ -27,6 +29,14 @@ impl<'a> Session<'a> {
     pub async fn query_at(&mut self, text: String, at: Micros) -> Result<Vec<Series>, Reason> {
         let window = Window { start: at, end: at };
         self.send(Query { ask: Ask::promql_instant(text), window }).await
+    }
+
+    /// Whether the source scraped its targets just before `window`, and not within it.
+    pub async fn has_stopped_during(&mut self, window: Window) -> Result<bool, Reason> {
+        let secs = window.secs();
+        let before = format!("count(count_over_time(up[{SILENCE_SECS}s] offset {secs}s))");
+        let text = format!("{before} unless count(count_over_time(up[{secs}s]))");
+        Ok(!self.query_at(text, window.end).await?.is_empty())
     }
 
     /// Counts the alerts of each rule in every step that touches `window`. A point counts all

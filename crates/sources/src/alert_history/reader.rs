@@ -7,6 +7,7 @@
 //! For example, on a day on which `RedisDown` has 12 samples and `TargetDown` 100,000 alerts, the
 //! responses hold two counts, those 12 samples, and at most 288 points for `TargetDown`.
 
+use super::outages::bridge_outages;
 use super::queries::{Session, match_rules, read_labels, select};
 use super::{AlertHistory, AlertLabels, AlertTrack, RULE_LABEL, name_rule};
 use crate::Source;
@@ -85,6 +86,7 @@ impl Reader<'_> {
                 || self.history.measure_bytes() > MAX_HISTORY_BYTES;
             self.history.is_cut = is_spent && !self.history.is_complete();
         }
+        bridge_outages(&mut self.session, &mut self.history).await;
         Ok(())
     }
 

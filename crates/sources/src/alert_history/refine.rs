@@ -3,7 +3,7 @@
 //! Two range queries narrow each end down to 20 seconds and then to one. No response has more than
 //! a few series, however many alerts the rule has.
 
-use super::queries::{Session, read_labels, select};
+use super::queries::{SILENCE_SECS, Session, read_labels, select};
 use super::{AlertLabels, AlertTrack, RULE_LABEL};
 use crate::Sources;
 use crate::completion::reason;
@@ -13,8 +13,6 @@ use evidence::time::{Micros, Window};
 
 /// The query steps. Each divides the previous, coarser step into about 20 points.
 const STEPS_SECS: [u32; 2] = [20, 1];
-/// Two scrapes at the longest usual interval.
-const SILENCE_SECS: i64 = 120;
 /// Each label costs the source one more selection.
 const MAX_LABELS: usize = 32;
 
@@ -46,9 +44,7 @@ impl Sources {
         if later > self.0.clock.now() {
             return Ok(false);
         }
-        let count = |offset: &str| format!("count(count_over_time(up[{SILENCE_SECS}s]{offset}))");
-        let text = format!("{} unless {}", count(&format!(" offset {SILENCE_SECS}s")), count(""));
-        Ok(!session.query_at(text, later).await?.is_empty())
+        session.has_stopped_during(Window { start: at, end: later }).await
     }
 
     /// Refines one firing of a rule whose track [is a summary](AlertTrack::is_summary).

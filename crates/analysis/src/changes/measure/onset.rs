@@ -8,11 +8,12 @@
 //! to 13:56. The stretch after them is too short, so the healthy time is 13:40 to 13:50.
 
 use evidence::onset::{Levels, MIN_RECOVERY_SECS, Sample};
-use evidence::reading::Series;
+use evidence::promql::Threshold;
+use evidence::reading::{Point, Series};
 use evidence::statistics::median;
 use evidence::time::{Micros, Window};
 
-/// Samples before a longer gap are ignored. Prometheus forgets a series after this time.
+/// A longer gap divides a series into runs. Prometheus forgets a series after this time.
 const MAX_GAP_SECS: i64 = 300;
 /// Fewer samples cannot show both a level and a change.
 const MIN_SAMPLES: usize = 20;
@@ -67,6 +68,35 @@ impl Onset {
         Self::estimate_among_alerts(series, window, hidden_secs, None)
     }
 
+    /// Like [`Self::estimate_among_alerts`], but a level beyond the rule's threshold is not taken as
+    /// normal. If an earlier episode fills the start of the chart, the search begins after it.
+    pub fn estimate_for_rule(
+        series: &Series,
+        window: Window,
+        hidden_secs: i64,
+        firing: Option<&Series>,
+        threshold: Option<Threshold>,
+    ) -> Option<Self> {
+        let onset = Self::estimate_among_alerts(series, window, hidden_secs, firing);
+        let Some(Threshold { value: limit, fires_below, .. }) = threshold else { return onset };
+        let is_failing = |point: &Point| {
+            if fires_below { point.value.value() < limit } else { point.value.value() > limit }
+        };
+        let points = series.points.split(|point| point.at > window.end).next()?;
+        let is_in_episode =
+            |onset: Self| points.iter().any(|point| point.at == onset.at && is_failing(point));
+        let recovery = points.split(is_failing).skip(1).filter_map(|calm| {
+            let (start, end) = (calm.first()?.at, calm.last()?.at);
+            (start.plus_secs(MIN_RECOVERY_SECS) <= end).then_some(start)
+        });
+        let Some(start) = recovery.max().filter(|_| onset.is_none_or(is_in_episode)) else {
+            return onset;
+        };
+        let mut later = series.clone();
+        later.points.retain(|point| point.at >= start);
+        Self::estimate_among_alerts(&later, Window { start, ..window }, hidden_secs, firing)
+    }
+
     /// Like [`Self::estimate`], where `firing` counts the alerts at the times of the series. The
     /// healthy time avoids an unusual number of them, if that leaves one.
     pub fn estimate_among_alerts(
@@ -80,8 +110,13 @@ impl Onset {
             .filter(|sample| sample.value.is_finite())
             .collect();
         let (earlier, later) = all.split_at(all.partition_point(|sample| sample.at <= window.end));
-        let samples = select_last_run(earlier, window)?;
-        let alerting = samples.last().filter(|last| is_near(last.at, window.end))?.value;
+        let runs = split_at_gaps(earlier, window)?;
+        let last_run = *runs.last()?;
+        let alerting = last_run.last().filter(|last| is_near(last.at, window.end))?.value;
+        let bridged = bridge_gaps(&runs);
+        let began_before_gap = find_change(&bridged, alerting)
+            .is_some_and(|change| change.last_normal + last_run.len() < bridged.len());
+        let samples = if began_before_gap { bridged.as_slice() } else { last_run };
         let Some(Change { levels, last_normal }) = find_change(samples, alerting) else {
             if let Some(at) = find_last_zero(samples).filter(|_| samples.len() < MIN_SAMPLES) {
                 return Some(Self {
@@ -94,9 +129,9 @@ impl Onset {
             }
             let at = samples.first()?.at;
             let earlier_level = find_median(samples.get(..samples.len().div_ceil(2))?)?;
-            let has_one_level = samples.len() < MIN_SAMPLES
-                || (alerting - earlier_level).abs() <= alerting.abs() * ONE_LEVEL_SHARE;
-            let has_appeared = has_one_level && !is_near(window.start, at);
+            let has_one_level =
+                samples.len() < MIN_SAMPLES || is_one_level(earlier_level, alerting);
+            let has_appeared = has_one_level && !is_near(window.start, bridged.first()?.at);
             return has_appeared.then_some(Self {
                 at,
                 has_risen: None,
@@ -119,9 +154,9 @@ impl Onset {
     }
 }
 
-/// The samples since the last long gap. A series that appeared within the window exists only while
+/// The runs between long gaps. A series that appeared within the window exists only while
 /// something fails, so any gap that is long enough to be a recovery counts as long.
-fn select_last_run(samples: &[Sample], window: Window) -> Option<&[Sample]> {
+fn split_at_gaps(samples: &[Sample], window: Window) -> Option<Vec<&[Sample]>> {
     let gaps = samples
         .iter()
         .zip(samples.iter().skip(1))
@@ -131,7 +166,24 @@ fn select_last_run(samples: &[Sample], window: Window) -> Option<&[Sample]> {
     } else {
         (gaps.min().unwrap_or(0) + MIN_RECOVERY_SECS).min(MAX_GAP_SECS)
     };
-    samples.chunk_by(|one, next| next.at.secs() - one.at.secs() <= max_gap_secs).next_back()
+    Some(samples.chunk_by(|one, next| next.at.secs() - one.at.secs() <= max_gap_secs).collect())
+}
+
+/// Joins the last runs across gaps with the same level on both sides, which an outage of the source
+/// leaves. A rate is too low next to a gap, so each side counts with its median over some minutes.
+fn bridge_gaps(runs: &[&[Sample]]) -> Vec<Sample> {
+    let compare_sides = |before: &[Sample], after: &[Sample]| {
+        let (stop, restart) = (before.last()?.at, after.first()?.at);
+        let before = before.rsplit(|sample| !is_near(sample.at, stop)).next()?;
+        let after = after.split(|sample| !is_near(restart, sample.at)).next()?;
+        Some(is_one_level(find_median(before)?, find_median(after)?))
+    };
+    let mut groups = runs.chunk_by(|before, after| compare_sides(before, after) == Some(true));
+    groups.next_back().unwrap_or_default().concat()
+}
+
+fn is_one_level(earlier: f64, later: f64) -> bool {
+    (later - earlier).abs() <= later.abs() * ONE_LEVEL_SHARE
 }
 
 /// The end of the zeros with which the samples begin, if something follows them. Zeros show a normal
