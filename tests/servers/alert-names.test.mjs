@@ -5,12 +5,12 @@ import { after, before, describe, test } from "node:test";
 import { until } from "../browser/desk.mjs";
 import { serveSamples } from "../browser/prometheus.mjs";
 import { sample } from "../browser/stub.mjs";
-import { describeSource, startAlertRoom, toTime } from "../support/alerts.mjs";
+import { buildGroup, describeSource, startAlertRoom, toTime } from "../support/alerts.mjs";
 
 /** Every fault begins at 08:00. */
 const ONSET = Date.parse("2026-04-07T08:00:00Z") / 1000;
 const TIMES = Array.from({ length: 600 }, (_, index) => -4 * 3600 + index * 30);
-const write = (series, value) => TIMES.map((secs) => `${series} ${value(secs)} ${ONSET + secs}\n`).join("");
+const write = (series, value) => TIMES.filter((secs) => value(secs) !== null).map((secs) => `${series} ${value(secs)} ${ONSET + secs}\n`).join("");
 const condition = (node) => `kube_node_status_condition{job="kube-state-metrics",instance="10.9.0.4:8080",node="${node}",condition="Ready",status="true"}`;
 
 const cleanups = [];
@@ -22,6 +22,15 @@ before(async () => {
     write('node_filesystem_avail_bytes{job="node",instance="quay-c",mountpoint="/"}', (secs) => 80e9 - 9e6 * Math.max(secs, 0)),
     // The queue is full until 08:25.
     write('depth{queue="mail"}', (secs) => (secs > 0 && secs <= 1500 ? 500 : 3)),
+    write('up{job="stamper",instance="a:80"}', (secs) => (secs < -300 ? 1 : null)),
+    write('up{job="franker",instance="b:80"}', (secs) => Number(secs < 0)),
+    write('up{job="franker",instance="c:80"}', () => 1),
+    write("round_start_time_seconds", () => ONSET - 4 * 3600),
+    // The fault moves to another pod at 08:08.
+    write('backlog{pod="spool-0"}', (secs) => (secs > 0 && secs < 480 ? 200 : 3)),
+    write('backlog{pod="spool-1"}', (secs) => (secs < 480 ? 2 : 700)),
+    // An earlier episode lasts until 07:45.
+    write("commit_wait", (secs) => (secs > 0 ? 5000 : secs > -900 ? 300 : 5100)),
     "# EOF\n",
   ].join(""));
   cleanups.push(() => prometheus.stop());
@@ -79,6 +88,24 @@ describe("an incident from a notification", () => {
     const { alert } = (await open(await loadSample("alert-forecast"))).briefing;
     assert.equal(alert.measures, "Node filesystem avail bytes, forecast (mount point /, instance quay-c)");
     assert.match(alert.worst, /^-\d+ GB, down from 80 GB$/);
+  });
+
+  for (const [name, expression, labels, measures, worst] of [
+    ["Gone", 'absent(up{job="stamper"})', { job: "stamper" }, "Absence of up (job stamper)", /^1, up from 0$/],
+    ["ShareDown", '100 * count(up{job="franker"} == 0) / count(up{job="franker"}) > 20', {}, "Share of targets that are down (franker)", /^50%/],
+    ["RunsTooLong", "time() - round_start_time_seconds > 14400", {}, "Time since round start", /^4\.\d+ h$/],
+    ["Moves", "backlog > 100", { pod: "spool-0" }, "Backlog (pods of spool)", /^700, up from 3$/],
+  ]) {
+    test(`the caption and the worst value of ${expression}`, async () => {
+      const { alert } = (await open(buildGroup(name, { expression, labels, started: ONSET + 300 }))).briefing;
+      assert.match(alert.worst, worst);
+      assert.equal(alert.measures, measures);
+    });
+  }
+
+  test("the onset does not lie in an earlier episode", async () => {
+    const { view } = await open(buildGroup("SlowAgain", { expression: "commit_wait > 4000", started: ONSET + 300 }));
+    assert.match(view.onset, /^Impact began 08:00:\d\d UTC \(estimated from the chart\)$/);
   });
 
   test("an annotation gives Grafana's alert a chart, and its dump of values is no status", async () => {

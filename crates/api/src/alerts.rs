@@ -165,7 +165,7 @@ pub struct AlertChart {
     /// Whether the alert fires below the threshold instead of above it.
     pub fires_below: bool,
     pub fired: Micros,
-    /// Of the series that moved most. Gaps have no point.
+    /// Of the worst series at each time. Gaps have no point.
     pub points: Vec<(Micros, f64)>,
     pub evidence: Option<EvidenceId>,
 }

@@ -1,18 +1,22 @@
 //! Reduces the chart of an alert to one line and one figure.
 //!
-//! The line is the series that moved most. Like the chart, it ends where its own
-//! [data ends](evidence::data_end). The figure is the worst value since the onset, and it is compared
-//! with the median before the onset.
+//! The line is the worst series at each time, or the one that moved most if they cannot be ranked.
+//! Each series ends where its own [data ends](evidence::data_end). The figure is the worst value since
+//! the onset, and it is compared with the median before the onset.
 //!
 //! For example, `rate(errors_total[1m]) > 2` fires at 14:00, and the data ends at 14:03. The series
 //! goes on until 14:04, and is cut at 14:03. With a median of 0.1 before the onset and a peak of 9
 //! after it, the figure is `9/s`, `up from 0.1/s`.
 
-use crate::Engine;
+use crate::analyses::StoredEvidence;
+use crate::{Engine, series_of};
+use analysis::registry::EvidenceStore;
 use api::alerts::AlertChart;
 use api::error::ApiError;
 use evidence::data_end::Tail;
 use evidence::display::{format_value, title_line};
+use evidence::promql::BRANCH_LABEL;
+use evidence::reading::Series;
 use evidence::statistics::median;
 use evidence::time::Micros;
 use futures::FutureExt;
@@ -21,6 +25,10 @@ use ledger::event::{Attribute, Direction};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::State;
 use ledger::view::timeline;
+use std::collections::BTreeMap;
+
+/// A line that has steadily moved by this share of its way before the onset had no level to leave.
+const MAX_DRIFT_SHARE: f64 = 0.25;
 
 type Point = (Micros, f64);
 
@@ -33,7 +41,8 @@ pub(crate) struct FigureKey {
 }
 
 impl Engine {
-    /// `None` unless the alert has a chart with values. It is parsed once, for the pinned chart too.
+    /// `None` unless the alert has a chart with values. A single series is parsed once, for the
+    /// pinned chart too.
     pub(crate) async fn summarize_alert_chart(
         &self,
         ledger: &LedgerId,
@@ -66,29 +75,86 @@ impl Engine {
     ) -> Result<AlertChart, ApiError> {
         let chart = self.load_chart(ledger, state, id.into(), true, None).await?;
         let query = &state.find_run(id).ok_or(ApiError::Missing)?.query;
-        let lines = chart.list_samples();
-        let chart_end = lines.iter().filter_map(|line| line.last()).map(|(at, _)| *at).max();
-        let lines = lines.into_iter().filter(|line| !line.is_empty());
-        let by_spread =
-            |one: &Vec<Point>, other: &Vec<Point>| spread(one).total_cmp(&spread(other));
-        let mut points = lines.max_by(by_spread).ok_or(ApiError::Missing)?;
-        let tail = Tail::of(query).zip(chart_end);
-        if let Some(data_end) = tail.and_then(|(tail, end)| tail.find_start(&points, end)) {
-            points.retain(|(at, _)| *at <= data_end.max(alert.started));
+        let mut lines = chart.list_samples();
+        // The branches of an `or` measure different things.
+        let are_ranked = alert.recovery.is_some() && !query.ask.text().contains(BRANCH_LABEL);
+        if are_ranked && lines.len() > 1 {
+            lines = self.read_whole_lines(ledger, state, id).await?;
         }
+        let chart_end = lines.iter().filter_map(|line| line.last()).map(|(at, _)| *at).max();
+        if let Some((tail, end)) = Tail::of(query).zip(chart_end) {
+            for line in &mut lines {
+                cut_tail(line, tail, end, alert.started);
+            }
+        }
+        lines.retain(|line| !line.is_empty());
+        let points = if are_ranked {
+            lines.into_iter().reduce(|one, other| join_worst(alert, one, other))
+        } else {
+            lines.into_iter().max_by(|one, other| spread(one).total_cmp(&spread(other)))
+        };
+        let points = points.ok_or(ApiError::Missing)?;
 
         let mut summary = summarize(alert, points, onset, chart.unit());
         summary.title = title_line(&query.ask, alert.labels.as_deref().unwrap_or_default());
         summary.evidence = Some(id);
         Ok(summary)
     }
+
+    /// A chart of many series thins each of them at other times, so its lines cannot be joined.
+    async fn read_whole_lines(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        id: EvidenceId,
+    ) -> Result<Vec<Vec<Point>>, ApiError> {
+        let store: &dyn EvidenceStore =
+            &StoredEvidence { bodies: self.bodies.as_ref(), ledger, state };
+        let lines = store.parse(id, |body| {
+            let (query, mut reading) = body.response()?;
+            reading.cut_at_data_end(query);
+            Some(Vec::from_iter(series_of(reading.data).iter().map(list_points)))
+        });
+        lines.await
+    }
+}
+
+fn list_points(series: &Series) -> Vec<Point> {
+    let points = series.points.iter().map(|point| (point.at, point.value.value()));
+    points.filter(|(_, value)| value.is_finite()).collect()
+}
+
+/// A fade stays as far as the alert may have fired for it.
+fn cut_tail(line: &mut Vec<Point>, tail: Tail, chart_end: Micros, fired: Micros) {
+    let Some(data_end) = tail.find_start(line, chart_end) else { return };
+    let reaches_alert = line.last().is_some_and(|(at, _)| *at >= fired);
+    line.retain(|(at, _)| *at <= data_end || reaches_alert && *at <= fired);
+}
+
+fn choose_worse(alert: &Alert, one: f64, other: f64) -> f64 {
+    if alert.recovery == Some(Direction::Up) { one.min(other) } else { one.max(other) }
+}
+
+fn join_worst(alert: &Alert, one: Vec<Point>, other: Vec<Point>) -> Vec<Point> {
+    let mut joined = BTreeMap::from_iter(one);
+    for (at, value) in other {
+        let worst = joined.entry(at).or_insert(value);
+        *worst = choose_worse(alert, *worst, value);
+    }
+    joined.into_iter().collect()
+}
+
+/// Whether the line was on its `way` to the worst value all along, as an age is.
+fn is_drifting(before: &[Point], way: f64) -> bool {
+    list_values(before).is_sorted_by(|one, next| (next - one) * way > 0.0)
+        && spread(before) > MAX_DRIFT_SHARE * way.abs()
 }
 
 fn summarize(alert: &Alert, points: Vec<Point>, onset: Micros, unit: &str) -> AlertChart {
     let (before, after) = points.split_at(points.partition_point(|(at, _)| *at <= onset));
     let normal = median(&mut list_values(before).collect::<Vec<_>>());
     let fires_below = alert.recovery == Some(Direction::Up);
-    let worse = if fires_below { f64::min } else { f64::max };
+    let worse = |one, other| choose_worse(alert, one, other);
     let worst = list_values(after).reduce(worse).or(list_values(before).last());
 
     let mut chart = AlertChart::default();
@@ -96,6 +162,7 @@ fn summarize(alert: &Alert, points: Vec<Point>, onset: Micros, unit: &str) -> Al
     chart.figure = worst.map(|value| format_value(value, unit)).unwrap_or_default();
     if let (Some(normal), Some(worst)) = (normal, worst)
         && format_value(normal, unit) != chart.figure
+        && !is_drifting(before, worst - normal)
     {
         let direction = if worst > normal { "up" } else { "down" };
         chart.comparison = format!("{direction} from {}", format_value(normal, unit));

@@ -7,7 +7,7 @@ use super::shorten;
 use crate::calculation;
 use crate::query::{Ask, DslOrigin, QueryKind};
 use crate::scanner::{self, Token, TokenKind};
-use crate::telemetry::{LabelRole, find_subject, is_instance_label, names_exporter};
+use crate::telemetry::{LabelRole, POD_SUFFIX, find_subject, is_instance_label, names_exporter};
 
 const MAX_TITLE_CHARS: usize = 80;
 const MAX_FILTERS: usize = 2;
@@ -55,7 +55,9 @@ pub fn query_title(ask: &Ask) -> String {
             "Request path metrics".to_owned()
         }
         QueryKind::PromqlRange { text, .. } | QueryKind::PromqlInstant { text } => {
-            Outline::scan(text).title().unwrap_or_else(|| text.to_owned())
+            Outline::scan(text)
+                .title()
+                .unwrap_or_else(|| text.replace(POD_SUFFIX, ".*").replace("|\"", "\""))
         }
         QueryKind::Lucene { text, .. } => format!("Logs matching {text}"),
         QueryKind::Dsl(dsl) => match dsl.origin() {
@@ -78,6 +80,9 @@ pub fn query_title(ask: &Ask) -> String {
 pub fn title_line(ask: &Ask, labels: &[(String, String)]) -> String {
     let mut outline = Outline::scan(ask.text());
     let subject = find_subject(labels);
+    let mut details: Vec<String> = (subject.iter())
+        .map(|part| outline.name_workload(part.label).unwrap_or_else(|| part.to_string()))
+        .collect();
     if !subject.is_empty() {
         let only_locates = |label: &str, value: &str| {
             let is_own = labels.iter().any(|own| own.0 == label && own.1 == value);
@@ -89,11 +94,11 @@ pub fn title_line(ask: &Ask, labels: &[(String, String)]) -> String {
         // An exporter writes a condition that holds as `status="true"`, which adds nothing to its name.
         outline.matchers.retain(|&[label, operator, value]| {
             let is_noise = only_locates(label, value) || value == "true";
-            subject.iter().all(|part| part.label != label) && !(operator == "=" && is_noise)
+            subject.iter().all(|part| part.label != label)
+                && !(operator.starts_with('=') && is_noise)
         });
     }
     let Some(mut title) = outline.name_measure() else { return query_title(ask) };
-    let mut details: Vec<String> = subject.iter().map(ToString::to_string).collect();
     let room = if details.is_empty() { MAX_FILTERS } else { 1 };
     details.extend(outline.list_filters().into_iter().take(room));
     title = shorten(&title, MAX_TITLE_CHARS);
@@ -129,12 +134,17 @@ struct Outline<'a> {
     operator: Option<&'a str>,
     /// Whether the result is subtracted from a constant, which inverts its meaning.
     is_inverted: bool,
+    /// Whether it is subtracted from the current time.
+    is_age: bool,
+    /// The operator and the number with which the first selector itself is compared.
+    comparison: Option<[&'a str; 2]>,
 }
 
 impl<'a> Outline<'a> {
     fn scan(text: &'a str) -> Self {
         let mut outline = Self::default();
         let mut tokens = tokenize(text).peekable();
+        let mut follows_selector = false;
         while let Some(token) = tokens.next() {
             let next = tokens.peek().copied().unwrap_or_default();
             let mut until =
@@ -150,6 +160,12 @@ impl<'a> Outline<'a> {
                 "[" => drop(until("]")),
                 "{" => outline.add_matchers(&until("}")),
                 "histogram_quantile" => outline.quantile = until(",").last().copied(),
+                "==" | "!=" | "<" | "<=" | ">" | ">=" if follows_selector => {
+                    outline.comparison = next.parse::<f64>().is_ok().then_some([token, next]);
+                }
+                "-" if outline.metrics.is_empty() && outline.calls(&["time"]) => {
+                    outline.is_age = true;
+                }
                 "-" if outline.metrics.is_empty() => outline.is_inverted = true,
                 "+" | "-" | "*" | "/" if outline.metrics.len() == 1 => {
                     outline.operator = Some(token)
@@ -165,6 +181,7 @@ impl<'a> Outline<'a> {
                 _ if ["(", "by", "without"].contains(&next) => outline.functions.push(token),
                 _ => outline.metrics.push(token),
             }
+            follows_selector = outline.metrics == [token] || follows_selector && token == "{";
         }
         outline
     }
@@ -198,6 +215,13 @@ impl<'a> Outline<'a> {
         Some(title)
     }
 
+    /// `None` unless the query selects all pods of a workload by this label.
+    fn name_workload(&self, label: &str) -> Option<String> {
+        let mut own = self.matchers.iter().filter(|[name, ..]| *name == label);
+        let pattern = own.find_map(|[.., value]| value.strip_suffix(POD_SUFFIX))?;
+        Some(format!("pods of {}", describe_pattern(pattern)?))
+    }
+
     fn list_filters(&self) -> Vec<String> {
         self.matchers.iter().filter_map(|matcher| self.describe_matcher(matcher)).collect()
     }
@@ -205,6 +229,10 @@ impl<'a> Outline<'a> {
     /// The title without groups and filters.
     fn name_measure(&self) -> Option<String> {
         let mut title = self.describe_measure()?;
+        if self.is_age {
+            let event = title.trim_end_matches(" timestamp").trim_end_matches(" time");
+            title = format!("time since {event}");
+        }
         if self.calls(&["predict_linear"]) {
             title.push_str(", forecast");
         }
@@ -238,6 +266,19 @@ impl<'a> Outline<'a> {
     fn describe_measure(&self) -> Option<String> {
         let first = *self.metrics.first()?;
         let name = describe_metric(first);
+        if let Some([operator, limit]) = self.comparison.filter(|_| self.calls(&["count"])) {
+            let counted = match (first, operator, limit) {
+                ("up", "==", "0") => "targets that are down".to_owned(),
+                _ => format!("series with {name} {operator} {limit}"),
+            };
+            match (self.metrics.get(1), self.operator) {
+                (None, _) => return Some(counted),
+                (Some(second), Some("/")) if *second == first => {
+                    return Some(format!("share of {counted}"));
+                }
+                _ => {}
+            }
+        }
         Some(match self.metrics.get(1).copied().zip(self.operator) {
             Some((second, "/")) if second == first => format!("ratio of {name}"),
             Some((second, "/")) if first.ends_with("_sum") && second.ends_with("_count") => {
@@ -278,7 +319,9 @@ fn append_filters(title: &mut String, mut filters: Vec<String>) {
 }
 
 /// Rewrites a simple regular expression: `5..` as `5xx`, `web-.*` as `web-*` and `a|b` as `a or b`.
+/// The suffix of a workload's pods is left out, and so is an empty last alternative.
 fn describe_pattern(pattern: &str) -> Option<String> {
+    let pattern = pattern.trim_end_matches('|').replace(POD_SUFFIX, "");
     let is_simple = !pattern.contains(['(', '[', '{', '\\', '?', '^', '$'])
         && pattern.split('|').count() <= MAX_ALTERNATIVES;
     let text = pattern.replace(".*", "*").replace(".+", "*").replace("..", "xx");
@@ -350,6 +393,14 @@ mod tests {
             ("predict_linear(free_bytes[1h], 86400)", "Free bytes, forecast"),
             ("free_bytes * on (instance) group_left (nodename) node_uname_info", "Free bytes"),
             ("(rate(a[1m]) or vector(0)) / b", "(rate(a[1m]) or vector(0)) / b"),
+            ("time() - round_start_time_seconds", "Time since round start"),
+            (
+                r#"100 * count(up{job="post"} == 0) / count(up{job="post"})"#,
+                "Share of targets that are down (post)",
+            ),
+            ("count(depth > 5)", "Series with depth > 5"),
+            ("count(up) == 0", "Series of up"),
+            (r#"calls{cluster=~"eu|"}"#, "Calls (eu)"),
             ("vector(1)", "vector(1)"),
             ("up{job=\"é", "Up (é)"),
         ] {

@@ -51,13 +51,15 @@ fn split_factor(expr: &Expr) -> (&Expr, f64) {
 }
 
 /// The value of a constant such as `(1024 * 1024)` or `2^20`.
-fn evaluate(expr: &Expr) -> Option<f64> {
+pub(super) fn evaluate(expr: &Expr) -> Option<f64> {
     match expr {
         Expr::NumberLiteral(number) => Some(number.val),
         Expr::Paren(paren) => evaluate(&paren.expr),
         Expr::Binary(binary) => {
             let (right, left) = (evaluate(&binary.rhs)?, evaluate(&binary.lhs)?);
             match binary.op.to_string().as_str() {
+                "+" => Some(left + right),
+                "-" => Some(left - right),
                 "*" => Some(left * right),
                 "/" => Some(left / right),
                 "^" => Some(left.powf(right)),
@@ -94,7 +96,7 @@ pub fn infer_share_unit<'a>(
 fn find_share_unit(expr: &Expr) -> Option<&'static str> {
     match expr {
         Expr::Paren(paren) => find_share_unit(&paren.expr),
-        Expr::VectorSelector(selector) => name_of(selector)?.ends_with("_ratio").then_some("ratio"),
+        Expr::VectorSelector(selector) => names_ratio(name_of(selector)?).then_some("ratio"),
         Expr::Aggregate(aggregate) => {
             let keeps_unit = ["min", "max", "avg", "topk", "bottomk"];
             let is_kept = keeps_unit.contains(&aggregate.op.to_string().as_str());
@@ -104,8 +106,8 @@ fn find_share_unit(expr: &Expr) -> Option<&'static str> {
             let (left, right) = (&*binary.lhs, &*binary.rhs);
             match binary.op.to_string().as_str() {
                 "/" if have_same_unit(left, right) => Some("ratio"),
-                "/" => have_same_unit(strip_percent(left)?, right).then_some("%"),
-                "*" => (find_share_unit(strip_percent(expr)?)? == "ratio").then_some("%"),
+                "/" => may_have_same_unit(strip_percent(left)?, right).then_some("%"),
+                "*" => may_be_ratio(strip_percent(expr)?).then_some("%"),
                 "-" if is_literal(left, 1.0) => find_share_unit(right).filter(|unit| *unit != "%"),
                 "-" if is_literal(left, 100.0) => {
                     find_share_unit(right).filter(|unit| *unit == "%")
@@ -121,14 +123,42 @@ fn find_share_unit(expr: &Expr) -> Option<&'static str> {
     }
 }
 
+/// A recording rule names its operations last, as in `job:errors:ratio_rate5m` and `api:burnrate5m`.
+fn names_ratio(name: &str) -> bool {
+    let operations = name.rsplit_once(':').map_or("", |(_, operations)| operations);
+    name.ends_with("_ratio")
+        || operations.split('_').any(|word| word == "ratio" || word.starts_with("burnrate"))
+}
+
 fn have_same_unit(left: &Expr, right: &Expr) -> bool {
+    let counts_series =
+        |side: &Expr| matches!(side, Expr::Aggregate(outer) if outer.op.to_string() == "count");
     let (unit, other) = (infer_unit(left), infer_unit(right));
-    unit.base.is_some() && unit == other
+    unit.base.is_some() && unit == other || counts_series(left) && counts_series(right)
+}
+
+fn may_have_same_unit(left: &Expr, right: &Expr) -> bool {
+    infer_unit(left) == infer_unit(right) && evaluate(left).or(evaluate(right)).is_none()
+}
+
+/// Whoever multiplies a quotient by 100 means a percentage, even if its metrics name no unit.
+fn may_be_ratio(expr: &Expr) -> bool {
+    match expr {
+        Expr::Paren(paren) => may_be_ratio(&paren.expr),
+        Expr::Binary(binary) if binary.op.to_string() == "/" => {
+            may_have_same_unit(&binary.lhs, &binary.rhs)
+        }
+        Expr::Binary(binary) if binary.op.to_string() == "-" && is_literal(&binary.lhs, 1.0) => {
+            may_be_ratio(&binary.rhs)
+        }
+        _ => find_share_unit(expr) == Some("ratio"),
+    }
 }
 
 /// The other factor of a multiplication by 100.
 fn strip_percent(expr: &Expr) -> Option<&Expr> {
     match expr {
+        Expr::Paren(paren) => strip_percent(&paren.expr),
         Expr::Binary(binary) if binary.op.to_string() == "*" => {
             let (left, right) = (&*binary.lhs, &*binary.rhs);
             is_literal(left, 100.0).then_some(right).or(is_literal(right, 100.0).then_some(left))
@@ -356,6 +386,16 @@ mod tests {
             ("max(cache_hit_ratio) > 0.5", Some("ratio")),
             ("rate(latency_seconds_sum[5m]) / rate(latency_seconds_count[5m])", None),
             ("rate(batch_size_sum[5m]) / rate(batch_size_count[5m])", None),
+            ("100 * slots_used / slots", Some("%")),
+            ("(1 - slots_free / slots) * 100", Some("%")),
+            ("100 * (count(up == 0) / count(up))", Some("%")),
+            ("count(up == 0) / count(up)", Some("ratio")),
+            ("post:error:ratio_rate5m", Some("ratio")),
+            ("post_requests:burnrate5m", Some("ratio")),
+            ("post:duration:rate5m", None),
+            ("slots_used / slots", None),
+            ("100 * slots_used / 8", None),
+            ("100 * heap_bytes / threads", None),
             ("sum(cache_hit_ratio)", None),
             ("errors_total / 100", None),
         ] {

@@ -1,5 +1,6 @@
 //! Turns the condition of an alerting rule into the measurement that it watches.
 
+use super::numbers::evaluate;
 use super::{narrow, parse, selectors};
 use promql_parser::label::{MatchOp, Matcher};
 use promql_parser::parser::token::{self, TokenType};
@@ -7,7 +8,7 @@ use promql_parser::parser::value::ValueType;
 use promql_parser::parser::{BinaryExpr, Expr, LabelModifier, ParenExpr};
 
 /// Numbers the branches of an `or`, which would otherwise drop all but the first of equal label sets.
-const BRANCH_LABEL: &str = "alert_branch";
+pub const BRANCH_LABEL: &str = "alert_branch";
 
 /// Removes the threshold, and selects only the series with `labels`, which the result must have.
 /// A condition without a threshold, such as `absent(up)`, is its own measurement. `None` unless the
@@ -61,22 +62,9 @@ pub fn find_threshold(condition: &Expr) -> Option<Threshold> {
 
 /// The value of arithmetic on numbers, such as `14.4 * (1 - 0.999)`.
 fn evaluate_constant(expr: &Expr) -> Option<f64> {
-    let binary = match unwrap(expr) {
-        Expr::NumberLiteral(number) => return Some(number.val),
-        Expr::Binary(binary) => binary,
-        _ => return None,
-    };
-    let (left, right) = (evaluate_constant(&binary.lhs)?, evaluate_constant(&binary.rhs)?);
-    let value = match binary.op.id() {
-        token::T_ADD => left + right,
-        token::T_SUB => left - right,
-        token::T_MUL => left * right,
-        token::T_DIV => left / right,
-        token::T_POW => left.powf(right),
-        _ => return None,
-    };
-    // Twelve digits drop the error of binary fractions, which would show as 0.014400000000000013.
-    format!("{value:.11e}").parse().ok().filter(|_| value.is_finite())
+    let value = evaluate(expr).filter(|value| value.is_finite())?;
+    // Ten digits drop the error of binary fractions, which would show as 0.014400000000000013.
+    if value.fract() == 0.0 { Some(value) } else { format!("{value:.9e}").parse().ok() }
 }
 
 /// Whether a rule without a threshold fires for high values: `absent(up)` does, and `up == 0` does not.

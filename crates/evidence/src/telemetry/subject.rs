@@ -1,7 +1,8 @@
 //! Finds what an alert or a series is about, among labels that mostly say where it was scraped.
 //!
 //! The subject has up to two parts: a thing, such as a volume or a route, and whatever has it, such
-//! as a node or a service. Labels that only name an exporter are passed over.
+//! as a node or a service. A consumer group is named with its topic instead.
+//! Labels that only name an exporter are passed over.
 //!
 //! For example, of `job="node-exporter"`, `pod="node-exporter-x7k2p"`, `instance="db-1"` and
 //! `mountpoint="/data"`, the subject is the mount point `/data` and the instance `db-1`.
@@ -54,11 +55,11 @@ const OWNERS: &[Kind] = &[
 ];
 /// The labels that Prometheus takes from the target that it scrapes.
 const TARGET_LABELS: [&str; 5] = ["job", "service", "app", "pod", "container"];
-/// This exporter reports on a whole cluster, so even its `instance` label says nothing about the
+/// These exporters report on a whole cluster, so even their `instance` label says nothing about the
 /// subject of a series.
-const CLUSTER_EXPORTER: &str = "kube-state-metrics";
+const CLUSTER_EXPORTERS: [&str; 3] = ["kube-state-metrics", "kafka-exporter", "kafka_exporter"];
 const EXPORTER_WORDS: [&str; 5] =
-    ["exporter", CLUSTER_EXPORTER, "kubelet", "cadvisor", "kube-rbac-proxy"];
+    ["exporter", "kube-state-metrics", "kubelet", "cadvisor", "kube-rbac-proxy"];
 
 /// One label of a subject. It is displayed as in `node quay-b`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -83,7 +84,10 @@ pub fn name_subject(labels: &[(String, String)]) -> Option<String> {
 
 /// The more specific part comes first. Empty if no label is known to name a subject.
 pub(crate) fn find_subject(labels: &[(String, String)]) -> Vec<SubjectPart<'_>> {
-    let is_of_cluster = labels.iter().any(|(_, value)| value.contains(CLUSTER_EXPORTER));
+    // Kafka's exporter is known by its label `consumergroup`, whatever its job is called.
+    let is_of_cluster = labels.iter().any(|(label, value)| {
+        label == "consumergroup" || CLUSTER_EXPORTERS.iter().any(|name| value.contains(name))
+    });
     let is_telling = |part: &SubjectPart<'_>| match part.label {
         "instance" => !is_of_cluster,
         // `unit` can also hold a unit of measure. A systemd unit has a suffix such as `.service`.
@@ -92,10 +96,13 @@ pub(crate) fn find_subject(labels: &[(String, String)]) -> Vec<SubjectPart<'_>> 
         "name" => !labels.iter().any(|(label, value)| label == "job" && value == "kubelet"),
         label => !names_exporter(label, part.value),
     };
-    let mut subject = Vec::from_iter(list_parts(THINGS, labels).into_iter().find(is_telling));
+    let mut things = list_parts(THINGS, labels).into_iter().filter(is_telling);
+    let mut subject = Vec::from_iter(things.next());
+    let is_group = subject.iter().any(|part| part.noun == "consumer group");
+    let topic = things.find(|part| is_group && part.noun == "topic");
     let all_owners = list_parts(OWNERS, labels);
     let mut owners = all_owners.iter().copied().filter(is_telling);
-    subject.extend(owners.next());
+    subject.extend(topic.or_else(|| owners.next()));
     match subject.as_slice() {
         // An address alone does not say what runs there.
         [only] if only.label == "instance" => {

@@ -1,7 +1,7 @@
 //! Alerting rules in the shapes that common rule sets use, with the measurements worked out by hand.
 
 use evidence::paste::{Context, KnownSource, read_alert};
-use evidence::promql::{parse, remove_threshold};
+use evidence::promql::{find_threshold, infer_firing_side, parse, remove_threshold};
 use evidence::query::SourceKind;
 use evidence::time::Micros;
 use serde_json::json;
@@ -43,6 +43,39 @@ fn the_threshold_is_removed() {
         ),
     ];
     check(&cases, &[]);
+}
+
+#[test]
+fn a_threshold_may_be_computed() {
+    for (rule, expected) in [
+        ("errors > (10 * 0.01)", Some("above 0.1")),
+        ("fast > 14.4 * (1 - 0.999) and slow > 1", Some("above 0.0144")),
+        ("errors > 6 * (1 - 0.99999)", Some("above 0.00006")),
+        ("max without (window) (errors > (6 * 0.001))", Some("above 0.006")),
+        ("2 * 60 + 30 < time() - seen", Some("above 150")),
+        ("free_bytes < 2 * 1024 ^ 4", Some("below 2199023255552")),
+        ("errors > 14.4 * scalar(budget)", None),
+        ("errors > 1 / 0", None),
+        ("count(errors > 2 * 3)", None),
+    ] {
+        let found = find_threshold(&parse(rule).expect(rule)).map(|threshold| {
+            let side = if threshold.fires_below { "below" } else { "above" };
+            format!("{side} {}", threshold.value)
+        });
+        assert_eq!(found.as_deref(), expected, "{rule}");
+    }
+}
+
+#[test]
+fn a_rule_without_a_threshold_may_still_have_a_side() {
+    for (rule, fires_above) in [
+        ("absent(up)", Some(true)),
+        ("drivers == 0 and parcels > 0", Some(false)),
+        ("free < size * 0.1", Some(false)),
+        ("wanted != ready", None),
+    ] {
+        assert_eq!(infer_firing_side(&parse(rule).expect(rule)), fires_above, "{rule}");
+    }
 }
 
 #[test]
@@ -110,7 +143,7 @@ fn labels_narrow_only_the_series_that_pass_them_on() {
         ("a / scalar(sum(a)) > 0.5", r#"a{job="web"} / scalar(sum(a))"#),
         (
             "a / ignoring (job) group_left sum without (job) (a) > 1",
-            "a / ignoring (job) group_left sum without (job) (a)",
+            r#"a{job="web"} / ignoring (job) group_left sum without (job) (a)"#,
         ),
         (
             r#"label_replace(a, "job", "$1", "app", "(.*)") > 1"#,
@@ -120,6 +153,7 @@ fn labels_narrow_only_the_series_that_pass_them_on() {
             r#"label_replace(a, "app", "$1", "pod", "(.*)") > 1"#,
             r#"label_replace(a{job="web"}, "app", "$1", "pod", "(.*)")"#,
         ),
+        ("a * on (pod) group_left (job) b > 1", "a * on (pod) group_left (job) b"),
         (r#"up{job="web"} == 0"#, r#"up{job="web"}"#),
     ];
     check(&cases, &[("job".to_owned(), "web".to_owned())]);

@@ -2,9 +2,10 @@
 //! exporters give, and the annotations have the forms of common collections of rules.
 
 use super::{NOW, sources};
-use evidence::display::title_line;
+use evidence::display::{query_title, title_line};
 use evidence::paste::{Context, FiringAlert, read_alert, remove_raw_values, title_alerts};
 use evidence::query::Ask;
+use evidence::telemetry::POD_SUFFIX;
 use evidence::time::Micros;
 use serde_json::{Value, json};
 
@@ -51,6 +52,14 @@ fn the_title_names_the_subject_and_not_its_exporter() {
         ("job=kubelet", "pod=desk-0 name=4f2a9c", "pod desk-0"),
         ("job=desk", "http_route=/tickets/:id", "route /tickets/:id, job desk"),
         ("job=desk", "instance=10.0.0.7:80", "instance 10.0.0.7:80, job desk"),
+        (
+            "job=mq instance=a:9404",
+            "consumergroup=mail topic=out",
+            "consumer group mail, topic out",
+        ),
+        ("job=mq instance=a:9404", "consumergroup=mail", "consumer group mail, job mq"),
+        ("job=kafka-exporter instance=a:9404", "topic=out", "topic out"),
+        ("job=kafka instance=a:9404", "topic=out", "topic out, instance a:9404"),
         ("job=node-exporter", "", "job node-exporter"),
     ] {
         let alert = alert("Bad", "It is bad.", &format!("{exporter} {own}"));
@@ -191,5 +200,19 @@ fn the_title_of_a_line_puts_its_subject_before_other_filters() {
         (r#"sum by (zone) (calls{job="desk"})"#, "", "Calls (desk)"),
     ] {
         assert_eq!(title_line(&Ask::promql_instant(query), &parse_labels(labels)), expected);
+    }
+}
+
+#[test]
+fn a_title_names_a_workload_and_a_cluster_without_their_patterns() {
+    let select = |workload: &str| {
+        Ask::promql_instant(format!(r#"depth{{pod=~"{workload}{POD_SUFFIX}",cluster=~"eu|"}}"#))
+    };
+    assert_eq!(query_title(&select("desk")), "Depth (desk, eu)");
+    for (workload, labels, expected) in [
+        ("desk", "pod=desk-0", "Depth (pods of desk, eu)"),
+        ("mq-exporter", "pod=mq-exporter-0 queue=mail", "Depth (queue mail, eu)"),
+    ] {
+        assert_eq!(title_line(&select(workload), &parse_labels(labels)), expected);
     }
 }
