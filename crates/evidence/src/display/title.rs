@@ -160,7 +160,7 @@ impl<'a> Outline<'a> {
                 "[" => drop(until("]")),
                 "{" => outline.add_matchers(&until("}")),
                 "histogram_quantile" => outline.quantile = until(",").last().copied(),
-                "==" | "!=" | "<" | "<=" | ">" | ">=" if follows_selector => {
+                "==" | "!=" | "<" | ">" if follows_selector => {
                     outline.comparison = next.parse::<f64>().is_ok().then_some([token, next]);
                 }
                 "-" if outline.metrics.is_empty() && outline.calls(&["time"]) => {
