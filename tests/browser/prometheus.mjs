@@ -32,12 +32,19 @@ export function serveSamples(openMetrics, program) {
   }, program);
 }
 
-async function serve(createDatabase, program = "prometheus", ruleFiles = []) {
+/** Accepts remote writes of samples that are up to four days apart, and lists `rules` without running them. Returns `{ url, stop }`. */
+export function serveWritable(rules) {
+  const writeRules = (folder) => writeFile(join(folder, "rules.yml"), JSON.stringify({ groups: [{ name: "listed", interval: "100y", rules }] }));
+  const flags = ["--web.enable-remote-write-receiver", "--storage.tsdb.min-block-duration=9d", "--storage.tsdb.max-block-duration=9d"];
+  return serve(writeRules, "prometheus", ["rules.yml"], flags);
+}
+
+async function serve(createDatabase, program = "prometheus", ruleFiles = [], moreFlags = []) {
   const folder = await mkdtemp(join(tmpdir(), "inquest-prometheus-"));
   await createDatabase(folder);
   await writeFile(join(folder, "prometheus.yml"), JSON.stringify({ rule_files: ruleFiles }));
   const flags = ["--config.file=prometheus.yml", "--storage.tsdb.path=tsdb", "--storage.tsdb.retention.time=100y", "--web.listen-address=127.0.0.1:0"];
-  const server = spawn(program, flags, { cwd: folder, stdio: ["ignore", "ignore", "pipe"] });
+  const server = spawn(program, [...flags, ...moreFlags], { cwd: folder, stdio: ["ignore", "ignore", "pipe"] });
   const ended = once(server, "exit");
   const url = await new Promise((resolve, reject) => {
     let log = "";

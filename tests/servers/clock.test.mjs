@@ -1,26 +1,10 @@
 // A server whose clock is set back by an hour distrusts the times that it remembers. It needs libfaketime.
 
 import assert from "node:assert/strict";
-import { mkdtemp, rename, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { test } from "node:test";
 import { until } from "../browser/desk.mjs";
 import { answerAsQueue, buildGroup, describeSource, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
-
-/** The `env` of a server whose clock can be shifted while it runs. */
-async function createClock(context) {
-  const folder = await mkdtemp(join(tmpdir(), "inquest-clock-"));
-  context.after(() => rm(folder, { recursive: true }));
-  const file = join(folder, "offset");
-  async function shift(offset) {
-    await writeFile(`${file}.next`, offset);
-    await rename(`${file}.next`, file);
-  }
-  await shift("+0");
-  const env = { LD_PRELOAD: "/usr/$LIB/faketime/libfaketimeMT.so.1", FAKETIME_TIMESTAMP_FILE: file, FAKETIME_NO_CACHE: "1", FAKETIME_DONT_FAKE_MONOTONIC: "1" };
-  return { env, shift };
-}
+import { createClock } from "../support/clock.mjs";
 
 test("after the clock is set back", async (context) => {
   const clock = await createClock(context);

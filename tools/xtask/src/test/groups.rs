@@ -174,7 +174,7 @@ impl Group {
                 VICTORIA_METRICS,
             ],
             Self::Site => &[CHROMIUM],
-            Self::Stress => &[GIT, PYTHON, POSTGRES, NGINX],
+            Self::Stress => &[GIT, PYTHON, POSTGRES, NGINX, PROMETHEUS, FAKETIME],
             Self::Clients => &[PROMETHEUS, VIRTUALENV],
             Self::Counts => &[PROMETHEUS, VALGRIND, FAKETIME],
             Self::Package => &[DEBOOTSTRAP, NSPAWN, NSENTER],

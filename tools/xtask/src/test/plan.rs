@@ -43,6 +43,10 @@ const CRASH_TESTS: [&str; 2] =
 const STRESS_ROUNDS: [(&str, &str); 2] =
     [("INQUEST_CRASH_ROUNDS", "20"), ("INQUEST_KILL_ROUNDS", "12")];
 
+/// By default this generates a few cases. The group `stress` generates many.
+const EPISODE_TESTS: [&str; 1] = ["tests/servers/episodes.test.mjs"];
+const EPISODE_CASES: [(&str, &str); 1] = [("INQUEST_EPISODE_CASES", "300")];
+
 /// One for each release.
 const COMPATIBILITY_CHECKS: [&str; 6] = [
     "tests/compat/check.py",
@@ -238,6 +242,7 @@ impl Plan<'_> {
             Group::Stress => {
                 jobs = self.list_folder(group, "tests/stress")?;
                 jobs.extend(self.list_files(group, &CRASH_TESTS, &STRESS_ROUNDS)?);
+                jobs.extend(self.list_files(group, &EPISODE_TESTS, &EPISODE_CASES)?);
             }
             Group::Postgres => {
                 let database = [("INQUEST_TEST_DATABASE", "postgres")];

@@ -1,0 +1,136 @@
+// A real Prometheus that takes generated series, and evaluates alert rules on them. Times are in seconds.
+//
+// The samples arrive by remote write, which alone can mark a series as stale in the way that a scrape does.
+
+import assert from "node:assert/strict";
+import { serveWritable } from "../browser/prometheus.mjs";
+
+const STALE_MARKER = 0x7ff0000000000002n;
+/** Prometheus refuses a query of over 11,000 steps. */
+const MAX_STEPS = 10_000;
+const MAX_SAMPLE_BYTES = 20;
+
+function encodeVarint(number) {
+  const bytes = [];
+  for (; number >= 128; number = Math.floor(number / 128)) bytes.push(128 + (number % 128));
+  bytes.push(number);
+  return bytes;
+}
+
+function encodeField(number, ...parts) {
+  const body = Buffer.concat(parts.map((part) => Buffer.from(part)));
+  return Buffer.concat([Buffer.from([(number << 3) | 2, ...encodeVarint(body.length)]), body]);
+}
+
+/** Fills one buffer, because a long run encodes millions of samples. */
+function encodeSamples(samples) {
+  const buffer = Buffer.alloc(samples.length * MAX_SAMPLE_BYTES);
+  let end = 0;
+  for (const [at, value] of samples) {
+    const time = encodeVarint(at * 1000);
+    buffer[end++] = 0x12;
+    buffer[end++] = 10 + time.length;
+    buffer[end++] = 0x09;
+    end = value === null ? buffer.writeBigUInt64LE(STALE_MARKER, end) : buffer.writeDoubleLE(value, end);
+    buffer[end++] = 0x10;
+    for (const byte of time) buffer[end++] = byte;
+  }
+  return buffer.subarray(0, end);
+}
+
+/** A `WriteRequest` of one series, as a Snappy block of one literal. */
+function encodeRequest(labels, samples) {
+  const pairs = Object.keys(labels).sort().map((name) => encodeField(1, encodeField(1, name), encodeField(2, labels[name])));
+  const request = encodeField(1, ...pairs, encodeSamples(samples));
+  const length = Buffer.alloc(4);
+  length.writeUInt32LE(request.length - 1);
+  return Buffer.concat([Buffer.from([...encodeVarint(request.length), 0xfc]), length, request]);
+}
+
+/** Joins adjacent steps into periods. `end` is the first step after a period. */
+function listPeriods(times, step) {
+  const periods = [];
+  for (const at of times) {
+    if (periods.at(-1)?.end === at) periods.at(-1).end += step;
+    else periods.push({ start: at, end: at + step });
+  }
+  return periods;
+}
+
+/** Lists `rules`, each `{ name, expr, holdSecs, labels, records }`. A *grid* is `{ start, end, step }`. */
+export async function startRuleStore(context, rules) {
+  const listed = rules.flatMap(({ name, expr, holdSecs, labels, records = {} }) => [
+    ...Object.entries(records).map(([record, expr]) => ({ record, expr })),
+    { alert: name, expr, for: `${holdSecs}s`, labels },
+  ]);
+  const { url, stop } = await serveWritable(listed);
+  context.after(stop);
+
+  async function ask(path, fields) {
+    const { data, error } = await (await fetch(`${url}/api/v1/${path}`, { method: "POST", body: new URLSearchParams(fields) })).json();
+    assert.ok(data, error);
+    return data.result;
+  }
+
+  async function write(labels, { start, end, step }, valueAt) {
+    const samples = [];
+    for (let at = start, last = null; at <= end; at += step) {
+      const value = valueAt(at) ?? null;
+      if (value !== null || last !== null) samples.push([at, value]);
+      last = value;
+    }
+    const response = await fetch(`${url}/api/v1/write`, { method: "POST", body: encodeRequest(labels, samples) });
+    assert.ok(response.ok, await response.text());
+  }
+
+  async function evaluate(query, { start, end, step }) {
+    const series = new Map();
+    for (let from = start; from <= end; from += MAX_STEPS * step) {
+      for (const { metric, values } of await ask("query_range", { query, start: from, end: Math.min(end, from + (MAX_STEPS - 1) * step), step })) {
+        delete metric.__name__;
+        const key = JSON.stringify(metric);
+        if (!series.has(key)) series.set(key, { metric, values: new Map() });
+        for (const [at, value] of values) series.get(key).values.set(at, Number(value));
+      }
+    }
+    return [...series.values()];
+  }
+
+  return {
+    url,
+    holds: async (query, time) => (await ask("query", { query, time })).length > 0,
+
+    /** `valueAt` returns `null` while there is no series. For a name that ends in `_total`, it returns the rate per second. */
+    scrape(selector, grid, valueAt) {
+      const [name] = selector.split("{");
+      const labels = Object.fromEntries([...selector.matchAll(/(\w+)="(.*?)"/g)].map((match) => match.slice(1)));
+      let total = 0;
+      const count = (rate) => (rate === null ? null : Math.floor((total += rate * grid.step)));
+      return write({ ...labels, __name__: name }, grid, name.endsWith("_total") ? (at) => count(valueAt(at)) : valueAt);
+    },
+
+    /**
+     * Evaluates the rule at each step, and writes its recorded series and `ALERTS`. Returns each period in which it held for a series, as
+     * `{ rule, labels, start, fired, end }`. `fired` is missing if the period was too short. `evaluated` replaces the rule's expression.
+     */
+    async run(rule, grid, { evaluated = rule.expr, keepsAlerts = true } = {}) {
+      for (const [name, expr] of Object.entries(rule.records ?? {})) {
+        for (const { metric, values } of await evaluate(expr, grid)) await write({ ...metric, __name__: name }, grid, (at) => values.get(at));
+      }
+      const spells = [];
+      for (const { metric, values } of await evaluate(evaluated, grid)) {
+        const labels = { ...metric, ...rule.labels, alertname: rule.name };
+        const own = listPeriods(values.keys(), grid.step).map(({ start, end }) => {
+          const due = start + Math.ceil(rule.holdSecs / grid.step) * grid.step;
+          return { rule, labels, start, fired: due < end ? due : undefined, end };
+        });
+        const stateAt = (at) => values.has(at) && (own.some(({ fired, end }) => fired <= at && at < end) ? "firing" : "pending");
+        for (const alertstate of keepsAlerts ? ["pending", "firing"] : []) {
+          await write({ ...labels, __name__: "ALERTS", alertstate }, grid, (at) => (stateAt(at) === alertstate ? 1 : null));
+        }
+        spells.push(...own);
+      }
+      return spells.sort((one, other) => one.start - other.start);
+    },
+  };
+}
