@@ -11,10 +11,12 @@ async function startPrometheus(t, samples, program) {
   return url;
 }
 
+export const buildVictoriaProgram = (name) => buildGoProgram(`github.com/VictoriaMetrics/VictoriaMetrics/app/${name}`, "v1.151.0");
+
 async function startVictoriaMetrics(t, history) {
   // VictoriaMetrics completes only the names of current series.
   const samples = `matrix_level{pod="a.1"} 7\n${history}`;
-  const program = buildGoProgram("github.com/VictoriaMetrics/VictoriaMetrics/app/victoria-metrics", "v1.151.0");
+  const program = buildVictoriaProgram("victoria-metrics");
   const url = await startProcess(t, program, (port) => ["-retentionPeriod=100y", `-httpListenAddr=127.0.0.1:${port}`], "/health");
   assert.ok((await fetch(`${url}/api/v1/import/prometheus`, { method: "POST", body: samples })).ok);
   const count = samples.match(/^[^#\n]/gm).length;

@@ -2,6 +2,7 @@
 
 import { test } from "node:test";
 import { agentPrograms } from "./agent-programs.mjs";
+import { alertCourses } from "./alert-courses.mjs";
 import { jaegers } from "./jaegers.mjs";
 import { mcpServers } from "./mcp-servers.mjs";
 import { metricStores } from "./metric-stores.mjs";
@@ -11,8 +12,8 @@ import { searchEngines } from "./search-engines.mjs";
 import { prepareSearchChecks } from "./searches.mjs";
 import { prepareTraceChecks } from "./traces.mjs";
 
-const COLUMNS = ["Health", "Outcomes", "Windows", "Languages", "Completion", "Options", "Diagnosis", "Explorer", "Replies", "Agents"];
-const servers = { ...metricStores, ...searchEngines, recordings, ...jaegers, ...mcpServers, ...agentPrograms };
+const COLUMNS = ["Health", "Outcomes", "Windows", "Languages", "Completion", "Options", "Diagnosis", "Explorer", "Replies", "Alerts", "Agents"];
+const servers = { ...metricStores, ...searchEngines, recordings, ...jaegers, ...mcpServers, ...alertCourses, ...agentPrograms };
 const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(servers);
 const unknown = names.find((name) => !Object.hasOwn(servers, name));
 if (unknown) {

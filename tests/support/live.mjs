@@ -14,7 +14,7 @@ import { describeSource, startAlertRoom } from "./alerts.mjs";
 const REQUEST_INTERVAL_MS = 50;
 
 /** Serves 20 orders a second. `deploy(version, isBroken)` restarts it, after which it has no series for a status until that occurs. */
-async function startShop(context) {
+export async function startShop(context) {
   let [release, counts, orders] = [{ version: "1.0.0", isBroken: false, started: Date.now() }, new Map(), 0];
   const server = await startSource((request, response) => {
     if (request.url === "/metrics") {

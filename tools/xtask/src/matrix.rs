@@ -8,7 +8,8 @@ use crate::{build, programs, toolchain};
 /// Runs the suite against the named servers, or against all of them.
 pub fn run(steps: &mut Steps, servers: &[&str]) -> Result<(), Failure> {
     let workspace = Workspace::find()?;
-    programs::require(&[programs::SOURCES.as_slice(), &[programs::VIRTUALENV]].concat())?;
+    let others = [programs::ALERTMANAGER, programs::VIRTUALENV];
+    programs::require(&[programs::SOURCES.as_slice(), &others].concat())?;
     toolchain::prepare(steps, &workspace)?;
     steps.run("web assets", || build::build_site(&workspace, Profile::Development))?;
     steps.run("matrix", || {
