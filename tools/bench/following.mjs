@@ -21,6 +21,9 @@ import { GOALS, printFigure } from "./goals.mjs";
 /** @typedef {{ slug: string, viewers: EventEmitter[] }} Incident A viewer emits the marker of each write that reaches it. */
 
 const VIEWERS = 5;
+/** Each incident has one rule for each limit. There are more than three, so that a query for each rule would miss the goal. */
+const RULE_LIMITS = [0.05, 0.1, 0.2, 0.3];
+const READING_SECS = 15;
 /** The intervals of alert.rs and related.rs in app/src/features/overview. */
 const ALERT_POLL_MS = 5_000;
 const RELATED_POLL_MS = 10_000;
@@ -67,7 +70,7 @@ async function showsPresent(site, slug) {
 }
 
 /**
- * Sends a service's alert, and waits for the end of its first look.
+ * Sends a service's alerts, and waits for the end of its first look.
  * @param {Site} site
  * @param {number} service
  * @param {number} fault in seconds
@@ -76,9 +79,12 @@ async function showsPresent(site, slug) {
 async function openFromAlert(site, service, fault) {
   const job = `shop-${service}`;
   const sumRate = (/** @type {string} */ codes) => `sum by (job) (rate(http_requests_total{job="${job}",code=~"${codes}"}[1m]))`;
-  const expression = `${sumRate("5..")} / ${sumRate(".+")} > 0.05`;
+  const alerts = RULE_LIMITS.flatMap((limit, tier) => {
+    const expression = `${sumRate("5..")} / ${sumRate(".+")} > ${limit}`;
+    return buildGroup(`OrdersFail${service}Tier${tier}`, { expression, labels: { job }, started: fault + ALERT_DELAY_SECS }).alerts;
+  });
   const start = performance.now();
-  const slug = await site.notify(buildGroup(`OrdersFail${service}`, { expression, labels: { job }, started: fault + ALERT_DELAY_SECS }));
+  const slug = await site.notify({ groupKey: job, alerts });
   await until(`the present state of ${slug}`, () => showsPresent(site, slug));
   const secondsToPresent = (performance.now() - start) / 1000;
   await site.waitForEnd(slug, undefined);
@@ -179,7 +185,7 @@ export async function measureFollowing(reportAll, count = 200, seconds = 60) {
       waits.push(secondsToPresent);
       incidents.push({ slug, viewers: await Promise.all(Array.from({ length: VIEWERS }, () => connectViewer(site, slug))) });
     }
-    assert.equal(new Set(incidents.map(({ slug }) => slug)).size, count, "each alert needs an incident of its own");
+    assert.equal(new Set(incidents.map(({ slug }) => slug)).size, count, "each service needs an incident of its own");
     reportAll(`alert to present state, p95 of ${count}`, quantile(waits, 0.95), "s", GOALS.presentSeconds);
 
     const before = await readSourceLoad(prometheus.url);
@@ -187,6 +193,8 @@ export async function measureFollowing(reportAll, count = 200, seconds = 60) {
     const after = await readSourceLoad(prometheus.url);
     const elapsed = after.atSeconds - before.atSeconds;
     report("requests to Prometheus", (after.requests - before.requests) / elapsed, "a second");
+    const queries = (after.requests - before.requests) / count / (elapsed / READING_SECS);
+    report(`queries for an incident of ${RULE_LIMITS.length} rules`, queries, `every ${READING_SECS} s`, GOALS.queriesPerReading);
     report("CPU of Prometheus", (100 * (after.cpuSeconds - before.cpuSeconds)) / elapsed, "% of a core");
   } finally {
     for (const cleanup of cleanups) await cleanup();

@@ -32,6 +32,7 @@ export const GOALS = {
   writeMs: under(10),
   deliveryMs: atMost(100),
   followedIncidentsMib: atMost(500),
+  queriesPerReading: atMost(3),
   largeInputMib: under(512),
 
   instantQueryRatio: under(0.8),
