@@ -170,10 +170,16 @@ impl Course {
         Some(firing)
     }
 
-    /// The mean of the worst series since `start`. `None` if the course does not reach back that far.
+    /// The level of the worst series since `start`. `None` if the course does not reach back that far.
     pub fn measure_since(&self, start: Micros) -> Option<f64> {
         let samples = self.list_samples(&Line::join(&self.lines));
-        let level = measure_level(select(&samples, start.secs(), self.end))?;
+        let since = select(&samples, start.secs(), self.end);
+        // A mean would give a state such as `up` a value that it never had.
+        let level = if self.form.is_filled || self.form.is_per_request {
+            measure_level(since)?
+        } else {
+            median(&mut Vec::from_iter(since.iter().map(|sample| sample.value)))?
+        };
         (self.start <= start.secs()).then(|| self.restore(level))
     }
 

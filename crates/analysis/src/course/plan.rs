@@ -161,7 +161,7 @@ fn find_traffic_of_operation(binary: &BinaryExpr) -> Option<Traffic> {
         T_MUL if is_number(left) => find_traffic(right),
         // In `1 - successes / all`, absent successes do not mean that the result is zero.
         T_SUB if is_number(left) => Some(Traffic { is_filled: false, ..find_traffic(right)? }),
-        T_DIV if is_rate(left) && is_rate(right) => {
+        T_DIV if is_rate(left) && is_rate(right) || is_count(left) && is_count(right) => {
             let modifier = binary.modifier.as_ref().and_then(|modifier| modifier.matching.as_ref());
             let matching = match modifier {
                 Some(LabelModifier::Include(labels)) => format!("on ({labels})"),
@@ -228,6 +228,16 @@ fn is_rate(expr: &Expr) -> bool {
         Expr::Binary(binary) => is_rate(&binary.lhs) || is_rate(&binary.rhs),
         Expr::Call(call) => RATES.contains(&call.func.name),
         Expr::VectorSelector(selector) => name_of(selector).contains(":rate"),
+        _ => false,
+    }
+}
+
+/// Whether it counts series, as both sides of `count(up == 0) / count(up)` do.
+fn is_count(expr: &Expr) -> bool {
+    match expr {
+        Expr::Paren(paren) => is_count(&paren.expr),
+        Expr::Aggregate(aggregate) => aggregate.op.id() == T_COUNT,
+        Expr::Binary(binary) => binary.op.id() == T_MUL && is_count(&binary.rhs),
         _ => false,
     }
 }

@@ -131,7 +131,12 @@ impl Course {
         if lane.as_of.is_some() {
             assessment.normal = lane.normal;
         }
-        assessment.rules = Some(RuleFindings::new(lane.rule, assessment.judgement, may_be_earlier));
+        assessment.rules = Some(RuleFindings::new(
+            lane.rule,
+            assessment.judgement,
+            may_be_earlier,
+            SETTLED_HOLDS * self.hold_secs,
+        ));
         assessment
     }
 }

@@ -54,7 +54,7 @@ pub struct Present {
     /// The incident's rules. If one of them counts, they give `outages`, `is_healthy` and `is_failing`.
     #[serde(default)]
     pub lanes: Lanes,
-    /// The metric's mean since the rules' last recovery, if the reading reaches back that far.
+    /// The metric's level since the rules' last recovery, if the reading reaches back that far.
     #[serde(default)]
     pub since_recovery: Option<Level>,
 }

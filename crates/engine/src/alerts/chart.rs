@@ -29,7 +29,7 @@ use evidence::paste::FiringAlert;
 use evidence::promql::{Threshold, measure_delay, measure_lookback, parse};
 use evidence::query::{Ask, Query};
 use evidence::reading::Series;
-use evidence::telemetry::name_subject;
+use evidence::telemetry::{POD_SUFFIX, name_subject};
 use evidence::time::{Micros, Window, default_step};
 use ledger::alert::{AFTERMATH_SECS, Alert};
 use ledger::event::{Attribute, Direction, Event, Pin};
@@ -83,6 +83,7 @@ struct Measurement {
     held_since: Micros,
     /// How far back the rule's expression reads, as `[5m]` does.
     lookback_secs: i64,
+    threshold: Option<Threshold>,
     /// Which way the series must move for the rule to clear, if its text says so.
     recovery: Option<Direction>,
 }
@@ -128,9 +129,9 @@ impl FirstPass {
         }
         let RuleMetric { text, threshold, recovery, .. } = rule.describe_metric(&labels)?;
         let measurement =
-            Measurement { text, labels, started, held_since, lookback_secs, recovery };
+            Measurement { text, labels, started, held_since, lookback_secs, threshold, recovery };
         let chart = self.draw_until_onset(&turn, &rule, &measurement).await?;
-        self.record(|state| list_chart_events(state, &chart, &measurement, threshold)).await?;
+        self.record(|state| list_chart_events(state, &chart, &measurement)).await?;
 
         let mut estimate =
             chart.estimate.ok_or_else(|| Skip::because("the chart shows no clear change"))?;
@@ -324,7 +325,8 @@ impl Measurement {
     fn estimate(&self, series: &Series, start: Micros, firing: Option<&Series>) -> Option<Onset> {
         let latest = self.held_since.plus_secs(EVALUATION_SECS).min(self.started);
         let estimate_until = |end| {
-            Onset::estimate_among_alerts(series, Window { start, end }, self.hidden_secs(), firing)
+            let window = Window { start, end };
+            Onset::estimate_for_rule(series, window, self.hidden_secs(), firing, self.threshold)
         };
         match estimate_until(self.started) {
             Some(onset) if onset.at <= latest => Some(onset),
@@ -350,19 +352,18 @@ fn to_secs(range: Duration) -> i64 {
 }
 
 /// Names and pins the chart, and records it with its onset in the alert.
-fn list_chart_events(
-    state: &State,
-    chart: &Chart,
-    measurement: &Measurement,
-    threshold: Option<Threshold>,
-) -> Vec<Event> {
+fn list_chart_events(state: &State, chart: &Chart, measurement: &Measurement) -> Vec<Event> {
     let mut name = state.alert().unwrap_or_default().name;
-    name.extend(name_subject(&measurement.labels).map(|subject| format!(" ({subject})")));
+    let subject = name_subject(&measurement.labels);
+    let siblings =
+        if measurement.text.contains(POD_SUFFIX) { ", and the workload's other pods" } else { "" };
+    name.extend(subject.map(|subject| format!(" ({subject}{siblings})")));
     let item = Some(chart.id.into());
     let mut events = vec![
         Event::AttributeSet { item, attribute: Attribute::Title, value: name, cites: Vec::new() },
         Event::ChartPinned { pin: Pin { evidence: chart.id, view: String::new() }, pinned: true },
     ];
+    let threshold = measurement.threshold;
     let has_risen = chart.estimate.and_then(|onset| onset.has_risen);
     let fires_above = threshold.map(|threshold| !threshold.fires_below).or(has_risen);
     events.extend(update_alert(state, |alert| {

@@ -27,8 +27,6 @@ use serde::{Deserialize, Serialize};
 /// People act first and fill in the form afterwards, so an action without its own time may be this
 /// much older than its record.
 const UNTIMED_SECS: i64 = 45;
-/// A restart alone often hides a fault for a minute or two.
-const BRIEF_SECS: i64 = 120;
 /// Errors within this share of the way from normal to the threshold have stopped, and not only fallen.
 const STOPPED_SHARE: f64 = 0.25;
 
@@ -45,6 +43,8 @@ pub struct RuleFindings {
     pub movement: Judgement,
     /// Whether the action's time defaulted to the time at which it was recorded.
     pub is_untimed: bool,
+    /// A shorter recovery is only a brief one, such as a restart alone can give.
+    pub brief_secs: i64,
     /// Whether the failure has stopped, and a rule is still to confirm that.
     pub awaits_rule: bool,
     /// Such as `DiskFull cleared at 14:07:00`.
@@ -52,8 +52,16 @@ pub struct RuleFindings {
 }
 
 impl RuleFindings {
-    pub fn new(rule: MomentId, movement: Judgement, is_untimed: bool) -> Self {
-        Self { rule, name: None, movement, is_untimed, awaits_rule: false, details: Vec::new() }
+    pub fn new(rule: MomentId, movement: Judgement, is_untimed: bool, brief_secs: i64) -> Self {
+        Self {
+            rule,
+            name: None,
+            movement,
+            is_untimed,
+            brief_secs,
+            awaits_rule: false,
+            details: Vec::new(),
+        }
     }
 }
 
@@ -103,7 +111,9 @@ impl Lanes {
         assessment.judgement = match (stopped, recovery) {
             (None, _) => case.judge_lasting_failure(assessment.window_after.end),
             (Some(at), _) if case.was_recovering(at) => Judgement::AlreadyRecovering,
-            (_, Some(at)) if relapse.is_some_and(|next| next < at.plus_secs(BRIEF_SECS)) => {
+            (_, Some(at))
+                if relapse.is_some_and(|next| next < at.plus_secs(findings.brief_secs)) =>
+            {
                 Judgement::RecoveredBriefly
             }
             (_, Some(_)) => Judgement::Recovered,
