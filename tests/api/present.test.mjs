@@ -27,7 +27,7 @@ async function openIncident(context) {
 }
 
 describe("an incident that goes on", { concurrency: true }, () => {
-  test("many viewers cost two queries, and none cost nothing", async (context) => {
+  test("many viewers cost three queries, and none cost nothing", async (context) => {
     const site = await openIncident(context);
     const count = () => site.source.requests.filter(({ query }) => query.includes("depth")).length;
     const before = count();
@@ -35,9 +35,9 @@ describe("an incident that goes on", { concurrency: true }, () => {
     assert.equal(count(), before);
     await Promise.all(Array.from({ length: 20 }, (_, index) => site.look(index % 2 ? site.ada : site.ben)));
     assert.match(await until("the value", async () => (await site.look()).match(/>500<.* now, normally 3 /)?.input), /Firing since/);
-    assert.equal(count(), before + 2);
+    assert.equal(count(), before + 3);
     assert.match((await site.call("/briefing")).alert.now, /^500 now, normally 3 \(as of /);
-    assert.equal(count(), before + 2);
+    assert.equal(count(), before + 3);
   });
 
   for (const [name, answer, expected] of [["fails", () => 500, /could not be read/], ["hangs", hang, /has not answered yet/]]) {
@@ -79,10 +79,11 @@ describe("an incident that goes on", { concurrency: true }, () => {
   test("a verdict arrives after a restart, without a stream and without a viewer", async (context) => {
     const site = await openIncident(context);
     site.fixed = now() - 100;
+    await site.notify({ ...site.group, alerts: [{ ...site.group.alerts[0], status: "resolved", endsAt: toTime(site.fixed) }] });
     await site.call("/actions", { text: "Add consumers", done_at: toTime(site.fixed) });
     await site.restart("SIGKILL");
     const message = await until("the verdict", () => site.chat.messages.find((text) => text.includes("the effect of A-1")));
-    assert.match(message, /"Add consumers"\nRecovered \(1 min of 10 min measured, as of [\d:]+\): 3 since about [\d:]+, from 500/);
+    assert.match(message, /"Add consumers"\nRecovered \(1 min of 10 min measured, as of [\d:]+; Backlog cleared at [\d:]+\): 3 since about [\d:]+, from 500/);
     const { actions, evidence } = await site.loadState(site.slug);
     assert.equal(evidence[actions["A-1"].measured[2].evidence].recorded.by, "inquest");
   });

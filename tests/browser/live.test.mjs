@@ -40,13 +40,13 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
 
   await recordAction("Clear the cache");
   await see(/Clear the cache\s*No effect so far/);
-  assert.match(await hear(/the effect of A-1/), /"Clear the cache"\nNo effect so far/);
   assert.match((await call("/briefing")).alert.now, /^(49|50|51)(\.\d)?% over the last 10 s/);
   assert.equal(await card.getByRole("button", { name: /Record recovery/ }).count(), 0);
 
   const fixed = site.shop.deploy("1.0.0", false);
   await recordAction("Roll back to 1.0.0", fixed);
   await see(/Resolved at [\d:]+\s*0% since about [\d:]+, from .*Roll back to 1\.0\.0\s*Recovered/);
+  assert.match(await hear(/the effect of A-1/), /"Clear the cache"\nNo effect(?! so far)/);
   await hear(/all alerts have resolved/);
   assert.match(await hear(/the effect of A-2.*\nRecovered/), /0% since about/);
   assert.match((await call("/briefing")).alert.now, /^0% since/);

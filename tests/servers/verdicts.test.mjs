@@ -44,12 +44,12 @@ const COUNT = 'sum by (job) (rate(requests_total{code=~"5.."}[1m])) > 2';
 const QUANTITY = "level > 1000";
 const backlog = (at) => between(at, ONSET, 0, 20, 9000);
 
-/** `at` is when the metric really recovers. */
+/** `at` is when the metric really recovers. `early` is the verdict while a long range still keeps the rule firing. */
 const CASES = {
   "a restart that removes the error series": { rule: SHARE, series: serve({ share: failUntil(10, 0.18), restart: 10 }), verdict: "recovered", at: 10 },
   "a new pod without an error series": { rule: SHARE, series: serve({ share: failUntil(20, 0.4), restart: 20, pod: (at) => (at > 20 ? "b" : "a") }), verdict: "recovered", at: 20 },
-  "a fix under a long range": { rule: shareRule("10m"), series: serve({ share: failUntil(5, 0.45) }), verdict: "recovered", at: 5 },
-  "a restart under a long range": { rule: shareRule("10m"), series: serve({ share: failUntil(5, 0.45), restart: 5 }), verdict: "recovered", at: 5 },
+  "a fix under a long range": { rule: shareRule("10m"), series: serve({ share: failUntil(5, 0.45) }), early: "improved", verdict: "recovered", at: 5 },
+  "a restart under a long range": { rule: shareRule("10m"), series: serve({ share: failUntil(5, 0.45), restart: 5 }), early: "improved", verdict: "recovered", at: 5 },
   "a fix with few requests": { rule: SHARE, series: serve({ share: failUntil(0, 0.5), rate: () => 0.5 }), verdict: "recovered", at: 0 },
   "errors that stop while requests go on": { rule: COUNT, series: serve({ share: failUntil(10, 0.35), restart: 10 }), verdict: "recovered", at: 10 },
   "a database that comes back": { rule: "level == 0", series: gauge((at) => Number(at < ONSET || at > 10)), verdict: "recovered", at: 10 },
@@ -64,7 +64,8 @@ const CASES = {
   "an action that does harm": { rule: SHARE, series: serve({ share: (at) => (at < 0 ? 0.2 : 0.6) }), verdict: "worse" },
   "a recovery that was under way": { rule: SHARE, series: serve({ share: (at) => between(at, -180, 60, 0.36, 0) }), verdict: "already_recovering" },
   "a recovery before the action": { rule: SHARE, series: serve({ share: failUntil(-90, 0.36) }), verdict: "already_recovering" },
-  "a recovery that lasts a minute": { rule: SHARE, series: serve({ share: (at) => (at > 0 && at < 70 ? 0 : 0.4) }), verdict: "recovered_briefly" },
+  "a pause too short for the rule to clear": { rule: SHARE, series: serve({ share: (at) => (at > 0 && at < 70 ? 0 : 0.4) }), verdict: "no_effect" },
+  "a recovery that lasts a minute": { rule: "level == 0", series: gauge((at) => Number(at < ONSET || (at > 0 && at < 75))), verdict: "recovered_briefly" },
   "requests that stop": { rule: COUNT, series: serve({ share: () => 0.35, rate: (at) => (at < 5 ? 20 : 0) }), verdict: "lost_traffic" },
   "requests that stop, under a share": { rule: SHARE, series: serve({ share: () => 0.35, rate: (at) => (at < 5 ? 20 : 0) }), verdict: "lost_traffic" },
   "a service that dies": { rule: COUNT, series: serve({ share: () => 0.35, death: 5 }), verdict: "no_data" },
@@ -110,7 +111,8 @@ for (const [stage, now] of Object.entries({ early: 170, final: 900 })) {
     before(async () => (site = await startSite(now)));
     after(() => site?.stop());
 
-    for (const [title, { rule, verdict, at }] of Object.entries(CASES)) {
+    for (const [title, { rule, at, ...expected }] of Object.entries(CASES)) {
+      const verdict = expected[stage] ?? expected.verdict;
       test(`on ${title} is ${verdict}`, async () => {
         const { call } = await site.open(nameJob(title), rule, ONSET + 120);
         await call("/actions", { text: "An action", done_at: toTime(ACTION) });
@@ -118,7 +120,8 @@ for (const [stage, now] of Object.entries({ early: 170, final: 900 })) {
         const { effect } = await call("/items/A-1");
         assert.equal(effect.verdict.kind, verdict, JSON.stringify(effect));
         assert.equal(effect.basis, stage === "early" ? "early_reading" : "measured");
-        if (at !== undefined) assert.ok(Math.abs(Date.parse(effect.verdict.recovered_at) / 1000 - ACTION - at) <= 30, effect.change);
+        if (expected[stage]) assert.match(effect.summary, /errors stopped at about 10:00:[0-3]\d; \S+ still fires, as it looks back 10 min/);
+        else if (at !== undefined) assert.ok(Math.abs(Date.parse(effect.verdict.recovered_at) / 1000 - ACTION - at) <= 30, effect.change);
       });
     }
   });
@@ -157,7 +160,7 @@ test("an action that is recorded without its time may have come just before the 
   const job = nameJob("a fix under a long range");
   const { call, slug } = await site.open(job, shareRule("10m"), ONSET + 120);
   await call("/actions", { text: "An action", done_at: "now" });
-  const later = await site.restartAt(200, slug);
+  const later = await site.restartAt(700, slug);
   await later.call("/actions/A-1/measurement", {});
   const { effect } = await later.call("/items/A-1");
   assert.equal(effect.verdict.kind, "recovered");

@@ -10,8 +10,6 @@ const toSecs = (time) => Date.parse(time) / 1000;
 const toTime = (secs) => new Date(secs * 1000).toISOString().replace(".000", "");
 /** A verdict is due this long after the recovery, so a recording that ends sooner may leave it open. */
 const DUE_SECS = 180;
-/** The errors of this incident happened to halve in the minute after its useless rollback, which reads as "better, but still failing". */
-const KNOWN_DIPS = ["shop-2-1"];
 
 /** One test for each incident. The clock stands three minutes after its recovery, and truth.json has the expected values. */
 export async function testRecording(recording) {
@@ -33,8 +31,7 @@ export async function testRecording(recording) {
       const effects = await Promise.all(actions.map((_, index) => waitForEffect(index)));
       for (const { summary, change } of effects) context.diagnostic(`${summary}: ${change}`);
       const [fix, useless] = effects.reverse();
-      if (KNOWN_DIPS.includes(incident.id)) assert.equal(useless.verdict.kind, "still_failing");
-      else if (useless) assert.notEqual(useless.outcome, "improved");
+      if (useless) assert.notEqual(useless.outcome, "improved");
       if (toSecs(dataEnd) - toSecs(incident.end) < DUE_SECS && fix.outcome === "inconclusive") return;
       assert.deepEqual([fix.outcome, fix.verdict.kind], ["improved", "recovered"]);
       const errorSecs = toSecs(fix.verdict.recovered_at) - toSecs(incident.end);
