@@ -176,17 +176,19 @@ test("an incident cannot be merged into a resolved one while it fires", async ()
   await merge(slug, other);
 });
 
-test("marking an incident as mitigated is not offered while a merged alert fires, and its dialog warns", async () => {
+test("marking an incident as mitigated is not offered while its own or a merged alert fires, and its dialog warns", async () => {
   const slug = await site.open("Fixed", { ...buildAlert("Fixed", { started: AHEAD - 3660 }), generatorURL: undefined });
   const call = (path, body) => site.ada.call(`/incidents/${slug}${path}`, body);
   await call("/findings", { stream: "metrics", text: "The queue is full.", evidence: ["E-1"], meaning: "cause" });
   await site.room.ada.send("mark-root-cause", { slug, hypothesis: "H-1", conclusion: "The queue filled up." });
   await call("/actions", { text: "Drain the queue", done_at: "now" });
   const isOffered = async () => (await read(`/rpc/overview-first-screen?slug=${slug}`)).includes("Mark as mitigated");
+  assert.equal(await isOffered(), false);
+  await open("Fixed", { started: AHEAD - 3660, ended: AHEAD - 3610 });
   assert.equal(await isOffered(), true);
   await merge(slug, await open("Unfixed"));
   assert.equal(await isOffered(), false);
-  assert.match(await read(`/i/${slug}?dialog=change-status&state=mitigated`), /2 alerts may still be firing/);
+  assert.match(await read(`/i/${slug}?dialog=change-status&state=mitigated`), /The impact may not be over: [^.]*Unfixed still fires/);
   await resolve("Unfixed");
   assert.equal(await isOffered(), true);
 });

@@ -260,6 +260,7 @@ const writes = [
   ["scan-again", {}, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],
   // The entry is no alert, and the other incident is this one.
   ["move-alert", { entry: "M-1" }, COORDINATOR.with(6, 422)],
+  ["set-alerts-aside", { "unrelated[]": "M-1 rule" }, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],
   ["merge-incident", { other: () => room.slug }, MEMBERS.map((status) => (status === 200 ? 422 : status))],
   ["change-state", { state: "mitigated", why: "" }, COORDINATOR],
   ["change-severity", { severity: "3", why: "" }, COORDINATOR],

@@ -1,4 +1,4 @@
-// The card Related, and the dialogs that merge an incident and move an alert out.
+// The card Related, and the dialogs that merge an incident, set a rule aside and move an alert out.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -21,7 +21,26 @@ test("a responder merges a related incident, its member follows, and one alert m
   await dialog(ben.page).getByText("The alerts of Redis is <b>down</b> move here").waitFor();
   await submitDialog(dialog(ben.page), "Merge");
   await card.getByText("It was merged into this incident.").waitFor();
-  await ben.page.getByRole("list", { name: "Other alerts" }).getByText(/Firing since.*Alert Redis/).waitFor();
+  const lanes = ben.page.getByRole("list", { name: "Alert rules" }).getByRole("listitem");
+  const lane = lanes.filter({ hasText: "Redis" });
+  await lane.waitFor();
+
+  // The link keeps the focus while the lanes are drawn again.
+  const link = ben.page.getByRole("link", { name: "Set aside or restore" });
+  await link.focus();
+  await site.notify("errors", buildAlert("Errors"), buildAlert("Timeouts", { started: 400 }));
+  await lanes.filter({ hasText: "Timeouts" }).waitFor();
+  await ben.page.keyboard.press("Enter");
+  const wholeRule = dialog(ben.page).getByRole("group", { name: /Redis/ }).getByLabel("The whole rule");
+  await wholeRule.press("Space");
+  assert.deepEqual(await findBarriers(ben.page), []);
+  await submitDialog(dialog(ben.page), "Save");
+  await lane.getByText("Set aside").waitFor();
+  assert.deepEqual(await findBarriers(ben.page), []);
+  await link.press("Enter");
+  await wholeRule.press("Space");
+  await submitDialog(dialog(ben.page), "Save");
+  await lane.filter({ hasNotText: "Set aside" }).waitFor();
 
   await ada.page.locator(".notice", { hasText: "This incident was merged into" }).getByRole("link", { name: "Errors" }).click();
   await ada.page.waitForURL(`**/i/${errors}`);

@@ -6,7 +6,7 @@ use super::codec::Text;
 #[cfg(feature = "ssr")]
 use super::people::create_incident;
 #[cfg(feature = "ssr")]
-use super::request::{request_context, stream_name};
+use super::request::{execute, invalid, request_context, stream_name};
 use api::alerts::AlertView;
 use api::error::ApiError;
 use evidence::time::Micros;
@@ -15,6 +15,8 @@ use ledger::id::{ActorId, CommandId, EvidenceId, Slug};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
+#[cfg(feature = "ssr")]
+use {ledger::id::MomentId, std::collections::BTreeMap};
 
 /// What the overview shows of the incident's alert. The server draws its parts, which keeps their
 /// code out of the overview's download. Each is markup in which all user text is escaped, or empty.
@@ -44,7 +46,7 @@ pub struct AlertScreen {
     /// The state of the alert, and its value now.
     #[serde(default)]
     pub(crate) now: String,
-    /// The state of the other alerts.
+    /// The lanes of the alert rules.
     #[serde(default)]
     pub(crate) other_alerts: String,
     /// Set while the source is read. After this time, `now` no longer describes the present.
@@ -112,6 +114,48 @@ pub async fn scan_again(slug: Slug) -> Result<CommandResult, ApiError> {
     backend.alerts()?.scan_again(&session, &slug).await?;
     let state = backend.load_snapshot(&session, &slug, None).await?.state;
     Ok(ledger::decide::summarize_events(&state, &[]))
+}
+
+/// Each choice is the ID of a rule, a space, and the word `rule` or the time of an episode.
+///
+/// `earlier` has the choices with which the form began. Only the rules whose choices differ from those
+/// are written, so that saving does not undo what somebody else has just done to another rule.
+#[server(prefix = "/rpc", endpoint = "set-alerts-aside")]
+pub async fn set_alerts_aside(
+    slug: Slug,
+    command_id: CommandId,
+    #[server(default)] unrelated: Vec<String>,
+    #[server(default)] earlier: Vec<String>,
+) -> Result<CommandResult, ApiError> {
+    use ledger::{command::Command, event::Attribute};
+
+    let (mut chosen, earlier) = (group_by_rule(&unrelated)?, group_by_rule(&earlier)?);
+    for rule in earlier.keys() {
+        chosen.entry(*rule).or_default();
+    }
+    chosen.retain(|rule, choices| earlier.get(rule) != Some(&*choices));
+    if chosen.is_empty() {
+        let (backend, session) = request_context().await?;
+        let state = backend.load_snapshot(&session, &slug, None).await?.state;
+        return Ok(ledger::decide::summarize_events(&state, &[]));
+    }
+    let commands = Vec::from_iter(chosen.into_iter().map(|(rule, choices)| {
+        Command::set_attribute(Some(rule.into()), Attribute::SetAside, choices.join(" "))
+    }));
+    execute(slug, command_id, commands).await
+}
+
+#[cfg(feature = "ssr")]
+fn group_by_rule(choices: &[String]) -> Result<BTreeMap<MomentId, Vec<String>>, ApiError> {
+    let mut rules: BTreeMap<MomentId, Vec<String>> = BTreeMap::new();
+    for choice in choices {
+        let (rule, value) = choice.split_once(' ').unwrap_or_default();
+        let Ok(rule) = rule.parse::<MomentId>() else {
+            return Err(invalid("set an alert aside", "a choice does not name an alert rule"));
+        };
+        rules.entry(rule).or_default().push(value.to_owned());
+    }
+    Ok(rules)
 }
 
 #[server(prefix = "/rpc", endpoint = "firing-alerts", input = GetUrl, output = Text)]

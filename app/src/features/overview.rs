@@ -8,6 +8,8 @@ pub(crate) mod dialogs;
 pub(crate) mod first_screen;
 pub(crate) mod first_steps;
 #[cfg(feature = "ssr")]
+mod lanes;
+#[cfg(feature = "ssr")]
 mod offers;
 #[cfg(feature = "ssr")]
 mod order;
@@ -17,5 +19,6 @@ mod present;
 mod related;
 #[cfg(feature = "ssr")]
 pub(crate) mod related_list;
+mod set_aside;
 pub(crate) mod summary;
 mod work;

@@ -48,8 +48,9 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         "edit-incident" => edit(page.header.get_untracked(), request.state),
         "change-status" => {
             let state = request.param("state")?;
-            let is_doubtful = state == "mitigated" && request.state.may_other_alerts_fire();
-            let firing = request.state.describe_firing_alerts().filter(|_| is_doubtful);
+            let is_doubtful = state == "mitigated" && request.state.may_alerts_fire();
+            let open = request.state.list_lanes().describe_open().filter(|_| is_doubtful);
+            let firing = open.map(|open| format!("The impact may not be over: {open}."));
             let warning = firing.map(|text| notice(Tone::Warning, text));
             let fields = (warning, hidden("state", state), reason(false, ""));
             form(

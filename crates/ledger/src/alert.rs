@@ -14,6 +14,7 @@ pub use starts::{KnownFirings, UNKNOWN_START, record_reported_start};
 
 pub(crate) use firings::Span;
 
+use crate::episodes::Lane;
 use crate::event::{
     Attribute, Direction, Event, Milestone, MomentKind, Occurred, Precision, Provenance,
 };
@@ -160,12 +161,15 @@ impl State {
         ))
     }
 
-    /// Whether Alertmanager has an alert that fires or is unknown, besides the one that the incident
-    /// began with. The chart of that one says nothing about the others.
-    pub fn may_other_alerts_fire(&self) -> bool {
-        let is_other = |alert: &ReportedAlert| alert.is_firing && !alert.is_opening;
-        !self.list_alert_groups().is_empty()
-            && (self.has_unknown_alerts() || self.list_reported_alerts().iter().any(is_other))
+    /// Whether a rule that counts has not cleared, or some alerts are unknown.
+    ///
+    /// Ignores an alert that is neither notified nor read, such as an imported one, because nothing
+    /// would ever end it.
+    pub fn may_alerts_fire(&self) -> bool {
+        let (lanes, is_notified) = (self.list_lanes(), !self.list_alert_groups().is_empty());
+        let is_followed = |lane: &Lane| is_notified || self.find_alert_rule(lane.rule).is_some();
+        lanes.has_unknown_alerts
+            || lanes.rules.iter().any(|lane| lane.is_open() && is_followed(lane))
     }
 
     /// Whether all of the incident's alerts had resolved well before the incident was opened. The

@@ -40,6 +40,7 @@ mod question;
 mod reopening;
 mod retraction;
 mod revision;
+mod set_aside;
 mod source;
 mod source_mode;
 mod steps;

@@ -9,16 +9,17 @@ use crate::ui::list::CollectView;
 use crate::ui::prose::InlineProse;
 use crate::ui::status::{Tone, notice};
 use ledger::event::{Direction, Measurement};
-use ledger::id::{ActionId, Slug};
+use ledger::id::{ActionId, EvidenceId, Slug};
 use ledger::rules::{SeriesChange, compare_series, format_measured};
 use ledger::text::Prose;
 use ledger::view::action::EffectRow;
 use ledger::view::action_list::list_doubts;
+use ledger::view::cautions::ShownMean;
 use ledger::view::chip::Chips;
 use leptos::prelude::*;
 use leptos_router::location::Url;
 
-/// The table lists all series.
+/// The main chart has all series.
 const MAX_SERIES_CHARTS: usize = 12;
 
 pub(crate) fn render_effect(
@@ -75,6 +76,15 @@ fn render_measurement(
     };
     let changes = compare_series(before, after);
     let series_charts = render_series_charts(&url, &changes);
+    let means = Memo::new(move |_| cautions.find_outcome(id)?.means);
+    let (before, after) = (before.clone(), after.clone());
+    let table = move || match means.get() {
+        Some(means) => Some(render_means(means, after.evidence, chips)),
+        None => {
+            let changes = compare_series(&before, &after);
+            (!changes.is_empty()).then(|| render_medians(&changes, chips))
+        }
+    };
     let doubts = live_view(String::new(), move |live| {
         Some(list_doubts(&live.state, live.state.actions.get(&id)?).join("; "))
     });
@@ -89,7 +99,7 @@ fn render_measurement(
             {warning}
             <Chart address=url sentence=title/>
             {series_charts}
-            {(!changes.is_empty()).then(|| render_table(&changes, chips))}
+            {table}
         </section>
     }
     .into_any()
@@ -114,7 +124,36 @@ fn render_series_charts(url: &str, changes: &[SeriesChange<'_>]) -> Option<AnyVi
     (!charts.is_empty()).then(|| view! { <div class="effect-charts">{charts}</div> }.into_any())
 }
 
-fn render_table(changes: &[SeriesChange<'_>], chips: Signal<Chips>) -> AnyView {
+/// The figures of the verdict. One result covers both windows.
+fn render_means(means: [ShownMean; 2], evidence: EvidenceId, chips: Signal<Chips>) -> AnyView {
+    let rows = ["Before", "After"].into_iter().zip(means).map(|(name, mean)| {
+        let ShownMean { value, period, .. } = mean;
+        view! {
+            <tr>
+                <th scope="row">{name} " " {chip_list([evidence], chips)}</th>
+                <td>{period}</td>
+                <td class="number">{value}</td>
+            </tr>
+        }
+    });
+    view! {
+        <div class="scroll-x effect-table" tabindex="0" role="group" aria-label="Before and after">
+            <table class="table">
+                <thead>
+                    <tr>
+                        <th scope="col">"Window"</th>
+                        <th scope="col">"Period"</th>
+                        <th scope="col" class="number">"Mean"</th>
+                    </tr>
+                </thead>
+                <tbody>{rows.collect_view()}</tbody>
+            </table>
+        </div>
+    }
+    .into_any()
+}
+
+fn render_medians(changes: &[SeriesChange<'_>], chips: Signal<Chips>) -> AnyView {
     let render_window = |name: &'static str, window: &Measurement| {
         let values =
             [&window.low, &window.median, &window.high].map(|value| format_measured(value));

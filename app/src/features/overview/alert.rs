@@ -110,6 +110,12 @@ pub(super) fn render_alert(page: PageContext, alert: Memo<Option<AlertScreen>>) 
     let (caption, plot) =
         (select(alert, |alert| &alert.caption), select(alert, |alert| &alert.plot));
     let (now, others) = (follow_now(alert), select(alert, |alert| &alert.other_alerts));
+    // The link is outside the drawn lanes, so that a reading leaves the focus on it.
+    let has_lanes = has(|alert| !alert.other_alerts.is_empty());
+    let may_set_aside = Memo::new(move |_| has_lanes.get() && page.can_write());
+    let set_aside = move || {
+        may_set_aside.get().then(|| dialog_button("Set aside or restore", "link", "set-aside", &[]))
+    };
     let is_live = has(|alert| alert.current_until.is_some());
     let class = move || match (plot.read().is_empty(), is_live.get()) {
         (true, _) => "overview-alert",
@@ -125,7 +131,7 @@ pub(super) fn render_alert(page: PageContext, alert: Memo<Option<AlertScreen>>) 
             <div class="alert-title"><div class="drawn" inner_html=caption></div> {edit_onset}</div>
             <div class="alert-now" inner_html=now></div>
             <div class="alert-course" inner_html=plot></div>
-            <div class="alert-others" inner_html=others></div>
+            <div class="alert-others"><div inner_html=others></div> {set_aside}</div>
             {status}
             <div class="cluster alert-offers">
                 {move || offers.get().into_iter().map(|offer| render_offer(page, offer)).collect_view()}

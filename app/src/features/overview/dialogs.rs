@@ -34,6 +34,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         "rename" => return rename(request),
         "merge-incident" => return merge_incident(request),
         "move-alert" => return move_alert(request),
+        "set-aside" => return Some(super::set_aside::build_dialog(request.state)),
         _ => return None,
     };
     let (page, name) = (request.page, request.name.to_owned());

@@ -1,8 +1,9 @@
 //! Draws the alert, its present and the leads of its first look, with the parts of "What changed".
 
+use super::lanes::ShownLanes;
 use super::offers::{list_offers, offer_known_fix, offer_past_recovery, offer_status};
 use super::order::{align_charts, count_others, draw_order};
-use super::present::{draw_now, draw_other_alerts};
+use super::present::draw_now;
 use crate::api::alerts::AlertScreen;
 use crate::features::changes::alert_chart::draw_alert_chart;
 use crate::features::changes::axis::Axis;
@@ -58,24 +59,25 @@ impl Scene<'_> {
             chart.figure = present.describe();
             chart.comparison.clear();
         }
+        let lanes = ShownLanes::new(self.state, self.present.as_ref());
         let mut screen = AlertScreen {
             is_first_screen: is_first_screen(self.state),
             is_running: self.view.is_running,
             caption: self.draw_caption(),
             has_onset: self.view.onset.is_some(),
             title: self.chart.as_ref().map(|chart| chart.title.clone()).unwrap_or_default(),
-            now: draw_now(self.state, self.present.as_ref()),
-            other_alerts: draw_other_alerts(self.state),
+            now: draw_now(self.state, self.present.as_ref(), &lanes),
+            other_alerts: lanes.draw(self.state),
             scan: self.name_scan().to_owned(),
             ..AlertScreen::default()
         };
         if let Some(present) = &self.present {
             screen.current_until = Some(present.read_at.plus_secs(CURRENT_SECS));
-            screen.offers = list_offers(self.state, present, self.leads.as_ref());
+            screen.offers = list_offers(self.state, present, &lanes, self.leads.as_ref());
         }
         screen.offers.extend(self.fix.as_ref().and_then(|fix| offer_known_fix(self.state, fix)));
-        screen.offers.extend(offer_status(self.state, self.present.as_ref()));
-        screen.offers.extend(offer_past_recovery(self.state));
+        screen.offers.extend(offer_status(self.state, self.present.as_ref(), &lanes));
+        screen.offers.extend(offer_past_recovery(self.state, &lanes));
         if let Some((leads, axis)) = self.find_ordered().zip(self.find_scanned_axis()) {
             let doubt = self.draw_doubt(leads).unwrap_or_default();
             let notes = doubt + &self.draw_date(axis.windows.incident.end);

@@ -1,6 +1,7 @@
 //! Lists what Inquest has noticed and a person may want to record: a recovery, a relapse, a rollback,
 //! and the status that follows.
 
+use super::lanes::ShownLanes;
 use crate::api::alerts::Offer;
 use crate::features::changes::change_lines::name_event;
 use crate::ui::dialog::dialog_url;
@@ -17,10 +18,11 @@ const SAME_ACTION_SECS: i64 = 120;
 pub(super) fn list_offers(
     state: &State,
     present: &Present,
+    lanes: &ShownLanes,
     leads: Option<&FirstLeads>,
 ) -> Vec<Offer> {
     let offers = [
-        offer_recovery(state, present),
+        offer_recovery(state, present).filter(|_| lanes.obstacle.is_none()),
         offer_relapse(state, present),
         leads.and_then(|leads| offer_rollback(state, leads)),
         offer_correction(present),
@@ -45,8 +47,8 @@ fn offer_recovery(state: &State, present: &Present) -> Option<Offer> {
 }
 
 /// The recovery in the chart of a past alert, until somebody has recorded one.
-pub(super) fn offer_past_recovery(state: &State) -> Option<Offer> {
-    let at = state.find_past_recovery()?;
+pub(super) fn offer_past_recovery(state: &State, lanes: &ShownLanes) -> Option<Offer> {
+    let at = state.find_past_recovery().filter(|_| lanes.obstacle.is_none())?;
     let periods = list_impact_periods(state);
     let period = periods.iter().rfind(|period| period.began < at)?;
     period.ended.is_none().then(|| offer_recovery_entry(at, state.at))
@@ -122,7 +124,11 @@ pub(super) fn offer_known_fix(state: &State, fix: &KnownFix) -> Option<Offer> {
     })
 }
 
-pub(super) fn offer_status(state: &State, present: Option<&Present>) -> Option<Offer> {
+pub(super) fn offer_status(
+    state: &State,
+    present: Option<&Present>,
+    lanes: &ShownLanes,
+) -> Option<Offer> {
     let incident = state.incident.as_ref()?;
     let has_relapsed = present
         .filter(|present| present.is_failing)
@@ -131,11 +137,11 @@ pub(super) fn offer_status(state: &State, present: Option<&Present>) -> Option<O
     // A usable live reading decides whether the impact may be over. Without one, a recorded fix is
     // enough.
     let may_be_over = match present.filter(|present| present.problem.is_none()) {
-        Some(present) => present.find_recovery().is_some() && !state.may_other_alerts_fire(),
+        Some(present) => present.find_recovery().is_some(),
         None => may_be_mitigated(state),
     };
     let status = match incident.state {
-        IncidentState::Investigating if may_be_over => "mitigated",
+        IncidentState::Investigating if may_be_over && lanes.obstacle.is_none() => "mitigated",
         IncidentState::Mitigated if has_relapsed => "investigating",
         _ => return None,
     };

@@ -1,40 +1,41 @@
-//! Draws the live state of an incident: its alerts, the metric's current value and the latest
+//! Draws the live state of an incident: its alert, the metric's current value and the latest
 //! verdict.
 //!
 //! The functions return markup in which all text is escaped. It has no links, because it is replaced
 //! with every reading, which would take the focus from them.
 
+use super::lanes::ShownLanes;
 use crate::ui::icon::Icon;
 use crate::ui::status::Tone;
 use api::alerts::{Firing, Present};
 use evidence::display::{format_duration, format_value};
 use evidence::time::Window;
-use ledger::alert::UNKNOWN_ALERTS_WARNING;
 use ledger::assessment::{Assessment, Judgement};
 use ledger::state::{Action, State};
 use ledger::text::{escape_html, one_line};
 use ledger::view::action_list::{ActionStatus, find_current_assessment, list_doubts};
 
-/// More would push the leads off the first screen.
-const MAX_OTHER_ALERTS: usize = 3;
 const MAX_TEXT_CHARS: usize = 120;
 
 /// The state of the alert that the incident began with, and what the reading shows.
-pub(super) fn draw_now(state: &State, present: Option<&Present>) -> String {
+pub(super) fn draw_now(state: &State, present: Option<&Present>, lanes: &ShownLanes) -> String {
     let now = present.map_or(state.at, |present| present.read_at);
     let mut html = String::new();
-    let past_recovery = state.find_past_recovery();
+    let past_recovery = state.find_past_recovery().filter(|_| lanes.obstacle.is_none());
+    let recovery = present.and_then(Present::find_recovery).filter(|_| lanes.obstacle.is_none());
     if let Some(mut firing) = Firing::find(state, present) {
         // No later notification is awaited for a past alert.
         firing.is_reported &= !state.is_about_past_alert();
-        let recovery = present.and_then(Present::find_recovery).or(past_recovery);
+        let is_set_aside = lanes.is_opening_set_aside();
+        let text = firing.describe(now) + if is_set_aside { " (set aside)" } else { "" };
         // An alert also resolves when its service is gone, so only a healthy value is good news.
-        let (tone, symbol) = match (firing.is_firing, recovery) {
+        let (tone, symbol) = match (firing.is_firing, recovery.or(past_recovery)) {
+            _ if is_set_aside => (Tone::Neutral, Icon::Minus),
             (true, _) => (Tone::Danger, Icon::Bell),
             (false, Some(_)) => (Tone::Success, Icon::Ok),
             (false, None) => (Tone::Neutral, Icon::Bell),
         };
-        html += &format!("<p>{}</p>", draw_label("badge", tone, symbol, &firing.describe(now)));
+        html += &format!("<p>{}</p>", draw_label("badge", tone, symbol, &text));
     }
     if let Some(at) = past_recovery {
         html += &format!("<p>The metric recovered at about {}.</p>", Present::format_time(at, now));
@@ -48,6 +49,7 @@ pub(super) fn draw_now(state: &State, present: Option<&Present>) -> String {
             escape_html(&present.qualify_figure()),
             present.format_as_of(),
         ),
+        None if recovery.is_some() => format!("<p>{}.</p>", escape_html(&present.describe())),
         None => {
             let problem = escape_html(present.problem.as_deref().unwrap_or_default());
             format!(
@@ -56,12 +58,12 @@ pub(super) fn draw_now(state: &State, present: Option<&Present>) -> String {
             )
         }
     };
-    html + &draw_verdict(state, present).unwrap_or_default()
+    html + &draw_verdict(state, present, lanes).unwrap_or_default()
 }
 
 /// Draws the most recently completed action with its verdict. A live verdict is preferred to the
 /// stored one.
-fn draw_verdict(state: &State, present: &Present) -> Option<String> {
+fn draw_verdict(state: &State, present: &Present, lanes: &ShownLanes) -> Option<String> {
     let active = state.actions.values().filter(|action| state.retraction_of(action.id).is_none());
     let (action, done) = active
         .filter_map(|action| Some((action, action.done.as_ref()?.at)))
@@ -70,7 +72,12 @@ fn draw_verdict(state: &State, present: &Present) -> Option<String> {
         |found: &&Assessment| present.action == Some(action.id) && found.window_before.end == done;
     let live = present.assessment.as_ref().filter(is_own).cloned();
     let verdict = match live.or_else(|| find_current_assessment(state, action)) {
-        Some(assessment) => draw_assessment(state, action, &assessment, present),
+        Some(assessment) => match doubt_recovery(&assessment, present, lanes) {
+            Some(doubt) => {
+                format!("<p>{}</p>", draw_label("status", Tone::Warning, Icon::Warn, &doubt))
+            }
+            None => draw_assessment(state, action, &assessment, present),
+        },
         None => String::new(),
     };
     Some(format!(
@@ -80,17 +87,25 @@ fn draw_verdict(state: &State, present: &Present) -> Option<String> {
     ))
 }
 
+/// What to say instead of a verdict whose recovery the present does not confirm.
+fn doubt_recovery(
+    assessment: &Assessment,
+    present: &Present,
+    lanes: &ShownLanes,
+) -> Option<String> {
+    assessment.recovered_at.filter(|_| assessment.failed_again_at.is_none())?;
+    let is_unhealthy = !present.has_rules() && present.problem.is_none() && !present.is_healthy;
+    let doubt =
+        lanes.obstacle.as_deref().or(is_unhealthy.then_some("its newest value is failing"))?;
+    Some(format!("The metric had recovered, but {doubt}"))
+}
+
 fn draw_assessment(
     state: &State,
     action: &Action,
     assessment: &Assessment,
     present: &Present,
 ) -> String {
-    let claims_health = assessment.recovered_at.is_some() && assessment.failed_again_at.is_none();
-    if claims_health && present.problem.is_none() && !present.is_healthy {
-        let text = "The metric had recovered, but its newest value is failing";
-        return format!("<p>{}</p>", draw_label("status", Tone::Warning, Icon::Warn, text));
-    }
     let (tone, symbol) = match (assessment.judgement, assessment.judgement.to_status()) {
         (Judgement::StillFailing, _) | (_, ActionStatus::Mixed) => (Tone::Warning, Icon::Warn),
         _ if assessment.failed_again_at.is_some() => (Tone::Warning, Icon::Warn),
@@ -100,9 +115,12 @@ fn draw_assessment(
         _ => (Tone::Unknown, Icon::Ask),
     };
     // If the recovery has lasted, the current value shown above the verdict already gives these
-    // values.
+    // values. With several rules, it may be that of another metric.
     let is_lasting = assessment.judgement == Judgement::Recovered
         && assessment.failed_again_at.is_none()
+        && present.value.is_some()
+        && (!present.has_rules() || present.since_recovery.is_some())
+        && assessment.rules.as_ref().is_none_or(|rules| rules.name.is_none())
         && present.find_recovery().is_some_and(|at| at <= assessment.window_after.end);
     let values = match (assessment.recovered_at, assessment.requests) {
         (Some(_), Some(count)) if is_lasting => {
@@ -138,37 +156,7 @@ fn measure_known_share(assessment: &Assessment, present: &Present) -> f64 {
     (known_secs as f64 / after.window.secs().max(1) as f64).clamp(0.0, 1.0)
 }
 
-/// The alerts besides the one that the incident began with, as their notifications tell.
-pub(super) fn draw_other_alerts(state: &State) -> String {
-    let is_closed = state.incident.as_ref().is_none_or(|incident| incident.closed.is_some());
-    let mut alerts = state.list_reported_alerts();
-    alerts.retain(|alert| !alert.is_opening && !is_closed);
-    let mut items = String::new();
-    for alert in alerts.iter().take(MAX_OTHER_ALERTS) {
-        let tone = if alert.is_firing { Tone::Danger } else { Tone::Neutral };
-        let label =
-            draw_label("status", tone, Icon::Bell, &Firing::of_report(alert).describe(state.at));
-        items +=
-            &format!("<li>{label} {}</li>", escape_html(&one_line(&alert.text, MAX_TEXT_CHARS)));
-    }
-    if let Some(rest) = alerts.get(MAX_OTHER_ALERTS..).filter(|rest| !rest.is_empty()) {
-        let firing = rest.iter().filter(|alert| alert.is_firing).count();
-        items += &format!(
-            "<li class=\"meta\">The timeline has {} more, {firing} of them firing.</li>",
-            rest.len()
-        );
-    }
-    if state.has_unknown_alerts() && !is_closed {
-        let label = draw_label("status", Tone::Warning, Icon::Warn, "Unknown");
-        items += &format!("<li>{label} {UNKNOWN_ALERTS_WARNING}</li>");
-    }
-    if items.is_empty() {
-        return items;
-    }
-    format!("<ul class=\"other-alerts\" aria-label=\"Other alerts\">{items}</ul>")
-}
-
-fn draw_label(class: &str, tone: Tone, symbol: Icon, text: &str) -> String {
+pub(super) fn draw_label(class: &str, tone: Tone, symbol: Icon, text: &str) -> String {
     format!(
         "<span class=\"{class} {}\"><span class=\"{}\"></span>{}</span>",
         tone.class(),

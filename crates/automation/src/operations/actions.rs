@@ -223,10 +223,21 @@ struct DetailedVerdict {
     recovered_at: Option<String>,
     failed_again_at: Option<String>,
     data_ended_at: Option<String>,
+    /// The name of the alert rule whose metric was measured.
+    rule: Option<String>,
+    /// What the rules did, such as `DiskFull still fires`.
+    details: Vec<String>,
+    /// Whether more data is unlikely to change it, except by a relapse.
+    settled: bool,
 }
 
-impl From<Assessment> for DetailedVerdict {
-    fn from(found: Assessment) -> Self {
+impl DetailedVerdict {
+    fn new(state: &State, found: &Assessment) -> Self {
+        let findings = found.rules.as_ref();
+        let rule = findings.and_then(|findings| {
+            let lanes = state.list_lanes();
+            lanes.find(findings.rule).map(|lane| lane.name.clone())
+        });
         Self {
             kind: found.judgement,
             before: found.before.map(|level| level.value),
@@ -236,6 +247,9 @@ impl From<Assessment> for DetailedVerdict {
             recovered_at: found.recovered_at.map(Micros::rfc3339),
             failed_again_at: found.failed_again_at.map(Micros::rfc3339),
             data_ended_at: found.data_ended_at.map(Micros::rfc3339),
+            rule,
+            details: findings.map(|findings| findings.details.clone()).unwrap_or_default(),
+            settled: found.is_settled(),
         }
     }
 }
@@ -287,7 +301,8 @@ impl ActionEffect {
             change: describe_measurement(state, action),
             before,
             after,
-            verdict: find_current_assessment(state, action).map(Into::into),
+            verdict: find_current_assessment(state, action)
+                .map(|found| DetailedVerdict::new(state, &found)),
         })
     }
 }

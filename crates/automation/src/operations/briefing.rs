@@ -4,6 +4,7 @@ mod alert;
 mod changes;
 mod leads;
 mod opening;
+mod rules;
 
 pub(super) use changes::fetch_commits;
 

@@ -189,11 +189,14 @@ async fn build_effect_chart(
         }
     };
     let all = first.series.iter().chain(&second.series);
-    let unit =
-        state.find_unit(after_id).or_else(|| promql::infer_share_unit(effect.ask.text(), all));
-    let change = match series {
-        None => describe_measurement(state, action).unwrap_or_default(),
-        Some(_) => describe_change(before, after),
+    let assessment = state.find_assessment(action);
+    let unit = effects::find_unit(state, after_id, assessment.as_ref())
+        .or_else(|| promql::infer_share_unit(effect.ask.text(), all));
+    let is_judged = |name: &str| assessment.as_ref().is_some_and(|found| found.series == name);
+    let change = if series.is_none_or(is_judged) {
+        describe_measurement(state, action).unwrap_or_default()
+    } else {
+        describe_change(before, after)
     };
     let chart = EffectChart {
         before: Side { window: first.window, series: &first.series },

@@ -3,7 +3,7 @@
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{
     Context, Decision, assignee, conclusion, incident, meaning, merge, onset, question, reopening,
-    revision, steps,
+    revision, set_aside, steps,
 };
 use crate::command::{ActionCommand, Command};
 use crate::event::{Attribute, EntryType, Event, Pin, StatedOutcome};
@@ -66,6 +66,9 @@ pub(super) fn set_attributes(
             (Attribute::FurtherOnset, Some(AnyId::MomentId(id))) if value.trim().is_empty() => {
                 onset::withdraw(context.state, id)
             }
+            (Attribute::SetAside, Some(AnyId::MomentId(id))) => {
+                Vec::from_iter(set_aside::choose(context, id, value)?)
+            }
             (Attribute::DismissedStreams, None) => vec![incident::dismiss(context, value)?],
             (Attribute::Steps, Some(AnyId::HypothesisId(id))) => {
                 context.active_hypothesis(id)?;
@@ -122,6 +125,7 @@ fn max_chars(attribute: Attribute) -> usize {
         | Attribute::Resolution
         | Attribute::CustomerText
         | Attribute::DraftConclusion
+        | Attribute::SetAside
         | Attribute::AnalysisRequest => MAX_PARAGRAPH_CHARS,
         Attribute::NextStep
         | Attribute::ContributingFactor

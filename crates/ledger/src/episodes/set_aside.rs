@@ -4,7 +4,7 @@ use super::Episode;
 use crate::event::Attribute;
 use crate::id::MomentId;
 use crate::state::State;
-use evidence::time::{Micros, parse_timestamp};
+use evidence::time::{Micros, Window, parse_timestamp};
 
 const WHOLE_RULE: &str = "rule";
 
@@ -18,9 +18,10 @@ pub enum SetAside {
 }
 
 impl SetAside {
-    /// Reads the word `rule`, or RFC 3339 times that are separated by spaces.
+    /// Reads the word `rule`, or RFC 3339 times that are separated by spaces. The word outweighs any
+    /// times beside it.
     pub fn parse(value: &str) -> Option<Self> {
-        if value == WHOLE_RULE {
+        if value.split_whitespace().any(|word| word == WHOLE_RULE) {
             return Some(Self::Rule);
         }
         let times = value.split_whitespace().map(|time| parse_timestamp(time, Micros(0)).ok());
@@ -34,10 +35,34 @@ impl SetAside {
         }
     }
 
+    /// A sentence for the activity log.
+    pub(crate) fn describe(&self) -> String {
+        match self {
+            Self::Rule => "The whole alert rule is unrelated.".to_owned(),
+            Self::Episodes(times) if times.is_empty() => {
+                "All episodes of the alert rule count again.".to_owned()
+            }
+            Self::Episodes(times) => {
+                let times = Vec::from_iter(times.iter().map(|at| at.short()));
+                format!("Unrelated episodes: {} UTC.", times.join(", "))
+            }
+        }
+    }
+
     pub(super) fn covers(&self, episode: &Episode) -> bool {
         match self {
             Self::Rule => true,
             Self::Episodes(times) => times.iter().any(|at| episode.includes(*at)),
+        }
+    }
+}
+
+impl Episode {
+    /// The name by which a person chooses it, such as `10 Sep 2026 13:00:00 to 13:08:00 UTC`.
+    pub fn describe(&self) -> String {
+        match self.cleared {
+            Some(end) => Window { start: self.began, end }.text(),
+            None => format!("Since {} UTC", self.began.day_time()),
         }
     }
 }

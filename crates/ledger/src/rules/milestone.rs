@@ -130,7 +130,7 @@ pub fn missing_milestones(state: &State) -> Vec<Milestone> {
 }
 
 /// Whether the status is still "Investigating", although the root cause is marked and an action was
-/// recorded as done since that status was set.
+/// recorded as done since that status was set. It is false while an alert may fire.
 pub fn may_be_mitigated(state: &State) -> bool {
     let Some(incident) = &state.incident else { return false };
     let actions = super::list_done_actions(state);
@@ -140,5 +140,5 @@ pub fn may_be_mitigated(state: &State) -> bool {
         && state.past_onset().is_none()
         && super::root_cause(state).is_some()
         && done.any(|done| done.recorded.at >= incident.state_since)
-        && !state.may_other_alerts_fire()
+        && !state.may_alerts_fire()
 }

@@ -1,6 +1,7 @@
 //! What every page must say about an item, wherever it shows or cites it.
 
 use crate::actor::Names;
+use crate::assessment::{Assessment, Level};
 use crate::id::{ActionId, AnyId};
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{list_disputes, list_disputes_of};
@@ -11,6 +12,8 @@ use crate::view::action_list::{
     describe_measurement, is_better_but_failing, list_outcome_notes, name_outcome, pending_actions,
 };
 use crate::view::work::PendingAction;
+use evidence::display::format_value;
+use evidence::time::Window;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -38,6 +41,32 @@ pub struct DetailedOutcome {
     pub figures: String,
     /// Whether it reads as good news although the failure goes on.
     pub is_still_failing: bool,
+    /// The means before and after it that `figures` quotes. `None` if it was judged by its medians.
+    #[serde(default)]
+    pub means: Option<[ShownMean; 2]>,
+}
+
+/// A level of an assessment, as text.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ShownMean {
+    /// With its unit.
+    pub value: String,
+    pub period: String,
+}
+
+fn format_means(assessment: Assessment) -> [ShownMean; 2] {
+    let format = |level: Option<Level>, window: Window| ShownMean {
+        value: level.map_or_else(
+            || "No value".to_owned(),
+            |level| format_value(level.value, &assessment.unit),
+        ),
+        period: level.map_or(window, |level| level.window).text(),
+    };
+    [
+        format(assessment.before, assessment.window_before),
+        format(assessment.after, assessment.window_after),
+    ]
 }
 
 /// The items that have the same suppliers.
@@ -86,6 +115,7 @@ impl Cautions {
                 notes: list_outcome_notes(state, action).join("; "),
                 figures: describe_measurement(state, action).unwrap_or_default(),
                 is_still_failing: is_better_but_failing(state, action),
+                means: state.find_assessment(action).map(format_means),
             });
         }
         cautions

@@ -2,6 +2,7 @@
 
 use crate::actor::Names;
 use crate::apply::{Content, Entry};
+use crate::episodes::SetAside;
 use crate::event::{
     Amendment, Attribute, Direction, Event, IncidentState, Observed, QuestionEnd, Relation, Role,
     Score,
@@ -451,6 +452,10 @@ fn describe_edit_event(context: &ViewContext<'_>, event: &Event) -> Description 
         {
             let name = context.person(&value.as_str().into()).name;
             row(*item, format!("assigned to {name}"), "")
+        }
+        Event::AttributeSet { item, attribute: Attribute::SetAside, value, .. } => {
+            let verb = if value.is_empty() { "restored" } else { "set aside" };
+            row(*item, verb, &SetAside::parse(value)?.describe())
         }
         Event::AttributeSet { item, attribute: Attribute::Conclusion, .. } => {
             row(*item, "marked as the root cause", "")

@@ -45,6 +45,7 @@ mod retractions;
 mod revisions;
 mod roles;
 mod rulings;
+mod set_aside;
 mod shortening;
 mod source_modes;
 mod steps;

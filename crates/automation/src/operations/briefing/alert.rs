@@ -1,9 +1,12 @@
 //! The alert that opened an incident, and whether its first look ran.
 
+use super::rules::{FollowedRule, list_rules};
 use crate::context::{Context, non_empty};
 use api::alerts::{AlertReport, Alerts, Firing, Present};
 use api::services::Services;
+use evidence::time::Micros;
 use ledger::alert::PassStatus;
+use ledger::episodes::{Lane, Lanes, RuleStatus};
 use serde::Serialize;
 use utoipa::ToSchema;
 
@@ -19,8 +22,13 @@ pub(super) struct OpeningAlert {
     worst_until: Option<String>,
     /// Whether it is firing, and since when.
     state: Option<String>,
-    /// Its value now, or why that is unknown. It cannot be cited.
+    /// Its value now, or why that is unknown, and which rules have not cleared. It cannot be cited.
     now: Option<String>,
+    /// When the last outage ended, if a current reading shows that it is still over.
+    recovered_at: Option<String>,
+    /// Up to 20 alert rules of the incident.
+    rules: Vec<FollowedRule>,
+    rule_count: usize,
     /// The end of the time that `leads` and `changes` describe.
     scanned_until: Option<String>,
     /// The number in its rule.
@@ -64,6 +72,10 @@ pub(super) async fn describe_alert(
     let chart = chart.unwrap_or_default().unwrap_or_default();
     let present = context.engine().read_present(context.session(), slug).await.unwrap_or_default();
     let now = context.engine().now();
+    let firing = Firing::find(state, present.as_ref());
+    let read = present.as_ref().map(|present| present.lanes.clone());
+    let lanes = read.filter(|lanes| !lanes.rules.is_empty()).unwrap_or_else(|| state.list_lanes());
+    let recovery = present.as_ref().and_then(Present::find_recovery).filter(|_| lanes.are_clear());
     let scanned = report.leads.as_ref().and_then(|leads| leads.windows);
     let worst_until = chart.points.last().map(|(at, _)| at.rfc3339());
     let mut figures = vec![chart.figure, chart.comparison];
@@ -73,8 +85,11 @@ pub(super) async fn describe_alert(
         measures: non_empty(&chart.title).filter(|title| *title != alert.name),
         worst: non_empty(&figures.join(", ")),
         worst_until,
-        state: Firing::find(state, present.as_ref()).map(|firing| firing.describe(now)),
-        now: present.as_ref().map(Present::describe),
+        state: firing.map(|firing| firing.describe(now)),
+        now: present.as_ref().map(|present| describe_now(present, &lanes, firing)),
+        recovered_at: recovery.map(Micros::rfc3339),
+        rules: list_rules(&lanes),
+        rule_count: lanes.rules.len(),
         scanned_until: scanned.map(|windows| windows.incident.end.rfc3339()),
         threshold: alert.threshold,
         cite: state.find_alert_chart().map(String::from),
@@ -82,4 +97,17 @@ pub(super) async fn describe_alert(
         runbook: report.view.runbook.clone(),
         name: alert.name,
     })
+}
+
+/// The value, and then what prevents a recovery, unless `firing` already says all of that.
+fn describe_now(present: &Present, lanes: &Lanes, firing: Option<Firing>) -> String {
+    let is_firing = firing.is_some_and(|firing| firing.is_firing);
+    let is_stated = |lane: &Lane| is_firing && lane.is_opening && lane.status == RuleStatus::Firing;
+    let says_more = lanes.has_unknown_alerts
+        || lanes.rules.iter().any(|lane| lane.is_open() && !is_stated(lane));
+    let value = present.describe();
+    match lanes.describe_open().filter(|_| says_more) {
+        Some(open) => format!("{}; {open}", value.trim_end_matches(['.', ' '])),
+        None => value,
+    }
 }

@@ -14,9 +14,10 @@ use evidence::promql::{infer_share_unit, split_by_metric};
 use evidence::reading::Series;
 use evidence::secrets::mask_labels;
 use evidence::zero_fill::strip_zero_fill;
+use ledger::assessment::Assessment;
 use ledger::event::Measurement;
 use ledger::evidence_title::title_evidence;
-use ledger::id::{ActionId, LedgerId};
+use ledger::id::{ActionId, EvidenceId, LedgerId};
 use ledger::proof::{Proof, ProofContent};
 use ledger::rules::{SeriesChange, compare_series, list_fixes};
 use ledger::state::{Action, State};
@@ -49,7 +50,8 @@ pub(crate) async fn prove_effect(
     let names = list_masked_names(&all);
     let query = strip_zero_fill(effect.ask.text());
     let metrics = split_by_metric(query, &all);
-    let set_unit = state.find_unit(after.evidence).or_else(|| infer_share_unit(query, &all));
+    let set_unit = find_unit(state, after.evidence, assessment.as_ref())
+        .or_else(|| infer_share_unit(query, &all));
     let known_unit = if metrics.len() > 1 { "" } else { set_unit.unwrap_or(&first.unit) };
     let build_row = |key: &str| {
         let is_own = |one: &&Series| key.is_empty() || name_of(one) == key;
@@ -89,6 +91,16 @@ pub(crate) async fn prove_effect(
     };
     let content = ProofContent::Chart(figure.to_chart().ok_or(ApiError::Missing)?);
     Ok(Proof::new(after.evidence, title_evidence(state, record), detail, content))
+}
+
+/// The unit that somebody set for the result, or else the one in which the verdict gives its figures.
+pub(super) fn find_unit<'a>(
+    state: &'a State,
+    result: EvidenceId,
+    assessment: Option<&'a Assessment>,
+) -> Option<&'a str> {
+    let judged = assessment.map(|found| found.unit.as_str()).filter(|unit| !unit.is_empty());
+    state.find_unit(result).or(judged)
 }
 
 /// Masks copies, because a measurement identifies its series by their real labels.

@@ -1,0 +1,234 @@
+//! Draws each alert rule of the incident as a lane: its name, its episodes and its status.
+//!
+//! Like the rest of the present, this is markup without links, in which all text is escaped.
+
+use super::present::draw_label;
+use crate::ui::icon::Icon;
+use crate::ui::status::Tone;
+use api::alerts::Present;
+use evidence::display::format_count;
+use evidence::time::{Micros, Window};
+use ledger::alert::UNKNOWN_ALERTS_WARNING;
+use ledger::episodes::{Episode, Lane, Lanes, RuleStatus};
+use ledger::state::State;
+use ledger::text::escape_html;
+use std::cmp::Reverse;
+
+/// More would push the leads off the first screen.
+const MAX_LANES: usize = 6;
+/// The axis is labelled in minutes, and its three labels must differ.
+const MIN_AXIS_SECS: i64 = 120;
+
+/// The lanes that a screen shows. Its badges and offers must agree with them.
+pub(super) struct ShownLanes {
+    lanes: Lanes,
+    now: Micros,
+    /// Otherwise they come from the record, and describe the time of their last change.
+    is_current: bool,
+    /// What stands in the way of a recovery, such as `DiskFull still fires`.
+    pub obstacle: Option<String>,
+}
+
+/// The lanes are drawn in this order.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Group {
+    Firing,
+    Unknown,
+    Pending,
+    Clearing,
+    Cleared,
+    SetAside,
+}
+
+impl Group {
+    fn of(lane: &Lane) -> Self {
+        match lane.status {
+            RuleStatus::Clear if !lane.episodes.is_empty() => Self::Cleared,
+            _ if !lane.is_open() => Self::SetAside,
+            RuleStatus::Firing => Self::Firing,
+            RuleStatus::Pending => Self::Pending,
+            RuleStatus::Clearing => Self::Clearing,
+            _ => Self::Unknown,
+        }
+    }
+
+    fn label(self) -> &'static str {
+        match self {
+            Self::Firing => "Firing",
+            Self::Unknown => "Unknown",
+            Self::Pending => "Pending",
+            Self::Clearing => "Clearing",
+            Self::Cleared => "Cleared",
+            Self::SetAside => "Set aside",
+        }
+    }
+}
+
+impl ShownLanes {
+    pub fn new(state: &State, present: Option<&Present>) -> Self {
+        let read = present.map(|present| &present.lanes).filter(|lanes| !lanes.rules.is_empty());
+        let is_current = read.is_some();
+        let lanes = read.cloned().unwrap_or_else(|| state.list_lanes());
+        let obstacle = lanes.describe_open().filter(|_| is_current || state.may_alerts_fire());
+        let now = present.map_or(state.at, |present| present.read_at);
+        Self { lanes, now, is_current, obstacle }
+    }
+
+    pub fn is_opening_set_aside(&self) -> bool {
+        self.lanes.rules.iter().any(|lane| lane.is_opening && Group::of(lane) == Group::SetAside)
+    }
+
+    /// Empty for a closed incident, whose rules are no longer followed.
+    pub fn draw(&self, state: &State) -> String {
+        let mut html = String::new();
+        if state.incident.as_ref().is_none_or(|incident| incident.closed.is_some()) {
+            return html;
+        }
+        if self.lanes.has_unknown_alerts {
+            let label = draw_label("status", Tone::Warning, Icon::Warn, "Unknown");
+            html += &format!("<p class=\"unknown-alerts\">{label} {UNKNOWN_ALERTS_WARNING}</p>");
+        }
+        let Some(axis) = self.find_axis().filter(|_| !self.repeats_badge()) else { return html };
+        let mut lanes = Vec::from_iter(&self.lanes.rules);
+        lanes.sort_by_key(|lane| (Group::of(lane), Reverse(find_clearing(lane))));
+        let folded = lanes.split_off(lanes.len().min(MAX_LANES));
+        let rows: String = lanes.iter().map(|lane| self.draw_lane(lane, axis)).collect();
+        format!(
+            "{html}<div class=\"rule-lanes\"><ul aria-label=\"Alert rules\">{rows}</ul>\
+             <p class=\"rule-axis\"><span>{}</span><span class=\"rule-times\">{}</span></p></div>",
+            count_folded(&folded),
+            self.draw_times(axis),
+        )
+    }
+
+    /// Whether the badge of the opening alert already says all that the lanes would.
+    fn repeats_badge(&self) -> bool {
+        let [lane] = self.lanes.rules.as_slice() else { return false };
+        lane.is_opening
+            && lane.alert_count == 1
+            && list_episodes(lane).count() == 1
+            && matches!(Group::of(lane), Group::Firing | Group::Cleared)
+    }
+
+    /// From the first episode to the last time of which something is known.
+    fn find_axis(&self) -> Option<Window> {
+        let episodes = || self.lanes.rules.iter().flat_map(list_episodes);
+        let ends = episodes().map(|episode| episode.cleared.unwrap_or(self.now).max(episode.began));
+        let end = ends.chain(self.is_current.then_some(self.now)).max()?;
+        let start = episodes().map(|episode| episode.began).min()?;
+        Some(Window { start: start.min(end.plus_secs(-MIN_AXIS_SECS)), end })
+    }
+
+    fn draw_times(&self, axis: Window) -> String {
+        let is_today = axis.start.day() == self.now.day();
+        let draw = |at: Micros| {
+            let dated = at.short();
+            let minute = dated.rsplit(' ').next().filter(|_| is_today);
+            format!("<span>{}</span>", minute.unwrap_or(&dated))
+        };
+        [axis.start, axis.start.plus_secs(axis.secs() / 2), axis.end].map(draw).join(" ")
+    }
+
+    fn draw_lane(&self, lane: &Lane, axis: Window) -> String {
+        let group = Group::of(lane);
+        let counted = lane.episodes.iter().map(|episode| {
+            let kind = match (episode.cleared, group) {
+                (None, Group::Firing) => "firing",
+                (None, Group::Unknown) => "unknown",
+                (None, _) => "clearing",
+                (Some(_), _) => "cleared",
+            };
+            draw_episode(episode, kind, axis)
+        });
+        let unrelated = lane.unrelated.iter().map(|episode| draw_episode(episode, "aside", axis));
+        let bars: String = counted.chain(unrelated).collect();
+        let name = escape_html(&lane.name);
+        let subject = if lane.subject.is_empty() && lane.alert_count > 1 {
+            format_count(lane.alert_count, "alert")
+        } else {
+            escape_html(&lane.subject)
+        };
+        format!(
+            "<li data-group=\"{}\"><span class=\"rule-name\" title=\"{name} {subject}\">\
+             <b>{name}</b> {subject}</span> <span class=\"rule-track\" role=\"img\" \
+             aria-label=\"{}\">{bars}</span> {}</li>",
+            group.label(),
+            describe_episodes(lane),
+            self.draw_status(lane),
+        )
+    }
+
+    fn draw_status(&self, lane: &Lane) -> String {
+        let group = Group::of(lane);
+        let (tone, symbol) = match group {
+            Group::Firing => (Tone::Danger, Icon::Bell),
+            Group::Unknown => (Tone::Warning, Icon::Ask),
+            Group::Pending | Group::Clearing => (Tone::Warning, Icon::Clock),
+            // Only a current reading shows that the rule is still clear.
+            Group::Cleared if self.is_current && lane.as_of.is_some() => (Tone::Success, Icon::Ok),
+            Group::Cleared => (Tone::Neutral, Icon::Ok),
+            Group::SetAside => (Tone::Neutral, Icon::Minus),
+        };
+        let time = |at: Micros| Present::format_time(at, self.now);
+        let mut text = group.label().to_owned();
+        match (group, lane.status) {
+            (Group::Cleared, _) => {
+                text.extend(find_clearing(lane).map(|at| format!(" {}", time(at))));
+            }
+            (Group::Unknown, RuleStatus::NoData) => text += ": no data",
+            (Group::Unknown, RuleStatus::LostTraffic) => text += ": traffic fell",
+            (Group::Unknown, _) => text += ": not read",
+            _ => {}
+        }
+        if group != Group::SetAside && lane.status != RuleStatus::NotRead {
+            match lane.as_of {
+                None => text += ", as last reported",
+                Some(at) if !self.is_current => text += &format!(", as of {}", time(at)),
+                Some(_) => {}
+            }
+        }
+        draw_label("status", tone, symbol, &text)
+    }
+}
+
+fn list_episodes(lane: &Lane) -> impl Iterator<Item = &Episode> {
+    lane.episodes.iter().chain(&lane.unrelated)
+}
+
+fn find_clearing(lane: &Lane) -> Option<Micros> {
+    lane.episodes.last()?.cleared
+}
+
+fn draw_episode(episode: &Episode, kind: &str, axis: Window) -> String {
+    let place =
+        |at: Micros| 100.0 * (at.0 - axis.start.0) as f64 / (axis.end.0 - axis.start.0) as f64;
+    format!(
+        "<span data-episode=\"{kind}\" style=\"--from:{:.2}%;--to:{:.2}%\" title=\"{}\"></span>",
+        place(episode.began),
+        place(episode.cleared.unwrap_or(axis.end)),
+        episode.describe(),
+    )
+}
+
+/// The text alternative of a lane's bars.
+fn describe_episodes(lane: &Lane) -> String {
+    let mut text = format_count(list_episodes(lane).count(), "episode");
+    if !lane.unrelated.is_empty() {
+        text += &format!(", {} set aside", lane.unrelated.len());
+    }
+    let latest = list_episodes(lane).max_by_key(|episode| episode.began);
+    text.extend(latest.map(|episode| format!(". Latest: {}", episode.describe())));
+    text
+}
+
+/// Such as `3 more: 2 cleared, 1 set aside`. The lanes are sorted by group.
+fn count_folded(folded: &[&Lane]) -> String {
+    if folded.is_empty() {
+        return String::new();
+    }
+    let groups = folded.chunk_by(|one, next| Group::of(one) == Group::of(next));
+    let counts = groups.filter_map(|lanes| {
+        Some(format!("{} {}", lanes.len(), Group::of(lanes.first()?).label().to_lowercase()))
+    });
+    format!("{} more: {}", folded.len(), Vec::from_iter(counts).join(", "))
+}

@@ -1,0 +1,44 @@
+//! The dialog in which a person sets alert rules or their episodes aside, and restores them.
+
+use crate::api::alerts::SetAlertsAside;
+use crate::ui::dialog::{Dialog, DialogForm};
+use crate::ui::field::{Checkbox, hidden};
+use crate::ui::list::CollectView;
+use crate::ui::submission::Submission;
+use ledger::episodes::{Lane, SetAside};
+use ledger::state::State;
+use leptos::prelude::*;
+
+pub(super) fn build_dialog(state: &State) -> Dialog {
+    let rules = state.list_lanes().rules.iter().map(render_rule).collect_view();
+    let form = view! {
+        <DialogForm action={Submission::to::<SetAlertsAside>()} name="set-aside" submit="Save">
+            <p>
+                "Select what is unrelated to this incident. It stays visible, but no longer counts \
+                 for recoveries and verdicts. Clear a box to restore it."
+            </p>
+            {rules}
+        </DialogForm>
+    };
+    Dialog::new("Set aside or restore", form)
+}
+
+fn render_rule(lane: &Lane) -> AnyView {
+    let render_choice = |label: String, choice: SetAside, checked: bool| {
+        let value = format!("{} {}", lane.rule, choice.to_value());
+        let earlier = checked.then(|| hidden("earlier[]", &value));
+        view! { {earlier} <Checkbox name="unrelated[]" label value checked/> }.into_any()
+    };
+    let label = "The whole rule, including later episodes".to_owned();
+    let mut choices = vec![render_choice(label, SetAside::Rule, lane.is_set_aside)];
+    let mut episodes = Vec::from_iter(lane.episodes.iter().chain(&lane.unrelated));
+    episodes.sort_by_key(|episode| episode.began);
+    for episode in episodes {
+        let checked = !lane.is_set_aside && lane.unrelated.contains(episode);
+        let choice = SetAside::Episodes(vec![episode.began]);
+        choices.push(render_choice(episode.describe(), choice, checked));
+    }
+    let (name, subject) = (lane.name.clone(), lane.subject.clone());
+    view! { <fieldset class="field"><legend><b>{name}</b> " " {subject}</legend> {choices}</fieldset> }
+        .into_any()
+}

@@ -1,0 +1,72 @@
+//! The incident's alert rules, and the episodes in which they held.
+
+use crate::context::non_empty;
+use evidence::time::Micros;
+use ledger::episodes::{Episode, Lane, Lanes, RuleStatus};
+use serde::Serialize;
+use utoipa::ToSchema;
+
+/// These two keep a storm or a flapping rule from filling an agent's context.
+const MAX_RULES: usize = 20;
+const MAX_EPISODES: usize = 10;
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct FollowedRule {
+    /// The timeline entry of its first alert.
+    id: String,
+    name: String,
+    /// What it fired for, such as `pod kafka-2`.
+    subject: Option<String>,
+    /// `firing`, `pending`, `clearing`, `clear`, `no_data`, `lost_traffic` or `not_read`.
+    #[schema(value_type = String)]
+    status: RuleStatus,
+    /// The time that `status` describes. Without it, only notifications give the status.
+    as_of: Option<String>,
+    /// Whether a person has declared the whole rule unrelated.
+    set_aside: bool,
+    /// The last 10 that count, oldest first.
+    episodes: Vec<RuleEpisode>,
+    episode_count: usize,
+    set_aside_episode_count: usize,
+}
+
+#[derive(Serialize, ToSchema)]
+struct RuleEpisode {
+    began: String,
+    /// When the metric stopped failing.
+    stopped: Option<String>,
+    /// When the rule stopped holding.
+    cleared: Option<String>,
+}
+
+/// Of too many rules, those that prevent a recovery are kept.
+pub(super) fn list_rules(lanes: &Lanes) -> Vec<FollowedRule> {
+    let mut rules = Vec::from_iter(&lanes.rules);
+    if rules.len() > MAX_RULES {
+        rules.sort_by_key(|lane| (!lane.is_opening, !lane.is_open()));
+    }
+    rules.into_iter().take(MAX_RULES).map(describe_rule).collect()
+}
+
+fn describe_rule(lane: &Lane) -> FollowedRule {
+    let omitted = lane.episodes.len().saturating_sub(MAX_EPISODES);
+    FollowedRule {
+        id: lane.rule.to_string(),
+        name: lane.name.clone(),
+        subject: non_empty(&lane.subject),
+        status: lane.status,
+        as_of: lane.as_of.map(Micros::rfc3339),
+        set_aside: lane.is_set_aside,
+        episodes: lane.episodes.iter().skip(omitted).map(describe_episode).collect(),
+        episode_count: lane.episodes.len(),
+        set_aside_episode_count: lane.unrelated.len(),
+    }
+}
+
+fn describe_episode(episode: &Episode) -> RuleEpisode {
+    RuleEpisode {
+        began: episode.began.rfc3339(),
+        stopped: episode.stopped.map(Micros::rfc3339),
+        cleared: episode.cleared.map(Micros::rfc3339),
+    }
+}

@@ -1,0 +1,63 @@
+//! Who may set an alert rule aside, and how the activity log shows the records of a rule.
+
+use crate::fixture::{Fixture, by_link, names, person};
+use ledger::actor::ActorKind;
+use ledger::apply::{Content, Entry};
+use ledger::command::{Command, NewMoment};
+use ledger::episodes::{AlertRule, History};
+use ledger::event::{Attribute, Event, MomentKind, Occurred, Precision, Role};
+use ledger::id::MomentId;
+use ledger::refusal::RefusalKind;
+use ledger::view::changes::changes;
+
+const RULE: MomentId = MomentId(1);
+
+fn open_with_alert() -> Fixture {
+    let mut fixture = Fixture::open();
+    let occurred = Occurred { open: true, ..Occurred::point(fixture.now, Precision::Minute) };
+    let alert = NewMoment { kind: MomentKind::Alert, ..NewMoment::at(occurred, "DiskFull") };
+    fixture.execute(&person("carla"), Command::AddMoments { moments: vec![alert] });
+    fixture
+}
+
+#[test]
+fn only_a_person_sets_a_rule_aside_or_restores_it() {
+    let mut fixture = open_with_alert();
+    let mut agent = by_link("agent", Role::Coordinator);
+    agent.nature = ActorKind::Agent;
+    for (value, is_clear) in [("rule", true), ("", false)] {
+        let command = || Command::set_attribute(Some(RULE.into()), Attribute::SetAside, value);
+        let refusal = fixture.try_execute(&agent, &command()).unwrap_err();
+        assert_eq!(refusal.kind, RefusalKind::Forbidden);
+        fixture.execute(&person("max"), command());
+        assert_eq!(fixture.state.list_lanes().are_clear(), is_clear);
+    }
+}
+
+#[test]
+fn the_activity_log_shows_what_a_person_chose_but_not_what_was_read() {
+    let Fixture { state, now, .. } = open_with_alert();
+    let actor = person("max").id;
+    let describe = |event: Event| {
+        let entry = Entry {
+            seq: 1,
+            at: now,
+            wall: now,
+            actor: actor.clone(),
+            event: Content::Event(event),
+        };
+        let row = changes(&state, &[entry], &state, &names(), &actor).rows.pop()?;
+        Some(format!("{}: {}", row.did, row.text.0))
+    };
+    assert_eq!(describe(AlertRule::default().to_event(RULE)), None);
+    assert_eq!(describe(History::default().to_event(RULE)), None);
+    for (value, expected) in [
+        ("rule", "set aside: The whole alert rule is unrelated."),
+        ("2026-09-10T13:00:00Z", "set aside: Unrelated episodes: 10 Sep 13:00 UTC."),
+        ("", "restored: All episodes of the alert rule count again."),
+    ] {
+        let (item, attribute, value) = (Some(RULE.into()), Attribute::SetAside, value.to_owned());
+        let event = Event::AttributeSet { item, attribute, value, cites: Vec::new() };
+        assert_eq!(describe(event).as_deref(), Some(expected));
+    }
+}
