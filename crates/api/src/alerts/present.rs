@@ -51,7 +51,7 @@ pub struct Present {
     /// The action that is being measured, and its verdict so far.
     pub action: Option<ActionId>,
     pub assessment: Option<Assessment>,
-    /// The incident's rules. If one of them counts, they give `outages`, `is_healthy` and `is_failing`.
+    /// The incident's rules. If there are any, they give `outages`, `is_healthy` and `is_failing`.
     #[serde(default)]
     pub lanes: Lanes,
     /// The metric's level since the rules' last recovery, if the reading reaches back that far.
@@ -159,11 +159,11 @@ impl Present {
         Self { read_at, problem: Some(problem), ..Self::default() }
     }
 
-    /// Lets the rules decide whether the incident is broken, if any of them counts.
+    /// Lets the rules decide whether the incident is broken, if it has any.
     pub fn follow_rules(&mut self, lanes: Lanes) {
         self.lanes = lanes;
         let outages = self.lanes.list_outages();
-        if outages.is_empty() {
+        if self.lanes.rules.is_empty() {
             return;
         }
         let recovery = self.lanes.find_recovery();
