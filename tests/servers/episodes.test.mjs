@@ -24,14 +24,21 @@ const AGES = { "3 minutes": 3 * MINUTE, "3 hours": 3 * HOUR, "3 days": 3 * DAY }
 /** A scrape, a recording rule and an alert rule can each be one step late, and Inquest reads at steps of its own. */
 const findTolerance = ({ step }) => 3 * step + 30;
 
-function checkNoFalseRecovery({ isFixed }, { alert, effects, holds, isBlind }) {
+/** Whether the rule cleared and held again without a relapse, as `increase` can when it extrapolates a series that has ended. */
+function flickers({ spells, relapses }) {
+  const separate = spells.filter(({ start }, index) => spells.slice(0, index).every(({ end }) => end < start));
+  return separate.length > (relapses ? 2 : 1);
+}
+
+function checkNoFalseRecovery(scenario, { alert, effects, holds, isBlind }) {
   const effect = effects.at(-1);
   if (holds || isBlind) {
     const reason = holds ? "the rule holds" : "the data or the traffic is missing";
     assert.ok(!saysRecovered(alert) && !listStatuses(alert).includes("clear"), `the incident reads as recovered, but ${reason}`);
     assert.doesNotMatch(effect.summary, /^Recovered(?! for a time| only briefly)/, `the action reads as recovered, but ${reason}`);
   }
-  for (const useless of isFixed ? effects.slice(0, -1) : effects) assert.doesNotMatch(useless.summary, /^Recovered/, "a useless action reads as recovered");
+  if (flickers(scenario)) return;
+  for (const useless of scenario.isFixed ? effects.slice(0, -1) : effects) assert.doesNotMatch(useless.summary, /^Recovered/, "a useless action reads as recovered");
 }
 
 function checkEpisodes(scenario, { alert, now, isBlind }) {
@@ -62,9 +69,9 @@ function checkPlainAnswers(scenario, { alert, effects, now, holds, isBlind }) {
   const isPlainAtOnce = scenario.isFixed && scenario.rangeSecs === 0 && scenario.step <= 30;
   if (now < ACTION + HOUR && !isPlainAtOnce) return;
   if (holds) assert.equal(status, "firing");
-  else if (isBlind) assert.match(status, /^(no_data|lost_traffic)$/);
-  else {
-    assert.equal(status, "clear");
+  else assert.match(status, isBlind ? /^(no_data|lost_traffic)$/ : /^clear$/);
+  if (flickers(scenario)) return;
+  if (status === "clear") {
     // Only its name tells that a recorded series averages over a range.
     const lagSecs = scenario.rule.records ? scenario.rangeSecs : 0;
     assertNear(alert.recovered_at, scenario.relapseEnd < now ? scenario.relapseEnd : ACTION, tolerance + lagSecs, "the recovery");
