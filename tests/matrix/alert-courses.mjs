@@ -35,11 +35,11 @@ function startCluster(lab, cluster, shop, more) {
   return startPrometheus(lab, cluster, { global: { external_labels: { cluster } }, rule_files: [lab.rules], ...describeScrapes(shop), ...more });
 }
 
-/** Both programs keep their default delay of 30 seconds, which leaves the newest steps without `ALERTS`. */
+/** vmalert keeps its delay of 30 seconds, which leaves the newest steps without `ALERTS`. That of the store shrinks with the scrapes. */
 async function startVmalert({ context, save, rules, shop, alertmanager }) {
   const [database, vmalert] = ["victoria-metrics", "vmalert"].map(buildVictoriaProgram);
   const host = `127.0.0.1:${await findFreePort()}`;
-  const storeFlags = [`-promscrape.config=${await save("scrapes", describeScrapes(shop))}`, `-vmalert.proxyURL=http://${host}`];
+  const storeFlags = [`-promscrape.config=${await save("scrapes", describeScrapes(shop))}`, `-vmalert.proxyURL=http://${host}`, `-search.latencyOffset=${INTERVAL}`];
   const store = await startProcess(context, database, (port) => [...storeFlags, `-httpListenAddr=127.0.0.1:${port}`], "/health");
   const flags = [`-rule=${rules}`, `-datasource.url=${store}`, `-remoteWrite.url=${store}`, `-notifier.url=${alertmanager}`, "-external.url=http://vmalert.example"];
   await startProcess(context, vmalert, () => [...flags, `-httpListenAddr=${host}`], () => fetch(`http://${host}/health`));
