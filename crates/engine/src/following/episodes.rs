@@ -37,7 +37,7 @@ pub(super) const MAX_UNATTENDED_SECS: i64 = 14 * 86_400;
 
 type Rules = BTreeMap<MomentId, AlertRule>;
 
-#[derive(Clone, Default, Serialize, Deserialize)]
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 struct SharedReading {
     read_at: Micros,
     ended_at: Micros,
@@ -93,7 +93,7 @@ impl Engine {
             let now = self.clock.now();
             // A reading that ended during the wait counts, however long it took.
             let is_fresh = is_recent(known.read_at, INTERVAL_SECS, now)
-                || (asked_at..=now).contains(&known.ended_at);
+                || asked_at < known.ended_at && known.ended_at <= now;
             if has_new_rules || !is_fresh {
                 let reading = Box::pin(self.read_histories(ledger, who, known.histories)).await?;
                 let replace = |shared: &mut SharedReading, _: &[_]| shared.clone_from(&reading);
