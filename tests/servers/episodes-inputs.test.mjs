@@ -33,6 +33,8 @@ function assertStillBroken({ alert, effects }) {
 
 /** Any other form must read as recovered at the action. */
 const COURSES = {
+  // This input has no `up`, so the end of its series cannot be told from a dead exporter.
+  RunsTooLong: ({ effects }) => assert.equal(effects[0].verdict.kind, "no_data"),
   KeepsRestarting(seen) {
     assertStillBroken(seen);
     assert.equal(seen.effects[0].outcome, "no_effect");

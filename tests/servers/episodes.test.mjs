@@ -79,7 +79,7 @@ function checkPlainAnswers(scenario, { alert, effects, now, holds, isBlind }) {
   if (!scenario.isFixed) return assert.notEqual(effect.outcome, "improved");
   assert.deepEqual([effect.outcome, effect.verdict?.kind], ["improved", "recovered"]);
   if (now < ACTION + HOUR) return;
-  assert.equal(effect.summary, scenario.relapses ? "Recovered for a time" : "Recovered");
+  assert.match(effect.summary, scenario.relapses ? /^Recovered for a time \(\w+ cleared at .*failed again at/ : /^Recovered \(\w+ cleared at/);
   assert.equal(effect.verdict.settled, true);
   assert.equal(alert.rules[0].episodes.length, scenario.relapses ? 2 : 1);
 }

@@ -44,7 +44,7 @@ const COUNT = 'sum by (job) (rate(requests_total{code=~"5.."}[1m])) > 2';
 const QUANTITY = "level > 1000";
 const backlog = (at) => between(at, ONSET, 0, 20, 9000);
 
-/** `at` is when the metric really recovers. `early` is the verdict while a long range still keeps the rule firing. */
+/** `at` is when the metric really recovers. `early` is the verdict while the rule still fires. */
 const CASES = {
   "a restart that removes the error series": { rule: SHARE, series: serve({ share: failUntil(10, 0.18), restart: 10 }), verdict: "recovered", at: 10 },
   "a new pod without an error series": { rule: SHARE, series: serve({ share: failUntil(20, 0.4), restart: 20, pod: (at) => (at > 20 ? "b" : "a") }), verdict: "recovered", at: 20 },
@@ -54,7 +54,7 @@ const CASES = {
   "errors that stop while requests go on": { rule: COUNT, series: serve({ share: failUntil(10, 0.35), restart: 10 }), verdict: "recovered", at: 10 },
   "a database that comes back": { rule: "level == 0", series: gauge((at) => Number(at < ONSET || at > 10)), verdict: "recovered", at: 10 },
   "a backlog that empties": { rule: QUANTITY, series: gauge((at) => (at < 0 ? backlog(at) : between(at, 0, 60, 9000, 20))), verdict: "recovered", at: 57 },
-  "a backlog that drains slowly": { rule: QUANTITY, series: gauge((at) => (at < 0 ? backlog(at) : 9000 - 10 * at)), verdict: "still_failing" },
+  "a backlog that drains slowly": { rule: QUANTITY, series: gauge((at) => (at < 0 ? backlog(at) : 9000 - 10 * at)), early: "still_failing", verdict: "recovered", at: 800 },
   "a backlog that goes on growing": { rule: QUANTITY, series: gauge((at) => 20 + Math.max(0, at - ONSET) * 21), verdict: "no_effect" },
   "a dip that stays above the threshold": { rule: SHARE, series: serve({ share: (at) => (at < 0 ? 0.7 : 0.55) }), verdict: "still_failing" },
   "a useless action": { rule: SHARE, series: serve({ share: () => 0.3 }), verdict: "no_effect" },
@@ -120,8 +120,8 @@ for (const [stage, now] of Object.entries({ early: 170, final: 900 })) {
         const { effect } = await call("/items/A-1");
         assert.equal(effect.verdict.kind, verdict, JSON.stringify(effect));
         assert.equal(effect.basis, stage === "early" ? "early_reading" : "measured");
-        if (expected[stage]) assert.match(effect.summary, /errors stopped at about 10:00:[0-3]\d; \S+ still fires, as it looks back 10 min/);
-        else if (at !== undefined) assert.ok(Math.abs(Date.parse(effect.verdict.recovered_at) / 1000 - ACTION - at) <= 30, effect.change);
+        if (verdict === "improved") assert.match(effect.summary, /errors stopped at about 10:00:[0-3]\d; \S+ still fires, as it looks back 10 min/);
+        else if (verdict === "recovered") assert.ok(Math.abs(Date.parse(effect.verdict.recovered_at) / 1000 - ACTION - at) <= 30, effect.change);
       });
     }
   });

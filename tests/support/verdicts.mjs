@@ -11,6 +11,13 @@ const toTime = (secs) => new Date(secs * 1000).toISOString().replace(".000", "")
 /** A verdict is due this long after the recovery, so a recording that ends sooner may leave it open. */
 const DUE_SECS = 180;
 
+/** Whether Prometheus recorded the incident's alert as firing in the minute before `secs`. */
+async function firesAgain(url, incident, secs) {
+  const query = `max_over_time(ALERTS{alertname="${incident.alerts?.[0].name}",alertstate="firing"}[1m])`;
+  const { data } = await (await fetch(`${url}/api/v1/query?${new URLSearchParams({ query, time: secs })}`)).json();
+  return data.result.length > 0;
+}
+
 /** One test for each incident. The clock stands three minutes after its recovery, and truth.json has the expected values. */
 export async function testRecording(recording) {
   const { end: dataEnd } = JSON.parse(await sample(`${recording}/truth.json`));
@@ -33,6 +40,7 @@ export async function testRecording(recording) {
       const [fix, useless] = effects.reverse();
       if (useless) assert.notEqual(useless.outcome, "improved");
       if (toSecs(dataEnd) - toSecs(incident.end) < DUE_SECS && fix.outcome === "inconclusive") return;
+      if (await firesAgain(metrics.url, incident, toSecs(incident.end) + DUE_SECS)) return assert.match(fix.summary, /^Recovered (only briefly|for a time)/);
       assert.deepEqual([fix.outcome, fix.verdict.kind], ["improved", "recovered"]);
       const errorSecs = toSecs(fix.verdict.recovered_at) - toSecs(incident.end);
       context.diagnostic(`the recovery's time is off by ${errorSecs} s`);

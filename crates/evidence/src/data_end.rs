@@ -80,6 +80,8 @@ pub struct Tail {
     fade_secs: i64,
     /// Both sides of a share lose the same samples, so its fall is a real one.
     is_share: bool,
+    /// Unlike a rate, a summary such as `avg_over_time` lasts a whole range beyond its last sample.
+    is_summary: bool,
 }
 
 impl Tail {
@@ -89,8 +91,13 @@ impl Tail {
         let (step_secs, text) = (query.ask.step_secs()?.max(1).into(), query.ask.text());
         let range_secs = measure_lookback(&parse(text).ok()?).as_secs();
         let fade_secs = i64::try_from(range_secs).unwrap_or(i64::MAX).min(MAX_FADE_SECS);
+        let is_summary = text.contains("_over_time(");
         let is_share = share_unit_of(text).is_some();
-        if filters_result(text) { None } else { Some(Self { step_secs, fade_secs, is_share }) }
+        if filters_result(text) {
+            None
+        } else {
+            Some(Self { step_secs, fade_secs, is_share, is_summary })
+        }
     }
 
     /// The time after which the points of one series lack some of their samples. `None` if the
@@ -117,7 +124,7 @@ impl Tail {
     /// points are whole until one scrape after it. That is at most half of a usual range.
     fn find_last_unfaded(self, points: &[(Micros, f64)], range_start: Micros) -> Micros {
         let from = points.partition_point(|(at, _)| *at <= range_start).saturating_sub(1);
-        let latest = range_start.plus_secs(self.fade_secs / 2);
+        let latest = range_start.plus_secs(if self.is_summary { 0 } else { self.fade_secs / 2 });
         let candidates = points.iter().skip(from).take_while(|(at, _)| *at <= latest);
         let peak = candidates.clone().map(|(_, value)| value.abs()).fold(0.0, f64::max);
         let unfaded =

@@ -227,6 +227,10 @@ impl Assessment {
                 };
                 format!("{} {period}, from {}", format(after.value), format(before.value))
             }
+            (Some(before), Some(after), None) if self.recovered_at > Some(after.window.end) => {
+                let end = after.window.end.clock();
+                format!("{} by {end}, from {}", format(after.value), format(before.value))
+            }
             (Some(before), Some(after), None) => {
                 format!("{} after the action, from {}", format(after.value), format(before.value))
             }

@@ -77,7 +77,7 @@ impl Scene<'_> {
         }
         screen.offers.extend(self.fix.as_ref().and_then(|fix| offer_known_fix(self.state, fix)));
         screen.offers.extend(offer_status(self.state, self.present.as_ref(), &lanes));
-        screen.offers.extend(offer_past_recovery(self.state, &lanes));
+        screen.offers.extend(offer_past_recovery(self.state));
         if let Some((leads, axis)) = self.find_ordered().zip(self.find_scanned_axis()) {
             let doubt = self.draw_doubt(leads).unwrap_or_default();
             let notes = doubt + &self.draw_date(axis.windows.incident.end);

@@ -47,8 +47,8 @@ fn offer_recovery(state: &State, present: &Present) -> Option<Offer> {
 }
 
 /// The recovery in the chart of a past alert, until somebody has recorded one.
-pub(super) fn offer_past_recovery(state: &State, lanes: &ShownLanes) -> Option<Offer> {
-    let at = state.find_past_recovery().filter(|_| lanes.obstacle.is_none())?;
+pub(super) fn offer_past_recovery(state: &State) -> Option<Offer> {
+    let at = state.find_past_recovery()?;
     let periods = list_impact_periods(state);
     let period = periods.iter().rfind(|period| period.began < at)?;
     period.ended.is_none().then(|| offer_recovery_entry(at, state.at))

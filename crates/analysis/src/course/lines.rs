@@ -6,6 +6,7 @@ use api::alerts::Firing;
 use evidence::reading::Series;
 use evidence::statistics::median;
 use evidence::time::{Micros, Window};
+use ledger::episodes::Episode;
 use ledger::event::Direction;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -184,14 +185,18 @@ impl Course {
     }
 
     /// The worst of all series as one line, which is the series that an alert rule fires for. A fault
-    /// with pauses longer than `hold_secs` keeps the rule's own range, because single samples would
+    /// that is intermittent keeps the rule's own range, because single samples would
     /// show either a burst or nothing.
-    pub(super) fn join_for_rule(&self, pause_secs: i64) -> Self {
+    pub(super) fn join_for_rule(&self, episode: &Episode) -> Self {
         let mut line = Line::join(&self.lines);
-        if pause_secs > self.hold_secs {
+        if episode.is_intermittent() {
             line.values.clone_from(&self.chart);
         }
-        Self { lines: vec![line], hold_secs: self.hold_secs.max(pause_secs), ..self.clone() }
+        Self {
+            lines: vec![line],
+            hold_secs: self.hold_secs.max(episode.pause_secs),
+            ..self.clone()
+        }
     }
 
     /// The time that `count` samples cover.

@@ -141,11 +141,15 @@ impl<'a> Subject<'a> {
         Some(Baseline { level, noise: NOISE_DEVIATIONS * median(&mut deviations)? })
     }
 
+    pub fn is_switch(&self) -> bool {
+        self.samples.iter().all(|sample| [0.0, 1.0].contains(&sample.value.abs()))
+    }
+
     /// Without a baseline, errors are normally absent, and a value that is only ever 0 or 1 says
     /// whether something works.
     fn assume_baseline(&self) -> Option<Baseline> {
         let should_fall = self.course.sign > 0.0;
-        let is_switch = self.samples.iter().all(|sample| [0.0, 1.0].contains(&sample.value.abs()));
+        let is_switch = self.is_switch();
         let level = match (should_fall, is_switch) {
             (true, _) if is_switch || self.course.form.is_filled => 0.0,
             (false, true) => -1.0,

@@ -113,20 +113,30 @@ impl Course {
         lane: &Lane,
         may_be_earlier: bool,
     ) -> Assessment {
-        let episode = lane.find_episode_at(blank.window_before.end);
-        let mut course = self.join_for_rule(episode.map_or(0, |episode| episode.pause_secs));
+        let (done, end) = (blank.window_before.end, blank.window_after.end);
+        let mut course =
+            self.join_for_rule(&lane.find_episode_at(done).copied().unwrap_or_default());
         course.lag_secs = lane.lag_secs.min(blank.planned_secs / 2);
         let Some(line) = course.lines.first() else { return blank.clone() };
-        let end = blank.window_after.end;
         let to_span = |episode: &Episode| Span {
             began: episode.began.secs(),
-            ended: episode.stopped.filter(|at| *at < end).map(Micros::secs),
-            lull_secs: episode.pause_secs,
+            ended: episode
+                .stopped
+                .filter(|at| *at <= episode.find_reach(done, end))
+                .map(Micros::secs),
+            // One healthy scrape is no sign of anything.
+            lull_secs: episode.pause_secs.max(self.interval_secs + self.step_secs),
         };
         let spans = lane.episodes.iter().filter(|episode| episode.began < end).map(to_span);
         let subject = Subject::new(&course, line, reference);
         let case = Case::new(subject, Some(spans.collect()), blank, may_be_earlier);
         let mut assessment = case.judge(blank).assessment;
+        // A fault that goes on often dips for a minute, which must not become the last word.
+        if assessment.judgement == Judgement::StillFailing
+            && blank.planned_secs < SETTLED_HOLDS * course.hold_secs
+        {
+            assessment.judgement = Judgement::TooEarly;
+        }
         // For a rule that was not read, the course has the only baseline.
         if lane.as_of.is_some() {
             assessment.normal = lane.normal;
@@ -211,7 +221,13 @@ impl<'a> Case<'a> {
     fn to_level(&self, samples: &[Sample]) -> Option<Level> {
         let start = Micros::from_secs(samples.first()?.secs - self.course().step_secs);
         let window = Window { start, end: Micros::from_secs(samples.last()?.secs) };
-        Some(Level { value: self.course().restore(measure_level(samples)?), window })
+        let mean = measure_level(samples)?;
+        // A mean would give a state such as `up` a value that it never had.
+        let is_state = self.subject.is_switch() && !self.course().form.is_per_request;
+        Some(Level {
+            value: self.course().restore(if is_state { mean.round() } else { mean }),
+            window,
+        })
     }
 
     fn judge(&self, blank: &Assessment) -> Judged {

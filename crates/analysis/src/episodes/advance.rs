@@ -58,6 +58,9 @@ pub(super) fn advance(
     // The last step is repeated, which gives a status even if no time has passed.
     let start = follower.history.through.map_or(i64::MIN, Micros::secs);
     for secs in reading.list_steps().filter(|secs| *secs >= start) {
+        if secs > start && reading.awaits_samples(secs) {
+            break;
+        }
         follower.take_step(reading.observe(secs, &follower.history.progress.transient_inputs));
     }
     history.episodes.retain(|episode| episode.lasts_until(rule.first_fired));
@@ -68,9 +71,10 @@ impl Follower<'_> {
     fn take_step(&mut self, seen: Observation) {
         let doubt = self.find_doubt(seen);
         if doubt.is_some() {
-            self.note_doubt(seen.secs);
+            self.note_doubt(seen);
         }
-        if seen.is_failing {
+        // Once the rule has stopped holding, a failing sample is noise that it tolerates.
+        if seen.is_failing && (seen.holds || !self.has_open_episode()) {
             self.note_failure(seen.secs);
         }
         if seen.holds {
@@ -104,8 +108,16 @@ impl Follower<'_> {
         (traffic < share * self.history.progress.traffic).then_some(RuleStatus::LostTraffic)
     }
 
-    fn note_doubt(&mut self, secs: i64) {
+    fn note_doubt(&mut self, seen: Observation) {
+        let (secs, has_episode) = (seen.secs, self.has_open_episode());
         let progress = &mut self.history.progress;
+        // A failure that ends together with its data or traffic has not been seen to stop.
+        let is_blind = seen.sampled.is_none()
+            || self.reading.measure_traffic(secs, self.step_secs)
+                < MIN_TRAFFIC_SHARE * progress.traffic;
+        if has_episode && is_blind && progress.failing_until >= Some(secs - self.confirming_secs) {
+            progress.failing_until = Some(secs);
+        }
         if progress.unknown_until < Some(secs - self.step_secs) {
             progress.unknown_from = Some(secs);
         }
@@ -119,9 +131,6 @@ impl Follower<'_> {
             progress.failing_until.map_or(i64::MAX, |last| secs - last - self.step_secs);
         if pause_secs > 0 {
             progress.failing_from = Some(secs);
-        }
-        // A single healthy scrape is noise.
-        if pause_secs > self.interval_secs + self.step_secs / 2 {
             progress.pause_count += 1;
             progress.longest_pause_secs = progress.longest_pause_secs.max(pause_secs);
         }
@@ -147,8 +156,11 @@ impl Follower<'_> {
         }
         progress.held_until = Some(secs);
         let held_secs = secs - progress.held_from.unwrap_or(secs);
-        if !has_episode && (seen.is_firing || !seen.is_pending && held_secs >= self.rule.hold_secs)
-        {
+        // A source that lists no rules leaves the `for` unknown, so one bad step is no relapse.
+        let has_unknown_hold =
+            self.rule.hold_secs == 0 && secs > self.rule.first_fired.secs() + self.step_secs;
+        let needed_secs = if has_unknown_hold { CONFIRMING_SECS } else { self.rule.hold_secs };
+        if !has_episode && (seen.is_firing || !seen.is_pending && held_secs >= needed_secs) {
             progress.traffic = self.reading.find_usual_traffic(progress.onset, secs);
             self.history.episodes.push(Episode::new(Micros::from_secs(progress.onset), None));
         }
@@ -170,10 +182,13 @@ impl Follower<'_> {
         let earliest = episode.began.secs().max(last_held - self.range_secs - RESTART_SECS);
         let last_failing = failing_until.filter(|secs| *secs >= earliest);
 
-        episode.pause_secs = if pause_count >= MIN_PAUSES { longest_pause_secs } else { 0 };
+        episode.pause_secs =
+            if pause_count >= MIN_PAUSES { longest_pause_secs + self.interval_secs } else { 0 };
+        episode.step_secs = self.step_secs;
         if is_quiet_since(last_held, self.confirming_secs) {
-            episode.stopped = Some(date(last_failing.unwrap_or(last_held).min(last_held)));
-            episode.cleared = Some(date(last_held + self.step_secs));
+            let stopped = last_failing.unwrap_or(last_held);
+            episode.stopped = Some(date(stopped));
+            episode.cleared = Some(date(last_held.max(stopped) + self.step_secs));
         } else {
             let needed_secs = self.confirming_secs.max(PAUSE_FACTOR * longest_pause_secs);
             episode.stopped =

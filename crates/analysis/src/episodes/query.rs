@@ -5,7 +5,7 @@ use super::ranges::write_quick_condition;
 use super::scope::{Scope, write_names, write_selector};
 use super::steps::Reading;
 use crate::course::write_request_rate;
-use evidence::promql::{check_structure, parse};
+use evidence::promql::{check_structure, parse, selectors};
 use evidence::query::{Ask, Query};
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
@@ -25,6 +25,8 @@ const OVERLAP_SECS: i64 = 600;
 const CATCH_UP_STEP_SECS: i64 = 60;
 /// A day at that step.
 const MAX_STEPS: i64 = 1_500;
+/// A longer time is read more coarsely, which costs the source far less.
+const MAX_FINE_SECS: i64 = 4 * 3_600;
 /// Prometheus keeps 15 days by default. A longer gap is left to the notifications.
 const MAX_GAP_SECS: i64 = 14 * 86_400;
 
@@ -92,6 +94,7 @@ pub struct Batch {
     text: String,
     window: Window,
     step_secs: i64,
+    is_catching_up: bool,
     now: Micros,
 }
 
@@ -107,25 +110,28 @@ impl Batch {
             let steps = limits.max_steps.min(MAX_STEPS).min(limits.max_window_secs / step_secs);
             steps.max(1) * step_secs
         };
-        let fine_secs = measure_length(limits.finest_step_secs);
+        let fine_secs = measure_length(limits.finest_step_secs).min(MAX_FINE_SECS);
         let overlap_secs = OVERLAP_SECS.min(fine_secs / 3);
         let (mut start, mut end) = (Self::find_start(rule, history).secs(), now.secs());
         let mut step_secs = limits.finest_step_secs;
+        let mut is_catching_up = false;
         if history.through.is_some() {
             if start + MAX_GAP_SECS < end {
                 start = end;
             }
             start -= overlap_secs;
             // The last minutes are left to a further query, which has fine steps again.
-            if start + fine_secs + CATCH_UP_STEP_SECS < end {
+            is_catching_up = start + fine_secs + CATCH_UP_STEP_SECS < end;
+            if is_catching_up {
                 step_secs = step_secs.max(CATCH_UP_STEP_SECS);
                 end -= overlap_secs;
             }
         }
         let align = |secs: i64| Micros::from_secs(secs - secs.rem_euclid(step_secs));
-        let end = end.min(start + measure_length(step_secs));
+        let end =
+            end.min(start + if is_catching_up { measure_length(step_secs) } else { fine_secs });
         let window = Window { start: align(start), end: align(end) };
-        Self { members: Vec::new(), text: String::new(), window, step_secs, now }
+        Self { members: Vec::new(), text: String::new(), window, step_secs, is_catching_up, now }
     }
 
     /// Adds the rule, unless it does not suit the window or would make the query too large.
@@ -136,10 +142,15 @@ impl Batch {
             || self.reaches_present()
             || match history.through {
                 Some(through) => through < self.window.end,
-                None => rule.first_fired < self.window.end && self.step_secs < CATCH_UP_STEP_SECS,
+                None => rule.first_fired < self.window.end && !self.is_catching_up,
             };
         let mut parts = Vec::from_iter(self.members.first().map(|_| self.text.clone()));
-        let own = list_parts(rule, query, history.through.is_none());
+        let mut own = list_parts(rule, query, history.through.is_none());
+        if self.is_catching_up && !query.condition.contains("timestamp(") {
+            for (_, text) in &mut own {
+                *text = estimate_timestamps(text, history.progress.interval_secs);
+            }
+        }
         parts.extend(own.iter().map(|(part, text)| tag(self.members.len(), *part, text)));
         let text = parts.join("\nor ");
         if is_suited && check_structure(&text).is_ok() {
@@ -175,6 +186,10 @@ impl Batch {
                 history.progress.transient_inputs = reading.list_transient_inputs(healthy_end);
                 history.normal = reading.find_normal(onset.unwrap_or(healthy_end).min(healthy_end));
             }
+            if !self.is_catching_up {
+                history.progress.interval_secs =
+                    history.progress.interval_secs.max(reading.find_interval());
+            }
             advance(&mut history, &rule, query, &reading);
             histories.insert(id, history);
         }
@@ -191,6 +206,19 @@ fn find_healthy_end(rule: &AlertRule) -> Micros {
 /// `None` if the rule has no quicker form than its own.
 pub(super) fn write_failing(query: &RuleQuery) -> Option<String> {
     write_quick_condition(&parse(&query.condition).ok()?)
+}
+
+/// Takes a series with a sample in its last two scrapes as sampled just now. In Prometheus 2.42, the
+/// cost of `timestamp` grows with the square of the window, and a day of it can time out.
+fn estimate_timestamps(text: &str, interval_secs: i64) -> String {
+    let recent_secs = CATCH_UP_STEP_SECS.max(2 * interval_secs);
+    let mut estimated = text.to_owned();
+    for selector in parse(text).iter().flat_map(selectors) {
+        let estimate =
+            format!("(count_over_time({selector}[{recent_secs}s]) * 0 + time() and {selector})");
+        estimated = estimated.replace(&format!("timestamp({selector})"), &estimate);
+    }
+    estimated
 }
 
 fn list_parts(rule: &AlertRule, query: &RuleQuery, has_level: bool) -> Vec<(Part, String)> {

@@ -10,6 +10,10 @@ use std::collections::BTreeMap;
 
 /// One scrape may be lost and the next one late. Data that is older than that has ended.
 const FRESH_INTERVALS: f64 = 2.5;
+/// A sample that is older than this should have had a successor.
+const LATE_INTERVALS: f64 = 1.25;
+/// Remote write delays samples, and VictoriaMetrics withholds those of the last 30 seconds.
+const MAX_INGESTION_SECS: i64 = 45;
 /// Several targets are scraped at uneven distances, so the longer gaps give the interval.
 const INTERVAL_PERCENTILE: f64 = 75.0;
 /// The traffic before a fault is that of this many seconds.
@@ -140,6 +144,15 @@ impl Reading {
             is_failing: self.failing.as_ref().unwrap_or(&self.held).contains_key(&secs),
             sampled,
         }
+    }
+
+    /// Whether a step at the end lacks a sample that may still be on its way to the store.
+    pub fn awaits_samples(&self, secs: i64) -> bool {
+        let is_late = |input: &Scrapes| {
+            let due = secs as f64 - LATE_INTERVALS * input.interval_secs;
+            input.newest.get(&secs).is_some_and(|sampled| *sampled < due)
+        };
+        self.window.end.secs() < secs + MAX_INGESTION_SECS && self.inputs.iter().any(is_late)
     }
 
     /// The inputs that were mostly absent before the fault although their targets were up, as the

@@ -10,7 +10,7 @@ use crate::{Engine, failed, ids};
 use analysis::episodes::{Batch, Limits};
 use api::error::ApiError;
 use evidence::time::Micros;
-use ledger::episodes::{AlertRule, Histories, History, Lanes, RuleStatus, SetAside};
+use ledger::episodes::{AlertRule, Episode, Histories, History, Lanes, RuleStatus, SetAside};
 use ledger::event::{Event, IncidentState, Occurred};
 use ledger::id::{ActorId, LedgerId, MomentId};
 use ledger::state::State;
@@ -251,7 +251,16 @@ impl Engine {
         let list_changes = |state: &State| {
             let has_changed = |(id, history): &(&MomentId, &History)| {
                 let recorded = state.find_history(**id).unwrap_or_default();
-                recorded.status != history.status || recorded.episodes != history.episodes
+                // The pauses of a noisy fault change with every reading.
+                let to_times = |episode: &Episode| {
+                    (episode.began, episode.stopped, episode.cleared, episode.is_intermittent())
+                };
+                recorded.status != history.status
+                    || recorded
+                        .episodes
+                        .iter()
+                        .map(to_times)
+                        .ne(history.episodes.iter().map(to_times))
             };
             let changed = histories.iter().filter(has_changed);
             Vec::from_iter(changed.map(|(id, history)| history.to_event(*id)))

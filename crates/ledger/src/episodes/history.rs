@@ -1,5 +1,6 @@
 //! What has been read of one rule. It holds times and numbers, but no text.
 
+use crate::assessment::ESTIMATE_ERROR_SECS;
 use crate::event::{Attribute, Event};
 use crate::id::MomentId;
 use crate::state::State;
@@ -7,6 +8,11 @@ use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::BTreeMap;
+
+/// Shorter pauses are the noise of few requests.
+const INTERMITTENT_SECS: i64 = 60;
+/// A change usually takes up to this long to show.
+const EFFECT_SECS: i64 = 60;
 
 /// A period in which a rule held. Missing data does not end it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,11 +26,13 @@ pub struct Episode {
     pub cleared: Option<Micros>,
     /// The longest pause of a fault that comes in bursts, or else 0.
     pub pause_secs: i64,
+    /// The step at which its end was read, and so how exact that is.
+    pub step_secs: i64,
 }
 
 impl Episode {
     pub fn new(began: Micros, cleared: Option<Micros>) -> Self {
-        Self { began, stopped: cleared, cleared, pause_secs: 0 }
+        Self { began, stopped: cleared, cleared, ..Self::default() }
     }
 
     pub fn includes(&self, at: Micros) -> bool {
@@ -38,6 +46,21 @@ impl Episode {
     /// When the metric stopped failing, provided that the rule has cleared since.
     pub fn find_recovery(&self) -> Option<Micros> {
         self.cleared.and(self.stopped)
+    }
+
+    pub fn is_intermittent(&self) -> bool {
+        self.pause_secs >= INTERMITTENT_SECS
+    }
+
+    /// How long after `stopped` the fault may really have ended. Its last burst can come a whole pause
+    /// before its fix.
+    pub(super) fn measure_uncertainty(&self) -> i64 {
+        self.step_secs.max(ESTIMATE_ERROR_SECS) + self.pause_secs
+    }
+
+    /// The latest stop that follows the action at `done`, rather than whatever happened at `next`.
+    pub fn find_reach(&self, done: Micros, next: Micros) -> Micros {
+        next.plus_secs(-self.measure_uncertainty()).max(done.plus_secs(EFFECT_SECS)).min(next)
     }
 
     /// Makes one episode of those that overlap, and sorts them from the oldest.
@@ -131,6 +154,8 @@ pub struct Progress {
     /// The latest unbroken run of steps at which data or traffic was missing.
     pub unknown_from: Option<i64>,
     pub unknown_until: Option<i64>,
+    /// The time between two scrapes of the slowest input.
+    pub interval_secs: i64,
     /// The requests per second when the last episode began.
     pub traffic: f64,
     /// The positions of the rule's inputs whose series exist only during a fault.

@@ -122,15 +122,17 @@ impl State {
         let mut unassigned = self.group_current_spans();
         let opening = self.find_opening_entry();
         let mut lanes = Vec::new();
-        for (id, rule) in self.list_alert_rules() {
+        let rules = self.list_alert_rules();
+        for (&id, rule) in &rules {
             let own = rule.alerts.iter().filter_map(|alert| unassigned.remove(alert));
             let spans = Vec::from_iter(own.flatten());
             // A pasted alert has no span. Notified ones lose theirs when they move out.
             let is_pasted = rule.notifications.is_empty() && self.retraction_of(id).is_none();
             if is_pasted || !spans.is_empty() {
                 let history = readings.get(&id).cloned().or_else(|| self.find_history(id));
-                let mut lane = self.build_lane(id, &rule, history, &spans);
+                let mut lane = self.build_lane(id, rule, history, &spans);
                 lane.is_opening = opening.is_some_and(|entry| rule.alerts.contains(&entry));
+                lane.name.extend(tell_apart(rule, &rules));
                 lanes.push(lane);
             }
         }
@@ -226,6 +228,17 @@ impl State {
             symptom: query.symptom,
         }
     }
+}
+
+/// An ending such as ` (critical)` for the name of a rule that shares it with another.
+fn tell_apart(rule: &AlertRule, all: &BTreeMap<MomentId, AlertRule>) -> Option<String> {
+    let differs = |(name, _): &(String, String)| {
+        let mut namesakes = all.values().filter(|other| other.name == rule.name);
+        namesakes.any(|other| other.labels.get(name) != rule.labels.get(name))
+    };
+    let differing = rule.list_common_labels().into_iter().filter(differs);
+    let (_, value) = differing.min_by_key(|(name, _)| name != "severity")?;
+    Some(format!(" ({})", one_line(&mask(&value), MAX_NAME_CHARS)))
 }
 
 /// The episode in which the source shows a notified firing.

@@ -14,7 +14,7 @@
 
 use super::lanes::{MAX_NAMED_RULES, UNKNOWN_ALERTS};
 use super::{Episode, Lane, Lanes, RuleStatus, Symptom};
-use crate::assessment::{Assessment, ESTIMATE_ERROR_SECS, Judgement, format_near};
+use crate::assessment::{Assessment, Judgement, format_near};
 use crate::event::Event;
 use crate::id::MomentId;
 use crate::rules::find_next_action;
@@ -103,8 +103,10 @@ impl Lanes {
         let outage = outages.iter().rfind(|outage| outage.began < case.done);
         let recovery = outage.and_then(Episode::find_recovery).filter(|at| *at <= case.reach);
         let relapse = outages.iter().map(|next| next.began).find(|began| *began >= case.done);
+        let pending = self.list_counted().find(|lane| lane.status == RuleStatus::Pending);
         // A notification alone does not show that its rule has cleared.
         let is_unconfirmed = self.has_unknown_alerts
+            || assessment.is_early() && pending.is_some()
             || self.list_counted().any(|lane| lane.as_of.is_none() && lane.status.is_unknown());
         let recovery = stopped.and(recovery).filter(|_| relapse.is_some() || !is_unconfirmed);
 
@@ -131,6 +133,8 @@ impl Lanes {
         let unconfirmed = stopped.filter(|_| recovery.is_none());
         let stop = unconfirmed.and_then(|at| case.describe_stop(case.date(at, false), assessment));
         findings.details = stop.into_iter().chain(case.describe_rules()).collect();
+        let pending = pending.filter(|_| stopped.is_some() && relapse.is_none());
+        findings.details.extend(pending.map(|lane| format!("{} is pending again", lane.name)));
         if stopped.is_none() && measured.symptom == Symptom::Percentile {
             findings.details.push("this percentile can lag by minutes".to_owned());
         }
@@ -174,15 +178,14 @@ impl<'a> Case<'a> {
         let is_draining = matches!(movement, Judgement::Improved | Judgement::StillFailing);
         let drained = episode.and_then(|episode| episode.stopped).filter(|_| is_draining);
         let reach = window_end.plus_secs(measured.lag_secs).max(drained.unwrap_or_default());
-        let error_secs = if findings.is_untimed { UNTIMED_SECS } else { ESTIMATE_ERROR_SECS };
-        // The last burst of an intermittent fault comes up to a whole pause before its fix.
-        let pause_secs = episode.map_or(0, |episode| episode.pause_secs);
+        let episode = episode.copied().unwrap_or_default();
+        let untimed_secs = if findings.is_untimed { UNTIMED_SECS } else { 0 };
         Self {
             lanes,
             measured,
             done,
-            reach: next_action.map_or(reach, |next| next.min(reach)),
-            earliest: done.plus_secs(-error_secs - pause_secs),
+            reach: next_action.map_or(reach, |next| episode.find_reach(done, next).min(reach)),
+            earliest: done.plus_secs(-episode.measure_uncertainty().max(untimed_secs)),
             movement,
         }
     }
@@ -198,7 +201,7 @@ impl<'a> Case<'a> {
     }
 
     fn is_intermittent(&self) -> bool {
-        self.measured.find_episode_before(self.done).is_some_and(|episode| episode.pause_secs > 0)
+        self.measured.find_episode_before(self.done).is_some_and(Episode::is_intermittent)
     }
 
     fn was_recovering(&self, stopped: Micros) -> bool {
@@ -266,7 +269,7 @@ impl<'a> Case<'a> {
             let has_stopped = episode.stopped.is_some_and(|at| at <= self.reach);
             match episode.cleared.map(|at| format_near(at, self.done)) {
                 Some(time) if has_stopped => cleared.push(format!("{name} cleared at {time}")),
-                Some(time) => others.push(format!("{name} fired until {time}")),
+                Some(time) => others.push(format!("{name} did not clear until {time}")),
                 None if has_stopped && *status == RuleStatus::Firing && *range_secs > 0 => {
                     let range = format_duration(Micros::from_secs(*range_secs).0);
                     others.push(format!("{name} still fires, as it looks back {range}"));
