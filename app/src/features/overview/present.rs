@@ -21,9 +21,13 @@ const MAX_TEXT_CHARS: usize = 120;
 pub(super) fn draw_now(state: &State, present: Option<&Present>, lanes: &ShownLanes) -> String {
     let now = present.map_or(state.at, |present| present.read_at);
     let mut html = String::new();
-    let past_recovery = state.find_past_recovery().filter(|_| lanes.obstacle.is_none());
+    let past_recovery = state.find_past_recovery();
     let recovery = present.and_then(Present::find_recovery).filter(|_| lanes.obstacle.is_none());
-    if let Some(mut firing) = Firing::find(state, present) {
+    // "Resolved" must not head an incident in which another rule finds a failure.
+    let is_failing = present.is_some_and(|present| present.has_rules() && present.is_failing);
+    if let Some(mut firing) =
+        Firing::find(state, present).filter(|own| own.is_firing || !is_failing)
+    {
         // No later notification is awaited for a past alert.
         firing.is_reported &= !state.is_about_past_alert();
         let is_set_aside = lanes.is_opening_set_aside();

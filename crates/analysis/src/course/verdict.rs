@@ -114,8 +114,8 @@ impl Course {
         may_be_earlier: bool,
     ) -> Assessment {
         let (done, end) = (blank.window_before.end, blank.window_after.end);
-        let mut course =
-            self.join_for_rule(&lane.find_episode_at(done).copied().unwrap_or_default());
+        let ongoing = lane.find_episode_at(done).copied().unwrap_or_default();
+        let mut course = self.join_for_rule(&ongoing);
         course.lag_secs = lane.lag_secs.min(blank.planned_secs / 2);
         let Some(line) = course.lines.first() else { return blank.clone() };
         let to_span = |episode: &Episode| Span {
@@ -131,6 +131,14 @@ impl Course {
         let subject = Subject::new(&course, line, reference);
         let case = Case::new(subject, Some(spans.collect()), blank, may_be_earlier);
         let mut assessment = case.judge(blank).assessment;
+        // The range of a new pod starts empty, which looks like fewer bursts until it has filled.
+        let is_new = |line: &Line| !line.has_value_within(i64::MIN, done.secs());
+        let is_better =
+            matches!(assessment.judgement, Judgement::StillFailing | Judgement::Improved);
+        if is_better && ongoing.is_intermittent() && self.lines.iter().any(is_new) {
+            assessment.judgement =
+                if blank.is_early() { Judgement::TooEarly } else { Judgement::NoEffect };
+        }
         // A fault that goes on often dips for a minute, which must not become the last word.
         if assessment.judgement == Judgement::StillFailing
             && blank.planned_secs < SETTLED_HOLDS * course.hold_secs

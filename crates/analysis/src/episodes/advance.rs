@@ -3,6 +3,7 @@
 //! Only the rule begins and ends an episode. The newest samples merely date it more exactly, within
 //! the rule's range.
 
+use super::query::MAX_GAP_SECS;
 use super::steps::{Observation, Reading};
 use evidence::time::Micros;
 use ledger::episodes::{AlertRule, Episode, History, Progress, RuleQuery, RuleStatus};
@@ -40,9 +41,13 @@ pub(super) fn advance(
     query: &RuleQuery,
     reading: &Reading,
 ) {
-    // An open episode must not stretch over a time that was skipped.
-    if history.through.is_some_and(|through| through < reading.window.start) {
-        history.episodes.retain(|episode| episode.cleared.is_some());
+    // A time that was skipped is unknown, and an open episode does not stretch over weeks of it.
+    if let Some(through) = history.through.filter(|through| *through < reading.window.start) {
+        history.progress.unknown_from = Some(through.secs());
+        history.progress.unknown_until = Some(reading.window.start.secs());
+        if through.plus_secs(MAX_GAP_SECS) < reading.window.end {
+            history.episodes.retain(|episode| episode.cleared.is_some());
+        }
     }
     let interval_secs = reading.find_interval();
     let mut follower = Follower {

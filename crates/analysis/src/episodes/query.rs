@@ -9,7 +9,7 @@ use evidence::promql::{check_structure, parse, selectors};
 use evidence::query::{Ask, Query};
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
-use ledger::episodes::{AlertRule, Histories, History, RuleQuery};
+use ledger::episodes::{AlertRule, Histories, History, RuleQuery, RuleStatus};
 use ledger::event::Direction;
 use ledger::id::MomentId;
 
@@ -28,7 +28,9 @@ const MAX_STEPS: i64 = 1_500;
 /// A longer time is read more coarsely, which costs the source far less.
 const MAX_FINE_SECS: i64 = 4 * 3_600;
 /// Prometheus keeps 15 days by default. A longer gap is left to the notifications.
-const MAX_GAP_SECS: i64 = 14 * 86_400;
+pub(super) const MAX_GAP_SECS: i64 = 14 * 86_400;
+/// A query can fail on one stretch of data for good, as a join of duplicate series does.
+const MAX_RETRIED_SECS: i64 = 1_800;
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Part {
@@ -116,7 +118,8 @@ impl Batch {
         let mut step_secs = limits.finest_step_secs;
         let mut is_catching_up = false;
         if history.through.is_some() {
-            if start + MAX_GAP_SECS < end {
+            let has_failed = history.status == RuleStatus::NotRead;
+            if start + if has_failed { MAX_RETRIED_SECS } else { MAX_GAP_SECS } < end {
                 start = end;
             }
             start -= overlap_secs;
@@ -235,7 +238,12 @@ fn list_parts(rule: &AlertRule, query: &RuleQuery, has_level: bool) -> Vec<(Part
         // A recorded ratio goes on as NaN when its traffic has gone, and only NaN differs from itself.
         let is_recorded = input.split('{').next().is_some_and(|name| name.contains(':'));
         let filter = if is_recorded { format!(" and {input} == {input}") } else { String::new() };
-        parts.push((Part::Input(position), format!("max(timestamp({input}){filter})")));
+        let mut newest = format!("max(timestamp({input}){filter})");
+        // A healthy host must not stand in for a failing one that has vanished.
+        if let Some(expected @ 2..) = query.subject_counts.get(position) {
+            newest += &format!(" and count({}) >= {expected}", count(input));
+        }
+        parts.push((Part::Input(position), newest));
     }
     if let Some(targets) = &query.targets {
         parts.push((Part::Scraped, format!("max(timestamp({targets}))")));

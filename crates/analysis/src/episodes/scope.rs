@@ -4,6 +4,7 @@
 //! workload, and the labels that change with it select nothing.
 
 use evidence::promql::{parse, quote, selectors};
+use evidence::reading::Series;
 use evidence::telemetry::{LabelRole, POD_SUFFIX, workload_of_pod};
 use ledger::episodes::LabelValues;
 use promql_parser::label::{MatchOp, Matcher};
@@ -68,6 +69,17 @@ impl Scope {
 
     pub fn list_names(&self) -> impl Iterator<Item = &str> {
         self.0.keys().map(String::as_str)
+    }
+
+    /// How many different hosts, queues or the like the series are of. Pods come and go, and count as one.
+    pub fn count_subjects(&self, all: &[&Series]) -> usize {
+        let identify = |series: &&Series| {
+            Vec::from_iter(
+                series.labels.iter().filter(|(name, _)| self.0.contains_key(name)).cloned(),
+            )
+        };
+        let has_pod = self.list_names().any(|name| LabelRole::Pod.includes(name));
+        if has_pod { 1 } else { BTreeSet::from_iter(all.iter().map(identify)).len() }
     }
 
     /// Whether none of the labels of a series contradicts the scope.

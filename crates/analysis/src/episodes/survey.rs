@@ -128,6 +128,7 @@ impl Survey {
                 continue;
             }
             query.inputs.push(input.to_string());
+            query.subject_counts.push(scope.count_subjects(&own));
             // For a rule about `up`, a target that is down is the fault, and not a lack of data.
             if input.name.as_deref() != Some("up") {
                 scraped.extend(own);

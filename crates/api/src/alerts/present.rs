@@ -113,10 +113,12 @@ impl Firing {
         state.incident.as_ref().filter(|incident| incident.closed.is_none())?;
         let alerts = state.list_reported_alerts();
         let reported = alerts.iter().find(|alert| alert.is_opening).map(Self::of_report);
-        let Some((read_at, read)) = present.and_then(|found| Some((found.read_at, found.firing?)))
+        let Some((read_at, mut read)) =
+            present.and_then(|found| Some((found.read_at, found.firing?)))
         else {
             return reported;
         };
+        read.since = state.alert().map_or(read.since, |alert| read.since.max(alert.started));
         let Some(reported) = reported else { return Some(read) };
         // A reading has only whole steps, and a notification has the exact time.
         let is_same = reported.is_firing == read.is_firing

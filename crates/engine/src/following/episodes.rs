@@ -84,7 +84,14 @@ impl Engine {
         ledger: &LedgerId,
         who: &ActorId,
     ) -> Result<Lanes, ApiError> {
-        if self.reads_rules(&*self.state(ledger).await?) {
+        let state = self.state(ledger).await?;
+        let (mut may_read, metric) = (self.reads_rules(&state), state.find_alert_metric());
+        drop(state);
+        // A refused reading must not replace that of somebody who has access.
+        if let Some(metric) = metric {
+            may_read &= self.authorize_source(who, &metric.source).await.is_ok();
+        }
+        if may_read {
             let (coordination, key) = (self.coordination(), name_reading(ledger));
             let asked_at = self.clock.now();
             let _lease = coordination.lock(&format!("{key}/reader")).await.map_err(failed)?;
@@ -162,14 +169,17 @@ impl Engine {
         let mut surveyed = Rules::new();
         for (id, rule) in rules.iter().filter(|(_, rule)| !rule.is_surveyed).take(MAX_SURVEYS) {
             match self.survey_rule(ledger, &state, who, rule.clone()).await {
+                // A rule that could be read is unknown until it can be again.
+                Ok(widened) if widened.query.is_none() && rule.query.is_some() => {}
                 Ok(rule) => drop(surveyed.insert(*id, rule)),
                 Err(why) => tracing::debug!(%ledger, why, "could not survey an alert rule"),
             }
-            // The history lacks the episodes of an alert that was delivered long after it fired.
+            // The history lacks the time for which a further alert fired before it was delivered.
             let history = histories.entry(*id).or_default();
-            if history.through > Some(rule.last_added.plus_secs(MAX_NOTIFICATION_DELAY_SECS))
-                && surveyed.contains_key(id)
-            {
+            let is_incomplete = history.through
+                > Some(rule.last_added.plus_secs(MAX_NOTIFICATION_DELAY_SECS))
+                || history.episodes.last().is_some_and(|last| last.stopped.is_some());
+            if is_incomplete && surveyed.contains_key(id) {
                 *history = History::default();
             }
         }

@@ -355,7 +355,7 @@ impl Setup {
 
 /// The metric of an alert that was firing at the action. `None` if the action already has it, or has a
 /// metric of its own.
-fn choose_better_metric(state: &State, id: ActionId) -> Option<Effect> {
+pub(super) fn choose_better_metric(state: &State, id: ActionId) -> Option<Effect> {
     let Setup { effect, before, after, .. } = Setup::find(state, id)?;
     let action = state.actions.get(&id)?;
     let default = action.expects.is_none().then(|| effect.clone());

@@ -5,7 +5,7 @@
 //! servers share it.
 
 use super::course::{Answers, Request};
-use super::measure::Setup;
+use super::measure::{Setup, choose_better_metric};
 use crate::parsing::compute;
 use crate::{Engine, failed};
 use analysis::course::Course;
@@ -44,7 +44,7 @@ impl Engine {
         let Some(effect) = effect.filter(|_| is_ongoing && !state.is_about_past_alert()) else {
             return Ok(None);
         };
-        let mut present = self.read_briefly(ledger.clone(), effect, viewer).await?;
+        let mut present = self.read_briefly(ledger.clone(), effect.clone(), viewer).await?;
         // A notification or a person may have changed the lanes since the reading.
         let state = self.state(&ledger).await?;
         present.follow_rules(self.load_lanes(&ledger, &state).await?);
@@ -53,6 +53,13 @@ impl Engine {
         for ended in present.outages.iter_mut().filter_map(|outage| outage.ended.as_mut()) {
             let step = *ended..=ended.plus_secs(INTERVAL_SECS);
             *ended = done().find(|at| step.contains(at)).unwrap_or(*ended);
+        }
+        // The action may have moved to the metric of another rule, or be about to.
+        let metric = present.action.and_then(|id| {
+            choose_better_metric(&state, id).or_else(|| Some(Setup::find(&state, id)?.effect))
+        });
+        if metric.is_none_or(|metric| metric.ask != effect.ask) {
+            (present.action, present.assessment) = (None, None);
         }
         if let Some(assessment) = &mut present.assessment {
             present.lanes.judge(assessment, None);

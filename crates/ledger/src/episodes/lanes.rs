@@ -9,7 +9,7 @@ use crate::id::MomentId;
 use crate::state::State;
 use crate::text::one_line;
 use evidence::secrets::mask;
-use evidence::telemetry::name_subject;
+use evidence::telemetry::{LabelRole, name_subject, workload_of_pod};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -25,7 +25,7 @@ pub(super) const MAX_NAMED_RULES: usize = 3;
 pub struct Lane {
     pub rule: MomentId,
     pub name: String,
-    /// What it fired for, such as `pod kafka-2`. Empty if its alerts have no subject in common.
+    /// What it fired for, such as `pod kafka-*`. Empty if its alerts have no subject in common.
     pub subject: String,
     pub alert_count: usize,
     /// Whether the incident began with one of its alerts.
@@ -171,7 +171,9 @@ impl State {
         let groups = self.group_current_spans();
         let mut ends = BTreeMap::new();
         for (id, rule) in self.list_alert_rules() {
-            let Some(history) = self.find_history(id) else { continue };
+            let Some(history) = self.find_history(id).filter(|_| rule.is_surveyed) else {
+                continue;
+            };
             let spans = rule.alerts.iter().filter_map(|alert| groups.get(alert)).flatten();
             for span in spans.filter(|span| span.entry.occurred.open) {
                 let cleared = find_covering(&history, span).and_then(|episode| episode.cleared);
@@ -210,7 +212,7 @@ impl State {
         let (unrelated, episodes) = (Episode::join(episodes).into_iter())
             .partition(|episode| set_aside.as_ref().is_some_and(|aside| aside.covers(episode)));
         let query = rule.query.clone().unwrap_or_default();
-        let subject = name_subject(&rule.list_common_labels()).unwrap_or_default();
+        let subject = describe_subject(rule).unwrap_or_default();
         Lane {
             rule: id,
             name: one_line(&mask(&rule.name), MAX_NAME_CHARS),
@@ -230,6 +232,17 @@ impl State {
     }
 }
 
+/// A rule that is read covers all pods of its workload.
+fn describe_subject(rule: &AlertRule) -> Option<String> {
+    let mut labels = rule.list_common_labels();
+    for (name, value) in labels.iter_mut().filter(|_| rule.query.is_some()) {
+        if LabelRole::Pod.includes(name) && workload_of_pod(value) != value.as_str() {
+            *value = format!("{}-*", workload_of_pod(value));
+        }
+    }
+    name_subject(&labels)
+}
+
 /// An ending such as ` (critical)` for the name of a rule that shares it with another.
 fn tell_apart(rule: &AlertRule, all: &BTreeMap<MomentId, AlertRule>) -> Option<String> {
     let differs = |(name, _): &(String, String)| {
@@ -244,10 +257,10 @@ fn tell_apart(rule: &AlertRule, all: &BTreeMap<MomentId, AlertRule>) -> Option<S
 /// The episode in which the source shows a notified firing.
 fn find_covering<'a>(history: &'a History, span: &Span<'_>) -> Option<&'a Episode> {
     // An entry that was ended and then reported as firing again outweighs the reading that ended it.
-    let is_reopened = span.end.is_none() && span.entry.corrected.is_some();
+    let reopened = span.entry.corrected.as_ref().filter(|_| span.end.is_none());
     history.episodes.iter().find(|episode| {
         episode.lasts_until(span.entry.occurred.at)
             && span.end.is_none_or(|end| episode.began <= end)
-            && !(is_reopened && episode.cleared.is_some())
+            && reopened.is_none_or(|stamp| episode.lasts_until(stamp.at))
     })
 }

@@ -48,6 +48,8 @@ pub struct RuleQuery {
     pub own_labels: Vec<String>,
     /// The selectors that had series when the rule fired.
     pub inputs: Vec<String>,
+    /// For each input, how many of the hosts or other subjects of the alerts it had series of.
+    pub subject_counts: Vec<usize>,
     /// A selector for the `up` series of their targets.
     pub targets: Option<String>,
     pub threshold: Option<f64>,

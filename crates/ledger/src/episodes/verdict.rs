@@ -104,10 +104,17 @@ impl Lanes {
         let recovery = outage.and_then(Episode::find_recovery).filter(|at| *at <= case.reach);
         let relapse = outages.iter().map(|next| next.began).find(|began| *began >= case.done);
         let pending = self.list_counted().find(|lane| lane.status == RuleStatus::Pending);
-        // A notification alone does not show that its rule has cleared.
+        // A notification alone does not show that its rule has cleared. Data that is lost after the
+        // window, or after the measured rule has cleared, does not undo a recovery.
+        let is_in_doubt = |lane: &Lane| {
+            let is_in_window =
+                assessment.is_early() || lane.as_of <= Some(assessment.window_after.end);
+            lane.status.is_unknown()
+                && (lane.as_of.is_none() || is_in_window && lane.rule != measured.rule)
+        };
         let is_unconfirmed = self.has_unknown_alerts
             || assessment.is_early() && pending.is_some()
-            || self.list_counted().any(|lane| lane.as_of.is_none() && lane.status.is_unknown());
+            || self.list_counted().any(is_in_doubt);
         let recovery = stopped.and(recovery).filter(|_| relapse.is_some() || !is_unconfirmed);
 
         assessment.judgement = match (stopped, recovery) {
