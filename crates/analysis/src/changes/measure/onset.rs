@@ -115,7 +115,7 @@ impl Onset {
         let alerting = last_run.last().filter(|last| is_near(last.at, window.end))?.value;
         let bridged = bridge_gaps(&runs);
         let began_before_gap = find_change(&bridged, alerting)
-            .is_some_and(|change| change.last_normal + last_run.len() < bridged.len());
+            .is_some_and(|change| change.last_normal + 1 + last_run.len() < bridged.len());
         let samples = if began_before_gap { bridged.as_slice() } else { last_run };
         let Some(Change { levels, last_normal }) = find_change(samples, alerting) else {
             if let Some(at) = find_last_zero(samples).filter(|_| samples.len() < MIN_SAMPLES) {
