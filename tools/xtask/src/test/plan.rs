@@ -61,7 +61,7 @@ const COMPATIBILITY_CHECKS: [&str; 6] = [
 const SLOW_JOBS: [&str; 5] = [
     "tests/browser/pages.test.mjs",
     "tests/browser/doors.test.mjs",
-    "tests/browser/leadership.test.mjs",
+    "tests/browser/live.test.mjs",
     "tests/browser/hypotheses.test.mjs",
     "crates/analysis/tests/readers/main.rs",
 ];
