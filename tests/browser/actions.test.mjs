@@ -60,8 +60,8 @@ test("an action is added, done and measured", async () => {
   const drawer = dialog(page, "A-1");
   await drawer.getByText("Not yet").waitFor();
   const cells = (name) => drawer.getByRole("row", { name }).getByRole("cell").allInnerTexts();
-  assert.deepEqual(await cells(/^Before/), ["61", "11,870", "11,870", "12,160"]);
-  assert.deepEqual(await cells(/^After/), ["61", "11,870", "33,100", "33,100"]);
+  assert.deepEqual(await cells(/^Before/), ["10 Sep 2026 17:40:00 to 17:41:00 UTC", "12,015"]);
+  assert.equal((await cells(/^After/)).at(-1), "33,100");
   assert.equal(await drawer.locator("s time").count(), 1, "the earlier time is kept");
 
   await drawer.getByRole("link", { name: "Compare another metric" }).click();

@@ -66,7 +66,7 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   await sleep(Math.max(0, (fixed + 30) * 1000 - Date.now()));
   const brokenAgain = site.shop.deploy("1.1.1", true);
   await hear(/an alert is firing again/);
-  await see(/Firing since.*% over the last 10 s, normally 0%\. It began to fail again at.*Failed again at/s);
+  await see(/Firing since.*% over the last 10 s, normally 0%\. It began to fail again at.*OrdersFail cleared at [\d:]+; failed again at/s);
   await wallChart.filter({ hasText: /Firing since.*% over the last/s }).waitFor({ timeout: PATIENCE_MS });
   assert.match((await call("/briefing")).alert.now, /It began to fail again/);
   await wall.getByText(/Out of date: A-2 was followed by another outage/).waitFor({ timeout: PATIENCE_MS });

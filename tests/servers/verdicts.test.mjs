@@ -177,3 +177,13 @@ test("the fix of a relapse is not still failing while its recovery is awaited", 
   assert.equal(effect.verdict.kind, "improved", effect.change);
   assert.match(effect.change, /^0% after the action/);
 });
+
+test("a stop at the time of an action does not count for the action just before it", async (context) => {
+  const site = await startSite(300);
+  context.after(() => site.stop());
+  const { call } = await site.open(nameJob("a database that comes back"), "level == 0", ONSET + 120);
+  for (const secs of [-35, 10]) await call("/actions", { text: "An action", done_at: toTime(ACTION + secs) });
+  const measure = (id) => call(`/actions/${id}/measurement`, {}).then(async () => (await call(`/items/${id}`)).effect);
+  assert.notEqual((await measure("A-1")).outcome, "improved");
+  assert.equal((await measure("A-2")).verdict.kind, "recovered");
+});

@@ -60,7 +60,8 @@ impl Episode {
 
     /// The latest stop that follows the action at `done`, rather than whatever happened at `next`.
     pub fn find_reach(&self, done: Micros, next: Micros) -> Micros {
-        next.plus_secs(-self.measure_uncertainty()).max(done.plus_secs(EFFECT_SECS)).min(next)
+        let nearer_secs = EFFECT_SECS.min((next.secs() - done.secs()) / 2);
+        next.plus_secs(-self.measure_uncertainty()).max(done.plus_secs(nearer_secs))
     }
 
     /// Makes one episode of those that overlap, and sorts them from the oldest.
