@@ -156,7 +156,8 @@ test("a responder gets from the alert to a short post-mortem in few actions", as
   assert.match((await file.locator("#proof .is-added").allTextContents()).join("\n"), /^25\+ *return rows\.find/m);
   assert.match(await read("#proof"), /like it[^]*aborted due to timeout/);
   assert.doesNotMatch(await read("#proof"), /All logs/);
-  assert.match(await read("#resolution"), /pricing 3\.5\.1 deployed, replacing.*3\.5\.0.*Measured: recovered/);
+  // The recording ends before the rule has been clear for long enough.
+  assert.match(await read("#resolution"), /pricing 3\.5\.1 deployed, replacing.*3\.5\.0.*Measured: improved so far/);
   assert.match(await read("#timeline"), /pricing 3\.5\.1 deployed[^]*[\d.]+% → [^]*Means/);
 });
 

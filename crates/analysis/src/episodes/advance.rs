@@ -194,7 +194,10 @@ impl Follower<'_> {
             let stopped = last_failing.unwrap_or(last_held);
             episode.stopped = Some(date(stopped));
             episode.cleared = Some(date(last_held.max(stopped) + self.step_secs));
-        } else {
+        } else if episode.stopped.is_none()
+            || episode.stopped != last_failing.map(Micros::from_secs)
+        {
+            // A stop that samples have shown is kept when the data ends later.
             let needed_secs = self.confirming_secs.max(PAUSE_FACTOR * longest_pause_secs);
             episode.stopped =
                 last_failing.filter(|secs| is_quiet_since(*secs, needed_secs)).map(date);
