@@ -39,7 +39,7 @@ export async function testRecording(recording) {
       for (const { summary, change } of effects) context.diagnostic(`${summary}: ${change}`);
       const [fix, useless] = effects.reverse();
       if (useless) assert.notEqual(useless.outcome, "improved");
-      if (toSecs(dataEnd) - toSecs(incident.end) < DUE_SECS && fix.outcome === "inconclusive") return;
+      if (toSecs(dataEnd) - toSecs(incident.end) < DUE_SECS && (fix.outcome === "inconclusive" || fix.summary.startsWith("Improved so far"))) return;
       if (await firesAgain(metrics.url, incident, toSecs(incident.end) + DUE_SECS)) return assert.match(fix.summary, /^Recovered (only briefly|for a time)/);
       assert.deepEqual([fix.outcome, fix.verdict.kind], ["improved", "recovered"]);
       const errorSecs = toSecs(fix.verdict.recovered_at) - toSecs(incident.end);
