@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { answerAsQueue, buildGroup, describeSource, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
+import { until } from "./desk.mjs";
 import { describeMetrics, listIncidents, METRICS, openFromAlert, serveMetrics } from "./recordings.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 import { dialog, submitDialog } from "./ui.mjs";
@@ -23,15 +24,19 @@ const region = (name, scope = page) => scope.getByRole("region", { name, exact: 
 const listAnswers = (question) => region("Leads").getByRole("list", { name: question, exact: true });
 const listCards = (scope) => scope.locator("main .card:visible").evaluateAll((cards) => cards.map((card) => card.ariaLabel ?? "Chart"));
 
+/** The texts of the parts that end below the screen. Parts that a reading has just replaced are measured again. */
+async function listBelowFold(parts) {
+  const measure = (all) => all.length > 0 && all.every((part) => part.isConnected) && all.map((part) => ({ text: part.innerText, bottom: part.getBoundingClientRect().bottom }));
+  const boxes = await until("the parts to be drawn", () => parts.evaluateAll(measure));
+  return boxes.filter(({ bottom }) => bottom > LAPTOP.height).map(({ text }) => text);
+}
+
 test("the faulty service and its deploy are on the first screen, beside no empty card", async () => {
   assert.match(await listAnswers("What changed").innerText(), /rating-service.*2\.8\.0/);
   assert.match(await listAnswers("Where it fails").innerText(), /rating-service/);
   assert.match(await region("Leads").innerText(), /Order of events.*Leads to check, not causes.*As of .*rating-02/s);
   assert.equal(await region("Alert").getByText("2.8.0").count(), 0);
-  for (const part of await page.locator(".answer").all()) {
-    const { y, height } = await part.boundingBox();
-    assert.ok(y + height <= LAPTOP.height, await part.innerText());
-  }
+  assert.deepEqual(await listBelowFold(page.locator(".answer")), []);
   assert.deepEqual(await listCards(page), ["Alert", "Leads", "Note and actions"]);
   assert.deepEqual([await findBarriers(page), complaints], [[], []]);
 });
@@ -90,12 +95,10 @@ test("long texts, pinned charts and pending decisions leave the hypotheses on th
   for (const evidence of ["E-2", "E-3"]) await send("pin-chart", { evidence, pinned: "true" });
   await page.reload();
   await region("Decisions").waitFor();
-  const rows = await region("Hypotheses").getByRole("listitem").all();
-  assert.equal(rows.length, 3);
-  for (const part of [...rows, region("Who is doing what").getByRole("listitem").nth(1)]) {
-    const { y, height } = await part.boundingBox();
-    assert.ok(y + height <= LAPTOP.height, await part.innerText());
-  }
+  const rows = region("Hypotheses").getByRole("listitem");
+  assert.equal(await rows.count(), 3);
+  assert.deepEqual(await listBelowFold(rows), []);
+  assert.deepEqual(await listBelowFold(region("Who is doing what").getByRole("listitem").nth(1)), []);
 });
 
 test("a new incident without an alert has no empty card", async (context) => {
