@@ -5,6 +5,7 @@
 //!
 //! - `rule` records what the server has learned about a rule, and `history` what it has read of it.
 //! - `lanes` joins those records with the notifications, and with what people have set aside.
+//! - `lookback` records the two weeks before the incident, and `recurrence` counts all the episodes.
 //! - `verdict` says what the rules did after an action.
 //!
 //! A rule is identified by the first timeline entry of its alerts, and its records are attributes of
@@ -12,12 +13,16 @@
 
 mod history;
 mod lanes;
+mod lookback;
+mod recurrence;
 mod rule;
 mod set_aside;
 mod verdict;
 
 pub use history::{Episode, Histories, History, Progress, RuleStatus};
 pub use lanes::{Lane, Lanes};
+pub use lookback::{Lookback, Shortfall};
+pub use recurrence::{Quiet, Recurrence};
 pub use rule::{AlertRule, LabelValues, RuleQuery, Symptom, UnassignedAlert};
 pub use set_aside::SetAside;
 pub use verdict::RuleFindings;

@@ -3,7 +3,7 @@
 //! The source decides about every firing that it has shown, because a silenced alert is never reported
 //! as resolved. Any other firing follows its notifications.
 
-use super::{AlertRule, Episode, Histories, History, RuleStatus, SetAside, Symptom};
+use super::{AlertRule, Episode, Histories, History, Lookback, RuleStatus, SetAside, Symptom};
 use crate::alert::Span;
 use crate::id::MomentId;
 use crate::state::State;
@@ -35,6 +35,9 @@ pub struct Lane {
     pub as_of: Option<Micros>,
     /// The episodes that count, oldest first.
     pub episodes: Vec<Episode>,
+    /// The episodes that had ended before those, by the [`Lookback`]. They are no outages of this incident.
+    #[serde(default)]
+    pub earlier: Vec<Episode>,
     /// The episodes that a person has set aside, oldest first.
     pub unrelated: Vec<Episode>,
     /// Whether a person has set the whole rule aside.
@@ -51,6 +54,19 @@ impl Lane {
     pub fn is_open(&self) -> bool {
         let is_unrelated = self.unrelated.last().is_some_and(|last| last.cleared.is_none());
         self.status != RuleStatus::Clear && !self.episodes.is_empty() && !is_unrelated
+    }
+
+    /// Adds the earlier episodes, and takes the normal level from before the first of them.
+    fn look_back(&mut self, lookback: Lookback, set_aside: Option<&SetAside>) {
+        if lookback.find_start().is_some() {
+            self.normal = lookback.normal;
+        }
+        let first = self.episodes.iter().chain(&self.unrelated).map(|own| own.began).min();
+        for episode in lookback.episodes.into_iter().filter(|episode| episode.cleared < first) {
+            let is_unrelated = set_aside.is_some_and(|aside| aside.covers(&episode));
+            if is_unrelated { &mut self.unrelated } else { &mut self.earlier }.push(episode);
+        }
+        self.unrelated.sort_by_key(|episode| episode.began);
     }
 
     /// The last episode that began before `at`.
@@ -149,6 +165,11 @@ impl State {
         }
         lanes.retain(|lane| !lane.episodes.is_empty() || !lane.unrelated.is_empty());
         lanes.sort_by_key(|lane| (!lane.is_opening, lane.rule));
+        if let Some(opening) = lanes.first_mut().filter(|lane| lane.is_opening)
+            && let Some(lookback) = self.find_lookback()
+        {
+            opening.look_back(lookback, self.find_set_aside(opening.rule).as_ref());
+        }
         Lanes { rules: lanes, has_unknown_alerts: self.has_unknown_alerts() }
     }
 
@@ -222,6 +243,7 @@ impl State {
             status,
             as_of,
             episodes,
+            earlier: Vec::new(),
             unrelated,
             is_set_aside: set_aside == Some(SetAside::Rule),
             normal: history.normal,

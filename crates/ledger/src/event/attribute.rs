@@ -125,6 +125,8 @@ pub enum Attribute {
     Episodes,
     /// What a person has [set aside](crate::episodes::SetAside) of that rule.
     SetAside,
+    /// The [`Lookback`](crate::episodes::Lookback) of the rule that the incident began with.
+    Lookback,
 }
 
 impl Attribute {
@@ -195,6 +197,7 @@ impl Attribute {
             Self::AlertGaps => "list of incomplete alert groups",
             Self::AlertRule => "alert rule",
             Self::Episodes => "list of episodes",
+            Self::Lookback => "history of the alert",
             Self::SetAside => "choice of unrelated episodes",
             Self::ReportedStart => "reported start",
             Self::Conclusion => "conclusion",
@@ -226,6 +229,7 @@ impl Attribute {
             | Self::ReportEdition
             | Self::Transfers
             | Self::AlertGaps
+            | Self::Lookback
             | Self::StoredVersion
             | Self::PostMortemOwner => item.is_none(),
             Self::Title => item.is_some(),
@@ -287,7 +291,7 @@ impl Attribute {
             || matches!(self, Self::StoredVersion | Self::AgentAmendment)
             || matches!(self, Self::Assessment | Self::ReportEdition | Self::Transfers)
             || matches!(self, Self::AlertGaps | Self::ReportedStart)
-            || matches!(self, Self::AlertRule | Self::Episodes)
+            || matches!(self, Self::AlertRule | Self::Episodes | Self::Lookback)
     }
 
     /// Whether the value is Markdown that can cite items.
