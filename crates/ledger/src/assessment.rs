@@ -3,7 +3,7 @@
 //! The server reaches it from the course of the action's metric, and records it in the same write as
 //! the measurement. A measurement without one is judged by its medians, in `rules::effect`.
 
-use crate::episodes::RuleFindings;
+use crate::episodes::{Quiet, RuleFindings};
 use crate::event::{Attribute, Event};
 use crate::id::{ActionId, EvidenceId};
 use crate::state::{Action, State};
@@ -159,10 +159,16 @@ impl Assessment {
     }
 
     /// Whether both assessments have the same judgement, and agree on whether the metric failed
-    /// again. Their figures may differ.
+    /// again or is only quiet. Their figures may differ.
     pub fn agrees_with(&self, other: &Self) -> bool {
         self.judgement == other.judgement
             && self.failed_again_at.is_some() == other.failed_again_at.is_some()
+            && self.find_quiet().is_some() == other.find_quiet().is_some()
+    }
+
+    /// The recovery, while it may be just another pause of a recurring fault.
+    pub fn find_quiet(&self) -> Option<Quiet> {
+        self.rules.as_ref()?.quiet
     }
 
     pub fn is_early(&self) -> bool {
@@ -189,6 +195,7 @@ impl Assessment {
     pub fn name_verdict(&self) -> String {
         use Judgement::{Improved, NoEffect, Recovered, StillFailing, Worse};
         let ending = match self.judgement {
+            Recovered if self.find_quiet().is_some() => return "Quiet, not yet proven".to_owned(),
             Recovered if self.failed_again_at.is_some() => " for a time",
             Improved | NoEffect | StillFailing | Worse if !self.is_settled() => " so far",
             _ => "",
@@ -204,7 +211,11 @@ impl Assessment {
             return format!("{measured} measured");
         }
         let planned = format_duration(Micros::from_secs(self.planned_secs).0);
-        format!("{measured} of {planned} measured, as of {}", end.clock())
+        format!("{measured} of {planned} measured, as of {}", self.format_time(end))
+    }
+
+    fn format_time(&self, at: Micros) -> String {
+        format_near(at, self.window_before.end)
     }
 
     /// Such as `0% since about 18:58:04, from 54%, over about 809 requests`.
@@ -221,14 +232,15 @@ impl Assessment {
             (Some(before), Some(after), Some(recovered)) => {
                 // "Since" suits only an early reading, which is shown with an "as of" time.
                 let period = if self.is_early() && self.failed_again_at.is_none() {
-                    format!("since about {}", recovered.clock())
+                    format!("since about {}", self.format_time(recovered))
                 } else {
-                    format!("between about {} and {}", recovered.clock(), after.window.end.clock())
+                    let [start, end] = [recovered, after.window.end].map(|at| self.format_time(at));
+                    format!("between about {start} and {end}")
                 };
                 format!("{} {period}, from {}", format(after.value), format(before.value))
             }
             (Some(before), Some(after), None) if self.recovered_at > Some(after.window.end) => {
-                let end = after.window.end.clock();
+                let end = self.format_time(after.window.end);
                 format!("{} by {end}, from {}", format(after.value), format(before.value))
             }
             (Some(before), Some(after), None) => {
@@ -256,11 +268,10 @@ impl Assessment {
 
     /// The caveats to show with the verdict, such as a relapse or an early end of the data.
     pub fn list_remarks(&self) -> Vec<String> {
-        let done = self.window_before.end;
         let relapse = self
             .failed_again_at
-            .map(|at| format!("failed again at about {}", format_near(at, done)));
-        let end = self.data_ended_at.map(|at| format!("the data ends at {}", at.clock()));
+            .map(|at| format!("failed again at about {}", self.format_time(at)));
+        let end = self.data_ended_at.map(|at| format!("the data ends at {}", self.format_time(at)));
         let lead = self.find_lead_secs().filter(|_| self.judgement == Judgement::Recovered);
         let lead = lead.map(|_| "the recovery began before the action was recorded".to_owned());
         let details = self.rules.iter().flat_map(|rules| rules.details.clone());

@@ -33,11 +33,12 @@ pub(super) fn draw_now(state: &State, present: Option<&Present>, lanes: &ShownLa
         let is_set_aside = lanes.is_opening_set_aside();
         let text = firing.describe(now) + if is_set_aside { " (set aside)" } else { "" };
         // An alert also resolves when its service is gone, so only a healthy value is good news.
+        let is_quiet = present.and_then(Present::describe_quiet).is_some();
         let (tone, symbol) = match (firing.is_firing, recovery.or(past_recovery)) {
             _ if is_set_aside => (Tone::Neutral, Icon::Minus),
             (true, _) => (Tone::Danger, Icon::Bell),
-            (false, Some(_)) => (Tone::Success, Icon::Ok),
-            (false, None) => (Tone::Neutral, Icon::Bell),
+            (false, Some(_)) if !is_quiet => (Tone::Success, Icon::Ok),
+            (false, _) => (Tone::Neutral, Icon::Bell),
         };
         html += &format!("<p>{}</p>", draw_label("badge", tone, symbol, &text));
     }
@@ -113,6 +114,7 @@ fn draw_assessment(
     let (tone, symbol) = match (assessment.judgement, assessment.judgement.to_status()) {
         (Judgement::StillFailing, _) | (_, ActionStatus::Mixed) => (Tone::Warning, Icon::Warn),
         _ if assessment.failed_again_at.is_some() => (Tone::Warning, Icon::Warn),
+        _ if assessment.find_quiet().is_some() => (Tone::Unknown, Icon::Ask),
         (_, ActionStatus::Improved) => (Tone::Success, Icon::Ok),
         (_, ActionStatus::NoEffect) => (Tone::Neutral, Icon::Equal),
         (_, ActionStatus::Worse) => (Tone::Danger, Icon::Stop),
@@ -135,6 +137,10 @@ fn draw_assessment(
         _ => assessment.describe_values().replace('`', ""),
     };
     let mut notes = assessment.list_remarks();
+    // The current value has already given the earlier pauses.
+    if let Some(quiet) = present.describe_quiet().and(assessment.find_quiet()) {
+        notes.retain(|note| *note != quiet.describe_pauses());
+    }
     notes.extend(list_doubts(state, action));
     if is_lasting && assessment.is_early() {
         // Give only a duration. The current value above has its own time, which can be one scrape

@@ -203,6 +203,13 @@ impl Present {
         self.outages.last()?.ended.filter(|_| self.is_healthy && self.problem.is_none())
     }
 
+    /// What to say instead of a recovery that has not yet outlasted the fault's earlier pauses.
+    pub fn describe_quiet(&self) -> Option<String> {
+        let known_end = self.lanes.find_known_end().unwrap_or(self.read_at);
+        let quiet = self.find_recovery().and(self.lanes.find_quiet(known_end))?;
+        Some(quiet.describe(known_end))
+    }
+
     /// Such as `54% now, normally 0% (as of 18:57:40)`.
     pub fn describe(&self) -> String {
         match self.format_figure() {
@@ -211,8 +218,11 @@ impl Present {
             }
             None => match self.find_recovery() {
                 Some(at) => format!(
-                    "Recovered at about {}. The alert's series ended with the fault (as of {})",
-                    Self::format_time(at, self.read_at),
+                    "{}. The alert's series ended with the fault (as of {})",
+                    self.describe_quiet().unwrap_or_else(|| format!(
+                        "Recovered at about {}",
+                        Self::format_time(at, self.read_at)
+                    )),
                     self.format_as_of(),
                 ),
                 None => {
@@ -244,6 +254,11 @@ impl Present {
             _ if self.value == Some(0.0) => "now".to_owned(),
             secs => format!("over the last {}", format_duration(Micros::from_secs(secs).0)),
         };
+        if let Some(quiet) = self.describe_quiet() {
+            let period =
+                if self.since_recovery.is_some() { "since the last episode" } else { &text };
+            return format!("{period}. {quiet}");
+        }
         if let Some(recovered) = self.find_recovery() {
             if self.has_rules() && self.since_recovery.is_none() {
                 return format!("{text}; recovered at about {}", time(recovered));

@@ -222,6 +222,8 @@ struct DetailedVerdict {
     threshold: Option<f64>,
     recovered_at: Option<String>,
     failed_again_at: Option<String>,
+    /// Until this time, the recovery may be just another pause of a recurring fault.
+    unproven_until: Option<String>,
     data_ended_at: Option<String>,
     /// The name of the alert rule whose metric was measured.
     rule: Option<String>,
@@ -246,6 +248,7 @@ impl DetailedVerdict {
             threshold: found.threshold,
             recovered_at: found.recovered_at.map(Micros::rfc3339),
             failed_again_at: found.failed_again_at.map(Micros::rfc3339),
+            unproven_until: found.find_quiet().map(|quiet| quiet.find_end().rfc3339()),
             data_ended_at: found.data_ended_at.map(Micros::rfc3339),
             rule,
             details: findings.map(|findings| findings.details.clone()).unwrap_or_default(),

@@ -30,6 +30,8 @@ const MAX_SURVEYS: usize = 10;
 const EVALUATION_SECS: i64 = 60;
 /// Alertmanager reports a new alert of a group within five minutes by default.
 const MAX_NOTIFICATION_DELAY_SECS: i64 = 600;
+/// How often the rules are read to see whether a recovery outlasts the earlier pauses, which takes hours.
+const QUIET_POLL_SECS: i64 = 300;
 /// A chat message or the closing of other incidents waits no longer for a slow source.
 const MAX_WAIT: Duration = Duration::from_secs(10);
 /// An episode that has been open for two weeks belongs to a forgotten incident.
@@ -139,7 +141,8 @@ impl Engine {
         Ok(lanes.describe_open())
     }
 
-    /// Whether a rule must be read although nobody looks, because its end may never be notified.
+    /// Whether a rule must be read although nobody looks, because its end may never be notified, or
+    /// because its recovery is still to outlast the earlier pauses.
     pub(super) fn awaits_rules(&self, state: &State) -> bool {
         let is_ongoing =
             state.incident.as_ref().is_some_and(|found| found.state != IncidentState::Resolved);
@@ -147,9 +150,11 @@ impl Engine {
             return false;
         }
         let oldest = self.clock.now().plus_secs(-MAX_UNATTENDED_SECS);
-        state.list_lanes().rules.iter().any(|lane| {
+        let lanes = state.list_lanes();
+        let is_quiet = lanes.is_quiet();
+        lanes.rules.iter().any(|lane| {
             let rule = state.find_alert_rule(lane.rule);
-            lane.is_open()
+            (lane.is_open() || is_quiet)
                 && lane.episodes.last().is_some_and(|last| last.began > oldest)
                 && rule.is_none_or(|rule| !rule.is_surveyed || rule.query.is_some())
         })
@@ -259,13 +264,16 @@ impl Engine {
         histories: &Histories,
     ) -> Result<(), ApiError> {
         let list_changes = |state: &State| {
+            let ends_quiet =
+                state.list_lanes().is_quiet() && !state.list_lanes_with(histories).is_quiet();
             let has_changed = |(id, history): &(&MomentId, &History)| {
                 let recorded = state.find_history(**id).unwrap_or_default();
                 // The pauses of a noisy fault change with every reading.
                 let to_times = |episode: &Episode| {
                     (episode.began, episode.stopped, episode.cleared, episode.is_intermittent())
                 };
-                recorded.status != history.status
+                ends_quiet
+                    || recorded.status != history.status
                     || recorded
                         .episodes
                         .iter()
@@ -283,7 +291,13 @@ impl Engine {
     pub(super) async fn poll_rules(&self, ledger: &LedgerId) -> Result<Duration, ApiError> {
         let lanes = self.check_lanes(ledger).await?;
         let is_ending = lanes.rules.iter().any(|lane| lane.status == RuleStatus::Clearing);
-        let secs = if is_ending { INTERVAL_SECS } else { EVALUATION_SECS };
+        let secs = if is_ending {
+            INTERVAL_SECS
+        } else if lanes.is_quiet() {
+            QUIET_POLL_SECS
+        } else {
+            EVALUATION_SECS
+        };
         Ok(Duration::from_secs(secs.unsigned_abs()))
     }
 

@@ -219,7 +219,7 @@ fn describe(
         present.value = course.find_newest_value();
         present.known_end = recovery.and(match present.value {
             Some(_) => course.find_known_end(),
-            None => lanes.list_counted().filter_map(|lane| lane.as_of).min(),
+            None => lanes.find_known_end(),
         });
         present.since_recovery = recovery.filter(|_| present.value.is_some()).and_then(|start| {
             Some(Level { value: course.measure_since(start)?, window: Window { start, end: now } })

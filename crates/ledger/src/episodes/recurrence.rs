@@ -1,12 +1,15 @@
 //! Counts the episodes of a fault that recurs, and says when a pause is too short to prove anything.
 
-use super::{Episode, Lanes};
+use super::{Episode, Lane, Lanes};
 use evidence::display::format_duration;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
 /// One pause may be a fix that failed. Two show that the fault also stops by itself.
 const MIN_EPISODES_FOR_QUIET: usize = 3;
+/// The pauses of a nightly fault differ by minutes, and its rule fires some minutes late. So a recovery
+/// must outlast the longest pause by this margin.
+const MARGIN_PERCENT: i64 = 10;
 
 /// A rule that has had several episodes.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,14 +48,27 @@ impl Recurrence {
 impl Quiet {
     /// When the recovery outlasts the earlier pauses.
     pub fn find_end(self) -> Micros {
-        self.since.plus_secs(self.longest_pause_secs)
+        self.since.plus_secs(self.longest_pause_secs * (100 + MARGIN_PERCENT) / 100)
     }
 
     /// Such as `Quiet for 6 h; earlier pauses lasted up to 1 d 11 h`.
     pub fn describe(self, now: Micros) -> String {
+        format!("Quiet for {}; {}", format_duration(now.0 - self.since.0), self.describe_pauses())
+    }
+
+    pub fn describe_pauses(self) -> String {
         let longest = format_duration(Micros::from_secs(self.longest_pause_secs).0);
-        let length = format_duration(now.0 - self.since.0);
-        format!("Quiet for {length}; earlier pauses lasted up to {longest}")
+        format!("earlier pauses lasted up to {longest}")
+    }
+}
+
+impl Lane {
+    /// In seconds. `None` if it has had too few episodes to show that the fault pauses by itself.
+    fn measure_longest_pause(&self) -> Option<i64> {
+        let episodes = || self.earlier.iter().chain(&self.episodes);
+        let pairs = episodes().zip(episodes().skip(1));
+        let pauses = pairs.filter_map(|(one, next)| Some(next.began.secs() - one.stopped?.secs()));
+        pauses.max().filter(|_| episodes().count() >= MIN_EPISODES_FOR_QUIET)
     }
 }
 
@@ -73,10 +89,37 @@ impl Lanes {
 
     /// The last recovery, if at `now` it has not yet outlasted the earlier pauses.
     pub fn find_quiet(&self, now: Micros) -> Option<Quiet> {
-        let episodes = self.list_episodes();
-        let pairs = episodes.iter().zip(episodes.iter().skip(1));
-        let pauses = pairs.filter_map(|(one, next)| Some(next.began.secs() - one.stopped?.secs()));
-        let quiet = Quiet { since: self.find_recovery()?, longest_pause_secs: pauses.max()? };
-        (episodes.len() >= MIN_EPISODES_FOR_QUIET && now <= quiet.find_end()).then_some(quiet)
+        self.compare_with_pauses(self.find_recovery()?).filter(|quiet| now <= quiet.find_end())
+    }
+
+    /// Whether the last recovery had not outlasted the earlier pauses when the rules were last read.
+    pub fn is_quiet(&self) -> bool {
+        self.find_known_end().is_some_and(|end| self.find_quiet(end).is_some())
+    }
+
+    /// The time up to which all rules that can be read have been read.
+    pub fn find_known_end(&self) -> Option<Micros> {
+        self.list_counted().filter_map(|lane| lane.as_of).min()
+    }
+
+    pub(super) fn compare_with_pauses(&self, recovery: Micros) -> Option<Quiet> {
+        let longest_pause_secs =
+            self.list_counted().filter_map(Lane::measure_longest_pause).max()?;
+        Some(Quiet { since: recovery, longest_pause_secs })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_count_is_an_english_ordinal() {
+        for ordinal in ["2nd", "3rd", "4th", "11th", "12th", "13th", "21st", "102nd", "111th"] {
+            let count = ordinal.trim_end_matches(char::is_alphabetic).parse().unwrap();
+            let episodes = vec![Episode::default(); count];
+            let recurrence = Recurrence { episodes, since: Micros(0) };
+            assert_eq!(recurrence.describe(), format!("{ordinal} time since 1 Jan"));
+        }
     }
 }

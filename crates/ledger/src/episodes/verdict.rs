@@ -6,14 +6,14 @@
 //! | The episode of the measured rule | Verdict |
 //! |---|---|
 //! | Stopped before the action | Already recovering |
-//! | Stopped after it, and all rules cleared | Recovered |
+//! | Stopped after it, and all rules cleared | Recovered, or only quiet if the fault has paused as long before |
 //! | Stopped after it, and another rule went on failing | Better, but still failing |
 //! | Stopped after it, and a rule has not cleared yet | Improved |
 //! | Has lost its data or its traffic | No data, or traffic fell |
 //! | Went on | The movement |
 
 use super::lanes::{MAX_NAMED_RULES, UNKNOWN_ALERTS};
-use super::{Episode, Lane, Lanes, RuleStatus, Symptom};
+use super::{Episode, Lane, Lanes, Quiet, RuleStatus, Symptom};
 use crate::assessment::{Assessment, Judgement, format_near};
 use crate::event::Event;
 use crate::id::MomentId;
@@ -49,6 +49,13 @@ pub struct RuleFindings {
     pub awaits_rule: bool,
     /// Such as `DiskFull cleared at 14:07:00`.
     pub details: Vec<String>,
+    /// Set while the recovery may be just another pause of a recurring fault.
+    #[serde(default)]
+    pub quiet: Option<Quiet>,
+    /// Whether a reading has shown that the recovery outlasted those pauses. A later loss of data does
+    /// not undo that.
+    #[serde(default)]
+    has_outlasted_pauses: bool,
 }
 
 impl RuleFindings {
@@ -61,6 +68,8 @@ impl RuleFindings {
             brief_secs,
             awaits_rule: false,
             details: Vec::new(),
+            quiet: None,
+            has_outlasted_pauses: false,
         }
     }
 }
@@ -145,7 +154,18 @@ impl Lanes {
         if stopped.is_none() && measured.symptom == Symptom::Percentile {
             findings.details.push("this percentile can lag by minutes".to_owned());
         }
+        let is_lasting = assessment.judgement == Judgement::Recovered && relapse.is_none();
+        self.qualify_recovery(recovery.filter(|_| is_lasting), &mut findings);
         assessment.rules = Some(findings);
+    }
+
+    fn qualify_recovery(&self, recovery: Option<Micros>, findings: &mut RuleFindings) {
+        let quiet = recovery.and_then(|at| self.compare_with_pauses(at));
+        let is_past = quiet.is_some_and(|quiet| self.find_known_end() > Some(quiet.find_end()));
+        findings.has_outlasted_pauses =
+            is_past && (self.are_clear() || findings.has_outlasted_pauses);
+        findings.quiet = quiet.filter(|_| !findings.has_outlasted_pauses);
+        findings.details.extend(findings.quiet.map(Quiet::describe_pauses));
     }
 }
 
