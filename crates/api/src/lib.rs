@@ -35,6 +35,7 @@ pub mod results;
 pub mod services;
 pub mod sign_in;
 pub mod storage;
+pub mod tally;
 pub mod thread_dumps;
 pub mod tools;
 pub mod traces;

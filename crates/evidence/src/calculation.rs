@@ -1,4 +1,4 @@
-//! Marks a calculation: SQL over stored evidence.
+//! Marks a calculation: SQL over stored evidence, or a comparison of one result with the episodes.
 //!
 //! It is recorded as a [`Statement`] with the setting `inputs`. Its stored response is the
 //! JSON of a [`Reading`].
@@ -12,6 +12,8 @@ use serde_json::{Map, Value};
 /// Takes the place of a source's name.
 pub const SOURCE: &str = "stored evidence";
 pub(crate) const LANGUAGE: &str = "calculation";
+/// The language of a comparison with the episodes. Its text only describes it.
+pub const TALLY: &str = "episode_comparison";
 pub(crate) const INPUTS: &str = "inputs";
 /// The most lines that one search returns: the default of `index.max_result_window`.
 pub const MAX_PAGE_SIZE: u32 = 10_000;
@@ -26,8 +28,25 @@ impl Ask {
         statement.into()
     }
 
+    /// A comparison of the evidence `input` with the episodes.
+    pub fn tally(description: &str, input: &str) -> Self {
+        let mut statement = Statement::new(TALLY, description);
+        statement.set(INPUTS, vec![input].into());
+        statement.into()
+    }
+
+    /// Whether Inquest computes the result from stored evidence, with or without SQL.
     pub fn is_calculation(&self) -> bool {
-        matches!(self.kind(), QueryKind::Statement(statement) if statement.language == LANGUAGE)
+        matches!(self.kind(), QueryKind::Statement(statement) if has_inputs(statement.language))
+    }
+
+    pub fn is_tally(&self) -> bool {
+        matches!(self.kind(), QueryKind::Statement(statement) if statement.language == TALLY)
+    }
+
+    /// The SQL of a calculation that has some.
+    pub fn find_sql(&self) -> Option<&str> {
+        (self.is_calculation() && !self.is_tally()).then(|| self.text())
     }
 
     /// How many lines a search asks for. `None` for other queries, and for those requests of the
@@ -83,6 +102,10 @@ impl Ask {
             None => format!("Calculation on {inputs}"),
         }
     }
+}
+
+pub(crate) fn has_inputs(language: &str) -> bool {
+    matches!(language, LANGUAGE | TALLY)
 }
 
 /// Reads the stored result of a calculation.

@@ -1,9 +1,10 @@
-//! Runs SQL over stored evidence.
+//! Calculates with stored evidence.
 
 use crate::backend::Session;
 use crate::calculations::{Catalog, NewCalculation};
 use crate::error::ApiError;
 use crate::records::RunStarted;
+use crate::tally::{NewTally, Tally};
 use async_trait::async_trait;
 use ledger::id::{CommandId, EvidenceId, Slug};
 
@@ -33,6 +34,25 @@ pub trait Calculations {
         _command_id: &CommandId,
         _evidence: EvidenceId,
     ) -> Result<Option<RunStarted>, ApiError> {
+        Err(ApiError::Missing)
+    }
+    /// Compares a result over time with the incident's episodes, and records that as evidence.
+    async fn compare_with_episodes(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _command_id: &CommandId,
+        _request: NewTally,
+    ) -> Result<EvidenceId, ApiError> {
+        Err(ApiError::Missing)
+    }
+    /// Reads such a comparison. `Missing` for other evidence, and after a redaction.
+    async fn read_tally(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _evidence: EvidenceId,
+    ) -> Result<Tally, ApiError> {
         Err(ApiError::Missing)
     }
 }

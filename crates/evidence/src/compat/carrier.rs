@@ -36,7 +36,7 @@
 
 mod constructors;
 
-use crate::calculation::{INPUTS, LANGUAGE as CALCULATION};
+use crate::calculation::{INPUTS, has_inputs};
 use crate::connector::{Descriptor, FieldName, Language, View};
 use crate::explore::{ANNOTATION_KEY, Label};
 use crate::query::{Ask, DslQuery, QueryKind, SCAN, SourceKind, Statement, StatementRef};
@@ -152,7 +152,7 @@ fn join_inputs(inputs: &Value) -> Option<String> {
 
 impl From<Statement> for Ask {
     fn from(mut statement: Statement) -> Self {
-        if statement.language == CALCULATION
+        if has_inputs(&statement.language)
             && let Some(inputs) = statement.settings.get(INPUTS).and_then(join_inputs)
         {
             statement.settings.shift_remove(INPUTS);
@@ -204,7 +204,7 @@ impl<'a> StatementRef<'a> {
         let mut statement = Statement::new(self.language, self.text);
         statement.view = self.view.to_owned();
         statement.is_timeless = self.is_timeless;
-        if self.language == CALCULATION {
+        if has_inputs(self.language) {
             statement.set(INPUTS, split_inputs(self.index).collect());
         } else {
             for name in FieldName::ALL {
@@ -299,7 +299,7 @@ impl Ask {
     /// The IDs that a calculation reads; none for any other query.
     pub fn inputs(&self) -> impl Iterator<Item = &str> {
         split_inputs(match self.kind() {
-            QueryKind::Statement(StatementRef { language: CALCULATION, index, .. }) => index,
+            QueryKind::Statement(statement) if has_inputs(statement.language) => statement.index,
             _ => None,
         })
     }
