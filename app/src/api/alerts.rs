@@ -49,6 +49,12 @@ pub struct AlertScreen {
     /// The lanes of the alert rules.
     #[serde(default)]
     pub(crate) other_alerts: String,
+    /// The heading for a fault that has recurred or drifted.
+    #[serde(default)]
+    pub(crate) history: String,
+    /// What follows that heading. On the overview, it takes the place of `other_alerts`.
+    #[serde(default)]
+    pub(crate) history_plot: String,
     /// Set while the source is read. After this time, `now` no longer describes the present.
     #[serde(default)]
     pub(crate) current_until: Option<Micros>,
@@ -217,7 +223,7 @@ pub async fn load_alert_screen(
     }
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let Some(report) = alerts.report_alert(&session, &slug, &snapshot.state).await? else {
-        return Ok(None);
+        return Ok(crate::features::overview::history::draw_without_alert(&slug, &snapshot.state));
     };
     Ok(Some(draw_alert_screen(alerts, &session, &slug, &snapshot.state, at, report).await))
 }
@@ -231,8 +237,9 @@ fn draw_shared(
     present: api::alerts::Present,
 ) -> api::alerts::AlertDrawing {
     use crate::features::overview::first_screen::Scene;
-    let api::alerts::AlertReport { view, leads, skipped, fix, .. } = report;
-    let scene = Scene { slug, state, view, chart, leads, skipped, fix, present: Some(present) };
+    let api::alerts::AlertReport { view, leads, skipped, fix, drift, .. } = report;
+    let scene =
+        Scene { slug, state, view, chart, drift, leads, skipped, fix, present: Some(present) };
     std::sync::Arc::new(scene.draw())
 }
 
@@ -262,6 +269,6 @@ pub(super) async fn draw_alert_screen(
         // reason.
         chart = alerts.load_alert_chart(session, slug, state).await.unwrap_or_default();
     }
-    let api::alerts::AlertReport { view, leads, skipped, fix, .. } = report;
-    Scene { slug, state, view, chart, leads, skipped, fix, present }.draw()
+    let api::alerts::AlertReport { view, leads, skipped, fix, drift, .. } = report;
+    Scene { slug, state, view, chart, drift, leads, skipped, fix, present }.draw()
 }

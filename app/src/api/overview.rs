@@ -65,14 +65,15 @@ pub async fn load_overview_page(
     let charts = backend.draw_chart_cards(&session, &slug, state).await.unwrap_or_default();
     let pins = charts.cards.iter().map(|card| &card.links.pin);
     let mut alert = None;
-    let mut alert_screen = None;
-    if let Ok(alerts) = backend.alerts()
+    let alert_screen = if let Ok(alerts) = backend.alerts()
         && let Ok(Some(report)) = alerts.report_alert(&session, &slug, state).await
     {
         alert = Some(report.view.clone());
         let screen = super::alerts::draw_alert_screen(alerts, &session, &slug, state, at, report);
-        alert_screen = Some(screen.await);
-    }
+        Some(screen.await)
+    } else {
+        crate::features::overview::history::draw_without_alert(&slug, state)
+    };
     let related = super::related::draw_related(backend.as_ref(), &session, &slug, at).await;
     let view = OverviewData {
         related: related.unwrap_or_default(),

@@ -18,6 +18,10 @@ pub struct RelatedScreen {
     /// Where this incident went, if it was merged.
     pub(crate) notice: String,
     pub(crate) list: String,
+    /// The previous incident of the alert. It depends on the viewer, so it is no part of the alert's
+    /// shared drawing.
+    #[serde(default)]
+    pub(crate) previous: String,
     /// Whether the list may change without an event in this incident.
     pub(crate) may_change: bool,
 }

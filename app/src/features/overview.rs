@@ -8,6 +8,8 @@ pub(crate) mod dialogs;
 pub(crate) mod first_screen;
 pub(crate) mod first_steps;
 #[cfg(feature = "ssr")]
+pub(crate) mod history;
+#[cfg(feature = "ssr")]
 mod lanes;
 #[cfg(feature = "ssr")]
 mod offers;

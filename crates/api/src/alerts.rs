@@ -117,9 +117,11 @@ pub struct AlertReport {
     pub skipped: Vec<String>,
     /// Set only for a recorded incident with a root cause, because the fix would give the cause away.
     pub fix: Option<KnownFix>,
+    /// The metric over the alert's history, if it drifted. It has no figure, and stays after a root cause.
+    pub drift: Option<AlertChart>,
 }
 
-/// The change that ended a recorded incident, such as the demo's.
+/// The change that ended a previous incident, or a recorded one such as the demo's.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KnownFix {
     pub text: String,

@@ -1,5 +1,7 @@
 //! Incidents that may be one outage, and moving alerts between incidents.
 
+use crate::alerts::KnownFix;
+use evidence::time::Micros;
 use ledger::id::Slug;
 use serde::{Deserialize, Serialize};
 #[cfg(feature = "backend")]
@@ -41,6 +43,24 @@ pub struct Relatives {
     pub links: Vec<Link>,
     /// Whether `nearby` may change without an event in this incident.
     pub may_change: bool,
+    /// It may be private, so show it only to the caller, and never record or export it.
+    #[serde(skip)]
+    pub previous: Option<PreviousIncident>,
+}
+
+/// An earlier incident that began with the same alert. Its texts are plain.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct PreviousIncident {
+    pub slug: Slug,
+    pub title: String,
+    pub fired: Micros,
+    pub is_private: bool,
+    /// The root cause that a person marked, unless something has put it in doubt.
+    pub cause: Option<String>,
+    pub fix: Option<KnownFix>,
+    /// What followed that fix, such as `Not measured`.
+    pub outcome: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -77,6 +97,12 @@ pub enum LinkKind {
 impl Nearby {
     pub fn new(slug: Slug, title: String, offset_secs: i64) -> Self {
         Self { slug, title, offset_secs, has_alert: false, can_merge: false }
+    }
+}
+
+impl PreviousIncident {
+    pub fn new(slug: Slug, title: String, fired: Micros) -> Self {
+        Self { slug, title, fired, is_private: false, cause: None, fix: None, outcome: None }
     }
 }
 

@@ -2,6 +2,7 @@
 
 mod chart;
 mod chat_lines;
+mod drift_chart;
 mod ending;
 mod excerpt;
 mod figure;
@@ -136,6 +137,7 @@ impl Alerts for Engine {
         let is_overdue = !alert.is_finished && !alert.is_running(now);
         let has_ended_since = is_overdue && current.find_pass_status(now) != Some(status);
         report.view.is_running = status == PassStatus::Running && !has_ended_since;
+        report.drift = Box::pin(self.load_drift_chart(&ledger, state)).await;
         if root_cause(state).is_some() {
             let fix = state.find_alert_metric().and_then(|effect| self.find_recorded_fix(&effect));
             report.fix = fix.map(|fix| KnownFix { text: fix.text, done_at: fix.done_at });

@@ -2,13 +2,14 @@
 //!
 //! This module lists the incidents that may be the same outage. `moving` merges them or moves an alert
 //! out, `routing` sends later notifications after their alerts, `gaps` notes which groups have
-//! unknown alerts, and `closing` closes an incident that nobody needed. All of them start from the
-//! cached summaries, so that none loads every incident.
+//! unknown alerts, `closing` closes an incident that nobody needed, and `previous` finds an alert's
+//! last incident. All of them start from the cached summaries, so that none loads every incident.
 
 mod closing;
 mod gaps;
 mod moving;
 pub(crate) mod payload;
+mod previous;
 mod routing;
 
 pub use routing::{AlertRoute, Episode, SENDER_LABEL};
@@ -30,6 +31,7 @@ use ledger::state::State;
 use ledger::transfers::{Transfers, check_merge};
 use ledger::view::timeline;
 use payload::Identity;
+use previous::OpeningAlert;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
@@ -50,6 +52,7 @@ const TIDY_INTERVAL: Duration = Duration::from_secs(2);
 pub(crate) struct AlertFacts {
     /// When its first alert began to fire.
     first_fired: Option<Micros>,
+    opening: Option<OpeningAlert>,
     groups: Vec<String>,
     incomplete_groups: BTreeSet<String>,
     firings: KnownFirings,
@@ -66,6 +69,7 @@ impl AlertFacts {
         let closed = state.incident.as_ref().and_then(|incident| incident.closed.as_ref());
         Self {
             first_fired: state.find_first_firing(),
+            opening: OpeningAlert::of(state),
             groups: state.list_alert_groups(),
             incomplete_groups: state.list_incomplete_groups(),
             firings: KnownFirings::of(state),
@@ -105,13 +109,15 @@ impl Related for Engine {
             .is_some_and(|found| found.closed.is_none() && found.state != IncidentState::Resolved);
         let began = state.find_first_firing().or(timeline::onset(&state)).filter(|_| is_ongoing);
         let mut relatives = Relatives::default();
-        if began.is_none() && transfers == Transfers::default() {
+        if began.is_none() && state.alert().is_none() && transfers == Transfers::default() {
             return Ok(relatives);
         }
         let summaries = self.list_summaries(session).await?;
         relatives.links = list_links(&transfers, &summaries);
         let own = summaries.iter().find(|summary| summary.ledger == ledger);
-        let Some((own, began)) = own.zip(began) else { return Ok(relatives) };
+        let Some(own) = own else { return Ok(relatives) };
+        relatives.previous = self.find_previous(own, &summaries).await;
+        let Some(began) = began else { return Ok(relatives) };
 
         let is_linked =
             |other: &Summary| relatives.links.iter().any(|link| link.slug == other.row.slug);

@@ -6,11 +6,13 @@
 //! - `rule` records what the server has learned about a rule, and `history` what it has read of it.
 //! - `lanes` joins those records with the notifications, and with what people have set aside.
 //! - `lookback` records the two weeks before the incident, and `recurrence` counts all the episodes.
+//! - `background` puts those two into words.
 //! - `verdict` says what the rules did after an action.
 //!
 //! A rule is identified by the first timeline entry of its alerts, and its records are attributes of
 //! that entry.
 
+mod background;
 mod history;
 mod lanes;
 mod lookback;
@@ -19,6 +21,7 @@ mod rule;
 mod set_aside;
 mod verdict;
 
+pub use background::{Background, Drift};
 pub use history::{Episode, Histories, History, Progress, RuleStatus};
 pub use lanes::{Lane, Lanes};
 pub use lookback::{Lookback, Shortfall};

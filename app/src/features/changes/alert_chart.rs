@@ -25,6 +25,32 @@ pub(crate) fn draw_alert_chart(
     events: &[Event],
     height: f64,
 ) -> String {
+    let plot = fit_plot(axis, chart, height);
+    let shapes = draw_values(plot, chart) + &draw_times(plot, Some(chart.fired), events);
+    wrap_chart(height, &format!("{}: {} {}", chart.title, chart.figure, chart.comparison), &shapes)
+}
+
+/// The days before an alert, with the start of the metric's drift beside the start of impact.
+#[cfg(feature = "ssr")]
+pub(crate) fn draw_drift_chart(
+    axis: Axis,
+    chart: &AlertChart,
+    drift: ledger::episodes::Drift,
+    height: f64,
+) -> String {
+    let plot = fit_plot(axis, chart, height);
+    let unmarked = Plot { axis: Axis { onset: None, ..axis }, ..plot };
+    let mut shapes = draw_values(plot, chart) + &draw_times(unmarked, None, &[]);
+    shapes += &(plot.draw_time(Some(drift.began)) + &plot.draw_time(axis.onset));
+    let start = Label::place(axis.locate(drift.began), IMPACT_WIDTH, true, None);
+    shapes.extend(start.map(|label| label.draw("label", drift.name_start())));
+    let impact =
+        axis.onset.and_then(|at| Label::place(axis.locate(at), BASELINE_WIDTH, true, start));
+    shapes.extend(impact.map(|label| label.draw("label", "Impact")));
+    wrap_chart(height, &format!("The metric of {}. {}", chart.name, drift.describe()), &shapes)
+}
+
+fn fit_plot(axis: Axis, chart: &AlertChart, height: f64) -> Plot {
     let mut plot = Plot::new(axis, TOP, height - BOTTOM);
     plot.include_points(&chart.points);
     plot.include(chart.threshold.unwrap_or(0.0));
@@ -33,6 +59,11 @@ pub(crate) fn draw_alert_chart(
     if plot.high <= plot.low {
         plot.high = 1.0;
     }
+    plot
+}
+
+/// The scale, the line and the threshold.
+fn draw_values(plot: Plot, chart: &AlertChart) -> String {
     let mut shapes = plot.draw_baseline();
     let middle = if plot.low < 0.0 && plot.high > 0.0 { 0.0 } else { plot.low.midpoint(plot.high) };
     for value in [plot.low, middle, plot.high] {
@@ -49,8 +80,7 @@ pub(crate) fn draw_alert_chart(
         let text = format!("Alerts {side} {}", format_value(threshold, &chart.unit));
         shapes += &draw_labelled_level(plot, threshold, "threshold", &text);
     }
-    shapes += &draw_times(plot, Some(chart.fired), events);
-    wrap_chart(height, &format!("{}: {} {}", chart.title, chart.figure, chart.comparison), &shapes)
+    shapes
 }
 
 /// For an incident without an alert. A lead's values come without their unit, so only its figure is

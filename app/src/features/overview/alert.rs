@@ -90,7 +90,11 @@ pub(crate) fn follow_now(alert: Memo<Option<AlertScreen>>) -> Memo<String> {
     })
 }
 
-pub(super) fn render_alert(page: PageContext, alert: Memo<Option<AlertScreen>>) -> AnyView {
+pub(super) fn render_alert(
+    page: PageContext,
+    alert: Memo<Option<AlertScreen>>,
+    previous: Memo<String>,
+) -> AnyView {
     let has = move |test: fn(&AlertScreen) -> bool| {
         Memo::new(move |_| alert.read().as_ref().is_some_and(test))
     };
@@ -109,9 +113,12 @@ pub(super) fn render_alert(page: PageContext, alert: Memo<Option<AlertScreen>>) 
     };
     let (caption, plot) =
         (select(alert, |alert| &alert.caption), select(alert, |alert| &alert.plot));
-    let (now, others) = (follow_now(alert), select(alert, |alert| &alert.other_alerts));
+    let (now, history) = (follow_now(alert), select(alert, |alert| &alert.history));
+    let others = select(alert, |alert| {
+        if alert.history.is_empty() { &alert.other_alerts } else { &alert.history_plot }
+    });
     // The link is outside the drawn lanes, so that a reading leaves the focus on it.
-    let has_lanes = has(|alert| !alert.other_alerts.is_empty());
+    let has_lanes = has(|alert| !alert.other_alerts.is_empty() || !alert.history.is_empty());
     let may_set_aside = Memo::new(move |_| has_lanes.get() && page.can_write());
     let set_aside = move || {
         may_set_aside.get().then(|| dialog_button("Set aside or restore", "link", "set-aside", &[]))
@@ -131,7 +138,12 @@ pub(super) fn render_alert(page: PageContext, alert: Memo<Option<AlertScreen>>) 
             <div class="alert-title"><div class="drawn" inner_html=caption></div> {edit_onset}</div>
             <div class="alert-now" inner_html=now></div>
             <div class="alert-course" inner_html=plot></div>
-            <div class="alert-others"><div inner_html=others></div> {set_aside}</div>
+            <div class="alert-others">
+                <div class="alert-history" inner_html=history></div>
+                <div class="alert-tracks" inner_html=others></div>
+                {set_aside}
+            </div>
+            <div class="alert-previous" inner_html=previous></div>
             {status}
             <div class="cluster alert-offers">
                 {move || offers.get().into_iter().map(|offer| render_offer(page, offer)).collect_view()}

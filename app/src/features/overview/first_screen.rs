@@ -1,5 +1,6 @@
 //! Draws the alert, its present and the leads of its first look, with the parts of "What changed".
 
+use super::history::draw_history;
 use super::lanes::ShownLanes;
 use super::offers::{list_offers, offer_known_fix, offer_past_recovery, offer_status};
 use super::order::{align_charts, count_others, draw_order};
@@ -37,6 +38,7 @@ pub(crate) struct Scene<'a> {
     pub state: &'a State,
     pub view: AlertView,
     pub chart: Option<AlertChart>,
+    pub drift: Option<AlertChart>,
     pub leads: Option<FirstLeads>,
     pub skipped: Vec<String>,
     pub fix: Option<KnownFix>,
@@ -60,6 +62,7 @@ impl Scene<'_> {
             chart.comparison.clear();
         }
         let lanes = ShownLanes::new(self.state, self.present.as_ref());
+        let history = draw_history(self.slug, self.state, &lanes, self.drift.as_ref());
         let mut screen = AlertScreen {
             is_first_screen: is_first_screen(self.state),
             is_running: self.view.is_running,
@@ -69,7 +72,7 @@ impl Scene<'_> {
             now: draw_now(self.state, self.present.as_ref(), &lanes),
             other_alerts: lanes.draw(self.state),
             scan: self.name_scan().to_owned(),
-            ..AlertScreen::default()
+            ..history.unwrap_or_default()
         };
         if let Some(present) = &self.present {
             screen.current_until = Some(present.read_at.plus_secs(CURRENT_SECS));

@@ -21,7 +21,7 @@ const MIN_AXIS_SECS: i64 = 120;
 
 /// The lanes that a screen shows. Its badges and offers must agree with them.
 pub(super) struct ShownLanes {
-    lanes: Lanes,
+    pub lanes: Lanes,
     now: Micros,
     /// Otherwise they come from the record, and describe the time of their last change.
     is_current: bool,
@@ -80,14 +80,10 @@ impl ShownLanes {
 
     /// Empty for a closed incident, whose rules are no longer followed.
     pub fn draw(&self, state: &State) -> String {
-        let mut html = String::new();
-        if state.incident.as_ref().is_none_or(|incident| incident.closed.is_some()) {
-            return html;
+        if is_closed(state) {
+            return String::new();
         }
-        if self.lanes.has_unknown_alerts {
-            let label = draw_label("status", Tone::Warning, Icon::Warn, "Unknown");
-            html += &format!("<p class=\"unknown-alerts\">{label} {UNKNOWN_ALERTS_WARNING}</p>");
-        }
+        let html = self.draw_unknown_alerts();
         let Some(axis) = self.find_axis().filter(|_| !self.repeats_badge()) else { return html };
         let mut lanes = Vec::from_iter(&self.lanes.rules);
         lanes.sort_by_key(|lane| (Group::of(lane), Reverse(find_clearing(lane))));
@@ -101,6 +97,28 @@ impl ShownLanes {
         )
     }
 
+    /// What only the lanes would say, for a screen on which a strip replaces them.
+    pub fn draw_doubts(&self, state: &State) -> String {
+        if is_closed(state) {
+            return String::new();
+        }
+        let mut html = self.draw_unknown_alerts();
+        for lane in &self.lanes.rules {
+            if !matches!(Group::of(lane), Group::Firing | Group::Cleared) {
+                html += &format!("<p>{}</p>", self.draw_status(lane));
+            }
+        }
+        html
+    }
+
+    fn draw_unknown_alerts(&self) -> String {
+        if !self.lanes.has_unknown_alerts {
+            return String::new();
+        }
+        let label = draw_label("status", Tone::Warning, Icon::Warn, "Unknown");
+        format!("<p class=\"unknown-alerts\">{label} {UNKNOWN_ALERTS_WARNING}</p>")
+    }
+
     /// Whether the badge of the opening alert already says all that the lanes would.
     fn repeats_badge(&self) -> bool {
         let [lane] = self.lanes.rules.as_slice() else { return false };
@@ -111,7 +129,7 @@ impl ShownLanes {
     }
 
     /// From the first episode to the last time of which something is known.
-    fn find_axis(&self) -> Option<Window> {
+    pub fn find_axis(&self) -> Option<Window> {
         let episodes = || self.lanes.rules.iter().flat_map(list_episodes);
         let ends = episodes().map(|episode| episode.cleared.unwrap_or(self.now).max(episode.began));
         let end = ends.chain(self.is_current.then_some(self.now)).max()?;
@@ -130,18 +148,6 @@ impl ShownLanes {
     }
 
     fn draw_lane(&self, lane: &Lane, axis: Window) -> String {
-        let group = Group::of(lane);
-        let counted = lane.episodes.iter().map(|episode| {
-            let kind = match (episode.cleared, group) {
-                (None, Group::Firing) => "firing",
-                (None, Group::Unknown) => "unknown",
-                (None, _) => "clearing",
-                (Some(_), _) => "cleared",
-            };
-            draw_episode(episode, kind, axis)
-        });
-        let unrelated = lane.unrelated.iter().map(|episode| draw_episode(episode, "aside", axis));
-        let bars: String = counted.chain(unrelated).collect();
         let name = escape_html(&lane.name);
         let subject = if lane.subject.is_empty() && lane.alert_count > 1 {
             format_count(lane.alert_count, "alert")
@@ -150,10 +156,9 @@ impl ShownLanes {
         };
         format!(
             "<li data-group=\"{}\"><span class=\"rule-name\" title=\"{name} {subject}\">\
-             <b>{name}</b> {subject}</span> <span class=\"rule-track\" role=\"img\" \
-             aria-label=\"{}\">{bars}</span> {}</li>",
-            group.label(),
-            describe_episodes(lane),
+             <b>{name}</b> {subject}</span> {} {}</li>",
+            Group::of(lane).label(),
+            draw_track(lane, &[], axis),
             self.draw_status(lane),
         )
     }
@@ -191,6 +196,27 @@ impl ShownLanes {
     }
 }
 
+fn is_closed(state: &State) -> bool {
+    state.incident.as_ref().is_none_or(|incident| incident.closed.is_some())
+}
+
+/// A bar for each of the `earlier` episodes, and for each of the lane's own.
+pub(super) fn draw_track(lane: &Lane, earlier: &[Episode], axis: Window) -> String {
+    let counted = earlier.iter().chain(&lane.episodes).map(|episode| {
+        let kind = match (episode.cleared, Group::of(lane)) {
+            (None, Group::Firing) => "firing",
+            (None, Group::Unknown) => "unknown",
+            (None, _) => "clearing",
+            (Some(_), _) => "cleared",
+        };
+        draw_episode(episode, kind, axis)
+    });
+    let unrelated = lane.unrelated.iter().map(|episode| draw_episode(episode, "aside", axis));
+    let bars: String = counted.chain(unrelated).collect();
+    let label = describe_episodes(lane, earlier);
+    format!("<span class=\"rule-track\" role=\"img\" aria-label=\"{label}\">{bars}</span>")
+}
+
 fn list_episodes(lane: &Lane) -> impl Iterator<Item = &Episode> {
     lane.episodes.iter().chain(&lane.unrelated)
 }
@@ -211,11 +237,12 @@ fn draw_episode(episode: &Episode, kind: &str, axis: Window) -> String {
 }
 
 /// The text alternative of a lane's bars.
-fn describe_episodes(lane: &Lane) -> String {
-    let mut text = format_count(list_episodes(lane).count(), "episode");
+fn describe_episodes(lane: &Lane, earlier: &[Episode]) -> String {
+    let mut text = format_count(earlier.len() + list_episodes(lane).count(), "episode");
     if !lane.unrelated.is_empty() {
         text += &format!(", {} set aside", lane.unrelated.len());
     }
+    text.extend(earlier.first().map(|episode| format!(". First: {}", episode.describe())));
     let latest = list_episodes(lane).max_by_key(|episode| episode.began);
     text.extend(latest.map(|episode| format!(". Latest: {}", episode.describe())));
     text

@@ -73,6 +73,7 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
     let is_note_expanded = move || query.with(is_expanded);
     let alert = follow_alert(page, alert_screen, charts.seq);
     let related = follow_related(page, related, charts.seq);
+    let previous = Memo::new(move |_| related.read().previous.clone());
     let is_first_screen =
         Memo::new(move |_| alert.read().as_ref().is_some_and(|alert| alert.is_first_screen));
     let alert_chart = Signal::from(Memo::new(move |_| alert.read().as_ref()?.chart));
@@ -107,7 +108,7 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
                     <div class="overview-investigation">
                         <InvestigationCards page overview remarks steps/>
                     </div>
-                    {has_alert.then(|| render_alert(page, alert))}
+                    {has_alert.then(|| render_alert(page, alert, previous))}
                     {move || if is_first_screen.get() { leads() } else { None }}
                     <div class="overview-charts"><ChartRow initial=charts drawn=alert_chart/></div>
                     <TimelineCard page overview is_first_screen/>

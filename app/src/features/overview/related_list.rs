@@ -2,7 +2,7 @@
 
 use crate::api::related::RelatedScreen;
 use crate::ui::dialog::dialog_url;
-use api::related::{Link, LinkKind, Nearby, Relatives};
+use api::related::{Link, LinkKind, Nearby, PreviousIncident, Relatives};
 use evidence::display::format_duration;
 use evidence::time::Micros;
 use ledger::id::Slug;
@@ -28,7 +28,25 @@ pub(crate) fn draw(relatives: &Relatives) -> RelatedScreen {
         };
         list += &format!("<li><div>{link}<p class=\"meta\">{remark}</p></div></li>");
     }
-    RelatedScreen { notice, list, may_change: relatives.may_change }
+    let previous = relatives.previous.as_ref().map(draw_previous).unwrap_or_default();
+    RelatedScreen { notice, list, previous, may_change: relatives.may_change }
+}
+
+fn draw_previous(previous: &PreviousIncident) -> String {
+    let privacy = if previous.is_private { " (private)" } else { "" };
+    let title = format!("Previous incident{privacy}: {}, {}", previous.title, previous.fired.day());
+    let facts = [
+        ("Its cause", previous.cause.as_ref()),
+        ("Its fix", previous.fix.as_ref().map(|fix| &fix.text)),
+        ("Outcome then", previous.outcome.as_ref()),
+    ];
+    let mut html = draw_link(&previous.slug, &title);
+    for (label, text) in facts {
+        html.extend(
+            text.map(|text| format!(" <span><b>{label}:</b> {}</span>", escape_html(text))),
+        );
+    }
+    html
 }
 
 fn draw_nearby(other: &Nearby) -> String {

@@ -81,7 +81,8 @@ impl Poster {
             } else {
                 leads.push("Leads to check, not causes.".to_owned());
             }
-            let lines = [news].into_iter().chain(alert.onset).chain(leads);
+            let history = state.describe_background();
+            let lines = [news].into_iter().chain(alert.onset).chain(history).chain(leads);
             let until = alert.scanned_until.map(|at| format!("As of {} UTC.", at.clock()));
             let lines: Vec<_> =
                 lines.chain(until).chain(alert.skipped).filter(|line| !line.is_empty()).collect();

@@ -2,6 +2,7 @@
 
 mod alert;
 mod changes;
+mod history;
 mod leads;
 mod opening;
 mod rules;
@@ -23,6 +24,7 @@ use alert::OpeningAlert;
 use api::error::ApiError;
 use api::services::Services;
 use changes::RecentChange;
+use history::FaultHistory;
 use leads::Leads;
 use ledger::event::Attribute;
 use ledger::stale::check_summary;
@@ -48,6 +50,8 @@ pub(super) fn operations() -> Vec<Operation> {
 #[derive(Serialize, ToSchema)]
 pub(super) struct Briefing {
     alert: Option<OpeningAlert>,
+    /// Whether the fault has occurred before, or has built up.
+    history: Option<FaultHistory>,
     /// From the latest scans, until a person marks a root cause.
     leads: Option<Leads>,
     /// The most relevant deploys, flags, settings and restarts, in the order of time.
@@ -122,6 +126,7 @@ pub(super) async fn build_briefing(
     let opening = build_opening(context, room, scans).await?;
     Ok(Briefing {
         alert: opening.alert,
+        history: opening.history,
         leads: opening.leads,
         changes: opening.changes,
         omitted_changes: opening.omitted_changes,
@@ -138,6 +143,7 @@ fn describe_investigation(context: &Context) -> Result<Briefing, Problem> {
     let open = list_open_questions(state, context.own_stream());
     Ok(Briefing {
         alert: None,
+        history: None,
         leads: None,
         changes: None,
         omitted_changes: None,

@@ -22,7 +22,7 @@ pub(super) fn choose(
             context.invalid("the choice is neither a rule nor the time of an episode", HINT)
         );
     };
-    let episodes = || lane.episodes.iter().chain(&lane.unrelated);
+    let episodes = || lane.earlier.iter().chain(&lane.episodes).chain(&lane.unrelated);
     if let SetAside::Episodes(times) = &choice
         && let Some(at) = times.iter().find(|at| !episodes().any(|episode| episode.includes(**at)))
     {

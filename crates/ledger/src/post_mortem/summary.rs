@@ -9,7 +9,7 @@ mod causes;
 pub(super) use actions::tag_action;
 pub(super) use causes::{is_still_open, state_hypothesis};
 
-use super::format::{SEVERITY, STATUS, format_severity, status_label};
+use super::format::{SEVERITY, STATUS, cite, format_severity, status_label};
 use super::report::{Content, KeyFigure, Placement, ReportSection, Statement, SummaryRow};
 use super::sections::{heading, prose, prose_blocks};
 use super::timeline::TimeFormat;
@@ -111,6 +111,7 @@ fn summarize(state: &State, incident: &Incident, profile: Profile) -> Vec<Conten
     let impact = describe_impact(state, incident);
     let has_impact = !impact.is_empty();
     let mut rows = vec![SummaryRow::new(Part::Impact.anchor(), heading(Part::Impact), impact)];
+    rows.extend(describe_history(state));
     rows.extend(causes::list_rows(state, profile));
     rows.extend(actions::list_rows(state, profile));
     let mut content = Vec::new();
@@ -128,6 +129,14 @@ fn summarize(state: &State, incident: &Incident, profile: Profile) -> Vec<Conten
     rows.retain(|row| !row.statements.is_empty());
     content.push(Content::Summary(rows));
     content
+}
+
+/// Since when the fault has recurred or drifted, if it has.
+fn describe_history(state: &State) -> Option<SummaryRow> {
+    let background = state.find_background(&state.list_lanes())?;
+    let text = escape_markdown(&background.summarize()?) + "." + &cite(background.list_evidence());
+    let statement = Statement { remark: background.caveats.join(" "), ..Statement::new(text) };
+    Some(SummaryRow::new("history", "History", vec![statement]))
 }
 
 fn is_finished(incident: &Incident) -> bool {

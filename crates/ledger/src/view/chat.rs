@@ -36,6 +36,7 @@ pub fn chat_copy(state: &State, slug: &Slug, base: &str) -> String {
     if state.stand.is_empty() && !incident.description.is_empty() {
         lines.push(shorten(&incident.description));
     }
+    lines.extend(state.describe_background());
     lines.extend(list_updates(state, &impact));
     lines.extend(state.update_due.map(|due| format!("Next update: {} UTC", due.short())));
     lines.extend(format_list("Hypotheses", list_hypotheses(state, &impact), MAX_ITEMS));

@@ -64,18 +64,17 @@ impl FirstPass {
 pub(super) async fn describe_alert(
     context: &Context,
     report: &AlertReport,
+    present: Option<&Present>,
+    lanes: &Lanes,
 ) -> Option<OpeningAlert> {
     let Context { slug, state, .. } = context;
     let alert = state.alert()?;
     // Without its figures, the chart is still cited, and get_evidence says why it cannot be read.
     let chart = context.engine().load_alert_chart(context.session(), slug, state).await;
     let chart = chart.unwrap_or_default().unwrap_or_default();
-    let present = context.engine().read_present(context.session(), slug).await.unwrap_or_default();
     let now = context.engine().now();
-    let firing = Firing::find(state, present.as_ref());
-    let read = present.as_ref().map(|present| present.lanes.clone());
-    let lanes = read.filter(|lanes| !lanes.rules.is_empty()).unwrap_or_else(|| state.list_lanes());
-    let recovery = present.as_ref().and_then(Present::find_recovery).filter(|_| lanes.are_clear());
+    let firing = Firing::find(state, present);
+    let recovery = present.and_then(Present::find_recovery).filter(|_| lanes.are_clear());
     let scanned = report.leads.as_ref().and_then(|leads| leads.windows);
     let worst_until = chart.points.last().map(|(at, _)| at.rfc3339());
     let mut figures = vec![chart.figure, chart.comparison];
@@ -86,9 +85,9 @@ pub(super) async fn describe_alert(
         worst: non_empty(&figures.join(", ")),
         worst_until,
         state: firing.map(|firing| firing.describe(now)),
-        now: present.as_ref().map(|present| describe_now(present, &lanes, firing)),
+        now: present.map(|present| describe_now(present, lanes, firing)),
         recovered_at: recovery.map(Micros::rfc3339),
-        rules: list_rules(&lanes),
+        rules: list_rules(lanes),
         rule_count: lanes.rules.len(),
         scanned_until: scanned.map(|windows| windows.incident.end.rfc3339()),
         threshold: alert.threshold,

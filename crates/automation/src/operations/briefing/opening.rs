@@ -6,6 +6,7 @@
 use self::OrderDetail::{Omitted, Titles, Whole};
 use super::alert::{FirstPass, OpeningAlert, describe_alert};
 use super::changes::{MAX_CHANGES, RecentChange, describe_changes, load_changes, rank_changes};
+use super::history::{FaultHistory, describe_history};
 use super::leads::Leads;
 use crate::context::Context;
 use crate::operations::analyses::changes::LatestScans;
@@ -49,6 +50,7 @@ const FRAME_BYTES: usize = 150;
 #[derive(Default)]
 pub(super) struct Opening {
     pub alert: Option<OpeningAlert>,
+    pub history: Option<FaultHistory>,
     pub leads: Option<Leads>,
     pub changes: Option<Vec<RecentChange>>,
     pub omitted_changes: Option<usize>,
@@ -64,8 +66,14 @@ pub(super) async fn build_opening(
     let Context { slug, state, .. } = context;
     let report = context.engine().report_alert(context.session(), slug, state).await?;
     let report = report.unwrap_or_default();
-    let mut opening =
-        Opening { alert: describe_alert(context, &report).await, ..Opening::default() };
+    let present = context.engine().read_present(context.session(), slug).await.unwrap_or_default();
+    let read = present.as_ref().map(|present| present.lanes.clone());
+    let lanes = read.filter(|lanes| !lanes.rules.is_empty()).unwrap_or_else(|| state.list_lanes());
+    let mut opening = Opening {
+        alert: describe_alert(context, &report, present.as_ref(), &lanes).await,
+        history: describe_history(state, &lanes),
+        ..Opening::default()
+    };
     let is_closed = state.incident.as_ref().is_some_and(|incident| incident.closed.is_some());
     let has_root_cause = root_cause(state).is_some();
     if has_root_cause || is_closed {
@@ -87,7 +95,7 @@ pub(super) async fn build_opening(
     let change_count = rank_changes(state, &scans).len();
     let changes = load_changes(context, &scans).await;
     let mut earlier = list_earlier(context).await?;
-    let fixed_bytes = FRAME_BYTES + measure(&(&opening.alert, &opening.lessons));
+    let fixed_bytes = FRAME_BYTES + measure(&(&opening.alert, &opening.history, &opening.lessons));
     for size in SIZES {
         let mut leads = Leads::new(context, &scans, &report.skipped, size.services);
         match (size.order, leads.order.as_mut()) {

@@ -31,7 +31,7 @@ pub(super) struct FollowedRule {
 }
 
 #[derive(Serialize, ToSchema)]
-struct RuleEpisode {
+pub(super) struct RuleEpisode {
     began: String,
     /// When the metric stopped failing.
     stopped: Option<String>,
@@ -49,7 +49,6 @@ pub(super) fn list_rules(lanes: &Lanes) -> Vec<FollowedRule> {
 }
 
 fn describe_rule(lane: &Lane) -> FollowedRule {
-    let omitted = lane.episodes.len().saturating_sub(MAX_EPISODES);
     FollowedRule {
         id: lane.rule.to_string(),
         name: lane.name.clone(),
@@ -57,10 +56,15 @@ fn describe_rule(lane: &Lane) -> FollowedRule {
         status: lane.status,
         as_of: lane.as_of.map(Micros::rfc3339),
         set_aside: lane.is_set_aside,
-        episodes: lane.episodes.iter().skip(omitted).map(describe_episode).collect(),
+        episodes: describe_latest(&lane.episodes),
         episode_count: lane.episodes.len(),
         set_aside_episode_count: lane.unrelated.len(),
     }
+}
+
+pub(super) fn describe_latest(episodes: &[Episode]) -> Vec<RuleEpisode> {
+    let omitted = episodes.len().saturating_sub(MAX_EPISODES);
+    episodes.iter().skip(omitted).map(describe_episode).collect()
 }
 
 fn describe_episode(episode: &Episode) -> RuleEpisode {

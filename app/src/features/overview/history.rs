@@ -1,0 +1,101 @@
+//! Draws since when a fault has recurred or drifted: a heading, a strip of episodes and a chart.
+//!
+//! Only the heading has links, because the rest is replaced with every reading.
+
+use super::lanes::{ShownLanes, draw_track};
+use crate::api::alerts::AlertScreen;
+use crate::features::changes::alert_chart::draw_drift_chart;
+use crate::features::changes::axis::Axis;
+use api::alerts::AlertChart;
+use api::changes::Windows;
+use evidence::time::Window;
+use ledger::episodes::{Background, Drift};
+use ledger::id::{EvidenceId, Slug};
+use ledger::state::State;
+use ledger::text::escape_html;
+use ledger::view::timeline;
+
+/// In pixels. A higher chart would push the leads off the first screen.
+const CHART_HEIGHT: f64 = 96.0;
+
+/// The screen of an incident without an alert. `None` unless it has several episodes.
+pub(crate) fn draw_without_alert(slug: &Slug, state: &State) -> Option<AlertScreen> {
+    draw_history(slug, state, &ShownLanes::new(state, None), None)
+}
+
+/// A screen that has only the history. `None` for a first episode without a drift.
+pub(super) fn draw_history(
+    slug: &Slug,
+    state: &State,
+    lanes: &ShownLanes,
+    drift_chart: Option<&AlertChart>,
+) -> Option<AlertScreen> {
+    let background = state.find_background(&lanes.lanes).filter(Background::is_notable)?;
+    let has_one_rule = lanes.lanes.rules.len() == 1;
+    let drift = background.drift.zip(drift_chart);
+    let mut plot =
+        drift.and_then(|(drift, chart)| draw_drift(state, drift, chart)).unwrap_or_default();
+    let other_lanes = lanes.draw(state);
+    // Several lanes share an axis, which already shows the episodes of the incident itself.
+    let is_in_lanes =
+        !has_one_rule && !other_lanes.is_empty() && background.lane.earlier.is_empty();
+    let strip = draw_strip(&background, lanes).filter(|_| !is_in_lanes);
+    plot += &match strip {
+        Some(strip) if has_one_rule => strip + &lanes.draw_doubts(state),
+        strip => strip.unwrap_or_default() + &other_lanes,
+    };
+    if !background.caveats.is_empty() {
+        plot += &format!("<p class=\"meta\">{}</p>", escape_html(&background.caveats.join(" ")));
+    }
+    let is_named_above = has_one_rule && state.alert().is_some() && background.lane.is_opening;
+    let history = draw_heading(slug, &background, is_named_above);
+    Some(AlertScreen { history, history_plot: plot, ..AlertScreen::default() })
+}
+
+fn draw_heading(slug: &Slug, background: &Background, is_named_above: bool) -> String {
+    let draw_fact = |text: String, evidence: Option<EvidenceId>| match evidence {
+        Some(id) => format!("<h2><a href=\"/i/{slug}/{id}\">{text}</a></h2> "),
+        None => format!("<h2>{text}</h2> "),
+    };
+    let Background { recurrence, drift, evidence, lane, .. } = background;
+    let mut html = String::new();
+    html.extend(recurrence.as_ref().map(|recurrence| draw_fact(recurrence.describe(), *evidence)));
+    html.extend(drift.map(|drift| draw_fact(drift.describe(), Some(drift.chart))));
+    let subject = if is_named_above { &lane.subject } else { &lane.name };
+    html + &format!("<span class=\"meta\">{}</span>", escape_html(subject))
+}
+
+fn draw_drift(state: &State, drift: Drift, chart: &AlertChart) -> Option<String> {
+    let ((start, _), (end, _)) = (chart.points.first()?, chart.points.last()?);
+    let window = Window { start: drift.began.min(*start), end: chart.fired.max(*end) };
+    let axis = Axis { onset: timeline::onset(state), ..to_axis(window) };
+    let drawing = draw_drift_chart(axis, chart, drift, CHART_HEIGHT);
+    Some(format!("<div class=\"chart alert-plot\">{drawing}</div>"))
+}
+
+fn draw_strip(background: &Background, lanes: &ShownLanes) -> Option<String> {
+    let Background { recurrence, lane, window: searched, .. } = background;
+    let mut window = lanes.find_axis()?;
+    window.start = window.start.min(recurrence.as_ref()?.since);
+    // Over two weeks, the episodes of one hour would merge into a single mark.
+    if let Some(searched) = searched {
+        let earliest = window.start.plus_secs(-2 * window.secs());
+        window.start = window.start.min(searched.start.max(earliest));
+    }
+    let axis = to_axis(window);
+    let mut ticks = String::new();
+    for tick in axis.list_ticks() {
+        ticks +=
+            &format!("<span style=\"left:{:.2}%\">{}</span> ", axis.locate(tick.at), tick.label);
+    }
+    Some(format!(
+        "<div class=\"episode-strip\">{}<p aria-hidden=\"true\">{ticks}</p></div>",
+        draw_track(lane, &lane.earlier, window)
+    ))
+}
+
+/// An axis without a baseline.
+fn to_axis(window: Window) -> Axis {
+    let baseline = Window { end: window.start, ..window };
+    Axis { windows: Windows { baseline, incident: window }, onset: None }
+}

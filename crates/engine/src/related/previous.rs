@@ -1,0 +1,96 @@
+//! Finds the previous incident of an alert, with its cause and fix.
+
+use super::{SENDER_LABEL, measure_offset};
+use crate::Engine;
+use crate::incidents::listing::Summary;
+use api::alerts::KnownFix;
+use api::related::PreviousIncident;
+use evidence::telemetry::LabelRole;
+use evidence::time::Micros;
+use ledger::may::Audience;
+use ledger::rules::{HypothesisState, list_fixes, root_cause, state_of};
+use ledger::state::State;
+use ledger::text::one_line;
+use ledger::view::action_list::describe_status;
+use ledger::view::chip::{ItemStatus, chip};
+use ledger::view::titles::derive_title;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// About one line of the overview. The link leads to the rest.
+const MAX_TEXT_CHARS: usize = 140;
+
+/// The alert that an incident began with.
+#[derive(Serialize, Deserialize)]
+pub(super) struct OpeningAlert {
+    name: String,
+    fired: Micros,
+    /// The labels that name its environment and its service, since one rule may watch many.
+    scope: BTreeMap<String, String>,
+}
+
+impl OpeningAlert {
+    pub fn of(state: &State) -> Option<Self> {
+        let alert = state.alert()?;
+        let mut scope = state.incident.as_ref()?.labels.clone();
+        scope.extend(alert.labels.unwrap_or_default());
+        let roles = [LabelRole::AlertPlace, LabelRole::Service, LabelRole::Workload];
+        scope
+            .retain(|name, _| name == SENDER_LABEL || roles.iter().any(|role| role.includes(name)));
+        Some(Self { name: alert.name, fired: alert.started, scope })
+    }
+
+    fn repeats(&self, earlier: &Self) -> bool {
+        let agrees = |(name, value): (&String, &String)| {
+            earlier.scope.get(name).is_none_or(|theirs| theirs == value)
+        };
+        self.name == earlier.name && earlier.fired < self.fired && self.scope.iter().all(agrees)
+    }
+}
+
+impl Engine {
+    /// `visible` are the incidents that the viewer may see. One that closed itself has nothing to
+    /// teach, so it is chosen only if there is no other.
+    pub(super) async fn find_previous(
+        &self,
+        own: &Summary,
+        visible: &[Arc<Summary>],
+    ) -> Option<PreviousIncident> {
+        let alert = own.alerts.opening.as_ref()?;
+        let candidates = visible.iter().filter_map(|other| {
+            let earlier = other.alerts.opening.as_ref().filter(|earlier| alert.repeats(earlier))?;
+            let is_separate = other.alerts.transfers.find_merge().is_none()
+                && measure_offset(own, other).is_none();
+            is_separate.then_some((other, earlier.fired))
+        });
+        let (summary, fired) =
+            candidates.max_by_key(|(other, fired)| (!other.alerts.is_closed_by_inquest, *fired))?;
+        // It may have been deleted or hidden since it was listed.
+        let incident = self.load_incident_through(&summary.ledger, summary.seq).await.ok()?;
+        let state = incident.lock().await.state.clone();
+        if Audience::of(&state) != summary.audience {
+            return None;
+        }
+        let row = &summary.row;
+        let mut previous = PreviousIncident::new(row.slug.clone(), row.title.clone(), fired);
+        previous.is_private = state.is_private();
+        previous.cause = describe_cause(&state);
+        if let Some(fix) = list_fixes(&state).pop() {
+            let text = one_line(state.title(fix.id).unwrap_or(&fix.text), MAX_TEXT_CHARS);
+            previous.fix = fix.done.as_ref().map(|done| KnownFix { text, done_at: done.at });
+            previous.outcome = Some(describe_status(&state, fix));
+        }
+        Some(previous)
+    }
+}
+
+fn describe_cause(state: &State) -> Option<String> {
+    let cause = root_cause(state)?;
+    if state_of(state, cause) == HypothesisState::Contradicted
+        || chip(state, cause.id.into())?.standing == ItemStatus::CitesFallen
+    {
+        return None;
+    }
+    Some(derive_title(state, cause).unwrap_or_else(|| one_line(&cause.text, MAX_TEXT_CHARS)))
+}
