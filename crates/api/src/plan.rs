@@ -5,13 +5,17 @@
 #[doc(hidden)]
 pub use crate::compat::plan::*;
 
+use crate::records::SourceDescription;
 use evidence::display::format_count;
 use evidence::time::{
-    TimeContext, TimeFieldError, Window, default_step, duration_text, parse_duration,
+    Micros, TimeContext, TimeFieldError, Window, default_step, duration_text, parse_duration,
 };
 
 /// The target point count of a range query without an explicit step.
 pub const DEFAULT_POINTS: u32 = 250;
+
+/// With this step, a stall of ten minutes has two points, and a `rate` over five minutes misses nothing.
+pub const PEAK_STEP_SECS: u32 = 300;
 
 /// The value of the step field that selects an instant query.
 pub const INSTANT: &str = "instant";
@@ -92,7 +96,39 @@ pub fn plan_query(
     Ok(Plan { window, step })
 }
 
+/// Moves the start forward to a multiple of the step, so that results with that step have the same times.
+pub fn align_window(window: Window, step_secs: u32) -> Window {
+    let step = Micros::from_secs(step_secs.max(1).into()).0;
+    let wait = window.start.0.saturating_neg().rem_euclid(step);
+    Window::new(Micros(window.start.0.saturating_add(wait)), window.end).unwrap_or(window)
+}
+
+/// Whether [`DEFAULT_POINTS`] are too few to show the peaks of the window.
+pub fn is_long_range(window: Window) -> bool {
+    default_step(window, DEFAULT_POINTS) > PEAK_STEP_SECS
+}
+
 impl Plan {
+    /// Gives a long range a fine, aligned step, as the pages do. `from` is the start as it was typed.
+    #[must_use]
+    pub fn keep_peaks(self, from: &str, source: &SourceDescription) -> Self {
+        let Step::Every { mut secs, chosen, piece_secs } = self.step else { return self };
+        // A typed start and step name exact times. Aligning a coarse step would drop the newest data.
+        let is_relative = ["now", "-"].iter().any(|start| from.trim().starts_with(start));
+        let may_move = chosen || is_relative && secs <= 2 * PEAK_STEP_SECS;
+        // A recording answers only the queries that it has.
+        if source.recording || !may_move || !is_long_range(self.window) {
+            return self;
+        }
+        if chosen {
+            secs = default_step(self.window, source.max_points).max(PEAK_STEP_SECS);
+        }
+        Self {
+            window: align_window(self.window, secs),
+            step: Step::Every { secs, chosen, piece_secs },
+        }
+    }
+
     /// Points per series, or `None` if the language has no step.
     pub fn points(&self) -> Option<i64> {
         match self.step {
@@ -123,7 +159,6 @@ impl Plan {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use evidence::time::Micros;
 
     /// 10 Sep 2026 17:00:00 UTC.
     const NOW: Micros = Micros(1_789_059_600_000_000);

@@ -11,7 +11,7 @@ mod threshold;
 
 pub use counters::mark_counters;
 pub use literals::quote;
-pub use lookback::{measure_delay, measure_lookback};
+pub use lookback::{measure_delay, measure_lookback, measure_shortest_range};
 pub use metrics::{Metric, split_by_metric};
 pub use narrow::{edit_selectors, narrow};
 pub use numbers::{filters_result, infer_share_unit, scaled_unit_of, share_unit_of, unit_of};

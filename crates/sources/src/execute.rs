@@ -3,7 +3,7 @@
 use super::fetch::Response;
 use super::offload::offload_response;
 use super::queue::{EnqueueError, Entry, MAX_WAITING};
-use super::reading::{parse_response, summarize};
+use super::reading::{parse_response, summarize, warn_of_hidden_spikes};
 use super::recording::RecordedSource;
 use super::restriction::{admit_in, run_with_fresh_mode};
 use super::{Inner, QueryRejection, Source, health, pieces};
@@ -248,9 +248,16 @@ pub(super) async fn summarize_in_background(
         return (explain_failure(target, failure).summary(), fetched);
     }
     let (query, max_series) = (query.clone(), target.config.policy.max_series);
+    // A recording has no other step to offer.
+    let is_live = target.replay().is_none();
     let size_bytes = fetched.body.len() as u64;
-    let reading =
-        offload_response(size_bytes, move || (summarize(&query, &fetched, max_series), fetched));
+    let reading = offload_response(size_bytes, move || {
+        let mut summary = summarize(&query, &fetched, max_series);
+        if is_live && summary.reason.is_none() {
+            summary.remarks.extend(warn_of_hidden_spikes(&query.ask));
+        }
+        (summary, fetched)
+    });
     reading.await.unwrap_or_else(|error| {
         tracing::error!(source = target.config.name, evidence = request.evidence, %error, "the reader failed");
         let what = "the response could not be parsed";

@@ -3,11 +3,14 @@
 use crate::connectors::{ResponseRef, find_for_query};
 use crate::fetch::Response;
 use evidence::kafka::reduce_to_measurement;
-use evidence::promql::{infer_share_unit, mark_counters};
-use evidence::query::Query;
-use evidence::reading::{Data, Reading, Summary};
+use evidence::promql::{infer_share_unit, mark_counters, measure_shortest_range, parse};
+use evidence::query::{Ask, Query};
+use evidence::reading::{Data, Reading, Remark, Summary};
 use evidence::reply::fit_query;
-use evidence::time::Window;
+use evidence::time::{Window, duration_text};
+
+/// A result must show a spike of this length, or else say that it may not.
+const SPIKE_SECS: u64 = 600;
 
 /// Parses a response and truncates its data to `max_series`. The outcome and headline cover all
 /// series.
@@ -43,6 +46,23 @@ pub(super) fn summarize(query: &Query, fetched: &Response, max_series: usize) ->
     }
     note_truncation(&mut reading, max_series);
     Summary { series, items, ..reading.summary() }
+}
+
+/// Warns if a spike fits into the time between two points that the query does not read.
+pub(super) fn warn_of_hidden_spikes(ask: &Ask) -> Option<Remark> {
+    let step_secs = ask.step_secs().filter(|secs| u64::from(*secs) > SPIKE_SECS)?;
+    let read_secs = match parse(ask.text()) {
+        Ok(expr) => measure_shortest_range(&expr)?.as_secs(),
+        // Nothing is known about the ranges of another dialect.
+        Err(_) => 0,
+    };
+    (u64::from(step_secs).saturating_sub(read_secs) > SPIKE_SECS).then(|| {
+        Remark::warning(format!(
+            "The step of {} can hide a spike between two points. To see every spike of ten minutes, \
+             set the step to 5m. A large result then needs fewer series or a shorter range.",
+            duration_text(step_secs)
+        ))
+    })
 }
 
 /// Names the largest change before the end of the data.
@@ -86,7 +106,6 @@ fn note_truncation(reading: &mut Reading, max_series: usize) {
 mod tests {
     use super::*;
     use evidence::number::Number;
-    use evidence::query::Ask;
     use evidence::reading::{Headline, Outcome, Point, Series};
     use evidence::time::Micros;
 

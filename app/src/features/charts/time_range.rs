@@ -12,12 +12,13 @@ use ledger::event::IncidentState;
 use ledger::view::header::Header;
 use leptos::prelude::*;
 
-const RECENT: [(&str, &str); 5] = [
+const RECENT: [(&str, &str); 6] = [
     ("Last 15 minutes", "now-15m"),
     ("Last hour", "now-1h"),
     ("Last 6 hours", "now-6h"),
     ("Last 24 hours", "now-24h"),
     ("Last 7 days", "now-7d"),
+    ("Last 14 days", "now-14d"),
 ];
 const HOUR_SECS: i64 = 3_600;
 /// The least time shown before the onset, as a baseline.

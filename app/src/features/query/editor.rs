@@ -268,6 +268,7 @@ fn PlanPreview(
         let subject = language.get().map(|own| own.range_subject).filter(|own| !own.is_empty());
         let Fields { language, from, to, step, .. } = draft.fields();
         plan_query(&language, &from, &to, &step, &times(clock.get()), source.read().max_points)
+            .map(|plan| plan.keep_peaks(&from, &source.read()))
             .map(|plan| match subject {
                 Some(subject) => format!("{subject} covers {}.", plan.window.text()),
                 None => plan.sentence(),

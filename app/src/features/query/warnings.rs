@@ -77,6 +77,7 @@ fn use_step(source: Memo<SourceDescription>, draft: Draft) -> Memo<Option<u32>> 
         let max_points = source.read().max_points;
         match plan_query(&language, &from, &to, &step, &times(clock.get_untracked()), max_points)
             .ok()?
+            .keep_peaks(&from, &source.read())
             .step
         {
             Step::Every { secs, .. } => Some(secs),

@@ -1,6 +1,7 @@
 //! Runs queries: resolves the form, records the query, queues it at its source and records the
 //! result.
 
+mod long_ranges;
 mod orphans;
 mod shared;
 
@@ -108,6 +109,8 @@ pub(crate) struct RunRequest {
     pub link: Option<RunLink>,
     /// Adds an event about the query to its write.
     pub describe: Option<Describe>,
+    /// Whether the step may grow to keep the response within the source's size limit.
+    pub may_widen_step: bool,
 }
 
 type Describe = Box<dyn Fn(EvidenceId) -> Event + Send + Sync>;
@@ -135,6 +138,7 @@ impl RunRequest {
             then: None,
             link: None,
             describe: None,
+            may_widen_step: false,
         }
     }
 
@@ -161,12 +165,15 @@ impl Engine {
         command_id: &CommandId,
         form: RunForm,
     ) -> Result<RunStarted, ApiError> {
+        self.enqueue(actor, (ledger, state), command_id, self.resolve_request(state, form)?).await
+    }
+
+    fn resolve_request(&self, state: &State, form: RunForm) -> Result<RunRequest, ApiError> {
         let source = source_of(state, &form.stream)?;
         let query = self.resolve_query(state, &form, &source)?;
         let RunForm { stream, question, rerun_of, control_of, expects, .. } = form;
         let plain = RunRequest::new(stream, source, query);
-        let request = RunRequest { question, rerun_of, control_of, expects, ..plain };
-        self.enqueue(actor, (ledger, state), command_id, request).await
+        Ok(RunRequest { question, rerun_of, control_of, expects, ..plain })
     }
 
     /// Like [`run`](Self::run), for a query that is already resolved.
@@ -177,7 +184,7 @@ impl Engine {
         command_id: &CommandId,
         request: RunRequest,
     ) -> Result<RunStarted, ApiError> {
-        let RunRequest { stream, source, query, question, then, link, describe, .. } = request;
+        let RunRequest { stream, source, mut query, question, then, link, describe, .. } = request;
         let rerun_of = request.rerun_of;
         let describe = describe.or_else(|| repeat_check(state, rerun_of?, &query));
         self.sources.refresh_modes().await;
@@ -188,7 +195,7 @@ impl Engine {
             .map(|(name, value)| format!("{name} {value}"))
             .collect::<Vec<_>>()
             .join(", ");
-        let ask = Command::AskQuery {
+        let mut ask = Command::AskQuery {
             stream: stream.clone(),
             source: source.clone(),
             query: query.clone(),
@@ -226,6 +233,12 @@ impl Engine {
             return Ok(RunStarted::NotSent { reason: not_sent.reason, offers });
         }
         let admission = self.admit_query(actor, &source)?;
+        if request.may_widen_step
+            && let Command::AskQuery { query: recorded, .. } = &mut ask
+        {
+            query = Box::pin(self.fit_step(actor, &source, query)).await;
+            recorded.clone_from(&query);
+        }
         let incident = self.load_incident_through(ledger, state.seq).await?;
         let (engine, actor, command_id) = (self.clone(), actor.clone(), command_id.clone());
         // Spawn a task, so that a recorded query starts even if the client disconnects.

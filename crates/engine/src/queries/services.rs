@@ -28,7 +28,7 @@ impl Queries for Engine {
     ) -> Result<RunStarted, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         self.convert_local_range(session, &state, &mut form.from, &mut form.to)?;
-        self.run(&signed_in(session)?.actor, (&ledger, &state), &command_id, form).await
+        self.run_from_page(&signed_in(session)?.actor, (&ledger, &state), &command_id, form).await
     }
 
     async fn cancel_query(

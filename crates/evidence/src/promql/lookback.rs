@@ -13,6 +13,17 @@ pub fn measure_lookback(expr: &Expr) -> Duration {
     }
 }
 
+/// The time that one evaluation reads of every selected series. `None` if it selects none.
+pub fn measure_shortest_range(expr: &Expr) -> Option<Duration> {
+    let inner = list_operands(expr).into_iter().filter_map(measure_shortest_range).min();
+    match expr {
+        Expr::VectorSelector(_) => Some(Duration::ZERO),
+        Expr::MatrixSelector(selector) => Some(selector.range),
+        Expr::Subquery(subquery) => Some(subquery.range.saturating_add(inner?)),
+        _ => inner,
+    }
+}
+
 /// How long after a change in its input the result begins to move. `min_over_time(x[30m])` rises
 /// only once `x` has been high for 30 minutes, whereas a rate or an average moves at once.
 ///
