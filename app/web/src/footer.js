@@ -41,7 +41,7 @@ export function layOutFooter(option, width, type) {
     group.add(new graphic.Line({ x: start, y: y + 6, shape: { x1: 0, y1: 0, x2: SWATCH_PX, y2: 0 }, style }));
   }
   endLine();
-  for (const marker of listMarkers(option)) add(describeMarker(marker), "var(--text-secondary)");
+  for (const marker of listMarkers(option)) add(describeMarker(marker, option), "var(--text-secondary)");
   endLine();
   for (const part of readCaption(option).split(/(?<=;) /)) add(part, "var(--text-muted)");
   endLine();

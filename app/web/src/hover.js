@@ -2,6 +2,7 @@
 // all other charts. It needs no chart library.
 
 import { listen, tell } from "./cursor.js";
+import { formatTime } from "./units.js";
 
 const CHARTS = "[data-range]";
 /** A marker is named within this distance of the cursor. */
@@ -61,7 +62,7 @@ export function enhance(element) {
     Object.assign(line.style, { left: `${x}px`, top: `${top}px`, height: `${height}px` });
     chart.append(line);
     if (reading.rows.length === 0) return tooltip.remove();
-    fillTooltip(tooltip, reading);
+    fillTooltip(tooltip, reading, axis);
     chart.append(tooltip);
     // On the wider side of the cursor, which it must not cover.
     const isRight = x < box.width / 2;
@@ -200,8 +201,9 @@ function readLane(lane, axis, at) {
 /**
  * @param {HTMLElement} tooltip
  * @param {Reading} reading
+ * @param {{ start: number, end: number }} axis
  */
-function fillTooltip(tooltip, { at, rows }) {
+function fillTooltip(tooltip, { at, rows }, { start, end }) {
   /** @type {(tag: string, className: string, textContent?: string) => HTMLElement} */
   const create = (tag, className, textContent = "") => Object.assign(document.createElement(tag), { className, textContent });
   const items = rows.slice(0, MAX_ROWS).map(({ name, value, colour }) => {
@@ -211,5 +213,5 @@ function fillTooltip(tooltip, { at, rows }) {
     return item;
   });
   const more = rows.length > MAX_ROWS ? [create("p", "meta", `${rows.length - MAX_ROWS} more`)] : [];
-  tooltip.replaceChildren(create("p", "meta", `${new Date(at).toISOString().slice(11, 19)} UTC`), ...items, ...more);
+  tooltip.replaceChildren(create("p", "meta", `${formatTime(at, start, end)} UTC`), ...items, ...more);
 }

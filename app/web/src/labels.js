@@ -2,6 +2,7 @@
 // axes. crates/charts/src/inline/axis.rs does the same for the charts that the server draws as HTML.
 
 import { format, graphic } from "echarts/core";
+import { formatTime } from "./units.js";
 
 /** The plot is divided into columns at least this wide, and the markers in one share a label. */
 const MIN_LABEL_PX = 140;
@@ -16,7 +17,7 @@ const FONT_MARGIN = typeof document === "undefined" ? 1.14 : 1;
 /**
  * @typedef {{ name?: string, xAxis?: number, yAxis?: number, isChange?: boolean, itemStyle?: { color?: string }, label?: { show?: boolean, formatter?: string } }} Mark
  * @typedef {{ markLine?: { data: Mark[] }, markArea?: { data: Mark[][] } }} Series
- * @typedef {{ xAxis?: { type?: string }, series?: Series[] }} Option
+ * @typedef {{ xAxis?: { type?: string, min?: number, max?: number }, series?: Series[] }} Option
  * @typedef {{ at: number, until: number, text: string, isChange: boolean }} Marker
  * @typedef {{ x: number, y: number, text: string, fill: string, backgroundColor?: string }} Label
  * @typedef {{ x: number, y: number, width: number, height: number }} Box
@@ -204,7 +205,8 @@ function layOutBands(option, plot, toPixel, type) {
 }
 
 /**
- * A marker with its time of day.
+ * A marker with its time.
  * @param {Marker} marker
+ * @param {Option} option
  */
-export const describeMarker = ({ at, text }) => `${new Date(at).toISOString().slice(11, 19)} ${text}`;
+export const describeMarker = ({ at, text }, { xAxis }) => `${formatTime(at, xAxis?.min, xAxis?.max)} ${text}`;

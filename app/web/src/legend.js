@@ -83,7 +83,7 @@ export function createLegend(chart, host, option) {
  * @param {import("./labels.js").Option} option
  */
 export function createMarkerKey(option) {
-  const items = listMarkers(option).map((marker) => Object.assign(document.createElement("li"), { textContent: describeMarker(marker) }));
+  const items = listMarkers(option).map((marker) => Object.assign(document.createElement("li"), { textContent: describeMarker(marker, option) }));
   const key = Object.assign(document.createElement("details"), { className: "marker-key meta" });
   key.append(Object.assign(document.createElement("summary"), { textContent: `Markers (${items.length})` }));
   key.appendChild(document.createElement("ul")).append(...items);

@@ -66,3 +66,17 @@ export function formatValue(value, unit = "") {
  * @param {string} unit
  */
 export const formatTick = (value, unit) => (value === 0 ? "0" : scale(value, isScaled(unit) ? SCALES[unit] : MULTIPLES, 12));
+
+const DAY_MS = 86_400_000;
+
+/**
+ * `13:30:00` in UTC, or `10 Sep 13:30:00` unless the range starts on that day and is shorter than a day.
+ * @param {number} at
+ * @param {number} [start]
+ * @param {number} [end]
+ */
+export function formatTime(at, start = at, end = at) {
+  const [, day, month, , clock] = new Date(at).toUTCString().split(" ");
+  const isShownDay = end - start < DAY_MS && Math.floor(at / DAY_MS) === Math.floor(start / DAY_MS);
+  return isShownDay ? clock : `${Number(day)} ${month} ${clock}`;
+}

@@ -177,7 +177,9 @@ impl AlertChart {
     pub fn qualify_figure(&self) -> String {
         let mut text = "at worst".to_owned();
         text.extend((!self.comparison.is_empty()).then(|| format!(", {}", self.comparison)));
-        text.extend(self.points.last().map(|(at, _)| format!(", as of {}", at.clock())));
+        text.extend(
+            self.points.last().map(|(at, _)| format!(", as of {}", at.clock_on(self.fired))),
+        );
         text
     }
 }

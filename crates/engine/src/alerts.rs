@@ -129,8 +129,9 @@ impl Alerts for Engine {
         let mut report = AlertReport::default();
         report.view.runbook = alert.find_runbook().map(str::to_owned);
         let onset = timeline::onset(state);
-        report.view.onset = (onset.zip(state.qualify_onset()))
-            .map(|(at, origin)| format!("Impact began {} UTC ({origin})", at.clock()));
+        report.view.onset = (onset.zip(state.qualify_onset())).map(|(at, origin)| {
+            format!("Impact began {} UTC ({origin})", at.clock_on(alert.started))
+        });
         let now = self.clock.now();
         let Some(status) = state.find_pass_status(now) else { return Ok(Some(report)) };
         // A page of an earlier time must not wait for a first look that ended long ago.

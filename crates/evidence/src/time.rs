@@ -84,6 +84,15 @@ impl Micros {
         self.format("%H:%M:%S")
     }
 
+    /// `13:30:00` on the day of `shown`, and `10 Sep 13:30:00` on any other. UTC.
+    pub fn clock_on(self, shown: Self) -> String {
+        if self.day() == shown.day() { self.clock() } else { self.dated_clock() }
+    }
+
+    fn dated_clock(self) -> String {
+        self.format("%-d %b %H:%M:%S")
+    }
+
     /// `10 Sep 2026`, UTC.
     pub fn day(self) -> String {
         self.format("%-d %b %Y")
@@ -121,6 +130,13 @@ impl Window {
         let end =
             if self.start.day() == self.end.day() { self.end.clock() } else { self.end.day_time() };
         format!("{} to {end} UTC", self.start.day_time())
+    }
+
+    /// Formats a time in a text about this window. It has its date unless it is on the day on which
+    /// the window starts. A window of a day or more has no day of its own.
+    pub fn format_time(self, at: Micros) -> String {
+        const DAY_SECS: i64 = 86_400;
+        if self.secs() < DAY_SECS { at.clock_on(self.start) } else { at.dated_clock() }
     }
 
     /// Whether the windows share at least one instant.

@@ -419,7 +419,7 @@ impl Scan<'_> {
         let Range { start, end, .. } = self.grid.baseline;
         let first = self.samples.0.values().filter_map(|raw| Some(raw.baseline.first()?.0)).min();
         if let Some(first) = first.filter(|first| *first > start + (end - start) / 4) {
-            let time = Micros::from_secs(first).clock();
+            let time = self.grid.to_window().format_time(Micros::from_secs(first));
             coverage.push_str(&format!(" The baseline has no samples before {time} UTC."));
         }
         if !self.matchers.is_empty() && total > 0 {

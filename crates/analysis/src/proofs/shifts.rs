@@ -66,7 +66,8 @@ impl<'a> Shift<'a> {
 }
 
 fn build_row(title: &str, place: String, shift: &MetricShift, is_cited: bool) -> TableRow {
-    let began = shift.began.filter(|_| is_cited).map(|at| at.clock()).unwrap_or_default();
+    let began =
+        shift.began.filter(|_| is_cited).map(|at| shift.format_time(at)).unwrap_or_default();
     let before = shift.before_text.clone();
     let during = shift.after_text.clone();
     TableRow::new(vec![title.to_owned(), place, before, during, began], is_cited)

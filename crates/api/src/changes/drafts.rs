@@ -3,6 +3,7 @@
 use super::{Event, EventKind, FieldLead, MetricShift, PatternLead, Signal};
 use evidence::display::{format_share, shorten};
 use evidence::stack_trace;
+use evidence::time::Micros;
 
 const MAX_NAME_CHARS: usize = 200;
 
@@ -57,6 +58,11 @@ impl Signal {
 }
 
 impl MetricShift {
+    /// Formats one of its times, with the date unless its data ends on that day.
+    pub fn format_time(&self, at: Micros) -> String {
+        at.clock_on(self.points.last().map_or(at, |(last, _)| *last))
+    }
+
     /// Without a full stop, because a finding may join several.
     pub fn draft_clause(&self) -> String {
         let Self { before_text: before, after_text: after, .. } = self;
@@ -67,7 +73,7 @@ impl MetricShift {
             (old, new) if new < old => format!("fell from {before} to {after}"),
             _ => format!("rose from {before} to {after}"),
         };
-        let when = self.began.map(|at| format!(", starting at {} UTC", at.clock()));
+        let when = self.began.map(|at| format!(", starting at {} UTC", self.format_time(at)));
         let subject = quote_text(&format!("{} of {}", self.title, self.scope));
         format!("{subject} {what}{}", when.unwrap_or_default())
     }

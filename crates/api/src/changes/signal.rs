@@ -1,7 +1,7 @@
 //! What scans measured about a service.
 
 use super::{MetricShift, cite};
-use evidence::time::Micros;
+use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use serde::{Deserialize, Serialize};
 
@@ -51,6 +51,9 @@ pub struct Signal {
     /// If it moved, the time from which it has been back at its usual level.
     #[serde(default)]
     pub ended: Option<Micros>,
+    /// The window of its scan, which decides whether its times need a date. It is not stored.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scanned: Option<Window>,
     /// Whether the peers of its instance moved as well, if only for a while, as in a rollout.
     #[serde(default)]
     pub have_peers_moved: bool,
@@ -92,6 +95,7 @@ impl Signal {
             messages: None,
             is_share: false,
             ended: None,
+            scanned: None,
             have_peers_moved: false,
             is_left_over: false,
             new_operation: None,
@@ -106,9 +110,14 @@ impl Signal {
     /// Appends its end, if any, to a statement about it.
     pub fn add_end(&self, statement: &str) -> String {
         match self.ended {
-            Some(at) => format!("{statement}, until {}", at.clock()),
+            Some(at) => format!("{statement}, until {}", self.format_time(at)),
             None => statement.to_owned(),
         }
+    }
+
+    /// Formats one of its times, with the date unless that is the day of the scan.
+    pub fn format_time(&self, at: Micros) -> String {
+        self.scanned.map_or_else(|| self.shift.format_time(at), |window| window.format_time(at))
     }
 
     /// Whether it is the share of a service's requests that one instance gets.

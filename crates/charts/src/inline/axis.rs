@@ -28,8 +28,12 @@ const LINKING_WORDS: [&str; 12] =
 pub(super) const LABEL_LINE_HEIGHT: f64 = 14.0;
 
 impl TimeMarker {
-    pub(super) fn describe(&self) -> String {
-        format!("{} {}", Micros::from_secs(self.at / 1_000).clock(), self.label)
+    pub(super) fn describe(&self, axis: TimeAxis) -> String {
+        format!(
+            "{} {}",
+            axis.to_window().format_time(Micros::from_secs(self.at / 1_000)),
+            self.label
+        )
     }
 
     /// Its vertical line. `top` and `bottom` are in pixels.
@@ -38,7 +42,7 @@ impl TimeMarker {
         format!(
             "<line class=\"{class}\" x1=\"{x:.2}%\" x2=\"{x:.2}%\" y1=\"{top}\" y2=\"{bottom}\" \
              data-marker=\"{}\"/>",
-            escape(&self.describe()),
+            escape(&self.describe(axis)),
             x = axis.x(self.at),
         )
     }
@@ -64,6 +68,11 @@ pub(super) struct TimeAxis {
 }
 
 impl TimeAxis {
+    pub fn to_window(self) -> Window {
+        let [start, end] = [self.start, self.end].map(|at| Micros(at.saturating_mul(1_000)));
+        Window { start, end }
+    }
+
     /// In percent of the width.
     pub fn x(self, at: i64) -> f64 {
         (at - self.start) as f64 / (self.end - self.start).max(1) as f64 * 100.0
@@ -75,7 +84,6 @@ impl TimeAxis {
     }
 
     pub fn draw_ticks_for(self, width: u16, y: f64) -> String {
-        let [start, end] = [self.start, self.end].map(|at| Micros(at.saturating_mul(1_000)));
         let width = f64::from(width);
         // A label that would not be centred on its time is left out.
         let fits = |tick: &Tick| {
@@ -86,7 +94,7 @@ impl TimeAxis {
             let x = x / width * 100.0;
             format!("<text x=\"{x:.2}%\" y=\"{y}\" dy=\"17\" text-anchor=\"middle\">{label}</text>")
         };
-        list_ticks(Window { start, end }, width, TICK_SPACING, fits).into_iter().map(draw).collect()
+        list_ticks(self.to_window(), width, TICK_SPACING, fits).into_iter().map(draw).collect()
     }
 
     /// The markers within the axis, in time order.
@@ -147,7 +155,8 @@ impl TimeAxis {
                 others => format!("\u{a0}+{others}"),
             };
             let lines = wrap(&main.label, &more, right - left, count_label_lines(markers));
-            let title = members.iter().map(TimeMarker::describe).collect::<Vec<_>>().join("\n");
+            let title =
+                members.iter().map(|marker| marker.describe(self)).collect::<Vec<_>>().join("\n");
             labels.push(MarkerLabel { x: x(main), left, right, lines, title });
             left = right + LABEL_GAP;
         }

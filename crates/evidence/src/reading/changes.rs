@@ -309,5 +309,5 @@ fn name_series(one: &Series, all: &[Series]) -> String {
 }
 
 fn format_time(at: Micros, window: Window) -> String {
-    if window.secs() < 86_400 { at.clock() } else { at.short() }
+    if window.secs() < 86_400 { at.clock_on(window.start) } else { at.short() }
 }

@@ -176,3 +176,12 @@ fn steps_above_one_day_are_whole_days() {
     let window = Window { start: NOW, end: NOW.plus_secs(86_400 * 1_000) };
     assert_eq!(default_step(window, 251), 4 * 86_400);
 }
+
+#[test]
+fn a_time_has_its_date_unless_it_is_on_the_day_of_its_window() {
+    let hour = |hours: i64| Micros::from_secs(3_600 * hours);
+    let night = Window { start: hour(22), end: hour(26) };
+    assert_eq!(night.format_time(hour(23)), "23:00:00");
+    assert_eq!(night.format_time(hour(25)), "2 Jan 01:00:00");
+    assert_eq!(Window { end: hour(72), ..night }.format_time(hour(23)), "1 Jan 23:00:00");
+}

@@ -247,8 +247,9 @@ pub fn list_doubts(state: &State, action: &Action) -> Vec<String> {
         (ActionStatus::Worse, _) => StatedOutcome::Worse,
         _ => return Vec::new(),
     };
+    let done = action.done.as_ref().map(|done| done.at);
     let change = find_competing_change(state, action)
-        .map(|at| format!("another change followed at {}", at.clock()));
+        .map(|at| format!("another change followed at {}", at.clock_on(done.unwrap_or(at))));
     let reported = state.stated_outcome(action.id).filter(|reported| *reported != measured);
     change.into_iter().chain(reported.map(|it| format!("reported: {}", it.label()))).collect()
 }

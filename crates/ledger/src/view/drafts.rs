@@ -315,7 +315,8 @@ fn describe_verdict(state: &State, action: &Action) -> String {
     let status = describe_status(state, action);
     match find_current_assessment(state, action) {
         Some(found) => {
-            let dated = format!("early reading, as of {}", found.window_after.end.clock());
+            let dated =
+                format!("early reading, as of {}", found.window_after.end.clock_on(state.at));
             status.replace(&found.describe_extent(), &dated)
         }
         None => status,

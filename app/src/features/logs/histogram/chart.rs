@@ -78,7 +78,11 @@ impl Chart {
             .map(|level| format!("{} {}", level.label, grouped(level.lines)))
             .collect();
         let levels = if levels.is_empty() { "no lines".to_owned() } else { levels.join(", ") };
-        Some(format!("{}–{}: {levels}", window.start.clock(), window.end.clock()))
+        Some(format!(
+            "{}–{}: {levels}",
+            self.window.format_time(window.start),
+            window.end.clock_on(window.start)
+        ))
     }
 
     /// The style that makes an element span a part of the chart's time.

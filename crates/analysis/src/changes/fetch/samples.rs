@@ -4,6 +4,7 @@ use super::client::Range;
 use super::labels::Labels;
 use super::series::{Points, Series};
 use api::changes::Windows;
+use evidence::time::{Micros, Window};
 use std::collections::BTreeMap;
 
 /// The samples per series that a scan aims for, in both windows together.
@@ -61,6 +62,11 @@ impl Grid {
             steps_per_rate,
             scrape_secs,
         }
+    }
+
+    /// The scanned window, without the time before it.
+    pub fn to_window(self) -> Window {
+        Window { start: Micros::from_secs(self.start), end: Micros::from_secs(self.recent.end) }
     }
 
     /// The latest sample of each step. A bare selector would repeat the last sample of a series for

@@ -52,6 +52,9 @@ pub(in crate::changes) struct Findings {
 
 /// Gives each signal its sentence and its end, before the rows are gathered.
 pub(super) fn complete_signals(findings: &mut Findings, times: Times) {
+    for signal in &mut findings.signals {
+        signal.scanned = Some(times.windows.incident);
+    }
     for signal in findings.signals.iter_mut().filter(|signal| signal.text.is_empty()) {
         // A scan of an earlier release recorded its unit only as part of a figure.
         signal.is_share = signal.shift.after_text.ends_with('%');

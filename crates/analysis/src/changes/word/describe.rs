@@ -90,6 +90,7 @@ impl Describer<'_> {
             suffix: if has_limit { " of the limit" } else { "" },
             qualifier: &write_qualifier(track, &self.list_distinct(track, &labels), &route),
             place,
+            window: Some(self.grid.to_window()),
         };
         signal.text = write_sentence_with(&signal, &wording);
         if self.has_idle_peers(&signal) {

@@ -79,7 +79,8 @@ impl Describer<'_> {
             1 => "its only instance".to_owned(),
             count => format!("all {count} instances"),
         };
-        let [from, to] = [stopped, restarted].map(|at| Micros::from_secs(at).clock());
+        let [from, to] =
+            [stopped, restarted].map(|at| self.grid.to_window().format_time(Micros::from_secs(at)));
         signal.text = format!("The series of {who} stopped after {from}, and restarted by {to}");
         signal.is_total = true;
         Some(signal)

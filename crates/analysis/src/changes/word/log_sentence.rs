@@ -9,11 +9,12 @@ use api::changes::{PatternLead, Sentence};
 use api::explore::{Change, PatternRow, Severity};
 use evidence::display::shorten;
 use evidence::stack_trace::describe_briefly;
+use evidence::time::Window;
 
 /// With an exception and its frame, this fills one line of a row.
 const MAX_MESSAGE_CHARS: usize = 80;
 
-pub(in crate::changes) fn describe(lead: &PatternLead) -> Sentence {
+pub(in crate::changes) fn describe(lead: &PatternLead, scanned: Window) -> Sentence {
     let pattern = &lead.pattern;
     let noun = match pattern.severity {
         Severity::Error => "error",
@@ -30,7 +31,7 @@ pub(in crate::changes) fn describe(lead: &PatternLead) -> Sentence {
         }
         (Some(Change::PossiblyGone), _) => ("May no longer log".to_owned(), compared),
         (Some(Change::Shrunk), Some(last)) if has_ended_early(pattern) => {
-            ("No longer logs".to_owned(), format!("last at {}", last.clock()))
+            ("No longer logs".to_owned(), format!("last at {}", scanned.format_time(last)))
         }
         (Some(Change::Shrunk), _) => (format!("Less frequent {noun}"), compared),
         (Some(Change::PossiblyNew), _) => (format!("Possibly new {noun}"), lines),
@@ -98,8 +99,12 @@ mod tests {
     use crate::changes::find::trend::{clear_cut_trend, has_stopped};
     use api::changes::Windows;
     use api::explore::Tally;
-    use evidence::time::{Micros, Window};
+    use evidence::time::Micros;
     use ledger::id::EvidenceId;
+
+    fn describe(lead: &PatternLead) -> Sentence {
+        super::describe(lead, Window::default())
+    }
 
     fn lead(pattern: PatternRow) -> PatternLead {
         PatternLead { key: String::new(), evidence: EvidenceId(1), pattern }

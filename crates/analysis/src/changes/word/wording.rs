@@ -8,6 +8,7 @@ use crate::changes::measure::figures::round_to_digits;
 use crate::changes::measure::score::{DETAIL_WEIGHT, MOVED};
 use api::changes::{Messages, MetricShift, Signal, SignalKind};
 use evidence::display::{format_count, format_value};
+use evidence::time::{Micros, Window};
 
 /// Below this many requests, one failure moves a share by over five points, so the sentence also
 /// gives the number of requests.
@@ -37,6 +38,8 @@ pub(crate) struct Wording<'a> {
     pub qualifier: &'a str,
     /// The instance that it was measured on. Default: the signal's, unless that is its callee's.
     pub place: &'a str,
+    /// The scanned window, which decides whether a time needs its date.
+    pub window: Option<Window>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -74,7 +77,9 @@ pub(crate) fn write_sentence_with(signal: &Signal, wording: &Wording<'_>) -> Str
             "" => format_count(&shift.after_text, "instance"),
             name => name.to_owned(),
         };
-        let when = shift.began.map(|at| format!("{joint} {}", at.clock())).unwrap_or_default();
+        let format =
+            |at: Micros| wording.window.map_or_else(|| at.clock(), |window| window.format_time(at));
+        let when = shift.began.map(|at| format!("{joint} {}", format(at))).unwrap_or_default();
         wording.template.replace("{instance}", &who) + &when
     } else if wording.template.contains("{value}") && shift.after.is_some() {
         wording.template.replace("{value}", &shift.after_text) + &compare(shift)

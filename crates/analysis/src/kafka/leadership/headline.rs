@@ -97,7 +97,7 @@ fn describe_stall(analysis: &Analysis, totals: Option<Totals<'_>>, row: &RankedR
     let time = if row.condition_at == analysis.snapshot.at {
         String::new()
     } else {
-        format!(" at {}", row.condition_at.clock())
+        format!(" at {}", row.condition_at.clock_on(analysis.snapshot.at))
     };
     format!("{subject} is {state}{time}.")
 }

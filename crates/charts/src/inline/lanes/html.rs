@@ -54,7 +54,10 @@ impl LaneChart<'_> {
         let name_width = names.fold(MIN_NAME_WIDTH, f64::max) + 12.0;
         let (cursor, heading) = self.cursor.map_or_else(Default::default, |at| {
             let style = format!(";--cursor:{:.2}%", axis.x(at.millis()));
-            (style, format!("<span class=\"lane-now meta\">At {}</span>", at.clock()))
+            (
+                style,
+                format!("<span class=\"lane-now meta\">At {}</span>", self.window.format_time(at)),
+            )
         });
         let markers = self.list_markers();
         let ticks = markers

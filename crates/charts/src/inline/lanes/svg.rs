@@ -4,7 +4,6 @@ use super::plot::{STRIP_HEIGHT, draw_thin_lanes, style_state};
 use super::{LaneChart, Row, list_keys};
 use crate::inline::axis::{LABEL_LINE_HEIGHT, MarkerLabel, count_label_lines, measure, shorten};
 use crate::inline::escape;
-use crate::model::TimeMarker;
 
 const WIDTH: u16 = 900;
 /// The text stays legible when this is scaled to a column of a printed page.
@@ -52,7 +51,7 @@ impl LaneChart<'_> {
         sheet
             .add_plot(&format!("<g font-size=\"11\" fill=\"var(--text-muted)\">{ticks}</g>"), 24.0);
         sheet.add_legend(rows.iter().chain(&rest));
-        sheet.add_lines(self.list_markers().iter().map(TimeMarker::describe).collect());
+        sheet.add_lines(self.list_markers().iter().map(|marker| marker.describe(axis)).collect());
         sheet.add_lines(vec![format!("Partitions led, {}", self.window.text())]);
         format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" \

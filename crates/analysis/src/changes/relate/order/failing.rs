@@ -260,7 +260,7 @@ pub(super) fn describe(focus: &Focus<'_>, viewpoint: Viewpoint<'_>) -> Option<An
         (None, None) => return None,
     };
     if let Some(error) = error {
-        answer.sentences.insert(0, log_sentence::describe(error.lead));
+        answer.sentences.insert(0, log_sentence::describe(error.lead, row.times.windows.incident));
     }
     viewpoint.shows_row(row).then_some(answer)
 }

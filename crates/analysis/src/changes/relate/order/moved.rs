@@ -161,7 +161,7 @@ pub(super) fn describe(movement: &Movement<'_>) -> Answer {
         && let Some(sentence) = answer.sentences.first_mut()
     {
         answer.at = Some(filled);
-        sentence.detail = format!("began rising by {}", began.clock());
+        sentence.detail = format!("began rising by {}", signal.format_time(began));
     }
     if let Some(failing) = movement.unlinked_from {
         let mut sentence = Sentence::default();

@@ -134,7 +134,7 @@ fn group_topics(signals: &[Signal]) -> BTreeMap<&str, Topic<'_>> {
 
 /// Such as ` until 10:02:30`; empty if it goes on.
 fn write_end(signal: &Signal) -> String {
-    signal.ended.map(|at| format!(" until {}", at.clock())).unwrap_or_default()
+    signal.ended.map(|at| format!(" until {}", signal.format_time(at))).unwrap_or_default()
 }
 
 fn describe_calls(signals: &[&Signal]) -> String {

@@ -205,7 +205,7 @@ impl<'a> Fact<'a> {
     fn of_pattern(Pattern { lead, score, began, .. }: &Pattern<'_>, row: &Row<'_>) -> Self {
         let start = row.times.start();
         Self {
-            sentence: log_sentence::describe(lead),
+            sentence: log_sentence::describe(lead, row.times.windows.incident),
             signal: None,
             importance: if *score >= STANDS_OUT { Importance::Lead } else { Importance::Moved },
             // An error that also occurred long before the impact did not begin then.
