@@ -15,11 +15,11 @@ export const LINE_PX = 18;
 const FONT_MARGIN = typeof document === "undefined" ? 1.14 : 1;
 
 /**
- * @typedef {{ name?: string, xAxis?: number, yAxis?: number, isChange?: boolean, itemStyle?: { color?: string }, label?: { show?: boolean, formatter?: string } }} Mark
+ * @typedef {{ name?: string, xAxis?: number, yAxis?: number, isChange?: boolean, episode?: number, itemStyle?: { color?: string }, label?: { show?: boolean, formatter?: string } }} Mark
  * @typedef {{ markLine?: { data: Mark[] }, markArea?: { data: Mark[][] } }} Series
  * @typedef {{ xAxis?: { type?: string, min?: number, max?: number }, series?: Series[] }} Option
  * @typedef {{ at: number, until: number, text: string, isChange: boolean }} Marker
- * @typedef {{ x: number, y: number, text: string, fill: string, backgroundColor?: string }} Label
+ * @typedef {{ x: number, y: number, text: string, fill: string, backgroundColor?: string, align?: "right" }} Label
  * @typedef {{ x: number, y: number, width: number, height: number }} Box
  */
 
@@ -67,7 +67,7 @@ export class Typesetter {
     return [this.shorten(text, width - this.measure(suffix)) + suffix];
   }
 
-  /** @param {Label} label whose position is its top left corner */
+  /** @param {Label} label whose position is its top left corner, unless it is aligned to the right */
   draw({ x, y, ...style }) {
     return new graphic.Text({ x, y, z: 10, silent: true, style: { ...style, fontSize: 12, fontFamily: this.fontFamily } });
   }
@@ -95,11 +95,20 @@ export function listMarkers(option) {
  */
 const countLines = (markers) => Math.min(markers.length, 2);
 
+/** @param {Option} option */
+const listEpisodes = (option) => (findMarked(option)?.markArea?.data ?? []).filter(([start]) => start.episode);
+
 /**
- * The height in pixels that the labels of markers need above the plot.
+ * The height in pixels of the row that numbers the episodes.
  * @param {Option} option
  */
-export const measureMarkerRows = (option) => countLines(listMarkers(option)) * MARKER_LINE_PX;
+const measureEpisodeRow = (option) => (listEpisodes(option).length > 0 ? MARKER_LINE_PX : 0);
+
+/**
+ * The height in pixels that the labels of markers and episodes need above the plot.
+ * @param {Option} option
+ */
+export const measureMarkerRows = (option) => countLines(listMarkers(option)) * MARKER_LINE_PX + measureEpisodeRow(option);
 
 /**
  * Removes the labels that {@link drawLabels} draws.
@@ -140,7 +149,8 @@ export function drawLabels(chart, option, type) {
     const visible = listMarkers(option)
       .filter(({ at, until }) => toPixel("x", until) >= plot.x - 1 && toPixel("x", at) <= plot.x + plot.width + 1)
       .map((marker) => ({ ...marker, x: Math.max(plot.x, toPixel("x", marker.at)) }));
-    for (const label of [...layOutMarkers(visible, plot, type), ...layOutBands(option, plot, toPixel, type)]) group.add(type.draw(label));
+    const markers = layOutMarkers(visible, { ...plot, y: plot.y - measureEpisodeRow(option) }, type);
+    for (const label of [...markers, ...layOutEpisodes(option, plot, toPixel, type), ...layOutBands(option, plot, toPixel, type)]) group.add(type.draw(label));
   }
   update();
   return update;
@@ -171,6 +181,31 @@ function layOutMarkers(markers, plot, type) {
     left = right + GAP_PX;
     return lines.map((text, row) => ({ x, y: plot.y - 3 - (lines.length - row) * MARKER_LINE_PX, text, fill: "var(--text)" }));
   });
+}
+
+/**
+ * Numbers the episodes above the plot. The first has the word too, and a number without room is left out.
+ * @param {Option} option
+ * @param {Box} plot
+ * @param {(axis: "x" | "y", value: number) => number} toPixel
+ * @param {Typesetter} type
+ * @returns {Label[]}
+ */
+function layOutEpisodes(option, plot, toPixel, type) {
+  /** @type {Label[]} */
+  const labels = [];
+  let freeFrom = 0;
+  for (const [start, end] of listEpisodes(option)) {
+    const [left, right] = [Math.max(plot.x, toPixel("x", start.xAxis ?? 0)), Math.min(plot.x + plot.width, toPixel("x", end.xAxis ?? 0))];
+    const number = String(start.episode);
+    const textEnd = (left + right + type.measure(number)) / 2;
+    const choices = labels.length === 0 ? [start.name ?? number, number] : [number];
+    const text = choices.find((choice) => textEnd - type.measure(choice) >= freeFrom);
+    if (right < left || !text) continue;
+    labels.push({ x: textEnd, y: plot.y - 2 - MARKER_LINE_PX, text, fill: "var(--danger)", align: "right" });
+    freeFrom = textEnd + GAP_PX / 2;
+  }
+  return labels;
 }
 
 /**

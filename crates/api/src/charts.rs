@@ -173,6 +173,9 @@ pub fn chart_revision(state: &State) -> u64 {
         let measured = action.measured.as_ref().map(|(_, _, after)| after.evidence);
         (done, measured, &action.text, state.title(action.id)).hash(&mut hasher);
     }
+    for episode in state.list_lanes().list_episodes() {
+        (episode.began, episode.stopped, episode.cleared).hash(&mut hasher);
+    }
     for pin in &state.overview_pins {
         (pin.evidence, &pin.view).hash(&mut hasher);
     }

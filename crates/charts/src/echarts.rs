@@ -3,8 +3,8 @@
 //! Components are built with charming. Series and marks are plain JSON, because it lacks their dash
 //! patterns and individual styles.
 //!
-//! ECharts ignores the extra fields `unit`, `caption`, `omitted`, `thinned`, `lanes` and `isChange`.
-//! The scripts in `app/web/src/` read some of them, and turn the colour `hatch` into a pattern.
+//! ECharts ignores the extra fields `unit`, `caption`, `omitted`, `thinned`, `lanes`, `isChange` and
+//! `episode`. The scripts in `app/web/src/` read some of them, and turn the colour `hatch` into a pattern.
 
 mod lanes;
 
@@ -13,6 +13,7 @@ use crate::model::{
     Band, BarPlot, Chart, Dots, Extent, Fill, Line, LineKind, MarkerKind, Panel, Plot, Row, Scale,
     Size, TimeMarker, TimePlot,
 };
+use crate::shading::{EPISODE_FILL, EPISODE_OUTLINE, EpisodeShade, list_shades, name_shades};
 use charming::component::{Axis, Grid, Legend, LegendType};
 use charming::element::{AxisLabel, ItemStyle, LineStyle, SplitLine, TextStyle, Tooltip, Trigger};
 use serde::{Serialize, Serializer};
@@ -78,10 +79,13 @@ impl Chart {
             .text_style(TextStyle::new().color(INK))
             .item_width(36)
             .item_style(ItemStyle::new().opacity(0));
-        let caption = match plot.left_out.as_str() {
+        let mut caption = match plot.left_out.as_str() {
             "" => plot.caption.clone(),
             ends => format!("{}; no samples {ends}", plot.caption),
         };
+        caption.extend(
+            name_shades(&plot.episodes, plot.range).map(|names| format!("; shaded: {names}")),
+        );
         json!({
             "grid": [self.write_grid()],
             "xAxis": merge([self.write_bottom_axis(&self.complete(&caption)), time]),
@@ -177,7 +181,9 @@ fn write_lines(plot: &TimePlot) -> Vec<Value> {
         let fill = json!({ "itemStyle": { "color": "var(--accent)", "opacity": 0.12 } });
         json!([merge([write_marker(span), fill]), { "xAxis": span.until }])
     });
-    let areas: Vec<Value> = plot.bands.iter().map(write_band).chain(spans).collect();
+    let episodes = list_shades(&plot.episodes, plot.range).into_iter().map(write_episode);
+    let areas: Vec<Value> =
+        episodes.chain(plot.bands.iter().map(write_band)).chain(spans).collect();
     let areas = (!areas.is_empty()).then(|| json!({ "silent": true, "data": areas }));
     let mut marks = json!({ "markLine": rules, "markArea": areas });
     plot.lines.iter().map(|line| merge([write_line(line), marks.take()])).collect()
@@ -256,6 +262,18 @@ fn write_band(band: &Band) -> Value {
     };
     let label = json!({ "show": band.is_labelled, "color": INK, "position": "insideTop" });
     json!([{ "name": band.name, axis: from, "itemStyle": fill, "label": label }, { axis: to }])
+}
+
+fn write_episode(EpisodeShade { number, window }: EpisodeShade) -> Value {
+    // ECharts draws an area over the grid lines, which must show through.
+    let fill = json!({
+        "color": EPISODE_FILL, "borderColor": EPISODE_FILL, "borderWidth": EPISODE_OUTLINE, "opacity": 0.7,
+    });
+    let start = json!({
+        "name": format!("Episode {number}"), "episode": number, "xAxis": window.start.millis(),
+        "itemStyle": fill,
+    });
+    json!([start, { "xAxis": window.end.millis() }])
 }
 
 fn write_bars(plot: &BarPlot) -> Vec<Value> {

@@ -19,6 +19,7 @@ mod model;
 mod names;
 mod palette;
 mod ranking;
+mod shading;
 
 pub use effect::{EffectChart, Side};
 pub use history::{HistoryChart, HistoryLine};

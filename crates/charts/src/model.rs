@@ -3,6 +3,7 @@
 use crate::colour;
 use evidence::display::format_count;
 use evidence::time::{Micros, Window};
+use ledger::episodes::Episode;
 use serde::{Deserialize, Serialize};
 
 /// A time in Unix milliseconds and a value.
@@ -90,6 +91,8 @@ pub(crate) struct TimePlot {
     pub lines: Vec<Line>,
     pub markers: Vec<TimeMarker>,
     pub bands: Vec<Band>,
+    /// All those of the incident, including any outside the range.
+    pub episodes: Vec<Episode>,
     pub has_legend: bool,
     /// Whether zooming in would reveal more points.
     pub is_thinned: bool,

@@ -4,6 +4,7 @@ use crate::glue;
 use crate::live::Live;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
+use ledger::episodes::Episode;
 use ledger::event::{Attribute, MomentKind};
 use ledger::id::{AnyId, Slug};
 use ledger::timeline::list_triggers;
@@ -70,10 +71,11 @@ struct Inputs {
     /// The number of entries and actions.
     marked: usize,
     triggers: Vec<ledger::timeline::Trigger>,
+    episodes: Vec<Episode>,
     unit: Option<String>,
 }
 
-/// Fires when the markers or the unit may have changed.
+/// Fires when the markers, the episodes or the unit may have changed.
 fn follow_markers(live: Live, id: Option<AnyId>) -> Trigger {
     let changed = Trigger::new();
     effect(move |previous: Option<Option<Inputs>>| {
@@ -88,7 +90,8 @@ fn follow_markers(live: Live, id: Option<AnyId>) -> Trigger {
             let actions = state.actions.values().filter(|action| action.done.is_some());
             let unit = state.attribute(Some(id), Attribute::Unit).map(str::to_owned);
             let marked = entries.count() + actions.count();
-            Some(Inputs { marked, triggers: list_triggers(state), unit })
+            let episodes = state.list_lanes().list_episodes();
+            Some(Inputs { marked, triggers: list_triggers(state), episodes, unit })
         })?;
         if previous.flatten().is_some_and(|previous| previous != current) {
             changed.notify();

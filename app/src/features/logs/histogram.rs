@@ -82,11 +82,21 @@ fn render_chart(context: LogContext, chart: Chart) -> AnyView {
         let style = chart.read_value().place(selected);
         Some(view! { <div class="log-brush" style=style></div> })
     };
+    let episodes = follow_episodes(window);
+    let shades = move || {
+        let render = |episode| view! { <div class="log-episode" style=chart.read_value().place(episode)></div> };
+        episodes.get().into_iter().map(render).collect_view()
+    };
+    let caption = move || {
+        let key =
+            if episodes.read().is_empty() { "" } else { "; shaded: episodes of the incident" };
+        window.text() + key
+    };
     let is_fixed = move || !context.can_query.get();
     view! {
         <div class="log-histogram">
             <div class="log-readout meta">
-                <span class="truncate grow">{move || readout().unwrap_or_else(|| window.text())}</span>
+                <span class="truncate grow">{move || readout().unwrap_or_else(caption)}</span>
                 <span class="wide-only needs-script log-pointer-hint" hidden=is_fixed>"Drag to zoom"</span>
                 <span class="log-key-hint" hidden=is_fixed>"Shift and arrows select, Enter zooms"</span>
                 <button type="button" class="link needs-script" hidden=is_fixed on:click=move |_| brush.zoom(widen(window))>"Zoom out"</button>
@@ -107,7 +117,7 @@ fn render_chart(context: LogContext, chart: Chart) -> AnyView {
                 on:pointerleave=move |_| brush.cancel()
                 on:keydown=move |event| brush.handle_key(&event)
             >
-                {bars} {move || render_markers(&chart.read_value(), markers.get())} {highlight}
+                {shades} {bars} {move || render_markers(&chart.read_value(), markers.get())} {highlight}
             </div>
             <div class="log-ticks" aria-hidden="true">{ticks}</div>
         </div>
@@ -135,6 +145,14 @@ fn render_bars(chart: &Chart) -> AnyView {
     };
     let stacks = (0..bars.len()).filter_map(render_stack);
     view! { <span class="log-peak">{grouped(highest)}</span> {stacks.collect_view()} }.into_any()
+}
+
+/// The parts of the incident's episodes that lie within the window.
+fn follow_episodes(window: Window) -> Memo<Vec<Window>> {
+    live_view(Vec::new(), move |incident| {
+        let episodes = incident.state.list_lanes().list_episodes();
+        Some(episodes.iter().filter_map(|episode| episode.clip_to(window)).collect())
+    })
 }
 
 /// A labelled line on the chart.

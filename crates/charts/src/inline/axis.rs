@@ -2,8 +2,10 @@
 
 use super::escape;
 use crate::model::{MarkerKind, TimeMarker};
+use crate::shading::{EPISODE_FILL, EPISODE_OUTLINE, EpisodeShade, list_shades};
 use evidence::display::{Tick, list_ticks};
 use evidence::time::{Micros, Window};
+use ledger::episodes::Episode;
 use std::collections::BTreeSet;
 
 /// The least distance between ticks, in pixels.
@@ -95,6 +97,24 @@ impl TimeAxis {
             format!("<text x=\"{x:.2}%\" y=\"{y}\" dy=\"17\" text-anchor=\"middle\">{label}</text>")
         };
         list_ticks(self.to_window(), width, TICK_SPACING, fits).into_iter().map(draw).collect()
+    }
+
+    /// Shades the episodes within the axis. `top` and `bottom` are in pixels.
+    pub fn draw_episodes(self, episodes: &[Episode], top: f64, bottom: f64) -> String {
+        /// In percent. A rectangle without a width has no outline either.
+        const MIN_WIDTH: f64 = 0.01;
+        let outline = f64::from(EPISODE_OUTLINE);
+        let draw = |EpisodeShade { window, .. }| {
+            let left = self.x(window.start.millis());
+            format!(
+                "<rect x=\"{left:.2}%\" width=\"{:.2}%\" y=\"{}\" height=\"{}\" fill=\"{EPISODE_FILL}\" \
+                 stroke=\"{EPISODE_FILL}\" stroke-width=\"{outline}\"/>",
+                (self.x(window.end.millis()) - left).max(MIN_WIDTH),
+                top + outline / 2.0,
+                bottom - top - outline,
+            )
+        };
+        list_shades(episodes, self.to_window()).into_iter().map(draw).collect()
     }
 
     /// The markers within the axis, in time order.

@@ -4,6 +4,7 @@ use super::axis::{NAME_WIDTH, TimeAxis, measure, strip_shared_words};
 use super::{escape, wrap_legend};
 use crate::binary::{KEY, is_set};
 use crate::model::{Line, TimeMarker};
+use ledger::episodes::Episode;
 
 /// In pixels.
 const HEIGHT: f64 = 16.0;
@@ -20,12 +21,18 @@ pub(super) struct Stretch {
 }
 
 /// `markers` are within the axis, in time order.
-pub(super) fn draw_lanes(axis: TimeAxis, lines: &[Line], markers: &[TimeMarker]) -> String {
+pub(super) fn draw_lanes(
+    axis: TimeAxis,
+    lines: &[Line],
+    markers: &[TimeMarker],
+    episodes: &[Episode],
+) -> String {
     let names = lines.iter().map(|line| line.name.as_str()).collect();
     let names = strip_shared_words(names, NAME_WIDTH);
     let name_width = names.iter().copied().map(measure).fold(0.0, f64::max) + NAME_PADDING;
     let rules: String = markers.iter().map(|marker| marker.draw_rule(axis, -3.0, HEIGHT)).collect();
-    let draw = |(line, name): (&Line, &str)| draw_lane(axis, line, name, &rules);
+    let shades = axis.draw_episodes(episodes, -3.0, HEIGHT);
+    let draw = |(line, name): (&Line, &str)| draw_lane(axis, line, name, &shades, &rules);
     format!(
         "<div class=\"lanes binary\" data-range=\"{} {}\" style=\"--name:min({name_width:.0}px,40cqw)\">\
          <div class=\"lane lane-head\"><div class=\"lane-markers\">{}</div></div><ul>{}</ul>\
@@ -40,7 +47,7 @@ pub(super) fn draw_lanes(axis: TimeAxis, lines: &[Line], markers: &[TimeMarker])
     )
 }
 
-fn draw_lane(axis: TimeAxis, line: &Line, name: &str, rules: &str) -> String {
+fn draw_lane(axis: TimeAxis, line: &Line, name: &str, shades: &str, rules: &str) -> String {
     let stretches = list_stretches(axis, line);
     let mut strokes = String::new();
     let mut bars = String::new();
@@ -57,7 +64,7 @@ fn draw_lane(axis: TimeAxis, line: &Line, name: &str, rules: &str) -> String {
         "<li class=\"lane\" style=\"--height:{HEIGHT}px;--fill:{}\">\
          <span class=\"lane-name truncate\" title=\"{}\">{}</span>\
          <div class=\"lane-plot chart\" data-counts=\"{}\">\
-         <svg width=\"100%\" height=\"{HEIGHT}\" role=\"img\" aria-label=\"{}\">\
+         <svg width=\"100%\" height=\"{HEIGHT}\" role=\"img\" aria-label=\"{}\">{shades}\
          <svg width=\"100%\" height=\"{HEIGHT}\" viewBox=\"0 0 100 {HEIGHT}\" preserveAspectRatio=\"none\">\
          <path class=\"area\" d=\"{bars}\"/><path class=\"line\" d=\"{strokes}\"/></svg>{rules}</svg></div></li>",
         escape(&line.colour),

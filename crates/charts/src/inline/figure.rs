@@ -33,6 +33,7 @@ use evidence::display::{format_count, format_grouped};
 use evidence::promql::split_by_metric;
 use evidence::reading::Series;
 use evidence::time::Micros;
+use ledger::episodes::Episode;
 use ledger::id::EvidenceId;
 use ledger::proof::{Proof, ProofContent};
 use ledger::rules::{
@@ -54,6 +55,9 @@ pub struct FigureOptions {
     pub periods: Vec<ImpactPeriod>,
     /// When the last fix of each period was done, if there are several periods.
     pub fixes: Vec<Micros>,
+    /// The episodes to shade. Empty for a single one, which the marks already place, and for the key
+    /// chart, which shades the impact.
+    pub episodes: Vec<Episode>,
     /// When the incident began. A figure that shows another day names that day.
     pub incident_start: Option<Micros>,
     /// The key chart is higher, and also marks the alert and the impact.
@@ -66,10 +70,12 @@ impl FigureOptions {
     pub fn for_claim(state: &State, claim: &str) -> Self {
         let periods = Some(list_impact_periods(state)).filter(|periods| periods.len() > 1);
         let periods = periods.unwrap_or_default();
+        let episodes = state.list_lanes().list_episodes();
         Self {
             claim: claim.to_owned(),
             fixes: list_last_fixes(state, &periods),
             periods,
+            episodes: if episodes.len() > 1 { episodes } else { Vec::new() },
             times: find_key_times(state),
             incident_start: Some(incident_start(state)),
             ..Self::default()
@@ -77,7 +83,7 @@ impl FigureOptions {
     }
 
     pub fn for_key_chart(state: &State) -> Self {
-        Self { is_key_chart: true, ..Self::for_claim(state, "") }
+        Self { is_key_chart: true, episodes: Vec::new(), ..Self::for_claim(state, "") }
     }
 
     fn list_periods(&self) -> Vec<ImpactPeriod> {

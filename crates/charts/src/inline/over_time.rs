@@ -46,7 +46,16 @@ fn draw(window: Window, unit: &str, lines: Vec<&Line>, description: &str) -> Str
     let start = times().fold(window.start.millis(), i64::min);
     let end = times().fold(window.end.millis(), i64::max);
     let axis = TimeAxis { start, end };
-    TimeChart { axis, unit, lines, markers: Vec::new(), has_legend: true, description }.to_html()
+    TimeChart {
+        axis,
+        unit,
+        lines,
+        markers: Vec::new(),
+        episodes: &[],
+        has_legend: true,
+        description,
+    }
+    .to_html()
 }
 
 fn break_at_gaps(samples: &[(Micros, f64)], step_secs: Option<u32>) -> Vec<Point> {

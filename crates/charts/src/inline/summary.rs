@@ -6,6 +6,7 @@ use super::time::TimeChart;
 use super::{Bar, BarChart, ChartSummary, escape};
 use crate::binary::arrange_lanes;
 use crate::model::{BarPlot, Chart, Line, LineKind, MarkerKind, Panel, Plot, Row, TimePlot};
+use crate::shading::name_shades;
 use evidence::display::format_value;
 use evidence::time::Micros;
 use std::cmp::Ordering;
@@ -34,6 +35,11 @@ impl Chart {
             && !plot.left_out.is_empty()
         {
             summary.html.push_str(&format!("<p class=\"meta\">No samples {}</p>", plot.left_out));
+        }
+        if let Plot::Time(plot) = &self.plot
+            && let Some(names) = name_shades(&plot.episodes, plot.range)
+        {
+            summary.html.push_str(&format!("<p class=\"meta\">Shaded: {names}</p>"));
         }
         summary.html.push_str(&note_omitted(&self.omissions.describe(false)));
         Some(summary)
@@ -71,7 +77,8 @@ fn summarize_bars(mut bars: Vec<Bar>, unit: &str) -> Option<ChartSummary> {
 fn summarize_lanes(plot: &TimePlot) -> ChartSummary {
     let axis = TimeAxis { start: plot.range.start.millis(), end: plot.range.end.millis() };
     let lanes = arrange_lanes(&plot.lines, MAX_LANES);
-    let mut html = draw_lanes(axis, &lanes.lines, &axis.select(plot.markers.iter().cloned()));
+    let mut html =
+        draw_lanes(axis, &lanes.lines, &axis.select(plot.markers.iter().cloned()), &plot.episodes);
     if lanes.omitted > 0 {
         html.push_str(&note_omitted(&format!("{} more series that changed", lanes.omitted)));
     }
@@ -91,6 +98,7 @@ fn summarize_lines(plot: &TimePlot, unit: &str, description: &str) -> Option<Cha
         unit,
         lines: plot.lines.iter().collect(),
         markers: axis.select(plot.markers.iter().cloned()),
+        episodes: &plot.episodes,
         has_legend: plot.lines.len() > 1 || plot.has_legend,
         description,
     };

@@ -5,6 +5,7 @@ use super::values::list_values;
 use super::{draw_svg, escape, range_with_zero, wrap_legend};
 use crate::model::{Line, LineKind, Sample, TimeMarker};
 use evidence::display::format_tick;
+use ledger::episodes::Episode;
 
 /// The top of the plot leaves room for one line of marker labels.
 const TOP: f64 = 24.0;
@@ -19,6 +20,7 @@ pub(super) struct TimeChart<'a> {
     pub lines: Vec<&'a Line>,
     /// Within the axis, in time order.
     pub markers: Vec<TimeMarker>,
+    pub episodes: &'a [Episode],
     pub has_legend: bool,
     pub description: &'a str,
 }
@@ -30,7 +32,8 @@ impl TimeChart<'_> {
         let (low, high) = range_with_zero(ticks.iter().copied());
         let top = TOP + LABEL_LINE_HEIGHT * f64::from(count_label_lines(&self.markers) - 1);
         let y = |value: f64| BOTTOM - (value - low) / (high - low) * (BOTTOM - top);
-        let mut shapes = self.axis.draw_ticks(BOTTOM);
+        let mut shapes =
+            self.axis.draw_episodes(self.episodes, top, BOTTOM) + &self.axis.draw_ticks(BOTTOM);
         let mut longest_label = 0;
         for tick in ticks {
             let (label, y) = (format_tick(tick, self.unit), y(tick));

@@ -73,7 +73,7 @@ impl Engine {
             let is_call = state.find_run(id).is_some_and(|run| run.query.ask.is_tool_call());
             let window = if is_call { chart.find_time_range() } else { None };
             let (markers, omitted) = list_markers(state, id, window);
-            chart.with_markers(&markers, omitted)
+            chart.with_markers(&markers, omitted).with_episodes(state.list_lanes().list_episodes())
         };
         Ok(if zoom.is_some() { chart } else { chart.fit_to_data() })
     }

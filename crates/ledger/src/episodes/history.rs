@@ -4,7 +4,7 @@ use crate::assessment::ESTIMATE_ERROR_SECS;
 use crate::event::{Attribute, Event};
 use crate::id::MomentId;
 use crate::state::State;
-use evidence::time::Micros;
+use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -46,6 +46,12 @@ impl Episode {
     /// When the metric stopped failing, provided that the rule has cleared since.
     pub fn find_recovery(&self) -> Option<Micros> {
         self.cleared.and(self.stopped)
+    }
+
+    /// The part of `range` in which the metric failed, if there is one.
+    pub fn clip_to(&self, range: Window) -> Option<Window> {
+        let end = self.stopped.or(self.cleared).unwrap_or(range.end);
+        Window::new(self.began.max(range.start), end.min(range.end))
     }
 
     pub fn is_intermittent(&self) -> bool {

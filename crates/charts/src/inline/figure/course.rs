@@ -7,12 +7,13 @@ use super::lanes::{choose_lanes, describe_lane, draw_lanes};
 use super::legend::draw_legend;
 use super::marks::{TimeMark, list_impact_bands, list_marks};
 use super::metrics::{MetricLines, choose_metrics};
-use super::plot::{Level, LinePlot, Shade};
+use super::plot::{Level, LinePlot, Shade, TIMES_HEIGHT, TOP};
 use super::range::{choose_range, list_gaps, list_key_times, measure_step};
 use super::selection::{ShownLine, choose_lines};
 use super::{Figure, FigureOptions, Omitted};
 use crate::inline::axis::TimeAxis;
 use crate::model::{Line, LineKind};
+use crate::shading::name_shades;
 use ledger::proof::ProofContent;
 
 /// In pixels.
@@ -73,7 +74,11 @@ pub(super) fn draw_courses(
         sentences.extend(course.describe(axis, options));
     }
     let content = ProofContent::Chart(drawing.into_chart(sentences.join(" ")));
-    Some(Figure::new(content, [options.name_other_day(axis), omitted.describe()]))
+    let mut figure = Figure::new(content, [options.name_other_day(axis), omitted.describe()]);
+    if let Some(names) = name_shades(&options.episodes, axis.to_window()) {
+        figure.add_detail(&format!("Shaded: {names}"));
+    }
+    Some(figure)
 }
 
 impl Course {
@@ -112,9 +117,19 @@ impl Course {
 
     fn draw(&self, axis: TimeAxis, height: f64, options: &FigureOptions) -> Drawing {
         let marks: Vec<TimeMark> = list_marks(options, axis);
+        let shade_episodes = |mut drawing: Drawing| {
+            let bottom = drawing.height - TIMES_HEIGHT;
+            drawing.shapes.insert_str(0, &axis.draw_episodes(&options.episodes, TOP, bottom));
+            drawing
+        };
         if self.metric.is_binary {
             let gaps = self.shown.iter().map(|shown| self.list_gaps(&shown.line, axis));
-            return draw_lanes(&self.shown, &gaps.collect::<Vec<_>>(), axis, &marks);
+            return shade_episodes(draw_lanes(
+                &self.shown,
+                &gaps.collect::<Vec<_>>(),
+                axis,
+                &marks,
+            ));
         }
         let mut shades =
             Vec::from_iter(list_impact_bands(options, axis).into_iter().map(Shade::of_impact));
@@ -129,7 +144,7 @@ impl Course {
             shades,
             levels: levels.into_iter().collect(),
         };
-        let mut drawing = plot.draw();
+        let mut drawing = shade_episodes(plot.draw());
         drawing.append(&draw_legend(&self.shown));
         drawing
     }

@@ -58,7 +58,9 @@ pub(super) fn choose_range(
     let is_start_known = options.times.trigger.is_some() || !options.list_periods().is_empty();
     if is_start_known && key_times.iter().any(is_in_data) {
         let of_lines = shown.iter().flat_map(|one| list_moments(one, data));
-        let moments: Vec<i64> = key_times.iter().copied().chain(of_lines).collect();
+        let starts =
+            options.episodes.iter().map(|episode| episode.began.millis()).filter(is_in_data);
+        let moments: Vec<i64> = key_times.iter().copied().chain(of_lines).chain(starts).collect();
         let first = *moments.iter().min()?;
         let last = *moments.iter().max()?;
         if options.is_over() {

@@ -47,13 +47,14 @@ impl Engine {
     ) -> Result<(), ApiError> {
         let (Some(watch), Some(raw)) = (&state.watch, &answer.raw) else { return Ok(()) };
         let (markers, omitted) = list_markers(state, watch.evidence, Some(query.window));
+        let episodes = state.list_lanes().list_episodes();
         let unit = state.find_unit(watch.evidence).map(str::to_owned);
         let palette = self.load_palette(ledger, state).await;
         let (status, media_type) = (answer.status.unwrap_or(200), raw.media_type.clone());
         let draw = move |bytes: &[u8]| {
             let reading = sources::parse_response(&query, status, &media_type, bytes, usize::MAX);
             let chart = palette.paint(result_chart(&query, reading, None, unit.as_deref())?);
-            chart.with_markers(&markers, omitted).fit_to_data().summarize()
+            chart.with_markers(&markers, omitted).with_episodes(episodes).fit_to_data().summarize()
         };
         let drawn = parse_body(blobs, ledger, raw.into(), draw).await?;
         let chart = drawn.map(|ChartSummary { figure, detail, html }| LiveChart {

@@ -2,7 +2,7 @@
 //!
 //! | Proof | Uses |
 //! |---|---|
-//! | Every one | The incident's key times, its alert and its redactions |
+//! | Every one | The incident's key times, its episodes, its alert and its redactions |
 //! | Of a claim, or the key chart | The evidence that it shows, and the words of its finding |
 //! | That an analysis gives | Also all the evidence that the analysis may choose from |
 //! | Of an action's effect | Both measurements, and the actions and timeline entries that may compete |
@@ -35,6 +35,9 @@ impl<'a> Revisions<'a> {
         let mut shared = DefaultHasher::new();
         times.map(|at| at.map(Micros::millis)).hash(&mut shared);
         list_impact_periods(state).hash(&mut shared);
+        for episode in state.list_lanes().list_episodes() {
+            (episode.began, episode.stopped, episode.cleared).hash(&mut shared);
+        }
         for fix in list_fixes(state) {
             fix.done.as_ref().map(|done| done.at).hash(&mut shared);
         }
