@@ -122,7 +122,9 @@ fn draw_row(list: &PastAlerts, row: &AlertRow) -> String {
 /// `times` is the markup of the fourth column.
 fn draw_episode(list: &PastAlerts, row: &AlertRow, episode: &AlertEpisode, times: &str) -> String {
     let (name, subject) = (escape_html(&episode.name), escape_html(&episode.subject));
-    let mut details = Vec::new();
+    let workload = row.workload.as_deref().filter(|_| row.episodes.first() == Some(episode));
+    let heading = escape_html(workload.unwrap_or(&episode.subject));
+    let mut details = Vec::from_iter(workload.map(|_| format!("Last on {}", episode.subject)));
     details.extend((!episode.others.is_empty()).then(|| format!("With {}", episode.others)));
     details.extend((list.sources.len() > 1).then(|| format!("From {}", row.source)));
     let details = escape_html(&details.join(" · "));
@@ -145,7 +147,7 @@ fn draw_episode(list: &PastAlerts, row: &AlertRow, episode: &AlertEpisode, times
     });
     let action = action.as_deref().unwrap_or("<span class=\"meta\">Start unknown</span>");
     format!(
-        "<div class=\"fired\"><div><h3>{name} <span>{subject}</span></h3>\
+        "<div class=\"fired\"><div><h3>{name} <span>{heading}</span></h3>\
          <p class=\"meta\">{details}</p></div>{when}\
          <span><span class=\"fired-label\">Lasted </span>{}</span>{times}{action}</div>",
         write_duration(episode)

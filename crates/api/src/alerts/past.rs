@@ -38,7 +38,7 @@ pub enum AlertPattern {
     Constant,
 }
 
-/// The times at which one alert was the first to fire.
+/// The times at which one rule was the first to fire for one workload.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct AlertRow {
@@ -46,8 +46,10 @@ pub struct AlertRow {
     pub pattern: AlertPattern,
     /// The latest few, newest first.
     pub episodes: Vec<AlertEpisode>,
-    /// How many there are in all.
+    /// How many there are in all, including those that another alert began.
     pub count: usize,
+    /// Such as `5 pods of kafka`, if the count covers several pods.
+    pub workload: Option<String>,
     /// Whether it fired in each of the last 14 spans of 24 hours, oldest first.
     pub days: [bool; 14],
 }

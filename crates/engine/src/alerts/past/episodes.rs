@@ -2,13 +2,14 @@
 //!
 //! A firing joins an episode if it begins within five minutes of the episode's first, before all its
 //! alerts have ended, and in the same environment. Alerts that flap or always fire would join others
-//! by chance, so they stay alone.
+//! by chance, so they stay alone. However late, a pod continues the episode in which another pod of
+//! its workload still fires.
 //!
 //! For example, bookings fail from 18:48:09 to 18:50:19 and a proxy reports errors from 18:48:19.
 //! These are one episode. The proxy's next alert, at 18:56:19, begins another.
 
 use api::alerts::AlertPattern;
-use evidence::telemetry::LabelRole;
+use evidence::telemetry::{LabelRole, workload_of_pod};
 use evidence::time::{Micros, Window};
 use sources::alert_history::{AlertHistory, AlertLabels, AlertTrack, name_rule};
 use std::collections::BTreeMap;
@@ -25,6 +26,9 @@ const MIN_FLAPS: usize = 10;
 const MIN_RULE_FLAPS: usize = 50;
 /// Less than all of the time, because a restart of Prometheus interrupts every alert.
 const CONSTANT_PERCENT: i64 = 90;
+
+/// The labels that an alert shares with those of its rule on the other pods of its workload.
+pub(super) type Workload<'a> = Vec<(&'a str, &'a str)>;
 
 /// One time for which an alert fired.
 #[derive(Clone, Copy)]
@@ -53,6 +57,18 @@ impl<'a> Firing<'a> {
     /// The evaluation after its last, at which Prometheus resolved it.
     pub fn end(&self) -> Micros {
         Micros(self.evaluated.end.0.saturating_add(self.track.interval_us.unwrap_or(0)))
+    }
+
+    pub fn identify_workload(&self) -> Workload<'a> {
+        let has_pod = self.labels.keys().any(|name| LabelRole::Pod.includes(name));
+        let generalize = |(name, value): (&'a String, &'a String)| {
+            if LabelRole::Pod.includes(name) {
+                return Some((name.as_str(), workload_of_pod(value)));
+            }
+            let changes_with_pod = has_pod && LabelRole::Ephemeral.includes(name);
+            (!changes_with_pod).then_some((name.as_str(), value.as_str()))
+        };
+        self.labels.iter().filter_map(generalize).collect()
     }
 
     fn is_brief(&self) -> bool {
@@ -112,7 +128,40 @@ pub(super) fn list_episodes(history: &AlertHistory) -> Vec<Episode<'_>> {
             None => episodes.push(Episode { first: firing, others: Vec::new(), end: firing.end() }),
         }
     }
-    episodes
+    join_siblings(episodes, history)
+}
+
+/// Adds each episode that has only the pods of one workload to the one in which that workload still fires.
+fn join_siblings<'a>(episodes: Vec<Episode<'a>>, history: &AlertHistory) -> Vec<Episode<'a>> {
+    /// The last episode that a workload began, and until when the workload fired in it.
+    struct Latest {
+        position: usize,
+        end: Micros,
+    }
+    let mut joined: Vec<Episode<'a>> = Vec::new();
+    let mut latest = BTreeMap::<(AlertPattern, Workload<'a>), Latest>::new();
+    for episode in episodes {
+        let (pattern, workload) = (episode.first.pattern, episode.first.identify_workload());
+        let is_sibling = |firing: &Firing<'_>| firing.identify_workload() == workload;
+        let is_alone = episode.others.iter().all(is_sibling);
+        let siblings = episode.others.iter().filter(|firing| is_sibling(firing));
+        let end = siblings.map(Firing::end).fold(episode.first.end(), Micros::max);
+        let key = (pattern, workload);
+        if is_alone
+            && let Some(last) = latest.get_mut(&key).filter(|last| episode.start() <= last.end)
+            && let Some(earlier) = joined.get_mut(last.position)
+            // An episode without a known start cannot be opened, and must not take one that can.
+            && earlier.has_known_start(history) == episode.has_known_start(history)
+        {
+            last.end = last.end.max(end);
+            earlier.end = earlier.end.max(end);
+            earlier.others.extend(episode.list_firings());
+        } else {
+            latest.insert(key, Latest { position: joined.len(), end });
+            joined.push(episode);
+        }
+    }
+    joined
 }
 
 /// Oldest first.

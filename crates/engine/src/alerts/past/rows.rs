@@ -1,10 +1,10 @@
-//! Arranges episodes in rows: one for each alert that was the first of an episode.
+//! Arranges episodes in rows: one for each rule and workload that was the first of an episode.
 
-use super::episodes::{Episode, Firing, list_episodes};
+use super::episodes::{Episode, Firing, Workload, list_episodes};
 use super::opening::Choice;
 use api::alerts::{AlertEpisode, AlertPattern, AlertRow};
 use evidence::display::{format_count, shorten};
-use evidence::telemetry::name_subject;
+use evidence::telemetry::{LabelRole, name_subject};
 use evidence::time::{Micros, Window};
 use sources::alert_history::{AlertHistory, AlertLabels, name_rule};
 use std::cmp::Reverse;
@@ -28,7 +28,7 @@ struct RowKey<'a> {
     pattern: AlertPattern,
     rule: &'a str,
     /// `None` in the row of a whole rule.
-    labels: Option<&'a AlertLabels>,
+    workload: Option<Workload<'a>>,
 }
 
 /// For each rule, the labels in which its alerts differ.
@@ -67,7 +67,7 @@ pub(super) fn list_rows(source: &str, history: &AlertHistory) -> Vec<AlertRow> {
     let episodes = list_episodes(history);
     let mut leaders = BTreeMap::<_, BTreeSet<_>>::new();
     for Episode { first, .. } in &episodes {
-        leaders.entry((first.pattern, first.rule())).or_default().insert(first.labels);
+        leaders.entry((first.pattern, first.rule())).or_default().insert(first.identify_workload());
     }
     let mut groups = BTreeMap::<RowKey<'_>, Vec<&Episode<'_>>>::new();
     for episode in episodes.iter().rev() {
@@ -76,25 +76,55 @@ pub(super) fn list_rows(source: &str, history: &AlertHistory) -> Vec<AlertRow> {
             leaders.get(&(pattern, rule)).is_some_and(|alerts| alerts.len() <= MAX_ROWS_PER_RULE);
         // An alert that still fires must not hide behind a later one of its rule.
         let is_current = pattern == AlertPattern::Occasional && episode.is_firing();
-        let labels = (has_few || is_current).then_some(episode.first.labels);
-        groups.entry(RowKey { pattern, rule, labels }).or_default().push(episode);
+        let workload = (has_few || is_current).then(|| episode.first.identify_workload());
+        groups.entry(RowKey { pattern, rule, workload }).or_default().push(episode);
     }
     let subjects = Subjects::new(history);
-    let to_row = |(key, episodes): (RowKey<'_>, Vec<&Episode<'_>>)| {
+    let times = list_times(&episodes);
+    let mut rows = Vec::new();
+    for (key, episodes) in groups {
         let mut row = AlertRow::default();
-        (row.source, row.pattern, row.count) = (source.to_owned(), key.pattern, episodes.len());
+        let counted = times.get(&key).unwrap_or(&episodes);
+        (row.source, row.pattern, row.count) = (source.to_owned(), key.pattern, counted.len());
+        row.workload = key.workload.and_then(|workload| name_pods(&workload, counted));
         for (fired, days_ago) in row.days.iter_mut().rev().zip(0..) {
             let end = history.covered.end.plus_secs(-days_ago * DAY_SECS);
             let start = end.plus_secs(-DAY_SECS);
-            *fired = episodes.iter().any(|episode| episode.start() <= end && episode.end > start);
+            *fired = counted.iter().any(|episode| episode.start() <= end && episode.end > start);
         }
         let shown = if key.pattern == AlertPattern::Constant { 1 } else { MAX_EPISODES_PER_ROW };
         let latest = episodes.iter().take(shown);
         row.episodes =
             latest.map(|one| describe_episode(source, history, &subjects, one)).collect();
-        row
+        rows.push(row);
+    }
+    rows
+}
+
+/// The episodes in which each rule fired for each workload, including those that another alert began.
+fn list_times<'a>(episodes: &'a [Episode<'a>]) -> BTreeMap<RowKey<'a>, Vec<&'a Episode<'a>>> {
+    let to_key = |firing: &Firing<'a>| RowKey {
+        pattern: firing.pattern,
+        rule: firing.rule(),
+        workload: Some(firing.identify_workload()),
     };
-    groups.into_iter().map(to_row).collect()
+    let mut times = BTreeMap::<_, Vec<_>>::new();
+    for episode in episodes {
+        for key in BTreeSet::from_iter(episode.list_firings().map(to_key)) {
+            times.entry(key).or_default().push(episode);
+        }
+    }
+    times
+}
+
+/// Such as `5 pods of kafka`. `None` unless several pods of the workload fired.
+fn name_pods(workload: &Workload<'_>, episodes: &[&Episode<'_>]) -> Option<String> {
+    let (label, name) = workload.iter().find(|(label, _)| LabelRole::Pod.includes(label))?;
+    let firings = episodes.iter().flat_map(|episode| episode.list_firings());
+    let own = firings.filter(|firing| firing.identify_workload() == *workload);
+    let pods = BTreeSet::from_iter(own.filter_map(|firing| firing.labels.get(*label))).len();
+    (pods > 1)
+        .then(|| format!("{} of {}", format_count(pods, "pod"), shorten(name, MAX_NAME_CHARS)))
 }
 
 fn describe_episode(
@@ -180,6 +210,22 @@ mod tests {
         let latest = &row.episodes[0];
         assert_eq!((row.count, latest.window.secs()), (2, 150));
         assert_eq!([&latest.subject, &latest.others], ["backend map", "Errors on backend trips"]);
+    }
+
+    #[test]
+    fn the_pods_of_a_workload_share_a_row_that_counts_each_stall_once() {
+        let (rows, _) = arrange(&[
+            ("Full pod=kafka-0 instance=a", &[(DAY, DAY + 3_600), (3 * DAY + 60, 3 * DAY + 900)]),
+            (
+                "Full pod=kafka-1 instance=b",
+                &[(DAY + 1_800, DAY + 7_190), (4 * DAY, 4 * DAY + 900)],
+            ),
+            ("Slow", &[(3 * DAY, 3 * DAY + 900)]),
+            ("Full pod=audit-0 instance=c", &[(2 * DAY, 2 * DAY + 900)]),
+        ]);
+        let counts = Vec::from_iter(rows.iter().map(|row| (row.workload.as_deref(), row.count)));
+        assert_eq!(counts, [(Some("2 pods of kafka"), 3), (None, 1), (None, 1)]);
+        assert_eq!(rows[0].episodes[1].window.secs(), 7_200);
     }
 
     #[test]
