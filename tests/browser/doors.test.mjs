@@ -257,6 +257,7 @@ const writes = [
   ["redact", { text: "a text that nothing holds", why: "A name." }, [401, 404, 403, 403, 403, 403, 422]],
   ["redact-scope", { text: "a text that nothing holds", why: "A name." }, [401, 404, 403, 403, 403, 403, 422]],
   // The incident has no alert to scan for.
+  ["scan-origin", {}, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],
   ["scan-again", {}, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],
   // The entry is no alert, and the other incident is this one.
   ["move-alert", { entry: "M-1" }, COORDINATOR.with(6, 422)],

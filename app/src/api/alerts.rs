@@ -63,6 +63,9 @@ pub struct AlertScreen {
     /// The label of the button that starts a first look. Empty if none can be started.
     #[serde(default)]
     pub(crate) scan: String,
+    /// The label of the button that scans the first episode or the start of a climb. May be empty.
+    #[serde(default)]
+    pub(crate) origin_scan: String,
 }
 
 /// Something that Inquest has noticed, and that is recorded only if a person chooses.
@@ -118,6 +121,15 @@ pub async fn open_past_alert(alert: String) -> Result<Slug, ApiError> {
 pub async fn scan_again(slug: Slug) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
     backend.alerts()?.scan_again(&session, &slug).await?;
+    let state = backend.load_snapshot(&session, &slug, None).await?.state;
+    Ok(ledger::decide::summarize_events(&state, &[]))
+}
+
+/// Repeats the scans of the first look at the first episode or the start of a climb.
+#[server(prefix = "/rpc", endpoint = "scan-origin")]
+pub async fn scan_origin(slug: Slug) -> Result<CommandResult, ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.alerts()?.scan_origin(&session, &slug).await?;
     let state = backend.load_snapshot(&session, &slug, None).await?.state;
     Ok(ledger::decide::summarize_events(&state, &[]))
 }

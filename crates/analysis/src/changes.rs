@@ -16,10 +16,12 @@
 //! Wording precedes relating because a report stores each signal with its sentence, from which the
 //! rows are built later.
 //!
-//! The other modules drive the stages, and no stage imports them. `scan` runs a scan of metrics.
+//! The other modules drive the stages, and no stage imports them. `scan` runs a scan of metrics,
+//! and `earlier` the part of one that finds the changes before a fault that began days ago.
 //! `view` builds the page from the stored scans and the latest comparison of traces. `result_view` and
 //! `proof` let a finding cite a report.
 
+mod earlier;
 mod fetch;
 mod find;
 mod interpret;
@@ -31,6 +33,7 @@ mod scan;
 mod view;
 mod word;
 
+pub use earlier::EarlierSearch;
 pub use fetch::client::{Interruption, Reply, Request, Transport};
 pub use fetch::report::{Report, read_response};
 pub use fetch::request::{ScanRequest, suggest_matchers};

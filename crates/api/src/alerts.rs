@@ -94,6 +94,10 @@ pub trait Alerts: Send + Sync {
     async fn scan_again(&self, _session: &Session, _slug: &Slug) -> Result<(), ApiError> {
         Err(ApiError::Missing)
     }
+    /// Repeats the scans of a first look at the first episode or the start of a climb.
+    async fn scan_origin(&self, _session: &Session, _slug: &Slug) -> Result<(), ApiError> {
+        Err(ApiError::Missing)
+    }
     /// Like [`Self::describe_alert`], with the leads in full.
     async fn report_alert(
         &self,

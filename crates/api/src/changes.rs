@@ -9,6 +9,7 @@ mod order;
 mod questions;
 mod services;
 mod signal;
+mod start;
 mod target;
 
 pub use commits::{keep_own_commits, write_configuration_query};
@@ -24,6 +25,7 @@ pub use services::{
     Call, Comparison, Edge, Instance, Sentence, Service, ServiceState, ServicesView,
 };
 pub use signal::{Messages, STANDS_OUT, Signal, SignalKind};
+pub use start::{Start, StartKind};
 pub use target::Target;
 
 use crate::explore::{FieldDifference, PatternRow};

@@ -3,6 +3,7 @@
 mod chart;
 mod chat_lines;
 mod drift_chart;
+mod earlier_changes;
 mod ending;
 mod excerpt;
 mod figure;
@@ -180,11 +181,11 @@ impl Alerts for Engine {
     }
 
     async fn scan_again(&self, session: &Session, slug: &Slug) -> Result<(), ApiError> {
-        let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let (engine, actor) = (self.clone(), signed_in(session)?.actor.clone());
-        // Spawn a task, so that a recorded first look starts even if the client disconnects.
-        let start = async move { engine.start_pass_again(&actor, ledger, &state).await };
-        tokio::spawn(start).await.map_err(failed)?
+        self.rescan(session, slug, rescan::Period::Latest).await
+    }
+
+    async fn scan_origin(&self, session: &Session, slug: &Slug) -> Result<(), ApiError> {
+        self.rescan(session, slug, rescan::Period::Origin).await
     }
 
     async fn load_alert_chart(

@@ -9,6 +9,7 @@ use crate::ui::icon::Icon;
 use api::changes::{
     Answer, OrderOfEvents, Question, ScanKind, Sentence, Target, write_configuration_query,
 };
+use evidence::time::Micros;
 use ledger::id::Slug;
 use ledger::text::escape_html;
 
@@ -32,8 +33,14 @@ fn choose_tone(question: Question) -> &'static str {
     }
 }
 
-/// Draws an answer's time, icon, title and sentences, and then its chart.
-pub(crate) fn draw_answer(slug: &Slug, axis: Axis, question: Question, answer: &Answer) -> String {
+/// Draws an answer's time, icon, title and sentences, and then its chart. A change takes one line.
+pub(crate) fn draw_answer(
+    slug: &Slug,
+    axis: Axis,
+    order: &OrderOfEvents,
+    question: Question,
+    answer: &Answer,
+) -> String {
     let change = answer.change.as_ref();
     let symbol = match (change, question) {
         (Some(change), _) => choose_icon(change.kind),
@@ -44,29 +51,64 @@ pub(crate) fn draw_answer(slug: &Slug, axis: Axis, question: Question, answer: &
         Some(change) => describe_uncertainty(change),
         None => answer.is_sampled.then(|| "The first sample that shows it".to_owned()),
     };
-    let time = answer.at.map(|at| draw_time(axis, at, doubt)).unwrap_or_default();
+    // Beside the date of an origin, a time alone would be read as one of that day.
+    let needs_date = change.is_some() && order.reaches_origin();
+    let write = |at: Micros| if needs_date { at.short() } else { axis.format_time(at) };
+    let time = answer.at.map(|at| draw_time(&write(at), at, doubt)).unwrap_or_default();
+    let dated = if answer.at.is_some_and(|at| write(at) != at.clock()) { " dated" } else { "" };
     let mut facts = String::new();
     for sentence in &answer.sentences {
         facts += &format!("<p class=\"answer-fact\">{}</p>", draw_fact(slug, sentence));
     }
     let tone = choose_tone(question);
+    let mut text = format!("<h4>{}</h4>{facts}", draw_heading(slug, axis, answer));
+    let aside = match draw_timing(order, answer) {
+        Some(timing) => {
+            text = format!("<div class=\"answer-line\">{text}</div>");
+            timing
+        }
+        None => draw_chart(axis, tone, answer).unwrap_or_default(),
+    };
     format!(
-        "<div class=\"answer-text\">{time} <span class=\"change-icon {tone}\">\
-         <span class=\"{}\"></span></span><h4>{}</h4>{facts}</div>{}",
+        "<div class=\"answer-text{dated}\">{time} <span class=\"change-icon {tone}\">\
+         <span class=\"{}\"></span></span>{text}</div>{aside}",
         symbol.class(),
-        draw_heading(slug, answer),
-        draw_chart(axis, tone, answer).unwrap_or_default(),
     )
+}
+
+/// Draws how long before its start a change came. A bracket joins the changes before one start, which
+/// is named once beside it, and on each line for a screen reader.
+fn draw_timing(order: &OrderOfEvents, answer: &Answer) -> Option<String> {
+    let (start, change) = answer.precedes.zip(answer.change.as_ref())?;
+    let group = || order.changed.iter().filter(|other| other.precedes == answer.precedes);
+    let position = group().position(|other| other.key == answer.key)?;
+    let last = group().count() - 1;
+    let opens = if position == 0 { " opens" } else { "" };
+    let closes = if position == last { " closes" } else { "" };
+    let name =
+        if position == last / 2 { format!("before {}", start.kind.name()) } else { String::new() };
+    Some(format!(
+        "<p class=\"answer-timing{opens}{closes}\"><span class=\"timing-sentence\">{}</span>\
+         <span class=\"lead-time\" aria-hidden=\"true\">{}</span>\
+         <span class=\"start-name\" aria-hidden=\"true\">{name}</span></p>",
+        start.describe(change),
+        start.format_lead(change).as_deref().unwrap_or("near start"),
+    ))
 }
 
 /// Draws an answer's title as a link to its service's row. The link also lists commits: a deploy's
 /// own, or for any other change the commits to the service's configuration.
-fn draw_heading(slug: &Slug, answer: &Answer) -> String {
+fn draw_heading(slug: &Slug, axis: Axis, answer: &Answer) -> String {
     let change = answer.change.as_ref();
     let title = match change {
         Some(change) if change.title == answer.title => draw_title(change),
         _ => emphasize(&answer.title, &answer.service),
     };
+    // The rows are about the scanned window, so a change from days before opens its evidence.
+    let is_old = answer.precedes_origin() && answer.at.is_some_and(|at| !axis.shows_change(at));
+    if let Some(evidence) = change.and_then(|change| change.evidence).filter(|_| is_old) {
+        return format!("<a href=\"/i/{}/{evidence}\">{title}</a>", escape_html(&slug.0));
+    }
     if answer.service.is_empty() {
         return title;
     }
@@ -165,7 +207,7 @@ fn draw_ticks(axis: Axis) -> String {
 mod tests {
     use super::*;
     use api::changes::{MetricShift, Signal, SignalKind, Windows};
-    use evidence::time::{Micros, Window};
+    use evidence::time::Window;
 
     #[test]
     fn names_and_sentences_from_telemetry_stay_text() {
@@ -187,7 +229,7 @@ mod tests {
         answer.chart = Some(Signal::new(name, SignalKind::Errors, shift));
         let mut order = OrderOfEvents::default();
         order.passing_on.push(answer.clone());
-        let of_answer = draw_answer(&slug, axis, Question::Failing, &answer);
+        let of_answer = draw_answer(&slug, axis, &order, Question::Failing, &answer);
         for html in [of_answer, draw_ending(&slug, axis, &order)] {
             assert!(html.contains("&lt;img") && !html.contains("<img"), "{html}");
         }

@@ -92,14 +92,14 @@ pub(super) fn draw_change(axis: Axis, event: &Event) -> String {
         choose_icon(event.kind).class(),
         escape_html(&event.detail),
         draw_title(event),
-        draw_time(axis, event.at, describe_uncertainty(event)),
+        draw_time(&axis.format_time(event.at), event.at, describe_uncertainty(event)),
     )
 }
 
 pub(super) fn choose_icon(kind: EventKind) -> Icon {
     match kind {
         EventKind::Deploy | EventKind::Rollout => Icon::Change,
-        EventKind::Setting => Icon::Toggle,
+        EventKind::Setting | EventKind::Limit => Icon::Toggle,
         EventKind::Restart | EventKind::Reload => Icon::Undo,
         EventKind::JobStart | EventKind::JobUnfinished => Icon::Play,
         EventKind::Scaling => Icon::Columns,
@@ -118,16 +118,12 @@ pub(super) fn describe_uncertainty(change: &Event) -> Option<String> {
 }
 
 /// Such as `by 18:53:50`, if there is a `doubt` that says why it may have been earlier.
-pub(super) fn draw_time(axis: Axis, at: Micros, doubt: Option<String>) -> String {
+pub(super) fn draw_time(text: &str, at: Micros, doubt: Option<String>) -> String {
     let (preposition, hint) = match doubt {
         None => ("", String::new()),
         Some(doubt) => ("by ", format!(" title=\"{doubt}\"")),
     };
-    format!(
-        "<time class=\"meta\" datetime=\"{}\"{hint}>{preposition}{}</time>",
-        at.rfc3339(),
-        axis.format_time(at),
-    )
+    format!("<time class=\"meta\" datetime=\"{}\"{hint}>{preposition}{text}</time>", at.rfc3339(),)
 }
 
 /// The text of a timeline entry or an action that records `change`. It starts with the change's

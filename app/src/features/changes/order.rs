@@ -67,7 +67,7 @@ fn list_rows(leads: Leads, axis: Axis, question: Question) -> Vec<Row> {
     let (slug, revision, order) = (leads.page.slug(), leads.find_revision(), leads.order.get());
     let to_row = |answer: &Answer| Row {
         answer: answer.clone(),
-        html: draw_answer(&slug, axis, question, answer),
+        html: draw_answer(&slug, axis, &order, question, answer),
         revision: revision.clone(),
     };
     order.answers_to(question).iter().map(to_row).collect()

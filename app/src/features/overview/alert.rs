@@ -1,6 +1,6 @@
 //! The alert that the incident began with, its present, and the leads of its first look.
 
-use crate::api::alerts::{AlertScreen, Offer, ScanAgain, load_alert_screen};
+use crate::api::alerts::{AlertScreen, Offer, ScanAgain, ScanOrigin, load_alert_screen};
 use crate::api::timeline::SaveEntry;
 use crate::features::charts::refresh::keep_current;
 use crate::features::query::requested::request_linked_run;
@@ -147,7 +147,7 @@ pub(super) fn render_alert(
             {status}
             <div class="cluster alert-offers">
                 {move || offers.get().into_iter().map(|offer| render_offer(page, offer)).collect_view()}
-                {move || if has_leads.get() { None } else { render_scan(page, scan.get()) }}
+                {move || if has_leads.get() { None } else { render_scan(page, scan.get(), ScanAgain::url()) }}
             </div>
         </section>
     }
@@ -165,9 +165,8 @@ fn render_offer(page: PageContext, offer: Offer) -> AnyView {
     }
 }
 
-fn render_scan(page: PageContext, label: String) -> Option<AnyView> {
-    (page.can_write() && !label.is_empty())
-        .then(|| render_command(label, "button quiet", ScanAgain::url(), &[]))
+fn render_scan(page: PageContext, label: String, url: &'static str) -> Option<AnyView> {
+    (page.can_write() && !label.is_empty()).then(|| render_command(label, "button quiet", url, &[]))
 }
 
 /// The leads are drawn again only if they have changed, so that a reading leaves the focus in them.
@@ -180,6 +179,14 @@ pub(super) fn follow_leads(
         (select(alert, |alert| &alert.leads), select(alert, |alert| &alert.others));
     let (scan, has_leads) =
         (select(alert, |alert| &alert.scan), Memo::new(move |_| !leads.read().is_empty()));
+    let origin_scan = select(alert, |alert| &alert.origin_scan);
+    let render_scans = move || {
+        let scans = [(scan, ScanAgain::url()), (origin_scan, ScanOrigin::url())];
+        scans
+            .into_iter()
+            .filter_map(|(label, url)| render_scan(page, label.get(), url))
+            .collect_view()
+    };
     let style = select(alert, |alert| &alert.leads_style);
     move || {
         if !has_leads.get() {
@@ -196,7 +203,7 @@ pub(super) fn follow_leads(
                         "Open What changed"
                     </a>
                     {add}
-                    {move || render_scan(page, scan.get())}
+                    {render_scans}
                     <span class="meta push">{others}</span>
                 </footer>
             </section>

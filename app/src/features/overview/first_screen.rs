@@ -2,7 +2,9 @@
 
 use super::history::draw_history;
 use super::lanes::ShownLanes;
-use super::offers::{list_offers, offer_known_fix, offer_past_recovery, offer_status};
+use super::offers::{
+    list_offers, offer_known_fix, offer_origin_scan, offer_past_recovery, offer_status,
+};
 use super::order::{align_charts, count_others, draw_order};
 use super::present::draw_now;
 use crate::api::alerts::AlertScreen;
@@ -72,6 +74,7 @@ impl Scene<'_> {
             now: draw_now(self.state, self.present.as_ref(), &lanes),
             other_alerts: lanes.draw(self.state),
             scan: self.name_scan().to_owned(),
+            origin_scan: offer_origin_scan(self.state, self.leads.as_ref()).unwrap_or_default(),
             ..history.unwrap_or_default()
         };
         if let Some(present) = &self.present {
@@ -84,7 +87,7 @@ impl Scene<'_> {
         if let Some((leads, axis)) = self.find_ordered().zip(self.find_scanned_axis()) {
             let doubt = self.draw_doubt(leads).unwrap_or_default();
             let notes = doubt + &self.draw_date(axis.windows.incident.end);
-            screen.leads = draw_order(self.slug, axis, &leads.view.order, &notes);
+            screen.leads = draw_order(self.slug, axis, leads, &notes);
             screen.others = count_others(&leads.view);
             let above = self.choose_axis().filter(|_| screen.is_first_screen);
             screen.leads_style =
@@ -125,7 +128,10 @@ impl Scene<'_> {
     }
 
     fn name_scan(&self) -> &'static str {
-        let is_over = self.state.past_onset().is_some();
+        // After a scan of the fault's origin, even a past incident needs the way back to its own time.
+        let scanned = self.leads.as_ref().and_then(|leads| leads.windows);
+        let is_scanned = |onset| scanned.is_none_or(|windows| onset <= windows.incident.end);
+        let is_over = self.state.past_onset().is_some_and(is_scanned);
         match self.state.alert().map(|alert| alert.deadline) {
             _ if is_over || self.view.is_running || !self.state.redactions.is_empty() => "",
             Some(None) => "Chart and scan",

@@ -6,7 +6,7 @@ use crate::api::alerts::Offer;
 use crate::features::changes::change_lines::name_event;
 use crate::ui::dialog::dialog_url;
 use api::alerts::{FirstLeads, KnownFix, Present};
-use api::changes::{Event, EventKind};
+use api::changes::{Event, EventKind, Start, StartKind};
 use evidence::time::Micros;
 use ledger::event::IncidentState;
 use ledger::rules::{incident_start, list_impact_periods, may_be_mitigated};
@@ -111,6 +111,19 @@ fn offer_correction(present: &Present) -> Option<Offer> {
         dialog: dialog_url("action-time", &[("item", &action.to_string())]),
         ..Offer::default()
     })
+}
+
+/// The label of the button that scans where the fault began, unless the leads are about that time.
+pub(super) fn offer_origin_scan(state: &State, leads: Option<&FirstLeads>) -> Option<String> {
+    let origin =
+        Start::find_origin(state).filter(|origin| origin.choose_windows(state).is_some())?;
+    let is_scanned = leads?.windows.is_some_and(|windows| origin.is_scanned_in(windows.incident));
+    let can_scan = !state.has_running_pass() && state.find_pass_interruption().is_none();
+    let label = match origin.kind {
+        StartKind::Climb => "Scan the start of the climb",
+        _ => "Scan the first episode",
+    };
+    (can_scan && !is_scanned).then(|| label.to_owned())
 }
 
 /// The fix of a recorded incident, until an action has its time.

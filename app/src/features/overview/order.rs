@@ -2,7 +2,8 @@
 
 use crate::features::changes::answers::{draw_answer, draw_ending, name_question};
 use crate::features::changes::axis::Axis;
-use api::changes::{OrderOfEvents, Question, ServiceState, ServicesView};
+use api::alerts::FirstLeads;
+use api::changes::{Question, ServiceState, ServicesView};
 use evidence::display::format_count;
 use ledger::id::Slug;
 use ledger::text::escape_html;
@@ -13,22 +14,34 @@ const MIN_SCANNED_WIDTH: f64 = 50.0;
 const MAX_MISALIGNMENT: f64 = 0.5;
 
 /// `notes` is markup that says as of when the answers hold, and what puts them in doubt.
-pub(super) fn draw_order(slug: &Slug, axis: Axis, order: &OrderOfEvents, notes: &str) -> String {
+pub(super) fn draw_order(slug: &Slug, axis: Axis, leads: &FirstLeads, notes: &str) -> String {
+    let order = &leads.view.order;
     let mut parts = String::new();
     for question in Question::ALL {
         let mut items = String::new();
         for answer in order.answers_to(question) {
-            let content = draw_answer(slug, axis, question, answer);
+            let content = draw_answer(slug, axis, order, question, answer);
             let key = escape_html(&answer.key);
             items += &format!("<li class=\"answer\" data-key=\"{key}\">{content}</li>");
         }
         if !items.is_empty() {
             let (name, title) = (name_question(question), question.title());
+            let more = match (question, order.other_changes) {
+                (Question::Changed, count @ 1..) => format!(
+                    "<a class=\"link order-more\" href=\"/i/{slug}/changes?all_changes=true\" \
+                     aria-label=\"{}\">{count} more</a>",
+                    format_count(count, "more change")
+                ),
+                _ => String::new(),
+            };
             parts += &format!(
-                "<section class=\"order-part\" data-question=\"{name}\"><h3>{title}</h3>\
+                "<section class=\"order-part\" data-question=\"{name}\"><h3>{title}</h3>{more}\
                  <ol aria-label=\"{title}\">{items}</ol></section>"
             );
         }
+    }
+    if order.has_only_changes() {
+        parts += &format!("<p class=\"order-summary\">{}</p>", escape_html(&leads.headline));
     }
     format!(
         "<header class=\"order-header\"><h2>Order of events</h2> \
@@ -60,9 +73,10 @@ pub(super) fn count_others(view: &ServicesView) -> String {
         row.state == ServiceState::StandsOut
             && order.list_answers().all(|answer| answer.service != row.name)
     });
+    // A list of changes has its own count.
+    let changes = if order.changed.is_empty() { order.other_changes } else { 0 };
     let mut counts = Vec::new();
-    for (count, noun) in [(services.count(), "more service"), (order.other_changes, "more change")]
-    {
+    for (count, noun) in [(services.count(), "more service"), (changes, "more change")] {
         if count > 0 {
             counts.push(format_count(count, noun));
         }

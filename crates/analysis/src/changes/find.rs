@@ -10,6 +10,7 @@ pub(super) mod deployment;
 mod deploys;
 pub(super) mod events;
 pub(super) mod key;
+pub(super) mod limits;
 pub(super) mod logs;
 pub(super) mod search;
 mod settings;

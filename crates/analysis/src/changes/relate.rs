@@ -7,7 +7,7 @@
 mod order;
 pub(super) mod services;
 
-pub(super) use order::Viewpoint;
+pub(super) use order::{Origin, Viewpoint};
 
 use api::changes::ServicesView;
 use services::row::Rows;
@@ -21,6 +21,6 @@ pub(super) fn build(
     services::complete_signals(&mut findings, times);
     let rows = Rows::gather(&findings, times);
     let mut view = services::describe_rows(&findings, &rows);
-    view.order = order::answer(&findings, &rows, viewpoint);
+    view.order = order::answer(&findings, &rows, times, viewpoint);
     view
 }

@@ -50,6 +50,12 @@ pub struct Limits {
     pub max_points: u32,
 }
 
+impl Limits {
+    pub(super) fn max_secs(self) -> i64 {
+        i64::from(self.max_window_hours.unwrap_or(u32::MAX)) * 3_600
+    }
+}
+
 /// Scans a source, blocking until it is done. Returns the report, and the body to store.
 pub fn scan(
     request: &ScanRequest,
@@ -77,9 +83,22 @@ pub fn scan_with_entries(
     limits: Limits,
     transport: &mut dyn Transport,
 ) -> (Report, Vec<u8>) {
+    write_report(request, roles, custom, transport, |client, listing| {
+        compare(client, listing, request, limits)
+    })
+}
+
+/// Lists the source's metrics for `read`. Returns its report, and the body to store.
+pub(super) fn write_report(
+    request: &ScanRequest,
+    roles: Roles,
+    custom: &CustomEntries,
+    transport: &mut dyn Transport,
+    read: impl FnOnce(&mut Client<'_>, &Listing) -> Report,
+) -> (Report, Vec<u8>) {
     let mut client = Client::new(transport);
     let mut report = match Listing::load(&mut client, request.windows, roles, custom) {
-        Ok(listing) => compare(&mut client, &listing, request, limits),
+        Ok(listing) => read(&mut client, &listing),
         Err(reason) => Report { stopped: Some(reason), ..Report::default() },
     };
     if report.is_empty() {
@@ -99,7 +118,7 @@ fn compare(
 ) -> Report {
     let ScanRequest { windows, matchers } = request;
     let max_points = i64::from(limits.max_points);
-    let max_secs = i64::from(limits.max_window_hours.unwrap_or(u32::MAX)) * 3_600;
+    let max_secs = limits.max_secs();
     let sample = |window: Window| {
         let step = (window.secs() / (max_points - 2).clamp(1, 3)).max(1);
         Range { start: window.start.secs(), end: window.end.secs(), step }

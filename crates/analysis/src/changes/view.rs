@@ -1,14 +1,16 @@
 //! Combines the latest scan of each source with the timeline.
 
 mod drafts;
+mod origin;
 mod timeline;
 
+use super::EarlierSearch;
 use super::fetch::report::Report;
 use super::fetch::request::{ScanRequest, choose_default, suggest_matchers};
 use super::find::events::sort_events;
 use super::find::{cluster, logs};
 use super::relate::services::{Findings, Hosts, Times};
-use super::relate::{self, Viewpoint};
+use super::relate::{self, Origin, Viewpoint};
 use crate::registry::Context;
 use api::changes::{
     ChangesView, Event, Instance, InterpretationSummary, MetricLead, Scan, ScanKind, ScanStatus,
@@ -35,6 +37,7 @@ struct Collected {
     events: Vec<Event>,
     instances: Vec<Instance>,
     interpretations: Vec<InterpretationSummary>,
+    origin: Option<Origin>,
 }
 
 pub(super) async fn build(context: &dyn Context) -> Result<Details, ApiError> {
@@ -66,7 +69,9 @@ pub(super) async fn build(context: &dyn Context) -> Result<Details, ApiError> {
     // A sentence can quote a span's error message, or a label that holds a URL.
     found.signals.iter_mut().for_each(|signal| mask_in_place(&mut signal.text));
     found.signals.iter_mut().for_each(|signal| hosts.resolve_signal(signal));
-    found.events.iter_mut().for_each(|event| hosts.resolve_event(event));
+    found.origin = origin::load(context, &scans).await?;
+    let earlier = found.origin.iter_mut().flat_map(|origin| &mut origin.events);
+    found.events.iter_mut().chain(earlier).for_each(|event| hosts.resolve_event(event));
     found.instances.iter_mut().for_each(|instance| hosts.resolve_instance(instance));
 
     let of_traces = traces.comparisons.first().map(|comparison| comparison.windows);
@@ -85,9 +90,12 @@ fn build_rows(
     found: Collected,
     view: &mut ChangesView,
 ) -> ServicesView {
-    let Collected { signals, mut events, instances, interpretations } = found;
+    let Collected { signals, mut events, instances, interpretations, mut origin } = found;
     timeline::add_entries(state, windows.incident, &mut events);
     sort_events(&mut events, windows.incident.start);
+    if let Some(Origin { events: earlier, .. }) = &mut origin {
+        earlier.retain(|one| !events.iter().any(|known| origin::is_same(one, known)));
+    }
     view.changes = events.iter().filter_map(Event::to_change).collect();
     let mut patterns = view.patterns.clone();
     patterns.retain(|lead| !state.is_lead_dismissed(&lead.key));
@@ -99,9 +107,13 @@ fn build_rows(
     let findings = Findings { signals, events, patterns, instances, has_series };
     let labels =
         state.incident.as_ref().map(|incident| incident.labels.clone()).unwrap_or_default();
-    let viewpoint =
-        Viewpoint { labels: &labels, is_dismissed: &|key| state.is_lead_dismissed(key) };
+    let viewpoint = Viewpoint {
+        labels: &labels,
+        is_dismissed: &|key| state.is_lead_dismissed(key),
+        origin: origin.as_ref(),
+    };
     let mut services = relate::build(findings, times, viewpoint);
+    services.events.extend(origin.into_iter().flat_map(|origin| origin.events));
     services.interpretations = interpretations;
     services
 }
@@ -120,7 +132,7 @@ fn list_latest_scans(state: &State) -> Vec<Scan> {
 }
 
 fn find_scan(record: &Evidence) -> Option<Scan> {
-    let run = record.run()?;
+    let run = record.run().filter(|run| EarlierSearch::from_query(&run.query).is_none())?;
     let (kind, windows, matchers) = match ScanRequest::from_query(&run.query) {
         Some(ScanRequest { windows, matchers }) => (ScanKind::Metrics, windows, matchers),
         None => (ScanKind::Logs, logs::find_windows(&run.query)?, String::new()),

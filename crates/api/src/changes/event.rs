@@ -64,6 +64,8 @@ pub enum EventKind {
     Eviction,
     /// A workload that no metric describes logged for the first time.
     FirstLog,
+    /// A limit or setting that got a new value, according to a metric.
+    Limit,
 }
 
 const RELEASED_KINDS: [(EventKind, ChangeKind); 9] = [

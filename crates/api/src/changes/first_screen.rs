@@ -21,9 +21,10 @@ impl ServicesView {
         rows
     }
 
-    /// Lists all changes, the most relevant first. Changes in the order of events come first. Next
-    /// come possible triggers, and the last deploy of each leading service, which may be a
-    /// rollback. Ties keep the order of the services' rows.
+    /// Lists all changes, the most relevant first. The order of events gives the first: those with a
+    /// measured link, in the failing service, or before the origin of the fault. Next come possible
+    /// triggers, and the last deploy of each leading service, which may be a rollback. Ties keep the
+    /// order of the services' rows.
     pub fn rank_changes(&self, onset: Option<Micros>) -> Vec<&Event> {
         // Within a row, the latest change is the nearest to the incident.
         let of_services = self.services.iter().flat_map(|service| service.events.iter().rev());
@@ -33,10 +34,16 @@ impl ServicesView {
             .filter(|row| row.state == ServiceState::StandsOut)
             .filter_map(|row| row.events.iter().rfind(|change| change.kind == EventKind::Deploy))
             .collect();
+        let mut preferred = self.order.clone();
+        preferred.changed.retain(|answer| {
+            let is_failing =
+                self.order.failing.iter().any(|failing| failing.service == answer.service);
+            is_failing || !answer.sentences.is_empty() || answer.precedes_origin()
+        });
         changes.sort_by_key(|change| {
             let earliest = change.at.plus_secs(-change.uncertainty_secs);
             let is_late = onset.is_some_and(|onset| earliest > onset);
-            let is_answer = self.order.has_change(change);
+            let is_answer = preferred.has_change(change);
             (!is_answer, is_symptom(change.kind), is_late && !last_deploys.contains(change))
         });
         changes

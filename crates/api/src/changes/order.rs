@@ -1,6 +1,6 @@
 //! The order of events: what changed, what moved first, and where it fails.
 
-use super::{Event, Sentence, Signal};
+use super::{Event, Sentence, Signal, Start};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 #[serde(default)]
 #[non_exhaustive]
 pub struct OrderOfEvents {
-    /// Changes in what fails or moved, and in whatever else calls or shares that.
+    /// Up to five changes before the onset, and before the first episode or the start of a climb.
     pub changed: Vec<Answer>,
     /// What left its baseline before or with the onset, in what fails or in something that it uses.
     pub moved: Vec<Answer>,
@@ -18,7 +18,7 @@ pub struct OrderOfEvents {
     pub failing: Vec<Answer>,
     /// The services that only pass the failure on, each with one sentence about its calls.
     pub passing_on: Vec<Answer>,
-    /// How many changes near the incident are not among the answers.
+    /// How many changes that the scans found are not among the answers.
     pub other_changes: usize,
 }
 
@@ -42,9 +42,17 @@ pub struct Answer {
     pub chart: Option<Signal>,
     /// Set for an answer to what changed.
     pub change: Option<Event>,
+    /// The start that a change is listed before. Leads that earlier releases recorded have none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub precedes: Option<Start>,
 }
 
 impl Answer {
+    /// Whether it is a change before the first episode or the start of a climb.
+    pub fn precedes_origin(&self) -> bool {
+        self.precedes.is_some_and(|start| start.kind.is_origin())
+    }
+
     /// Whether its time is only when it was first seen.
     pub fn may_be_earlier(&self) -> bool {
         self.is_sampled || self.change.as_ref().is_some_and(|change| change.uncertainty_secs > 0)
@@ -52,6 +60,22 @@ impl Answer {
 }
 
 impl OrderOfEvents {
+    /// Whether it reaches back to the first episode or the start of a climb.
+    pub fn reaches_origin(&self) -> bool {
+        self.changed.iter().any(Answer::precedes_origin)
+    }
+
+    /// Such as `6 min before the first episode`. `None` if all changes simply precede the onset.
+    pub fn describe_timing(&self, answer: &Answer) -> Option<String> {
+        let start = answer.precedes.filter(|_| self.reaches_origin())?;
+        Some(start.describe(answer.change.as_ref()?))
+    }
+
+    /// Whether it lists changes, but nothing that moved or fails.
+    pub fn has_only_changes(&self) -> bool {
+        !self.changed.is_empty() && self.moved.is_empty() && self.failing.is_empty()
+    }
+
     /// Whether no question has an answer.
     pub fn is_empty(&self) -> bool {
         self.changed.is_empty() && self.moved.is_empty() && self.failing.is_empty()

@@ -14,6 +14,9 @@ const MIN_WINDOW_SECS: i64 = 600;
 
 /// How much a change's query shows before it.
 const MARGIN_SECS: i64 = 300;
+/// The query of a change that is older than this shows only the time around it.
+const MAX_AGE_SECS: i64 = 86_400;
+const AROUND_SECS: i64 = 1_800;
 
 /// It is stored with the leads of a first look, so its JSON must stay readable.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -73,6 +76,10 @@ impl Target {
         }
         let scan = view.find_scan(evidence, ScanKind::Metrics)?;
         let incident = scan.windows.incident;
+        if change.at < incident.start.plus_secs(-MAX_AGE_SECS) {
+            let [start, end] = [-AROUND_SECS, AROUND_SECS].map(|secs| change.at.plus_secs(secs));
+            return Self::of_query(scan, &change.query, Window { start, end });
+        }
         let start = change.at.min(incident.start).plus_secs(-MARGIN_SECS);
         Self::of_query(scan, &change.query, Window { start, end: incident.end })
     }

@@ -2,19 +2,27 @@
 //! lines quote no log line.
 
 use api::changes::{Answer, OrderOfEvents, Question};
+use evidence::time::Micros;
 
 /// Stands in for a sentence that quotes a log line.
 const LOGS_DIFFER: &str = "Its logs differ from the baseline";
 
 /// A heading for each answered question, and a line for each answer. `quotes` has the keys of the
-/// sentences that quote log lines.
-pub(super) fn write_order(order: &OrderOfEvents, quotes: &[String]) -> Vec<String> {
+/// sentences that quote log lines. A time has its date unless it is on the day that was `scanned`.
+pub(super) fn write_order(
+    order: &OrderOfEvents,
+    quotes: &[String],
+    scanned: Option<Micros>,
+) -> Vec<String> {
     let mut lines = Vec::new();
     for question in Question::ALL {
         let answers = order.answers_to(question);
         if !answers.is_empty() {
             lines.push(format!("{}:", question.title()));
-            lines.extend(answers.iter().map(|answer| write_answer(answer, quotes)));
+            lines.extend(answers.iter().map(|answer| write_answer(order, answer, quotes, scanned)));
+            if question == Question::Changed && order.other_changes > 0 {
+                lines.push(format!("And {} more.", order.other_changes));
+            }
         }
     }
     if !lines.is_empty() {
@@ -24,15 +32,31 @@ pub(super) fn write_order(order: &OrderOfEvents, quotes: &[String]) -> Vec<Strin
 }
 
 /// Such as `• 18:54:25 redis reached its memory limit. Evicts 20 keys/s, up from 0.`
-fn write_answer(answer: &Answer, quotes: &[String]) -> String {
-    let mut facts = vec![answer.title.as_str()];
+fn write_answer(
+    order: &OrderOfEvents,
+    answer: &Answer,
+    quotes: &[String],
+    scanned: Option<Micros>,
+) -> String {
+    let title = match order.describe_timing(answer) {
+        Some(timing) => format!("{}, {timing}", answer.title),
+        None => answer.title.clone(),
+    };
+    let mut facts = vec![title.as_str()];
     for sentence in &answer.sentences {
         facts.push(if quotes.contains(&sentence.key) { LOGS_DIFFER } else { &sentence.text });
     }
     facts.dedup();
+    let write_time = |at: Micros| {
+        if scanned.is_none_or(|scanned| scanned.day() == at.day()) {
+            at.clock()
+        } else {
+            at.short()
+        }
+    };
     let time = match answer.at {
-        Some(at) if answer.may_be_earlier() => format!("by {} ", at.clock()),
-        Some(at) => format!("{} ", at.clock()),
+        Some(at) if answer.may_be_earlier() => format!("by {} ", write_time(at)),
+        Some(at) => format!("{} ", write_time(at)),
         None => String::new(),
     };
     format!("• {time}{}.", facts.join(". "))

@@ -30,6 +30,7 @@ const MAX_SENTENCE_CHARS: usize = 300;
 #[derive(Default)]
 pub(super) struct Omissions {
     pub onset: Option<Skip>,
+    pub earlier_changes: Option<Skip>,
     /// By source.
     pub scans: BTreeMap<String, Skip>,
 }
@@ -170,6 +171,9 @@ impl Engine {
             sentences.push(format!("No onset was estimated: {skip}."));
         } else if state.alert().is_some_and(|alert| alert.chart.is_none()) {
             sentences.push("The alert was not charted.".to_owned());
+        }
+        if let Some(skip) = &omissions.earlier_changes {
+            sentences.push(format!("Changes before the fault began may be missing: {skip}."));
         }
         if let Err(error) = ranking {
             sentences.push(format!("The scans could not be read: {}.", Skip::from(error.clone())));

@@ -16,6 +16,7 @@ use super::lanes::Lanes;
 use super::ranking::Ranker;
 use super::windows::RecentWindows;
 use crate::{Engine, failed, ids};
+use api::changes::Windows;
 use api::error::ApiError;
 use evidence::paste::FiringAlert;
 use futures::FutureExt;
@@ -59,6 +60,8 @@ pub(super) struct FirstPass {
     pub firing: FiringAlert,
     /// Whether it only repeats the scans of an earlier first look, up to now.
     pub is_rescan: bool,
+    /// The windows of those scans, if a person asked for another time than now.
+    pub given_windows: Option<Windows>,
     /// Wakes the task that publishes the leads.
     pub scan_ended: Notify,
     /// Never held across an await.
@@ -127,6 +130,7 @@ impl FirstPass {
             opener,
             firing,
             is_rescan: false,
+            given_windows: None,
             scan_ended: Notify::new(),
             omissions: Mutex::default(),
         }

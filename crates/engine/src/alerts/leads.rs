@@ -112,10 +112,12 @@ impl Leads {
             }
             _ => current.headline,
         };
+        let summary = current.view.order.has_only_changes().then(|| view.headline.clone());
         let doubt = current.windows.and_then(|windows| state.doubt_baseline(windows.baseline.end));
         view.headline.extend(doubt.map(|doubt| format!(" {doubt}")));
-        view.order = write_order(&current.view.order, &quotes);
+        view.order = write_order(&current.view.order, &quotes, view.scanned_until);
         if !view.order.is_empty() {
+            view.order.extend(summary);
             view.order.extend(doubt.map(str::to_owned));
         }
     }

@@ -1,15 +1,18 @@
-//! Starts a first look later, or repeats its scans up to now, when a person asks for that.
+//! Starts a first look later, or repeats its scans for another time, when a person asks for that.
 
 use super::first_pass::{FirstPass, name_lease};
 use crate::access::source_access::authorize_contributor;
+use crate::backend::signed_in;
 use crate::exports::charts::parse_evidence;
 use crate::refusal::refuse;
 use crate::{Engine, failed, ids};
+use api::backend::Session;
+use api::changes::{Start, Windows};
 use api::error::ApiError;
 use evidence::paste::{Context, FiringAlert, read_alert};
 use ledger::actor::Actor;
 use ledger::alert::{MAX_PASS_SECS, PassStatus};
-use ledger::id::LedgerId;
+use ledger::id::{LedgerId, Slug};
 use ledger::solo::is_notification;
 use ledger::state::State;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -17,14 +20,46 @@ use std::sync::atomic::{AtomicBool, Ordering};
 const OPERATION: &str = "could not scan";
 const USE_THE_PAGE: &str = "Scan the sources on What changed instead.";
 
+/// The time for which scans are repeated.
+#[derive(Clone, Copy)]
+pub(super) enum Period {
+    /// The last period of the impact, up to now.
+    Latest,
+    /// The first episode or the start of a climb.
+    Origin,
+}
+
+fn choose_origin_windows(state: &State) -> Result<Windows, ApiError> {
+    let explain = |why: &str| refuse(OPERATION, why, USE_THE_PAGE);
+    let origin =
+        Start::find_origin(state).ok_or_else(|| explain("no earlier episode or climb is known"))?;
+    origin
+        .choose_windows(state)
+        .ok_or_else(|| explain("no healthy period was found before the fault"))
+}
+
 impl Engine {
+    pub(super) async fn rescan(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        period: Period,
+    ) -> Result<(), ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let (engine, actor) = (self.clone(), signed_in(session)?.actor.clone());
+        // Spawn a task, so that a recorded first look starts even if the client disconnects.
+        let start = async move { engine.start_pass_again(&actor, ledger, &state, period).await };
+        tokio::spawn(start).await.map_err(failed)?
+    }
+
     /// Does nothing while a first look is running. The first look uses only the sources that the
     /// actor may use.
-    pub(super) async fn start_pass_again(
+    async fn start_pass_again(
         &self,
         actor: &Actor,
         ledger: LedgerId,
         state: &State,
+        period: Period,
     ) -> Result<(), ApiError> {
         authorize_contributor(state, actor)?;
         let alert = state
@@ -33,11 +68,15 @@ impl Engine {
         if state.find_pass_interruption().is_some() {
             return Err(refuse(OPERATION, "something in the incident was redacted", USE_THE_PAGE));
         }
+        let given_windows = match period {
+            Period::Latest => None,
+            Period::Origin => Some(choose_origin_windows(state)?),
+        };
         // Without a chart, the whole first look runs, which needs the alert's labels and
         // expression.
         let notified = match alert.chart {
-            None => self.read_first_notification(&ledger, state).await?,
-            Some(_) => None,
+            None if given_windows.is_none() => self.read_first_notification(&ledger, state).await?,
+            _ => None,
         };
         let is_rescan = notified.is_none();
         let firing = notified.unwrap_or_else(|| FiringAlert::new(alert.name, alert.started));
@@ -63,6 +102,7 @@ impl Engine {
             let mut pass =
                 FirstPass::new(Self(self.0.clone(), None), ledger, actor.id.clone(), firing);
             pass.is_rescan = is_rescan;
+            pass.given_windows = given_windows;
             tokio::spawn(pass.run(lease));
         }
         Ok(())

@@ -46,7 +46,7 @@ pub(crate) struct Target {
     pub source: String,
     pub has_metrics: bool,
     /// Whether it replays recorded responses.
-    is_recording: bool,
+    pub(super) is_recording: bool,
 }
 
 impl Engine {

@@ -83,9 +83,15 @@ impl FirstPass {
     /// The baseline of the earlier scans, and the last period of the impact up to now. An old incident,
     /// and one about a past alert, keep the windows that they had.
     pub(super) async fn choose_latest_windows(&self) -> Windows {
+        if let Some(windows) = self.given_windows {
+            return windows;
+        }
         let state = self.engine.state(&self.ledger).await.unwrap_or_default();
         let leads = state.attribute(None, Attribute::FirstPassLeads).and_then(Leads::parse);
-        let earlier = match leads.and_then(|leads| leads.windows) {
+        // A scan of the fault's origin may have ended days before the incident began.
+        let is_of_incident =
+            |windows: &Windows| Some(windows.incident.end) >= timeline::onset(&state);
+        let earlier = match leads.and_then(|leads| leads.windows).filter(is_of_incident) {
             Some(windows) => windows,
             None => self.choose_windows(Timing::default()).await,
         };

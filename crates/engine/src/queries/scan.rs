@@ -3,7 +3,8 @@
 use super::runs::find_initiator;
 use crate::Engine;
 use analysis::changes::{
-    self, CustomEntries, Interruption, Limits, Reply, Report, Request, ScanRequest, Transport,
+    self, CustomEntries, EarlierSearch, Interruption, Limits, Reply, Report, Request, ScanRequest,
+    Transport,
 };
 use evidence::reading::Reason;
 use ledger::id::{EvidenceId, LedgerId};
@@ -40,6 +41,7 @@ impl Engine {
         let limits =
             Limits { max_window_hours: policy.max_window_hours, max_points: policy.max_points };
         let (executed_at, started) = (self.clock.now(), Instant::now());
+        let search = EarlierSearch::from_query(&request.query);
         let mut transport = SourceTransport {
             engine: self.clone(),
             runtime: Handle::current(),
@@ -49,8 +51,9 @@ impl Engine {
         };
         let roles = self.sources.roles(&source);
         let custom = self.0.custom_entries.get().cloned().unwrap_or_default();
-        let run = tokio::task::spawn_blocking(move || {
-            changes::scan_with_entries(&scan, roles, &custom, limits, &mut transport)
+        let run = tokio::task::spawn_blocking(move || match search {
+            Some(search) => search.run(roles, &custom, limits, &mut transport),
+            None => changes::scan_with_entries(&scan, roles, &custom, limits, &mut transport),
         });
         let finished = run.await;
         let took_us = i64::try_from(started.elapsed().as_micros()).unwrap_or(i64::MAX);

@@ -6,7 +6,7 @@ use evidence::telemetry::POD_SUFFIX;
 use std::collections::BTreeSet;
 
 /// Carries a metric's name through operators that drop or ignore it.
-pub(super) const NAME_LABEL: &str = "scanned_metric";
+pub(in crate::changes) const NAME_LABEL: &str = "scanned_metric";
 /// Holds the workload of a pod in a query, and is read as its `pod`.
 pub(in crate::changes) const WORKLOAD_LABEL: &str = "scanned_workload";
 /// Leaves room for what a caller wraps around joined parts.

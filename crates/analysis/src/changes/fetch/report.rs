@@ -38,6 +38,9 @@ pub struct Report {
     pub step_secs: i64,
     /// How the source was read. Absent from results so far, and from scans of 0.3.0 and earlier.
     pub interpretation: Option<Interpretation>,
+    /// Whether the scan was asked for changes only, and so compared no metrics.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(in crate::changes) has_only_changes: bool,
 }
 
 impl Report {
@@ -113,6 +116,7 @@ impl Report {
         }));
         rows.extend(signals.iter().map(|signal| to_row(&signal.shift)));
         let headline = match self.checked {
+            _ if self.has_only_changes => format_count(events.len(), "change"),
             0 => "no metrics to compare".to_owned(),
             count => format!(
                 "{} among {}",

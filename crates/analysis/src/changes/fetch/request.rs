@@ -76,16 +76,19 @@ impl ScanRequest {
 
     pub(in crate::changes) fn to_query(&self) -> Result<Query, ApiError> {
         let Window { start, end } = self.windows.baseline;
-        let mut text =
-            format!("What changed, compared with {} to {}", start.rfc3339(), end.rfc3339());
+        let text = format!("What changed, compared with {} to {}", start.rfc3339(), end.rfc3339());
+        Ok(Query { ask: self.to_statement(text)?.into(), window: self.windows.incident })
+    }
+
+    /// `text` describes the scan to people.
+    pub(in crate::changes) fn to_statement(&self, mut text: String) -> Result<Statement, ApiError> {
         if !self.matchers.is_empty() {
             text = format!("{text} in {}", self.matchers);
         }
-        let scan = Statement::new(SCAN, &text)
+        Statement::new(SCAN, &text)
             .try_with("baseline", &self.windows.baseline)
             .and_then(|scan| scan.try_with("matchers", &self.matchers))
-            .map_err(refuse_setting)?;
-        Ok(Query { ask: scan.into(), window: self.windows.incident })
+            .map_err(refuse_setting)
     }
 
     /// `None` unless the query records a scan of metrics whose settings can be read.
@@ -102,7 +105,7 @@ impl ScanRequest {
     }
 }
 
-fn refuse_setting(error: SettingError) -> ApiError {
+pub(in crate::changes) fn refuse_setting(error: SettingError) -> ApiError {
     refuse(OPERATION, error.to_string(), "Start a new scan.")
 }
 

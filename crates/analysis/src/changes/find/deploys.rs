@@ -248,7 +248,7 @@ impl UnitHistory {
 }
 
 /// Writes the label matchers that select a unit. The `pod` of a unit is its workload.
-fn match_unit(unit: &Labels, listing: &Listing) -> String {
+pub(super) fn match_unit(unit: &Labels, listing: &Listing) -> String {
     let mut labels = unit.clone();
     let pods = labels
         .remove("pod")

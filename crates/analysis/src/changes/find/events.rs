@@ -82,7 +82,13 @@ impl<'a> Search<'a> {
         }
         let jobs = now(&all(JOB_START));
         let active = now(&all("kube_job_status_active"));
-        add(EventKind::JobStart, JOB_START, format!("{jobs} unless {}", earlier(&all(JOB_START))));
+        let earlier_jobs = earlier(&all(JOB_START));
+        let started = if self.is_for_origin {
+            write_first_runs(&jobs, &earlier_jobs)
+        } else {
+            format!("{jobs} unless {earlier_jobs}")
+        };
+        add(EventKind::JobStart, JOB_START, started);
         add(
             EventKind::JobUnfinished,
             JOB_START,
@@ -136,6 +142,20 @@ impl<'a> Search<'a> {
         // Unlike a range, an instant selector sees that an earlier firing has ended.
         add(EventKind::Alert, "ALERTS", format!("{} unless {firing} offset {step}s", now(&firing)));
         rules
+    }
+
+    /// Long before the window, only actions on the system are sought.
+    fn seeks(&self, rule: &Rule<'_>, is_near: bool) -> bool {
+        match rule.kind {
+            kind if !self.is_for_origin => is_near || rank_kind(kind) == 0,
+            EventKind::Deploy | EventKind::Rollout | EventKind::Reload | EventKind::JobStart => {
+                true
+            }
+            // A start time dates a deploy, and shows a reboot.
+            EventKind::Restart => is_start_time(rule.metric),
+            EventKind::Scaling => is_near,
+            _ => false,
+        }
     }
 
     fn list_occurrences(&self, rule: &Rule<'_>, series: &Series, range: Range) -> Vec<Occurrence> {
@@ -203,6 +223,15 @@ impl<'a> Search<'a> {
     }
 }
 
+/// The query for the `runs` of jobs that have no `earlier` run. Kubernetes keeps the last runs of a
+/// scheduled job, and ends their names with a number.
+fn write_first_runs(runs: &str, earlier: &str) -> String {
+    let [runs, earlier] = [runs, earlier].map(|jobs| {
+        format!(r#"label_replace({jobs}, "scanned_job", "$1", "job_name", "(.+?)(?:-[0-9]+)?")"#)
+    });
+    format!("max without (scanned_job) ({runs} unless on(namespace, scanned_job) {earlier})")
+}
+
 fn is_start_time(name: &str) -> bool {
     (name.ends_with("_start_time_seconds") || name == "node_boot_time_seconds")
         && !name.starts_with("container_")
@@ -253,7 +282,11 @@ pub(in crate::changes) fn find_changes(client: &mut Client<'_>, search: &Search<
     let (repeated, found): (Vec<_>, Vec<_>) =
         load_events(client, search).into_iter().partition(is_of_deploy);
     date_by_restarts(&mut deploys, &repeated);
-    let versions = versions::list_running(client, search, &labels, &deploys);
+    let versions = if search.is_for_origin {
+        Vec::new()
+    } else {
+        versions::list_running(client, search, &labels, &deploys)
+    };
 
     let mut changes = list_deploys(deploys);
     let mut found = merge(found);
@@ -272,6 +305,10 @@ pub(in crate::changes) fn find_changes(client: &mut Client<'_>, search: &Search<
     }
     let onset = search.request.windows.incident.start;
     changes.sort_by_key(|change| rank(&change.event, onset));
+    if search.is_for_origin {
+        // A process that keeps crashing must not push a new job off the list.
+        changes.sort_by_key(|change| change.event.kind == EventKind::Restart);
+    }
     let distant = changes.split_off(MAX_CHANGES.min(changes.len()));
     let (live, omitted): (Vec<_>, Vec<_>) =
         distant.into_iter().partition(|change| change.event.is_live);
@@ -283,14 +320,13 @@ pub(in crate::changes) fn find_changes(client: &mut Client<'_>, search: &Search<
     Changes { changes, versions }
 }
 
-/// Loads one event for each series and step that a rule's query returns. Long before the window,
-/// only actions on the system are sought.
+/// Loads one event for each series and step that a rule's query returns.
 fn load_events(client: &mut Client<'_>, search: &Search<'_>) -> Vec<Merged> {
     let mut found = Vec::new();
     for range in search.ranges() {
         let is_near = range.start == search.near.start;
         let mut rules = search.list_rules(range.step);
-        rules.retain(|rule| is_near || rank_kind(rule.kind) == 0);
+        rules.retain(|rule| search.seeks(rule, is_near));
         let texts: Vec<String> = rules
             .iter()
             .map(|rule| format!("topk({MAX_EVENTS_PER_STEP}, {})", rule.text))

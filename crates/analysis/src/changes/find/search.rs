@@ -22,6 +22,8 @@ pub(in crate::changes) struct Search<'a> {
     /// The hours before `near`, if the source's policy leaves any.
     pub far: Option<Range>,
     pub scrape_secs: i64,
+    /// Whether it seeks what began a long fault. It then leaves out symptoms, and jobs that ran before.
+    pub is_for_origin: bool,
 }
 
 impl<'a> Search<'a> {
@@ -49,7 +51,7 @@ impl<'a> Search<'a> {
             step: far_step,
         };
         let far = (far.start < far.end).then_some(far);
-        Self { listing, request, near, far, scrape_secs }
+        Self { listing, request, near, far, scrape_secs, is_for_origin: false }
     }
 
     pub fn ranges(&self) -> impl Iterator<Item = Range> {

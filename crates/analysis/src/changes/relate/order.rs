@@ -2,7 +2,7 @@
 //!
 //! 1. `failing` follows the troubled calls from the alert to the deepest service that fails.
 //! 2. `moved` finds what left its baseline by then, in that service or in something that it uses.
-//! 3. `changed` finds the changes around those, and prefers one after which something followed.
+//! 3. `changed` lists the changes before that, each with the link to those that `links` has measured.
 //!
 //! All three use only what was measured, through `graph`. None of them names a cause, and each may
 //! have no answer.
@@ -14,15 +14,17 @@
 mod changed;
 mod failing;
 mod graph;
+mod links;
 mod moved;
 #[cfg(test)]
 mod tests;
 
-use super::services::Findings;
 use super::services::row::{Row, Rows};
 use super::services::sentences::describe_signal;
-use api::changes::{Answer, OrderOfEvents, Signal};
+use super::services::{Findings, Times};
+use api::changes::{Answer, Event, OrderOfEvents, Signal, Start};
 use graph::Graph;
+use links::Scene;
 use std::collections::BTreeMap;
 
 /// What the responders bring to the findings.
@@ -32,6 +34,14 @@ pub(in crate::changes) struct Viewpoint<'a> {
     pub labels: &'a BTreeMap<String, String>,
     /// Whether the lead or row with this key is dismissed.
     pub is_dismissed: &'a dyn Fn(&str) -> bool,
+    pub origin: Option<&'a Origin>,
+}
+
+/// Where a fault that recurs or creeps began.
+pub(in crate::changes) struct Origin {
+    pub start: Start,
+    /// The changes around then that are not among the findings.
+    pub events: Vec<Event>,
 }
 
 impl Viewpoint<'_> {
@@ -47,17 +57,25 @@ impl Viewpoint<'_> {
 pub(super) fn answer<'a>(
     findings: &'a Findings,
     rows: &'a Rows<'a>,
+    times: Times,
     viewpoint: Viewpoint<'_>,
 ) -> OrderOfEvents {
     let mut order = OrderOfEvents::default();
     let graph = Graph::new(rows, &findings.instances);
-    let Some(focus) = failing::find_focus(&graph, viewpoint) else { return order };
-    let movements = moved::choose(&graph, &focus, viewpoint);
-    let changes = changed::choose(&findings.events, &graph, &focus, &movements, viewpoint);
-    order.failing = Vec::from_iter(failing::describe(&focus, viewpoint));
-    order.passing_on = failing::list_passing_on(&graph, &focus, viewpoint);
-    order.moved = movements.iter().map(moved::describe).collect();
-    order.moved.sort_by_key(|answer| (answer.at.is_none(), answer.at));
+    let focus = failing::find_focus(&graph, viewpoint);
+    let mut movements = Vec::new();
+    if let Some(focus) = &focus {
+        movements = moved::choose(&graph, focus, viewpoint);
+        order.failing = Vec::from_iter(failing::describe(focus, viewpoint));
+        order.passing_on = failing::list_passing_on(&graph, focus, viewpoint);
+        order.moved = movements.iter().map(moved::describe).collect();
+        order.moved.sort_by_key(|answer| (answer.at.is_none(), answer.at));
+    } else if viewpoint.labels.is_empty() && viewpoint.origin.is_none() {
+        // Nothing stands out and no alert has fired, so there is nothing that a change could precede.
+        return order;
+    }
+    let scene = focus.as_ref().map(|focus| Scene { graph: &graph, focus, movements: &movements });
+    let changes = changed::list(&findings.events, rows, times, scene.as_ref(), viewpoint);
     order.changed = changes.answers;
     order.changed.sort_by_key(|answer| answer.at);
     order.other_changes = changes.others;

@@ -1,340 +1,217 @@
-//! Answers "What changed?".
+//! Answers "What changed?" with a list of up to five changes, and counts the rest.
 //!
-//! A change qualifies if it may have preceded the onset, and is in the failing service, in what moved,
-//! or in something that uses or is used by those. Changes are ordered by what was measured after them,
-//! and then by how soon. A change in something whose calls nobody measures, such as a job, qualifies
-//! only if something followed it. A second answer is given if it has as good a link as the first, or if
-//! it is the failing service's own, which a responder would ask about anyway.
+//! The list has the changes that may have preceded the onset. If the fault recurs or creeps, three of its
+//! places go to those before its origin. Where there are too many, the failing service's own and those
+//! with a measured link are kept, and then the nearest.
 //!
-//! For example, `search` is deployed at 10:00:00, and the memory of `cache`, which it uses, rises from
-//! 10:00:10. The failing `cart` is deployed at 10:01. Both are answers, each with what followed it.
+//! For example, `cart` has failed each evening since Monday. The list has its deploy of Monday morning,
+//! the last two other changes before Monday evening, and the last two before this evening.
 
-use super::failing::Focus;
-use super::graph::Graph;
-use super::moved::Movement;
-use super::{Viewpoint, find_chart};
-use crate::changes::fetch::samples::divide_up;
-use crate::changes::relate::services::row::Row;
-use api::changes::{Answer, Event, EventKind, Sentence, Signal};
-use evidence::display::format_duration;
+use super::Viewpoint;
+use super::links::{CLOCK_SECS, Connection, Link, Scene, find_earliest};
+use crate::changes::relate::services::Times;
+use crate::changes::relate::services::row::Rows;
+use api::changes::{Answer, Event, EventKind, Start, StartKind};
+use evidence::telemetry::{LabelRole, normalize_service, workload_of_pod};
 use evidence::time::Micros;
+use std::collections::BTreeSet;
 
-/// Two scrapes and the start of a process fit into this time.
-const FOLLOW_SECS: i64 = 120;
-/// Sources round their times, and their clocks differ a little.
-const CLOCK_SECS: i64 = 5;
-/// Most faulty releases and settings show within this time, so an older one needs a link.
-const RECENT_SECS: i64 = 600;
-/// A change without a measured relation counts as this much further from what followed it.
-const UNRELATED_SECS: i64 = 30;
+/// More would not fit on a laptop's screen with the other answers.
+const MAX_LISTED: usize = 5;
+/// What began a fault is more often before its first episode than before a later one.
+const PLACES_OF_ORIGIN: usize = 3;
+/// A change in a service with measured calls to the trouble counts as this many times nearer.
+const RELATED_FACTOR: i64 = 4;
+/// A change after an estimated start counts as this many times further away.
+const LATE_FACTOR: i64 = 2;
+/// The events of one step, such as the start of a job and its first log line, are within this time.
+const SAME_STEP_SECS: i64 = 120;
 
 pub(super) struct Changes {
     pub answers: Vec<Answer>,
-    /// How many other changes near the incident are not dismissed.
+    /// How many other changes are not dismissed.
     pub others: usize,
 }
 
-/// How the subject of a change stands to the failing service, the closest first.
+/// Which changes keep their place in a full list, the first foremost.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Relation<'a> {
+enum Preference {
+    /// Something that it is related to moved soon after it.
+    Linked,
+    /// The failing service's nearest deliberate change of its kind.
     Own,
-    Moved,
-    Used,
-    /// It uses this service, which moved.
-    Shares(&'a str),
-    Calls,
-    Unmeasured,
-}
-
-/// What was measured after a change, the most telling first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Link {
-    /// Only the instance that got the release has the trouble.
-    OnlyInstance,
-    NewOperation,
-    Movement,
-    Failure,
-    Nothing,
-}
-
-#[derive(Clone, Copy)]
-struct Sequel<'a> {
-    link: Link,
-    /// The service in which it was measured.
-    place: &'a str,
-    signal: Option<&'a Signal>,
-    began: Option<Micros>,
+    /// A deliberate change, a job that still runs, or a routine change that something followed.
+    Notable,
+    Routine,
 }
 
 struct Candidate<'a> {
     event: &'a Event,
-    relation: Relation<'a>,
-    sequel: Sequel<'a>,
+    start: Start,
+    connection: Connection,
 }
 
-/// What the first two questions have found.
-struct Scene<'a, 'b> {
-    graph: &'b Graph<'a>,
-    focus: &'b Focus<'a>,
-    movements: &'b [Movement<'a>],
-}
-
-pub(super) fn choose<'a>(
-    events: &'a [Event],
-    graph: &Graph<'a>,
-    focus: &Focus<'a>,
-    movements: &[Movement<'a>],
+/// `scene` is `None` if nothing stands out.
+pub(super) fn list(
+    events: &[Event],
+    rows: &Rows<'_>,
+    times: Times,
+    scene: Option<&Scene<'_, '_>>,
     viewpoint: Viewpoint<'_>,
 ) -> Changes {
-    let scene = Scene { graph, focus, movements };
-    let onset = focus.find_onset();
-    let mut shown: Vec<&Event> = events.iter().collect();
+    let earlier = viewpoint.origin.iter().flat_map(|origin| &origin.events);
+    let mut shown: Vec<&Event> = events.iter().chain(earlier).collect();
     shown.retain(|event| {
         event.kind != EventKind::Alert
             && viewpoint.shows(&event.to_key())
-            && graph.rows.get(&event.subject).is_none_or(|row| viewpoint.shows_row(row))
+            && rows.get(&event.subject).is_none_or(|row| viewpoint.shows_row(row))
     });
-    let possible = shown.iter().copied().filter(|event| {
-        find_earliest(event) <= onset.plus_secs(CLOCK_SECS)
-            && event.kind != EventKind::TargetAppeared
-            && !events.iter().any(|other| is_replaced_by(event, other, onset))
+    let starts = Starts::new(times, scene, viewpoint.origin.map(|origin| origin.start));
+    let candidates = shown.iter().copied().filter_map(|event| {
+        let start = starts.find_next(event)?;
+        let connection = scene.and_then(|scene| scene.connect(event)).unwrap_or_default();
+        let is_repeat = shown.iter().any(|other| is_part_of(event, other));
+        (event.kind != EventKind::TargetAppeared && !is_repeat).then_some(Candidate {
+            event,
+            start,
+            connection,
+        })
     });
-    let mut candidates: Vec<Candidate<'a>> =
-        possible.filter_map(|event| scene.assess(event)).collect();
-    candidates.sort_by_key(|Candidate { event, relation, sequel }| {
-        let secs = sequel.began.unwrap_or(onset).secs() - event.at.secs();
-        let penalty = if *relation >= Relation::Calls { UNRELATED_SECS } else { 0 };
-        (sequel.link, is_effect(event.kind), secs.max(0) + penalty, *relation)
-    });
-    let mut chosen = Vec::from_iter(candidates.first());
-    if let Some(first) = candidates.first() {
-        chosen.extend(candidates.iter().skip(1).find(|second| adds_to(second, first)));
-    }
-    let is_other = |event: &&Event| {
-        focus.row.times.is_near(event) && chosen.iter().all(|answer| answer.event != *event)
-    };
-    let others = shown.into_iter().filter(is_other).count();
-    Changes { answers: chosen.iter().map(|candidate| scene.describe(candidate)).collect(), others }
+    let (first, last) = candidates.partition(|candidate| candidate.start.kind.is_origin());
+    let failing = name_failing(scene, viewpoint);
+    let [mut first, mut last] = [first, last].map(|group| rank(group, &failing));
+    first.truncate(PLACES_OF_ORIGIN.max(MAX_LISTED.saturating_sub(last.len())));
+    last.truncate(MAX_LISTED - first.len());
+    let answers: Vec<Answer> = first.into_iter().chain(last).map(Candidate::into_answer).collect();
+    Changes { others: shown.len() - answers.len(), answers }
 }
 
-fn find_earliest(event: &Event) -> Micros {
-    event.at.plus_secs(-event.uncertainty_secs)
+/// The times before which changes are listed.
+struct Starts {
+    /// Set if the fault began before the scanned window.
+    origin: Option<Start>,
+    scanned: Start,
+    /// What happened after this time did not start the scanned trouble.
+    latest: Micros,
 }
 
-/// Whether this kind of event merely happens to a service. A deliberate change at the same time,
-/// such as a deploy, explains more.
-fn is_effect(kind: EventKind) -> bool {
-    use EventKind::{Cordon, Eviction, OomKill, Restart, TargetDown, TargetVanished};
-    matches!(kind, Cordon | Eviction | OomKill | Restart | TargetDown | TargetVanished)
-}
-
-/// Whether `other` makes `event` irrelevant. A deploy is replaced by a later deploy that came well
-/// before the onset. A job's first log line is replaced by the job's start.
-fn is_replaced_by(event: &Event, other: &Event, onset: Micros) -> bool {
-    event.subject == other.subject
-        && match (event.kind, other.kind) {
-            (EventKind::Deploy, EventKind::Deploy) => {
-                event.at < other.at && other.at < onset.plus_secs(-FOLLOW_SECS)
-            }
-            (EventKind::FirstLog, EventKind::JobStart | EventKind::JobUnfinished) => {
-                (event.at.secs() - other.at.secs()).abs() <= FOLLOW_SECS
-            }
-            _ => false,
-        }
-}
-
-fn adds_to(second: &Candidate<'_>, first: &Candidate<'_>) -> bool {
-    let (one, other) = (first.event, second.event);
-    // A deploy is also a rollout, and a drain is listed for each service that lost pods.
-    let is_setting = |event: &Event| event.kind == EventKind::Setting;
-    let is_same_step = one.subject == other.subject
-        && is_setting(one) == is_setting(other)
-        && !is_effect(one.kind)
-        || one.cite().is_some() && one.row.is_some() && one.cite() == other.cite();
-    let is_as_linked = second.sequel.link == first.sequel.link
-        && second.sequel.link != Link::Nothing
-        && second.relation < Relation::Calls;
-    !is_same_step && !is_effect(other.kind) && (is_as_linked || second.relation == Relation::Own)
-}
-
-impl<'a> Scene<'a, '_> {
-    fn assess(&self, event: &'a Event) -> Option<Candidate<'a>> {
-        let relation = self.relate(&event.subject)?;
-        let sequel = self.find_sequel(event, relation);
-        let is_recent = event.at >= self.focus.find_onset().plus_secs(-RECENT_SECS)
-            || event.kind == EventKind::JobUnfinished;
-        let qualifies = match sequel.link {
-            _ if relation >= Relation::Calls && is_effect(event.kind) => false,
-            Link::Nothing => relation < Relation::Calls && is_recent && !is_effect(event.kind),
-            _ => true,
-        };
-        qualifies.then_some(Candidate { event, relation, sequel })
-    }
-
-    /// How `subject` is related to the failing service. `None` if its calls are measured and show
-    /// no relation.
-    fn relate(&self, subject: &str) -> Option<Relation<'a>> {
-        let failing = self.focus.row.name.as_str();
-        let moved = || self.movements.iter().map(|movement| movement.row.name.as_str());
-        if subject == failing {
-            Some(Relation::Own)
-        } else if moved().any(|name| name == subject) {
-            Some(Relation::Moved)
-        } else if moved().chain([failing]).any(|name| self.graph.uses(name, subject)) {
-            Some(Relation::Used)
-        } else if let Some(shared) =
-            moved().find(|name| *name != failing && self.graph.uses(subject, name))
+impl Starts {
+    fn new(times: Times, scene: Option<&Scene<'_, '_>>, origin: Option<Start>) -> Self {
+        let onset = scene.map_or(times.start(), |scene| scene.focus.find_onset());
+        if let Some(scanned) = origin.filter(|origin| origin.is_scanned_in(times.windows.incident))
         {
-            Some(Relation::Shares(shared))
-        } else if self.graph.uses(subject, failing) {
-            Some(Relation::Calls)
-        } else {
-            let may_share = moved().any(|name| self.graph.is_unmapped(name));
-            (may_share || self.graph.is_unmapped(subject)).then_some(Relation::Unmeasured)
-        }
-    }
-
-    fn find_sequel(&self, event: &'a Event, relation: Relation<'a>) -> Sequel<'a> {
-        let soon = find_earliest(event).plus_secs(-CLOCK_SECS)..=event.at.plus_secs(FOLLOW_SECS);
-        let follows = |began: Option<Micros>| began.is_some_and(|began| soon.contains(&began));
-        let subject = event.subject.as_str();
-        let failing = self.focus.row;
-        let can_reach = |movement: &&Movement<'a>| {
-            let name = movement.row.name.as_str();
-            name == subject
-                || self.graph.uses(subject, name)
-                || self.graph.uses(name, subject)
-                || self.graph.is_unmapped(name)
-                || self.graph.is_unmapped(subject)
-        };
-        let reached = || self.movements.iter().filter(can_reach);
-        let of_signal = |link: Link, row: &'a Row<'a>, signal: &'a Signal| Sequel {
-            link,
-            place: &row.name,
-            signal: Some(signal),
-            began: signal.shift.began,
-        };
-
-        let mut troubles =
-            self.movements.iter().map(|movement| movement.signal).chain(self.focus.failure);
-        if let Some(row) = self.graph.rows.get(subject)
-            && let Some(signal) = troubles.find(|signal| is_only_on(event, row, signal))
-        {
-            return of_signal(Link::OnlyInstance, row, signal);
-        }
-        let called = reached().map(|movement| movement.row).chain([failing]);
-        for row in called.filter(|row| row.name != subject) {
-            // The metrics of a store do not say who sent a command, and traces do not say when.
-            let is_traced =
-                |signal: &Signal| signal.service == subject && signal.shift.began.is_none();
-            let is_possible = |signal: &Signal| {
-                signal.service == subject
-                    || signal.callee.is_none() && self.graph.uses(subject, &row.name)
+            return Self {
+                origin: None,
+                scanned,
+                latest: scanned.at.plus_secs(scanned.error_secs()),
             };
-            let is_recent = event.at >= self.focus.find_onset().plus_secs(-RECENT_SECS);
-            let new = row.own.iter().chain(&row.seen).copied().filter(|signal| {
-                let is_received = signal.callee.as_ref().is_none_or(|name| *name == row.name);
-                let is_after = follows(signal.shift.began)
-                    || is_traced(signal) && is_recent && event.kind == EventKind::Deploy;
-                signal.new_operation.is_some() && is_received && is_possible(signal) && is_after
-            });
-            if let Some(signal) = new.min_by_key(|signal| signal.shift.began.is_none()) {
-                return of_signal(Link::NewOperation, row, signal);
-            }
         }
-        let followers = reached().filter(|movement| follows(movement.signal.shift.began));
-        if let Some(first) = followers.min_by_key(|movement| movement.signal.shift.began) {
-            return of_signal(Link::Movement, first.row, first.signal);
-        }
-        let is_elsewhere = relation == Relation::Unmeasured && !self.graph.is_unmapped(subject);
-        let began = self.focus.began.filter(|began| follows(Some(*began)) && !is_elsewhere);
-        let link = if began.is_some() { Link::Failure } else { Link::Nothing };
-        Sequel { link, place: &failing.name, signal: None, began }
+        let origin = origin.filter(|origin| origin.at < times.start());
+        let recurs =
+            times.is_relapse || origin.is_some_and(|origin| origin.kind == StartKind::FirstEpisode);
+        let scanned = match scene.and_then(|scene| scene.focus.began) {
+            _ if times.has_onset() && recurs => Start::new(StartKind::LaterEpisode, times.start()),
+            _ if times.has_onset() => Start::new(StartKind::Impact, times.start()),
+            Some(began) => Start::new(StartKind::Failure, began),
+            None => Start::new(StartKind::Window, times.start()),
+        };
+        Self { origin, scanned, latest: onset.plus_secs(CLOCK_SECS) }
     }
 
-    fn describe(&self, Candidate { event, relation, sequel }: &Candidate<'_>) -> Answer {
-        let failing = &self.focus.row.name;
-        let mut answer = Answer::default();
-        answer.key = event.to_key();
-        answer.service.clone_from(&event.subject);
-        answer.at = Some(event.at);
-        answer.title.clone_from(&event.title);
-        answer.change = Some((*event).clone());
-        let mut standing = Sentence::default();
-        standing.citation = event.cite();
-        standing.text = match relation {
-            Relation::Own => format!("A change in {failing} itself"),
-            Relation::Moved => format!("A change in {}, which moved", event.subject),
-            Relation::Used if self.graph.uses(failing, &event.subject) => {
-                format!("{failing} uses {}", event.subject)
-            }
-            Relation::Used => format!("What moved uses {}", event.subject),
-            Relation::Shares(shared) if self.graph.uses(failing, shared) => {
-                format!("{} shares {shared} with {failing}", event.subject)
-            }
-            Relation::Shares(shared) => format!("{} uses {shared}", event.subject),
-            Relation::Calls => format!("{} calls {failing}", event.subject),
-            Relation::Unmeasured => format!("Only its time links it to {}", sequel.place),
+    /// The first start that the change may have preceded.
+    fn find_next(&self, event: &Event) -> Option<Start> {
+        let may_precede = |origin: &Start| {
+            let half_way_secs = (self.scanned.at.secs() - origin.at.secs()) / 2;
+            event.at <= origin.at.plus_secs(origin.error_secs().min(half_way_secs))
         };
-        answer.sentences = vec![standing, describe_sequel(event, sequel)];
-        // Only a new operation gets a chart here. Other signals have theirs under "What moved
-        // first?".
-        answer.chart =
-            sequel.signal.filter(|_| sequel.link == Link::NewOperation).and_then(find_chart);
-        if let Some(chart) = &mut answer.chart
-            && let Some(operation) = &chart.new_operation
-        {
-            chart.shift.title = format!("{} ({operation})", chart.shift.title);
+        self.origin
+            .filter(may_precede)
+            .or((find_earliest(event) <= self.latest).then_some(self.scanned))
+    }
+}
+
+/// The service that fails, and those that the alert names.
+fn name_failing(scene: Option<&Scene<'_, '_>>, viewpoint: Viewpoint<'_>) -> BTreeSet<String> {
+    let read =
+        |role: LabelRole| role.names().iter().filter_map(move |label| viewpoint.labels.get(*label));
+    let of_pods = read(LabelRole::Pod).map(|pod| workload_of_pod(pod));
+    let named = read(LabelRole::Workload).map(String::as_str).chain(of_pods).map(normalize_service);
+    named.chain(scene.map(|scene| scene.focus.row.name.clone())).collect()
+}
+
+/// Puts first the changes that a full list keeps, and leaves out those that repeat another.
+fn rank<'a>(mut group: Vec<Candidate<'a>>, failing: &BTreeSet<String>) -> Vec<Candidate<'a>> {
+    group.sort_by_key(Candidate::weigh_distance);
+    let mut seen = BTreeSet::new();
+    let mut ranked = Vec::new();
+    for candidate in group {
+        let Event { kind, subject, .. } = candidate.event;
+        let Connection { is_related, link, .. } = candidate.connection;
+        let is_nearest = seen.insert((subject, *kind));
+        let preference = match candidate.is_deliberate() {
+            false if !is_nearest => continue,
+            _ if is_related && link < Link::Failure => Preference::Linked,
+            true if is_nearest && failing.contains(subject) => Preference::Own,
+            false if link == Link::Nothing && *kind != EventKind::JobUnfinished => {
+                Preference::Routine
+            }
+            _ => Preference::Notable,
+        };
+        ranked.push((preference, candidate));
+    }
+    ranked.sort_by_key(|(preference, candidate)| (*preference, candidate.connection.link));
+    let mut kept: Vec<Candidate<'a>> = Vec::new();
+    for (_, candidate) in ranked {
+        if !kept.iter().any(|other| is_same_node_event(candidate.event, other.event)) {
+            kept.push(candidate);
         }
+    }
+    kept
+}
+
+/// Whether `other` describes the same step better.
+fn is_part_of(event: &Event, other: &Event) -> bool {
+    use EventKind::{Deploy, FirstLog, JobStart, JobUnfinished, Limit, Rollout};
+    matches!(
+        (event.kind, other.kind),
+        (FirstLog, JobStart | JobUnfinished) | (Rollout, Deploy | Limit)
+    ) && event.subject == other.subject
+        && (event.at.secs() - other.at.secs()).abs() <= SAME_STEP_SECS + event.uncertainty_secs
+}
+
+/// What happens to a node is found once for each service that had pods there.
+fn is_same_node_event(one: &Event, other: &Event) -> bool {
+    matches!(one.kind, EventKind::Drain | EventKind::NodeFailure)
+        && one.row.is_some()
+        && one.cite() == other.cite()
+}
+
+impl Candidate<'_> {
+    /// Whether somebody decided on it, unlike a crash, automatic scaling or a job's regular run.
+    fn is_deliberate(&self) -> bool {
+        use EventKind::{Deploy, Drain, JobStart, Limit, Reload, Rollout, Setting, Timeline};
+        match self.event.kind {
+            // The search before an origin finds only the first run of a job.
+            JobStart => self.start.kind.is_origin(),
+            kind => matches!(kind, Deploy | Drain | Limit | Reload | Rollout | Setting | Timeline),
+        }
+    }
+
+    fn weigh_distance(&self) -> i64 {
+        let lead_secs = self.start.at.secs() - self.event.at.secs();
+        let secs = if lead_secs < 0 { -lead_secs * LATE_FACTOR } else { lead_secs };
+        if self.connection.is_related { secs / RELATED_FACTOR } else { secs }
+    }
+
+    fn into_answer(self) -> Answer {
+        let mut answer = Answer::default();
+        answer.key = self.event.to_key();
+        answer.service.clone_from(&self.event.subject);
+        answer.at = Some(self.event.at);
+        answer.title.clone_from(&self.event.title);
+        answer.sentences.extend(self.connection.phrase);
+        answer.change = Some(self.event.clone());
+        answer.precedes = Some(self.start);
         answer
     }
-}
-
-/// Whether the signal sets apart the one instance that runs the release, and began after the deploy.
-fn is_only_on(deploy: &Event, row: &Row<'_>, signal: &Signal) -> bool {
-    let instances = row.list_instances(None);
-    let is_alone = instances.iter().all(|instance| {
-        let differs = signal.instance.as_ref() == Some(&instance.name);
-        !instance.version.is_empty() && differs == (instance.version == deploy.after)
-    });
-    deploy.kind == EventKind::Deploy
-        && signal.service == row.name
-        && signal.shift.began >= Some(find_earliest(deploy))
-        && instances.len() > 1
-        && instances.iter().any(|instance| instance.version == deploy.after)
-        && is_alone
-}
-
-fn describe_sequel(event: &Event, Sequel { link, place, signal, began }: &Sequel<'_>) -> Sentence {
-    let delay = began.map(|began| describe_delay(event, began)).unwrap_or_default();
-    let mut sentence = Sentence::default();
-    sentence.text = match (link, signal) {
-        (Link::OnlyInstance, Some(signal)) => {
-            let instance = signal.instance.as_deref().unwrap_or(*place);
-            format!("Only {instance} runs it, and began to differ from its peers{delay}")
-        }
-        (Link::NewOperation, Some(signal)) => {
-            sentence.emphasis = signal.new_operation.clone().unwrap_or_default();
-            format!("A new operation, {}, appeared on {place}{delay}", sentence.emphasis)
-        }
-        (Link::Movement, Some(signal)) => {
-            format!("“{}” of {place} began to move{delay}", signal.shift.title)
-        }
-        (Link::Failure, _) => format!("The trouble in {place} began{delay}"),
-        _ => "No measured link to the incident was found".to_owned(),
-    };
-    sentence.citation = signal.and_then(Signal::cite);
-    sentence
-}
-
-/// Such as ` within 17 s`. Both the event and what followed it may be earlier than they were seen, so
-/// only the longest possible delay is known.
-fn describe_delay(event: &Event, began: Micros) -> String {
-    if began.secs() <= event.at.secs() {
-        return " at about the same time".to_owned();
-    }
-    let most_secs = began.secs() - find_earliest(event).secs();
-    // A longer duration is written in whole minutes, which must not understate it.
-    let bound_secs = if most_secs > 60 { divide_up(most_secs, 60) * 60 } else { most_secs };
-    format!(" within {}", format_duration(Micros::from_secs(bound_secs).0))
 }

@@ -1,8 +1,7 @@
 use super::*;
-use crate::changes::relate::services::Times;
 use api::changes::SignalKind::{Errors, Gauge, Latency, Saturation, Traffic};
 use api::changes::{
-    Call, Event, EventKind, Instance, MetricShift, PatternLead, SignalKind, Windows,
+    Call, Event, EventKind, Instance, MetricShift, PatternLead, SignalKind, StartKind, Windows,
 };
 use evidence::time::{Micros, Window};
 use flate2::read::GzDecoder;
@@ -75,11 +74,22 @@ fn fill_cache() -> Findings {
 }
 
 fn ask(findings: &Findings, alerted: &str, dismissed: &str) -> OrderOfEvents {
+    ask_since(None, findings, alerted, dismissed)
+}
+
+fn ask_since(
+    origin: Option<&Origin>,
+    findings: &Findings,
+    alerted: &str,
+    dismissed: &str,
+) -> OrderOfEvents {
     let baseline = Window { start: at(-420), end: at(-120) };
     let windows = Windows { baseline, incident: Window { start: at(0), end: at(300) } };
-    let rows = Rows::gather(findings, Times::new(windows, Some(at(0)), Some(at(120))));
-    let labels = BTreeMap::from([("service".to_owned(), alerted.to_owned())]);
-    answer(findings, &rows, Viewpoint { labels: &labels, is_dismissed: &|key| key == dismissed })
+    let times = Times::new(windows, Some(at(0)), Some(at(120)));
+    let mut labels = BTreeMap::from([("service".to_owned(), alerted.to_owned())]);
+    labels.retain(|_, service| !service.is_empty());
+    let viewpoint = Viewpoint { labels: &labels, is_dismissed: &|key| key == dismissed, origin };
+    answer(findings, &Rows::gather(findings, times), times, viewpoint)
 }
 
 fn name(answers: &[Answer]) -> Vec<&str> {
@@ -93,12 +103,10 @@ fn read(answer: &Answer) -> Vec<&str> {
 #[test]
 fn a_release_that_fills_a_shared_cache_precedes_the_failing_services_own() {
     let order = ask(&fill_cache(), "web", "none");
-    assert_eq!(name(&order.changed), ["search", "cart"]);
-    assert_eq!(
-        read(&order.changed[0]),
-        ["search shares cache with cart", "“Saturation” of cache began to move within 10 s"]
-    );
-    assert_eq!(order.other_changes, 1);
+    assert_eq!(name(&order.changed), ["search", "mail", "cart"]);
+    assert_eq!(read(&order.changed[0]), ["cache moved within 10 s"]);
+    assert_eq!(order.changed[1].sentences, []);
+    assert_eq!(order.other_changes, 0);
     assert_eq!(order.moved[0].title, "cache: Saturation reached the limit");
     assert_eq!(order.moved[0].at, Some(at(-20)));
     assert_eq!(name(&order.failing), ["cart"]);
@@ -113,7 +121,7 @@ fn a_new_operation_links_a_release_to_the_store_that_gets_it() {
     command.new_operation = Some("rpush".to_owned());
     findings.signals.push(command);
     let order = ask(&findings, "web", "none");
-    assert_eq!(read(&order.changed[0])[1], "A new operation, rpush, appeared on cache within 5 s");
+    assert_eq!(read(&order.changed[0]), ["rpush appeared on cache within 5 s"]);
 }
 
 #[test]
@@ -169,27 +177,47 @@ fn a_guess_answers_only_if_nothing_known_does() {
 }
 
 #[test]
-fn a_job_is_an_answer_only_if_something_followed_it() {
+fn a_job_before_the_onset_is_listed_with_what_followed_it() {
     let list = |secs| {
         let events = vec![change(EventKind::JobStart, "payouts", secs)];
         ask(&Findings { events, ..fill_cache() }, "web", "none").changed
     };
-    assert_eq!(read(&list(-70)[0])[0], "Only its time links it to cache");
-    assert_eq!(list(-400), []);
+    assert_eq!(read(&list(-70)[0]), ["cache moved within 10 s"]);
+    assert_eq!(list(-400)[0].sentences, []);
     assert_eq!(list(60), []);
 }
 
 #[test]
-fn a_change_that_nothing_followed_says_so() {
-    let events = vec![change(EventKind::Deploy, "cart", -400)];
+fn a_full_list_keeps_the_failing_service_and_measured_links_and_counts_the_rest() {
+    let deploys =
+        [("cart", -9_000), ("search", -70), ("a", -50), ("b", -40), ("c", -30), ("d", -20)];
+    let events = deploys.map(|(name, secs)| change(EventKind::Deploy, name, secs)).to_vec();
     let order = ask(&Findings { events, ..fill_cache() }, "web", "none");
-    assert_eq!(read(&order.changed[0])[1], "No measured link to the incident was found");
+    assert_eq!(name(&order.changed), ["cart", "search", "b", "c", "d"]);
+    assert_eq!(order.other_changes, 1);
+}
+
+#[test]
+fn three_places_go_to_the_changes_around_the_estimated_start_of_a_climb() {
+    let deploys = [("cart", -90_000), ("a", -70_000), ("b", -52_000), ("c", -47_000)];
+    let events = deploys.map(|(name, secs)| change(EventKind::Deploy, name, secs)).to_vec();
+    let origin = Origin { start: Start::new(StartKind::Climb, at(-50_000)), events };
+    let order = ask_since(Some(&origin), &fill_cache(), "web", "none");
+    assert_eq!(name(&order.changed), ["cart", "b", "c", "search", "cart"]);
+    let timings = [0, 2, 3].map(|index| order.describe_timing(&order.changed[index]).unwrap());
+    assert_eq!(
+        timings,
+        ["11 h before the climb", "near the start of the climb", "1 min before impact"]
+    );
 }
 
 #[test]
 fn a_dismissed_change_is_no_answer() {
     let findings = fill_cache();
-    assert_eq!(name(&ask(&findings, "web", &findings.events[0].to_key()).changed), ["cart"]);
+    assert_eq!(
+        name(&ask(&findings, "web", &findings.events[0].to_key()).changed),
+        ["mail", "cart"]
+    );
 }
 
 #[test]
@@ -200,10 +228,11 @@ fn calls_in_a_cycle_end_the_path() {
 }
 
 #[test]
-fn a_quiet_window_has_no_answers() {
+fn a_quiet_window_lists_changes_only_after_an_alert() {
     let mut findings = fill_cache();
     findings.signals.iter_mut().for_each(|signal| signal.shift.score = 0.0);
-    assert!(ask(&findings, "web", "none").is_empty());
+    assert!(ask(&findings, "", "none").is_empty());
+    assert!(ask(&findings, "web", "none").has_only_changes());
 }
 
 /// What the first look of a recorded incident found.
@@ -234,8 +263,9 @@ fn replay(recorded: Recorded) -> OrderOfEvents {
         recorded;
     signals.extend(calls.iter().map(|call| steady_call(&call.caller, &call.callee)));
     let findings = Findings { signals, events, patterns, instances, has_series: true };
-    let rows = Rows::gather(&findings, Times::new(windows, None, Some(alert)));
-    answer(&findings, &rows, Viewpoint { labels: &labels, is_dismissed: &|_| false })
+    let times = Times::new(windows, None, Some(alert));
+    let viewpoint = Viewpoint { labels: &labels, is_dismissed: &|_| false, origin: None };
+    answer(&findings, &Rows::gather(&findings, times), times, viewpoint)
 }
 
 /// The expected answers are from each recording's TRUTH.md. These findings have no Kubernetes events,

@@ -37,6 +37,10 @@ impl Times {
         }
     }
 
+    pub(in crate::changes::relate) fn has_onset(self) -> bool {
+        self.onset.is_some()
+    }
+
     /// The onset, or else the start of the window.
     pub(in crate::changes::relate) fn start(self) -> Micros {
         self.onset.unwrap_or(self.windows.incident.start)

@@ -2,7 +2,7 @@
 
 use super::LatestScans;
 use crate::context::non_empty;
-use api::changes::{Answer, Sentence};
+use api::changes::{Answer, OrderOfEvents, Sentence};
 use evidence::time::Micros;
 use ledger::state::State;
 use serde::Serialize;
@@ -11,8 +11,10 @@ use utoipa::ToSchema;
 /// Leads to check, not causes. Each list is in order of time, and left out if it is empty.
 #[derive(Serialize, ToSchema)]
 pub(in crate::operations) struct EventOrder {
-    /// Changes in what fails or moved, and in whatever calls or shares that.
+    /// Up to five changes before the onset, the first episode or a climb.
     changed: Option<Vec<OrderedEvent>>,
+    /// How many more changes were found.
+    other_changes: Option<usize>,
     /// What left its baseline before or with the onset.
     moved: Option<Vec<OrderedEvent>>,
     /// The deepest failing service on the path from the alert.
@@ -29,6 +31,8 @@ struct OrderedEvent {
     uncertainty_secs: Option<i64>,
     service: Option<String>,
     title: String,
+    /// Such as `6 min before the first episode`.
+    timing: Option<String>,
     cite: Option<String>,
     facts: Option<Vec<EventFact>>,
 }
@@ -48,11 +52,12 @@ impl EventOrder {
     pub fn new(state: &State, scans: &LatestScans) -> Option<Self> {
         let order = scans.by_service.select_order(&|key| !state.is_lead_dismissed(key));
         let describe = |answers: &[Answer]| {
-            list_unless_empty(answers.iter().map(|answer| OrderedEvent::new(scans, answer)))
+            list_unless_empty(answers.iter().map(|answer| OrderedEvent::new(scans, &order, answer)))
         };
         let passing_on = order.passing_on.iter().map(|answer| answer.service.clone());
         (!order.is_empty()).then(|| Self {
             changed: describe(&order.changed),
+            other_changes: Some(order.other_changes).filter(|count| *count > 0),
             moved: describe(&order.moved),
             failing: describe(&order.failing),
             passing_on: list_unless_empty(passing_on),
@@ -71,7 +76,7 @@ impl EventOrder {
 }
 
 impl OrderedEvent {
-    fn new(scans: &LatestScans, answer: &Answer) -> Self {
+    fn new(scans: &LatestScans, order: &OrderOfEvents, answer: &Answer) -> Self {
         let change = answer.change.as_ref();
         let facts = answer.sentences.iter().map(|sentence| EventFact::new(scans, sentence));
         Self {
@@ -79,6 +84,7 @@ impl OrderedEvent {
             uncertainty_secs: change.map(|change| change.uncertainty_secs).filter(|secs| *secs > 0),
             service: non_empty(&answer.service),
             title: answer.title.clone(),
+            timing: order.describe_timing(answer),
             cite: change.and_then(|change| {
                 scans.rows.cite_event(change).or(change.entry.map(String::from))
             }),

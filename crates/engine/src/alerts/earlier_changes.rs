@@ -1,0 +1,59 @@
+//! Searches for the changes before the first episode or the start of a climb, in a first look.
+
+use super::first_pass::{FirstPass, Skip};
+use super::lanes::Lane;
+use super::scans::Target;
+use crate::commands::execute::system_actor;
+use crate::ids;
+use analysis::changes::{EarlierSearch, suggest_matchers};
+use analysis::registry::Source;
+use api::changes::{NAME, Start, StartKind};
+use api::error::ApiError;
+use api::records::RunStarted;
+use evidence::time::{Micros, Window};
+use futures::future::join_all;
+
+/// Of each hour that a source allows in a query, at most this much is spent after the start.
+const MAX_LATE_SECS_PER_HOUR: i64 = 900;
+
+impl FirstPass {
+    /// Records one search of each live source of metrics, or notes why it could not. The history that
+    /// gives `start` must be on record.
+    pub(super) async fn read_earlier_changes(&self, start: Micros) {
+        let mut targets = self.list_targets().await;
+        targets.retain(|target| target.has_metrics && !target.is_recording);
+        let outcomes =
+            join_all(targets.iter().map(|target| self.search_source(target, start))).await;
+        self.omissions().earlier_changes = outcomes.into_iter().find_map(Result::err);
+    }
+
+    async fn search_source(&self, target: &Target, start: Micros) -> Result<(), Skip> {
+        let turn = self.wait_for_turn(&target.source, Lane::Scans).await?;
+        let (id, state) = self.run_query(&turn, || self.submit_search(target, start)).await?;
+        self.scan_ended.notify_one();
+        match state.evidence.get(&id).and_then(|record| record.summary()?.missing.first()) {
+            Some(_) => {
+                Err(Skip::because(format!("the search of {} is incomplete ({id})", target.source)))
+            }
+            None => Ok(()),
+        }
+    }
+
+    async fn submit_search(&self, target: &Target, start: Micros) -> Result<RunStarted, ApiError> {
+        let Self { engine, ledger, .. } = self;
+        let state = engine.state(ledger).await?;
+        let origin =
+            Start::find_origin(&state).unwrap_or(Start::new(StartKind::FirstEpisode, start));
+        let configured = engine.sources.find(&target.source);
+        let max_hours = configured.and_then(|source| source.config().policy.max_window_hours);
+        let max_late_secs = i64::from(max_hours.unwrap_or(u32::MAX)) * MAX_LATE_SECS_PER_HOUR;
+        let end =
+            start.plus_secs(origin.error_secs().min(max_late_secs)).min(engine.query_now(&state));
+        let (place_matchers, _component_matchers) = suggest_matchers(&state);
+        let query = EarlierSearch::new(Window { start, end }, place_matchers).to_query()?;
+        let (actor, command_id) = (system_actor(), ids::command());
+        let source =
+            engine.open_source(&actor, (ledger, &state), &command_id, &target.stream).await?;
+        source.for_analysis(NAME).submit("", query).await
+    }
+}
