@@ -92,7 +92,9 @@ impl Axis {
 
     /// `21:50:50`, with the day unless the incident window starts on it.
     pub fn format_time(self, at: Micros) -> String {
-        if at.day() == self.windows.incident.start.day() { at.clock() } else { at.short() }
+        let time = self.windows.incident.format_time(at);
+        // There is no room for both a date and seconds.
+        if time == at.clock() { time } else { at.short() }
     }
 
     /// `39 s before impact`, or the time if the onset is unknown. Within the uncertainty of `at`,

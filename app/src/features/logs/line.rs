@@ -15,7 +15,7 @@ use api::explore::{Condition, Content, Filter, LineRef, LogLine, Severity, Task}
 use api::traces;
 use evidence::headline::summarize;
 use evidence::telemetry::is_trace_id;
-use evidence::time::{Micros, Zone};
+use evidence::time::{Micros, Window, Zone};
 use ledger::state::State;
 use leptos::html;
 use leptos::prelude::*;
@@ -54,7 +54,7 @@ pub(super) fn LineRow(context: LogContext, columns: Columns, line: LogLine) -> i
             reveal_cited_line(row.into());
         }
     });
-    let cells = render_cells(&line);
+    let cells = render_cells(context, &line);
     let line = StoredValue::new(line);
     let extra = move || render_extra_cells(columns, &line.read_value());
     // The button's clicks reach the row.
@@ -90,12 +90,13 @@ fn format_citation(id: LineRef) -> String {
     format!("{}:{}", id.evidence, id.index)
 }
 
-fn render_cells(line: &LogLine) -> AnyView {
+fn render_cells(context: LogContext, line: &LogLine) -> AnyView {
+    let window = context.result.read_untracked().ready().map(|result| result.window);
     let (tone, _) = severity_style(line.severity);
     let level = format!("level {tone}");
     let headline = summarize(&line.message, &line.fields).unwrap_or_else(|| line.message.clone());
     view! {
-        <td class="log-time">{line.at.map(render_time)}</td>
+        <td class="log-time">{line.at.map(|at| render_time(at, window))}</td>
         <td class="log-level"><span class=level>{line.level.clone()}</span></td>
         <td class="log-service"><span class="truncate">{line.service.clone()}</span></td>
         <td class="log-message"><code class="truncate">{headline}</code></td>
@@ -112,11 +113,14 @@ fn render_extra_cells(columns: Columns, line: &LogLine) -> AnyView {
     columns.names.read().iter().map(cell).collect_view().into_any()
 }
 
-fn render_time(at: Micros) -> AnyView {
+/// `window` is the time that was searched.
+fn render_time(at: Micros, window: Option<Window>) -> AnyView {
     let title =
         format_local(at, Zone::day_time).unwrap_or_else(|| format!("{} UTC", at.day_time()));
-    let text = format!("{}.{:03}", at.clock(), at.millis().rem_euclid(1_000));
-    view! { <time datetime=at.rfc3339() title=title>{text}</time> }.into_any()
+    let time = window.map_or_else(|| at.clock(), |window| window.format_time(at));
+    let class = (time != at.clock()).then_some("dated");
+    let text = format!("{time}.{:03}", at.millis().rem_euclid(1_000));
+    view! { <time class=class datetime=at.rfc3339() title=title>{text}</time> }.into_any()
 }
 
 fn render_cite(context: LogContext, id: LineRef) -> AnyView {
@@ -243,7 +247,7 @@ fn RelatedLines(
         let row = |line: &LogLine| {
             view! {
                 <tr class="log-line" aria-current={(line.id == anchor).then_some("true")}>
-                    <td class="log-cite">{render_cite(context, line.id)}</td> {render_cells(line)}
+                    <td class="log-cite">{render_cite(context, line.id)}</td> {render_cells(context, line)}
                     {render_extra_cells(columns, line)}
                 </tr>
             }

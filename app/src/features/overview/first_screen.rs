@@ -346,7 +346,13 @@ fn list_involved(leads: &FirstLeads) -> Vec<Service> {
 /// When the measurement of a sentence began to move, if that is known and it does not say so itself.
 fn draw_start(service: &Service, sentence: &Sentence) -> String {
     match service.find_start(sentence).filter(|at| !sentence.text.contains(&at.clock())) {
-        Some(began) => format!(" <span class=\"meta\">began\u{a0}{}</span>", began.clock()),
+        Some(began) => {
+            let time = service
+                .signals
+                .first()
+                .map_or_else(|| began.clock(), |signal| signal.format_time(began));
+            format!(" <span class=\"meta\">began\u{a0}{time}</span>")
+        }
         None => String::new(),
     }
 }
