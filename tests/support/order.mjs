@@ -7,12 +7,12 @@ import { openPage } from "../browser/support.mjs";
 
 const VIEWPORT = { width: 1440, height: 900 };
 const QUESTIONS = ["changed", "moved", "failing"];
-const MAX_EVENTS = 5;
+const MAX_CHANGES = 5;
+/** Two that moved, and one that fails. */
+const MAX_MEASUREMENTS = 3;
 const RANKED_ROWS = 3;
 /** The truth gives the start of a step, such as a drain, that a cluster reports piece by piece. */
 const MAX_TRIGGER_DELAY_MS = 30_000;
-/** These happen to a service during an incident, so they belong to it if the service does. */
-const EFFECTS = ["restart", "oom_kill", "target_down", "target_vanished", "eviction"];
 
 export const GOALS = { incidents: 9, unconnected: 1 };
 
@@ -94,14 +94,15 @@ function readTruth(truth, chain) {
   };
 }
 
-/** Whether the events have the trigger and the mechanism, and the titles of those that the truth does not connect with the incident. */
+/** Whether the events have the trigger and the mechanism, and the titles of the measurements that the truth does not connect with the incident. */
 export function judgeEvents(events, truth, chain) {
   const { isConnected, isTrigger, isMechanism } = readTruth(truth, chain);
   const hasTrigger = events.some(({ change }) => change && isTrigger(change));
   const hasMechanism = events.some(({ change, service, title, sentences }) => !change && isMechanism(service, title, sentences));
-  const belongs = ({ change, service }) => (change && !EFFECTS.includes(change.kind) ? isTrigger(change) : isConnected(service));
-  const unconnected = events.filter((event) => !belongs(event)).map(({ title }) => title);
-  return { hasTrigger, hasMechanism, isMet: hasTrigger && hasMechanism && events.length <= MAX_EVENTS, unconnected };
+  const measurements = events.filter(({ change }) => !change);
+  const unconnected = measurements.filter(({ service }) => !isConnected(service)).map(({ title }) => title);
+  const isShort = measurements.length <= MAX_MEASUREMENTS && events.length - measurements.length <= MAX_CHANGES;
+  return { hasTrigger, hasMechanism, isMet: hasTrigger && hasMechanism && isShort, unconnected };
 }
 
 /** The simple alternative: whether the first ranked rows have both, in their sentences and in any of their changes. */

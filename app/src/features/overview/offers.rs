@@ -120,7 +120,7 @@ pub(super) fn offer_origin_scan(state: &State, leads: Option<&FirstLeads>) -> Op
     let is_scanned = leads?.windows.is_some_and(|windows| origin.is_scanned_in(windows.incident));
     let can_scan = !state.has_running_pass() && state.find_pass_interruption().is_none();
     let label = match origin.kind {
-        StartKind::Climb => "Scan the start of the climb",
+        StartKind::Climb => "Scan the start of the trend",
         _ => "Scan the first episode",
     };
     (can_scan && !is_scanned).then(|| label.to_owned())

@@ -32,6 +32,7 @@ pub struct Start {
 #[non_exhaustive]
 pub enum StartKind {
     FirstEpisode,
+    /// A slow rise or fall towards the threshold.
     Climb,
     /// The episode that was scanned, which is not the first.
     LaterEpisode,
@@ -47,7 +48,7 @@ impl StartKind {
     pub fn name(self) -> &'static str {
         match self {
             Self::FirstEpisode => "the first episode",
-            Self::Climb => "the climb",
+            Self::Climb => "the trend",
             Self::LaterEpisode => "this episode",
             Self::Impact => "impact",
             Self::Failure => "the failure",
@@ -68,17 +69,11 @@ impl Start {
 
     /// Where the incident's fault began. `None` with a single episode and no climb.
     pub fn find_origin(state: &State) -> Option<Self> {
-        let lookback = state.find_lookback().unwrap_or_default();
-        if let Some(at) = lookback.find_start() {
-            let is_climb = lookback.drift_began == Some(at);
-            return Some(Self::new(
-                if is_climb { StartKind::Climb } else { StartKind::FirstEpisode },
-                at,
-            ));
-        }
-        let episodes = state.list_lanes().list_episodes();
-        let [first, _second] = episodes.first_chunk()?;
-        Some(Self::new(StartKind::FirstEpisode, first.began))
+        let first = state.list_lanes().find_recurrence().map(|recurrence| recurrence.since);
+        let drift = state.find_lookback().and_then(|lookback| lookback.drift_began);
+        let climb = drift.map(|at| Self::new(StartKind::Climb, at));
+        let episode = first.map(|at| Self::new(StartKind::FirstEpisode, at));
+        climb.into_iter().chain(episode).min_by_key(|start| start.at)
     }
 
     /// How far an estimated origin may be from the true one.

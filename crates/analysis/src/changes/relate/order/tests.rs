@@ -207,7 +207,7 @@ fn three_places_go_to_the_changes_around_the_estimated_start_of_a_climb() {
     let timings = [0, 2, 3].map(|index| order.describe_timing(&order.changed[index]).unwrap());
     assert_eq!(
         timings,
-        ["11 h before the climb", "near the start of the climb", "1 min before impact"]
+        ["11 h before the trend", "near the start of the trend", "1 min before impact"]
     );
 }
 
