@@ -10,6 +10,8 @@
 //! 4. `advance` carries the rule's history through those observations. A reading therefore needs only
 //!    the time since the last one, however old the incident is.
 //!
+//! `lookback` reads the two weeks before the incident's first alert, once.
+//!
 //! # Example
 //!
 //! Half of all requests fail until 14:02, under a rule with a range of five minutes. At 14:03 the
@@ -17,12 +19,14 @@
 //! *cleared*. Only then is it a recovery.
 
 mod advance;
+mod lookback;
 mod query;
 mod ranges;
 mod scope;
 mod steps;
 mod survey;
 
+pub use lookback::{LookbackPlan, LookbackRule};
 pub use query::{Batch, Limits};
 pub use scope::{add_labels, identify_rule, is_place_label};
 pub use survey::{RuleMetric, Survey};

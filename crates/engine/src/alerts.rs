@@ -10,6 +10,7 @@ mod figure;
 mod first_pass;
 mod lanes;
 mod leads;
+mod lookback;
 mod past;
 mod ranking;
 mod rescan;

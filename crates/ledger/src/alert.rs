@@ -21,7 +21,7 @@ use crate::event::{
 use crate::id::{EvidenceId, MomentId};
 use crate::state::{State, is_web_url};
 use crate::text::{escape_markdown, printable};
-use evidence::time::Micros;
+use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -195,6 +195,18 @@ impl State {
     /// A warning for the leads of an incident with an alert, if their baseline may not be healthy.
     pub fn doubt_baseline(&self, baseline_end: Micros) -> Option<&'static str> {
         let alert = self.alert()?;
+        if let Some(lookback) = self.find_lookback().filter(|_| baseline_end <= alert.started) {
+            let start = baseline_end.plus_secs(-MIN_SCAN_SECS);
+            if lookback.has_fault_in(Window { start, end: baseline_end }) {
+                return Some(match lookback.healthy {
+                    Some(_) => "The fault is older than the baseline, which may therefore hold it.",
+                    None => "No healthy period was found, so the baseline may hold the fault.",
+                });
+            }
+            if lookback.find_start().is_some_and(|began| baseline_end <= began) {
+                return None;
+            }
+        }
         let [onset, ..] = crate::rules::milestone_times(self);
         let is_from_person = onset.at.is_some() && self.qualify_onset().is_none();
         if alert.onset.or(alert.first_errors).is_none() && !is_from_person {

@@ -132,6 +132,7 @@ impl FirstPass {
             Measurement { text, labels, started, held_since, lookback_secs, threshold, recovery };
         let chart = self.draw_until_onset(&turn, &rule, &measurement).await?;
         self.record(|state| list_chart_events(state, &chart, &measurement)).await?;
+        self.charted_rule.get_or_init(|| rule.clone());
 
         let mut estimate =
             chart.estimate.ok_or_else(|| Skip::because("the chart shows no clear change"))?;
@@ -278,7 +279,7 @@ impl FirstPass {
         Ok(Read { id, took: Duration::from_micros(took_us.unsigned_abs()), found })
     }
 
-    async fn parse_series<T: Send + 'static>(
+    pub(super) async fn parse_series<T: Send + 'static>(
         &self,
         state: &State,
         id: EvidenceId,

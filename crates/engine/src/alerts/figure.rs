@@ -2,7 +2,8 @@
 //!
 //! The line is the worst series at each time, or the one that moved most if they cannot be ranked.
 //! Each series ends where its own [data ends](evidence::data_end). The figure is the worst value since
-//! the onset, and it is compared with the median before the onset.
+//! the onset, and it is compared with the median before the onset. If the alert's history shows an
+//! older fault, it is compared with the level from before that.
 //!
 //! For example, `rate(errors_total[1m]) > 2` fires at 14:00, and the data ends at 14:03. The series
 //! goes on until 14:04, and is cut at 14:03. With a median of 0.1 before the onset and a peak of 9
@@ -21,10 +22,12 @@ use evidence::statistics::median;
 use evidence::time::Micros;
 use futures::FutureExt;
 use ledger::alert::Alert;
+use ledger::episodes::Lookback;
 use ledger::event::{Attribute, Direction};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::State;
 use ledger::view::timeline;
+use serde_json::json;
 use std::collections::BTreeMap;
 
 /// A line that has steadily moved by this share of its way before the onset had no level to leave.
@@ -36,6 +39,7 @@ type Point = (Micros, f64);
 #[derive(PartialEq, Eq, Hash)]
 pub(crate) struct FigureKey {
     alert_json: Option<String>,
+    lookback_json: Option<String>,
     onset: Micros,
     unit: Option<String>,
 }
@@ -54,6 +58,7 @@ impl Engine {
         let onset = timeline::onset(state).unwrap_or(alert.started).min(alert.started);
         let key = FigureKey {
             alert_json: state.attribute(None, Attribute::Alert).map(str::to_owned),
+            lookback_json: state.find_lookback().map(|lookback| json!(lookback).to_string()),
             onset,
             unit: state.find_unit(id).map(str::to_owned),
         };
@@ -95,7 +100,8 @@ impl Engine {
         };
         let points = points.ok_or(ApiError::Missing)?;
 
-        let mut summary = summarize(alert, points, onset, chart.unit());
+        let lookback = state.find_lookback().filter(Lookback::decides_normal);
+        let mut summary = summarize(alert, points, onset, lookback.as_ref(), chart.unit());
         summary.title = title_line(&query.ask, alert.labels.as_deref().unwrap_or_default());
         summary.evidence = Some(id);
         Ok(summary)
@@ -150,9 +156,18 @@ fn is_drifting(before: &[Point], way: f64) -> bool {
         && spread(before) > MAX_DRIFT_SHARE * way.abs()
 }
 
-fn summarize(alert: &Alert, points: Vec<Point>, onset: Micros, unit: &str) -> AlertChart {
+fn summarize(
+    alert: &Alert,
+    points: Vec<Point>,
+    onset: Micros,
+    lookback: Option<&Lookback>,
+    unit: &str,
+) -> AlertChart {
     let (before, after) = points.split_at(points.partition_point(|(at, _)| *at <= onset));
-    let normal = median(&mut list_values(before).collect::<Vec<_>>());
+    let normal = match lookback {
+        Some(lookback) => lookback.normal,
+        None => median(&mut list_values(before).collect::<Vec<_>>()),
+    };
     let fires_below = alert.recovery == Some(Direction::Up);
     let worse = |one, other| choose_worse(alert, one, other);
     let worst = list_values(after).reduce(worse).or(list_values(before).last());
@@ -162,7 +177,7 @@ fn summarize(alert: &Alert, points: Vec<Point>, onset: Micros, unit: &str) -> Al
     chart.figure = worst.map(|value| format_value(value, unit)).unwrap_or_default();
     if let (Some(normal), Some(worst)) = (normal, worst)
         && format_value(normal, unit) != chart.figure
-        && !is_drifting(before, worst - normal)
+        && (lookback.is_some() || !is_drifting(before, worst - normal))
     {
         let direction = if worst > normal { "up" } else { "down" };
         chart.comparison = format!("{direction} from {}", format_value(normal, unit));

@@ -6,6 +6,8 @@
 //! in one of the `lanes`, and `ending` records what was left out. First looks that need the same
 //! scan copy it from each other, in `crates/engine/src/queries/runs/shared.rs`.
 //!
+//! After the scan of the rule's source, `lookback` reads the two weeks before the alert.
+//!
 //! The ledger says whether a first look is running, and `may` limits how long it can query. Its
 //! server holds a lease from before it records the start until it has recorded the end.
 
@@ -14,21 +16,24 @@ mod consumer_groups;
 use super::ending::Omissions;
 use super::lanes::Lanes;
 use super::ranking::Ranker;
+use super::rule::Rule;
 use super::windows::RecentWindows;
 use crate::{Engine, failed, ids};
+use api::changes::Windows;
 use api::changes::Windows;
 use api::error::ApiError;
 use evidence::paste::FiringAlert;
 use futures::FutureExt;
-use futures::future::{join, join_all};
+use futures::future::{join, join_all, ready};
 use ledger::alert::{Alert, MAX_PASS_SECS, PassStatus};
+use ledger::episodes::Lookback;
 use ledger::event::Event;
 use ledger::id::{ActorId, LedgerId};
 use ledger::state::State;
 use sources::Initiator;
 use std::future::pending;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 use store::coordination::Lease;
 use tokio::sync::Notify;
@@ -62,6 +67,8 @@ pub(super) struct FirstPass {
     pub is_rescan: bool,
     /// The windows of those scans, if a person asked for another time than now.
     pub given_windows: Option<Windows>,
+    /// The alert's rule, once this first look has drawn its chart.
+    pub charted_rule: OnceLock<Rule>,
     /// Wakes the task that publishes the leads.
     pub scan_ended: Notify,
     /// Never held across an await.
@@ -131,6 +138,7 @@ impl FirstPass {
             firing,
             is_rescan: false,
             given_windows: None,
+            charted_rule: OnceLock::new(),
             scan_ended: Notify::new(),
             omissions: Mutex::default(),
         }
@@ -188,15 +196,52 @@ impl FirstPass {
         };
         let windows = windows.boxed().shared();
         let targets = self.list_targets().await;
-        let scans = targets.iter().map(|target| self.scan(target, windows.clone()));
+        let mut scans = Vec::new();
+        for target in &targets {
+            scans.push(self.scan(target, windows.clone()).boxed().shared());
+        }
+        let history = async {
+            windows.clone().await;
+            // The history waits for the scan of its source, so that it does not delay the leads.
+            let source = &self.charted_rule.get()?.target.source;
+            let position = targets.iter().position(|target| target.source == *source)?;
+            scans.get(position)?.clone().await;
+            self.look_back().await
+        };
+        let history = history.boxed().shared();
         let groups = async {
             windows.clone().await;
             // Many sources have no kafka_exporter. The page then says how to get the data.
             let _ = self.read_consumer_groups().await;
         };
         tokio::select! {
-            _ = join(groups, join_all(scans)) => {}
-            () = self.keep_publishing_leads() => {}
+            _ = join(groups, join_all(scans.clone())) => {}
+            _ = join(history.clone(), self.keep_publishing_leads()) => {}
+        }
+        let rest = async {
+            if let Some(lookback) = history.await {
+                self.apply_lookback(&lookback, windows.clone().await).boxed().await;
+            }
+        };
+        // The leads are complete, and are shown at once if the history keeps the end waiting.
+        tokio::select! {
+            biased;
+            () = rest => {}
+            _ = join(self.publish_leads(), pending::<()>()) => {}
+        }
+    }
+
+    /// Scans again if the baseline turns out to hold the fault, and reads the changes before its start.
+    async fn apply_lookback(&self, lookback: &Lookback, scanned: Windows) {
+        if let Some(windows) = self.move_baseline(lookback, scanned) {
+            let windows = ready(windows).boxed().shared();
+            let targets = self.list_targets().await;
+            join_all(targets.iter().map(|target| self.scan(target, windows.clone()))).await;
+        }
+        // If a drift is as old as the data, the changes of that time say nothing about it.
+        let is_known = lookback.healthy.is_some() || lookback.drift_began.is_none();
+        if let Some(start) = lookback.find_start().filter(|_| is_known) {
+            self.read_earlier_changes(start).await;
         }
     }
 
@@ -205,14 +250,18 @@ impl FirstPass {
         loop {
             self.scan_ended.notified().await;
             sleep(RANKING_DELAY).await;
-            let publish = async {
-                let state = self.engine.state(&self.ledger).await?;
-                let ranking = self.engine.rank_leads(&self.ledger, &state).await?;
-                self.record(|_| vec![ranking.leads.to_event()]).await
-            };
-            // The end of the first look ranks them again, and reports a failure.
-            let _ = publish.await;
+            self.publish_leads().await;
         }
+    }
+
+    async fn publish_leads(&self) {
+        let publish = async {
+            let state = self.engine.state(&self.ledger).await?;
+            let ranking = self.engine.rank_leads(&self.ledger, &state).await?;
+            self.record(|_| vec![ranking.leads.to_event()]).await
+        };
+        // The end of the first look ranks them again, and reports a failure.
+        let _ = publish.await;
     }
 
     /// Records nothing once the first look must end.

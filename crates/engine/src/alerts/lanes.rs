@@ -1,6 +1,6 @@
 //! Queues the requests of all first looks by source, and leaves a failing source alone.
 //!
-//! Each source has a lane for rules, one for charts and one for scans. A first look takes a
+//! Each source has a lane each for rules, charts, scans and histories. A first look takes a
 //! [`Turn`] in a lane, and the answers that it gets are counted for all servers. For example, 50
 //! alerts arrive while Prometheus is down. Two first looks at a time ask for their charts. After
 //! three failures in a row, the others send nothing, until a minute has passed.
@@ -56,6 +56,7 @@ pub(super) enum Lane {
     Rules,
     Charts,
     Scans,
+    Lookbacks,
 }
 
 impl Lane {
@@ -145,7 +146,7 @@ impl FirstPass {
 }
 
 impl Turn {
-    async fn submit_when_admitted<Submitting>(
+    pub async fn submit_when_admitted<Submitting>(
         &self,
         submit: impl Fn() -> Submitting,
     ) -> Result<EvidenceId, Skip>
@@ -188,7 +189,7 @@ impl Turn {
 
     /// A partial result and an error in the query show neither that the source works nor that it
     /// fails.
-    async fn count_answer(&self, answer: &Answered) {
+    pub async fn count_answer(&self, answer: &Answered) {
         let is_server_error = answer.status.is_some_and(|status| status >= 500 || status == 429);
         match &answer.summary.reason {
             None if answer.summary.missing.is_empty() => self.count_success().await,

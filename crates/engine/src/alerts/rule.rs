@@ -22,6 +22,7 @@ use tokio::time::{sleep, timeout};
 /// With the expression known, the rule adds only its `for`, which is not worth a late chart.
 const MAX_WAIT_FOR_HOLD: Duration = Duration::from_secs(3);
 
+#[derive(Clone)]
 pub(super) struct Rule {
     pub target: Target,
     pub condition: String,

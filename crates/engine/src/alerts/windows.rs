@@ -6,6 +6,9 @@
 //! For example, a person has set the onset to 14:00, and it is now 14:06. The window is 14:00 to
 //! 14:06, and the baseline 13:48 to 13:58. If another first look has just used nearly the same
 //! times, those are taken.
+//!
+//! The alert's history can show later that the baseline lies in a drift or an earlier episode. The
+//! baseline then moves to before that.
 
 use super::chart::{Timing, update_alert};
 use super::first_pass::FirstPass;
@@ -14,6 +17,7 @@ use crate::following::MAX_ONGOING_SECS;
 use api::changes::Windows;
 use evidence::time::{Micros, Window};
 use ledger::alert::MIN_SCAN_SECS;
+use ledger::episodes::Lookback;
 use ledger::event::Attribute;
 use ledger::rules::list_impact_periods;
 use ledger::state::State;
@@ -31,6 +35,9 @@ const MAX_RESCAN_SECS: i64 = 1_800;
 /// How far a window may move to share a scan. At half of `MIN_GAP_SECS`, a shared baseline still
 /// ends before the onset.
 const MAX_SHIFT_SECS: i64 = MIN_GAP_SECS / 2;
+/// Traffic follows the time of day, so a baseline that is further away keeps the window's time of day.
+const MAX_NEAR_SECS: i64 = 3 * 3_600;
+const DAY_SECS: i64 = 86_400;
 /// Enough for all the different onsets in one storm of alerts.
 const MAX_REMEMBERED: usize = 64;
 
@@ -78,6 +85,12 @@ impl FirstPass {
             now: Micros::from_secs(self.engine.query_now(&state).secs()),
         };
         self.engine.0.first_passes.windows.align(place_windows(times, timing))
+    }
+
+    /// `None` if the baseline is clear of the fault, or if no better one is known.
+    pub(super) fn move_baseline(&self, lookback: &Lookback, scanned: Windows) -> Option<Windows> {
+        let baseline = find_clear_baseline(lookback, scanned)?;
+        Some(self.engine.0.first_passes.windows.align(Windows { baseline, ..scanned }))
     }
 
     /// The baseline of the earlier scans, and the last period of the impact up to now. An old incident,
@@ -151,6 +164,26 @@ fn place_windows(Times { onset, started, ended, now }: Times, timing: Timing) ->
         }
     };
     Windows { baseline, incident: Window { start, end } }
+}
+
+fn find_clear_baseline(lookback: &Lookback, scanned: Windows) -> Option<Window> {
+    if !lookback.has_fault_in(scanned.baseline) {
+        return None;
+    }
+    let end_at = |end: Micros| Window { start: end.plus_secs(-WINDOW_SECS), end };
+    let known_since = lookback.window?.start;
+    let is_near = |end: Micros| scanned.incident.start <= end.plus_secs(MAX_NEAR_SECS);
+    // A rule notices a fault late, so the last minutes before an episode are left out.
+    let ends = lookback.episodes.iter().map(|episode| episode.began.plus_secs(-WINDOW_SECS));
+    let mut pauses = ends.filter(|end| is_near(*end)).map(end_at);
+    let pause = pauses.rfind(|pause| known_since <= pause.start && !lookback.has_fault_in(*pause));
+    pause.or_else(|| {
+        let healthy = lookback.healthy.filter(|healthy| healthy.secs() >= WINDOW_SECS)?;
+        let shift_secs = (healthy.end.secs() - scanned.incident.end.secs()).rem_euclid(DAY_SECS);
+        let same_time = end_at(healthy.end.plus_secs(-shift_secs));
+        let is_better = !is_near(healthy.end) && healthy.start <= same_time.start;
+        Some(if is_better { same_time } else { end_at(healthy.end) })
+    })
 }
 
 #[cfg(test)]

@@ -245,7 +245,7 @@ impl Engine {
         Ok(is_behind)
     }
 
-    fn find_limits(&self, source: &str, rules: &Rules) -> Limits {
+    pub(crate) fn find_limits(&self, source: &str, rules: &Rules) -> Limits {
         let ranges = rules.values().filter_map(|rule| Some(rule.query.as_ref()?.range_secs));
         let shortest_secs = ranges.filter(|secs| *secs > 0).min().unwrap_or(0);
         let policy = self.sources.find(source).map(|found| found.config().policy.clone());

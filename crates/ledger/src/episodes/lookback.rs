@@ -8,6 +8,9 @@ use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
+/// A shorter history without a healthy period says more about its length than about the fault.
+const MIN_TELLING_SECS: i64 = 3_600;
+
 /// It is stored, so its JSON must stay readable.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -39,6 +42,7 @@ pub enum Shortfall {
     NoOlderData,
     SourceLimit,
     SlowSource,
+    FailedQuery,
     /// Only the newest episodes fit in the record.
     TooManyEpisodes,
 }
@@ -50,6 +54,7 @@ impl Shortfall {
             Self::NoOlderData => "the source has no older data",
             Self::SourceLimit => "the source allows no larger query",
             Self::SlowSource => "the source is too slow for more",
+            Self::FailedQuery => "a longer query failed",
             Self::TooManyEpisodes => "the alert fired too often to list more",
         }
     }
@@ -61,6 +66,27 @@ impl Lookback {
         self.episodes.first().map(|first| first.began).into_iter().chain(self.drift_began).min()
     }
 
+    /// Whether the fault is older than the onset, so that only [`Self::normal`] can say what is normal.
+    pub fn decides_normal(&self) -> bool {
+        self.find_start().is_some() || self.is_failing_throughout()
+    }
+
+    /// Whether a time before the alert lies in the drift or in an earlier episode.
+    pub fn has_fault_in(&self, time: Window) -> bool {
+        // An episode can have ended up to a step before its recorded end.
+        let overlaps = |episode: &Episode| {
+            episode.began < time.end && episode.lasts_until(time.start.plus_secs(episode.step_secs))
+        };
+        self.drift_began.is_some_and(|began| began < time.end)
+            || self.episodes.iter().any(overlaps)
+            || self.is_failing_throughout()
+    }
+
+    fn is_failing_throughout(&self) -> bool {
+        let is_telling = self.window.is_some_and(|window| window.secs() >= MIN_TELLING_SECS);
+        is_telling && self.healthy.is_none() && self.episodes.is_empty()
+    }
+
     pub fn to_event(&self) -> Event {
         let value = json!(self).to_string();
         Event::AttributeSet { item: None, attribute: Attribute::Lookback, value, cites: Vec::new() }
@@ -68,7 +94,11 @@ impl Lookback {
 }
 
 impl State {
+    /// `None` once one of its runs is retracted.
     pub fn find_lookback(&self) -> Option<Lookback> {
-        serde_json::from_str(self.attribute(None, Attribute::Lookback)?).ok()
+        let lookback: Lookback =
+            serde_json::from_str(self.attribute(None, Attribute::Lookback)?).ok()?;
+        let mut runs = lookback.chart.into_iter().chain(lookback.firings);
+        runs.all(|id| !self.fallen.contains_key(&id.into())).then_some(lookback)
     }
 }
