@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { FAULT, answerAsQueue, buildGroup, createGate, describeSource, hang, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
+import { FAULT, answerAsQueue, buildGroup, createGate, describeSource, hang, isScan, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
 import { until } from "../browser/desk.mjs";
 
 const isOfAlert = ({ query }) => query.includes("depth");
@@ -37,7 +37,7 @@ test("every query of the alert's expression is on record", async (context) => {
   const slug = await room.notify(buildGroup("Backlog", { labels: { queue: "mail" } }));
   await room.waitForEnd(slug);
   const recorded = (await room.listRuns(slug)).map(({ query }) => query.ask.text).filter((text) => text.includes("depth"));
-  assert.deepEqual(recorded, ["depth", 'depth{queue="mail"}']);
+  assert.deepEqual(recorded.slice(0, 2), ["depth", 'depth{queue="mail"}']);
   assert.deepEqual(metrics.requests.filter(isOfAlert).map(({ query }) => query), recorded);
 });
 
@@ -180,7 +180,7 @@ test("passes for about the same time share a scan, and each incident keeps its o
   assert.equal(metrics.requests.filter(isOfScan).length, requestsOfOne);
 
   await administrator.send("delete-incident", { slug: first, confirmation: first });
-  const { id } = (await room.listRuns(second)).at(-1);
+  const { id } = (await room.listRuns(second)).findLast(isScan);
   assert.match(await (await room.ada.get(`/i/${second}/${id}/raw`)).text(), /"request"/);
   await run("Elsewhere", { labels: { cluster: "west" } });
   assert.equal(metrics.requests.filter(isOfScan).length, 2 * requestsOfOne);

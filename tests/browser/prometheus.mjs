@@ -24,6 +24,11 @@ export function serveArchive(path, ruleFiles) {
   return serve((folder) => run("tar", ["xzf", path, "-C", folder]), "prometheus", ruleFiles);
 }
 
+/** Serves what `create(folder)` leaves in `tsdb` and `rules.yml`: samples a minute apart, without staleness markers. Returns `{ url, stop }`. */
+export function serveBackfill(create) {
+  return serve(create, "prometheus", ["rules.yml"], ["--query.lookback-delta=59999ms"]);
+}
+
 /** Serves samples given as OpenMetrics text with timestamps. Returns `{ url, stop }`. */
 export function serveSamples(openMetrics, program) {
   return serve(async (folder) => {

@@ -6,7 +6,7 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { FAULT, buildGroup, describeSource, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
+import { FAULT, buildGroup, describeSource, isScan, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
 import { until } from "../browser/desk.mjs";
 import { inquest, runSql, scratchFolder } from "../support/operator.mjs";
 import { serveSamples } from "../browser/prometheus.mjs";
@@ -75,7 +75,7 @@ test("the onset and the baseline precede the alert's wait and ranges", async (co
       const [{ baseline }] = (await room.api.call(`/incidents/${slug}/analyses/changes`)).scans;
       assert.ok(Date.parse(baseline.to) / 1000 < FAULT, baseline.to);
       assert.match(headline, /orders/);
-      if (charts) assert.equal((await room.listRuns(slug)).filter(({ query }) => query.ask.language === "promql_range" && !query.ask.text.includes("ALERTS")).length, charts);
+      if (charts) assert.equal((await room.listRuns(slug)).filter(({ query }) => query.ask.language === "promql_range" && !/ALERTS|s:60s]/.test(query.ask.text)).length, charts);
     });
   }
 });
@@ -139,7 +139,7 @@ async function runPass(context) {
   const slug = await room.notify(buildGroup("Slow", { expression: SLOW, labels: orders, started: minutes(5) }));
   const alert = await room.waitForEnd(slug);
   assert.match(alert.leads[0], /^orders-metrics: .*900\sms.*50\sms/);
-  return { room, slug, alert, scan: (await room.listRuns(slug)).at(-1).id };
+  return { room, slug, alert, scan: (await room.listRuns(slug)).findLast(isScan).id };
 }
 
 test("the overview shows the leads without reading any response", async (context) => {

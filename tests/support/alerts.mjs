@@ -10,6 +10,8 @@ import { startRoom, startSource } from "../browser/stub.mjs";
 export const FAULT = Date.parse("2024-03-01T09:55:00Z") / 1000;
 
 export const toTime = (secs) => new Date(secs * 1000).toISOString();
+/** Whether a run on a Prometheus is a scan, as opposed to a query of the alert. */
+export const isScan = ({ query }) => !query.ask.language.startsWith("promql");
 export const hang = () => new Promise(() => {});
 
 /** A `promise` that is pending until `resolve()` is called. */
@@ -92,6 +94,11 @@ export async function startAlertRoom(context, sources, env) {
     notify: async (group) => (await api.call("/webhooks/alertmanager", group)).incident,
     loadState: async (slug) => (await (await site.ada.get(`/i/${slug}/state`)).json()).state,
     loadAlert: async (slug) => (await site.ada.get(`/rpc/overview-alert?slug=${slug}`)).json(),
+    /** The recorded history of the alert, if it has one. */
+    async loadLookback(slug) {
+      const recorded = (await site.loadState(slug)).attributes.find(([name]) => name === "lookback");
+      return recorded && JSON.parse(recorded[1].text);
+    },
     waitForEnd: (slug, limitMs) => until(`the end of the pass of ${slug}`, () => site.loadAlert(slug).then((alert) => !alert.is_running && alert), limitMs),
     /** The queries on record, with their `id`. */
     async listRuns(slug) {

@@ -78,6 +78,7 @@ export async function startReplay(context, address, start, keys = "") {
       call,
       loadEffect,
       listMessages,
+      loadFirstScreen: async () => (await room.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json(),
       hear: (pattern) => until(`the message ${pattern} about ${slug}`, () => listMessages().find((text) => pattern.test(text)), WAIT_MS),
       measure: (action) => call(`/actions/${action}/measurement`, {}).then(() => loadEffect(action)),
       /** The briefing's alert. A reading that a jump of the clock has overtaken is renewed only if the clock moves again. */

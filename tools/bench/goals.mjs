@@ -21,6 +21,9 @@ export const GOALS = {
   unconnectedEvents: atMost(FIRST_SCREEN.unconnected),
   scanSeconds: atMost(3),
   largeScanSeconds: atMost(10),
+  lookbackQueries: atMost(4),
+  lookbackSeconds: atMost(3),
+  largeLookbackMib: atMost(200),
 
   overviewMs: under(50),
   overviewCodeKb: under(500),

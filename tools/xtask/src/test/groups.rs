@@ -174,7 +174,9 @@ impl Group {
                 VICTORIA_METRICS,
             ],
             Self::Site => &[CHROMIUM],
-            Self::Stress => &[GIT, PYTHON, POSTGRES, NGINX, PROMETHEUS, FAKETIME],
+            Self::Stress => {
+                &[GIT, PYTHON, VIRTUALENV, POSTGRES, NGINX, PROMETHEUS, PROMTOOL, FAKETIME]
+            }
             Self::Clients => &[PROMETHEUS, VIRTUALENV],
             Self::Counts => &[PROMETHEUS, VALGRIND, FAKETIME],
             Self::Package => &[DEBOOTSTRAP, NSPAWN, NSENTER],
