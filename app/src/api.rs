@@ -41,6 +41,7 @@ pub(crate) mod results;
 pub(crate) mod root_cause;
 pub(crate) mod steps;
 pub(crate) mod streams;
+pub(crate) mod tally;
 pub(crate) mod team;
 pub mod timeline;
 pub(crate) mod tools;

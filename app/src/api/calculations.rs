@@ -73,7 +73,7 @@ pub async fn read_calculation(
     let view = CalculationData {
         pages: pages.map(|record| record.id).collect(),
         choices: readable.map(|it| (it.id, choose_title(state, it.id.into()))).collect(),
-        sql: edited.and_then(|record| Some(record.run()?.query.ask.text().to_owned())),
+        sql: edited.and_then(|record| Some(record.run()?.query.ask.find_sql()?.to_owned())),
         stream: origin.map(|record| record.stream.clone()),
         catalog,
         inputs,

@@ -14,4 +14,5 @@ pub(crate) mod page;
 pub(crate) mod redaction;
 pub(crate) mod reruns;
 pub(crate) mod result;
+pub(crate) mod tally;
 mod views;

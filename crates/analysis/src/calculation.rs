@@ -20,6 +20,7 @@ mod quantity;
 mod responses;
 mod result;
 mod sheet;
+mod signals;
 mod sql;
 mod sqlite;
 mod table;

@@ -32,6 +32,7 @@ pub mod registry;
 mod report;
 pub mod selection;
 mod significance;
+pub mod tally;
 mod text;
 mod time;
 mod traces;

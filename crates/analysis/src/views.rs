@@ -34,6 +34,7 @@ fn list_built_in() -> Vec<Entry> {
         Entry::of::<code::Code>(CODE),
         Entry::of::<Exploration>(LOGS),
         Entry::of::<Report>(SCAN),
+        Entry::of::<api::tally::Tally>(evidence::calculation::TALLY),
         Entry::of::<crate::traces::TracesView>(api::traces::NAME),
     ]
 }

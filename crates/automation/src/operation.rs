@@ -52,6 +52,8 @@ pub(crate) struct Operation {
     pub is_tool: bool,
     /// Whether it replaces or withdraws something, instead of only adding.
     pub is_destructive: bool,
+    /// Whether it may contact a source.
+    pub is_open_world: bool,
     /// Whether the result may contain the names of people or agents.
     shows_names: bool,
     /// Whether it ends when its client leaves. The engine then has to finish a write that has begun.
@@ -113,6 +115,7 @@ impl Operation {
             access,
             is_tool: true,
             is_destructive: false,
+            is_open_world: matches!(access, Access::Query | Access::ReadOrQuery | Access::Join),
             shows_names: true,
             is_cancellable: access == Access::ReadOrQuery,
             input: NamedSchema::of::<Input>().into_input(),
@@ -161,6 +164,10 @@ impl Operation {
 
     pub fn destructive(self) -> Self {
         Self { is_destructive: true, ..self }
+    }
+
+    pub fn open_world(self) -> Self {
+        Self { is_open_world: true, ..self }
     }
 
     pub fn cancellable(self) -> Self {

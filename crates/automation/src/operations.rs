@@ -29,6 +29,7 @@ pub(crate) mod seats;
 mod source;
 mod source_mode;
 mod steps;
+mod tally;
 mod traps;
 mod updates;
 
@@ -76,6 +77,7 @@ fn list_groups(analyses: &[Descriptor]) -> Vec<(&'static str, Vec<Operation>)> {
         ("Queries", comparison::operations()),
         ("Evidence", results::operations()),
         ("Evidence", calculations::operations()),
+        ("Evidence", tally::operations()),
         ("Evidence", attachments::operations()),
         ("Analyses", analyses::operations(analyses)),
         ("Findings", findings::operations()),

@@ -6,6 +6,7 @@ mod bars;
 mod binary;
 mod figure;
 mod lanes;
+mod level_lanes;
 mod over_time;
 mod spark;
 mod summary;
@@ -17,6 +18,7 @@ mod values;
 pub use bars::{Bar, BarChart, Status, Tone};
 pub use figure::{EffectFigure, EffectRow, Figure, FigureOptions, name_unit};
 pub use lanes::{Lane, LaneChart};
+pub use level_lanes::{LevelLane, draw_level_lanes};
 pub use over_time::{Overlay, draw_histogram};
 
 #[doc(hidden)]

@@ -57,7 +57,7 @@ pub fn distinguishing_names<'a>(
 }
 
 /// Names a series that is alone in its chart.
-pub(super) fn name_only_series(series: &Series) -> String {
+pub fn name_only_series(series: &Series) -> String {
     let all = series.labels.iter().map(|(key, _)| key.as_str()).filter(|key| *key != "__name__");
     let all: BTreeSet<&str> = all.collect();
     let own = drop_targets(&all);

@@ -3,12 +3,14 @@
 mod inputs;
 mod lane;
 mod legacy;
+mod tally;
 
 pub(crate) use lane::Turn;
 
+use crate::analyses::StoredEvidence;
 use crate::backend::signed_in;
 use crate::exports::charts::title_of;
-use crate::parsing::hold_memory;
+use crate::parsing::{hold_memory, require_reads};
 use crate::queries::runs::find_evidence;
 use crate::refusal::refuse;
 use crate::{Engine, failed};
@@ -16,11 +18,13 @@ use analysis::calculation::{
     CalculationError, Database, InputTable, MAX_TABLES, TIME_LIMIT, UnknownColumn, build_catalog,
     build_comparison, has_workers,
 };
+use analysis::views::ResultView;
 use api::backend::Session;
 use api::calculations::{Catalog, Formula, NewCalculation};
 use api::error::ApiError;
 use api::records::RunStarted;
 use api::services::Calculations;
+use api::tally::{NewTally, Tally};
 use async_trait::async_trait;
 use evidence::calculation::SOURCE;
 use evidence::query::{Ask, Query};
@@ -37,13 +41,15 @@ use ledger::state::State;
 use std::time::Duration;
 
 const FAILED: &str = "could not calculate";
-/// How long a description waits for a query that is still running.
+/// How long a description or a comparison waits for a query that is still running.
 const MAX_QUERY_WAIT: Duration = Duration::from_secs(30);
 
 /// A calculation that has run.
 struct Calculated {
     query: Query,
     reading: Reading,
+    /// JSON that can be read as `reading`.
+    body: Vec<u8>,
     started: Micros,
 }
 
@@ -106,13 +112,7 @@ impl Calculations for Engine {
                 None => lane = Lane::Large,
             }
         };
-        // In a task, so that the write runs to its end even if the client leaves now.
-        let (engine, actor, command_id) = (self.clone(), actor.clone(), command_id.clone());
-        let recording = tokio::spawn(async move {
-            let place = (&stream, rerun_of);
-            engine.record_calculation(&actor, &ledger, &command_id, place, calculated).await
-        });
-        recording.await.map_err(failed)?
+        self.record_detached(actor, ledger, command_id, (stream, rerun_of), calculated).await
     }
 
     async fn describe_tables(
@@ -143,6 +143,35 @@ impl Calculations for Engine {
             return Ok(None);
         };
         self.enqueue(actor, (&ledger, &state), command_id, request).await.map(Some)
+    }
+
+    async fn compare_with_episodes(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: &CommandId,
+        request: NewTally,
+    ) -> Result<EvidenceId, ApiError> {
+        self.record_tally(session, slug, command_id, request).await
+    }
+
+    async fn read_tally(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        evidence: EvidenceId,
+    ) -> Result<Tally, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        if !state.find_run(evidence).is_some_and(|run| run.query.ask.is_tally()) {
+            return Err(refuse(
+                "could not load the comparison",
+                format!("{evidence} is not a comparison with the episodes"),
+                "Choose other evidence.",
+            ));
+        }
+        let stored =
+            StoredEvidence { bodies: self.bodies.as_ref(), ledger: &ledger, state: &state };
+        require_reads(Tally::read(&stored, evidence)).await
     }
 }
 
@@ -232,7 +261,25 @@ impl Engine {
             |a: Window, b: Window| Window { start: a.start.min(b.start), end: a.end.max(b.end) };
         let window = windows.into_iter().reduce(join).unwrap_or(instant(started));
         let query = Query { ask: Ask::calculation(sql, &inputs), window };
-        Ok(Some(Calculated { query, reading, started }))
+        let body = serde_json::to_vec(&reading).map_err(failed)?;
+        Ok(Some(Calculated { query, reading, body, started }))
+    }
+
+    /// Records it in a task, so that the write runs to its end even if the client leaves now.
+    async fn record_detached(
+        &self,
+        actor: &Actor,
+        ledger: LedgerId,
+        command_id: &CommandId,
+        (stream, rerun_of): (StreamKey, Option<EvidenceId>),
+        calculated: Calculated,
+    ) -> Result<EvidenceId, ApiError> {
+        let (engine, actor, command_id) = (self.clone(), actor.clone(), command_id.clone());
+        let recording = tokio::spawn(async move {
+            let place = (&stream, rerun_of);
+            engine.record_calculation(&actor, &ledger, &command_id, place, calculated).await
+        });
+        recording.await.map_err(failed)?
     }
 
     /// The question and the answer are one write, so a redaction cannot come between them.
@@ -242,12 +289,11 @@ impl Engine {
         ledger: &LedgerId,
         command_id: &CommandId,
         (stream, rerun_of): (&StreamKey, Option<EvidenceId>),
-        Calculated { query, reading, started }: Calculated,
+        Calculated { query, reading, body, started }: Calculated,
     ) -> Result<EvidenceId, ApiError> {
         let ran = Window { start: started, end: self.clock.now() };
         let incident = self.load_incident(ledger).await?;
-        let json = serde_json::to_vec(&reading).map_err(failed)?;
-        let raw = self.store_bytes(ledger, "application/json", &json).await.map_err(failed)?;
+        let raw = self.store_bytes(ledger, "application/json", &body).await.map_err(failed)?;
         let add_answer = |events: &mut Vec<Event>| {
             let Some(&Event::QueryAsked { evidence, .. }) = events.last() else { return };
             events.push(to_answer(evidence, &reading, &raw, ran));
@@ -291,9 +337,9 @@ fn instant(at: Micros) -> Window {
 }
 
 fn find_sql(state: &State, id: EvidenceId) -> Result<&str, ApiError> {
-    let ask = state.find_run(id).map(|run| &run.query.ask).filter(|ask| ask.is_calculation());
-    let why = || format!("{id} is not a calculation");
-    ask.map(Ask::text).ok_or_else(|| refuse(FAILED, why(), "Choose a calculation to run again."))
+    let sql = state.find_run(id).and_then(|run| run.query.ask.find_sql());
+    let why = || format!("{id} is not a calculation in SQL");
+    sql.ok_or_else(|| refuse(FAILED, why(), "Choose a calculation to run again."))
 }
 
 /// `columns` describes the tables that were loaded, which helps to correct the SQL.

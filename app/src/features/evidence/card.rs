@@ -6,6 +6,7 @@ use super::diagnosis::EmptyResult;
 use super::menu::{list_actions, render_pin};
 use super::notices::{render_link, render_notices};
 use super::result::{LoadedResult, has_result, load_result, render_result, render_result_with};
+use super::tally;
 use super::views::{Renderer, ViewProps, find_opened_line, find_view};
 use crate::features::files::view::FileView;
 use crate::features::findings::quick_form::{FindingForm, OpenedLine, suggest_question};
@@ -79,6 +80,22 @@ pub(crate) fn ResultCard(
         (!is_detailed).then(|| render_origin(&record.read_untracked()))
     };
     let pin = move || render_pin(result.read().as_ref()?.as_ref().ok()?);
+    let is_comparable = Signal::derive(move || {
+        let is_over_time = match result
+            .read()
+            .as_ref()
+            .and_then(|loaded| loaded.as_ref().ok())
+            .map(|view| &view.holds)
+        {
+            Some(ResultContent::Series { .. }) => true,
+            Some(ResultContent::Table { table, .. }) => table.is_over_time(),
+            _ => false,
+        };
+        let is_search =
+            find_run(&record.read()).is_some_and(|run| run.query.ask.page_size().is_some());
+        can_record.get() && (is_over_time || is_search)
+    });
+    let episodes = tally::render_button(id, is_comparable);
     let actions = move || {
         let result = result.get().and_then(Result::ok);
         let items = list_actions(&record.read(), result.as_ref(), context);
@@ -108,7 +125,7 @@ pub(crate) fn ResultCard(
         let has_lines = move || is_ready.get() && record.read().shown.reason.is_none();
         return view! {
             <article class="card result-card log-result" aria-label=format!("Evidence {id}")>
-                <header class="card-header"><h2>{title}</h2></header>
+                <header class="card-header"><h2>{title}</h2> <div class="push">{episodes}</div></header>
                 <div class="card-body stack">{notices} {comparison}</div>
                 <Show when=has_lines>{render(id, cite)}</Show>
                 <div class="card-footer">
@@ -124,7 +141,7 @@ pub(crate) fn ResultCard(
                 <h2>{(!is_detailed).then(|| id_chip(id))} " " {title}</h2>
                 <span class="meta">{short_time(record.read_untracked().recorded.at)}</span>
                 {purpose}
-                <div class="cluster push">{pin} {actions}</div>
+                <div class="cluster push">{episodes} {pin} {actions}</div>
             </header>
             <div class="card-body stack">
                 {notices} {comparison}

@@ -2,6 +2,7 @@
 
 use super::details::find_run;
 use super::result::{has_chart, has_result};
+use super::tally;
 use crate::api::calculations::RunCalculation;
 use crate::api::incident::PinChart;
 use crate::api::write::{AnswerQuestion, RunQuery};
@@ -65,6 +66,8 @@ pub(super) fn list_actions(
     let is_usable = can_write() && has_result(&record.shown) && record.fallen.is_none();
     let mut items = Vec::new();
     match find_run(record).filter(|_| can_write()) {
+        // Its own form repeats a comparison with the episodes.
+        Some(run) if run.query.ask.is_tally() => {}
         Some(run) if run.query.ask.is_calculation() => {
             items.extend(list_calculation_actions(record))
         }
@@ -128,7 +131,7 @@ fn list_uses(record: &EvidencePage) -> Vec<MenuItem> {
         EvidenceBody::Run(run) if run.query.ask.is_tool_call() => {
             record.shown.reason.is_none() && record.shown.sign != ResultKind::NoData
         }
-        EvidenceBody::Run(run) => !run.query.ask.is_instant(),
+        EvidenceBody::Run(run) => !run.query.ask.is_instant() && !run.query.ask.is_tally(),
         EvidenceBody::Material { material, .. } => {
             matches!(material, Material::File { .. } | Material::Paste)
         }
@@ -139,6 +142,7 @@ fn list_uses(record: &EvidencePage) -> Vec<MenuItem> {
     };
     let mut items = Vec::from_iter(question.map(|row| build_answer(id, row.id)));
     items.extend(has_table.then(|| MenuItem::link("Calculate", calculation_url("e", id))));
+    items.extend((has_table && has_timestamps).then(|| tally::build_menu_item(id)));
     items.push(MenuItem::item_dialog("Rename", "rename", id));
     items.push(if has_timestamps {
         MenuItem::item_dialog("Import into timeline", "import-entries", id)

@@ -22,13 +22,14 @@ pub(crate) fn EvidenceDetails(
     let query = find_run(&record.read_untracked()).map(|run| run.query.clone()).map(|query| {
         let is_timeless = query.ask.is_instant() || query.ask.is_timeless();
         let window = (!is_timeless).then_some(query.window);
-        let is_calculation = query.ask.is_calculation();
+        let has_sql = query.ask.find_sql().is_some();
         let heading = match query.ask.language_key() {
-            _ if is_calculation => "SQL",
+            _ if has_sql => "SQL",
             evidence::mcp::LANGUAGE => "Tool call",
+            evidence::calculation::TALLY => "Method",
             _ => "Query",
         };
-        let edit = (is_calculation && untrack(can_write)).then(|| {
+        let edit = (has_sql && untrack(can_write)).then(|| {
             let href = calculation_url("edit", record.read_untracked().id);
             view! { <p><a class="button" href=href>"Edit SQL"</a></p> }
         });

@@ -1,10 +1,12 @@
 //! The components of result views, by name. A view without one lists its stored rows.
 
 use super::details::find_run;
+use super::tally::render_tally;
 use crate::features::analyses::traces;
 use crate::features::code::listing::render_code_result;
 use crate::features::logs::{SearchResult, is_comparison, lists_lines, render_comparison};
 use api::records::{ResultContent, ResultView};
+use evidence::calculation::TALLY;
 use ledger::id::EvidenceId;
 use ledger::result_views::{CODE, LOGS, name_material_view, name_query_view};
 use ledger::view::evidence::{EvidenceBody, EvidencePage};
@@ -54,6 +56,7 @@ pub(super) fn find_view(record: &EvidencePage, of_file: Option<&str>) -> Option<
                 && record.shown.sign != ResultKind::NoData;
             has_spans.then(|| traces::render_result(record.id, cite))
         }),
+        TALLY => Renderer::Content(render_tally),
         _ => return None,
     })
 }

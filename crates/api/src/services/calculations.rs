@@ -46,7 +46,7 @@ pub trait Calculations {
     ) -> Result<EvidenceId, ApiError> {
         Err(ApiError::Missing)
     }
-    /// Reads such a comparison. `Missing` for other evidence, and after a redaction.
+    /// Reads such a comparison. `Missing` after a redaction.
     async fn read_tally(
         &self,
         _session: &Session,

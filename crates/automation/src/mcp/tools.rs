@@ -58,7 +58,7 @@ pub(super) fn describe(operation: &Operation, input: &InputSchema, style: Schema
     let annotations = ToolAnnotations::new()
         .read_only(operation.is_read_only)
         .destructive(operation.is_destructive)
-        .open_world(matches!(operation.access, Access::Query | Access::ReadOrQuery | Access::Join));
+        .open_world(operation.is_open_world);
     Tool::new(operation.name.clone(), operation.description.clone(), describe_input(input, style))
         .with_annotations(annotations)
 }

@@ -49,9 +49,8 @@ fn list_typed_operations() -> Vec<Operation> {
             leadership::analyze,
         )
         .describe(
-            "List the largest shifts of Kafka partition leadership (when, who lost, who gained) \
-                 and broker stalls, from recorded evidence. The summary describes one time, \
-                 `at`; `compare_at` adds a second.",
+            "List the largest shifts of Kafka partition leadership and broker stalls, \
+                 from recorded evidence.",
         )
         .sized(),
         Operation::new(

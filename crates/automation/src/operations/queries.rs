@@ -24,8 +24,7 @@ pub(super) fn operations() -> Vec<Operation> {
         Operation::new("run_query", Route::Post("/queries"), Access::Query, run_query)
             .describe(
                 "Query your stream's source and keep the complete response as evidence. Returns \
-                 the evidence ID, the outcome, coverage, warnings, and the top ten series (as \
-                 statistics) or rows. Read more with get_evidence instead of running it again.",
+                 the top ten series or rows. Read more with get_evidence instead of running it again.",
             )
             .with_page_fields(&["limit", "max_bytes"])
             .without_names(),

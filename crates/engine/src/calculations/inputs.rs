@@ -16,12 +16,33 @@ use evidence::query::Query;
 use evidence::reading::Data;
 use ledger::actor::Actor;
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::state::State;
+use ledger::state::{Evidence, State};
 
 /// The table of a body up to this size takes a few MiB at most.
 pub(super) const SMALL_INPUT_BYTES: u64 = 1024 * 1024;
 /// The share of the largest permitted response to aim for, because later lines may be longer.
 const RESPONSE_PERCENT: u64 = 80;
+
+/// Refuses evidence that is retracted, still running, redacted or failed.
+pub(super) fn check_usable(state: &State, id: EvidenceId) -> Result<&Evidence, ApiError> {
+    let record =
+        state.evidence.get(&id).ok_or_else(|| refuse_input(id, "is not in this incident"))?;
+    if state.retraction_of(id).is_some() {
+        Err(refuse_input(id, "was retracted"))
+    } else if state.is_pending(id) {
+        Err(refuse(FAILED, format!("{id} is still running"), "Wait for its result."))
+    } else if raw_of(record).is_some_and(|raw| is_redacted(state, &raw.body)) {
+        Err(refuse_input(id, "was redacted"))
+    } else if record.summary().is_some_and(|summary| summary.reason.is_some()) {
+        Err(refuse_input(id, "is a failed query"))
+    } else {
+        Ok(record)
+    }
+}
+
+fn refuse_input(id: EvidenceId, why: &str) -> ApiError {
+    refuse(FAILED, format!("{id} {why}"), "Choose other evidence.")
+}
 
 impl Engine {
     /// The lane in which this evidence may be read.
@@ -61,23 +82,9 @@ impl Engine {
         id: EvidenceId,
         turn: &Turn,
     ) -> Result<InputTable, ApiError> {
-        let unusable = |why: &str| refuse(FAILED, format!("{id} {why}"), "Choose other evidence.");
-        let record = state.evidence.get(&id).ok_or_else(|| unusable("is not in this incident"))?;
+        let unusable = |why: &str| refuse_input(id, why);
+        let record = check_usable(state, id)?;
         let table = match (raw_of(record), record.summary()) {
-            _ if state.retraction_of(id).is_some() => return Err(unusable("was retracted")),
-            _ if state.is_pending(id) => {
-                return Err(refuse(
-                    FAILED,
-                    format!("{id} is still running"),
-                    "Wait for its result.",
-                ));
-            }
-            (Some(raw), _) if is_redacted(state, &raw.body) => {
-                return Err(unusable("was redacted"));
-            }
-            (_, Some(summary)) if summary.reason.is_some() => {
-                return Err(unusable("is a failed query"));
-            }
             (Some(_), Some(summary)) => {
                 let roles = self.find_roles(record);
                 let Parsable { record, body } =

@@ -201,7 +201,7 @@ fn move_window(
 }
 
 /// Whether a query would ignore another window, or filter all of it out.
-fn has_own_times(ask: &Ask) -> bool {
+pub(crate) fn has_own_times(ask: &Ask) -> bool {
     let text = ask.text();
     let Some(field) = ask.time_field() else {
         return ask.language_key() == "promql" && has_fixed_time(text);

@@ -41,7 +41,8 @@ impl Index {
         if !query.ask.is_tool_call() {
             builder.add_window(query);
         }
-        let is_cited_by_position = view.is_none() && !may_have_hits(&query.ask);
+        let is_cited_by_position =
+            query.ask.is_tally() || view.is_none() && !may_have_hits(&query.ask);
         let view = view.filter(|view| !matches!(view, Numbers::Rows(rows) if rows.is_empty()));
         match &view {
             Some(Numbers::Rows(rows)) => builder.add_lines(rows),

@@ -30,7 +30,7 @@ const UNLISTED_TOOLS: [&str; 10] = [
 ];
 
 /// Optional fields, by tool.
-const UNLISTED_FIELDS: [(&str, &[&str]); 10] = [
+const UNLISTED_FIELDS: [(&str, &[&str]); 11] = [
     // The stream always follows from the seat or from the other arguments.
     ("record_finding", &["stream"]),
     ("calculate", &["stream"]),
@@ -42,6 +42,7 @@ const UNLISTED_FIELDS: [(&str, &[&str]); 10] = [
     ("update_item", &["assignee"]),
     // The defaults of these are nearly always right.
     ("run_query", &["wait_secs"]),
+    ("compare_with_episodes", &["stream", "as_stored", "max_bytes"]),
     ("list_items", &["status"]),
     ("save_trap", &["applies_to", "explanation"]),
 ];

@@ -2,6 +2,7 @@
 
 use analysis::selection::may_have_hits;
 use analysis::views::View;
+use evidence::calculation::TALLY;
 use evidence::query::SCAN;
 use ledger::id::EvidenceId;
 use ledger::state::State;
@@ -24,9 +25,10 @@ impl Citer {
     }
 
     /// For the table of a response. The numbers of a view are not positions in it, except those of
-    /// a scan.
+    /// a scan and of a comparison with the episodes.
     pub fn for_table(state: &State, id: EvidenceId) -> Self {
-        let is_by_position = View::find(state, id).is_none_or(|view| view.name == SCAN);
+        let is_by_position =
+            View::find(state, id).is_none_or(|view| matches!(view.name, SCAN | TALLY));
         let has_hits = state.find_run(id).is_some_and(|run| may_have_hits(&run.query.ask));
         Self((is_by_position && !has_hits).then_some(id))
     }

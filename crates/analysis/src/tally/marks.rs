@@ -1,0 +1,101 @@
+//! Decides what one series did in an episode, and between the episodes.
+
+use super::signals::{Signal, Signals};
+use api::tally::{Criteria, Mark};
+use evidence::time::Window;
+
+/// With less data than this, a share of the samples is no longer a share of the time.
+const MIN_KNOWN_SHARE: f64 = 0.9;
+
+#[derive(Clone, Copy)]
+pub(super) struct Judge<'a> {
+    pub signals: &'a Signals,
+    pub episodes: &'a [Window],
+    pub criteria: Criteria,
+}
+
+/// A series between the episodes.
+#[derive(Default)]
+pub(super) struct Between {
+    pub values: Vec<f64>,
+    /// How many values it would have without gaps.
+    steps: usize,
+}
+
+impl Judge<'_> {
+    /// A mark is known only if no value of the missing samples could move the episode's median to
+    /// the other side of the level.
+    pub fn mark(self, signal: &Signal, level: f64, episode: Window) -> Mark {
+        let steps = self.count_steps(episode);
+        if steps == 0 && episode.overlaps(self.signals.covered) {
+            return Mark::TooShort;
+        }
+        let samples = signal.select(episode);
+        let steps = steps.max(samples.len()).max(1);
+        let covered = self.count_covered_steps(episode).max(samples.len());
+        let known = if self.criteria.counts_no_data { covered } else { samples.len() };
+        let beyond = samples.iter().filter(|sample| self.is_beyond(sample.value, level)).count();
+        if 2 * beyond >= steps {
+            Mark::Beyond
+        } else if 2 * (known - beyond) <= steps {
+            if steps - covered > covered - known { Mark::Outside } else { Mark::NoData }
+        } else if self.signals.is_partial {
+            Mark::Partial
+        } else if beyond > 0 {
+            Mark::Brief
+        } else {
+            Mark::Within
+        }
+    }
+
+    /// The time before the first episode is left out, or a series that rose then and never fell
+    /// would seem to come and go. A single episode is compared with the time around it.
+    pub fn list_between(self, signal: &Signal) -> Between {
+        let covered = self.signals.covered;
+        let pauses = match self.episodes {
+            [only] => {
+                vec![Window::new(covered.start, only.start), Window::new(only.end, covered.end)]
+            }
+            all => (all.iter().zip(all.iter().skip(1)))
+                .map(|(one, next)| Window::new(one.end, next.start))
+                .collect(),
+        };
+        let mut between = Between::default();
+        for pause in pauses.into_iter().flatten() {
+            let samples = signal.select(pause);
+            between.values.extend(samples.iter().map(|sample| sample.value));
+            between.steps += self.count_covered_steps(pause).max(samples.len());
+        }
+        between
+    }
+
+    pub fn measure_share(self, between: &Between, level: f64) -> Option<f64> {
+        let beyond = between.values.iter().filter(|value| self.is_beyond(**value, level)).count();
+        let known = self.count_known(between);
+        (known > 0).then(|| beyond as f64 / known as f64)
+    }
+
+    pub fn has_gaps(self, between: &Between) -> bool {
+        (self.count_known(between) as f64) < MIN_KNOWN_SHARE * between.steps as f64
+    }
+
+    pub fn count_steps(self, window: Window) -> usize {
+        usize::try_from((window.end.0 - window.start.0) / self.signals.step_us).unwrap_or(0)
+    }
+
+    fn count_covered_steps(self, window: Window) -> usize {
+        intersect(window, self.signals.covered).map_or(0, |shared| self.count_steps(shared))
+    }
+
+    fn count_known(self, between: &Between) -> usize {
+        if self.criteria.counts_no_data { between.steps } else { between.values.len() }
+    }
+
+    fn is_beyond(self, value: f64, level: f64) -> bool {
+        if self.criteria.is_lowered { value < level } else { value > level }
+    }
+}
+
+pub(super) fn intersect(one: Window, other: Window) -> Option<Window> {
+    Window::new(one.start.max(other.start), one.end.min(other.end))
+}

@@ -1,0 +1,101 @@
+//! A lane for each series, with its own scale and its level, across the numbered episodes.
+
+use super::axis::{TimeAxis, for_each_width, shorten, strip_shared_words};
+use super::{escape, range_with_zero, wrap_svg};
+use crate::colour;
+use evidence::display::{format_tick, format_value};
+use evidence::time::{Micros, Window};
+
+const TOP: f64 = 18.0;
+const LANE_HEIGHT: f64 = 52.0;
+const CURVE_HEIGHT: f64 = 38.0;
+const NAME_WIDTH: usize = 112;
+/// The room that an episode's number needs, in pixels.
+const NUMBER_WIDTH: f64 = 16.0;
+
+pub struct LevelLane<'a> {
+    pub name: &'a str,
+    pub level: f64,
+    /// The stretches without a gap.
+    pub curve: &'a [Vec<(Micros, f64)>],
+}
+
+/// The lanes get the series colours in their order.
+pub fn draw_level_lanes(
+    lanes: &[LevelLane<'_>],
+    episodes: &[Window],
+    window: Window,
+    unit: &str,
+) -> String {
+    let axis = TimeAxis { start: window.start.millis(), end: window.end.millis() };
+    let bottom = TOP + LANE_HEIGHT * lanes.len() as f64;
+    let mut shapes = draw_episodes(episodes, window, axis, bottom) + &axis.draw_ticks(bottom);
+    let name_width = NAME_WIDTH as f64 - 8.0;
+    let names = strip_shared_words(lanes.iter().map(|lane| lane.name).collect(), name_width);
+    for (index, (lane, name)) in lanes.iter().zip(names).enumerate() {
+        shapes.push_str(&format!(
+            "<g style=\"--fill:{}\" transform=\"translate(0 {})\">\
+             <text class=\"label strong\" x=\"-{NAME_WIDTH}\" y=\"28\">{}</text>{}</g>",
+            colour(index),
+            TOP + LANE_HEIGHT * index as f64,
+            escape(&shorten(name, name_width)),
+            lane.draw(axis, unit)
+        ));
+    }
+    let description = "The first series of the table below, with their levels and the episodes";
+    wrap_svg(&shapes, bottom + 22.0, NAME_WIDTH, description)
+}
+
+fn draw_episodes(episodes: &[Window], window: Window, axis: TimeAxis, bottom: f64) -> String {
+    let visible = episodes.iter().zip(1..).filter(|(episode, _)| episode.overlaps(window));
+    let place = |at: Micros| axis.x(at.millis()).clamp(0.0, 100.0);
+    let shades = visible.clone().map(|(episode, _)| {
+        let (left, height) = (place(episode.start), bottom - TOP);
+        let width = (place(episode.end) - left).max(0.01);
+        format!("<rect class=\"tally-shade\" x=\"{left:.2}%\" y=\"{TOP}\" width=\"{width:.2}%\" height=\"{height}\"/>")
+    });
+    let numbers = for_each_width(|width| {
+        let mut labels = String::new();
+        let mut free_from = 0.0;
+        for (episode, number) in visible.clone() {
+            let x = place(episode.start).midpoint(place(episode.end));
+            if x >= free_from {
+                free_from = x + 100.0 * NUMBER_WIDTH / f64::from(width);
+                labels.push_str(&format!(
+                    "<text x=\"{x:.2}%\" y=\"10\" text-anchor=\"middle\">{number}</text>"
+                ));
+            }
+        }
+        labels
+    });
+    let heading = format!("<text x=\"-{NAME_WIDTH}\" y=\"10\">Episode</text>");
+    format!("<g class=\"danger\">{}{heading}{numbers}</g>", String::from_iter(shades))
+}
+
+impl LevelLane<'_> {
+    fn draw(&self, axis: TimeAxis, unit: &str) -> String {
+        let values = self.curve.iter().flatten().map(|(_, value)| *value);
+        let peak = values.clone().fold(f64::NEG_INFINITY, f64::max);
+        let (low, high) = range_with_zero(values.chain([self.level]));
+        let y = |value: f64| LANE_HEIGHT - (value - low) / (high - low) * CURVE_HEIGHT;
+        let mut path = String::new();
+        for stretch in self.curve {
+            let points = stretch
+                .iter()
+                .map(|(at, value)| format!("{:.2} {:.1} ", axis.x(at.millis()), y(*value)));
+            // With round caps, `h0` makes an isolated sample visible.
+            path.push_str(&format!("M{}h0", String::from_iter(points)));
+        }
+        let level = y(self.level);
+        format!(
+            "<text x=\"-{NAME_WIDTH}\" y=\"43\">peak {}</text>\
+             <line class=\"grid\" x2=\"100%\" y1=\"{LANE_HEIGHT}\" y2=\"{LANE_HEIGHT}\"/>\
+             <line class=\"reference\" x2=\"100%\" y1=\"{level:.1}\" y2=\"{level:.1}\"/>\
+             <text x=\"100%\" dx=\"8\" y=\"{level:.1}\" dy=\"4\">{}</text>\
+             <svg width=\"100%\" height=\"{LANE_HEIGHT}\" viewBox=\"0 0 100 {LANE_HEIGHT}\" \
+             preserveAspectRatio=\"none\"><path class=\"line\" d=\"{path}\"/></svg>",
+            escape(&format_value(peak, unit)),
+            escape(&format_tick(self.level, unit))
+        )
+    }
+}
