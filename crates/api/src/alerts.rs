@@ -13,7 +13,12 @@ use serde::{Deserialize, Serialize};
 #[cfg(feature = "backend")]
 use {
     crate::{backend::Session, error::ApiError},
-    ledger::{command::NewStream, id::Slug, state::State},
+    ledger::{
+        command::{CommandResult, NewStream},
+        episodes::LevelChoice,
+        id::Slug,
+        state::State,
+    },
     std::{any::Any, sync::Arc},
 };
 
@@ -89,6 +94,16 @@ pub trait Alerts: Send + Sync {
         _draw: DrawAlert,
     ) -> Result<Option<AlertDrawing>, ApiError> {
         Ok(None)
+    }
+    /// Makes the crossings of a level the episodes of an incident without an alert, in place of any
+    /// earlier level. The result's hint says whether Inquest follows it from now on.
+    async fn set_level(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _choice: LevelChoice,
+    ) -> Result<CommandResult, ApiError> {
+        Err(ApiError::Missing)
     }
     /// Starts the first look of an alert that had none, or repeats its scans up to now.
     async fn scan_again(&self, _session: &Session, _slug: &Slug) -> Result<(), ApiError> {
@@ -171,6 +186,9 @@ pub struct AlertChart {
     /// Whether the alert fires below the threshold instead of above it.
     pub fires_below: bool,
     pub fired: Micros,
+    /// Whether the threshold is a level that a person set, so that no alert fired.
+    #[serde(default)]
+    pub is_level: bool,
     /// Of the worst series at each time. Gaps have no point.
     pub points: Vec<(Micros, f64)>,
     pub evidence: Option<EvidenceId>,

@@ -41,6 +41,10 @@ pub const UNKNOWN_ALERTS_WARNING: &str =
 pub struct Alert {
     pub name: String,
     pub started: Micros,
+    /// Set if no alert fired, and the rule is the [level](crate::episodes::ChartLevel) that has this
+    /// timeline entry. `started` is then the latest crossing on its chart.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub level: Option<MomentId>,
     /// When the alert resolved. Set only if it had already resolved when the incident was started.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ended: Option<Micros>,
@@ -216,9 +220,11 @@ impl State {
             .then_some("The baseline ends after the onset, so it may hold the fault.")
     }
 
-    /// The chart of the alert's expression, unless it is retracted.
+    /// The chart of the alert's expression, unless it is retracted, or the level behind it is gone.
     pub fn find_alert_chart(&self) -> Option<EvidenceId> {
-        self.alert()?.chart.filter(|chart| !self.fallen.contains_key(&(*chart).into()))
+        let alert =
+            self.alert().filter(|alert| alert.level.is_none() || self.find_level().is_some())?;
+        alert.chart.filter(|chart| !self.fallen.contains_key(&(*chart).into()))
     }
 
     /// Where the incident's onset comes from, until a person has corrected it.
@@ -239,6 +245,8 @@ impl State {
         if alert.held_since == Some(onset) {
             return Some("when the alert's condition began");
         }
-        if alert.started.secs() == onset.secs() { Some("the alert's start") } else { None }
+        let origin =
+            if alert.level.is_some() { "when the level was crossed" } else { "the alert's start" };
+        (alert.started.secs() == onset.secs()).then_some(origin)
     }
 }

@@ -261,7 +261,7 @@ impl Assessment {
         if self.recovered_at.is_none() {
             text.extend(self.normal.map(|normal| format!("; normally {}", format(normal))));
             let threshold = self.threshold.map(format);
-            text.extend(threshold.map(|value| format!("; the alert's threshold is {value}")));
+            text.extend(threshold.map(|value| format!("; the threshold is {value}")));
         }
         text
     }

@@ -7,6 +7,7 @@
 //! - `lanes` joins those records with the notifications, and with what people have set aside.
 //! - `lookback` records the two weeks before the incident, and `recurrence` counts all the episodes.
 //! - `background` puts those two into words.
+//! - `level` records the level on a chart that stands in for a rule.
 //! - `verdict` says what the rules did after an action.
 //!
 //! A rule is identified by the first timeline entry of its alerts, and its records are attributes of
@@ -15,6 +16,7 @@
 mod background;
 mod history;
 mod lanes;
+mod level;
 mod lookback;
 mod recurrence;
 mod rule;
@@ -24,6 +26,7 @@ mod verdict;
 pub use background::{Background, Drift};
 pub use history::{Episode, Histories, History, Progress, RuleStatus};
 pub use lanes::{Lane, Lanes};
+pub use level::{ChartLevel, Crossings, LevelChoice, Side};
 pub use lookback::{Lookback, Shortfall};
 pub use recurrence::{Quiet, Recurrence};
 pub use rule::{AlertRule, LabelValues, RuleQuery, Symptom, UnassignedAlert};

@@ -72,6 +72,9 @@ pub struct Firing {
     /// Whether `since` is a step of a reading, and not the exact time of a notification.
     #[serde(default)]
     pub is_approximate: bool,
+    /// Whether the rule is a level that a person set, for which no alert fires.
+    #[serde(default)]
+    pub is_level: bool,
 }
 
 /// A time in which the metric was failing. Both ends are estimates.
@@ -84,7 +87,14 @@ pub struct Outage {
 
 impl Firing {
     pub fn new(is_firing: bool, since: Micros) -> Self {
-        Self { is_firing, since, is_reported: false, began_earlier: false, is_approximate: false }
+        Self {
+            is_firing,
+            since,
+            is_reported: false,
+            began_earlier: false,
+            is_approximate: false,
+            is_level: false,
+        }
     }
 
     pub fn of_reading(is_firing: bool, step: Micros) -> Self {
@@ -118,7 +128,9 @@ impl Firing {
         else {
             return reported;
         };
-        read.since = state.alert().map_or(read.since, |alert| read.since.max(alert.started));
+        read.is_level = state.alert().is_some_and(|alert| alert.level.is_some());
+        read.since =
+            state.find_fired_alert().map_or(read.since, |alert| read.since.max(alert.started));
         let Some(reported) = reported else { return Some(read) };
         // A reading has only whole steps, and a notification has the exact time.
         let is_same = reported.is_firing == read.is_firing
@@ -138,7 +150,12 @@ impl Firing {
 
     /// Such as `Firing since 18:56:19`.
     pub fn describe(self, now: Micros) -> String {
-        let state = if self.is_firing { "Firing since" } else { "Resolved at" };
+        let state = match (self.is_level, self.is_firing) {
+            (false, true) => "Firing since",
+            (false, false) => "Resolved at",
+            (true, true) => "Beyond the level since",
+            (true, false) => "Within the level since",
+        };
         let hedge = match (self.began_earlier, self.is_approximate) {
             (true, _) => " before",
             (false, true) => " about",

@@ -73,6 +73,9 @@ impl State {
     /// The timeline entry of the alert that the incident began with.
     pub fn find_opening_entry(&self) -> Option<MomentId> {
         let alert = self.alert()?;
+        if alert.level.is_some() {
+            return alert.level;
+        }
         // Several alerts of a group often begin in the same second.
         (self.timeline_entries())
             .filter(|entry| entry.kind == MomentKind::Alert && alert.begins_with(self, entry))
@@ -84,7 +87,7 @@ impl State {
     pub fn find_first_firing(&self) -> Option<Micros> {
         let groups = self.group_spans();
         let starts = groups.values().filter_map(|spans| Some(spans.first()?.entry.occurred.at));
-        starts.chain(self.alert().map(|alert| alert.started)).min()
+        starts.chain(self.find_fired_alert().map(|alert| alert.started)).min()
     }
 
     /// When the last alert resolved. `None` without alerts, and while one is firing or unknown.

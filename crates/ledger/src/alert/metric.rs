@@ -152,7 +152,7 @@ impl State {
         }
     }
 
-    /// For the alert's metric, this is the account that opened the incident. For any other metric, it
+    /// For the alert's metric, this is the sponsor of its rule. For any other metric, it
     /// is the stream's owner, who must have chosen the metric or recorded the action as done after the
     /// choice. Otherwise a coordinator could query through Inquest.
     fn find_lender(&self, action: &Action) -> Option<&ActorId> {
@@ -161,7 +161,7 @@ impl State {
         let effect =
             self.choose_metric(action).filter(|effect| !self.has_redacted(&effect.source))?;
         if self.is_alert_metric(&effect) {
-            return Some(&incident.opened.by);
+            return self.find_rule_sponsor();
         }
         let (chosen, _) = action.expects.as_ref()?;
         let owner = self.stream(&effect.stream)?.owner.as_ref()?;

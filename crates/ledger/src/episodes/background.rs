@@ -1,7 +1,7 @@
 //! Says since when a fault has recurred or drifted. The overview, the briefing, the chat and the report
 //! all use these words.
 
-use super::{Lane, Lanes, Lookback, Recurrence};
+use super::{ChartLevel, Lane, Lanes, Lookback, Recurrence};
 use crate::event::Direction;
 use crate::id::EvidenceId;
 use crate::state::State;
@@ -87,14 +87,22 @@ impl State {
         if lookback.is_none() && lane.as_of.is_none() {
             return None;
         }
-        let caveats = lookback.as_ref().map(list_caveats).unwrap_or_default();
+        let level = self.find_level().filter(|_| lane.is_level);
+        let caveats = match (&lookback, &level) {
+            (Some(lookback), _) => list_caveats(lookback),
+            (None, Some(level)) => vec![describe_coverage(level)],
+            (None, None) => Vec::new(),
+        };
         let lookback = lookback.unwrap_or_default();
         Some(Background {
             lane: lane.clone(),
             recurrence: lanes.find_recurrence(),
             drift: self.find_drift().filter(|_| lane.is_opening),
-            window: lookback.window,
-            evidence: lookback.firings.or(lookback.chart),
+            window: lookback.window.or(level.as_ref().map(|level| level.crossings.known)),
+            evidence: lookback
+                .firings
+                .or(lookback.chart)
+                .or(level.map(|level| level.choice.evidence)),
             caveats,
         })
     }
@@ -117,6 +125,12 @@ impl State {
             onset: timeline::onset(self),
         })
     }
+}
+
+fn describe_coverage(level: &ChartLevel) -> String {
+    let doubt =
+        if level.begins_crossed() { " within an episode, so the fault may be older" } else { "" };
+    format!("Its chart begins on {} UTC{doubt}.", level.crossings.known.start.short())
 }
 
 fn list_caveats(lookback: &Lookback) -> Vec<String> {

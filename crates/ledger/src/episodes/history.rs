@@ -103,11 +103,13 @@ pub enum RuleStatus {
     LostTraffic,
     #[default]
     NotRead,
+    /// A level is known only from one result, which says nothing about the time since.
+    ResultEnded,
 }
 
 impl RuleStatus {
     pub fn is_unknown(self) -> bool {
-        matches!(self, Self::NoData | Self::LostTraffic | Self::NotRead)
+        matches!(self, Self::NoData | Self::LostTraffic | Self::NotRead | Self::ResultEnded)
     }
 
     /// The words that follow the name of a rule in a sentence.
@@ -120,6 +122,7 @@ impl RuleStatus {
             Self::NoData => "is unknown, because its data is missing",
             Self::LostTraffic => "is unknown, because most of its traffic has gone",
             Self::NotRead => "is unknown, because it could not be read",
+            Self::ResultEnded => "is unknown after the end of its chart",
         }
     }
 }

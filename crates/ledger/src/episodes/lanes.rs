@@ -3,7 +3,10 @@
 //! The source decides about every firing that it has shown, because a silenced alert is never reported
 //! as resolved. Any other firing follows its notifications.
 
-use super::{AlertRule, Episode, Histories, History, Lookback, RuleStatus, SetAside, Symptom};
+use super::{
+    AlertRule, ChartLevel, Episode, Histories, History, Lookback, RuleQuery, RuleStatus, SetAside,
+    Symptom,
+};
 use crate::alert::Span;
 use crate::id::MomentId;
 use crate::state::State;
@@ -30,6 +33,9 @@ pub struct Lane {
     pub alert_count: usize,
     /// Whether the incident began with one of its alerts.
     pub is_opening: bool,
+    /// Whether it is a [`ChartLevel`], for which no alert fires.
+    #[serde(default)]
+    pub is_level: bool,
     pub status: RuleStatus,
     /// The time that the status describes. `None` if only notifications give the status.
     pub as_of: Option<Micros>,
@@ -54,6 +60,19 @@ impl Lane {
     pub fn is_open(&self) -> bool {
         let is_unrelated = self.unrelated.last().is_some_and(|last| last.cleared.is_none());
         self.status != RuleStatus::Clear && !self.episodes.is_empty() && !is_unrelated
+    }
+
+    /// The words that follow its name in a sentence.
+    pub(super) fn describe_status(&self) -> &'static str {
+        let is_crossed = self.is_level && self.status == RuleStatus::Firing;
+        if is_crossed { "still holds" } else { self.status.describe() }
+    }
+
+    /// Its episodes with the earlier ones. One that outlasts its only result is cut at that end.
+    pub(super) fn list_known_episodes(&self) -> impl Iterator<Item = Episode> {
+        let end = self.as_of.filter(|_| self.status == RuleStatus::ResultEnded);
+        let all = self.earlier.iter().chain(&self.episodes);
+        all.map(move |episode| Episode { stopped: episode.stopped.or(end), ..*episode })
     }
 
     /// Adds the earlier episodes, and takes the normal level from before the first of them.
@@ -117,7 +136,7 @@ impl Lanes {
     pub fn describe_open(&self) -> Option<String> {
         let open = self.rules.iter().filter(|lane| lane.is_open());
         let mut parts =
-            Vec::from_iter(open.map(|lane| format!("{} {}", lane.name, lane.status.describe())));
+            Vec::from_iter(open.map(|lane| format!("{} {}", lane.name, lane.describe_status())));
         if parts.len() > MAX_NAMED_RULES {
             let others = parts.split_off(MAX_NAMED_RULES - 1).len();
             parts.push(format!("{others} more rules have not cleared"));
@@ -164,9 +183,17 @@ impl State {
             lanes.push(Lane { is_opening, ..self.build_lane(id, &rule, None, &spans) });
         }
         lanes.retain(|lane| !lane.episodes.is_empty() || !lane.unrelated.is_empty());
+        let level = self.find_level();
+        if let Some(level) = &level {
+            let read = lanes.extract_if(.., |lane| lane.rule == level.entry).next();
+            lanes.push(self.build_level_lane(level, read));
+        }
         lanes.sort_by_key(|lane| (!lane.is_opening, lane.rule));
         if let Some(opening) = lanes.first_mut().filter(|lane| lane.is_opening)
-            && let Some(lookback) = self.find_lookback()
+            && let Some(lookback) = match level.filter(|_| opening.is_level) {
+                Some(level) => Some(level.extend_lookback(self.find_lookback())),
+                None => self.find_lookback(),
+            }
         {
             opening.look_back(lookback, self.find_set_aside(opening.rule).as_ref());
         }
@@ -202,6 +229,24 @@ impl State {
             }
         }
         ends
+    }
+
+    /// The level's own result gives the episodes, unless a reading of the source has `read` some.
+    fn build_level_lane(&self, level: &ChartLevel, read: Option<Lane>) -> Lane {
+        let is_followed = self.find_opening_entry() == Some(level.entry);
+        let lane = read.unwrap_or_else(|| {
+            let history = History {
+                through: Some(level.crossings.known.end),
+                status: if is_followed { RuleStatus::NotRead } else { RuleStatus::ResultEnded },
+                episodes: level.crossings.episodes.clone(),
+                ..History::default()
+            };
+            let query = Some(RuleQuery::default());
+            let rule = AlertRule { is_surveyed: true, query, ..AlertRule::default() };
+            self.build_lane(level.entry, &rule, Some(history), &[])
+        });
+        let name = mask(&level.describe()).into_owned();
+        Lane { name, alert_count: 0, is_opening: is_followed, is_level: true, ..lane }
     }
 
     fn build_lane(
@@ -240,6 +285,7 @@ impl State {
             subject: mask(&subject).into_owned(),
             alert_count: rule.alerts.len(),
             is_opening: false,
+            is_level: false,
             status,
             as_of,
             episodes,

@@ -55,7 +55,7 @@ impl Shortfall {
             Self::SourceLimit => "the source allows no larger query",
             Self::SlowSource => "the source is too slow for more",
             Self::FailedQuery => "a longer query failed",
-            Self::TooManyEpisodes => "the alert fired too often to list more",
+            Self::TooManyEpisodes => "there are too many episodes to list more",
         }
     }
 }

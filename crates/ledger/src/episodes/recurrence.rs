@@ -75,8 +75,7 @@ impl Lane {
 impl Lanes {
     /// The periods in which any rule held, including those before the incident, oldest first.
     pub fn list_episodes(&self) -> Vec<Episode> {
-        let all = self.rules.iter().flat_map(|lane| lane.earlier.iter().chain(&lane.episodes));
-        Episode::join(all.copied().collect())
+        Episode::join(self.rules.iter().flat_map(Lane::list_known_episodes).collect())
     }
 
     /// The episodes of the first rule that counts, if it has had more than one.

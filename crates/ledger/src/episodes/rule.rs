@@ -107,7 +107,8 @@ impl State {
 
     pub fn list_alert_rules(&self) -> BTreeMap<MomentId, AlertRule> {
         let alerts = self.moments.values().filter(|entry| entry.kind == MomentKind::Alert);
-        alerts.filter_map(|entry| Some((entry.id, self.find_alert_rule(entry.id)?))).collect()
+        let ids = alerts.map(|entry| entry.id).chain(self.find_level().map(|level| level.entry));
+        ids.filter_map(|id| Some((id, self.find_alert_rule(id)?))).collect()
     }
 
     /// Leaves out the alerts that had resolved before the incident began.

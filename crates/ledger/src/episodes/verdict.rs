@@ -292,16 +292,20 @@ impl<'a> Case<'a> {
     /// One phrase for each rule, those that cleared first.
     fn describe_rules(&self) -> Vec<String> {
         let (mut cleared, mut others) = (Vec::new(), Vec::new());
-        for (Lane { name, status, range_secs, .. }, episode) in self.list_involved() {
+        for (lane, episode) in self.list_involved() {
+            let Lane { name, status, range_secs, .. } = lane;
             let has_stopped = episode.stopped.is_some_and(|at| at <= self.reach);
             match episode.cleared.map(|at| format_near(at, self.done)) {
                 Some(time) if has_stopped => cleared.push(format!("{name} cleared at {time}")),
                 Some(time) => others.push(format!("{name} did not clear until {time}")),
                 None if has_stopped && *status == RuleStatus::Firing && *range_secs > 0 => {
                     let range = format_duration(Micros::from_secs(*range_secs).0);
-                    others.push(format!("{name} still fires, as it looks back {range}"));
+                    others.push(format!(
+                        "{name} {}, as it looks back {range}",
+                        lane.describe_status()
+                    ));
                 }
-                None => others.push(format!("{name} {}", status.describe())),
+                None => others.push(format!("{name} {}", lane.describe_status())),
             }
         }
         for (phrases, verb) in [(&mut cleared, "cleared"), (&mut others, "did not clear")] {

@@ -127,6 +127,8 @@ pub enum Attribute {
     SetAside,
     /// The [`Lookback`](crate::episodes::Lookback) of the rule that the incident began with.
     Lookback,
+    /// The [`ChartLevel`](crate::episodes::ChartLevel) of an incident without an alert.
+    Level,
 }
 
 impl Attribute {
@@ -197,6 +199,7 @@ impl Attribute {
             Self::AlertGaps => "list of incomplete alert groups",
             Self::AlertRule => "alert rule",
             Self::Episodes => "list of episodes",
+            Self::Level => "level",
             Self::Lookback => "history of the alert",
             Self::SetAside => "choice of unrelated episodes",
             Self::ReportedStart => "reported start",
@@ -230,6 +233,7 @@ impl Attribute {
             | Self::Transfers
             | Self::AlertGaps
             | Self::Lookback
+            | Self::Level
             | Self::StoredVersion
             | Self::PostMortemOwner => item.is_none(),
             Self::Title => item.is_some(),
@@ -291,7 +295,7 @@ impl Attribute {
             || matches!(self, Self::StoredVersion | Self::AgentAmendment)
             || matches!(self, Self::Assessment | Self::ReportEdition | Self::Transfers)
             || matches!(self, Self::AlertGaps | Self::ReportedStart)
-            || matches!(self, Self::AlertRule | Self::Episodes | Self::Lookback)
+            || matches!(self, Self::AlertRule | Self::Episodes | Self::Lookback | Self::Level)
     }
 
     /// Whether the value is Markdown that can cite items.

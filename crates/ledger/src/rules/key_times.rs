@@ -44,7 +44,7 @@ pub fn find_key_times(state: &State) -> KeyTimes {
     KeyTimes {
         trigger: list_triggers(state).iter().map(|trigger| trigger.at).min(),
         impact_began,
-        alert: alert.or_else(|| Some(state.alert()?.started)),
+        alert: alert.or_else(|| Some(state.find_fired_alert()?.started)),
         fix: fixes.iter().filter_map(|action| Some(action.done.as_ref()?.at)).max(),
         impact_ended: find_impact_end(state),
     }

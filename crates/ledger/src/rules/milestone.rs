@@ -88,8 +88,9 @@ fn automatic_time(state: &State, milestone: Milestone, onset: Option<Micros>) ->
         let alerts = state.moments.values().filter(|entry| {
             entry.kind == MomentKind::Alert && !state.fallen.contains_key(&entry.id.into())
         });
-        let times =
-            alerts.map(|entry| entry.occurred.at).chain(state.alert().map(|alert| alert.started));
+        let times = alerts
+            .map(|entry| entry.occurred.at)
+            .chain(state.find_fired_alert().map(|alert| alert.started));
         return times.filter(|at| onset.is_some_and(|onset| onset <= *at)).min();
     }
     state.lifecycle.iter().fold(None, |reached, entry| match (&entry.change, milestone) {

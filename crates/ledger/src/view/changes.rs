@@ -2,7 +2,7 @@
 
 use crate::actor::Names;
 use crate::apply::{Content, Entry};
-use crate::episodes::SetAside;
+use crate::episodes::{ChartLevel, SetAside};
 use crate::event::{
     Amendment, Attribute, Direction, Event, IncidentState, Observed, QuestionEnd, Relation, Role,
     Score,
@@ -452,6 +452,10 @@ fn describe_edit_event(context: &ViewContext<'_>, event: &Event) -> Description 
         {
             let name = context.person(&value.as_str().into()).name;
             row(*item, format!("assigned to {name}"), "")
+        }
+        Event::AttributeSet { attribute: Attribute::Level, value, .. } => {
+            let level = ChartLevel::parse(value)?;
+            item_row(level.entry, "level set", &format_code(&level.describe()))
         }
         Event::AttributeSet { item, attribute: Attribute::SetAside, value, .. } => {
             let verb = if value.is_empty() { "restored" } else { "set aside" };

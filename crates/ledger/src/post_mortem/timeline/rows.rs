@@ -243,7 +243,7 @@ fn list_automatic_rows(state: &State) -> Vec<Row> {
         let basis = state.qualify_onset().map(|basis| format!(" ({basis})")).unwrap_or_default();
         rows.push(Row::new(at, format!("**Impact began**{basis}")));
     }
-    if let Some(alert) = state.alert()
+    if let Some(alert) = state.find_fired_alert()
         && !state.timeline_entries().any(|entry| entry.occurred.at.secs() == alert.started.secs())
     {
         rows.push(Row::new(alert.started, format!("Alert {}", escape_markdown(&alert.name))));
