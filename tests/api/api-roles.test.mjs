@@ -59,6 +59,8 @@ const TOOLS = {
   answer_question: [WRITERS, async () => ({ id: await create("/questions", { stream, text }), text, evidence })],
   attach_evidence: [STREAM_WRITERS, { stream, title: "Output", text }],
   calculate: [STREAM_WRITERS, { stream, sql: "SELECT count(*) FROM E_1" }],
+  // The incident has no episodes.
+  compare_with_episodes: [STREAM_WRITERS.map((status) => (status === 200 ? 422 : status)), { stream, id: "E-1" }],
   fetch_all_lines: [OWNER, { id: "E-1" }],
   record_finding: [STREAM_WRITERS, { stream, text, evidence }],
   retract_claim: [WRITERS, async () => ({ claim: await create("/findings", { text, evidence }), refuted_by: ["E-2"], reason: text })],

@@ -200,6 +200,8 @@ const writes = [
   ["ask-question", { stream: "prometheus", text: "Is it even?" }, CONTRIBUTORS],
   ["calculate", { stream: "prometheus", sql: "SELECT count(*) FROM E_2" }, CONTRIBUTORS],
   ["compare-by-label", { stream: "prometheus", evidence: "E-2", with: "E-2" }, CONTRIBUTORS],
+  // The incident has no episodes.
+  ["compare-with-episodes", { evidence: "E-2" }, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],
   ["fetch-all-lines", { evidence: "E-2" }, OWNER],
   ["write-paragraph", { text: "Nothing new." }, CONTRIBUTORS],
   ["add-moment", { at: "2026-09-10 13:05", precision: "minute", text: "It began." }, CONTRIBUTORS],
@@ -397,6 +399,7 @@ const queries = [
   ["file-links", "evidence=E-1", MEMBERS],
   ["file-text", "evidence=E-1", MEMBERS],
   ["exploration", "evidence=E-1", MEMBERS],
+  ["episode-comparison", "evidence=E-2", MEMBERS.map((status) => (status === 200 ? 422 : status))],
   ["calculation", "evidence=E-2", MEMBERS],
   ["thread-dumps", "", MEMBERS],
   ["timed", "evidence=E-3", MEMBERS],

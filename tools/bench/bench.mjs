@@ -29,6 +29,7 @@ import { measureNumbers } from "./numbers.mjs";
 import { measurePatterns } from "./patterns.mjs";
 import { measureReaders } from "./readers.mjs";
 import { measureScale } from "./scale.mjs";
+import { measureTally } from "./tally.mjs";
 import { measureTraces } from "./traces.mjs";
 import { measureWrites } from "./writes.mjs";
 
@@ -368,7 +369,7 @@ await prometheus.stop();
 
 const parts = [
   measureCluster, measureMcp, measureWrites, measureNumbers, measureScale, measureHistory, measureReaders, measurePatterns, measureGit,
-  measureChanges, measureParsing, measureAlerts, measureFirstPass, measureFirstScreen, measureFollowing, measureLookback, measureTraces,
+  measureChanges, measureParsing, measureAlerts, measureFirstPass, measureFirstScreen, measureFollowing, measureLookback, measureTally, measureTraces,
 ];
 for (const measure of parts) {
   // One failure must not lose the other figures.

@@ -40,6 +40,7 @@ export const GOALS = {
 
   instantQueryRatio: under(0.8),
   rangeQueryRatio: under(0.15),
+  episodeComparisonMs: under(300),
   numberCheckMs: atMost(40),
 
   readingMbPerSecond: atLeast(200),
