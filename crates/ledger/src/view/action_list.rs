@@ -215,11 +215,13 @@ pub fn describe_status(state: &State, action: &Action) -> String {
     }
 }
 
-/// Whether its status is "improved" although the failure goes on or has come back.
+/// Whether its status is "improved" although the failure goes on, has come back, or may only have
+/// paused.
 pub fn is_better_but_failing(state: &State, action: &Action) -> bool {
     find_current_assessment(state, action).is_some_and(|found| {
         found.judgement == Judgement::StillFailing
             || found.judgement == Judgement::Recovered && found.failed_again_at.is_some()
+            || found.find_quiet().is_some()
     })
 }
 
