@@ -261,6 +261,8 @@ const writes = [
   // The incident has no alert to scan for.
   ["scan-origin", {}, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],
   ["scan-again", {}, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],
+  // The level is no number.
+  ["set-level", { evidence: "E-1", name: "Depth", side: "above", level: "high" }, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],
   // The entry is no alert, and the other incident is this one.
   ["move-alert", { entry: "M-1" }, COORDINATOR.with(6, 422)],
   ["set-alerts-aside", { "unrelated[]": "M-1 rule" }, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],

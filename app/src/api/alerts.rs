@@ -11,6 +11,7 @@ use api::alerts::AlertView;
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::command::CommandResult;
+use ledger::episodes::Side;
 use ledger::id::{ActorId, CommandId, EvidenceId, Slug};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
@@ -132,6 +133,20 @@ pub async fn scan_origin(slug: Slug) -> Result<CommandResult, ApiError> {
     backend.alerts()?.scan_origin(&session, &slug).await?;
     let state = backend.load_snapshot(&session, &slug, None).await?.state;
     Ok(ledger::decide::summarize_events(&state, &[]))
+}
+
+/// Makes the crossings of a level the episodes of an incident without an alert.
+#[server(prefix = "/rpc", endpoint = "set-level")]
+pub async fn set_level(
+    slug: Slug,
+    evidence: EvidenceId,
+    name: String,
+    side: Side,
+    level: String,
+) -> Result<CommandResult, ApiError> {
+    let (backend, session) = request_context().await?;
+    let choice = ledger::episodes::LevelChoice::new(evidence, &name, side, &level);
+    backend.alerts()?.set_level(&session, &slug, choice).await
 }
 
 /// Each choice is the ID of a rule, a space, and the word `rule` or the time of an episode.

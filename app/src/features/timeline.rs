@@ -7,6 +7,7 @@ pub(crate) mod detected;
 pub(crate) mod dialogs;
 mod import;
 pub(crate) mod item;
+mod level;
 pub(crate) mod page;
 pub(crate) mod rail;
 pub(crate) mod rows;

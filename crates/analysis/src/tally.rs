@@ -3,12 +3,14 @@
 //! Any such result is first reduced to [`Signals`]. Each of them gets a level, and a mark for each
 //! episode. An episode that the data cannot decide is unknown, and never a counter-example.
 
+mod crossings;
 mod level;
 mod marks;
 mod plan;
 mod signals;
 mod stored;
 
+pub use crossings::{CrossingError, find_crossings};
 pub(crate) use plan::choose_step;
 pub use plan::plan_query;
 pub use signals::Signals;

@@ -10,6 +10,7 @@ mod figure;
 mod first_pass;
 mod lanes;
 mod leads;
+mod level;
 mod lookback;
 mod past;
 mod ranking;
@@ -38,7 +39,8 @@ use async_trait::async_trait;
 use evidence::paste::{Context, read_alert};
 use first_pass::FirstPass;
 use ledger::alert::{Alert, MAX_PASS_SECS, PassStatus};
-use ledger::command::NewStream;
+use ledger::command::{CommandResult, NewStream};
+use ledger::episodes::LevelChoice;
 use ledger::id::Slug;
 use ledger::rules::root_cause;
 use ledger::state::State;
@@ -179,6 +181,19 @@ impl Alerts for Engine {
         draw: DrawAlert,
     ) -> Result<Option<AlertDrawing>, ApiError> {
         self.draw_alert_once(session, slug, draw).await
+    }
+
+    async fn set_level(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        choice: LevelChoice,
+    ) -> Result<CommandResult, ApiError> {
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
+        let (engine, actor) = (self.clone(), signed_in(session)?.actor.clone());
+        // Spawn a task, so that a recorded level is followed even if the client disconnects.
+        let record = async move { Box::pin(engine.record_level(&actor, &ledger, choice)).await };
+        tokio::spawn(record).await.map_err(failed)?
     }
 
     async fn scan_again(&self, session: &Session, slug: &Slug) -> Result<(), ApiError> {

@@ -18,6 +18,7 @@ mod peek;
 mod present;
 mod rules;
 
+pub(crate) use episodes::MAX_UNATTENDED_SECS;
 pub(crate) use pace::ReadingPaces;
 pub(crate) use peek::Reader;
 pub(crate) use rules::{describe_rule, fit_event, write_survey};
@@ -165,7 +166,7 @@ impl Engine {
                     max_age_secs = RECENT_ACTION_SECS;
                 }
                 sleep(DISCOVERY_INTERVAL).await;
-                let oldest = self.clock.now().plus_secs(-episodes::MAX_UNATTENDED_SECS);
+                let oldest = self.clock.now().plus_secs(-MAX_UNATTENDED_SECS);
                 for ledger in self.0.summaries.list_matching(|summary| summary.fires_since(oldest))
                 {
                     // Loading an incident schedules its check.

@@ -26,7 +26,8 @@ pub(crate) fn draw_alert_chart(
     height: f64,
 ) -> String {
     let plot = fit_plot(axis, chart, height);
-    let shapes = draw_values(plot, chart) + &draw_times(plot, Some(chart.fired), events);
+    let shapes = draw_values(plot, chart)
+        + &draw_times(plot, (!chart.is_level).then_some(chart.fired), events);
     wrap_chart(height, &format!("{}: {} {}", chart.title, chart.figure, chart.comparison), &shapes)
 }
 
@@ -77,7 +78,8 @@ fn draw_values(plot: Plot, chart: &AlertChart) -> String {
     shapes += &plot.draw_line(&chart.points, "series-1");
     if let Some(threshold) = chart.threshold {
         let side = if chart.fires_below { "below" } else { "above" };
-        let text = format!("Alerts {side} {}", format_value(threshold, &chart.unit));
+        let meaning = if chart.is_level { "Broken" } else { "Alerts" };
+        let text = format!("{meaning} {side} {}", format_value(threshold, &chart.unit));
         shapes += &draw_labelled_level(plot, threshold, "threshold", &text);
     }
     shapes

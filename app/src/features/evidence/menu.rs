@@ -149,6 +149,10 @@ fn list_uses(record: &EvidencePage) -> Vec<MenuItem> {
     } else {
         MenuItem::dialog("Add to timeline", "new-entry", &[("evidence", &id.to_string())])
     });
+    items.extend(
+        (has_table && has_timestamps)
+            .then(|| MenuItem::item_dialog("Set a level", "set-level", id)),
+    );
     items.push(pin_menu_item(id, record.pinned));
     items
 }

@@ -18,9 +18,13 @@ use ledger::view::timeline;
 /// In pixels. A higher chart would push the leads off the first screen.
 const CHART_HEIGHT: f64 = 96.0;
 
-/// The screen of an incident without an alert. `None` unless it has several episodes.
+/// The screen of an incident without an alert. `None` unless it has a level or several episodes.
 pub(crate) fn draw_without_alert(slug: &Slug, state: &State) -> Option<AlertScreen> {
-    draw_history(slug, state, &ShownLanes::new(state, None), None)
+    let lanes = ShownLanes::new(state, None);
+    draw_history(slug, state, &lanes, None).or_else(|| {
+        state.find_level()?;
+        Some(AlertScreen { other_alerts: lanes.draw(state), ..AlertScreen::default() })
+    })
 }
 
 /// A screen that has only the history. `None` for a first episode without a drift.

@@ -180,12 +180,18 @@ impl ShownLanes {
             (Group::Cleared, _) => {
                 text.extend(find_clearing(lane).map(|at| format!(" {}", time(at))));
             }
+            (Group::Firing, _) if lane.is_level => "Beyond the level".clone_into(&mut text),
+            (Group::Unknown, RuleStatus::ResultEnded) => text.extend(
+                lane.as_of.map(|end| format!(" after {}, where its chart ends", end.short())),
+            ),
             (Group::Unknown, RuleStatus::NoData) => text += ": no data",
             (Group::Unknown, RuleStatus::LostTraffic) => text += ": traffic fell",
             (Group::Unknown, _) => text += ": not read",
             _ => {}
         }
-        if group != Group::SetAside && lane.status != RuleStatus::NotRead {
+        if group != Group::SetAside
+            && !matches!(lane.status, RuleStatus::NotRead | RuleStatus::ResultEnded)
+        {
             match lane.as_of {
                 None => text += ", as last reported",
                 Some(at) if !self.is_current => text += &format!(", as of {}", time(at)),

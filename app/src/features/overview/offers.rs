@@ -56,7 +56,7 @@ pub(super) fn offer_past_recovery(state: &State) -> Option<Offer> {
 
 fn offer_recovery_entry(at: Micros, now: Micros) -> Offer {
     let label = format!("Record recovery at {}", Present::format_time(at, now));
-    offer_entry(label, at, "The alert's metric recovered", ("entry_type", "recovery"))
+    offer_entry(label, at, "The metric recovered", ("entry_type", "recovery"))
 }
 
 /// Offers to record a new onset if the metric began to fail again after the last recorded recovery.
@@ -66,7 +66,7 @@ fn offer_relapse(state: &State, present: &Present) -> Option<Offer> {
         present.outages.last().map(|outage| outage.began).filter(|began| *began > recovered)?;
     let label =
         format!("Record that impact began again at {}", Present::format_time(at, present.read_at));
-    Some(offer_entry(label, at, "The alert's metric began to fail again", ("milestone", "onset")))
+    Some(offer_entry(label, at, "The metric began to fail again", ("milestone", "onset")))
 }
 
 fn offer_entry(label: String, at: Micros, text: &str, meaning: (&str, &str)) -> Offer {

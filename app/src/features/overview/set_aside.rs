@@ -1,7 +1,7 @@
 //! The dialog in which a person sets alert rules or their episodes aside, and restores them.
 
 use crate::api::alerts::SetAlertsAside;
-use crate::ui::dialog::{Dialog, DialogForm};
+use crate::ui::dialog::{Dialog, DialogForm, dialog_button};
 use crate::ui::field::{Checkbox, hidden};
 use crate::ui::list::CollectView;
 use crate::ui::submission::Submission;
@@ -11,12 +11,21 @@ use leptos::prelude::*;
 
 pub(super) fn build_dialog(state: &State) -> Dialog {
     let rules = state.list_lanes().rules.iter().map(render_rule).collect_view();
+    let change_level = state.find_level().map(|level| {
+        dialog_button(
+            "Change the level",
+            "link",
+            "set-level",
+            &[("item", &level.choice.evidence.to_string())],
+        )
+    });
     let form = view! {
         <DialogForm action={Submission::to::<SetAlertsAside>()} name="set-aside" submit="Save">
             <p>
                 "Select what is unrelated to this incident. It stays visible, but no longer counts \
                  for recoveries and verdicts. Clear a box to restore it."
             </p>
+            {change_level}
             {rules}
         </DialogForm>
     };

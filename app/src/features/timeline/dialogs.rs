@@ -43,6 +43,10 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         "milestone-time" => set_time(state, request.param("milestone")?)?,
         "paste-entries" => Dialog::new("Paste entries", view! { <PasteForm page/> }),
         "import-file" => import_file(page),
+        "set-level" => super::level::build_dialog(
+            state,
+            state.evidence.get(&request.parse::<EvidenceId>("item")?)?.id,
+        ),
         "import-entries" => {
             let evidence: EvidenceId = request.parse("item")?;
             let stream = state.evidence.get(&evidence)?.stream.clone();

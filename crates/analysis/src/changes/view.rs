@@ -101,7 +101,7 @@ fn build_rows(
     patterns.retain(|lead| !state.is_lead_dismissed(&lead.key));
     let has_series = !view.metrics.is_empty();
     let onset = ledger::rules::find_onset_of(state, windows.incident);
-    let mut times = Times::new(windows, onset, state.alert().map(|alert| alert.started));
+    let mut times = Times::new(windows, onset, state.find_fired_alert().map(|alert| alert.started));
     times.is_relapse = onset > ledger::view::timeline::onset(state);
     times.is_estimated = times.is_relapse || state.qualify_onset().is_some();
     let findings = Findings { signals, events, patterns, instances, has_series };

@@ -31,6 +31,7 @@ impl Engine {
         chart.points = keep_worst(&points, chart.fires_below)?;
         stored.unit().clone_into(&mut chart.unit);
         chart.threshold = alert.threshold.and_then(|text| text.parse().ok());
+        chart.is_level = alert.level.is_some();
         chart.fired = alert.started;
         chart.name = alert.name;
         chart.evidence = Some(drift.chart);

@@ -184,6 +184,7 @@ fn summarize(
     }
     unit.clone_into(&mut chart.unit);
     chart.threshold = alert.threshold.as_ref().and_then(|text| text.parse().ok());
+    chart.is_level = alert.level.is_some();
     chart.fires_below = fires_below;
     chart.fired = alert.started;
     chart.points = points;

@@ -35,7 +35,7 @@ const MAX_TIME: Duration = Duration::from_secs(45);
 
 const CENSUS_TITLE: &str = "Number of series behind the alert";
 const CHART_TITLE: &str = "History of the alert's metric";
-const FIRINGS_TITLE: &str = "Earlier firings of the alert";
+const FIRINGS_TITLE: &str = "Earlier episodes of the rule";
 const LEVEL_TITLE: &str = "The alert's metric before the fault";
 
 /// Sends the queries of one history.

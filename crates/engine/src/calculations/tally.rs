@@ -131,7 +131,20 @@ impl Engine {
         episodes: Vec<Window>,
         request: NewTally,
     ) -> Result<Result<StoredTally, TallyError>, ApiError> {
-        let id = request.evidence;
+        let (id, compared) = (request.evidence, episodes.clone());
+        let compare = move |signals| tally::compare(signals, &compared, &request);
+        self.analyze_signals(ledger, state, id, episodes, compare).await
+    }
+
+    /// Applies `analyze` to any result over time. Rows are counted in steps that suit `episodes`.
+    pub(crate) async fn analyze_signals<T: Send + 'static, E: From<TallyError> + Send + 'static>(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        id: EvidenceId,
+        episodes: Vec<Window>,
+        analyze: impl FnOnce(Signals) -> Result<T, E> + Send + 'static,
+    ) -> Result<Result<T, E>, ApiError> {
         let turn = self.choose_lane(ledger, state, &[id]).await.wait(ledger).await?;
         if let Some(summary) = check_usable(state, id)?.summary().cloned() {
             let parse = move |record: &Evidence, body: &[u8]| {
@@ -141,17 +154,14 @@ impl Engine {
             if let Some(signals) =
                 parse_evidence(self.bodies.as_ref(), ledger, state, id, parse).await?
             {
-                return turn
-                    .run_blocking(move || tally::compare(signals, &episodes, &request))
-                    .await;
+                return turn.run_blocking(move || analyze(signals)).await;
             }
         }
         let table = self.read_table((ledger, state), id, &turn).await?;
-        let compare = move || {
-            let signals = table.to_signals(&episodes).ok_or(TallyError::NotOverTime)?;
-            tally::compare(signals, &episodes, &request)
-        };
-        turn.run_blocking(compare).await
+        turn.run_blocking(move || {
+            analyze(table.to_signals(&episodes).ok_or(TallyError::NotOverTime)?)
+        })
+        .await
     }
 }
 

@@ -58,7 +58,8 @@ impl Engine {
     /// The caller holds the incident's lease.
     pub(super) async fn update_alert_chart(&self, ledger: &LedgerId) -> Result<(), ApiError> {
         let state = self.state(ledger).await?;
-        let (Some(work), Some(incident)) = (self.find_chart_work(&state), &state.incident) else {
+        let (Some(work), Some(sponsor)) = (self.find_chart_work(&state), state.find_rule_sponsor())
+        else {
             return Ok(());
         };
         let is_too_soon =
@@ -66,7 +67,7 @@ impl Engine {
         if is_too_soon || !self.may_query_unasked(&work.effect.source).await {
             return Ok(());
         }
-        self.authorize_source(&incident.opened.by, &work.effect.source).await?;
+        self.authorize_source(sponsor, &work.effect.source).await?;
         let mut window = choose_window(&state, self.clock.now());
         // The window follows from times that somebody without access may have entered.
         if self.find_source_groups(&work.effect.source).is_some() {

@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 use sources::clock::{is_ahead, is_recent};
 use std::collections::BTreeMap;
 use std::time::Duration;
-use store::coordination::Retention;
+use store::coordination::{Lease, Retention};
 
 const RETENTION: Retention = Retention::Expiring(Duration::from_secs(86_400));
 /// Enough to catch up on two weeks. Once a reading has reached the present, it takes one query.
@@ -35,7 +35,7 @@ const QUIET_POLL_SECS: i64 = 300;
 /// A chat message or the closing of other incidents waits no longer for a slow source.
 const MAX_WAIT: Duration = Duration::from_secs(10);
 /// An episode that has been open for two weeks belongs to a forgotten incident.
-pub(super) const MAX_UNATTENDED_SECS: i64 = 14 * 86_400;
+pub(crate) const MAX_UNATTENDED_SECS: i64 = 14 * 86_400;
 
 type Rules = BTreeMap<MomentId, AlertRule>;
 
@@ -54,7 +54,8 @@ impl Engine {
             .any(|target| target.has_metrics && self.is_live_source(&target.source));
         // The chart shows which source the alerts are from.
         let awaits_chart = state.has_running_pass() && state.find_alert_chart().is_none();
-        is_open && has_source && state.first_pass().is_some() && !awaits_chart
+        let has_rule = state.first_pass().is_some() && state.alert().is_some();
+        is_open && has_source && has_rule && !awaits_chart
     }
 
     /// The lanes by the newest reading. A rule that it does not cover, or covers too early, is unknown.
@@ -96,7 +97,7 @@ impl Engine {
         if may_read {
             let (coordination, key) = (self.coordination(), name_reading(ledger));
             let asked_at = self.clock.now();
-            let _lease = coordination.lock(&format!("{key}/reader")).await.map_err(failed)?;
+            let _lease = coordination.lock(&name_reader(ledger)).await.map_err(failed)?;
             let has_new_rules = self.assign_alerts(ledger).await?;
             let known: SharedReading = coordination.get(&key).await.map_err(failed)?;
             let now = self.clock.now();
@@ -113,13 +114,27 @@ impl Engine {
         self.load_lanes(ledger, &*self.state(ledger).await?).await
     }
 
-    /// Reads the rules with the access of the incident's opener, and waits only briefly for that.
+    /// Drops the shared reading, so that the next one continues from the record. None begins while the
+    /// returned lease is held.
+    pub(crate) async fn restart_readings(&self, ledger: &LedgerId) -> Result<Lease, ApiError> {
+        let lease = self.coordination().lock(&name_reader(ledger)).await.map_err(failed)?;
+        let clear = |shared: &mut SharedReading, _: &[_]| *shared = SharedReading::default();
+        self.coordination()
+            .update(&name_reading(ledger), RETENTION, clear)
+            .await
+            .map_err(failed)?;
+        Ok(lease)
+    }
+
+    /// Reads the rules with the access of their sponsor, and waits only briefly for that.
     pub(crate) async fn check_lanes(&self, ledger: &LedgerId) -> Result<Lanes, ApiError> {
         let state = self.state(ledger).await?;
-        let opener = state.incident.as_ref().ok_or(ApiError::Missing)?.opened.by.clone();
+        let Some(sponsor) = state.find_rule_sponsor().cloned() else {
+            return self.load_lanes(ledger, &state).await;
+        };
         let (engine, own) = (self.clone(), ledger.clone());
         // Spawn a task, so that a slow reading is there for the next caller.
-        let reading = tokio::spawn(async move { engine.read_lanes(&own, &opener).await });
+        let reading = tokio::spawn(async move { engine.read_lanes(&own, &sponsor).await });
         match tokio::time::timeout(MAX_WAIT, reading).await {
             Ok(lanes) => lanes.map_err(failed)?,
             Err(_) => self.load_lanes(ledger, &*self.state(ledger).await?).await,
@@ -354,6 +369,10 @@ fn complete(mut shared: Histories, state: &State, now: Micros) -> Histories {
         (id, usable.unwrap_or_default())
     };
     state.list_alert_rules().into_keys().map(choose).collect()
+}
+
+fn name_reader(ledger: &LedgerId) -> String {
+    format!("{}/reader", name_reading(ledger))
 }
 
 fn name_reading(ledger: &LedgerId) -> String {

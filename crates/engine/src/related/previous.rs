@@ -32,7 +32,7 @@ pub(super) struct OpeningAlert {
 
 impl OpeningAlert {
     pub fn of(state: &State) -> Option<Self> {
-        let alert = state.alert()?;
+        let alert = state.find_fired_alert()?;
         let mut scope = state.incident.as_ref()?.labels.clone();
         scope.extend(alert.labels.unwrap_or_default());
         let roles = [LabelRole::AlertPlace, LabelRole::Service, LabelRole::Workload];

@@ -14,6 +14,8 @@ use utoipa::ToSchema;
 pub(super) struct OpeningAlert {
     name: String,
     fired_at: String,
+    /// Set if no alert fired: a person set a level, which was crossed at `fired_at`.
+    is_level: Option<bool>,
     /// What its chart measures.
     measures: Option<String>,
     /// The chart's worst value since the onset, such as `8.9 s, up from 94 ms`.
@@ -81,6 +83,7 @@ pub(super) async fn describe_alert(
     figures.retain(|figure| !figure.is_empty());
     Some(OpeningAlert {
         fired_at: alert.started.rfc3339(),
+        is_level: alert.level.map(|_| true),
         measures: non_empty(&chart.title).filter(|title| *title != alert.name),
         worst: non_empty(&figures.join(", ")),
         worst_until,

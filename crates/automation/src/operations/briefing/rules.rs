@@ -17,7 +17,7 @@ pub(super) struct FollowedRule {
     name: String,
     /// What it fired for, such as `pod kafka-2`.
     subject: Option<String>,
-    /// `firing`, `pending`, `clearing`, `clear`, `no_data`, `lost_traffic` or `not_read`.
+    /// `firing`, `pending`, `clearing`, `clear`, `no_data`, `lost_traffic`, `result_ended` or `not_read`.
     #[schema(value_type = String)]
     status: RuleStatus,
     /// The time that `status` describes. Without it, only notifications give the status.

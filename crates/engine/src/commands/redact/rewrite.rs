@@ -5,7 +5,7 @@
 use super::derived::Reach;
 use crate::alerts::Leads;
 use ledger::apply::Content;
-use ledger::episodes::AlertRule;
+use ledger::episodes::{AlertRule, ChartLevel};
 use ledger::event::{Attribute, CitationKind, Cite, Event, Measurement};
 use ledger::id::{AnyId, EvidenceId};
 use ledger::record::{REDACTED, Record, RedactionError, Secret, decode};
@@ -124,6 +124,11 @@ impl<'a> Rewriter<'a> {
             } if self.reach.has_leads => edit(record, |body| erase(body, &["/value"])),
             Event::AttributeSet { attribute: Attribute::AlertRule, value, .. }
                 if AlertRule::parse(value)?.notifications.iter().any(is_erased) =>
+            {
+                edit(record, |body| replace(body, "/value", "".into()))
+            }
+            Event::AttributeSet { attribute: Attribute::Level, value, .. }
+                if is_erased(&ChartLevel::parse(value)?.choice.evidence) =>
             {
                 edit(record, |body| replace(body, "/value", "".into()))
             }

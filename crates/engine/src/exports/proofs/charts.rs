@@ -37,7 +37,9 @@ pub(super) async fn draw_key_chart(context: ProofContext<'_>, id: EvidenceId) ->
     let mut options = FigureOptions::for_key_chart(state);
     let title = context.engine.title_proof(state, record, context.options);
     if let Some(alert) = state.alert().filter(|_| state.list_alert_charts().contains(&id)) {
-        options.threshold = alert.threshold.and_then(|threshold| threshold.parse().ok());
+        // The chart of a level has it in its title, and no alert's threshold.
+        let threshold = alert.threshold.filter(|_| alert.level.is_none());
+        options.threshold = threshold.and_then(|threshold| threshold.parse().ok());
     } else {
         let cited = CitedEvidence::new(id, Vec::new());
         if let Some(proof) = Box::pin(prove_with_view(context, &Claim::default(), &cited)).await {
