@@ -144,6 +144,7 @@ pub fn queries() -> Result<Vec<(String, Query)>, DemoError> {
         for entry in parse_script(*script)? {
             if let (Command::AskQuery { source, query, .. }, false) =
                 (entry.command, entry.unanswered)
+                && !query.ask.is_tally()
                 && !queries.contains(&(source.clone(), query.clone()))
             {
                 queries.push((source, query));

@@ -165,7 +165,7 @@ test("an entry is added, edited, made a milestone and merged", async (t) => {
   await page.getByLabel("Timeline entry").fill("Pager fired");
   await page.keyboard.press("Enter");
   await entry(page, /13:10.*Alert.*Pager fired/s).waitFor();
-  const choose = (item) => chooseFromMenu(page, "Actions for M-19", item);
+  const choose = (item) => chooseFromMenu(page, "Actions for M-20", item);
   await choose("Edit");
   await dialog(page).getByLabel("Time (UTC)").fill("13:18");
   await dialog(page).getByLabel("End (optional)").fill("13:40");
@@ -183,16 +183,16 @@ test("an entry is added, edited, made a milestone and merged", async (t) => {
     await choose("Clear “Detected”");
     await rows(page, "Milestones", /Detected.*Set time/s).waitFor();
   }
-  await entry(page, "Pager fired").getByRole("link", { name: "M-19" }).click();
-  await dialog(page, "M-19").getByText("10 Sep 13:10: Pager fired").waitFor();
+  await entry(page, "Pager fired").getByRole("link", { name: "M-20" }).click();
+  await dialog(page, "M-20").getByText("10 Sep 13:10: Pager fired").waitFor();
 
   await page.keyboard.press("Escape");
   await page.getByLabel("Time (UTC)").fill("10 Sep 13:18");
   await page.getByLabel("Timeline entry").fill("The pager fired again");
   await page.keyboard.press("Enter");
-  await page.getByText("It may duplicate M-19").waitFor();
-  await chooseFromMenu(page, "Actions for M-20", "Merge into another entry");
-  assert.ok(await dialog(page).getByLabel("M-19").isChecked());
+  await page.getByText("It may duplicate M-20").waitFor();
+  await chooseFromMenu(page, "Actions for M-21", "Merge into another entry");
+  assert.ok(await dialog(page).getByLabel("M-20").isChecked());
   await submitDialog(dialog(page), "Merge");
   await entry(page, "The pager fired again").waitFor({ state: "detached" });
 });

@@ -470,3 +470,31 @@ metrics queries prometheus-main by demo-metrics
 
 2026-09-11T09:16:00Z set E-112
     title Client listener idle ratio
+
+2026-09-11T09:16:05Z run E-113
+    from 2026-09-02T00:00:00Z to 2026-09-11T09:00:00Z
+    step 10m
+    promql cluster:produce_totaltimems:p99_max
+
+2026-09-11T09:16:05Z set E-113
+    title Stalls since 2 September
+
+2026-09-11T09:16:20Z run E-114
+    from 2026-09-08T18:00:00Z to 2026-09-11T09:00:00Z
+    step 5m
+    promql sum by (pod) (rate(container_cpu_usage_seconds_total{container="analytics"}[20m]))
+
+2026-09-11T09:16:20Z set E-114
+    title CPU of the analytics job
+
+2026-09-11T09:16:48Z level M-19 on E-113 as above
+    name Broker latency
+    level 200 ms
+
+2026-09-11T09:16:51Z compare E-115 on E-114
+
+2026-09-11T09:16:55Z finding F-31 on E-115
+    The analytics job's CPU was raised in 2 of 7 episodes, and not in the last, which lasted 5 h.
+
+2026-09-11T09:16:57Z set H-2
+    ruled_out_by F-31

@@ -5,6 +5,8 @@
 //! evidence IDs, and responses come from the recording. Predictable salts are safe because the demo
 //! has no secrets.
 
+mod episodes;
+
 use super::story::{Entry, Place};
 use engine::{compare_windows, series_of};
 use evidence::query::Query;
@@ -14,7 +16,7 @@ use ledger::actor::{Actor, ActorKind, AuthMethod};
 use ledger::apply::apply;
 use ledger::command::{ActionCommand, Command, SystemCommand};
 use ledger::decide::{decide, decide_system, summarize_events};
-use ledger::event::{BodyRef, Event, Replayed};
+use ledger::event::{Attribute, BodyRef, Event, Replayed};
 use ledger::id::{ActorId, AnyId, BodyId, CommandId, EvidenceId, LedgerId};
 use ledger::may::{Act, may};
 use ledger::record::{Envelope, GENESIS, Record, TooLarge, decode, seal};
@@ -66,7 +68,7 @@ pub enum ReplayError {
     /// The recording has no response for the query.
     #[error("{} line {}: the answer to this query is not recorded; record it with `cargo xtask lab record`", place.file, place.line)]
     NotRecorded { place: Place },
-    /// An `unsent` entry passed query validation, or a `run` entry failed it.
+    /// An `unsent` entry passed query validation, a `run` entry failed it, or an analysis failed.
     #[error("{} line {}: {why}", place.file, place.line)]
     Check { place: Place, why: String },
     /// An event exceeds the record size limit.
@@ -110,10 +112,22 @@ impl Replayer<'_> {
             nature: ActorKind::Person,
             via: AuthMethod::Account { admin: false },
         };
-        let command = self.complete(&entry)?;
+        let mut command = self.complete(&entry)?;
+        let comparison = match &mut command {
+            Command::AskQuery { query, .. } if query.ask.is_tally() => {
+                Some(self.compare(place, query)?)
+            }
+            _ => None,
+        };
         let refused = |refusal| ReplayError::Refused { place, refusal: Box::new(refusal) };
         let permit = may(&self.incident.state, &actor, Act::Write(&command)).map_err(refused)?;
-        let events = decide(&self.incident.state, &permit, &command, at).map_err(refused)?.events;
+        let events = if let Command::SetAttributes { values, .. } = &command
+            && let [(Attribute::Level, choice)] = values.as_slice()
+        {
+            self.decide_level(place, choice)?
+        } else {
+            decide(&self.incident.state, &permit, &command, at).map_err(refused)?.events
+        };
         self.write(place, &actor.id, at, &events)?;
         let makes = summarize_events(&self.incident.state, &events).ids.first().copied();
         if makes != entry.makes {
@@ -123,7 +137,10 @@ impl Replayer<'_> {
             (Command::AskQuery { source, query, .. }, Some(AnyId::EvidenceId(evidence)))
                 if !entry.unanswered =>
             {
-                self.answer(place, evidence, &source, &query, at)
+                match comparison {
+                    Some(stored) => self.store_comparison(place, &actor.id, evidence, &stored, at),
+                    None => self.answer(place, evidence, &source, &query, at),
+                }
             }
             _ => Ok(()),
         }
@@ -134,7 +151,7 @@ impl Replayer<'_> {
         let place = entry.place;
         let mut command = entry.command.clone();
         match &mut command {
-            Command::AskQuery { source, query, policy, .. } => {
+            Command::AskQuery { source, query, policy, .. } if !query.ask.is_tally() => {
                 self.sources
                     .check(source, query)
                     .map_err(|refused| ReplayError::Check { place, why: refused.reason.what })?;

@@ -200,7 +200,8 @@ fn ids_grow_with_time() {
 
 #[test]
 fn every_result_is_marked_as_replayed() {
-    assert!(runs().all(|(_, _, answered)| {
+    let mut fetched = runs().filter(|(_, run, _)| !run.query.ask.is_calculation());
+    assert!(fetched.all(|(_, _, answered)| {
         answered.replayed.as_ref().is_some_and(|replayed| !replayed.source_build.is_empty())
     }));
 }

@@ -20,6 +20,7 @@ use std::collections::BTreeMap;
 
 mod attributes;
 mod document;
+mod episodes;
 
 /// Option names of all verbs. Each verb ignores those it does not use.
 const OPTION_NAMES: [&str; 35] = [
@@ -103,6 +104,8 @@ pub(super) fn parse(
         | "cause" | "expect" => parser.parse_hypothesis(verb)?,
         "end-pass" | "section" | "pin" | "alias" | "follow-up" => parser.parse_document(verb)?,
         "set" => parser.parse_attributes()?,
+        "level" => parser.parse_level()?,
+        "compare" => parser.parse_comparison()?,
         "pin-chart" => parser.parse_chart_pin()?,
         _ => parser.parse_note(verb)?,
     };
@@ -121,6 +124,7 @@ pub(super) fn parse(
         | Command::FollowUp(FollowUpCommand::Record { .. })
         | Command::NoteContradiction { .. }
         | Command::AddMoments { .. } => Some(parser.options.value::<AnyId>("")?),
+        _ if verb == "level" => Some(parser.options.value("")?),
         _ => None,
     };
     let attached = parser.parse_attached(&command, files)?;

@@ -1,0 +1,83 @@
+//! Replays the entries that set a level or compare with its episodes, by the engine's own analyses.
+
+use super::{Place, ReplayError, Replayer};
+use analysis::tally::{self, Signals, StoredTally};
+use api::tally::NewTally;
+use evidence::query::{Ask, Query};
+use evidence::time::Micros;
+use ledger::command::SystemCommand;
+use ledger::decide::decide_system;
+use ledger::episodes::{ChartLevel, LevelChoice};
+use ledger::event::Event;
+use ledger::id::{ActorId, EvidenceId};
+use sources::parse_response;
+
+impl Replayer<'_> {
+    /// `choice` is the JSON of a [`LevelChoice`].
+    pub(super) fn decide_level(
+        &self,
+        place: Place,
+        choice: &str,
+    ) -> Result<Vec<Event>, ReplayError> {
+        let choice: LevelChoice = serde_json::from_str(choice).map_err(locate(place))?;
+        let (state, signals) = (&self.incident.state, self.load_signals(place, choice.evidence)?);
+        let crossings = tally::find_crossings(&signals, &choice, state.find_unit(choice.evidence))
+            .map_err(locate(place))?;
+        Ok(ChartLevel::new(state, choice, crossings).list_events(state))
+    }
+
+    /// Makes the comparison, and gives its query the text and the window that follow from it.
+    pub(super) fn compare(
+        &self,
+        place: Place,
+        query: &mut Query,
+    ) -> Result<StoredTally, ReplayError> {
+        let input: EvidenceId =
+            query.ask.inputs().next().unwrap_or_default().parse().map_err(locate(place))?;
+        let state = &self.incident.state;
+        let episodes = tally::list_episodes(state, state.at).map_err(locate(place))?;
+        let stored =
+            tally::compare(self.load_signals(place, input)?, &episodes, &NewTally::new(input))
+                .map_err(locate(place))?;
+        query.ask = Ask::tally(&tally::describe_query(&stored.tally), &input.to_string());
+        query.window = stored.tally.covered;
+        Ok(stored)
+    }
+
+    pub(super) fn store_comparison(
+        &mut self,
+        place: Place,
+        actor: &ActorId,
+        evidence: EvidenceId,
+        stored: &StoredTally,
+        at: Micros,
+    ) -> Result<(), ReplayError> {
+        let body = serde_json::to_vec(stored).map_err(locate(place))?;
+        let answer = SystemCommand::RecordAnswer {
+            evidence,
+            summary: Box::new(stored.reading.summary()),
+            raw: Some(self.add_blob(evidence, "application/json", &body)),
+            executed_at: at,
+            took_us: 0,
+            status: None,
+            source_build: None,
+            replayed: None,
+        };
+        self.write(place, actor, at, &decide_system(&self.incident.state, &answer))
+    }
+
+    fn load_signals(&self, place: Place, evidence: EvidenceId) -> Result<Signals, ReplayError> {
+        let signals = self.incident.state.find_run(evidence).and_then(|run| {
+            let recorded = self.recording.find(&run.source, &run.query)?;
+            let body = recorded.body.as_bytes();
+            let reading =
+                parse_response(&run.query, recorded.status, &recorded.media_type, body, usize::MAX);
+            Signals::read(&run.query, &reading.summary(), &reading, body)
+        });
+        signals.ok_or(tally::TallyError::NotOverTime).map_err(locate(place))
+    }
+}
+
+fn locate<E: ToString>(place: Place) -> impl Fn(E) -> ReplayError {
+    move |error| ReplayError::Check { place, why: error.to_string() }
+}

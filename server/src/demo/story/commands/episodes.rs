@@ -1,0 +1,38 @@
+//! Entries that set a level, and compare a result with its episodes. The replay computes both.
+
+use super::{EntryParser, find_field, parse_variant};
+use evidence::query::{Ask, Query};
+use evidence::time::Window;
+use ledger::command::Command;
+use ledger::episodes::LevelChoice;
+use ledger::event::Attribute;
+use serde_json::json;
+
+impl EntryParser<'_> {
+    pub(super) fn parse_level(&self) -> Result<Command, String> {
+        let require = |name| {
+            find_field(self.body, &["name", "level"], name)
+                .ok_or_else(|| format!("the entry has no line \"{name}\""))
+        };
+        let (evidence, side) =
+            (self.options.value("on")?, parse_variant(self.options.word("as")?)?);
+        let choice = LevelChoice::new(evidence, &require("name")?, side, &require("level")?);
+        Ok(Command::set_attribute(None, Attribute::Level, json!(choice).to_string()))
+    }
+
+    pub(super) fn parse_comparison(&self) -> Result<Command, String> {
+        Ok(Command::AskQuery {
+            stream: self.author.stream.clone().ok_or("a comparison needs a stream")?,
+            source: evidence::calculation::SOURCE.to_owned(),
+            query: Query {
+                ask: Ask::tally("", self.options.word("on")?),
+                window: Window::default(),
+            },
+            policy: String::new(),
+            question: None,
+            rerun_of: None,
+            control_of: None,
+            expects: None,
+        })
+    }
+}
