@@ -76,6 +76,7 @@ export async function startReplay(context, address, start, keys = "") {
     agenda.sort((one, other) => one.at - other.at);
     return {
       call,
+      slug: () => slug,
       loadEffect,
       listMessages,
       loadFirstScreen: async () => (await room.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json(),
@@ -95,6 +96,7 @@ export async function startReplay(context, address, start, keys = "") {
 
   return {
     api,
+    room,
     now: () => now,
     /** Schedules an incident's notifications and actions, and returns the incident. */
     follow,

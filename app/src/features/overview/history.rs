@@ -61,9 +61,9 @@ fn draw_heading(slug: &Slug, background: &Background, is_named_above: bool) -> S
         Some(id) => format!("<h2><a href=\"/i/{slug}/{id}\">{text}</a></h2> "),
         None => format!("<h2>{text}</h2> "),
     };
-    let Background { recurrence, drift, evidence, lane, .. } = background;
+    let Background { drift, evidence, lane, .. } = background;
     let mut html = String::new();
-    html.extend(recurrence.as_ref().map(|recurrence| draw_fact(recurrence.describe(), *evidence)));
+    html.extend(background.describe_episodes().map(|text| draw_fact(text, *evidence)));
     html.extend(drift.map(|drift| draw_fact(drift.describe(), Some(drift.chart))));
     let subject = if is_named_above { &lane.subject } else { &lane.name };
     html + &format!("<span class=\"meta\">{}</span>", escape_html(subject))

@@ -16,6 +16,8 @@ pub struct Background {
     pub lane: Lane,
     pub recurrence: Option<Recurrence>,
     pub drift: Option<Drift>,
+    /// The start of the history, if the fault lasted through all of it.
+    chronic_since: Option<Micros>,
     /// The time that was searched for earlier episodes.
     pub window: Option<Window>,
     /// The result that shows those episodes.
@@ -31,20 +33,13 @@ pub struct Drift {
     pub began: Micros,
     pub chart: EvidenceId,
     is_falling: bool,
-    /// Whether the history has a healthy period before it.
-    is_start_known: bool,
     onset: Option<Micros>,
 }
 
 impl Drift {
     /// Such as `Began to rise`.
     pub fn name_start(self) -> &'static str {
-        match (self.is_start_known, self.is_falling) {
-            (true, false) => "Began to rise",
-            (true, true) => "Began to fall",
-            (false, false) => "Already rising",
-            (false, true) => "Already falling",
-        }
+        if self.is_falling { "Began to fall" } else { "Began to rise" }
     }
 
     /// Such as `Began to rise around 29 Dec 10:10 UTC, 3 d before impact`.
@@ -60,12 +55,20 @@ impl Drift {
 impl Background {
     /// A first episode without a drift is the usual case, and needs no words.
     pub fn is_notable(&self) -> bool {
-        self.recurrence.is_some() || self.drift.is_some()
+        self.recurrence.is_some() || self.drift.is_some() || self.chronic_since.is_some()
+    }
+
+    /// Such as `9th time since 22 Dec`. `None` for a first episode whose start is known.
+    pub fn describe_episodes(&self) -> Option<String> {
+        match &self.recurrence {
+            Some(recurrence) => Some(recurrence.describe()),
+            None => Some(format!("Already failing on {} UTC", self.chronic_since?.short())),
+        }
     }
 
     /// Plain text, such as `QueueFull: 9th time since 22 Dec`. `None` unless it is notable.
     pub fn summarize(&self) -> Option<String> {
-        let count = self.recurrence.as_ref().map(Recurrence::describe);
+        let count = self.describe_episodes();
         let facts = Vec::from_iter(count.into_iter().chain(self.drift.map(Drift::describe)));
         self.is_notable().then(|| format!("{}: {}", self.lane.name, facts.join(". ")))
     }
@@ -98,6 +101,10 @@ impl State {
             lane: lane.clone(),
             recurrence: lanes.find_recurrence(),
             drift: self.find_drift().filter(|_| lane.is_opening),
+            chronic_since: lookback
+                .window
+                .filter(|_| lookback.is_failing_throughout())
+                .map(|window| window.start),
             window: lookback.window.or(level.as_ref().map(|level| level.crossings.known)),
             evidence: lookback
                 .firings
@@ -114,14 +121,13 @@ impl State {
         Some([vec![summary], background.caveats].concat().join(" "))
     }
 
-    /// The drift of the opening alert's metric, unless its chart is retracted.
+    /// The drift of the opening alert's metric.
     pub fn find_drift(&self) -> Option<Drift> {
         let lookback = self.find_lookback()?;
         Some(Drift {
             began: lookback.drift_began?,
-            chart: lookback.chart.filter(|chart| self.retraction_of(*chart).is_none())?,
+            chart: lookback.chart?,
             is_falling: self.alert()?.recovery == Some(Direction::Up),
-            is_start_known: lookback.healthy.is_some(),
             onset: timeline::onset(self),
         })
     }

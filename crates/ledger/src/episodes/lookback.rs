@@ -82,7 +82,7 @@ impl Lookback {
             || self.is_failing_throughout()
     }
 
-    fn is_failing_throughout(&self) -> bool {
+    pub(super) fn is_failing_throughout(&self) -> bool {
         let is_telling = self.window.is_some_and(|window| window.secs() >= MIN_TELLING_SECS);
         is_telling && self.healthy.is_none() && self.episodes.is_empty()
     }
