@@ -9,6 +9,8 @@ use ledger::episodes::Episode;
 const MIN_PAUSE_SECS: i64 = STEP_SECS;
 /// Beside a gap, this many samples prove a pause. The first and the last can still show the fault.
 const MIN_PAUSE_SAMPLES: usize = 3;
+/// A rule that is pending for longer beside a firing is so by habit, as one over many pods can be.
+const MAX_WAIT_SECS: i64 = HOUR_SECS;
 
 #[derive(Clone, Copy)]
 struct Period {
@@ -50,17 +52,21 @@ fn list_held_periods(plan: &LookbackPlan, result: &[Series]) -> Vec<Period> {
     let mut periods = join_steps(result.iter().filter(is_firing), step_secs);
     periods.push(Period { start: fired, end: fired });
     let held = join_steps(result.iter(), step_secs);
-    // If the `for` is unknown, the steps show the wait. One of over an hour is rarely a `for`.
-    let measure_wait = |secs: i64| {
-        let own = held.iter().rfind(|run| run.start <= secs && secs <= run.end + 2 * step_secs);
-        own.map_or(0, |run| (secs - run.start).min(HOUR_SECS))
+    let find_run = |secs: i64| {
+        let run = held.iter().rfind(|run| run.start <= secs && secs <= run.end + 2 * step_secs);
+        run.copied().unwrap_or(Period { start: secs, end: secs })
     };
+    let accept_wait = |secs: i64| if (0..=MAX_WAIT_SECS).contains(&secs) { secs } else { 0 };
+    // If the `for` is unknown, the alert's own wait shows it.
     if hold_secs == 0 && !plan.has_alerts {
-        let min_secs = measure_wait(fired) - step_secs;
+        let min_secs = accept_wait(fired - find_run(fired).start) - step_secs;
         periods.retain(|period| period.end == fired || period.end - period.start >= min_secs);
     }
+    // Near its threshold, a noisy metric starts the wait again and again within one episode.
     for period in &mut periods {
-        period.start -= if hold_secs > 0 { hold_secs } else { measure_wait(period.start) };
+        let run = find_run(period.start);
+        period.start -= accept_wait(period.start - run.start).max(hold_secs);
+        period.end += accept_wait(run.end - period.end);
     }
     periods.sort_by_key(|period| period.start);
     periods
