@@ -112,7 +112,7 @@ impl Engine {
         let id = match self.enqueue(actor, (ledger, state), &command_id, request).await? {
             RunStarted::InLine { evidence, .. } => evidence,
             RunStarted::NotSent { reason, .. } => {
-                return Err(refuse(FAILED, reason.what, reason.todo));
+                return Err(refuse(FAILED, reason.what, &reason.todo));
             }
         };
         let has_ended = |state: &State| state.find_run(id).is_some() && !state.is_pending(id);
