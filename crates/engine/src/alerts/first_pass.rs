@@ -20,7 +20,6 @@ use super::rule::Rule;
 use super::windows::RecentWindows;
 use crate::{Engine, failed, ids};
 use api::changes::Windows;
-use api::changes::Windows;
 use api::error::ApiError;
 use evidence::paste::FiringAlert;
 use futures::FutureExt;
