@@ -83,7 +83,9 @@ impl Engine {
         let find = move |signals| find_crossings(&signals, &choice, unit.as_deref());
         let shortest = Window { start: Micros(0), end: Micros::from_secs(SHORT_EPISODE_SECS) };
         match hold_memory(self.analyze_signals(ledger, state, id, vec![shortest], find)).await {
-            Err(ApiError::Refused { refusal }) => Err(refuse(OPERATION, refusal.why, refusal.todo)),
+            Err(ApiError::Refused { refusal }) => {
+                Err(refuse(OPERATION, refusal.why, &refusal.todo))
+            }
             found => found?.map_err(|error| refuse(OPERATION, error.to_string(), error.hint())),
         }
     }
