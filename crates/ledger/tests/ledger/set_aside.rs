@@ -61,3 +61,14 @@ fn the_activity_log_shows_what_a_person_chose_but_not_what_was_read() {
         assert_eq!(describe(event).as_deref(), Some(expected));
     }
 }
+
+#[test]
+fn an_agent_may_not_set_a_level_and_nobody_supplies_its_crossings() {
+    let mut fixture = Fixture::open();
+    let mut agent = by_link("agent", Role::Coordinator);
+    agent.nature = ActorKind::Agent;
+    let command = Command::set_attribute(None, Attribute::Level, "{}");
+    for (actor, kind) in [(agent, RefusalKind::Forbidden), (person("max"), RefusalKind::Invalid)] {
+        assert_eq!(fixture.try_execute(&actor, &command).unwrap_err().kind, kind);
+    }
+}
