@@ -488,8 +488,8 @@ metrics queries prometheus-main by demo-metrics
     title CPU of the analytics job
 
 2026-09-11T09:16:48Z level M-19 on E-113 as above
-    name Broker latency
-    level 200 ms
+    name Broker latency in ms
+    level 200
 
 2026-09-11T09:16:51Z compare E-115 on E-114
 
