@@ -21,6 +21,7 @@ const report = (selector, value, start = GRID.start, end = Infinity) => store.sc
 await report('up{job="cart"}', 1);
 await store.scrape('queue_depth{job="cart"}', GRID, (at) => ([FIRST, ONSET].some((start) => start <= at && at < start + HOUR / 2) ? 500 : 6));
 await store.scrape('concurrency_limit{job="cart"}', GRID, (at) => 20 + (Math.floor(at / HOUR) % 7));
+await report('hikaricp_connections_active{job="cart",pool="main"}', 4);
 await report('hikaricp_connections_max{job="cart",pod="cart-7d9c6b5f4d-x2x9q",instance="10.0.0.1:80",pool="main"}', 30, GRID.start, RESIZED);
 await report('hikaricp_connections_max{job="cart",pod="cart-5f4d7d9c6b-q9x2x",instance="10.0.0.2:80",pool="main"}', 8, RESIZED);
 for (const [job, at] of Object.entries(DEPLOYS)) {

@@ -48,11 +48,10 @@ fn write_answer(
     }
     facts.dedup();
     let write_time = |at: Micros| {
-        if scanned.is_none_or(|scanned| scanned.day() == at.day()) {
-            at.clock()
-        } else {
-            at.short()
-        }
+        // Beside the date of an origin, a time alone would be read as one of that day.
+        let needs_date = answer.change.is_some() && order.reaches_origin()
+            || scanned.is_some_and(|scanned| scanned.day() != at.day());
+        if needs_date { at.short() } else { at.clock() }
     };
     let time = match answer.at {
         Some(at) if answer.may_be_earlier() => format!("by {} ", write_time(at)),
