@@ -53,7 +53,7 @@ test("long ranges", async (context) => {
     const [one, other] = results.map(({ id }) => id.replace("-", "_"));
     const sql = `SELECT count(*) AS points FROM ${one} JOIN ${other} USING (time)`;
     const { data } = await api.call(`/incidents/${site.slug}/calculations`, { stream: "metrics", sql });
-    assert.equal(Number(data.rows[0].at(-1)), (7 * DAY) / 300);
+    assert.equal(Number(data.table.rows[0].at(-1)), (7 * DAY) / 300);
   });
 
   await context.test("a typed step is aligned only if the start is relative", async () => {
@@ -84,9 +84,12 @@ test("long ranges", async (context) => {
 
   await context.test("REST and MCP keep their default step, and warn of it", async (context) => {
     const query = { stream: "metrics", query: "queue", ...WEEKS };
-    const mcp = await connectHttp(site.address, createToken(site.data, "Script", { user: "Ada" }));
+    const mcp = await connectHttp(site.address, createToken(site.data, "Agent", { user: "Ada", agent: true }));
     context.after(() => mcp.client.close());
-    const results = [await api.call(`/incidents/${site.slug}/queries`, query), await mcp.call("run_query", { incident: site.slug, ...query })];
+    const results = [await api.call(`/incidents/${site.slug}/queries`, query)];
+    await ada.send("own-stream", { slug: site.slug, stream: "metrics", owner: "" });
+    await mcp.call("join_incident", { incident: site.slug, stream: "metrics" });
+    results.push(await mcp.call("run_query", { incident: site.slug, ...query }));
     assert.deepEqual(results.map(({ warnings }) => String(warnings).match(WARNING)?.[1]), ["2h", "2h"]);
   });
 
