@@ -74,10 +74,10 @@ after(async () => {
 
 const query = async (fields) => (await call("/queries", { stream: "metrics", query: "load", ...fields })).id;
 const compare = (id, fields = {}) => call(`/evidence/${id}/episodes`, fields);
-const listRows = ({ data }) => data.rows.map((cells) => Object.fromEntries(data.columns.map((name, index) => [name, cells[index]])));
+const listRows = ({ data }) => data.table.rows.map((cells) => Object.fromEntries(data.table.columns.map((name, index) => [name, cells[index]])));
 const findRow = (result, name) => listRows(result).find(({ series }) => series === name);
 const listMarks = (result) => Object.fromEntries(listRows(result).map(({ series, marks }) => [series, marks]));
-const draw = (id, incident = slug) => room.ada.get(`/rpc/episode-comparison?slug=${incident}&evidence=${id}&editable=true`);
+const draw = (id, site = room) => site.ada.get(`/rpc/episode-comparison?slug=${slug}&evidence=${id}&editable=true`);
 const whole = await query(WHOLE);
 
 test("each series is counted, and only an episode in which it never rose is a counter-example", async () => {
@@ -117,9 +117,13 @@ test("one call over MCP runs a short or coarse query over all episodes", async (
 });
 
 test("a caller who may not query, and a stressed source, get the stored result compared", async () => {
-  const [own, stressed] = [await query(LAST), await query({ ...LAST, stream: "stressed" })];
+  const incident = await openRecurring(api, "Team", EPISODES);
+  const connect = (name, scope) => restClient(room.address, createToken(room.data, name, { incident, ...scope }), `/incidents/${incident}`);
+  const [owner, coordinator] = [connect("Owner", { stream: "metrics" }), connect("Lead", { role: "coordinator" })];
+  const { id } = await owner.call("/queries", { query: "load", ...LAST });
+  const stressed = await query({ ...LAST, stream: "stressed" });
   const before = requests;
-  for (const result of [await api.call(`/incidents/${slug}/evidence/${own}/episodes`, {}), await compare(stressed)]) {
+  for (const result of [await coordinator.call(`/evidence/${id}/episodes`, { stream: "metrics" }), await compare(stressed, { stream: "stressed" })]) {
     assert.equal(listMarks(result).mirror, "???↑");
     assert.match(result.warnings.join(), /could not be run over all episodes/);
   }
@@ -145,7 +149,7 @@ test("calculations, tables and log files with times are compared", async () => {
   const long = times.flatMap((at) => Object.keys(expected).map((name) => `${toTime(at)},${name},${SERIES[name](at).toFixed(2)}`));
   assert.deepEqual(await compareFile("long.csv", ["time,service,value", ...long]), expected);
   const log = times.map((at) => `${toTime(at)} ${isIn(at, 2, 3) ? "ERROR the request timed out" : "INFO the request was served"}`);
-  assert.equal((await compareFile("app.log", log)).ERROR, "–↑↑–");
+  assert.deepEqual(await compareFile("app.log", log), { error: "–↑↑–", info: "↑––↑", "All lines": "––––" });
 });
 
 test("a finding's numbers are checked, and the report shows its row", async () => {
@@ -161,6 +165,14 @@ test("a finding's numbers are checked, and the report shows its row", async () =
   const report = await (await room.ada.get(`/i/${slug}/post-mortem.md`)).text();
   assert.match(report, /backup.*1 of 4.*25%.*Not raised in the longest episode/);
   assert.ok(findRow(await call(`/evidence/${result.id}:4`), "backup"));
+});
+
+test("only the count of raised episodes confirms such a count, whatever the episodes are called", async () => {
+  const evidence = [(await compare(whole)).id];
+  const check = async (count) => (await call("/findings", { text: `backup was busy in only ${count} of 4 stalls.`, evidence })).numbers.map(({ status }) => status);
+  assert.deepEqual(await check(1), ["found", "found"]);
+  // Its row also has 3 episodes without it, and the level 5.
+  for (const count of [3, 5]) assert.equal((await check(count))[0], "not_found");
 });
 
 test("the form edits one level as new evidence, and refuses what it cannot apply", async () => {
@@ -181,21 +193,23 @@ test("the form edits one level as new evidence, and refuses what it cannot apply
   assert.doesNotMatch(markup, /<img/);
 });
 
-test("a comparison keeps its episodes, travels in a bundle, and is redacted with its input", async () => {
+test("a comparison keeps its episodes, travels in a bundle, and is redacted with its input", async (context) => {
   const { id } = await compare(whole);
   const drawn = await (await draw(id)).json();
   await openRecurring(api, "Stall", [[hour(55), hour(56)]]);
   assert.equal(listMarks(await compare(whole)).mirror, "↑↑↑↑–");
   assert.equal(await (await draw(id)).json(), drawn);
 
+  const other = await startRoom(sources[0], "metrics");
+  context.after(other.stop);
   const bundle = join(room.data, "bundle.zip");
-  for (const command of [["export", slug, "--format", "json", "--out", bundle], ["import", bundle, "--as", "copy"]]) {
-    const { status, stderr } = inquest([...command, "--data", room.data]);
+  for (const command of [["export", slug, "--format", "json", "--out", bundle, "--data", room.data], ["import", bundle, "--data", other.data]]) {
+    const { status, stderr } = inquest(command);
     assert.equal(status, 0, stderr);
   }
-  assert.equal(await (await draw(id, "copy")).json(), drawn);
+  assert.equal(await (await draw(id, other)).json(), drawn);
 
   await room.ada.send("redact", { slug, evidence: whole, why: "It names a customer." });
-  assert.equal((await draw(id)).status, 404);
+  await assert.rejects(draw(id), /404/);
   assert.doesNotMatch(JSON.stringify(await call(`/evidence/${id}`)), /mirror/);
 });

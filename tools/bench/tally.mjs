@@ -48,7 +48,7 @@ export async function measureTally(report) {
       const begun = performance.now();
       const { data } = await call(`/evidence/${id}/episodes`, {});
       times.push(performance.now() - begun);
-      assert.deepEqual(data.rows[0].slice(0, 2).map(String), [`web-${SERIES - 1}`, String(EPISODES)]);
+      assert.deepEqual(data.table.rows[0].slice(0, 2).map(String), [`web-${SERIES - 1}`, String(EPISODES)]);
     }
     const median = times.sort((one, other) => one - other)[ROUNDS >> 1];
     report(`comparing ${SERIES} series of ${POINTS} points with ${EPISODES} episodes, p50`, median, "ms", GOALS.episodeComparisonMs);

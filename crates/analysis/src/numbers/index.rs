@@ -32,6 +32,8 @@ pub struct Index {
     pub(super) is_complete: bool,
     /// Whether the source stopped counting, so that there may be more matches than its total.
     pub(super) has_open_total: bool,
+    /// Whether it is a comparison with the episodes.
+    pub(super) is_tally: bool,
     /// The time that the evidence covers.
     pub(super) covered: Option<Window>,
     /// The time between samples, or zero.

@@ -39,7 +39,7 @@ struct CompareWithEpisodes {
     count_no_data: Option<bool>,
     /// Sends no query.
     as_stored: Option<bool>,
-    /// Where to keep the result.
+    /// Where to keep the result. Required of a coordinator.
     stream: Option<String>,
 }
 

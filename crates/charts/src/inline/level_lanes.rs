@@ -1,6 +1,6 @@
 //! A lane for each series, with its own scale and its level, across the numbered episodes.
 
-use super::axis::{TimeAxis, for_each_width, shorten, strip_shared_words};
+use super::axis::{TimeAxis, for_each_width, measure, shorten, strip_shared_words};
 use super::{escape, range_with_zero, wrap_svg};
 use crate::colour;
 use evidence::display::{format_tick, format_value};
@@ -72,6 +72,12 @@ fn draw_episodes(episodes: &[Window], window: Window, axis: TimeAxis, bottom: f6
     format!("<g class=\"danger\">{}{heading}{numbers}</g>", String::from_iter(shades))
 }
 
+/// A unit that does not fit is left to the table.
+fn describe_peak(peak: f64, unit: &str) -> String {
+    let describe = |unit| format!("peak {}", format_value(peak, unit));
+    describe(if measure(&describe(unit)) < NAME_WIDTH as f64 { unit } else { "" })
+}
+
 impl LevelLane<'_> {
     fn draw(&self, axis: TimeAxis, unit: &str) -> String {
         let values = self.curve.iter().flatten().map(|(_, value)| *value);
@@ -88,13 +94,13 @@ impl LevelLane<'_> {
         }
         let level = y(self.level);
         format!(
-            "<text x=\"-{NAME_WIDTH}\" y=\"43\">peak {}</text>\
+            "<text x=\"-{NAME_WIDTH}\" y=\"43\">{}</text>\
              <line class=\"grid\" x2=\"100%\" y1=\"{LANE_HEIGHT}\" y2=\"{LANE_HEIGHT}\"/>\
              <line class=\"reference\" x2=\"100%\" y1=\"{level:.1}\" y2=\"{level:.1}\"/>\
              <text x=\"100%\" dx=\"8\" y=\"{level:.1}\" dy=\"4\">{}</text>\
              <svg width=\"100%\" height=\"{LANE_HEIGHT}\" viewBox=\"0 0 100 {LANE_HEIGHT}\" \
              preserveAspectRatio=\"none\"><path class=\"line\" d=\"{path}\"/></svg>",
-            escape(&format_value(peak, unit)),
+            escape(&describe_peak(peak, unit)),
             escape(&format_tick(self.level, unit))
         )
     }

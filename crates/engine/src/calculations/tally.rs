@@ -24,6 +24,8 @@ use ledger::may::{Act, may};
 use ledger::state::{Evidence, State};
 
 const FAILED: &str = "could not compare with the episodes";
+const UNREAD_WARNING: &str = "The last episode is taken to go on until now, but no reading of its \
+    rule confirms that. It may have ended, or be several episodes.";
 
 impl Engine {
     pub(super) async fn record_tally(
@@ -48,6 +50,9 @@ impl Engine {
         decide(&state, &may(&state, actor, Act::Write(&draft))?, &draft, started)?;
         let input = check_usable(&state, request.evidence)?;
         let episodes = tally::list_episodes(&state, started).map_err(explain)?;
+        let is_unread = state.list_lanes().list_counted().any(|lane| {
+            lane.as_of.is_none() && lane.episodes.last().is_some_and(|last| last.cleared.is_none())
+        });
 
         let mut shortfall = None;
         if request.may_query
@@ -69,7 +74,7 @@ impl Engine {
         let mut stored = compared.map_err(|error| {
             refuse(FAILED, error.to_string(), shortfall.as_deref().unwrap_or(error.hint()))
         })?;
-        if let Some(warning) = shortfall {
+        for warning in shortfall.into_iter().chain(is_unread.then(|| UNREAD_WARNING.to_owned())) {
             stored.warn(warning);
         }
         let ask = Ask::tally(&tally::describe_query(&stored.tally), &input);

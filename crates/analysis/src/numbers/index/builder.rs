@@ -200,6 +200,7 @@ impl Builder {
             drafts: Vec::new(),
             typed: Typed::Nothing,
             lineage: None,
+            is_tally: false,
         }
     }
 }

@@ -72,6 +72,7 @@ impl Index {
             builder.add_counts(&headline);
         }
         Self {
+            is_tally: query.ask.is_tally(),
             step_secs: step_of(query).unwrap_or(0),
             drafts: vec![Draft::new(headline, evidence, None)],
             ..builder.finish(evidence, text)

@@ -123,7 +123,9 @@ impl<'s, 'a> Rater<'s, 'a> {
             candidate.relevance += weight::PROMINENT;
         }
         self.time.rate(&mut candidate);
-        candidate.doubt = candidate.doubt.max(self.check_meaning(&candidate));
+        candidate.doubt = candidate
+            .doubt
+            .max(self.check_episode_count().unwrap_or_else(|| self.check_meaning(&candidate)));
         if let Some(role) = &self.role {
             match role.check(value, candidate.is_cited) {
                 Doubt::None => candidate.relevance += weight::STATED,
@@ -293,6 +295,29 @@ impl<'s, 'a> Rater<'s, 'a> {
             Kind::Text => is_extreme && *name != NameId::EMPTY && values.len() > 1,
             Kind::Total => true,
             Kind::Parameter | Kind::Size | Kind::Window | Kind::Elapsed => false,
+        }
+    }
+
+    /// In a comparison with the episodes, each number of `3 of 9` has its own column. `None` leaves
+    /// the value to the usual check.
+    fn check_episode_count(&self) -> Option<Doubt> {
+        let Measurement { quantity, wording, .. } = self.scope.wanted;
+        let is_count = matches!(quantity.unit.dimension, Dimension::Plain | Dimension::Count);
+        if !self.scope.index.is_tally || self.column.kind != Kind::Cells || !is_count {
+            return None;
+        }
+        let column = self.scope.index.names.text(self.column.name);
+        if wording.word_after != "of" {
+            return (wording.word_before == "of" && column == "episodes").then_some(Doubt::None);
+        }
+        let is_said =
+            |phrase: &str| wording.clauses.first().is_some_and(|near| near.contains(phrase));
+        match column.strip_suffix("_in") {
+            Some(side @ ("raised" | "lowered")) => {
+                is_said(&format!("not {side}")).then_some(Doubt::Unproven)
+            }
+            Some(other) => (!is_said(&other.replace('_', " "))).then_some(Doubt::Unproven),
+            None => Some(Doubt::Contradicted),
         }
     }
 
