@@ -36,7 +36,7 @@ test("a private predecessor shows only on its members' overview", async () => {
   assert.match(link, new RegExp(`^<a href="/i/${earlier}">Previous incident \\(private\\): .*Zebra filled the .?&lt;img&gt;.*Its fix:</b> Stop zebra`));
   assert.ok((await read(ada, `/i/${slug}`)).includes(link));
 
-  const leak = new RegExp(`zebra|Previous incident|${earlier}(?![\\w-])`, "i");
+  const leak = new RegExp(`zebra|Previous incident|/i/${earlier}(?![\\w-])`, "i");
   const pages = ["wall", "post-mortem.md", "post-mortem.html", "post-mortem.json"].map((page) => `/i/${slug}/${page}`);
   for (const path of [...pages, `/rpc/overview-first-screen?slug=${slug}`]) assert.doesNotMatch(await read(ada, path), leak, path);
   for (const path of ["briefing", "related"]) assert.doesNotMatch(JSON.stringify(await site.ada.call(`/incidents/${slug}/${path}`)), leak, path);

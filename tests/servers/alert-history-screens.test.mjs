@@ -8,7 +8,8 @@ import { startRuleStore } from "../support/rule-store.mjs";
 const HOUR = 3600;
 const DAY = 24 * HOUR;
 const ONSET = toSecs("2026-09-10T13:00:00Z");
-const GRID = { start: ONSET - 6 * DAY, end: ONSET + HOUR, step: 60 };
+/** The store refuses samples that are four and a half days older than its newest. */
+const GRID = { start: ONSET - 4.25 * DAY, end: ONSET + 3 * HOUR, step: 60 };
 const STALLS = [ONSET - 3 * DAY, ONSET - 30 * HOUR, ONSET];
 const FALL = ONSET - 2 * DAY;
 
@@ -42,7 +43,7 @@ async function assertSaidEverywhere(incident, pattern) {
 
 test("a third episode is counted everywhere, and a short history says so", async () => {
   await assertSaidEverywhere(incidents.Stalls, /3rd time since 7 Sep/);
-  await assertSaidEverywhere(incidents.Stalls, /The history covers only [56] d[^,]*, because the source has no older data/);
+  await assertSaidEverywhere(incidents.Stalls, /The history covers only 4 d[^,]*, because the source has no older data/);
   const { episodes } = await loadHistory(incidents.Stalls);
   for (const [index, start] of STALLS.entries()) assertNear(episodes[index].began, start, 600, "an episode's start");
 });
@@ -73,11 +74,17 @@ test("a slow fall is charted, with its start beside the onset", async () => {
 
 test("a fault that is older than the history is given no start", async () => {
   await assertSaidEverywhere(incidents.Chronic, /No healthy period was found, so the fault may be older/);
-  await assertSaidEverywhere(incidents.Chronic, /Already failing on 4 Sep/);
+  await assertSaidEverywhere(incidents.Chronic, /Already failing on 6 Sep/);
 });
 
 test("a first episode without a drift adds nothing to the screen or the report", async () => {
   const screen = await loadScreen(incidents.Once);
   assert.deepEqual([screen.history, screen.history_plot], ["", ""]);
   assert.doesNotMatch(await read(incidents.Once, "/post-mortem.md"), /History/);
+});
+
+test("the caption gives the onset once the chart has moved past it", async () => {
+  await replay.playUntil(GRID.end);
+  await incidents.Once.read();
+  assert.match((await loadScreen(incidents.Once)).caption, /Start of impact: (12:59|13:00):\d\d, estimated/);
 });

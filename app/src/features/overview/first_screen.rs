@@ -150,11 +150,7 @@ impl Scene<'_> {
         let Some(chart) = self.chart.as_ref().filter(|_| is_drawn) else {
             return format!("<h2>{name}</h2>{runbook}{}", self.draw_onset());
         };
-        // The chart has the time.
-        let onset = match self.state.qualify_onset() {
-            Some(origin) => format!("<span class=\"meta push\">Start of impact: {origin}</span>"),
-            None => String::new(),
-        };
+        let onset = self.draw_onset_origin().unwrap_or_default();
         let evidence = chart.evidence.map(|id| id.to_string()).unwrap_or_default();
         let title = draw_link(&format!("/i/{}/{evidence}", self.slug), &escape_html(&chart.title));
         let is_repeated = self.state.alert().is_some_and(|alert| alert.name == chart.title);
@@ -169,6 +165,17 @@ impl Scene<'_> {
             escape_html(&chart.figure),
             escape_html(&chart.qualify_figure()),
         )
+    }
+
+    /// How the onset is known, with its time unless the chart reaches back to it.
+    fn draw_onset_origin(&self) -> Option<String> {
+        let (onset, mut text) =
+            (timeline::onset(self.state)?, self.state.qualify_onset()?.to_owned());
+        if !self.choose_axis().is_some_and(|axis| axis.shows(onset)) {
+            let now = self.present.as_ref().map_or(self.state.at, |present| present.read_at);
+            text = format!("{}, {text}", Present::format_time(onset, now));
+        }
+        Some(format!("<span class=\"meta push\">Start of impact: {text}</span>"))
     }
 
     fn draw_name(&self) -> String {
@@ -290,8 +297,12 @@ impl Scene<'_> {
         let recorded = || {
             list_impact_periods(self.state).last().map(|last| Outage::new(last.began, last.ended))
         };
+        // A slow rule begins to hold long after the onset, and that is still the outage that was scanned.
+        let has_onset = timeline::onset(self.state).is_some_and(|onset| onset <= scanned);
+        let alert = self.state.alert().filter(|_| has_onset);
+        let covered = alert.map_or(scanned, |alert| alert.started.max(scanned));
         let since = match last.or_else(recorded) {
-            Some(outage) if outage.began > scanned => ", before the last outage began",
+            Some(outage) if outage.began > covered => ", before the last outage began",
             Some(outage) if outage.ended > Some(scanned) => ", before the recovery",
             _ => "",
         };

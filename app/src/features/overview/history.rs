@@ -9,7 +9,7 @@ use crate::features::changes::axis::Axis;
 use api::alerts::AlertChart;
 use api::changes::Windows;
 use evidence::time::Window;
-use ledger::episodes::{Background, Drift};
+use ledger::episodes::{Background, Drift, Lane};
 use ledger::id::{EvidenceId, Slug};
 use ledger::state::State;
 use ledger::text::escape_html;
@@ -37,13 +37,15 @@ pub(super) fn draw_history(
     let background = state.find_background(&lanes.lanes).filter(Background::is_notable)?;
     let has_one_rule = lanes.lanes.rules.len() == 1;
     let drift = background.drift.zip(drift_chart);
-    let mut plot =
-        drift.and_then(|(drift, chart)| draw_drift(state, drift, chart)).unwrap_or_default();
+    let strip_window = choose_strip_window(&background, lanes);
+    let chart = drift.and_then(|(drift, chart)| draw_drift(state, drift, chart, strip_window));
+    let mut plot = chart.unwrap_or_default();
     let other_lanes = lanes.draw(state);
     // Several lanes share an axis, which already shows the episodes of the incident itself.
     let is_in_lanes =
         !has_one_rule && !other_lanes.is_empty() && background.lane.earlier.is_empty();
-    let strip = draw_strip(&background, lanes).filter(|_| !is_in_lanes);
+    let strip =
+        strip_window.filter(|_| !is_in_lanes).map(|window| draw_strip(&background.lane, window));
     plot += &match strip {
         Some(strip) if has_one_rule => strip + &lanes.draw_doubts(state),
         strip => strip.unwrap_or_default() + &other_lanes,
@@ -65,37 +67,51 @@ fn draw_heading(slug: &Slug, background: &Background, is_named_above: bool) -> S
     let mut html = String::new();
     html.extend(background.describe_episodes().map(|text| draw_fact(text, *evidence)));
     html.extend(drift.map(|drift| draw_fact(drift.describe(), Some(drift.chart))));
-    let subject = if is_named_above { &lane.subject } else { &lane.name };
-    html + &format!("<span class=\"meta\">{}</span>", escape_html(subject))
+    if !is_named_above {
+        html += &format!("<span class=\"meta\">{}</span>", escape_html(&lane.name));
+    }
+    html
 }
 
-fn draw_drift(state: &State, drift: Drift, chart: &AlertChart) -> Option<String> {
+/// Above a strip, the chart shares its axis.
+fn draw_drift(
+    state: &State,
+    drift: Drift,
+    chart: &AlertChart,
+    strip: Option<Window>,
+) -> Option<String> {
     let ((start, _), (end, _)) = (chart.points.first()?, chart.points.last()?);
     let window = Window { start: drift.began.min(*start), end: chart.fired.max(*end) };
-    let axis = Axis { onset: timeline::onset(state), ..to_axis(window) };
+    let axis = Axis { onset: timeline::onset(state), ..to_axis(strip.unwrap_or(window)) };
     let drawing = draw_drift_chart(axis, chart, drift, CHART_HEIGHT);
     Some(format!("<div class=\"chart alert-plot\">{drawing}</div>"))
 }
 
-fn draw_strip(background: &Background, lanes: &ShownLanes) -> Option<String> {
-    let Background { recurrence, lane, window: searched, .. } = background;
+/// `None` unless the fault has recurred.
+fn choose_strip_window(background: &Background, lanes: &ShownLanes) -> Option<Window> {
+    let Background { recurrence, drift, window: searched, .. } = background;
     let mut window = lanes.find_axis()?;
     window.start = window.start.min(recurrence.as_ref()?.since);
+    window.start = drift.map_or(window.start, |drift| drift.began.min(window.start));
     // Over two weeks, the episodes of one hour would merge into a single mark.
     if let Some(searched) = searched {
         let earliest = window.start.plus_secs(-2 * window.secs());
         window.start = window.start.min(searched.start.max(earliest));
     }
+    Some(window)
+}
+
+fn draw_strip(lane: &Lane, window: Window) -> String {
     let axis = to_axis(window);
     let mut ticks = String::new();
     for tick in axis.list_ticks() {
         ticks +=
             &format!("<span style=\"left:{:.2}%\">{}</span> ", axis.locate(tick.at), tick.label);
     }
-    Some(format!(
+    format!(
         "<div class=\"episode-strip\">{}<p aria-hidden=\"true\">{ticks}</p></div>",
         draw_track(lane, &lane.earlier, window)
-    ))
+    )
 }
 
 /// An axis without a baseline.

@@ -29,7 +29,9 @@ impl Engine {
         let mut chart = AlertChart::default();
         chart.fires_below = alert.recovery == Some(Direction::Up);
         chart.points = keep_worst(&points, chart.fires_below)?;
-        stored.unit().clone_into(&mut chart.unit);
+        // The history's query wraps the metric, which can hide its unit.
+        let recent = self.summarize_alert_chart(ledger, state).await.ok().flatten();
+        chart.unit = recent.map_or_else(|| stored.unit().to_owned(), |recent| recent.unit);
         chart.threshold = alert.threshold.and_then(|text| text.parse().ok());
         chart.is_level = alert.level.is_some();
         chart.fired = alert.started;
