@@ -71,6 +71,6 @@ test("the demo's CPU bursts line up with only two of its episodes", async (conte
   const visitor = desk(demo.address, await demo.be("demo-metrics"));
   // The lab models the five days, two evenings, three rebalances and the afternoon of 10 September.
   assert.match(await readText(visitor, "/i/lock-convoy"), /7th time since 2 Sep/);
-  assert.match(await readText(visitor, "/i/lock-convoy/E-115"), /Not raised in episode 7 \(10 Sep 12:50, 5 h\)/);
-  assert.match(await readText(visitor, "/i/lock-convoy/H-2"), /F-31/);
+  assert.match(await readText(visitor, "/i/lock-convoy/E-115"), /\?↑↑––––/);
+  assert.doesNotMatch(await readText(visitor, "/i/lock-convoy/post-mortem.md"), /F-31 has numbers/);
 });

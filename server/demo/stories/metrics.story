@@ -473,7 +473,7 @@ metrics queries prometheus-main by demo-metrics
 
 2026-09-11T09:16:05Z run E-113
     from 2026-09-02T00:00:00Z to 2026-09-11T09:00:00Z
-    step 10m
+    step 5m
     promql cluster:produce_totaltimems:p99_max
 
 2026-09-11T09:16:05Z set E-113
@@ -491,10 +491,10 @@ metrics queries prometheus-main by demo-metrics
     name Broker latency in ms
     level 200
 
-2026-09-11T09:16:51Z compare E-115 on E-114
+2026-09-11T09:16:51Z compare E-115 on E-114 at 6
 
 2026-09-11T09:16:55Z finding F-31 on E-115
-    The analytics job's CPU was raised in 2 of 7 episodes, and not in the last, which lasted 5 h.
+    CPU was raised in 2 of 7 episodes, and not in the last.
 
 2026-09-11T09:16:57Z set H-2
     ruled_out_by F-31

@@ -93,6 +93,7 @@ fn choose_strip_window(background: &Background, lanes: &ShownLanes) -> Option<Wi
     let mut window = lanes.find_axis()?;
     window.start = window.start.min(recurrence.as_ref()?.since);
     window.start = drift.map_or(window.start, |drift| drift.began.min(window.start));
+    window.end = window.end.max(lane.as_of.unwrap_or_default());
     // Over two weeks, the episodes of one hour would merge into a single mark.
     if let Some(searched) = searched {
         let earliest = window.start.plus_secs(-2 * window.secs());

@@ -181,9 +181,9 @@ impl ShownLanes {
                 text.extend(find_clearing(lane).map(|at| format!(" {}", time(at))));
             }
             (Group::Firing, _) if lane.is_level => "Beyond the level".clone_into(&mut text),
-            (Group::Unknown, RuleStatus::ResultEnded) => text.extend(
-                lane.as_of.map(|end| format!(" after {}, where its chart ends", end.short())),
-            ),
+            (Group::Unknown, RuleStatus::ResultEnded) => {
+                text.extend(lane.as_of.map(|end| format!(" after {}", end.short())))
+            }
             (Group::Unknown, RuleStatus::NoData) => text += ": no data",
             (Group::Unknown, RuleStatus::LostTraffic) => text += ": traffic fell",
             (Group::Unknown, _) => text += ": not read",

@@ -1,7 +1,7 @@
 //! Says since when a fault has recurred or drifted. The overview, the briefing, the chat and the report
 //! all use these words.
 
-use super::{ChartLevel, Lane, Lanes, Lookback, Recurrence};
+use super::{Lane, Lanes, Lookback, Recurrence};
 use crate::event::Direction;
 use crate::id::EvidenceId;
 use crate::state::State;
@@ -93,8 +93,10 @@ impl State {
         let level = self.find_level().filter(|_| lane.is_level);
         let caveats = match (&lookback, &level) {
             (Some(lookback), _) => list_caveats(lookback),
-            (None, Some(level)) => vec![describe_coverage(level)],
-            (None, None) => Vec::new(),
+            (None, Some(level)) if level.begins_crossed() => {
+                vec!["Its chart begins within an episode, so the fault may be older.".to_owned()]
+            }
+            (None, _) => Vec::new(),
         };
         let lookback = lookback.unwrap_or_default();
         Some(Background {
@@ -131,12 +133,6 @@ impl State {
             onset: timeline::onset(self),
         })
     }
-}
-
-fn describe_coverage(level: &ChartLevel) -> String {
-    let doubt =
-        if level.begins_crossed() { " within an episode, so the fault may be older" } else { "" };
-    format!("Its chart begins on {} UTC{doubt}.", level.crossings.known.start.short())
 }
 
 fn list_caveats(lookback: &Lookback) -> Vec<String> {

@@ -36,9 +36,10 @@ impl Replayer<'_> {
             query.ask.inputs().next().unwrap_or_default().parse().map_err(locate(place))?;
         let state = &self.incident.state;
         let episodes = tally::list_episodes(state, state.at).map_err(locate(place))?;
-        let stored =
-            tally::compare(self.load_signals(place, input)?, &episodes, &NewTally::new(input))
-                .map_err(locate(place))?;
+        let mut request = NewTally::new(input);
+        request.level = Some(query.ask.text().parse().map_err(locate(place))?);
+        let stored = tally::compare(self.load_signals(place, input)?, &episodes, &request)
+            .map_err(locate(place))?;
         query.ask = Ask::tally(&tally::describe_query(&stored.tally), &input.to_string());
         query.window = stored.tally.covered;
         Ok(stored)

@@ -20,12 +20,13 @@ impl EntryParser<'_> {
         Ok(Command::set_attribute(None, Attribute::Level, json!(choice).to_string()))
     }
 
+    /// Until the replay, the query's text is the level above which a value counts as raised.
     pub(super) fn parse_comparison(&self) -> Result<Command, String> {
         Ok(Command::AskQuery {
             stream: self.author.stream.clone().ok_or("a comparison needs a stream")?,
             source: evidence::calculation::SOURCE.to_owned(),
             query: Query {
-                ask: Ask::tally("", self.options.word("on")?),
+                ask: Ask::tally(self.options.word("at")?, self.options.word("on")?),
                 window: Window::default(),
             },
             policy: String::new(),
