@@ -75,7 +75,7 @@ test("the onset and the baseline precede the alert's wait and ranges", async (co
       const [{ baseline }] = (await room.api.call(`/incidents/${slug}/analyses/changes`)).scans;
       assert.ok(Date.parse(baseline.to) / 1000 < FAULT, baseline.to);
       assert.match(headline, /orders/);
-      if (charts) assert.equal((await room.listRuns(slug)).filter(({ query }) => query.ask.language === "promql_range" && !/ALERTS|s:60s]/.test(query.ask.text)).length, charts);
+      if (charts) assert.equal((await room.listRuns(slug)).filter(({ query }) => query.ask.language === "promql_range" && !/ALERTS|^max/.test(query.ask.text)).length, charts);
     });
   }
 });

@@ -68,14 +68,14 @@ after(async () => {
 
 /** `intercept` may answer a request in the place of Prometheus, given the minutes that it spans. */
 async function start(context, { policy, intercept } = {}) {
-  const rules = [];
+  const rules = Object.entries({ Stalls: "stalls", Recorded: "stalls", waiting: "waiting" })
+    .map(([name, metric]) => ({ name, query: `${metric} > 100`, duration: 60 * HOLD }));
   const source = await startWatchedSource(context, ({ path, form }) => {
     if (path === "/api/v1/rules") return { groups: [{ rules }] };
     return intercept?.((form.get("end") - form.get("start")) / 60) || fetch(`${prometheus.url}${path}?${form}`);
   });
   const room = await startAlertRoom(context, describeSource("metrics", "prometheus", source, policy));
   async function open(name, expression = `${name} > 100`, labels = {}) {
-    rules.push({ name, query: expression, duration: 60 * HOLD });
     const slug = await room.notify(buildGroup(name, { expression, labels, started: FAULT }));
     const view = await room.waitForEnd(slug, 90_000);
     return { slug, view, lookback: await room.loadLookback(slug), call: (path) => room.api.call(`/incidents/${slug}${path}`) };
@@ -110,6 +110,10 @@ test("the episodes of a workload are those that outlast the rule's wait, and a g
 
 test("the source's own record of the alert is preferred", async () => {
   assertEpisodes((await shared.openStalls("Recorded")).lookback, [STALLS[2]]);
+});
+
+test("the wait of a rule that the source does not list is taken from the alert's own", async () => {
+  assertEpisodes((await shared.openStalls("Unlisted")).lookback, STALLS);
 });
 
 test("a series that exists only during a fault pauses by being absent", async () => {

@@ -13,7 +13,7 @@ const GENERATOR = fileURLToPath(new URL("../samples/weeks/generate.py", import.m
 /** Another version may draw other random numbers. */
 const NUMPY = "numpy==2.4.6";
 /** A Friday, as by the estate's own clock. */
-const END = "2025-12-05T06:30:00+00:00";
+const END = "2026-12-04T06:30:00+00:00";
 
 async function generate(folder) {
   const [python, out] = [join(folder, "python/bin/python"), join(folder, "out")];

@@ -90,8 +90,8 @@ impl FirstPass {
         let conclude = move || used_plan.conclude(&chart.series, &firings.series, onset);
         let mut lookback = compute(ledger, conclude).await?;
         (lookback.chart, lookback.firings) = (Some(chart.id), Some(firings.id));
-        let needs_level = lookback.decides_normal() && lookback.normal.is_some();
-        if let Some(healthy) = lookback.healthy.filter(|_| needs_level && reader.has_spare_query)
+        let needs_level = lookback.normal.is_some() && reader.has_spare_query;
+        if let Some(healthy) = lookback.healthy.filter(|_| needs_level)
             && let Ok(Ok(level)) = reader.run(LEVEL_TITLE, plan.write_level(healthy)).await
         {
             lookback.normal = LookbackPlan::read_level(&level.series).or(lookback.normal);

@@ -77,7 +77,7 @@ impl Lane {
 
     /// Adds the earlier episodes, and takes the normal level from before the first of them.
     fn look_back(&mut self, lookback: Lookback, set_aside: Option<&SetAside>) {
-        if lookback.decides_normal() {
+        if lookback.decides_normal() || self.normal.is_none() {
             self.normal = lookback.normal;
         }
         let first = self.episodes.iter().chain(&self.unrelated).map(|own| own.began).min();
