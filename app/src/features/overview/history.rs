@@ -89,7 +89,7 @@ fn draw_drift(
 
 /// `None` unless the fault has recurred.
 fn choose_strip_window(background: &Background, lanes: &ShownLanes) -> Option<Window> {
-    let Background { recurrence, drift, window: searched, .. } = background;
+    let Background { recurrence, drift, lane, window: searched, .. } = background;
     let mut window = lanes.find_axis()?;
     window.start = window.start.min(recurrence.as_ref()?.since);
     window.start = drift.map_or(window.start, |drift| drift.began.min(window.start));
