@@ -48,8 +48,11 @@ impl Engine {
         let draft = build_command(&stream, Query { ask, window: instant(started) }, None);
         self.check_token_scope(actor, &draft)?;
         decide(&state, &may(&state, actor, Act::Write(&draft))?, &draft, started)?;
+        // The recorded episodes may be out of date if nobody has looked at the overview.
+        self.check_lanes(&ledger).await?;
+        let state = self.state(&ledger).await?;
         let input = check_usable(&state, request.evidence)?;
-        let episodes = tally::list_episodes(&state, started).map_err(explain)?;
+        let episodes = tally::list_episodes(&state, self.clock.now()).map_err(explain)?;
         let is_unread = state.list_lanes().list_counted().any(|lane| {
             lane.as_of.is_none() && lane.episodes.last().is_some_and(|last| last.cleared.is_none())
         });
