@@ -28,9 +28,10 @@ impl Chart {
     }
 }
 
+/// A shade over the whole range would set nothing apart, so it is left out.
 pub(crate) fn list_shades(episodes: &[Episode], range: Window) -> Vec<EpisodeShade> {
     let to_shade = |(episode, number): (&Episode, usize)| {
-        Some(EpisodeShade { number, window: episode.clip_to(range)? })
+        Some(EpisodeShade { number, window: episode.clip_to(range).filter(|part| *part != range)? })
     };
     episodes.iter().zip(1..).filter_map(to_shade).collect()
 }
