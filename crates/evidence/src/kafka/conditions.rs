@@ -16,7 +16,7 @@ pub(super) const MIN_BASELINE_SAMPLES: usize = 5;
 /// Consecutive decreases after which a percentile counts as falling.
 pub(super) const MIN_DECREASES: usize = 3;
 /// Gauges and percentiles are unreliable for this long after a start.
-const WARM_UP_SECS: u32 = 180;
+pub(super) const WARM_UP_SECS: u32 = 180;
 /// Log recovery can delay a broker's first metrics for this long after its process starts.
 const MAX_START_SECS: f64 = 1_800.0;
 
@@ -30,7 +30,7 @@ pub enum Condition {
     AtBaseline,
     /// Beyond the fixed limit, with too few samples to tell whether that is usual.
     NoBaseline,
-    /// Beyond the fixed limit just after a restart.
+    /// Not running yet, or beyond the fixed limit just after a restart.
     Starting,
     /// High but steadily decreasing. Kafka's percentiles decay for minutes after the load has
     /// ended.
@@ -146,6 +146,7 @@ impl Timeline<'_> {
             self.samples.keys().copied().filter(|at| self.looks_restarted(*at, times)).collect();
         let is_starting = |at: Micros| {
             self.context_value(Role::Uptime, at).is_some_and(|secs| secs <= f64::from(WARM_UP_SECS))
+                || self.context_value(Role::WarmingUp, at).is_some()
                 || restarts
                     .iter()
                     .any(|start| (*start..=start.plus_secs(WARM_UP_SECS.into())).contains(&at))
@@ -166,6 +167,7 @@ impl Timeline<'_> {
                 Judgement::of(self.signal, value)?,
                 baseline.or(self.context_value(Role::Baseline, at)),
             ) {
+                _ if self.context_value(Role::Starting, at).is_some() => Condition::Starting,
                 (Judgement::Clean, _) => Condition::Clean,
                 _ if is_starting(at) => Condition::Starting,
                 (Judgement::Blocked, _) => Condition::Blocked,

@@ -1,6 +1,6 @@
 //! Builds leadership queries from the metric names that a source has.
 
-use super::conditions::{MIN_BASELINE_SAMPLES, MIN_DECREASES};
+use super::conditions::{MIN_BASELINE_SAMPLES, MIN_DECREASES, WARM_UP_SECS};
 use super::roles::Role;
 use crate::entries::CHANGE_LABEL;
 use crate::promql::quote;
@@ -89,6 +89,9 @@ const LEADER: &str = "kafka_topic_partition_leader";
 /// With a longer step, a signal is reduced to its worst sample per step, so that no spike is
 /// skipped.
 const MAX_PLAIN_STEP_SECS: u32 = 5;
+
+/// The `BrokerState` of a running broker. The lower ones are not running, starting and recovering.
+const RUNNING: u8 = 3;
 
 /// A source's metric names and the filters to apply.
 struct Source<'a> {
@@ -235,8 +238,8 @@ impl Source<'_> {
         Some(parts.join(" or "))
     }
 
-    /// Adds the context for judging a signal: the broker's uptime and, for a latency, its baseline
-    /// and trend.
+    /// Adds the context for judging a signal: the broker's state and uptime and, for a latency, its
+    /// baseline and trend.
     fn add_signal_context(
         &self,
         wanted: LeadershipMetric,
@@ -259,7 +262,7 @@ impl Source<'_> {
             "(time() - {}) and on (job, instance, pod) {signal}",
             self.select("process_start_time_seconds", "")
         );
-        let mut parts = vec![measured, Role::Uptime.tag(&uptime)];
+        let mut parts = vec![self.add_broker_state(measured, step_secs), Role::Uptime.tag(&uptime)];
         if wanted == LeadershipMetric::FollowerLocalTime {
             let (history, recent) = (over("6h"), over("1m"));
             parts.push(
@@ -273,6 +276,19 @@ impl Source<'_> {
             );
         }
         parts.join(" or ")
+    }
+
+    /// Says when each broker was starting. Also leaves out dedicated controllers, which have the
+    /// same signals but no `BrokerState`.
+    fn add_broker_state(&self, measured: String, step_secs: Option<u32>) -> String {
+        let Some(state) = self.select_gauge("kafkaserver", "BrokerState") else { return measured };
+        let secs = WARM_UP_SECS.saturating_add(step_secs.unwrap_or(0));
+        let lowest = format!("min_over_time({state}[{secs}s])");
+        let starting = Role::Starting.tag(&format!("{state} < {RUNNING}"));
+        let warming_up = Role::WarmingUp.tag(&format!("{lowest} < {RUNNING}"));
+        format!(
+            "{measured} and on (job, instance, pod) ({lowest} or {state}) or {starting} or {warming_up}"
+        )
     }
 
     /// Adds the number of scrapes in each step, which `up` only samples.

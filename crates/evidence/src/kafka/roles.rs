@@ -35,9 +35,13 @@ pub(super) enum Role {
     Falling,
     /// Seconds since the broker's process started.
     Uptime,
+    /// Present while `BrokerState` says that the broker is not running yet.
+    Starting,
+    /// Present for a short time after that too.
+    WarmingUp,
 }
 
-const NAMES: [(Role, &str); 14] = [
+const NAMES: [(Role, &str); 16] = [
     (Role::Expected, "expected"),
     (Role::LastValue, "last_value"),
     (Role::SampledAt, "sampled_at"),
@@ -52,6 +56,8 @@ const NAMES: [(Role, &str); 14] = [
     (Role::Baseline, "baseline"),
     (Role::Falling, "falling"),
     (Role::Uptime, "uptime"),
+    (Role::Starting, "starting"),
+    (Role::WarmingUp, "warming_up"),
 ];
 
 impl Role {
