@@ -75,8 +75,8 @@ pub use queries::{LeadershipMetric, QueryFilter, build_queries, is_moves_query, 
 pub use queue_map::{
     Agreement, BrokerSamples, CandidateCauses, Check, ClientLatency, Conclusion, EXPORTER_RULES,
     MORE_REQUESTS, Neighbour, Peer, Qualifier, QueueMap, REQUESTS, RequestMetrics, RequestRow,
-    SampleShortfall, ScrapeTimes, SlowStage, Spread, Stage, StageCell, State, Tag, Verdict,
-    queue_map,
+    SampleShortfall, ScrapeTimes, SlowFollower, SlowStage, Spread, Stage, StageCell, State, Tag,
+    Verdict, queue_map,
 };
 #[cfg(feature = "readers")]
 pub use queue_map::{Episode, EpisodeSearch, RequestQueryKind, RequestSelection};

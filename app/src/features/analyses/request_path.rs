@@ -59,7 +59,7 @@ pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiErro
 
 pub fn analysis(data: &QueueMapPage, map: &QueueMap, chips: Signal<Chips>) -> AnyView {
     let tone = match map.conclusion {
-        Conclusion::Confirmed(_) => Tone::Danger,
+        Conclusion::Confirmed(_) | Conclusion::SlowFollower(_) => Tone::Danger,
         _ if !has_result(map) || map.first.is_some() => Tone::Warning,
         _ => Tone::Info,
     };
@@ -68,13 +68,15 @@ pub fn analysis(data: &QueueMapPage, map: &QueueMap, chips: Signal<Chips>) -> An
         let text = format!("{id} is assumed to be a healthy baseline. ");
         notice(Tone::Warning, view! { {text} <a href=swap>"Swap windows"</a> })
     });
+    let rests_on_peers = matches!(map.conclusion, Conclusion::SlowFollower(_));
     view! {
         {summarize(tone, map)}
         {assumption}
+        {rests_on_peers.then(|| tables::brokers(map))}
         {stages::stages(data, map, chips)}
         {tables::related_signals(map)}
         {tables::next_checks(data, map, chips)}
-        {tables::brokers(map)}
+        {(!rests_on_peers).then(|| tables::brokers(map))}
     }
     .into_any()
 }

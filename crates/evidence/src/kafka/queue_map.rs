@@ -19,6 +19,7 @@ mod neighbours;
 mod query;
 mod questions;
 mod readings;
+mod replication;
 mod samples;
 mod spread;
 mod stages;
@@ -36,6 +37,7 @@ pub use neighbours::{Agreement, Neighbour};
 pub use query::{RequestQueryKind, RequestSelection};
 pub use questions::{CandidateCauses, Check};
 pub use readings::RequestMetrics;
+pub use replication::SlowFollower;
 pub use spread::Spread;
 pub use stages::SlowStage;
 pub use states::{State, Tag};
@@ -44,6 +46,7 @@ use crate::time::Window;
 use assessment::{Assessment, find_worst};
 use questions::OpenQuestion;
 use readings::BrokerMetrics;
+use replication::Replication;
 use serde::{Deserialize, Serialize};
 
 /// The requests whose timers are read unless others are chosen.
@@ -271,10 +274,10 @@ pub struct QueueMap {
 }
 
 impl QueueMap {
-    /// The conclusion, prefixed with the broker unless the verdict is withheld.
+    /// The conclusion, prefixed with the broker unless it is withheld or names another broker.
     pub fn headline(&self) -> String {
         match self.conclusion {
-            Conclusion::NotEnoughData { .. } => self.said.clone(),
+            Conclusion::NotEnoughData { .. } | Conclusion::SlowFollower(_) => self.said.clone(),
             _ => format!("{}: {}", self.broker, self.said),
         }
     }
@@ -326,11 +329,22 @@ pub fn queue_map(
         Assessment::new(Comparison { broker, healthy, incident, cluster: &cluster })
     });
     let brokers: Vec<Assessment<'_>> = brokers.collect();
-    let shown =
-        find_worst(brokers.iter().filter(|candidate| {
-            broker.is_none_or(|broker| candidate.comparison.broker == broker)
-        }))?;
-    Some(build_map(shown, &brokers))
+    let replication = Replication::find(&brokers);
+    let replication = replication.as_ref();
+    let shown = match broker {
+        Some(name) => brokers.iter().find(|candidate| candidate.comparison.broker == name),
+        None => {
+            replication.and_then(Replication::choose_broker).or_else(|| find_worst(brokers.iter()))
+        }
+    }?;
+    if let Some(waiting) = replication.and_then(|found| found.reassess(shown.comparison.broker)) {
+        return Some(build_map(&waiting, &brokers));
+    }
+    let mut map = build_map(shown, &brokers);
+    if let Some(replication) = replication {
+        map.advice = format!("{} {}", replication.describe(), map.advice);
+    }
+    Some(map)
 }
 
 fn build_map(shown: &Assessment<'_>, brokers: &[Assessment<'_>]) -> QueueMap {
@@ -348,6 +362,12 @@ fn build_map(shown: &Assessment<'_>, brokers: &[Assessment<'_>]) -> QueueMap {
             && stages::has_slower_total(&shown.rows) == Some(false))
         .then_some(OpenQuestion::Outside),
     };
+    let separating = match &conclusion {
+        Conclusion::SlowFollower(follower) => {
+            Some(questions::list_candidate_causes(OpenQuestion::Follower, &follower.suspect))
+        }
+        _ => open_question.map(|question| questions::list_candidate_causes(question, broker)),
+    };
     let summary = summary.unwrap_or_else(|| text::summarize_unchanged(shown, cluster.client));
     let (peers_by, peers) = stages::compare_peers(shown, brokers);
     let coverage: Vec<BrokerSamples> = brokers.iter().map(Assessment::count_samples).collect();
@@ -356,7 +376,7 @@ fn build_map(shown: &Assessment<'_>, brokers: &[Assessment<'_>]) -> QueueMap {
         said: summary.headline,
         advice: summary.details,
         first: shown.first_stage(),
-        named: matches!(conclusion, Conclusion::Confirmed(_)),
+        named: conclusion.slow_stage().is_some() && neighbours::are_confirming(&shown.neighbours),
         conclusion,
         silent: coverage
             .iter()
@@ -369,8 +389,7 @@ fn build_map(shown: &Assessment<'_>, brokers: &[Assessment<'_>]) -> QueueMap {
         neighbours: shown.neighbours.clone(),
         peers_by,
         peers,
-        separating: open_question
-            .map(|question| questions::list_candidate_causes(question, broker)),
+        separating,
         remarks: text::list_remarks(shown, brokers),
         export: shown.comparison.list_missing_rules(&shown.rows, &shown.states),
     }

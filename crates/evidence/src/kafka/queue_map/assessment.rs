@@ -3,6 +3,7 @@
 use super::coverage::{BrokerSamples, MIN_SAMPLES, SampleShortfall, ScrapeTimes, find_shortfall};
 use super::load::WARM_UP_SECS;
 use super::neighbours::{Neighbour, are_confirming};
+use super::replication::SlowFollower;
 use super::stages::{SlowStage, find_first};
 use super::states::States;
 use super::{Comparison, Qualifier, RequestRow, Stage, Verdict};
@@ -39,12 +40,18 @@ pub enum Conclusion {
     Unconfirmed(SlowStage),
     /// No stage of this broker is slower.
     NoSlowStage,
+    /// This broker waits for replication, as do all others but one.
+    SlowFollower(SlowFollower),
 }
 
 impl Conclusion {
     /// The first stage on the path that was slow during the window.
     pub fn slow_stage(&self) -> Option<&SlowStage> {
-        if let Self::Confirmed(slow) | Self::Unconfirmed(slow) = self { Some(slow) } else { None }
+        match self {
+            Self::Confirmed(slow) | Self::Unconfirmed(slow) => Some(slow),
+            Self::SlowFollower(follower) => Some(&follower.wait),
+            _ => None,
+        }
     }
 }
 
@@ -58,7 +65,7 @@ pub(super) struct Assessment<'a> {
     /// The longest slow stage, or the total time if only that rose.
     pub(super) delay_ms: f64,
     /// Its handlers or network threads were busy for most of the window.
-    is_saturated: bool,
+    pub(super) is_saturated: bool,
 }
 
 impl<'a> Assessment<'a> {
@@ -129,7 +136,7 @@ impl<'a> Assessment<'a> {
         }
     }
 
-    fn check_samples(&self) -> Option<SampleShortfall> {
+    pub(super) fn check_samples(&self) -> Option<SampleShortfall> {
         let Comparison { cluster, healthy, incident, .. } = self.comparison;
         let baseline =
             (healthy.scrapes.len() < MIN_SAMPLES).then_some(SampleShortfall::TooFewHealthySamples);

@@ -100,13 +100,15 @@ impl<'a> EpisodeSearch<'a> {
         let misses_impact =
             !episodes.iter().any(|one| one.broker == whole.broker && is_in_impact(one));
         let focused = main
+            .filter(|_| !names_follower(&whole))
             .filter(|main| whole.first.is_none() || is_in_impact(main) && misses_impact)
             .and_then(|main| {
                 // Without busy threads, the usual rules decide whether a broker can be singled out.
                 let broker = main.has_busy_threads.then_some(main.broker.as_str()).or(broker);
                 let metrics = self.read(self.series, main.window);
                 let map = queue_map(broker, &metrics, Some(self.healthy), client)?;
-                (map.first.is_some() && map.broker == main.broker).then_some((map, main.window))
+                let is_of_main = map.first.is_some() && map.broker == main.broker;
+                (is_of_main || names_follower(&map)).then_some((map, main.window))
             });
         let mut sentences = Vec::new();
         let mut map = match focused {
@@ -117,7 +119,8 @@ impl<'a> EpisodeSearch<'a> {
             }
             None => whole,
         };
-        if episodes.len() > 1 {
+        // A slow follower gives every other broker an episode.
+        if episodes.len() > 1 && !names_follower(&map) {
             map.said.push_str(&format!(" The window has {} episodes.", episodes.len()));
         }
         sentences.push(map.advice);
@@ -171,6 +174,10 @@ impl<'a> EpisodeSearch<'a> {
         };
         periods.into_iter().take(MAX_PER_BROKER).filter_map(judge).collect()
     }
+}
+
+fn names_follower(map: &QueueMap) -> bool {
+    matches!(map.conclusion, Conclusion::SlowFollower(_))
 }
 
 fn compare<'a>(cluster: &'a Cluster<'a>, broker: &'a str) -> Option<Comparison<'a>> {

@@ -89,6 +89,23 @@ const PURGATORY: Table = (
     ],
 );
 
+const FOLLOWER: Table = (
+    &["its process pauses", "its disk is slow", "its network is slow"],
+    &[
+        (
+            BY_METRICS,
+            "GC pauses, CPU throttling and scrape duration of {broker} in both windows?",
+            &["up", "as before", "as before, or slower scrapes"],
+        ),
+        (BY_METRICS, "Disk wait of {broker} in both windows?", &["as before", "up", "as before"]),
+        (
+            BY_METRICS,
+            "Retransmissions and round trips between {broker} and the other brokers?",
+            &["as before", "as before", "up"],
+        ),
+    ],
+);
+
 const PROCESSORS: Table = (
     &[
         "too few network threads",
@@ -152,6 +169,8 @@ const CLIENTS: Table = (
 pub(super) enum OpenQuestion {
     /// Why this is the first slow stage.
     Stage(Stage),
+    /// Why a follower fetches late.
+    Follower,
     /// Whether clients are delayed at all, given that no stage is slower.
     Clients,
     /// Where clients are delayed outside the broker's timers.
@@ -163,6 +182,7 @@ pub(super) fn list_candidate_causes(left: OpenQuestion, broker: &str) -> Candida
         OpenQuestion::Stage(Stage::RequestQueue | Stage::Local) => HANDLERS,
         OpenQuestion::Stage(Stage::Remote) => PURGATORY,
         OpenQuestion::Stage(Stage::ResponseQueue | Stage::Send) => PROCESSORS,
+        OpenQuestion::Follower => FOLLOWER,
         OpenQuestion::Clients => CLIENTS,
         OpenQuestion::Outside => OUTSIDE,
     };
@@ -182,7 +202,7 @@ mod tests {
 
     #[test]
     fn every_question_has_all_predictions_and_distinguishes_some() {
-        for (explanations, rows) in [HANDLERS, PURGATORY, PROCESSORS, OUTSIDE, CLIENTS] {
+        for (explanations, rows) in [HANDLERS, PURGATORY, FOLLOWER, PROCESSORS, OUTSIDE, CLIENTS] {
             for (_, ask, expects) in rows {
                 assert_eq!(expects.len(), explanations.len(), "{ask}");
             }

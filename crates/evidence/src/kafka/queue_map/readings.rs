@@ -1,12 +1,13 @@
 //! The request metrics of one window, grouped by broker.
 
-use super::Timer;
 use super::coverage::ScrapeTimes;
 use super::load::WARM_UP_SECS;
 use super::metric::{IdleKind, Metric};
 use super::samples::{
     Counter, Points, Sample, Trace, estimate_quantile, find_changes, find_reset, merge,
 };
+use super::spread::ROUNDING_MS;
+use super::{SlowStage, Timer};
 use crate::reading::Series;
 use crate::telemetry::LabelRole;
 use crate::time::{Micros, Window};
@@ -134,6 +135,17 @@ impl RequestMetrics {
     /// The brokers with at least one sample.
     pub fn brokers(&self) -> BTreeSet<&str> {
         self.by_broker.keys().map(String::as_str).collect()
+    }
+
+    /// The first sample in which a broker's stage was halfway to its slow value, on a logarithmic
+    /// scale. `None` if it was that slow from the start.
+    pub fn find_rise(&self, broker: &str, slow: &SlowStage) -> Option<Micros> {
+        let timer =
+            self.by_broker.get(broker)?.percentiles(&slow.request, Timer::On(slow.stage))?;
+        let limit = (slow.healthy_ms.max(ROUNDING_MS) * slow.incident_ms).sqrt();
+        let (first, later) = timer.get(&slow.permille)?.samples.split_first()?;
+        let risen = later.iter().find(|sample| sample.value > limit)?;
+        (first.value <= limit).then_some(risen.period.end)
     }
 
     pub(super) fn has_timers(&self) -> bool {

@@ -9,9 +9,9 @@ use crate::display::format_latency;
 use serde::{Deserialize, Serialize};
 
 /// A stage shorter than this fraction of the longest slower stage does not explain the delay.
-const MIN_SHARE: f64 = 0.1;
+pub(super) const MIN_SHARE: f64 = 0.1;
 /// A request type has a slow stage only if some stage grew by this much. Smaller changes occur between healthy windows.
-const MIN_INCREASE_MS: f64 = 10.0;
+pub(super) const MIN_INCREASE_MS: f64 = 10.0;
 /// The request types listed first.
 const ORDER: [&str; 4] = ["Produce", "FetchFollower", "FetchConsumer", "Fetch"];
 

@@ -89,6 +89,7 @@ pub(super) fn summarize(
             Summary::new(describe_bottleneck(slow.stage, &shown.rows), list_measurements(shown))
         }
         Conclusion::Unconfirmed(slow) => summarize_unconfirmed(shown, slow.stage),
+        Conclusion::SlowFollower(follower) => follower.summarize(shown),
         Conclusion::NoSlowStage => {
             return summarize_uncompared(&shown.rows).or_else(|| other.map(summarize_other));
         }
@@ -143,7 +144,7 @@ fn describe_bottleneck(stage: Stage, rows: &[RequestRow]) -> &'static str {
     }
 }
 
-fn describe_stage(slow: &SlowStage) -> String {
+pub(super) fn describe_stage(slow: &SlowStage) -> String {
     let (before, after) = (format_latency(slow.healthy_ms), format_latency(slow.incident_ms));
     format!(
         "{} {} {}: {before} \u{2192} {after}.",
