@@ -13,6 +13,7 @@ pub(crate) mod arrival;
 pub(crate) mod calculations;
 pub(crate) mod changes;
 pub mod charts;
+pub(crate) mod check_defaults;
 pub mod codec;
 pub mod consumer_groups;
 pub(crate) mod credentials;

@@ -387,6 +387,7 @@ const queries = [
   ["histogram", "evidence=E-2", MEMBERS],
   ["changes", "", MEMBERS],
   ["detected-changes", "", MEMBERS],
+  ["check-defaults", "", MEMBERS],
   ["metrics", "stream=prometheus", OWNER],
   ["tool-form", "stream=prometheus&text=execute_query", OWNER],
   ["comparison", "evidence=E-2&baseline=E-2", MEMBERS],

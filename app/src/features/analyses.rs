@@ -2,6 +2,7 @@
 
 mod consumer_groups;
 pub mod controls;
+mod default_ranges;
 pub mod dialogs;
 mod generic;
 mod leadership;

@@ -64,6 +64,7 @@ impl Analyses for Engine {
         let (actor, stream) = (&signed_in(session)?.actor, request.stream.clone());
         let source = self.open_source(actor, (&ledger, &state), command_id, &stream).await?;
         let analysis = self.registry().find(name).ok_or(ApiError::Missing)?;
-        analysis.run_queries(&source.in_zone_of(session).for_analysis(name), request).await
+        let source = source.in_zone_of(session).for_filtered_analysis(name, &request.matchers);
+        analysis.run_queries(&source, request).await
     }
 }

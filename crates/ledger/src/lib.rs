@@ -19,6 +19,7 @@ pub mod evidence_title;
 pub mod history;
 pub mod id;
 pub mod invitations;
+pub mod kafka;
 pub mod linked_runs;
 pub mod may;
 pub mod post_mortem;

@@ -1,12 +1,13 @@
 //! Dialogs that collect data for the Kafka pages and record their results.
 
+use super::default_ranges::{ComparedRanges, choose_comparison, choose_history};
 use crate::api::consumer_groups::QueryConsumerGroups;
 use crate::api::leadership::TakeLeadership;
 use crate::api::proofs::NoteContradiction;
 use crate::api::queue_map::TakeQueueMap;
 use crate::api::write::{AddDatedPaste, SaveDraftedFinding};
 use crate::features::charts::run_status::{RunStatus, prepare_run, run_status};
-use crate::features::charts::time_range::TimeRangePicker;
+use crate::features::charts::time_range::{Range, TimeRangePicker};
 use crate::features::findings::answer::render_answer_and_meaning;
 use crate::live::Live;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, Overlays};
@@ -20,6 +21,7 @@ use crate::ui::toast::Toasts;
 use api::records::QueueMapSubmission;
 use evidence::kafka::{MORE_REQUESTS, REQUESTS};
 use ledger::id::EvidenceId;
+use ledger::kafka::{KafkaPage, choose_filter, choose_requests};
 use ledger::state::{EvidenceKind, Progress};
 use leptos::prelude::*;
 
@@ -70,13 +72,15 @@ fn query_leadership(request: &DialogRequest<'_>) -> Dialog {
     });
     let metrics = [options(&LEADER_METRICS), options(&OTHER_METRICS)].concat();
     let stream = stream_field(request);
+    let range = choose_history(request);
+    let filter = choose_filter(request.state, KafkaPage::Leadership);
     let form = view! {
         <DialogForm action name="query-leadership" submit="Run query">
             <div on:change=choose><SelectField name="what" label="Metric" options=metrics/></div>
-            {stream} {range_field("Time range")}
+            {stream} {range_field("Time range", range)}
             <TextField name="topics" label="Topics (regex)" placeholder="All"/>
             <TextField name="group" label="Topics of consumer group" placeholder="Any"/>
-            {label_filter()} {run_status(action)}
+            {label_filter(filter)} {run_status(action)}
         </DialogForm>
     };
     Dialog::new("Query leadership", form)
@@ -90,19 +94,23 @@ fn query_request_path(request: &DialogRequest<'_>) -> Dialog {
         }
     });
     let messages = move || Some(action.value.get()?.ok()?.said.join(" "));
-    let checkbox = |name: &'static str| {
-        view! { <Checkbox name="requests[]" label=name value=name checked=REQUESTS.contains(&name)/> }
+    let chosen = choose_requests(request.state);
+    let checkbox = move |name: &'static str| {
+        let checked = chosen.iter().any(|request| request == name);
+        view! { <Checkbox name="requests[]" label=name value=name checked/> }
     };
     let stream = stream_field(request);
+    let ComparedRanges { incident, baseline: (start, end) } = choose_comparison(request);
+    let filter = choose_filter(request.state, KafkaPage::RequestPath);
     let form = view! {
         <DialogForm action name="query-request-path" submit="Run query">
-            {stream} {range_field("Incident window")}
+            {stream} {range_field("Incident window", incident)}
             <div class="columns">
-                <TextField name="healthy_from" label="Baseline start" placeholder="now-25h"/>
-                <TextField name="healthy_to" label="Baseline end" placeholder="now-24h"/>
+                <TextField name="healthy_from" label="Baseline start" value=start placeholder="now-25h"/>
+                <TextField name="healthy_to" label="Baseline end" value=end placeholder="now-24h"/>
             </div>
             <p class="meta">"Choose a healthy baseline with the same workload."</p>
-            {label_filter()}
+            {label_filter(filter)}
             <fieldset class="field">
                 <legend><b>"Request types"</b></legend>
                 <div class="tiles">
@@ -127,9 +135,11 @@ fn query_consumer_groups(request: &DialogRequest<'_>) -> Dialog {
     let (page, action) = (request.page, prepare_run::<QueryConsumerGroups>());
     on_answer(action, move |id, _| open_page(page, &format!("consumer-groups?of={id}")));
     let stream = stream_field(request);
+    let range = choose_history(request);
+    let filter = choose_filter(request.state, KafkaPage::ConsumerGroups);
     let form = view! {
         <DialogForm action name="query-consumer-groups" submit="Run query">
-            {stream} {range_field("Time range")} {label_filter()} {run_status(action)}
+            {stream} {range_field("Time range", range)} {label_filter(filter)} {run_status(action)}
         </DialogForm>
     };
     Dialog::new("Query consumer groups", form)
@@ -218,13 +228,13 @@ fn stream_field(request: &DialogRequest<'_>) -> AnyView {
     view! { <SelectField name="stream" label="Stream" options=choices/> }.into_any()
 }
 
-pub(super) fn range_field(label: &'static str) -> AnyView {
-    let (from, to) = (RwSignal::default(), RwSignal::default());
+pub(super) fn range_field(label: &'static str, (from, to): Range) -> AnyView {
+    let (from, to) = (RwSignal::new(from), RwSignal::new(to));
     view! { <div class="field"><b>{label}</b> <TimeRangePicker from to/></div> }.into_any()
 }
 
-pub(super) fn label_filter() -> AnyView {
-    view! { <TextField name="only" label="Label filter" placeholder="cluster=\"prod\""/> }
+pub(super) fn label_filter(value: String) -> AnyView {
+    view! { <TextField name="only" label="Label filter" value placeholder="cluster=\"prod\""/> }
         .into_any()
 }
 

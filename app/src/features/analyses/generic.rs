@@ -6,6 +6,7 @@ use super::page::{Loaded, follow};
 use super::panels::{card, table_card};
 use crate::api::analyses::RunAnalysis;
 use crate::features::charts::run_status::{prepare_run, run_status};
+use crate::features::charts::time_range::Range;
 use crate::ui::chip::chip_list;
 use crate::ui::field::{SelectField, hidden};
 use crate::ui::form::CommandForm;
@@ -75,7 +76,8 @@ fn query_form(descriptor: &Descriptor, streams: Vec<(String, String)>) -> Option
     let form = view! {
         <CommandForm action name class="card-body stack">
             {analysis} <SelectField name="stream" label="Stream" options=streams/>
-            {range_field("Time range")} {label_filter()} {inputs} {run_status(action)}
+            {range_field("Time range", Range::default())} {label_filter(String::new())}
+            {inputs} {run_status(action)}
             <div><button type="submit" class="button primary">"Run queries"</button></div>
         </CommandForm>
     };

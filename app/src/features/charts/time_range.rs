@@ -7,7 +7,7 @@ use crate::ui::menu::MenuItem;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
 use crate::ui::time::use_wall_clock;
-use evidence::time::{Micros, parse_timestamp};
+use evidence::time::{Micros, Window, parse_timestamp};
 use ledger::event::IncidentState;
 use ledger::view::header::Header;
 use leptos::prelude::*;
@@ -27,7 +27,7 @@ const MARGIN_SECS: i64 = 1_800;
 const MAX_DEFAULT_SECS: i64 = 12 * HOUR_SECS;
 
 /// The texts of the fields From and To.
-type Range = (String, String);
+pub(crate) type Range = (String, String);
 
 /// Form fields for a time range. An empty range is replaced by the remembered or default one.
 #[component]
@@ -131,6 +131,22 @@ pub(crate) fn extend_to_now(page: PageContext, from: &str, to: &mut String) {
     }
 }
 
+/// The texts of the fields for a window.
+pub(crate) fn format_range(window: Window) -> Range {
+    (format_edge(window.start), format_edge(window.end))
+}
+
+/// Like [`format_range`], but until now while the incident goes on.
+pub(crate) fn format_ongoing_range(page: PageContext, window: Window) -> Range {
+    let (from, mut to) = format_range(window);
+    extend_to_now(page, &from, &mut to);
+    (from, to)
+}
+
+fn format_edge(at: Micros) -> String {
+    Micros::from_secs(at.secs()).rfc3339().replacen('T', " ", 1)
+}
+
 /// Whether a range from `from` until now is short enough to keep a fine query step.
 fn is_recent(from: &str, now: Micros) -> bool {
     parse_timestamp(from, now).is_ok_and(|start| start.plus_secs(MAX_DEFAULT_SECS) >= now)
@@ -179,8 +195,7 @@ impl IncidentSpan {
     }
 
     fn format(self, start: Micros, end: Micros) -> Range {
-        let text = |at: Micros| Micros::from_secs(at.secs()).rfc3339().replacen('T', " ", 1);
-        (text(start), if end < self.now { text(end) } else { "now".to_owned() })
+        (format_edge(start), if end < self.now { format_edge(end) } else { "now".to_owned() })
     }
 }
 

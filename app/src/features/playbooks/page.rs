@@ -1,8 +1,9 @@
 //! The playbook checks page.
 
 use super::card::PlaybookCard;
+use crate::api::check_defaults::{CheckDefaults, read_check_defaults};
 use crate::api::playbooks::{RunChecks, read_playbooks};
-use crate::features::charts::time_range::TimeRangePicker;
+use crate::features::charts::time_range::{TimeRangePicker, format_ongoing_range};
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::live_view;
 use crate::ui::asof::{fetched_time, parse_time_param};
@@ -14,7 +15,9 @@ use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{For, Show, effect, resource};
 use crate::ui::reload::reloading;
 use crate::ui::submission::Submission;
+use api::error::ApiError;
 use api::playbooks::{CheckRun, CheckStatus, PlaybookReport, PlaybookResult, RunSelection};
+use api::records::Page;
 use leptos::prelude::*;
 use leptos_router::NavigateOptions;
 use leptos_router::hooks::{use_navigate, use_query_map};
@@ -31,7 +34,11 @@ pub(crate) fn PlaybooksPage() -> impl IntoView {
         move || slug.get(),
         move |slug| {
             let RunSelection { run, files_only } = query.with_untracked(parse_selection);
-            read_playbooks(slug, run, files_only, fetched_time(query))
+            let loading = read_playbooks(slug.clone(), run, files_only, fetched_time(query));
+            async move {
+                let Page { frame, view: report } = loading.await?;
+                Ok::<_, ApiError>(Page { frame, view: (report, read_check_defaults(slug).await?) })
+            }
         },
     );
     in_frame(page, || Tab::Other(TITLE.to_owned()), render)
@@ -44,7 +51,7 @@ fn parse_selection(query: &ParamsMap) -> RunSelection {
     }
 }
 
-fn render(page: PageContext, initial: PlaybookReport) -> AnyView {
+fn render(page: PageContext, (initial, defaults): (PlaybookReport, CheckDefaults)) -> AnyView {
     let report = follow_report(page, initial);
     let runs = Memo::new(move |_| report.with(|report| (report.run.clone(), report.runs.clone())));
     let rules_url = move || {
@@ -52,8 +59,14 @@ fn render(page: PageContext, initial: PlaybookReport) -> AnyView {
         page.path(&format!("playbooks/rules.yml{}", query.unwrap_or_default()))
     };
     // A form is cleared after use, so it is rebuilt with the latest run's stream and filter.
-    let scope = Memo::new(move |_| runs.get().0.map(|run| (run.stream.0, run.matchers)));
-    let form = move || view! { <RunForm page report scope=scope.get().unwrap_or_default()/> };
+    let CheckDefaults { window, matchers } = defaults;
+    let scope = Memo::new(move |_| match runs.get().0 {
+        Some(run) => (run.stream.0, run.matchers),
+        None => (String::new(), matchers.clone()),
+    });
+    let (from, to) = window.map(|window| format_ongoing_range(page, window)).unwrap_or_default();
+    let (from, to) = (RwSignal::new(from), RwSignal::new(to));
+    let form = move || view! { <RunForm page report scope=scope.get() from to/> };
     let can_run = move || page.can_write() && !report.read().streams.is_empty();
     let unavailable = || view! { <p class="meta">"The owner of a live Prometheus stream can run the metric checks."</p> };
     let key = |playbook: &PlaybookResult| (playbook.id.clone(), playbook.suggested);
@@ -127,13 +140,14 @@ fn RunForm(
     page: PageContext,
     report: Memo<PlaybookReport>,
     scope: (String, String),
+    from: RwSignal<String>,
+    to: RwSignal<String>,
 ) -> impl IntoView {
     let PlaybookReport { streams, playbooks, .. } = report.get_untracked();
     let streams: Vec<_> = streams.into_iter().map(|(key, name)| (key.0, name)).collect();
     let mut choices = vec![(String::new(), "All playbooks".to_owned())];
     choices.extend(playbooks.into_iter().map(|playbook| (playbook.id, playbook.title)));
     let (stream, value) = scope;
-    let (from, to) = (RwSignal::new(String::new()), RwSignal::new(String::new()));
     let action = Submission::to::<RunChecks>();
     let (successes, navigate) = (count_successes(action), use_navigate());
     effect(move |_| {

@@ -1,12 +1,14 @@
 //! Where a broker's requests spend their time, against a healthy window.
 
+mod answer;
 mod clients;
 mod loader;
 mod proof;
 mod queries;
 mod runs;
 
-pub use queries::{describe_runs, run_queries};
+pub use answer::{Answer, Mechanism, find_answer};
+pub use queries::{build_default_form, describe_runs, run_queries};
 
 use crate::kafka::clusters::find_other_clusters;
 use crate::kafka::leadership::{StallEvidence, dumps_near, stalls_in};

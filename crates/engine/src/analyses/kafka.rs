@@ -71,7 +71,8 @@ impl Kafka for Engine {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         let actor = &signed_in(session)?.actor;
         let source = self.open_source(actor, (&ledger, &state), &command_id, &query.stream).await?;
-        let source = source.in_zone_of(session).for_analysis(consumer_groups::NAME);
+        let source =
+            source.in_zone_of(session).for_filtered_analysis(consumer_groups::NAME, &query.only);
         consumer_groups::run_queries(&source, &query).await
     }
 
@@ -161,7 +162,8 @@ impl Engine {
         form: LeadershipQueryForm,
     ) -> Result<RunStarted, ApiError> {
         let source = self.open_source(actor, incident, command_id, &form.stream).await?;
-        leadership::run_queries(&source.for_analysis(leadership::NAME), &form).await
+        let source = source.for_filtered_analysis(leadership::NAME, &form.only);
+        leadership::run_queries(&source, &form).await
     }
 
     /// Queues the queries of the request path. Only the stream's owner may.
@@ -173,7 +175,7 @@ impl Engine {
         form: QueueMapQueryForm,
     ) -> Result<QueueMapSubmission, ApiError> {
         let source = self.open_source(actor, incident, command_id, &form.stream).await?;
-        let source = source.for_analysis(request_path::NAME);
+        let source = source.for_filtered_analysis(request_path::NAME, &form.only);
         Ok(request_path::describe_runs(&request_path::run_queries(&source, &form).await?))
     }
 

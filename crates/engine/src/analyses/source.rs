@@ -3,6 +3,7 @@
 use crate::queries::runs::{RunRequest, source_of};
 use crate::zones::convert_local_range;
 use crate::{Engine, ids};
+use analysis::metric_lookup::parse_matchers;
 use analysis::registry::{Lookup, Source};
 use api::backend::Session;
 use api::changes::Windows;
@@ -15,6 +16,7 @@ use evidence::telemetry::Roles;
 use evidence::time::{Micros, TimeContext};
 use ledger::actor::Actor;
 use ledger::id::{CommandId, EvidenceId, LedgerId, StreamKey};
+use ledger::kafka::KafkaPage;
 use ledger::linked_runs::{AnalysisRun, PlaybookCheck};
 use ledger::state::State;
 use sources::LookupScope;
@@ -31,6 +33,8 @@ pub(crate) struct StreamSource<'a> {
     times: TimeContext,
     /// The analysis that the submitted queries are linked to.
     analysis: Option<String>,
+    /// The label filter that its page remembers.
+    matchers: Option<String>,
     /// Locked while a query is queued, so that a run has only one.
     first_query: Mutex<Option<EvidenceId>>,
 }
@@ -57,6 +61,7 @@ impl Engine {
             name,
             times,
             analysis: None,
+            matchers: None,
             first_query: Mutex::default(),
         })
     }
@@ -71,6 +76,13 @@ impl StreamSource<'_> {
     /// Records all submitted queries as one run of the analysis.
     pub fn for_analysis(self, name: &str) -> Self {
         Self { analysis: Some(name.to_owned()), ..self }
+    }
+
+    /// Like [`Self::for_analysis`], with a filter that somebody entered. A Kafka page remembers it.
+    pub fn for_filtered_analysis(self, name: &str, filter: &str) -> Self {
+        // The analysis refuses an invalid filter itself.
+        let matchers = KafkaPage::of_analysis(name).and_then(|_| parse_matchers(filter).ok());
+        Self { matchers: matchers.map(str::to_owned), ..self.for_analysis(name) }
     }
 
     /// Like [`Source::submit`], for the query of a playbook's check.
@@ -185,8 +197,11 @@ impl Source for StreamSource<'_> {
         let mut first_query = self.first_query.lock().await;
         if let Some(analysis) = self.analysis.clone() {
             let (first, part) = (*first_query, key.to_owned());
+            let matchers = self.matchers.clone();
             request.describe = Some(Box::new(move |query: EvidenceId| {
-                AnalysisRun::new(&analysis, first.unwrap_or(query), &part).to_event(query)
+                let mut run = AnalysisRun::new(&analysis, first.unwrap_or(query), &part);
+                run.matchers.clone_from(&matchers);
+                run.to_event(query)
             }));
         }
         let incident = (self.ledger, self.state);

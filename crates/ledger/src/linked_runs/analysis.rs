@@ -27,6 +27,9 @@ pub struct AnalysisRun {
     pub first: EvidenceId,
     /// The analysis's name for this query; may be empty.
     pub part: String,
+    /// The label filter that somebody entered. Only the Kafka analyses record it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub matchers: Option<String>,
 }
 
 impl AnalysisRequest {
@@ -41,7 +44,7 @@ impl AnalysisRequest {
 
 impl AnalysisRun {
     pub fn new(analysis: &str, first: EvidenceId, part: &str) -> Self {
-        Self { analysis: analysis.to_owned(), first, part: part.to_owned() }
+        Self { analysis: analysis.to_owned(), first, part: part.to_owned(), matchers: None }
     }
 
     /// The event that follows the `query.asked` of `query` in the same write.

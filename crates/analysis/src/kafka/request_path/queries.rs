@@ -5,14 +5,30 @@ use crate::kafka::clusters::check_one_cluster;
 use crate::kafka::list_metric_names;
 use crate::metric_lookup::{QUERY_METRICS, parse_matchers};
 use crate::registry::{Lookup, Source, refuse};
+use api::changes::Windows;
 use api::error::ApiError;
 use api::records::{QueueMapQueryForm, QueueMapSubmission, RunStarted};
 use evidence::kafka::{REQUESTS, RequestSelection};
 use evidence::reading::Reason;
 use evidence::time::Window;
-use ledger::id::EvidenceId;
+use ledger::id::{EvidenceId, StreamKey};
+use ledger::kafka::{KafkaPage, choose_filter, choose_requests};
+use ledger::state::State;
 
 const WINDOW_NAMES: [&str; 2] = ["incident", "healthy"];
+
+/// Compares the windows for the incident's cluster, with the request type that its alert names.
+pub fn build_default_form(state: &State, stream: StreamKey, windows: Windows) -> QueueMapQueryForm {
+    QueueMapQueryForm {
+        stream,
+        from: windows.incident.start.rfc3339(),
+        to: windows.incident.end.rfc3339(),
+        healthy_from: windows.baseline.start.rfc3339(),
+        healthy_to: windows.baseline.end.rfc3339(),
+        only: choose_filter(state, KafkaPage::RequestPath),
+        requests: choose_requests(state),
+    }
+}
 
 /// Queues a query for each window and returns them, the incident first. Also queues a query that
 /// lists the scrapes around the incident.
