@@ -280,16 +280,7 @@ pub(super) async fn draw_alert_screen(
     report: api::alerts::AlertReport,
 ) -> AlertScreen {
     use crate::features::overview::first_screen::{Scene, is_first_screen};
-    // A page that shows an earlier time gets no live reading.
-    let present = match at {
-        None => alerts.read_present(session, slug).await.unwrap_or_else(|_| {
-            Some(api::alerts::Present::unknown(
-                state.at,
-                "The server could not read it.".to_owned(),
-            ))
-        }),
-        Some(_) => None,
-    };
+    let present = read_present(alerts, session, slug, state, at).await;
     let mut chart = None;
     if is_first_screen(state) || present.is_some() {
         // If the chart fails to load, the overview shows the pinned chart's card, which gives the
@@ -298,4 +289,24 @@ pub(super) async fn draw_alert_screen(
     }
     let api::alerts::AlertReport { view, leads, skipped, fix, drift, .. } = report;
     Scene { slug, state, view, chart, drift, leads, skipped, fix, present }.draw()
+}
+
+/// A page that shows an earlier time gets no live reading.
+#[cfg(feature = "ssr")]
+pub(super) async fn read_present(
+    alerts: &dyn api::alerts::Alerts,
+    session: &api::backend::Session,
+    slug: &Slug,
+    state: &ledger::state::State,
+    at: Option<Micros>,
+) -> Option<api::alerts::Present> {
+    match at {
+        None => alerts.read_present(session, slug).await.unwrap_or_else(|_| {
+            Some(api::alerts::Present::unknown(
+                state.at,
+                "The server could not read it.".to_owned(),
+            ))
+        }),
+        Some(_) => None,
+    }
 }

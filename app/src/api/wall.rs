@@ -11,7 +11,75 @@ use ledger::view::wall::Wall;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
+#[cfg(feature = "ssr")]
+use {
+    crate::features::overview::first_screen::Scene,
+    crate::features::wall::screen::Screen,
+    api::alerts::{AlertReport, Alerts},
+    api::backend::Session,
+    ledger::state::State,
+};
 
+#[derive(Clone, Serialize, Deserialize)]
+pub struct WallScreen {
+    /// Markup in which all user text is escaped.
+    pub(crate) html: String,
+    /// The sequence number of the state shown.
+    pub(crate) seq: u64,
+}
+
+#[server(prefix = "/rpc", endpoint = "wall-screen", input = GetUrl, output = Text)]
+pub async fn load_wall_screen(
+    slug: Slug,
+    #[server(default)] at: Option<Micros>,
+) -> Result<Page<WallScreen>, ApiError> {
+    let (backend, session) = super::request::request_context().await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    let state = &*snapshot.state;
+    let alert = match backend.alerts() {
+        Ok(alerts) => load_scene(alerts, &session, &slug, state, at).await,
+        Err(_) => Ok(None),
+    };
+    let leaders = backend.read_leaders(&session, &slug, state).await;
+    let charts = backend.draw_chart_cards(&session, &slug, state).await;
+    // The status must stay readable, so a part that fails only says so.
+    let errors = [
+        ("the alert", alert.as_ref().err()),
+        ("leadership", leaders.as_ref().err()),
+        ("the charts", charts.as_ref().err()),
+    ];
+    let failures = errors.map(|(part, error)| Some(format!("Cannot load {part}: {}", error?)));
+    let screen = Screen {
+        state,
+        names: &snapshot.names,
+        viewer: &snapshot.frame.me.actor.id,
+        now: at.map_or(snapshot.frame.now, |at| at.min(snapshot.frame.now)),
+        alert: alert.unwrap_or_default(),
+        leaders: leaders.unwrap_or_default().filter(|leaders| at.is_none() || !leaders.is_live),
+        charts: charts.unwrap_or_default(),
+        failures: failures.into_iter().flatten().collect(),
+    };
+    let view = WallScreen { html: screen.draw(), seq: state.seq };
+    Ok(Page { frame: snapshot.frame, view })
+}
+
+#[cfg(feature = "ssr")]
+async fn load_scene<'a>(
+    alerts: &dyn Alerts,
+    session: &Session,
+    slug: &'a Slug,
+    state: &'a State,
+    at: Option<Micros>,
+) -> Result<Option<Scene<'a>>, ApiError> {
+    let Some(report) = alerts.report_alert(session, slug, state).await? else { return Ok(None) };
+    let present = super::alerts::read_present(alerts, session, slug, state, at).await;
+    // If the chart fails to load, its card takes its place and gives the reason.
+    let chart = alerts.load_alert_chart(session, slug, state).await.unwrap_or_default();
+    let AlertReport { view, leads, skipped, fix, drift, .. } = report;
+    Ok(Some(Scene { slug, state, view, chart, drift, leads, skipped, fix, present }))
+}
+
+/// The response of a released route, which the page itself no longer calls.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct WallData {
     pub(crate) wall: Wall,

@@ -10,14 +10,14 @@ pub(crate) mod first_steps;
 #[cfg(feature = "ssr")]
 pub(crate) mod history;
 #[cfg(feature = "ssr")]
-mod lanes;
+pub(crate) mod lanes;
 #[cfg(feature = "ssr")]
 mod offers;
 #[cfg(feature = "ssr")]
 mod order;
 pub(crate) mod page;
 #[cfg(feature = "ssr")]
-mod present;
+pub(crate) mod present;
 mod related;
 #[cfg(feature = "ssr")]
 pub(crate) mod related_list;

@@ -1,7 +1,7 @@
 //! The incident timeline.
 
 mod bulk_entry;
-mod category;
+pub(crate) mod category;
 mod chart;
 pub(crate) mod detected;
 pub(crate) mod dialogs;

@@ -1,5 +1,9 @@
 //! The wall display: one screen, without controls, that can be read across a room.
+//!
+//! The server draws the `screen`. The `page` loads it again every few seconds, and `fit` then leaves
+//! out the rows for which the display has no room.
 
 mod fit;
 pub(crate) mod page;
-mod panels;
+#[cfg(feature = "ssr")]
+pub(crate) mod screen;

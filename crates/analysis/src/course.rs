@@ -24,6 +24,7 @@ mod plan;
 mod tests;
 mod trend;
 mod verdict;
+mod worst;
 
 pub use lines::{Course, Results};
 pub use outages::{Condition, Reference};

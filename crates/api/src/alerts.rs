@@ -4,7 +4,7 @@ mod past;
 mod present;
 
 pub use past::{AlertEpisode, AlertPattern, AlertRow, AlertSource, PastAlerts};
-pub use present::{Firing, Outage, Present};
+pub use present::{Firing, MetricSeries, Outage, Present};
 
 use crate::changes::{ServicesView, Windows};
 use evidence::time::Micros;

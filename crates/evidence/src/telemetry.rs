@@ -13,6 +13,7 @@
 
 #[cfg(feature = "readers")]
 pub(crate) mod fields;
+mod hosts;
 mod identity;
 mod labels;
 pub mod logfmt;
@@ -30,6 +31,7 @@ pub use fields::{
     is_instance_id, is_message_or_time, is_process_id, is_runtime_metadata, is_shipper_metadata,
     name_level,
 };
+pub use hosts::{parse_ip, shorten_instance, strip_port};
 pub use identity::{MACHINE_NOUNS, SUBJECT_NOUNS, find_subject_noun};
 pub use labels::LabelRole;
 pub use metrics::{POD_SUFFIX, is_instance_label};

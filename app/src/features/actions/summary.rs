@@ -57,7 +57,12 @@ pub(crate) fn ActionButtons() -> impl IntoView {
 }
 
 fn render_badge(status: ActionStatus, text: &str) -> AnyView {
-    let (tone, symbol) = match status {
+    let (tone, symbol) = appearance(status);
+    status::status(tone, symbol, text)
+}
+
+pub(crate) fn appearance(status: ActionStatus) -> (Tone, Icon) {
+    match status {
         ActionStatus::Proposed => (Tone::Warning, Icon::Clock),
         ActionStatus::Approved => (Tone::Info, Icon::Check),
         ActionStatus::Declined => (Tone::Neutral, Icon::No),
@@ -66,8 +71,7 @@ fn render_badge(status: ActionStatus, text: &str) -> AnyView {
         ActionStatus::NoEffect => (Tone::Neutral, Icon::Equal),
         ActionStatus::Worse => (Tone::Danger, Icon::Stop),
         ActionStatus::Mixed => (Tone::Warning, Icon::Warn),
-    };
-    status::status(tone, symbol, text)
+    }
 }
 
 pub(super) fn render_outcome(action: &ActionSummary) -> AnyView {

@@ -93,7 +93,7 @@ pub(crate) fn status_badge(value: HypothesisStatus) -> AnyView {
     badge(tone, symbol, value.label())
 }
 
-fn appearance(value: HypothesisStatus) -> (Tone, Icon) {
+pub(crate) fn appearance(value: HypothesisStatus) -> (Tone, Icon) {
     match value {
         HypothesisStatus::RootCause | HypothesisStatus::Leading => (Tone::Info, Icon::Target),
         HypothesisStatus::Active => (Tone::Success, Icon::Dot),

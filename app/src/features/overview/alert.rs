@@ -79,7 +79,7 @@ fn select(alert: Memo<Option<AlertScreen>>, part: fn(&AlertScreen) -> &String) -
 }
 
 /// The state of the alert and its value, unless the page has lost its server.
-pub(crate) fn follow_now(alert: Memo<Option<AlertScreen>>) -> Memo<String> {
+fn follow_now(alert: Memo<Option<AlertScreen>>) -> Memo<String> {
     let clock = use_clock();
     Memo::new(move |_| match alert.read().as_ref() {
         Some(alert) if alert.current_until.is_some_and(|until| until < clock.get()) => {

@@ -285,14 +285,14 @@ impl Scene<'_> {
         html
     }
 
-    fn draw_doubt(&self, leads: &FirstLeads) -> Option<String> {
+    pub fn draw_doubt(&self, leads: &FirstLeads) -> Option<String> {
         let doubt = self.state.doubt_baseline(leads.windows?.baseline.end)?;
         Some(format!("<p class=\"badge warning scan-date\">{}</p>", escape_html(doubt)))
     }
 
     /// Draws the "As of" badge. The leads are in the present tense, so the badge warns if a
     /// recovery or a new outage came after the scan.
-    fn draw_date(&self, scanned: Micros) -> String {
+    pub fn draw_date(&self, scanned: Micros) -> String {
         let last = self.present.as_ref().and_then(|present| present.outages.last().copied());
         let recorded = || {
             list_impact_periods(self.state).last().map(|last| Outage::new(last.began, last.ended))

@@ -15,23 +15,29 @@ use ledger::text::escape_html;
 use std::cmp::Reverse;
 
 /// More would push the leads off the first screen.
-const MAX_LANES: usize = 6;
+pub(crate) const MAX_LANES: usize = 6;
 /// The axis is labelled in minutes, and its three labels must differ.
 const MIN_AXIS_SECS: i64 = 120;
 
 /// The lanes that a screen shows. Its badges and offers must agree with them.
-pub(super) struct ShownLanes {
+pub(crate) struct ShownLanes {
     pub lanes: Lanes,
     now: Micros,
     /// Otherwise they come from the record, and describe the time of their last change.
-    is_current: bool,
+    pub is_current: bool,
     /// What stands in the way of a recovery, such as `DiskFull still fires`.
     pub obstacle: Option<String>,
 }
 
+pub(crate) struct LaneStatus {
+    pub tone: Tone,
+    pub symbol: Icon,
+    pub text: String,
+}
+
 /// The lanes are drawn in this order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Group {
+pub(crate) enum Group {
     Firing,
     Unknown,
     Pending,
@@ -41,7 +47,7 @@ enum Group {
 }
 
 impl Group {
-    fn of(lane: &Lane) -> Self {
+    pub fn of(lane: &Lane) -> Self {
         match lane.status {
             RuleStatus::Clear if !lane.episodes.is_empty() => Self::Cleared,
             _ if !lane.is_open() => Self::SetAside,
@@ -52,7 +58,7 @@ impl Group {
         }
     }
 
-    fn label(self) -> &'static str {
+    pub fn label(self) -> &'static str {
         match self {
             Self::Firing => "Firing",
             Self::Unknown => "Unknown",
@@ -85,8 +91,7 @@ impl ShownLanes {
         }
         let html = self.draw_unknown_alerts();
         let Some(axis) = self.find_axis().filter(|_| !self.repeats_badge()) else { return html };
-        let mut lanes = Vec::from_iter(&self.lanes.rules);
-        lanes.sort_by_key(|lane| (Group::of(lane), Reverse(find_clearing(lane))));
+        let mut lanes = self.list_in_order(state);
         let folded = lanes.split_off(lanes.len().min(MAX_LANES));
         let rows: String = lanes.iter().map(|lane| self.draw_lane(lane, axis)).collect();
         format!(
@@ -95,6 +100,13 @@ impl ShownLanes {
             count_folded(&folded),
             self.draw_times(axis),
         )
+    }
+
+    /// By group, and then the latest to clear first. A closed incident has none.
+    pub fn list_in_order(&self, state: &State) -> Vec<&Lane> {
+        let mut lanes = Vec::from_iter(self.lanes.rules.iter().filter(|_| !is_closed(state)));
+        lanes.sort_by_key(|lane| (Group::of(lane), Reverse(find_clearing(lane))));
+        lanes
     }
 
     /// What only the lanes would say, for a screen on which a strip replaces them.
@@ -164,6 +176,11 @@ impl ShownLanes {
     }
 
     fn draw_status(&self, lane: &Lane) -> String {
+        let LaneStatus { tone, symbol, text } = self.describe_status(lane);
+        draw_label("status", tone, symbol, &text)
+    }
+
+    pub fn describe_status(&self, lane: &Lane) -> LaneStatus {
         let group = Group::of(lane);
         let (tone, symbol) = match group {
             Group::Firing => (Tone::Danger, Icon::Bell),
@@ -198,7 +215,7 @@ impl ShownLanes {
                 Some(_) => {}
             }
         }
-        draw_label("status", tone, symbol, &text)
+        LaneStatus { tone, symbol, text }
     }
 }
 
@@ -207,7 +224,7 @@ fn is_closed(state: &State) -> bool {
 }
 
 /// A bar for each of the `earlier` episodes, and for each of the lane's own.
-pub(super) fn draw_track(lane: &Lane, earlier: &[Episode], axis: Window) -> String {
+pub(crate) fn draw_track(lane: &Lane, earlier: &[Episode], axis: Window) -> String {
     let counted = earlier.iter().chain(&lane.episodes).map(|episode| {
         let kind = match (episode.cleared, Group::of(lane)) {
             (None, Group::Firing) => "firing",
@@ -223,11 +240,11 @@ pub(super) fn draw_track(lane: &Lane, earlier: &[Episode], axis: Window) -> Stri
     format!("<span class=\"rule-track\" role=\"img\" aria-label=\"{label}\">{bars}</span>")
 }
 
-fn list_episodes(lane: &Lane) -> impl Iterator<Item = &Episode> {
+pub(crate) fn list_episodes(lane: &Lane) -> impl Iterator<Item = &Episode> {
     lane.episodes.iter().chain(&lane.unrelated)
 }
 
-fn find_clearing(lane: &Lane) -> Option<Micros> {
+pub(crate) fn find_clearing(lane: &Lane) -> Option<Micros> {
     lane.episodes.last()?.cleared
 }
 
@@ -254,14 +271,19 @@ fn describe_episodes(lane: &Lane, earlier: &[Episode]) -> String {
     text
 }
 
-/// Such as `3 more: 2 cleared, 1 set aside`. The lanes are sorted by group.
+/// Such as `3 more: 2 cleared, 1 set aside`.
 fn count_folded(folded: &[&Lane]) -> String {
     if folded.is_empty() {
         return String::new();
     }
-    let groups = folded.chunk_by(|one, next| Group::of(one) == Group::of(next));
+    format!("{} more: {}", folded.len(), count_groups(folded))
+}
+
+/// Such as `1 firing, 5 cleared`. The lanes are sorted by group.
+pub(crate) fn count_groups(lanes: &[&Lane]) -> String {
+    let groups = lanes.chunk_by(|one, next| Group::of(one) == Group::of(next));
     let counts = groups.filter_map(|lanes| {
         Some(format!("{} {}", lanes.len(), Group::of(lanes.first()?).label().to_lowercase()))
     });
-    format!("{} more: {}", folded.len(), Vec::from_iter(counts).join(", "))
+    Vec::from_iter(counts).join(", ")
 }

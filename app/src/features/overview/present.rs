@@ -17,6 +17,14 @@ use ledger::view::action_list::{ActionStatus, find_current_assessment, list_doub
 
 const MAX_TEXT_CHARS: usize = 120;
 
+/// What followed an action.
+pub(crate) struct Verdict {
+    /// Markup. The other fields are plain text, and may be empty.
+    pub label: String,
+    pub values: String,
+    pub notes: Vec<String>,
+}
+
 /// The state of the alert that the incident began with, and what the reading shows.
 pub(super) fn draw_now(state: &State, present: Option<&Present>, lanes: &ShownLanes) -> String {
     let now = present.map_or(state.at, |present| present.read_at);
@@ -63,26 +71,48 @@ pub(super) fn draw_now(state: &State, present: Option<&Present>, lanes: &ShownLa
             )
         }
     };
-    html + &draw_verdict(state, present, lanes).unwrap_or_default()
+    html + &draw_last_action(state, present, lanes).unwrap_or_default()
 }
 
-/// Draws the most recently completed action with its verdict. A live verdict is preferred to the
-/// stored one.
-fn draw_verdict(state: &State, present: &Present, lanes: &ShownLanes) -> Option<String> {
+/// The most recently completed action.
+pub(crate) fn find_last_action(state: &State) -> Option<&Action> {
     let active = state.actions.values().filter(|action| state.retraction_of(action.id).is_none());
-    let (action, done) = active
-        .filter_map(|action| Some((action, action.done.as_ref()?.at)))
-        .max_by_key(|(_, done)| *done)?;
+    let done = active.filter_map(|action| Some((action, action.done.as_ref()?.at)));
+    let (action, _) = done.max_by_key(|(_, at)| *at)?;
+    Some(action)
+}
+
+/// A live verdict is preferred to the stored one.
+pub(crate) fn find_verdict(
+    state: &State,
+    action: &Action,
+    present: &Present,
+    lanes: &ShownLanes,
+) -> Option<Verdict> {
+    let done = action.done.as_ref()?.at;
     let is_own =
         |found: &&Assessment| present.action == Some(action.id) && found.window_before.end == done;
     let live = present.assessment.as_ref().filter(is_own).cloned();
-    let verdict = match live.or_else(|| find_current_assessment(state, action)) {
-        Some(assessment) => match doubt_recovery(&assessment, present, lanes) {
-            Some(doubt) => {
-                format!("<p>{}</p>", draw_label("status", Tone::Warning, Icon::Warn, &doubt))
-            }
-            None => draw_assessment(state, action, &assessment, present),
-        },
+    let assessment = live.or_else(|| find_current_assessment(state, action))?;
+    Some(match doubt_recovery(&assessment, present, lanes) {
+        Some(doubt) => {
+            let label = draw_label("status", Tone::Warning, Icon::Warn, &doubt);
+            Verdict { label, values: String::new(), notes: Vec::new() }
+        }
+        None => describe_assessment(state, action, &assessment, present),
+    })
+}
+
+fn draw_last_action(state: &State, present: &Present, lanes: &ShownLanes) -> Option<String> {
+    let action = find_last_action(state)?;
+    let done = action.done.as_ref()?.at;
+    let verdict = match find_verdict(state, action, present, lanes) {
+        Some(Verdict { label, notes, .. }) if notes.is_empty() => format!("<p>{label}</p>"),
+        Some(Verdict { label, values, notes }) => format!(
+            "<p>{label} {}</p><p class=\"meta\">{}</p>",
+            escape_html(&values),
+            escape_html(&crate::format::capitalize(&notes.join("; "))),
+        ),
         None => String::new(),
     };
     Some(format!(
@@ -105,12 +135,12 @@ fn doubt_recovery(
     Some(format!("The metric had recovered, but {doubt}"))
 }
 
-fn draw_assessment(
+fn describe_assessment(
     state: &State,
     action: &Action,
     assessment: &Assessment,
     present: &Present,
-) -> String {
+) -> Verdict {
     let (tone, symbol) = match (assessment.judgement, assessment.judgement.to_status()) {
         (Judgement::StillFailing, _) | (_, ActionStatus::Mixed) => (Tone::Warning, Icon::Warn),
         _ if assessment.failed_again_at.is_some() => (Tone::Warning, Icon::Warn),
@@ -150,12 +180,7 @@ fn draw_assessment(
     } else {
         notes.push(assessment.describe_extent());
     }
-    format!(
-        "<p>{} {}</p><p class=\"meta\">{}</p>",
-        draw_label("status", tone, symbol, &assessment.name_verdict()),
-        escape_html(&values),
-        escape_html(&crate::format::capitalize(&notes.join("; "))),
-    )
+    Verdict { label: draw_label("status", tone, symbol, &assessment.name_verdict()), values, notes }
 }
 
 /// The fraction of the assessment's `after` window that lies before `present.known_end`. The known
@@ -166,7 +191,7 @@ fn measure_known_share(assessment: &Assessment, present: &Present) -> f64 {
     (known_secs as f64 / after.window.secs().max(1) as f64).clamp(0.0, 1.0)
 }
 
-pub(super) fn draw_label(class: &str, tone: Tone, symbol: Icon, text: &str) -> String {
+pub(crate) fn draw_label(class: &str, tone: Tone, symbol: Icon, text: &str) -> String {
     format!(
         "<span class=\"{class} {}\"><span class=\"{}\"></span>{}</span>",
         tone.class(),

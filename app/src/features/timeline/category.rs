@@ -7,7 +7,7 @@ use ledger::event::{EntryType, Milestone};
 use ledger::timeline::Category;
 use leptos::prelude::*;
 
-pub(super) fn appearance(category: Category) -> (Tone, Icon) {
+pub(crate) fn appearance(category: Category) -> (Tone, Icon) {
     match category {
         Category::Typed(EntryType::Impact) => (Tone::Danger, Icon::Warn),
         Category::Typed(EntryType::Change) => (Tone::Unknown, Icon::Change),

@@ -1,66 +1,73 @@
-//! Shrinks the text of a panel until all of it shows, because nobody scrolls a wall display.
+//! Leaves out whole rows until a column of the wall fits, because nobody scrolls a wall display.
 //!
-//! The sizes are tried from the largest, as the attribute `data-fit`, which the stylesheet maps to a
-//! scale. For example, a status that overflows at sizes 0 and 1 is left at `data-fit="2"`. A panel
-//! that overflows at every size gets `data-fit="overflow"`, which says that there is more.
+//! A row that may go has a `data-priority`. The lowest priority goes first, from the bottom up, and
+//! each section counts the rows that it has lost.
 
-use crate::ui::reactive::effect;
-use leptos::ev::resize;
-use leptos::html::Section;
-use leptos::prelude::*;
 use leptos::web_sys::Element;
-use std::time::Duration;
+use std::iter::successors;
+use wasm_bindgen::JsCast;
 
-const SIZES: [&str; 5] = ["0", "1", "2", "3", "4"];
-/// A panel can also overflow without a signal, as when a font arrives or no frame was drawn.
-const CHECK_INTERVAL: Duration = Duration::from_secs(1);
+/// In pixels. A chart card is laid out for about this width, so its labels collide in less.
+const CARD_WIDTH: f64 = 480.0;
+const ZOOM_STEP: f64 = 0.92;
+/// Smaller labels could not be read even from nearby.
+const MIN_ZOOM: f64 = 0.5;
 
-/// Fits the panels again whenever the window, or a signal that `track` reads, has changed.
-pub(super) fn keep_fitted(panels: [NodeRef<Section>; 7], track: impl Fn() + 'static) {
-    let fit_all = move || {
-        for panel in panels {
-            if let Some(element) = panel.try_get_untracked().flatten() {
-                fit(&element);
-            }
-        }
-    };
-    effect(move |_| {
-        track();
-        // By then the new content is in the document.
-        request_animation_frame(fit_all);
-    });
-    effect(move |_| {
-        let listener = window_event_listener(resize, move |_| fit_all());
-        on_cleanup(move || listener.remove());
-    });
-    let fit_overflowing = move || {
-        for element in panels.iter().filter_map(|panel| panel.try_get_untracked().flatten()) {
-            // A panel with a `tabindex` is already at its smallest size.
-            if overflows(&element) && !element.has_attribute("tabindex") {
-                fit(&element);
-            }
-        }
-    };
-    effect(move |_| {
-        if let Ok(timer) = set_interval_with_handle(fit_overflowing, CHECK_INTERVAL) {
-            on_cleanup(move || timer.clear());
-        }
-    });
+pub(super) fn fit_wall(wall: &Element) {
+    find_all(wall, ".wall-column").iter().for_each(fit_column);
+    find_all(wall, ".wall-plot").iter().for_each(fit_plot);
 }
 
-/// Both heights are rounded, so they may differ by one pixel.
-fn overflows(panel: &Element) -> bool {
-    panel.scroll_height() > panel.client_height() + 1
+fn fit_column(column: &Element) {
+    for row in find_all(column, "[data-priority][hidden]") {
+        let _ = row.remove_attribute("hidden");
+    }
+    count_omitted(column);
+    let mut rows = find_all(column, "[data-priority]");
+    rows.reverse();
+    rows.sort_by_key(|row| read_number(row, "data-priority"));
+    for row in rows.iter().take_while(|_| overflows(column)) {
+        let _ = row.set_attribute("hidden", "");
+        count_omitted(column);
+    }
 }
 
-fn fit(panel: &Element) {
-    let _ = panel.remove_attribute("tabindex");
-    for size in SIZES {
-        let _ = panel.set_attribute("data-fit", size);
-        if !overflows(panel) {
+/// Adds the hidden rows of each section to those that the server has left out.
+fn count_omitted(column: &Element) {
+    for counter in find_all(column, "[data-omitted]") {
+        let Ok(Some(section)) = counter.closest("section") else { continue };
+        let hidden = find_all(&section, "[data-priority][hidden]").len();
+        let text = describe_omitted(read_number(&counter, "data-omitted") + hidden);
+        counter.set_text_content(Some(&text));
+    }
+}
+
+pub(super) fn describe_omitted(count: usize) -> String {
+    if count == 0 { String::new() } else { format!("{count} more") }
+}
+
+/// A chart card is laid out in pixels, so it is enlarged as a whole.
+fn fit_plot(plot: &Element) {
+    let widest = f64::from(plot.client_width()) / CARD_WIDTH;
+    let zooms = successors(Some(widest.max(1.0)), |zoom| Some(zoom * ZOOM_STEP));
+    for zoom in zooms.take_while(|zoom| *zoom >= MIN_ZOOM) {
+        let _ = plot.set_attribute("style", &format!("--zoom:{zoom:.2}"));
+        if !overflows(plot) {
             return;
         }
     }
-    let _ = panel.set_attribute("data-fit", "overflow");
-    let _ = panel.set_attribute("tabindex", "0");
+}
+
+/// Both heights are rounded, so they may differ by one pixel.
+fn overflows(element: &Element) -> bool {
+    element.scroll_height() > element.client_height() + 1
+}
+
+fn read_number(element: &Element, attribute: &str) -> usize {
+    element.get_attribute(attribute).and_then(|text| text.parse().ok()).unwrap_or_default()
+}
+
+fn find_all(scope: &Element, selector: &str) -> Vec<Element> {
+    let Ok(nodes) = scope.query_selector_all(selector) else { return Vec::new() };
+    (0..nodes.length()).filter_map(|index| nodes.item(index)?.dyn_into().ok()).collect()
 }

@@ -1,20 +1,15 @@
-//! The layout of the wall display, and the ways to leave it.
+//! The header of the wall display, how it stays current, and the ways to leave it.
 
-use super::fit::keep_fitted;
-use super::panels::{
-    render_chart, render_decision, render_hypotheses, render_leads, render_statement,
-    render_warning, render_work,
-};
-use crate::api::wall::{WallData, load_wall};
-use crate::features::charts::cards::follow_cards;
-use crate::features::overview::alert::{follow_alert, follow_now};
+use super::fit::fit_wall;
+use crate::api::wall::{WallScreen, load_wall_screen};
+use crate::features::charts::refresh::keep_current;
 use crate::format::{capitalize, severity_class, state_class, state_word};
 use crate::layout::clock::PageClock;
 use crate::layout::connection::ConnectionNotice;
 use crate::layout::frame::in_bare_frame;
 use crate::layout::header::{format_duration, label_duration};
 use crate::layout::history::AsOfBanner;
-use crate::live::{Live, live_view};
+use crate::live::{Connection, Live};
 use crate::ui::asof::fetched_time;
 use crate::ui::dom::set_fullscreen;
 use crate::ui::focus::focus_after_navigation;
@@ -22,20 +17,30 @@ use crate::ui::icon::{Icon, icon};
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::raw_text::PageTitle;
 use crate::ui::reactive::{effect, is_hydrating, resource};
-use crate::ui::time::use_clock;
-use api::charts::ChartCards;
-use ledger::view::wall::build_wall;
-use leptos::ev::keydown;
-use leptos::html::Section;
+use crate::ui::status::{Tone, notice, status};
+use crate::ui::time::{use_clock, use_wall_clock};
+use evidence::time::Micros;
+use leptos::ev::{keydown, resize};
+use leptos::html::Main;
 use leptos::prelude::*;
 use leptos_router::NavigateOptions;
 use leptos_router::hooks::{use_navigate, use_query_map};
+use std::time::Duration;
+
+/// Readings change without an event. The server reads a source at most every 15 seconds, however
+/// often walls ask.
+const POLL_INTERVAL: Duration = Duration::from_secs(3);
+/// By then the wall has missed two readings.
+const MAX_SILENCE_SECS: i64 = 30;
+/// A longer title needs a second line, and so gets smaller type.
+const MAX_LARGE_TITLE_CHARS: usize = 24;
 
 #[component]
 pub fn WallPage() -> impl IntoView {
     let slug = use_slug();
     let query = use_query_map();
-    let page = resource(move || slug.get(), move |slug| load_wall(slug, fetched_time(query)));
+    let page =
+        resource(move || slug.get(), move |slug| load_wall_screen(slug, fetched_time(query)));
     occupy_screen(format!("/i/{}", slug.get_untracked()));
     in_bare_frame(page, render_wall)
 }
@@ -72,93 +77,92 @@ fn occupy_screen(exit_url: String) {
     });
 }
 
-fn render_wall(page: PageContext, data: WallData) -> AnyView {
+fn render_wall(page: PageContext, initial: WallScreen) -> AnyView {
     focus_after_navigation();
-    let wall = live_view(data.wall, |incident| Some(build_wall(&incident.state, &incident.names)));
-    let alert = follow_alert(page, data.alert, data.charts.seq);
-    let charts = follow_cards(page, data.charts);
-    let now = follow_now(alert);
-    let other_alerts = move || alert.get().map(|alert| alert.other_alerts).unwrap_or_default();
-    let live_plot = Memo::new(move |_| {
-        let alert = alert.get().filter(|alert| alert.current_until.is_some())?;
-        Some(alert.plot).filter(|plot| !plot.is_empty())
-    });
-    let title = move || {
-        live_plot.read().as_ref().and(alert.get()).map(|alert| view! { <h2>{alert.title}</h2> })
-    };
-
     let live = use_context::<Live>().unwrap_or_default();
-    let panels: [NodeRef<Section>; 7] = std::array::from_fn(|_| NodeRef::new());
-    keep_fitted(panels, move || {
-        wall.with(|_| ());
-        alert.with(|_| ());
-        page.header.with(|_| ());
-        charts.track();
-        // These signals show banners, which take height from the panels.
+    let screen = follow_screen(page, live, initial);
+    let html = Memo::new(move |_| screen.read().html.clone());
+    let clock = use_wall_clock();
+    let received = RwSignal::new(clock.get_untracked());
+    effect(move |_| {
+        screen.track();
+        received.set(clock.get_untracked());
+    });
+    let late_since = Memo::new(move |_| {
+        Some(received.get()).filter(|at| at.plus_secs(MAX_SILENCE_SECS) < clock.get())
+    });
+    let is_live = Memo::new(move |_| {
+        matches!(live.connection.get(), Connection::Live | Connection::Back)
+            && late_since.get().is_none()
+            && live.past.at.get().is_none()
+    });
+
+    let wall = NodeRef::<Main>::new();
+    let fit = move || {
+        if let Some(wall) = wall.try_get_untracked().flatten() {
+            fit_wall(&wall);
+        }
+    };
+    effect(move |_| {
+        screen.track();
+        // These signals show banners, which take height from the columns.
+        late_since.with(|_| ());
         live.connection.track();
         live.warning.track();
-        live.past.at.track();
+        // By then the new content is in the document.
+        request_animation_frame(fit);
     });
-    let [impact, status, next_step, chart, explanation, decision, work] = panels;
-    let has_explanation = move || wall.read().explanation.is_some();
-    let alert_failure = data.alert_failure;
-    let leads = move || match &alert_failure {
-        _ if has_explanation() => None,
-        Some(failure) => Some(render_warning(failure.clone())),
-        None => render_leads(alert.get()?),
-    };
+    effect(move |_| {
+        let listener = window_event_listener(resize, move |_| fit());
+        on_cleanup(move || listener.remove());
+    });
     view! {
-        <main id="main" class="wall-display" tabindex="-1">
-            {render_header(page)}
-            <div class="banners"><AsOfBanner page/> <ConnectionNotice/></div>
-            <div class="wall-row wall-summary">
-                <section node_ref=impact aria-label="Impact">
-                    {move || wall.get().impact.map(render_statement)}
-                </section>
-                <section node_ref=status aria-label="Status">
-                    {move || wall.get().status.map(render_statement)}
-                </section>
-                <section node_ref=next_step aria-label="Next step">
-                    {move || wall.get().next_step.map(render_statement)}
-                </section>
+        <main id="main" class="wall-display" tabindex="-1" node_ref=wall>
+            {render_header(page, is_live)}
+            <div class="banners">
+                <AsOfBanner page/>
+                <ConnectionNotice/>
+                <div class="wall-late" role="status">{move || late_since.get().map(render_late)}</div>
             </div>
-            <div class="wall-row wall-middle">
-                <section node_ref=chart class="wall-chart" aria-label="Key chart">
-                    {title}
-                    <div class="wall-now" inner_html=now></div>
-                    <div class="wall-now" inner_html=other_alerts></div>
-                    {move || match live_plot.get() {
-                        Some(plot) => Some(view! { <div class="wall-plot" inner_html=plot></div> }.into_any()),
-                        None => render_key_chart(&charts.read()),
-                    }}
-                </section>
-                <section node_ref=explanation aria-label="Explanation">
-                    {move || render_hypotheses(wall.get())} {leads}
-                </section>
-            </div>
-            <div class="wall-row wall-response">
-                <section node_ref=decision aria-label="Latest decision">
-                    {move || wall.get().decision.map(render_decision)}
-                </section>
-                <section node_ref=work aria-label="Who is doing what">
-                    {move || render_work(wall.get().work)}
-                </section>
-            </div>
+            <div class="wall-main" inner_html=html></div>
         </main>
     }
     .into_any()
 }
 
-/// The first card, or why there is none.
-fn render_key_chart(charts: &ChartCards) -> Option<AnyView> {
-    match charts.cards.first() {
-        Some(card) => Some(render_chart(card.clone())),
-        None if charts.notice.is_empty() => None,
-        None => Some(render_warning(charts.notice.clone())),
-    }
+/// Loads the screen again after every event, and at intervals.
+fn follow_screen(page: PageContext, live: Live, initial: WallScreen) -> RwSignal<WallScreen> {
+    let seq = initial.seq;
+    let screen = RwSignal::new(initial);
+    let is_stale = keep_current(screen, seq, move |at| {
+        let loading = load_wall_screen(page.slug(), at);
+        async move { Ok(loading.await?.view) }
+    });
+    effect(move |_| {
+        let shown = live.shown(|incident| Some(incident?.state.seq));
+        if shown.is_some_and(|seq| seq != screen.read_untracked().seq) {
+            is_stale.set(true);
+        }
+    });
+    // A hidden page does not poll, so that it causes no queries to the source.
+    let poll = move || {
+        if !document().hidden() {
+            is_stale.set(true);
+        }
+    };
+    effect(move |_| {
+        if let Ok(timer) = set_interval_with_handle(poll, POLL_INTERVAL) {
+            on_cleanup(move || timer.clear());
+        }
+    });
+    screen
 }
 
-fn render_header(page: PageContext) -> AnyView {
+fn render_late(since: Micros) -> AnyView {
+    notice(Tone::Warning, format!("This screen has not been updated since {} UTC.", since.short()))
+}
+
+fn render_header(page: PageContext, is_live: Memo<bool>) -> AnyView {
     let header = page.header;
     let clock = use_clock();
     let severity = move || {
@@ -172,18 +176,22 @@ fn render_header(page: PageContext) -> AnyView {
         });
         view! { <span class=class>{capitalize(word)}</span> }
     };
+    let has_long_title = move || header.read().title.chars().count() > MAX_LARGE_TITLE_CHARS;
     let document_title = move || format!("Wall display · {} · Inquest", header.read().title);
     view! {
         <PageTitle text=document_title/>
         <header class="wall-header">
             {severity}
-            <h1>{move || header.read().title.clone()}</h1>
+            <h1 class:wall-long=has_long_title>{move || header.read().title.clone()}</h1>
             {state}
             <p>
                 <span>{move || label_duration(&header.read())}</span>
                 <b>{move || format_duration(&header.read(), clock.get())}</b>
             </p>
-            <p><span>"Now "</span> <b><PageClock/></b></p>
+            <p>
+                {move || is_live.get().then(|| status(Tone::Success, Icon::Dot, "Live"))}
+                <b><PageClock/></b>
+            </p>
             <a class="icon-button" href=page.path("") aria-label="Exit wall display">
                 {icon(Icon::Close)}
             </a>

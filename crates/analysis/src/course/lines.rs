@@ -9,6 +9,7 @@ use evidence::time::{Micros, Window};
 use ledger::episodes::Episode;
 use ledger::event::Direction;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 /// A level must hold for this many samples before it counts, so that one lucky sample does not.
 const HOLD_SAMPLES: i64 = 4;
@@ -18,9 +19,9 @@ const MAX_HOLD_FOR_RANGE_SECS: i64 = 45;
 /// Data that lacks this many scrapes has ended. One or two may only be late.
 const MISSED_SCRAPES: i64 = 3;
 
-type Labels = Vec<(String, String)>;
+pub(super) type Labels = Vec<(String, String)>;
 /// Values by their time in seconds.
-type Values = BTreeMap<i64, f64>;
+pub(super) type Values = BTreeMap<i64, f64>;
 
 /// The answers to the two queries of a [`Plan`].
 #[derive(Clone, Copy)]
@@ -57,6 +58,8 @@ pub struct Course {
     pub(super) lines: Vec<Line>,
     /// The worst value of the metric as it is written, at each time.
     chart: Values,
+    /// The series behind that chart. Copies of the course share them.
+    pub(super) written: Arc<[(Labels, Values)]>,
     /// The times at which the alert fired.
     firing: Values,
     /// 1 if the metric should fall, and -1 if it should rise.
@@ -111,6 +114,7 @@ impl Course {
             lines: group(if has_latest { &latest } else { &written }, &traffic, plan.form),
             data_end: last_scrape.or(chart.keys().next_back().copied()),
             chart,
+            written: written.into(),
             firing: find_single(FIRING),
             sign,
             form: plan.form,

@@ -57,6 +57,23 @@ pub struct Present {
     /// The metric's level since the rules' last recovery, if the reading reaches back that far.
     #[serde(default)]
     pub since_recovery: Option<Level>,
+    /// The few worst series, by name. Empty unless the metric has several.
+    #[serde(default)]
+    pub worst_series: Vec<MetricSeries>,
+    /// How many series the metric has.
+    #[serde(default)]
+    pub series_count: usize,
+}
+
+/// One of several series of a metric.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct MetricSeries {
+    /// The values of the labels that tell it from the others.
+    pub name: String,
+    pub points: Vec<(Micros, f64)>,
+    /// The newest value, unless it is too old to describe the present.
+    pub value: Option<f64>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -204,6 +204,8 @@ fn describe(
     present.read_at = now;
     present.unit = request.find_unit(&answers.values);
     present.points = course.list_points();
+    present.worst_series = course.list_worst_series();
+    present.series_count = course.count_series();
     present.data_end = course.find_data_end();
     // A failing value comes from the newest sample. Only a healthy value can be one scrape behind.
     present.known_end = condition.recovered.and(course.find_known_end());

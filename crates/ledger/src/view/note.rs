@@ -105,6 +105,28 @@ pub fn note(state: &State, names: &Names, viewer: &ActorId) -> NoteView {
     build_note(&ViewContext::new(state, names, viewer), usize::MAX)
 }
 
+/// The newest `limit` entries, newest first. The finding that was retracted last follows them, unless
+/// it is among them.
+pub fn list_latest_entries(
+    state: &State,
+    names: &Names,
+    viewer: &ActorId,
+    limit: usize,
+) -> Vec<NoteEntry> {
+    let context = ViewContext::new(state, names, viewer);
+    let passes = build_note(&context, limit).passes.into_iter();
+    let mut entries = Vec::from_iter(passes.flat_map(|pass| pass.entries.into_iter().rev()));
+    let retracted =
+        state.retractions.values().rev().find_map(|retraction| match retraction.claim {
+            AnyId::FindingId(id) => state.findings.get(&id),
+            _ => None,
+        });
+    let older =
+        retracted.filter(|finding| entries.iter().all(|entry| entry.id != finding.id.into()));
+    entries.extend(older.map(|finding| finding_entry(&context, finding)));
+    entries
+}
+
 /// Builds the newest `limit` entries of the note and omits older passes.
 pub(super) fn build_note(context: &ViewContext<'_>, limit: usize) -> NoteView {
     let state = context.state;

@@ -15,9 +15,10 @@ use super::identity::{RELAYED_SERVICE_LABELS, is_named_after};
 use super::member::Member;
 use crate::changes::fetch::labels::{Labels, find_first, is_named};
 use api::changes::{Instance, Signal};
-use evidence::telemetry::{LabelRole, normalize_service, workload_of_pod};
+use evidence::telemetry::{LabelRole, normalize_service, parse_ip, workload_of_pod};
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::IpAddr;
+
+pub(in crate::changes) use evidence::telemetry::{shorten_instance, strip_port};
 
 /// Labels that hold the port of a callee's host.
 pub(super) const PORT_LABELS: [&str; 2] = ["server_port", "net_peer_port"];
@@ -416,24 +417,4 @@ pub(in crate::changes) fn find_only<'a>(
 
 pub(super) fn is_loopback(host: &str) -> bool {
     host == "localhost" || parse_ip(host).is_some_and(|address| address.is_loopback())
-}
-
-fn parse_ip(host: &str) -> Option<IpAddr> {
-    host.trim_matches(['[', ']']).parse().ok()
-}
-
-pub(in crate::changes) fn strip_port(address: &str) -> &str {
-    match address.rsplit_once(':') {
-        Some((host, port)) if port.parse::<u16>().is_ok() && parse_ip(address).is_none() => host,
-        _ => address,
-    }
-}
-
-/// A host without its domain and port, such as `mail-02`. An IP address loses only its port.
-pub(in crate::changes) fn shorten_instance(instance: &str) -> &str {
-    let host = strip_port(instance);
-    match host.split_once('.') {
-        Some((name, _)) if parse_ip(host).is_none() && !host.contains('/') => name,
-        _ => host,
-    }
 }

@@ -1,0 +1,58 @@
+//! Draws the wall beneath its header, as markup without links in which all text is escaped.
+
+mod alerts;
+mod axis;
+mod course;
+mod curve;
+mod leaders;
+mod leads;
+mod metric;
+mod parts;
+mod rail;
+mod summary;
+
+use crate::features::overview::first_screen::Scene;
+use crate::features::overview::lanes::ShownLanes;
+use api::alerts::Present;
+use api::charts::ChartCards;
+use api::leaders::Leaders;
+use evidence::time::Micros;
+use ledger::actor::Names;
+use ledger::id::ActorId;
+use ledger::state::State;
+use ledger::view::cautions::Cautions;
+use ledger::view::wall::build_wall;
+
+/// All that the wall is drawn from.
+pub(crate) struct Screen<'a> {
+    pub state: &'a State,
+    pub names: &'a Names,
+    pub viewer: &'a ActorId,
+    /// The time that the wall shows.
+    pub now: Micros,
+    pub alert: Option<Scene<'a>>,
+    pub leaders: Option<Leaders>,
+    pub charts: ChartCards,
+    /// A sentence for each part that could not be loaded.
+    pub failures: Vec<String>,
+}
+
+impl Screen<'_> {
+    pub fn draw(&self) -> String {
+        let wall = build_wall(self.state, self.names);
+        let cautions = Cautions::new(self.state, self.names);
+        let lanes = ShownLanes::new(self.state, self.find_present());
+        let mut course = course::draw_course(self, &lanes);
+        course.extend(summary::draw_last_action(self, &lanes, &cautions));
+        format!(
+            "<div class=\"wall-column wall-facts\">{}<div class=\"card wall-course\">{course}</div></div>\
+             <div class=\"wall-column wall-rail\">{}</div>",
+            summary::draw_status(&wall, self.now),
+            rail::draw_rail(self, &lanes, &cautions, &wall.conflicts),
+        )
+    }
+
+    fn find_present(&self) -> Option<&Present> {
+        self.alert.as_ref()?.present.as_ref()
+    }
+}

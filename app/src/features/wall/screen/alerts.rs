@@ -1,0 +1,85 @@
+//! One lane for each alert rule, in the overview's order.
+
+use super::axis::{TimeAxis, measure_text};
+use super::parts::{Priority, draw_counter, draw_icon, draw_meta, draw_row, format_time};
+use crate::features::overview::lanes::{
+    Group, LaneStatus, MAX_LANES, ShownLanes, count_groups, draw_track, find_clearing,
+};
+use evidence::display::format_count;
+use evidence::telemetry::shorten_instance;
+use evidence::time::{Micros, Window};
+use ledger::episodes::Lane;
+use ledger::text::escape_html;
+
+/// In percent of the axis: the room around the subject within its bar.
+const SUBJECT_MARGIN: f64 = 4.0;
+
+pub(super) fn draw_alerts(
+    shown: &ShownLanes,
+    rules: &[&Lane],
+    axis: TimeAxis,
+    now: Micros,
+) -> String {
+    if rules.is_empty() {
+        return String::new();
+    }
+    let rows = rules.iter().take(MAX_LANES).map(|lane| draw_lane(shown, lane, axis, now));
+    format!(
+        "<section class=\"wall-alerts\" aria-label=\"Alerts\"><header><h2>Alerts</h2> {}</header>\
+         <ul>{}</ul><footer>{} {}</footer></section>",
+        draw_meta(&count_groups(rules)),
+        rows.collect::<String>(),
+        draw_counter(rules.len().saturating_sub(MAX_LANES)),
+        draw_meta(&describe_basis(shown, rules, now)),
+    )
+}
+
+/// Says once for all lanes which of them no current reading confirms.
+fn describe_basis(shown: &ShownLanes, rules: &[&Lane], now: Micros) -> String {
+    let oldest = rules.iter().filter_map(|lane| lane.as_of).min().filter(|_| !shown.is_current);
+    let mut parts = Vec::from_iter(oldest.map(|at| format!("As of {}", format_time(at, now))));
+    match rules.iter().filter(|lane| lane.as_of.is_none()).count() {
+        0 => {}
+        count if count == rules.len() => parts.push("As last reported".to_owned()),
+        count => parts.push(format!("{} as last reported", format_count(count, "rule"))),
+    }
+    parts.join("; ")
+}
+
+fn draw_lane(shown: &ShownLanes, lane: &Lane, axis: TimeAxis, now: Micros) -> String {
+    let group = Group::of(lane);
+    let LaneStatus { tone, symbol, text } = shown.describe_status(lane);
+    let brief = match (group, find_clearing(lane)) {
+        (Group::Cleared, Some(at)) if at.day() == now.day() => format_time(at, now),
+        (Group::Firing, _) if lane.is_level => "Broken".to_owned(),
+        _ => group.label().to_owned(),
+    };
+    let content = format!(
+        "<p class=\"wall-name\">{}</p><div class=\"wall-track\">{}{}</div>\
+         <p class=\"status {}\">{}<span aria-hidden=\"true\">{brief}</span> <span class=\"sr-only\">{}</span></p>",
+        escape_html(&lane.name),
+        draw_track(lane, &[], axis.window),
+        draw_subject(lane, axis).unwrap_or_default(),
+        tone.class(),
+        draw_icon(symbol),
+        escape_html(&text),
+    );
+    let priority = if lane.is_open() { Priority::Normal } else { Priority::Detail };
+    let class = if group == Group::Firing { "wall-lane wall-firing" } else { "wall-lane" };
+    draw_row(priority, class, &content)
+}
+
+/// What the rule fired for, if the bar of its last episode has room for that.
+fn draw_subject(lane: &Lane, axis: TimeAxis) -> Option<String> {
+    let subject = match lane.subject.strip_prefix("instance ") {
+        Some(instance) => shorten_instance(instance).to_owned(),
+        None if lane.subject.is_empty() && lane.alert_count > 1 => {
+            format_count(lane.alert_count, "alert")
+        }
+        None => lane.subject.clone(),
+    };
+    let episode = lane.episodes.last()?;
+    let bar = Window { start: episode.began, end: episode.cleared.unwrap_or(axis.window.end) };
+    let fits = !subject.is_empty() && measure_text(&subject) + SUBJECT_MARGIN <= axis.measure(bar);
+    fits.then(|| axis.draw_period(bar, "wall-subject", &escape_html(&subject)))
+}

@@ -1,0 +1,121 @@
+//! The time axis that all lanes share, and the markers that cross them. Places and widths are in
+//! percent of the axis.
+
+use super::parts::draw_icon;
+use crate::ui::icon::Icon;
+use evidence::display::list_ticks;
+use evidence::time::{Micros, Window};
+use ledger::state::State;
+use ledger::text::{escape_html, one_line};
+use ledger::view::timeline;
+use std::cmp::Reverse;
+
+/// An average letter of a label, on the narrowest wall.
+const LETTER_WIDTH: f64 = 2.0;
+/// The padding and the icon of a marker's label.
+const LABEL_MARGIN: f64 = 10.0;
+/// A label may reach into the column of current values.
+const LABELS_END: f64 = 122.0;
+/// Two such labels fit beside each other.
+const MAX_LABEL_CHARS: usize = 24;
+/// Enough for a label with seconds or a date.
+const TICK_SPACING: f64 = 19.0;
+/// A later tick would run into the word "Now".
+const LAST_TICK: f64 = 95.0;
+
+#[derive(Clone, Copy)]
+pub(super) struct TimeAxis {
+    pub window: Window,
+    /// Whether it ends at the present.
+    pub is_live: bool,
+}
+
+struct Marker {
+    at: Micros,
+    label: String,
+    is_action: bool,
+}
+
+pub(super) fn measure_text(text: &str) -> f64 {
+    text.chars().count() as f64 * LETTER_WIDTH
+}
+
+impl TimeAxis {
+    /// A time beyond the axis is placed at its end.
+    pub fn locate(self, at: Micros) -> f64 {
+        let Window { start, end } = self.window;
+        (100.0 * (at.0 - start.0) as f64 / (end.0 - start.0).max(1) as f64).clamp(0.0, 100.0)
+    }
+
+    pub fn shows(self, at: Micros) -> bool {
+        (self.window.start..=self.window.end).contains(&at)
+    }
+
+    pub fn measure(self, period: Window) -> f64 {
+        self.locate(period.end) - self.locate(period.start)
+    }
+
+    /// An element that covers `period`. `content` is markup.
+    pub fn draw_period(self, period: Window, class: &str, content: &str) -> String {
+        let [from, to] = [period.start, period.end].map(|at| self.locate(at));
+        format!(
+            "<span class=\"{class}\" style=\"--from:{from:.2}%;--to:{to:.2}%\">{content}</span>"
+        )
+    }
+
+    pub fn draw_ticks(self) -> String {
+        let mut ticks = String::new();
+        for tick in list_ticks(self.window, 100.0, TICK_SPACING, |tick| tick.x <= LAST_TICK) {
+            ticks += &format!("<span style=\"--at:{:.2}%\">{}</span> ", tick.x, tick.label);
+        }
+        let end = if self.is_live {
+            "<b>Now</b>".to_owned()
+        } else {
+            format!("<span class=\"meta\">{}</span>", self.window.end.day())
+        };
+        format!("<div class=\"wall-lane wall-axis\" aria-hidden=\"true\"><p>{ticks}</p>{end}</div>")
+    }
+
+    /// A line for the start of impact and for each action. Of colliding labels, the newest stays.
+    pub fn draw_markers(self, state: &State) -> String {
+        let mut items = String::new();
+        let mut free_until = LABELS_END;
+        for marker in list_markers(state).into_iter().filter(|marker| self.shows(marker.at)) {
+            let (place, width) =
+                (self.locate(marker.at), measure_text(&marker.label) + LABEL_MARGIN);
+            let left = (place - width / 2.0).max(0.0).min(free_until - width);
+            let fits = left >= 0.0 && place < free_until;
+            if fits {
+                free_until = left;
+            }
+            items += &format!(
+                "<li class=\"{}\" style=\"--at:{place:.2}%;--shift:{:.0}%\"><span class=\"{}\">{}{}</span></li>",
+                if marker.is_action { "wall-acted" } else { "" },
+                100.0 * (left - place) / width,
+                if fits { "wall-marker" } else { "sr-only" },
+                if marker.is_action { draw_icon(Icon::Bolt) } else { String::new() },
+                escape_html(&marker.label),
+            );
+        }
+        format!("<ul class=\"wall-markers\" aria-label=\"Impact and actions\">{items}</ul>")
+    }
+}
+
+/// Newest first.
+fn list_markers(state: &State) -> Vec<Marker> {
+    let active =
+        state.actions.values().rev().filter(|action| state.retraction_of(action.id).is_none());
+    let actions = active.filter_map(|action| {
+        let at = action.done.as_ref()?.at;
+        let label = one_line(state.title(action.id).unwrap_or(&action.text), MAX_LABEL_CHARS);
+        Some(Marker { at, label, is_action: true })
+    });
+    let impact = timeline::onset(state).map(|at| Marker {
+        at,
+        label: "Impact".to_owned(),
+        is_action: false,
+    });
+    let mut markers = Vec::from_iter(actions.chain(impact));
+    markers.sort_by_key(|marker| Reverse(marker.at));
+    markers
+}

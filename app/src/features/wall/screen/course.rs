@@ -1,0 +1,122 @@
+//! Chooses the charts of the wall, and puts those that can share a time axis on one.
+//!
+//! Beneath the alerts comes leadership, or else the alert's metric, or else the overview's first
+//! chart. A pinned chart replaces the last two. It is stored evidence, so it keeps its own axis.
+
+use super::Screen;
+use super::alerts::draw_alerts;
+use super::axis::TimeAxis;
+use super::leaders::{draw_leaders, find_extent};
+use super::metric::{MAX_TITLE_CHARS, Metric};
+use super::parts::{draw_counter, draw_meta, draw_warning, format_time, shorten};
+use crate::features::overview::lanes::{ShownLanes, list_episodes};
+use api::alerts::Present;
+use api::charts::ChartCard;
+use evidence::time::{Micros, Window};
+use ledger::alert::UNKNOWN_ALERTS_WARNING;
+use ledger::episodes::Lane;
+use ledger::rules::incident_start;
+use ledger::text::escape_html;
+
+/// The axis shows what was normal before the incident, for one part in this many of its length.
+const LEAD_IN_PARTS: i64 = 6;
+/// In the first minute, this still gives the axis a few samples and ticks.
+const MIN_AXIS_SECS: i64 = 300;
+
+pub(super) fn draw_course(screen: &Screen<'_>, lanes: &ShownLanes) -> String {
+    let (leaders, now) = (screen.leaders.as_ref(), screen.now);
+    let rules = lanes.list_in_order(screen.state);
+    let pinned = list_pinned(screen);
+    let is_place_free = leaders.is_none() && pinned.is_empty();
+    let metric = screen.alert.as_ref().filter(|_| is_place_free).and_then(Metric::of);
+    // Between alerts and a pinned chart, there is room only for the brokers' counts.
+    let history = leaders.filter(|_| rules.is_empty() || pinned.is_empty()).and_then(find_extent);
+
+    let mut html = draw_background(screen, lanes, metric.is_some());
+    if let Some(axis) =
+        choose_axis(screen, &rules, history.or(metric.and_then(Metric::find_extent)))
+    {
+        let mut sections = draw_alerts(lanes, &rules, axis, now);
+        sections.extend(history.and(leaders).map(|leaders| draw_leaders(leaders, Some(axis), now)));
+        sections.extend(metric.map(|metric| metric.draw(axis)));
+        let (markers, ticks) = (axis.draw_markers(screen.state), axis.draw_ticks());
+        html += &format!("<div class=\"wall-lanes\">{markers}{sections}{ticks}</div>");
+    }
+    html.extend(
+        leaders.filter(|_| history.is_none()).map(|leaders| draw_leaders(leaders, None, now)),
+    );
+    if let Some((newest, others)) = pinned.split_last() {
+        html += &draw_card(newest, others.len(), now);
+    } else if history.is_none() && metric.is_none() {
+        match screen.charts.cards.split_first() {
+            Some((first, others)) => html += &draw_card(first, others.len(), now),
+            None if screen.charts.notice.is_empty() => {}
+            None => html += &draw_warning(&screen.charts.notice),
+        }
+    }
+    html
+}
+
+/// The pinned charts, oldest first, except those that the lanes show up to the present.
+fn list_pinned<'a>(screen: &'a Screen<'_>) -> Vec<&'a ChartCard> {
+    let alert_chart = screen.state.alert().and_then(|alert| alert.chart);
+    let has_history = screen.leaders.as_ref().and_then(find_extent).is_some();
+    let pinned = screen.charts.cards.iter().filter(|ChartCard { links, .. }| {
+        let is_alerts = Some(links.pin.evidence) == alert_chart && links.pin.view.is_empty();
+        let is_leadership = has_history && links.page.starts_with("leadership");
+        screen.state.overview_pins.contains(&links.pin) && !is_alerts && !is_leadership
+    });
+    pinned.collect()
+}
+
+/// What qualifies all charts: a recurrence, a quiet that proves nothing yet, and what is unknown.
+fn draw_background(screen: &Screen<'_>, lanes: &ShownLanes, has_metric: bool) -> String {
+    let recurrence = screen.state.find_background(&lanes.lanes).and_then(|found| found.summarize());
+    // The metric's own reading tells of the quiet.
+    let quiet = screen.find_present().filter(|_| !has_metric).and_then(Present::describe_quiet);
+    let mut html = String::new();
+    for fact in recurrence.into_iter().chain(quiet) {
+        html += &format!("<p class=\"wall-background\">{}</p>", escape_html(&fact));
+    }
+    html.extend(lanes.lanes.has_unknown_alerts.then(|| draw_warning(UNKNOWN_ALERTS_WARNING)));
+    html.extend(screen.failures.iter().map(|failure| draw_warning(failure)));
+    html
+}
+
+/// From shortly before the incident to the present, or else to the last time of which something is
+/// known. `data` is the time that the curves cover. `None` if there is nothing to put on it.
+fn choose_axis(screen: &Screen<'_>, rules: &[&Lane], data: Option<Window>) -> Option<TimeAxis> {
+    let is_live = match &screen.leaders {
+        Some(leaders) if data.is_some() => leaders.is_live,
+        _ => screen.find_present().is_some(),
+    };
+    if rules.is_empty() && !is_live {
+        return Some(TimeAxis { window: data?, is_live });
+    }
+    let episodes = || rules.iter().flat_map(|lane| list_episodes(lane));
+    let changes = episodes().map(|episode| episode.cleared.unwrap_or(episode.began));
+    let known_end = changes.chain(data.map(|data| data.end)).max()?;
+    let is_open = data.is_none() && rules.iter().any(|lane| lane.is_open());
+    let reaches_now = is_live || is_open || screen.find_present().is_some();
+    let end = if reaches_now { known_end.max(screen.now) } else { known_end };
+    let began =
+        episodes().map(|episode| episode.began).fold(incident_start(screen.state), Micros::min);
+    let secs = end.secs() - began.secs();
+    let start = end.plus_secs(-(secs + secs / LEAD_IN_PARTS).max(MIN_AXIS_SECS));
+    Some(TimeAxis { window: Window { start, end }, is_live })
+}
+
+fn draw_card(card: &ChartCard, others: usize, now: Micros) -> String {
+    let date = card.as_of.map(|at| format!("As of {}", format_time(at, now)));
+    format!(
+        "<section class=\"wall-chart\" aria-label=\"Key chart\"><header><h2>{}</h2> {} {}</header>\
+         <p class=\"wall-reading\"><b>{}</b> {}</p>{}<div class=\"wall-plot\"><div>{}</div></div></section>",
+        escape_html(&shorten(&card.title, MAX_TITLE_CHARS)),
+        draw_meta(&date.unwrap_or_default()),
+        draw_counter(others),
+        escape_html(&card.figure),
+        escape_html(&shorten(&card.detail, MAX_TITLE_CHARS)),
+        card.warning.as_deref().map(draw_warning).unwrap_or_default(),
+        card.html,
+    )
+}

@@ -1,0 +1,70 @@
+//! What the first look found, which fills the rail until somebody writes.
+
+use super::parts::{List, Priority, draw_meta, draw_row, draw_warning, format_time};
+use crate::features::changes::facts::draw_sentence;
+use crate::features::overview::first_screen::Scene;
+use api::alerts::FirstLeads;
+use api::changes::{OrderOfEvents, Question, Sentence, ServiceState};
+use evidence::time::Micros;
+use ledger::text::escape_html;
+
+pub(super) fn draw_leads(scene: &Scene<'_>, now: Micros) -> String {
+    let mut list = List { title: "Leads", class: "wall-leads", ..List::default() };
+    let mut omitted = 0;
+    if let Some(leads) = &scene.leads {
+        let order = &leads.view.order;
+        if !order.is_empty() {
+            list.title = "Order of events";
+            list.rows = draw_answers(order, now);
+            omitted = order.other_changes + order.passing_on.len();
+        }
+        if order.is_empty() || order.has_only_changes() {
+            list.rows.extend(draw_services(leads));
+        }
+        list.preface = format!(
+            "<div>{} {}{}</div>",
+            draw_meta("Leads to check, not causes"),
+            leads.windows.map(|windows| scene.draw_date(windows.incident.end)).unwrap_or_default(),
+            scene.draw_doubt(leads).unwrap_or_default(),
+        );
+    } else if scene.view.is_running {
+        list.rows.push(draw_row(Priority::Essential, "", "Looking for leads…"));
+    }
+    list.rows
+        .extend(scene.skipped.iter().map(|why| draw_row(Priority::Normal, "", &draw_warning(why))));
+    List { total: list.rows.len() + omitted, ..list }.draw()
+}
+
+fn draw_answers(order: &OrderOfEvents, now: Micros) -> Vec<String> {
+    let mut rows = Vec::new();
+    for question in Question::ALL {
+        let mut priority =
+            if question == Question::Failing { Priority::High } else { Priority::Normal };
+        for answer in order.answers_to(question) {
+            let time = answer.at.map(|at| format_time(at, now));
+            let place =
+                order.describe_timing(answer).unwrap_or_else(|| question.title().to_owned());
+            let caption = draw_meta(&Vec::from_iter(time.into_iter().chain([place])).join(" · "));
+            rows.push(draw_row(
+                priority,
+                "",
+                &(caption + &draw_lead(&answer.title, &answer.sentences)),
+            ));
+            priority = Priority::Detail;
+        }
+    }
+    rows
+}
+
+/// The headline, and the services that changed beyond their noise.
+fn draw_services(leads: &FirstLeads) -> impl Iterator<Item = String> {
+    let services = leads.view.services.iter().filter(|row| row.state != ServiceState::WithinNoise);
+    let rows =
+        services.map(|row| draw_row(Priority::Detail, "", &draw_lead(&row.name, &row.sentences)));
+    [draw_row(Priority::High, "", &draw_lead(&leads.headline, &[]))].into_iter().chain(rows)
+}
+
+fn draw_lead(title: &str, sentences: &[Sentence]) -> String {
+    let fact = sentences.first().map(draw_sentence).unwrap_or_default();
+    format!("<h3>{}</h3><p>{fact}</p>", escape_html(title))
+}

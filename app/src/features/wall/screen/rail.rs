@@ -1,0 +1,158 @@
+//! What people have recorded: the hypotheses, the running note and the timeline.
+
+use super::Screen;
+use super::leads::draw_leads;
+use super::parts::{
+    List, Priority, draw_icon, draw_prose, draw_row, draw_time, draw_warning, shorten,
+};
+use crate::features::hypotheses::summary;
+use crate::features::overview::lanes::ShownLanes;
+use crate::features::overview::present::draw_label;
+use crate::features::timeline::category;
+use crate::ui::icon::Icon;
+use crate::ui::status::Tone;
+use ledger::event::EntryType;
+use ledger::id::AnyId;
+use ledger::state::State;
+use ledger::text::escape_html;
+use ledger::timeline::{Axis, Category, Lanes};
+use ledger::view::cautions::Cautions;
+use ledger::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
+use ledger::view::note::{Author, NoteEntry, list_latest_entries};
+use ledger::view::timeline::TimelineParams;
+use ledger::view::timeline_list::{listed_items, timeline_view};
+
+/// No wall has room for more rows of one list.
+const MAX_ROWS: usize = 12;
+/// About four lines of the rail.
+const MAX_TEXT_CHARS: usize = 160;
+/// About two lines, for a timeline entry or the reason for a retraction.
+const MAX_LINE_CHARS: usize = 80;
+
+/// `conflicts` are sentences about hypotheses that the findings contradict.
+pub(super) fn draw_rail(
+    screen: &Screen<'_>,
+    lanes: &ShownLanes,
+    cautions: &Cautions,
+    conflicts: &[String],
+) -> String {
+    let mut html =
+        draw_hypotheses(screen.state, cautions, conflicts) + &draw_note(screen, cautions);
+    if html.is_empty() {
+        html.extend(screen.alert.as_ref().map(|scene| draw_leads(scene, screen.now)));
+    }
+    html + &draw_timeline(screen, lanes)
+}
+
+fn draw_hypotheses(state: &State, cautions: &Cautions, conflicts: &[String]) -> String {
+    let hypotheses = hypothesis_summaries(state);
+    let last_retracted = state.retractions.values().next_back().map(|retraction| retraction.claim);
+    let mut rows = Vec::new();
+    for (position, hypothesis) in hypotheses.iter().enumerate() {
+        let (id, status) = (AnyId::from(hypothesis.id), hypothesis.status);
+        let priority = match status {
+            _ if Some(id) == last_retracted => Priority::Essential,
+            _ if position >= MAX_ROWS => continue,
+            _ if position == 0 => Priority::High,
+            _ if status.is_eliminated() => Priority::EliminatedHypothesis,
+            HypothesisStatus::Untested | HypothesisStatus::Hunch => Priority::UntestedHypothesis,
+            _ => Priority::Normal,
+        };
+        let (tone, symbol) = summary::appearance(status);
+        let mut content = String::new();
+        if status != HypothesisStatus::Retracted {
+            content = draw_label("status", tone, symbol, hypothesis.label(state));
+        }
+        content +=
+            &draw_claim(state, id, &escape_html(&shorten(&hypothesis.title, MAX_TEXT_CHARS)));
+        let warning = cautions.find_retraction_warning(id).filter(|_| !status.is_eliminated());
+        content.extend(warning.map(draw_warning));
+        rows.push(draw_row(priority, if status.is_best() { "wall-best" } else { "" }, &content));
+    }
+    rows.extend(conflicts.iter().map(|text| draw_row(Priority::High, "", &draw_warning(text))));
+    let total = hypotheses.len() + conflicts.len();
+    List { title: "Hypotheses", class: "wall-hypotheses", rows, total, ..List::default() }.draw()
+}
+
+fn draw_note(screen: &Screen<'_>, cautions: &Cautions) -> String {
+    let state = screen.state;
+    let entries = list_latest_entries(state, screen.names, screen.viewer, MAX_ROWS);
+    let find_retraction = |entry: &NoteEntry| Some(entry.fallen.as_ref()?.retraction);
+    let last_retraction = entries.iter().filter_map(find_retraction).max();
+    let rows = entries.iter().enumerate().map(|(position, entry)| {
+        let priority = match position {
+            _ if last_retraction.is_some() && find_retraction(entry) == last_retraction => {
+                Priority::Essential
+            }
+            0 => Priority::High,
+            _ => Priority::OldNote,
+        };
+        draw_row(priority, "", &draw_entry(screen, cautions, entry))
+    });
+    let (rows, total) = (rows.collect(), state.findings.len() + state.paragraphs.len());
+    List { title: "Running note", class: "wall-note", rows, total, ..List::default() }.draw()
+}
+
+fn draw_entry(screen: &Screen<'_>, cautions: &Cautions, entry: &NoteEntry) -> String {
+    let mut origin = match &entry.voice {
+        Author::Stream(stream) => stream.name.clone(),
+        Author::Person(person) => person.name.clone(),
+    };
+    origin.extend(
+        cautions.find_supplied(entry.id).map(|supplied| format!(" · {}", supplied.description)),
+    );
+    let text = draw_prose(screen.state.title(entry.id).unwrap_or(&entry.text.0), MAX_TEXT_CHARS);
+    let mut html = format!(
+        "<span class=\"meta\">{} · {}</span>{}",
+        draw_time(entry.at, screen.now),
+        escape_html(&origin),
+        draw_claim(screen.state, entry.id, &text),
+    );
+    if entry.fallen.is_none() {
+        html.extend(entry.marked.as_ref().map(|warning| draw_warning(&warning.describe())));
+        html.extend(cautions.find_retraction_warning(entry.id).map(draw_warning));
+    }
+    html
+}
+
+/// A retracted claim is struck through, above the reason. `text` is markup.
+fn draw_claim(state: &State, id: AnyId, text: &str) -> String {
+    let Some(retraction) = state.retraction_of(id) else { return format!("<p>{text}</p>") };
+    format!(
+        "<p><s>{text}</s></p><p class=\"wall-retraction\">{} {}</p>",
+        draw_label("status", Tone::Danger, Icon::Undo, "Retracted"),
+        draw_prose(&retraction.why, MAX_LINE_CHARS),
+    )
+}
+
+/// Alerts are only counted while they have lanes, because they would push out everything else.
+fn draw_timeline(screen: &Screen<'_>, lanes: &ShownLanes) -> String {
+    let state = screen.state;
+    let mut items = listed_items(state, screen.names, Lanes::Kind, Axis::Occurred);
+    let recorded = items.len();
+    if !lanes.list_in_order(state).is_empty() {
+        items.retain(|item| {
+            Category::of(state, item.id, item.kind) != Category::Typed(EntryType::Alert)
+        });
+    }
+    let view = timeline_view(state, screen.names, &items, TimelineParams::default(), MAX_ROWS);
+    let rows = view.entries.iter().enumerate().map(|(position, entry)| {
+        let priority = match position {
+            0 => Priority::High,
+            1 | 2 => Priority::Detail,
+            _ => Priority::OldEvent,
+        };
+        let (tone, symbol) = match entry.id {
+            Some(AnyId::ActionId(_)) => (Tone::Unknown, Icon::Bolt),
+            _ => category::appearance(entry.category),
+        };
+        let title = entry.id.and_then(|id| state.timeline_title(id));
+        let text = draw_prose(title.as_deref().unwrap_or(&entry.text.0), MAX_LINE_CHARS);
+        let claim =
+            entry.id.map_or_else(|| format!("<p>{text}</p>"), |id| draw_claim(state, id, &text));
+        let time = draw_time(entry.occurred.at, screen.now);
+        draw_row(priority, tone.class(), &format!("{time}{}<div>{claim}</div>", draw_icon(symbol)))
+    });
+    let (rows, total) = (rows.collect(), view.total + recorded - items.len());
+    List { title: "Timeline", class: "wall-timeline", rows, total, ..List::default() }.draw()
+}

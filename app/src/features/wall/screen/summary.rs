@@ -1,0 +1,98 @@
+//! The status above the charts, and the last action beneath them.
+
+use super::Screen;
+use super::parts::{
+    Priority, draw_age, draw_counter, draw_icon, draw_prose, draw_row, draw_time, draw_warning,
+    shorten,
+};
+use crate::features::actions::summary::appearance;
+use crate::features::overview::lanes::ShownLanes;
+use crate::features::overview::present::{Verdict, draw_label, find_last_action, find_verdict};
+use crate::format::capitalize;
+use crate::ui::icon::Icon;
+use evidence::time::Micros;
+use ledger::state::{Action, State};
+use ledger::text::escape_html;
+use ledger::view::action_list::{
+    ActionStatus, action_status, describe_measurement, is_better_but_failing, list_outcome_notes,
+    name_outcome,
+};
+use ledger::view::cautions::Cautions;
+use ledger::view::wall::{Statement, Wall};
+
+/// Two lines in the largest type. A longer status is set like the note.
+const MAX_HEADLINE_CHARS: usize = 90;
+/// Six lines. Only a status that quotes the record can be this long.
+const MAX_STATUS_CHARS: usize = 400;
+/// Three lines.
+const MAX_ACTION_CHARS: usize = 240;
+
+/// The status, followed by the impact and the next step. Without a status, the next of them leads.
+pub(super) fn draw_status(wall: &Wall, now: Micros) -> String {
+    let mut statements = [&wall.status, &wall.impact, &wall.next_step].into_iter().flatten();
+    let Some(first) = statements.next() else { return String::new() };
+    let others = statements.map(|statement| {
+        let time = statement.at.map(|at| draw_time(at, now)).unwrap_or_default();
+        let heading = escape_html(&statement.heading);
+        let content =
+            format!("<p><b>{heading}</b> {time}</p><div>{}</div>", draw_statement(statement));
+        draw_row(Priority::Detail, "", &content)
+    });
+    let class = if first.text.chars().count() > MAX_HEADLINE_CHARS { "" } else { "wall-headline" };
+    format!(
+        "<section class=\"card wall-status\" aria-label=\"Status\"><header><h2>{}</h2> {} {}</header>\
+         <div class=\"{class}\">{}</div><ul>{}</ul></section>",
+        escape_html(&first.heading),
+        first.at.map(|at| draw_age(at, now)).unwrap_or_default(),
+        draw_counter(0),
+        draw_statement(first),
+        others.collect::<String>(),
+    )
+}
+
+fn draw_statement(statement: &Statement) -> String {
+    let warning = statement.stale.as_ref().map(|why| draw_warning(&format!("Out of date: {why}")));
+    let text = escape_html(&shorten(&statement.text, MAX_STATUS_CHARS));
+    format!("{}<p>{text}</p>", warning.unwrap_or_default())
+}
+
+pub(super) fn draw_last_action(
+    screen: &Screen<'_>,
+    lanes: &ShownLanes,
+    cautions: &Cautions,
+) -> Option<String> {
+    let state = screen.state;
+    let action = find_last_action(state)?;
+    let live =
+        screen.find_present().and_then(|present| find_verdict(state, action, present, lanes));
+    let Verdict { label, values, notes } = live.unwrap_or_else(|| recall_verdict(state, action));
+    let mut rows = draw_row(Priority::Essential, "wall-verdict", &label);
+    // With several rules, what each of them did says more than the values of one.
+    if !values.is_empty() && lanes.lanes.rules.len() <= 1 {
+        rows += &draw_row(Priority::Detail, "", &escape_html(&values));
+    }
+    for note in notes {
+        rows += &draw_row(Priority::High, "", &escape_html(&capitalize(&note)));
+    }
+    Some(format!(
+        "<section class=\"wall-action\" aria-label=\"Last action\">\
+         <header><h2>Last action</h2> <b>{}{}</b> {} {}</header>{}<ul>{rows}</ul></section>",
+        draw_icon(Icon::Bolt),
+        draw_prose(state.title(action.id).unwrap_or(&action.text), MAX_ACTION_CHARS),
+        draw_age(action.done.as_ref()?.at, screen.now),
+        draw_counter(0),
+        cautions.find_retraction_warning(action.id.into()).map(draw_warning).unwrap_or_default(),
+    ))
+}
+
+/// The verdict as the list of actions gives it.
+fn recall_verdict(state: &State, action: &Action) -> Verdict {
+    let (status, _) = action_status(state, action);
+    let (tone, symbol) =
+        appearance(if is_better_but_failing(state, action) { ActionStatus::Mixed } else { status });
+    Verdict {
+        label: draw_label("status", tone, symbol, &name_outcome(state, action)),
+        values: describe_measurement(state, action).unwrap_or_default().replace('`', ""),
+        notes: list_outcome_notes(state, action),
+    }
+}
