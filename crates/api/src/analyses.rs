@@ -1,5 +1,6 @@
 //! What every analysis shares: its description, its inputs and its result.
 
+use crate::kafka_readings::FollowedPage;
 use evidence::reading::Table;
 use ledger::id::{EvidenceId, StreamKey};
 use ledger::view::chip::Chips;
@@ -129,6 +130,9 @@ pub struct AnalysisResult {
     /// The findings that its page offers, besides the headline. Their numbers count as confirmed.
     #[serde(skip)]
     pub drafts: Vec<Draft>,
+    /// Set only for a page that follows an ongoing incident.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub followed: Option<FollowedPage>,
 }
 
 /// A text that Inquest writes about a piece of evidence.

@@ -21,6 +21,8 @@ pub mod credentials;
 pub mod error;
 pub mod explore;
 pub mod files;
+pub mod kafka_readings;
+pub mod leaders;
 #[cfg(feature = "backend")]
 pub mod meaning;
 pub mod metrics;

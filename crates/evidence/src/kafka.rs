@@ -71,6 +71,8 @@ pub use metrics::{LeadershipSeries, Origin, has_leader_counts, origin_of};
 #[cfg(feature = "readers")]
 pub use per_broker::reduce_to_measurement;
 #[cfg(feature = "readers")]
+pub use queries::present::{CountChange, PresentCounts, PresentQueries};
+#[cfg(feature = "readers")]
 pub use queries::{LeadershipMetric, QueryFilter, build_queries, is_moves_query, query_for};
 pub use queue_map::{
     Agreement, BrokerSamples, CandidateCauses, Check, ClientLatency, Conclusion, EXPORTER_RULES,

@@ -5,11 +5,14 @@ use crate::backend::Session;
 use crate::charts::LeadershipDashboard;
 use crate::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery};
 use crate::error::ApiError;
+use crate::kafka_readings::{FollowedPage, Moment, ShownReading, StoredReading};
+use crate::leaders::Leaders;
 use crate::records::{
     LeadershipPage, LeadershipParams, LeadershipQueryForm, QueueMapPage, QueueMapParams,
     QueueMapQueryForm, QueueMapSubmission, RunStarted,
 };
 use async_trait::async_trait;
+use evidence::time::Micros;
 use ledger::id::{CommandId, Slug, StreamKey};
 use ledger::state::State;
 
@@ -77,4 +80,39 @@ pub trait Kafka {
         session: &Session,
         slug: &Slug,
     ) -> Result<Option<StreamKey>, ApiError>;
+    /// Whether the incident is about Kafka, is ongoing, and has a live source of metrics.
+    fn follows_kafka(&self, _: &State) -> bool {
+        false
+    }
+    /// The current leader counts of a followed incident, or else those of the stored evidence. A page
+    /// that shows the earlier time `_at` always gets the stored ones.
+    async fn read_leaders(
+        &self,
+        _: &Session,
+        _: &Slug,
+        _: &State,
+        _at: Option<Micros>,
+    ) -> Result<Option<Leaders>, ApiError> {
+        Ok(None)
+    }
+    /// `None` unless the page of this analysis follows the incident.
+    async fn follow_page(
+        &self,
+        _: &Session,
+        _: &Slug,
+        _analysis: &str,
+        _: Moment,
+    ) -> Result<Option<FollowedPage>, ApiError> {
+        Ok(None)
+    }
+    /// Runs a page's queries for the time that it shows, and waits for them. Only the stream's owner may.
+    async fn store_reading(
+        &self,
+        _: &Session,
+        _: &Slug,
+        _: &CommandId,
+        _: ShownReading,
+    ) -> Result<StoredReading, ApiError> {
+        Err(ApiError::Missing)
+    }
 }

@@ -3,7 +3,9 @@
 
 use super::brokers::is_same_broker;
 use super::ranking::rank;
-use super::{Broker, Coverage, KnownBrokers, Leadership, Ranking, Shortfall, Signal};
+use super::{
+    Broker, Coverage, KnownBrokers, Leadership, Ranking, Shortfall, Signal, Unavailability,
+};
 use crate::number::Number;
 use std::cmp::Reverse;
 
@@ -89,6 +91,15 @@ impl Distribution {
     /// Under-replicated and non-preferred partitions.
     pub fn replicas(&self) -> ReplicaHealth {
         self.replicas
+    }
+
+    /// The brokers that seem to be down. One that still leads partitions has only missed a scrape.
+    pub fn list_missing(&self) -> Vec<&Broker> {
+        let is_missing = |broker: &&Broker| {
+            let is_out = broker.out.is_some_and(|out| out != Unavailability::BeingAdded);
+            (is_out || self.departed.contains(&broker.id)) && broker.led.is_none_or(|led| led == 0)
+        };
+        self.counts.brokers.iter().filter(is_missing).collect()
     }
 
     /// `None` if the total is unknown; [`Coverage::shortfall`] says why.
@@ -180,6 +191,13 @@ impl<'a> Totals<'a> {
             None => (most.saturating_sub(self.0.replicas.non_preferred?), Remedy::PossiblyElection),
         };
         Some(if self.is_skewed(after_election) { Remedy::Reassignment } else { remedy })
+    }
+
+    /// Like [`Self::is_skewed`], among the brokers that are left to lead the partitions.
+    pub fn is_skewed_among_remaining(self, led: u64) -> bool {
+        let remaining = self.0.counts.brokers.len() - self.0.list_missing().len();
+        let share = self.led() as f64 / remaining as f64;
+        led as f64 > share.ceil() && led as f64 / share >= SKEWED_RATIO
     }
 
     /// Whether leading `led` partitions is clearly more than an even share. Four partitions on

@@ -1,5 +1,7 @@
 //! Builds leadership queries from the metric names that a source has.
 
+pub(super) mod present;
+
 use super::conditions::{MIN_BASELINE_SAMPLES, MIN_DECREASES, WARM_UP_SECS};
 use super::roles::Role;
 use crate::entries::CHANGE_LABEL;
@@ -214,9 +216,6 @@ impl Source<'_> {
     /// of topics: brokers count all.
     fn build_broker_counts_query(&self) -> Option<String> {
         let led = self.select_leader_count().filter(|_| self.covers_all_topics())?;
-        let net_change = |span: &str| {
-            format!("sum(last_over_time({led}[{span}]) - last_over_time({led}[1h] offset {span}))")
-        };
         let mut parts = vec![
             led.clone(),
             Role::Expected.tag(&format!("count_over_time({led}[1d])")),
@@ -224,8 +223,8 @@ impl Source<'_> {
             Role::SampledAt
                 .tag(&format!("timestamp({led}) or max_over_time(timestamp({led})[1m:5s])")),
             Role::Samples.tag(&format!("count_over_time({led}[5m])")),
-            Role::NetChange1m.tag(&net_change("1m")),
-            Role::NetChange5m.tag(&net_change("5m")),
+            Role::NetChange1m.tag(&write_net_change(&led, "1m")),
+            Role::NetChange5m.tag(&write_net_change(&led, "5m")),
         ];
         let gauge = |name: &str| self.select_gauge("replicamanager", name);
         parts.extend(
@@ -470,6 +469,11 @@ pub fn is_moves_query(query: &str) -> bool {
 /// Lower-cases a metric name and removes the `total` that Bitnami's rules insert.
 pub(super) fn normalize_name(name: &str) -> String {
     name.to_ascii_lowercase().replace("replicamanager_total_", "replicamanager_")
+}
+
+/// The change of the sum of the leader counts `led` over `span`.
+fn write_net_change(led: &str, span: &str) -> String {
+    format!("sum(last_over_time({led}[{span}]) - last_over_time({led}[1h] offset {span}))")
 }
 
 /// Builds a series that is present during a change and labelled with its description.

@@ -7,9 +7,9 @@ use crate::display::format_share;
 use crate::number::Number;
 
 /// FetchFollower local time up to this is never a stall, in ms.
-const SLOW_FOLLOWER_MS: f64 = 10.0;
+pub(super) const SLOW_FOLLOWER_MS: f64 = 10.0;
 /// Network processors that are idle less than this are blocked.
-const BUSY_IDLE: f64 = 0.2;
+pub(super) const BUSY_IDLE: f64 = 0.2;
 /// A request queue of this length is full: nine tenths of the default `queued.max.requests`, 500.
 const FULL_QUEUE: f64 = 450.0;
 

@@ -61,7 +61,9 @@ impl Distribution {
             ("Not on the preferred leader", self.replicas.non_preferred),
         ];
         let is_degraded = self.replicas.under_replicated.is_some_and(|count| count > 0);
-        let remedy = self.totals().and_then(Totals::remedy).map(|remedy| match remedy {
+        // Neither an election nor a reassignment brings a broker back.
+        let totals = self.totals().filter(|_| self.list_missing().is_empty());
+        let remedy = totals.and_then(Totals::remedy).map(|remedy| match remedy {
             Remedy::Election if is_degraded => "A preferred leader election would fix the skew once the preferred replicas are in sync.",
             Remedy::Election => "A preferred leader election would fix the skew.",
             Remedy::PossiblyElection => "A preferred leader election may fix the skew; kafka-topics --describe output would tell.",

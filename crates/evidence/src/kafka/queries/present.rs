@@ -1,0 +1,150 @@
+//! The two queries with which leadership follows the present.
+//!
+//! They are sent again and again, so their responses must be small. They read only the brokers' own
+//! counts, whose number does not grow with the partitions. The snapshot has the stall signals only of
+//! brokers that are beyond a limit, and the history has a point only where a count changes.
+
+use super::{
+    LeadershipMetric, QueryFilter, Source, add_label, build_queries, query_for, write_net_change,
+};
+use crate::kafka::brokers::broker_label;
+use crate::kafka::ranking::{BUSY_IDLE, SLOW_FOLLOWER_MS};
+use crate::kafka::roles::{Role, is_context};
+use crate::kafka::{
+    Broker, Condition, Conditions, Distribution, KnownBrokers, LeadershipSeries,
+    MAX_PROCESSOR_IDLE, Signal,
+};
+use crate::reading::{Point, Series};
+use crate::telemetry::LabelRole;
+use crate::time::Micros;
+
+/// Marks the series of a stall signal with its position among the signals.
+const SIGNAL_LABEL: &str = "inquest_signal";
+
+pub struct PresentQueries {
+    /// The selector of the leader counts.
+    led: String,
+    counts: String,
+    signals: Vec<String>,
+}
+
+/// The response to [`PresentQueries::write_snapshot`].
+pub struct PresentCounts {
+    pub distribution: Distribution,
+    /// The label that names the brokers.
+    label: &'static str,
+    conditions: Vec<Conditions>,
+}
+
+/// A broker's count from one time on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct CountChange {
+    pub at: Micros,
+    /// `None` if it stopped reporting.
+    pub led: Option<u64>,
+}
+
+impl PresentQueries {
+    /// `None` if the brokers' own counts are not among these metric names.
+    pub fn new(names: &[String], matchers: &str) -> Option<Self> {
+        let source =
+            Source { names, only: QueryFilter { series: matchers, ..QueryFilter::default() } };
+        let led = source.select_leader_count()?;
+        let signals = [LeadershipMetric::ProcessorIdle, LeadershipMetric::FollowerLocalTime];
+        let signals =
+            signals.into_iter().filter_map(|signal| write_signal(&source, signal)).collect();
+        Some(Self { counts: write_counts(&source, &led), led, signals })
+    }
+
+    /// An instant query.
+    pub fn write_snapshot(&self) -> String {
+        let mut parts = vec![self.counts.clone()];
+        for (position, signal) in self.signals.iter().enumerate() {
+            parts.push(add_label(signal, SIGNAL_LABEL, &position.to_string()));
+        }
+        parts.join(" or ")
+    }
+
+    /// Whether a series of the snapshot is a broker's current count.
+    pub fn is_count(series: &Series) -> bool {
+        !is_context(series) && series.label(SIGNAL_LABEL).is_none()
+    }
+
+    /// `None` if no broker reports its count.
+    pub fn read_snapshot(&self, mut series: Vec<Series>) -> Option<PresentCounts> {
+        let mut conditions = Vec::new();
+        for (position, query) in self.signals.iter().enumerate() {
+            let position = position.to_string();
+            let is_own = |one: &mut Series| one.label(SIGNAL_LABEL) == Some(&position);
+            let own: Vec<Series> = series.extract_if(.., is_own).collect();
+            conditions.push(Conditions::assess(&Signal::of_answer(query, &own), &own));
+        }
+        let counts = LeadershipSeries::read(&self.counts, &series)?;
+        let distribution = counts.distribution(*counts.times().last()?, &KnownBrokers::default());
+        Some(PresentCounts { distribution, label: broker_label(&series)?, conditions })
+    }
+
+    /// A range query that has each count at `start` and wherever it changes, and -1 where it ends.
+    pub fn write_history(&self, counts: &PresentCounts, start: Micros, step_secs: u32) -> String {
+        let (label, led, start) = (counts.label, &self.led, start.secs());
+        let current = format!("max by ({label}) ({led})");
+        let previous = format!("max by ({label}) ({led} offset {step_secs}s)");
+        format!(
+            "({current} unless {current} == {previous}) or (({previous} unless {current}) * 0 - 1) \
+             or ({current} and on () (vector(time()) <= {start}))"
+        )
+    }
+}
+
+impl PresentCounts {
+    /// The worst condition that a stall signal shows.
+    pub fn find_condition(&self, broker: &Broker) -> Option<Condition> {
+        let known = KnownBrokers::default();
+        let samples =
+            self.conditions.iter().filter_map(|signal| signal.find_history(broker, &known));
+        samples.flat_map(|samples| samples.values().copied()).max()
+    }
+
+    /// Reads one broker from the response to [`PresentQueries::write_history`].
+    pub fn list_changes(&self, broker: &Broker, history: &[Series]) -> Vec<CountChange> {
+        let own = history.iter().filter(|series| series.label(self.label) == Some(&broker.id));
+        let read =
+            |point: &Point| CountChange { at: point.at, led: point.value.text().parse().ok() };
+        own.flat_map(|series| &series.points).map(read).collect()
+    }
+}
+
+/// The counts with just the context that their total needs, and just the labels that name a broker.
+fn write_counts(source: &Source<'_>, led: &str) -> String {
+    let labels = [LabelRole::Broker.names(), LabelRole::KafkaCluster.names()].concat().join(", ");
+    let trim = |vector: &str| format!("max by ({labels}) ({vector})");
+    let tag = |role: Role, vector: String| role.tag(&trim(&vector));
+    let mut parts = vec![
+        trim(led),
+        tag(Role::Expected, format!("count_over_time({led}[1d]) unless {led}")),
+        tag(Role::LastValue, format!("last_over_time({led}[1m]) unless {led}")),
+        tag(Role::SampledAt, format!("timestamp({led}) or max_over_time(timestamp({led})[1m:5s])")),
+        Role::NetChange1m.tag(&write_net_change(led, "1m")),
+        Role::NetChange5m.tag(&write_net_change(led, "5m")),
+    ];
+    let under_replicated = source.select_gauge("replicamanager", "UnderReplicatedPartitions");
+    parts.extend(under_replicated.map(|count| tag(Role::UnderReplicated, count)));
+    parts.extend(source.controller_context());
+    parts.join(" or ")
+}
+
+/// A signal with its context, for the brokers that are beyond its fixed limit.
+fn write_signal(source: &Source<'_>, signal: LeadershipMetric) -> Option<String> {
+    let value = query_for(signal, source.names, source.only)?;
+    let suspects = if signal == LeadershipMetric::ProcessorIdle {
+        // The highest value shows whether the exporter gives ratios or percentages.
+        format!(
+            "{value} < {BUSY_IDLE} or topk(1, {value}) \
+             or ({value} < 100 * {BUSY_IDLE} and on () max({value}) > {MAX_PROCESSOR_IDLE})"
+        )
+    } else {
+        format!("{value} > {SLOW_FOLLOWER_MS}")
+    };
+    let with_context = build_queries(signal, source.names, source.only, None).pop()?;
+    Some(format!("({with_context}) and on (job, instance, pod) ({suspects})"))
+}
