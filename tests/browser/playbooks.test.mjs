@@ -111,7 +111,7 @@ test("playbooks on the Kafka recording", async (context) => {
   await context.test("promtool accepts the alerting rules", async () => {
     const download = await (await room.ada.get(`/i/${room.slug}/playbooks/rules.yml`)).text();
     assert.match(download, /requestqueuesize\{cluster="parcels"\}\)\) >= 450/);
-    for (const rules of [download, inquest(["playbook", "rules"]).stdout]) assert.match(await checkRules(room, rules), /SUCCESS: 20 rules/);
+    for (const rules of [download, inquest(["playbook", "rules"]).stdout]) assert.match(await checkRules(room, rules), /SUCCESS: 21 rules/);
   });
 
   await context.test("the page runs checks, and one click files a hypothesis once", async () => {

@@ -116,6 +116,15 @@ impl<'a> Checks<'a> {
             || required.iter().all(is_silent)
     }
 
+    /// Whether the match has a second sign, if it needs one.
+    fn is_confirmed(&self, check: &Check, seen: &Observation) -> bool {
+        let confirms = |sign: &Measured<'_>| {
+            let mut related = sign.matches.iter().filter(|other| is_related(other, seen));
+            related.any(|other| self.find_explanation(sign.check, other).is_none())
+        };
+        check.confirmed_by.is_empty() || self.select(&check.confirmed_by).into_iter().any(confirms)
+    }
+
     /// The largest group of related matches, if it suggests the playbook.
     fn find_best_group(&self) -> Option<Group<'a>> {
         let counted: Vec<(&Check, Vec<&Observation>)> = self
@@ -127,6 +136,7 @@ impl<'a> Checks<'a> {
                 matches.retain(|seen| {
                     self.find_explanation(it.check, seen).is_none()
                         && self.meets_requirement(it.check, seen)
+                        && self.is_confirmed(it.check, seen)
                 });
                 (it.check, matches)
             })
@@ -204,6 +214,9 @@ impl<'a> Checks<'a> {
 
     fn explain_lack_of_support(&self, check: &Check, observations: &[&Observation]) -> String {
         let mut matches = observations.iter().filter(|seen| check.is_met_by(seen));
+        if !matches.clone().any(|seen| self.is_confirmed(check, seen)) {
+            return " · Not suggested: no second sign has the same subject and time".to_owned();
+        }
         let missing = if matches.any(|seen| self.meets_requirement(check, seen)) {
             "another key check".to_owned()
         } else {
@@ -216,7 +229,7 @@ impl<'a> Checks<'a> {
 
 /// Whether a match of `other` is more than context for a match of `check`.
 fn supports(other: &Check, check: &Check) -> bool {
-    other.key || check.requires.contains(&other.id)
+    other.key || check.requires.contains(&other.id) || check.confirmed_by.contains(&other.id)
 }
 
 fn is_related(left: &Observation, right: &Observation) -> bool {

@@ -58,6 +58,9 @@ pub struct Check {
     /// A match counts only if one of these checks matches too, or if none of them has data.
     #[serde(default)]
     pub(super) requires: Vec<String>,
+    /// Like `requires`, but a match does not count if none of these checks has data.
+    #[serde(default)]
+    pub(super) confirmed_by: Vec<String>,
     /// A match does not count while one of these checks matches.
     #[serde(default)]
     pub(super) unless: Vec<String>,
@@ -68,7 +71,7 @@ pub struct Check {
     min_kafka_version: Option<String>,
 }
 
-/// A measurement taken from uploaded files.
+/// A measurement taken from uploaded files. Rebalances are also read from connected logs.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(tag = "measure", rename_all = "kebab-case", deny_unknown_fields)]
 pub enum FileMeasure {
@@ -181,7 +184,7 @@ impl Playbook {
     }
 
     fn validate_references(&self, check: &Check) -> Result<(), String> {
-        check.requires.iter().chain(&check.unless).try_for_each(|id| {
+        check.requires.iter().chain(&check.confirmed_by).chain(&check.unless).try_for_each(|id| {
             let exists = *id != check.id && self.checks.iter().any(|other| other.id == *id);
             require(exists, &format!("there is no other check with the ID \"{id}\""))
         })
