@@ -9,6 +9,7 @@ mod definition;
 mod evaluate;
 mod files;
 mod library;
+mod logs;
 mod plan;
 mod query;
 mod rules;
@@ -23,6 +24,7 @@ pub use definition::{
 pub use evaluate::{Evaluation, Measurement, Status, evaluate_query, measure_query};
 pub use files::{AnalyzedFile, evaluate_files};
 pub use library::{built_in, load_file, load_folder};
+pub use logs::{LogIndex, plan_log_searches};
 pub use plan::{PlannedCheck, plan_check_queries};
 pub use query::{CheckQuery, metric_pattern};
 pub use rules::alerting_rules;

@@ -1,5 +1,6 @@
 //! Compares the result of a query with the threshold of a check.
 
+use super::logs::measure_rebalances;
 use super::subject::Subject;
 use super::version::assume_period;
 use super::{Check, Threshold};
@@ -78,13 +79,13 @@ fn join_parts(parts: &[&str]) -> String {
 #[derive(Clone, Debug, Serialize)]
 pub struct Measurement {
     pub(super) observations: Vec<Observation>,
-    coverage: Coverage,
+    pub(super) coverage: Coverage,
     /// Why there are no observations, if there are none.
-    absence: String,
+    pub(super) absence: String,
 }
 
 #[derive(Clone, Debug, Serialize)]
-enum Coverage {
+pub(super) enum Coverage {
     Complete(String),
     /// The data could hide a match.
     Partial(String),
@@ -104,6 +105,11 @@ impl Measurement {
     ) -> Self {
         let coverage = items.map_or(Coverage::Complete(String::new()), Coverage::Items);
         Self { observations, coverage, absence }
+    }
+
+    /// Judges all observations, without regard to the playbook's other checks.
+    pub fn evaluate_alone(&self, check: &Check) -> Evaluation {
+        self.evaluate(check, &Vec::from_iter(self.observations.iter()))
     }
 
     /// Judges some of the observations. One sample proves a match, but only complete data proves
@@ -206,11 +212,13 @@ impl Check {
 
 /// Evaluates one check on its own. [`assess`](super::assess()) also relates it to the others.
 pub fn evaluate_query(check: &Check, query: &Query, reading: &Reading) -> Evaluation {
-    let measurement = measure_query(check, query, reading);
-    measurement.evaluate(check, &Vec::from_iter(measurement.observations.iter()))
+    measure_query(check, query, reading).evaluate_alone(check)
 }
 
 pub fn measure_query(check: &Check, query: &Query, reading: &Reading) -> Measurement {
+    if check.reads_logs() && !query.ask.is_promql() {
+        return measure_rebalances(reading);
+    }
     let series = if let Data::Series { series } = &reading.data { &series[..] } else { &[] };
     let is_percent =
         check.unit == RATIO && series.iter().flat_map(samples).any(|(_, value)| value > MAX_RATIO);

@@ -126,22 +126,29 @@ fn count_rebalances(log: &Log, window: Option<Window>) -> Option<Observation> {
     for group in &log.groups {
         let mut times: Vec<Micros> = group.events.iter().filter_map(|event| event.at).collect();
         times.retain(|at| is_within(window, Some(*at)));
-        times.sort_unstable();
-        for (index, start) in times.iter().enumerate() {
-            let count =
-                (times.partition_point(|at| *at <= start.plus_secs(PERIOD_SECS)) - index) as f64;
-            if count > peak.value {
-                peak = Observation {
-                    subject: Subject::from_group(&group.group),
-                    span: Window::new(*start, start.plus_secs(PERIOD_SECS)),
-                    ..Observation::new(count, group.group.clone(), Some(*start))
-                };
-            }
+        if let Some(busiest) = find_busiest_period(&group.group, times)
+            && busiest.value > peak.value
+        {
+            peak = busiest;
         }
     }
     // A very long log lists only its first rebalances.
     let lists_all = log.groups.iter().all(|group| group.events.len() as u64 == group.rebalances);
     (lists_all || peak.value > 0.0).then_some(peak)
+}
+
+/// The first period with the most of a group's rebalances, which started at `times`.
+pub(super) fn find_busiest_period(group: &str, mut times: Vec<Micros>) -> Option<Observation> {
+    times.sort_unstable();
+    let counts = times.iter().enumerate().map(|(index, start)| {
+        (*start, times.partition_point(|at| *at <= start.plus_secs(PERIOD_SECS)) - index)
+    });
+    let (start, count) = counts.rev().max_by_key(|(_, count)| *count)?;
+    Some(Observation {
+        subject: Subject::from_group(group),
+        span: Window::new(start, start.plus_secs(PERIOD_SECS)),
+        ..Observation::new(count as f64, group.to_owned(), Some(start))
+    })
 }
 
 fn count_partitions(group: &Group, at: Option<Micros>) -> Option<Observation> {

@@ -12,13 +12,14 @@ use evidence::time::default_step;
 use ledger::linked_runs::PlaybookCheck;
 use ledger::text::one_line;
 
-const MAX_TITLE_CHARS: usize = 59;
+pub(super) const MAX_TITLE_CHARS: usize = 59;
 const MAX_POINTS: u32 = 1_000;
 /// Few sources are scraped more often.
 const MIN_STEP_SECS: u32 = 5;
 /// Prometheus uses samples from this long before the window.
 const LOOK_BACK_SECS: i64 = 300;
 
+#[derive(Clone)]
 #[non_exhaustive]
 pub struct PlannedCheck {
     pub check: PlaybookCheck,

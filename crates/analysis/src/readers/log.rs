@@ -10,6 +10,7 @@ pub(crate) use details::LogDetails;
 pub(super) use detect::has_time_and_level;
 pub use level::Level;
 pub use rebalances::{GroupRebalances, Rebalance};
+pub(crate) use rebalances::{START_PHRASES, find_rebalancing_group};
 
 use super::Reader;
 use super::entries::{self, MAX_PREVIEW_ENTRIES};

@@ -1,6 +1,7 @@
 //! Finds earlier runs of the checks in an incident's evidence.
 
 use api::playbooks::{CheckRun, RunSelection};
+use evidence::time::Window;
 use ledger::id::EvidenceId;
 use ledger::linked_runs::PlaybookCheck;
 use ledger::state::{EvidenceKind, Progress, State};
@@ -9,10 +10,21 @@ pub(super) struct RecordedRun<'a> {
     pub summary: CheckRun,
     /// Newest first.
     pub queries: Vec<RecordedQuery<'a>>,
+    /// The searches of logs with the same window and filter, newest first.
+    pub searches: Vec<RecordedQuery<'a>>,
 }
 
+impl<'a> RecordedRun<'a> {
+    pub fn list_all_queries(&self) -> impl Iterator<Item = &RecordedQuery<'a>> {
+        self.queries.iter().chain(&self.searches)
+    }
+}
+
+#[derive(Clone)]
 pub(super) struct RecordedQuery<'a> {
     pub id: EvidenceId,
+    pub source: &'a str,
+    pub window: Window,
     pub check: PlaybookCheck,
     pub expression: &'a str,
     pub progress: &'a Progress,
@@ -21,6 +33,7 @@ pub(super) struct RecordedQuery<'a> {
 /// Lists the runs, newest first.
 pub(super) fn list_runs(state: &State) -> Vec<RecordedRun<'_>> {
     let mut runs: Vec<RecordedRun<'_>> = Vec::new();
+    let mut searches = Vec::new();
     for record in state.primary_evidence().rev() {
         let EvidenceKind::Run(run) = &record.what else { continue };
         let Some((check, expression)) = state.find_playbook_check(record.id) else { continue };
@@ -30,11 +43,30 @@ pub(super) fn list_runs(state: &State) -> Vec<RecordedRun<'_>> {
             window: run.query.window,
             matchers: check.matchers.clone(),
         };
-        let recorded = RecordedQuery { id: record.id, check, expression, progress: &run.progress };
+        let recorded = RecordedQuery {
+            id: record.id,
+            source: &run.source,
+            window: run.query.window,
+            check,
+            expression,
+            progress: &run.progress,
+        };
+        if !run.query.ask.is_promql() {
+            searches.push(recorded);
+            continue;
+        }
         match runs.iter_mut().find(|known| is_same_run(&known.summary, &summary)) {
             Some(known) => known.queries.push(recorded),
-            None => runs.push(RecordedRun { summary, queries: vec![recorded] }),
+            None => {
+                runs.push(RecordedRun { summary, queries: vec![recorded], searches: Vec::new() })
+            }
         }
+    }
+    for run in &mut runs {
+        let own = searches.iter().filter(|search| {
+            search.window == run.summary.window && search.check.matchers == run.summary.matchers
+        });
+        run.searches = own.cloned().collect();
     }
     runs
 }
@@ -49,7 +81,7 @@ pub(super) fn select<'a>(
 ) -> Option<&'a RecordedRun<'a>> {
     match selection.run {
         _ if selection.files_only => None,
-        Some(id) => runs.iter().find(|run| run.queries.iter().any(|query| query.id == id)),
+        Some(id) => runs.iter().find(|run| run.list_all_queries().any(|query| query.id == id)),
         None => runs.first(),
     }
 }

@@ -84,10 +84,13 @@ impl Evaluator<'_> {
     async fn evaluate_playbook(&self, playbook: &Playbook) -> Result<PlaybookResult, ApiError> {
         let mut measured = BTreeMap::new();
         for check in &playbook.checks {
-            if let Some(query) = self.find_query(playbook, check) {
-                let measurement = self.measure_recorded(check, query).await?;
-                measured.insert(check.id.as_str(), (measurement, Some(query.id)));
+            let mut results = Vec::new();
+            for query in self.list_queries(playbook, check) {
+                results.push((self.measure_recorded(check, query).await?, Some(query.id)));
             }
+            let most_conclusive =
+                results.into_iter().max_by_key(|(result, _)| result.evaluate_alone(check).status);
+            measured.extend(most_conclusive.map(|result| (check.id.as_str(), result)));
         }
         let reason = if measured.is_empty() { "Not queried" } else { "Metric not found" };
         let find = |check: &Check| {
@@ -122,10 +125,15 @@ impl Evaluator<'_> {
         })
     }
 
-    fn find_query(&self, playbook: &Playbook, check: &Check) -> Option<&RecordedQuery<'_>> {
-        self.run?.queries.iter().find(|recorded| {
-            recorded.check.playbook == playbook.id && recorded.check.check == check.id
-        })
+    /// The check's newest query on each source.
+    fn list_queries(&self, playbook: &Playbook, check: &Check) -> Vec<&RecordedQuery<'_>> {
+        let mut newest = BTreeMap::new();
+        for query in self.run.into_iter().flat_map(RecordedRun::list_all_queries) {
+            if query.check.playbook == playbook.id && query.check.check == check.id {
+                newest.entry(query.source).or_insert(query);
+            }
+        }
+        newest.into_values().collect()
     }
 
     fn report_check(
@@ -134,8 +142,8 @@ impl Evaluator<'_> {
         check: &Check,
         (evaluation, evidence): (Evaluation, Vec<EvidenceId>),
     ) -> CheckResult {
-        let query = self.find_query(playbook, check);
-        let is_running = query.is_some_and(|query| *query.progress == Progress::Pending);
+        let queries = self.list_queries(playbook, check);
+        let is_running = queries.iter().any(|query| *query.progress == Progress::Pending);
         CheckResult {
             id: check.id.clone(),
             title: check.title.clone(),

@@ -9,6 +9,10 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 pub(super) const PREPARING: &str = "Preparing to rebalance group ";
+const RESTABILIZING: &str = "Preparing to restabilize group ";
+const NEW_EPOCH: &str = "Bumped group epoch";
+/// Each line that starts a rebalance has one of these.
+pub(crate) const START_PHRASES: [&str; 3] = [PREPARING, RESTABILIZING, NEW_EPOCH];
 const MAX_GROUPS: usize = 10_000;
 /// Later rebalances are counted but not listed.
 pub(super) const MAX_EVENTS: u64 = 20_000;
@@ -114,6 +118,12 @@ impl GroupRebalances {
     }
 }
 
+/// The group whose rebalance starts with this line.
+pub(crate) fn find_rebalancing_group(line: &str) -> Option<&str> {
+    let (group, message) = Message::parse(line)?;
+    matches!(message, Message::Started(_)).then_some(group)
+}
+
 enum Message<'a> {
     Started(Option<&'a str>),
     Stabilized(Option<u64>),
@@ -127,9 +137,7 @@ impl<'a> Message<'a> {
         if !line.contains("roup") {
             return None;
         }
-        if let Some(rest) =
-            after(line, PREPARING).or_else(|| after(line, "Preparing to restabilize group "))
-        {
+        if let Some(rest) = after(line, PREPARING).or_else(|| after(line, RESTABILIZING)) {
             let cause = after(rest, "(reason: ")
                 .map(strip_logger)
                 .map(|cause| cause.rsplit_once(')').map_or(cause, |it| it.0));
@@ -151,7 +159,7 @@ impl<'a> Message<'a> {
     }
 
     fn parse_consumer_protocol(text: &'a str) -> Option<Self> {
-        if text.starts_with("Bumped group epoch") {
+        if text.starts_with(NEW_EPOCH) {
             Some(Self::Started(None))
         } else if text.starts_with("Computed a new target assignment") {
             Some(Self::Stabilized(None))
