@@ -201,9 +201,11 @@ impl<'a> Totals<'a> {
     }
 
     /// Whether leading `led` partitions is clearly more than an even share. Four partitions on
-    /// three brokers are as even as they can be, whatever the ratio.
+    /// three brokers are as even as they can be, whatever the ratio. Offline partitions count
+    /// towards the share, since losing them gives the other brokers no more to lead.
     pub fn is_skewed(self, led: u64) -> bool {
-        led as f64 > self.even_share().ceil()
-            && self.ratio(led).is_some_and(|ratio| ratio >= SKEWED_RATIO)
+        let partitions = self.led().saturating_add(self.0.counts.no_leader.unwrap_or(0));
+        let share = partitions as f64 / self.0.counts.brokers.len() as f64;
+        partitions > 0 && led as f64 > share.ceil() && led as f64 / share >= SKEWED_RATIO
     }
 }

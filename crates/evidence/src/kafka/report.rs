@@ -71,7 +71,23 @@ impl Distribution {
         });
         let counts =
             counts.into_iter().filter_map(|(title, count)| Some(format!("{title}: {}.", count?)));
-        counts.chain(remedy.map(str::to_owned)).collect()
+        counts.chain(self.describe_offline()).chain(remedy.map(str::to_owned)).collect()
+    }
+
+    /// What the partitions without a leader wait for, if their assignment is known.
+    fn describe_offline(&self) -> Option<String> {
+        let offline = self.counts.no_leader.filter(|count| *count > 0)?;
+        let most_preferred = self.replicas.most_preferred?;
+        let is_even = self.totals().is_some_and(|totals| !totals.is_skewed(most_preferred));
+        let assignment = if is_even { "The assignment is even. " } else { "" };
+        let is_down = |broker: &&Broker| broker.out == Some(Unavailability::InSyncNowhere);
+        let down: Vec<&Broker> = self.counts.brokers.iter().filter(is_down).collect();
+        let awaited = match down.as_slice() {
+            [only] => only.called(),
+            _ => "an in-sync replica".to_owned(),
+        };
+        let subject = if offline == 1 { "partition is" } else { "partitions are" };
+        Some(format!("{assignment}{offline} {subject} offline until {awaited} returns."))
     }
 
     /// One row per broker, and one for partitions without a leader.
@@ -133,7 +149,10 @@ impl<'a> Totals<'a> {
             .map_or_else(String::new, |offline| format!(" of {}", led.saturating_add(offline)));
         let total = format!("{led}{of_all} partitions have a leader");
         let mut sentences = Vec::new();
-        if let [(first, most), .., (last, fewest)] = brokers.as_slice() {
+        // While partitions are offline, an even share of the others is nothing to aim for.
+        if let [(first, most), .., (last, fewest)] = brokers.as_slice()
+            && counts.no_leader.unwrap_or(0) == 0
+        {
             sentences.push(format!(
                 "{total}; balanced would be {:.0} on each of {} brokers.",
                 self.even_share(),
