@@ -156,6 +156,12 @@ impl Scan {
         if !self.accepts_level || self.header.level.is_some() || !is_in_place {
             return false;
         }
+        if field.precedes_bar
+            && let Some(level) = field.text.strip_prefix('%').and_then(Level::parse_severity)
+        {
+            self.header.level = Some(level);
+            return true;
+        }
         let Some(name) = field.to_level_name(self.header.has_time) else { return false };
         let notation = match name.len() {
             1 => Notation::Letter,

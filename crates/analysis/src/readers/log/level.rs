@@ -95,6 +95,17 @@ impl Level {
         Self::parse_marked(value.split(|ch: char| !ch.is_ascii_alphabetic()).next()?)
     }
 
+    /// Parses the syslog severity that librdkafka writes after a percent sign.
+    pub(crate) fn parse_severity(digit: &str) -> Option<Self> {
+        match digit.as_bytes() {
+            [b'0'..=b'3'] => Some(Self::Error),
+            [b'4'] => Some(Self::Warn),
+            [b'5' | b'6'] => Some(Self::Info),
+            [b'7'] => Some(Self::Debug),
+            _ => None,
+        }
+    }
+
     /// The level of a line that is not a record.
     pub(crate) fn of_text(line: &Line<'_>) -> Option<Self> {
         Self::find(line.text).or_else(|| match line.text.as_bytes() {
@@ -200,6 +211,9 @@ impl Word<'_> {
 
     fn to_level(self) -> Option<Level> {
         let Self { text, rest, .. } = self;
+        if let Some(level) = self.find_librdkafka_severity() {
+            return Some(level);
+        }
         if text.len() == 1 {
             return if self.is_level_letter() { Level::parse_marked(text) } else { None };
         }
@@ -228,6 +242,13 @@ impl Word<'_> {
         }
         let may_be_month = is_capitalized && text.len() == "Apr".len();
         if may_be_month { self.find_redis_mark() } else { None }
+    }
+
+    /// Reads the 6 in `%6|1780405200.120|FAIL|`, if this word is the facility, which is no level.
+    fn find_librdkafka_severity(self) -> Option<Level> {
+        let (_, fields) = self.gap.strip_suffix('|')?.rsplit_once('%')?;
+        let (severity, secs) = fields.split_once('|')?;
+        Level::parse_severity(severity).filter(|_| secs.parse::<f64>().is_ok())
     }
 
     fn follows_time(self) -> bool {
