@@ -3,6 +3,7 @@
 mod details;
 mod detect;
 mod level;
+mod quorum;
 mod rebalances;
 mod versions;
 
@@ -23,6 +24,7 @@ use crate::{Histogram, Options};
 use evidence::display::{format_count, shorten};
 use evidence::reading;
 use evidence::time::Micros;
+use quorum::Quorum;
 use rebalances::{MAX_EVENTS, PREPARING, Tracker};
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -122,12 +124,14 @@ fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
     let mut broker_starts = Vec::new();
     let mut rebalances = Tracker::default();
     let mut kafka_versions = KafkaVersions::default();
+    let mut quorum = Quorum::default();
     let mut count = |entry| log.count(entry);
     let mut entries = EntryReader::new(layout.clone(), &mut count);
     input.read_lines(|line| {
         let read = entries.read_line(line);
         let at = read.unwrap_or(None);
         kafka_versions.read_line(line);
+        quorum.read_line(line, at);
         if is_broker_start(line.text) && broker_starts.len() < MAX_STARTS {
             broker_starts.push(BrokerStart { at, line: line.number });
         }
@@ -165,6 +169,7 @@ fn read(input: &mut Input<'_>) -> io::Result<Option<Content>> {
     let details = LogDetails {
         layout: layout.describe(),
         kafka_versions,
+        quorum,
         records: if layout.has_records() { log.preview.clone() } else { Vec::new() },
         has_more_records: log.entries > log.preview.len() as u64,
     };

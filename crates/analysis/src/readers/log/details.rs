@@ -1,6 +1,6 @@
 //! What the log reader finds that the released [`Log`](super::Log) has no place for.
 
-use super::KafkaVersions;
+use super::{KafkaVersions, Quorum};
 use crate::report::{Present, Section, row};
 use evidence::reading::Line;
 use serde::Serialize;
@@ -12,6 +12,8 @@ pub(crate) struct LogDetails {
     /// For playbooks; not shown with the log.
     #[serde(skip)]
     pub kafka_versions: KafkaVersions,
+    #[serde(skip)]
+    pub(super) quorum: Quorum,
     /// The first entries of a JSON log, whose text is hard to read.
     #[serde(skip)]
     pub(super) records: Vec<Line>,
@@ -21,7 +23,7 @@ pub(crate) struct LogDetails {
 
 impl Present for LogDetails {
     fn summarize(&self) -> String {
-        String::new()
+        self.quorum.describe_loss().map(|sentence| format!(" {sentence}")).unwrap_or_default()
     }
 
     fn build_sections(&self) -> Vec<Section<'_>> {
@@ -35,6 +37,9 @@ impl Present for LogDetails {
             row![line.at, level, line.message, fields.join(" "), line.index]
         });
         let title = if self.has_more_records { "First entries" } else { "Entries" };
-        vec![Section::table(title, ["Time", "Level", "Message", "Fields", "Line"], rows)]
+        vec![
+            self.quorum.build_section(),
+            Section::table(title, ["Time", "Level", "Message", "Fields", "Line"], rows),
+        ]
     }
 }
