@@ -191,7 +191,14 @@ fn render_content(
             material: Material::File { .. } | Material::Paste, title, ..
         } if is_stored && record.raw.is_some() => {
             let title = title.clone();
-            let preview = move || render_result(result.clone(), &title, cite);
+            // A single table can leave out the file's main result.
+            let summary = loaded
+                .filter(|view| matches!(view.holds, ResultContent::Table { chart: false, .. }))
+                .map(|view| view.sentence.clone());
+            let preview = move || {
+                let summary = summary.clone().map(|text| view! { <p class="prose">{text}</p> });
+                view! { {summary} {render_result(result.clone(), &title, cite)} }
+            };
             let explorer = move || view! { <FileLines evidence cite/> };
             return view! { <FileView evidence compact cite preview explorer/> }.into_any();
         }

@@ -3,12 +3,12 @@
 use super::Reader;
 use crate::Histogram;
 use crate::input::{Input, Line, LineResult, OVER_LIMIT, Sample};
-use crate::report::{Content, Present, Report, Section, row};
+use crate::report::{Content, Present, Report, Section, ToCell, row};
 use crate::text::{after, copy_field};
 use crate::time::{describe_span, extend_span};
 use evidence::display::format_count;
 use evidence::kafka::{LoggedRequest, REQUEST_MARKER, StageTimes, describe_requests};
-use evidence::reading::{Cell, Table};
+use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::Micros;
 use serde::{Serialize, Serializer};
 use serde_json::{Map, Value};
@@ -243,6 +243,28 @@ fn serialize_rows<S: Serializer>(table: &Table, serializer: S) -> Result<S::Ok, 
     )
 }
 
+impl RequestLog {
+    /// The percentiles for display, and each API's longest time, since p99 hides rare timeouts.
+    pub fn tabulate_times(&self) -> Table {
+        let mut table = self.percentiles.clone();
+        table.columns.push(Column::new("total max, ms", ColumnRole::Value));
+        for row in &mut table.rows {
+            let slowest = self.slowest.iter().find(
+                |request| matches!(row.first(), Some(Cell::Text(api)) if *api == request.api),
+            );
+            row.push(slowest.map(|request| request.total_ms).to_cell());
+            row.iter_mut().for_each(round_to_hundredths);
+        }
+        table
+    }
+}
+
+fn round_to_hundredths(cell: &mut Cell) {
+    if let Cell::Number(number) = cell {
+        *cell = ((number.value() * 100.0).round() / 100.0).to_cell();
+    }
+}
+
 impl Present for RequestLog {
     fn summarize(&self) -> String {
         let Some(slowest) = self.slowest.first() else { return describe_requests(&[]) };
@@ -287,7 +309,7 @@ impl Present for RequestLog {
             Section::table("Slowest by stage", columns("Stage"), by_stage),
             Section::chart("Slowest request in ms", &self.over_time),
             Section::table("Slowest requests", columns("Slowest stage"), slowest),
-            Section::from_table("Percentiles", self.percentiles.clone()),
+            Section::from_table("Percentiles", self.tabulate_times()),
         ]
     }
 }

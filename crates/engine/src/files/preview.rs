@@ -32,6 +32,11 @@ pub(crate) fn build_content(analysis: &Analysis) -> ResultContent {
         total: Total::Exact(total),
         zoned: !analysis.input.assumed_utc,
     };
+    let tabulate = |mut table: Table| {
+        let total = table.rows.len() as u64;
+        table.rows.truncate(MAX_PREVIEW_ROWS);
+        ResultContent::Table { table, total, chart: matches!(analysis.report, Report::Topics(_)) }
+    };
     match &analysis.report {
         Report::Log(log) => list(log.preview.clone(), log.entries),
         Report::Entries(it) => {
@@ -39,11 +44,8 @@ pub(crate) fn build_content(analysis: &Analysis) -> ResultContent {
         }
         // Exports quote these as text.
         Report::ThreadDumps(_) | Report::Groups(_) | Report::Election(_) => ResultContent::Text,
-        report => find_table(analysis).map_or(ResultContent::Text, |mut table| {
-            let total = table.rows.len() as u64;
-            table.rows.truncate(MAX_PREVIEW_ROWS);
-            ResultContent::Table { table, total, chart: matches!(report, Report::Topics(_)) }
-        }),
+        Report::RequestLog(log) => tabulate(log.tabulate_times()),
+        _ => find_table(analysis).map_or(ResultContent::Text, tabulate),
     }
 }
 
