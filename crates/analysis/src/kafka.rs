@@ -1,6 +1,7 @@
 //! The Kafka analyses. They select and load stored evidence for the calculations in
 //! [`evidence::kafka`].
 
+pub mod answers;
 pub(crate) mod clusters;
 pub mod consumer_groups;
 pub mod leadership;

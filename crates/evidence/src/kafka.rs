@@ -73,7 +73,9 @@ pub use per_broker::reduce_to_measurement;
 #[cfg(feature = "readers")]
 pub use queries::present::{CountChange, PresentCounts, PresentQueries};
 #[cfg(feature = "readers")]
-pub use queries::{LeadershipMetric, QueryFilter, build_queries, is_moves_query, query_for};
+pub use queries::{
+    LeadershipMetric, QueryFilter, build_queries, is_moves_query, query_for, select_under_min_isr,
+};
 pub use queue_map::{
     Agreement, BrokerSamples, CandidateCauses, Check, ClientLatency, Conclusion, EXPORTER_RULES,
     MORE_REQUESTS, Neighbour, Peer, Qualifier, QueueMap, REQUESTS, RequestMetrics, RequestRow,

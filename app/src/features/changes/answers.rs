@@ -104,6 +104,9 @@ fn draw_heading(slug: &Slug, axis: Axis, answer: &Answer) -> String {
         Some(change) if change.title == answer.title => draw_title(change),
         _ => emphasize(&answer.title, &answer.service),
     };
+    if let Some(page) = &answer.page {
+        return format!("<a href=\"{}\">{title}</a>", escape_html(&format!("/i/{slug}/{page}")));
+    }
     // The rows are about the scanned window, so a change from days before opens its evidence.
     let is_old = answer.precedes_origin() && answer.at.is_some_and(|at| !axis.shows_change(at));
     if let Some(evidence) = change.and_then(|change| change.evidence).filter(|_| is_old) {

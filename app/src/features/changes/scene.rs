@@ -41,6 +41,7 @@ pub(super) fn render_scene(leads: Leads) -> AnyView {
         let mut answers = order.failing.iter();
         let first = services.find_first_lead(&is_shown).filter(|_| !leads.is_running());
         !order.failing.is_empty()
+            && order.list_answers().all(|answer| answer.page.is_none())
             && first.is_some_and(|row| answers.all(|answer| answer.service != row.name))
     });
     let figure = Memo::new(move |_| draw_figure(leads).unwrap_or_default());

@@ -297,12 +297,10 @@ impl Scene<'_> {
         let recorded = || {
             list_impact_periods(self.state).last().map(|last| Outage::new(last.began, last.ended))
         };
-        // A slow rule begins to hold long after the onset, and that is still the outage that was scanned.
-        let has_onset = timeline::onset(self.state).is_some_and(|onset| onset <= scanned);
-        let alert = self.state.alert().filter(|_| has_onset);
-        let covered = alert.map_or(scanned, |alert| alert.started.max(scanned));
         let since = match last.or_else(recorded) {
-            Some(outage) if outage.began > covered => ", before the last outage began",
+            Some(outage) if outage.began > scanned && !self.continues_onset(outage, scanned) => {
+                ", before the last outage began"
+            }
             Some(outage) if outage.ended > Some(scanned) => ", before the recovery",
             _ => "",
         };
@@ -311,6 +309,18 @@ impl Scene<'_> {
             Present::format_time(scanned, self.state.at),
         );
         format!("<p class=\"badge {tone} scan-date\">As of {time}{since}</p>")
+    }
+
+    /// A slow rule begins to hold long after the onset. Without a recovery in between, that is still
+    /// the outage whose onset was scanned.
+    fn continues_onset(&self, outage: Outage, scanned: Micros) -> bool {
+        let onset = timeline::onset(self.state).filter(|onset| *onset <= scanned);
+        let present = self.present.as_ref().filter(|present| present.outages.contains(&outage));
+        onset.zip(present).is_some_and(|(onset, present)| {
+            let mut recoveries = present.outages.iter().filter_map(|earlier| earlier.ended);
+            !present.lanes.rules.is_empty()
+                && !recoveries.any(|at| (onset..=outage.began).contains(&at))
+        })
     }
 
     fn draw_lead(&self, service: &Service, rank: u32) -> String {

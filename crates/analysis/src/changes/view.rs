@@ -1,6 +1,7 @@
 //! Combines the latest scan of each source with the timeline.
 
 mod drafts;
+mod kafka;
 mod origin;
 mod timeline;
 
@@ -11,6 +12,7 @@ use super::find::events::sort_events;
 use super::find::{cluster, logs};
 use super::relate::services::{Findings, Hosts, Times};
 use super::relate::{self, Origin, Viewpoint};
+use crate::kafka::answers::list_lines;
 use crate::registry::Context;
 use api::changes::{
     ChangesView, Event, Instance, InterpretationSummary, MetricLead, Scan, ScanKind, ScanStatus,
@@ -76,7 +78,12 @@ pub(super) async fn build(context: &dyn Context) -> Result<Details, ApiError> {
 
     let of_traces = traces.comparisons.first().map(|comparison| comparison.windows);
     let mut services = match scans.first().map(|scan| scan.windows).or(of_traces) {
-        Some(windows) => build_rows(state, windows, found, &mut view),
+        Some(windows) => {
+            let lines = Box::pin(list_lines(context, windows.incident)).await;
+            let mut services = build_rows(state, windows, found, &mut view);
+            kafka::add_lines(&mut services, &lines, &view.patterns, windows.incident);
+            services
+        }
         None => ServicesView::default(),
     };
     services.comparisons = traces.comparisons;

@@ -1,5 +1,6 @@
 //! The Consumer groups page, from kafka_exporter's metrics or from CLI output.
 
+pub(super) mod answer;
 mod exporter;
 mod present;
 mod proof;

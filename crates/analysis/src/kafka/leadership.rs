@@ -1,6 +1,7 @@
 //! Partition leadership per broker, beside the signals that show a stall.
 
 mod analysis;
+pub(super) mod answer;
 mod cards;
 mod chart;
 mod disagreement;

@@ -1,5 +1,6 @@
 //! How an analysis reads an incident. The engine implements these traits.
 
+use crate::kafka::answers::PlaybookMatch;
 use crate::selection::drop_context_series;
 use api::error::ApiError;
 use async_trait::async_trait;
@@ -41,6 +42,10 @@ pub trait Context: Sync {
     async fn analyze_files(&self) -> Vec<(EvidenceId, Arc<crate::Analysis>)>;
     /// What a running scan last reported; `None` once it has ended.
     async fn read_progress(&self, scan: EvidenceId) -> Option<String>;
+    /// The playbooks that the run of this check suggests. Empty until all its checks have ended.
+    async fn list_playbook_matches(&self, _check: EvidenceId) -> Vec<PlaybookMatch> {
+        Vec::new()
+    }
     /// Caches a value derived from this state. `key` must include the name of the analysis.
     fn remember(&self, key: String, value: Shared);
     /// The value cached for the state at `seq`, which is built if necessary. `Missing` if `seq` is

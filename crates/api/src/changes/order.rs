@@ -4,6 +4,9 @@ use super::{Event, Sentence, Signal, Start};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
+/// More would not fit on one line.
+const MAX_HEADLINE_TITLES: usize = 2;
+
 /// The answers to three questions about an incident. Each list is in order of time, and is empty if
 /// the scans do not answer its question. Answers are leads to check, and never causes.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -28,7 +31,7 @@ pub struct OrderOfEvents {
 pub struct Answer {
     /// The key of the change, signal or log pattern behind it, by which it is dismissed.
     pub key: String,
-    /// The name of the service's row.
+    /// The name of the service's row, or else of what its `page` is about, such as a broker.
     pub service: String,
     /// `None` if the data does not show when it began.
     pub at: Option<Micros>,
@@ -37,7 +40,7 @@ pub struct Answer {
     pub is_sampled: bool,
     /// Such as `redis reached its memory limit`, without a full stop.
     pub title: String,
-    /// Its measured link to the next answer, and its figures. At most two.
+    /// Its measured link to the next answer, and its figures. At most three.
     pub sentences: Vec<Sentence>,
     pub chart: Option<Signal>,
     /// Set for an answer to what changed.
@@ -45,6 +48,9 @@ pub struct Answer {
     /// The start that a change is listed before. Leads that earlier releases recorded have none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub precedes: Option<Start>,
+    /// The path of its page within the incident, if another analysis than the scans has found it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub page: Option<String>,
 }
 
 impl Answer {
@@ -74,6 +80,15 @@ impl OrderOfEvents {
     /// Whether it lists changes, but nothing that moved or fails.
     pub fn has_only_changes(&self) -> bool {
         !self.changed.is_empty() && self.moved.is_empty() && self.failing.is_empty()
+    }
+
+    /// The titles of the other analyses' answers whose key `is_shown`. `None` without any.
+    pub(super) fn summarize_analyses(&self, is_shown: &dyn Fn(&str) -> bool) -> Option<String> {
+        let answers =
+            self.list_answers().filter(|answer| answer.page.is_some() && is_shown(&answer.key));
+        let titles: Vec<&str> =
+            answers.take(MAX_HEADLINE_TITLES).map(|answer| &*answer.title).collect();
+        (!titles.is_empty()).then(|| format!("{}.", titles.join(". ")))
     }
 
     /// Whether no question has an answer.

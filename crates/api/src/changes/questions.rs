@@ -89,7 +89,9 @@ impl ServicesView {
         for answer in order.list_mut().into_iter().flatten() {
             let mut sentences = std::mem::take(&mut answer.sentences);
             for sentence in &mut sentences {
-                sentence.target = self.find_target(scans, answer, sentence);
+                if sentence.target.is_none() {
+                    sentence.target = self.find_target(scans, answer, sentence);
+                }
             }
             answer.sentences = sentences;
         }

@@ -49,6 +49,9 @@ impl ServicesView {
         if statuses.iter().any(|status| matches!(status, ScanStatus::Running { .. })) {
             return "A scan is still running, so the leads are incomplete.".to_owned();
         }
+        if let Some(summary) = self.order.summarize_analyses(is_shown) {
+            return summary;
+        }
         match self.find_first_lead(is_shown) {
             Some(first) if first.headline.is_empty() => self.name_leads(is_shown),
             Some(first) => first.headline.clone(),
@@ -72,14 +75,21 @@ impl ServicesView {
         let has_skipped = leads.scans.iter().any(|scan| !scan.skipped.is_empty());
         let is_of_metrics = self.comparisons.is_empty()
             && leads.scans.iter().all(|scan| scan.kind == super::ScanKind::Metrics);
+        let has_metrics = leads.scans.iter().any(|scan| scan.kind == super::ScanKind::Metrics);
+        // Beside a list of changes, "Nothing" would seem to clear those too.
+        let subject = match (self.order.changed.is_empty(), has_metrics) {
+            (true, _) => "Nothing",
+            (false, true) => "No metric",
+            (false, false) => "No service",
+        };
         let mut summary = if complete == statuses.len() && !has_skipped {
-            "Nothing stands out from the baseline.".to_owned()
+            format!("{subject} stands out from the baseline.")
         } else if complete == 0 {
             return "No scan has a complete result.".to_owned();
         } else if self.services.is_empty() && is_of_metrics {
             return "The scans found no service to compare.".to_owned();
         } else {
-            "Nothing stands out from the baseline, but not everything could be compared.".to_owned()
+            format!("{subject} stands out from the baseline, but not everything could be compared.")
         };
         summary.extend(self.warn_of_high_errors(leads, is_shown));
         summary

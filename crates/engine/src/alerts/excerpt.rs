@@ -116,6 +116,7 @@ fn excerpt_answer(answer: &Answer) -> Answer {
     excerpt.service = cut(&answer.service);
     excerpt.at = answer.at;
     excerpt.precedes = answer.precedes;
+    excerpt.page.clone_from(&answer.page);
     excerpt.is_sampled = answer.is_sampled;
     excerpt.sentences = answer.sentences.iter().map(excerpt_sentence).collect();
     excerpt.chart = answer.chart.as_ref().map(excerpt_signal);

@@ -135,10 +135,12 @@ impl Leads {
         let Self { headline, windows, mut view, unchanged, .. } = self;
         let is_shown = |key: &str| !state.is_lead_dismissed(key);
         let mut flagged = view.services.iter().filter(|row| row.state == ServiceState::StandsOut);
-        current.headline = if flagged.all(|row| is_shown(&row.key)) {
+        let keeps_analyses =
+            view.order.list_answers().all(|answer| answer.page.is_none() || is_shown(&answer.key));
+        current.headline = if keeps_analyses && flagged.all(|row| is_shown(&row.key)) {
             headline
         } else {
-            // The recorded headline may be about a dismissed service.
+            // The recorded headline may be about a dismissed service or answer.
             view.summarize(&ChangesView::default(), &is_shown)
         };
         if let Some(first) = view.find_first_lead(&is_shown) {

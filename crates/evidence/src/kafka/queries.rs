@@ -307,6 +307,13 @@ impl Source<'_> {
     }
 }
 
+/// Selects the partitions below `min.insync.replicas`, with their topics if the source has those.
+pub fn select_under_min_isr(names: &[String], matchers: &str) -> Option<String> {
+    let source = Source { names, only: QueryFilter { series: matchers, ..QueryFilter::default() } };
+    let per_broker = || source.select_gauge("replicamanager", "UnderMinIsrPartitionCount");
+    source.select_gauge("cluster_partition", "UnderMinIsr").or_else(per_broker)
+}
+
 /// The PromQL queries for one reading, the preferred one last. Empty if the source lacks the
 /// metrics.
 ///

@@ -69,6 +69,7 @@ pub(super) fn answer<'a>(
         order.failing = Vec::from_iter(failing::describe(focus, viewpoint));
         order.passing_on = failing::list_passing_on(&graph, focus, viewpoint);
         order.moved = movements.iter().map(moved::describe).collect();
+        order.moved.retain(|moved| !order.failing.iter().any(|failing| repeats(moved, failing)));
         order.moved.sort_by_key(|answer| (answer.at.is_none(), answer.at));
     } else if viewpoint.labels.is_empty() && viewpoint.origin.is_none() {
         // Nothing stands out and no alert has fired, so there is nothing that a change could precede.
@@ -80,6 +81,13 @@ pub(super) fn answer<'a>(
     order.changed.sort_by_key(|answer| answer.at);
     order.other_changes = changes.others;
     order
+}
+
+/// Two metrics can measure the same thing, such as a lag and its sum.
+fn repeats(moved: &Answer, failing: &Answer) -> bool {
+    let text = moved.sentences.first().map(|sentence| &sentence.text);
+    moved.service == failing.service
+        && failing.sentences.iter().any(|sentence| Some(&sentence.text) == text)
 }
 
 /// An answer that has the signal as its key, its time, its sentence and its chart.

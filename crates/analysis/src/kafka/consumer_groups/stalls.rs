@@ -30,10 +30,10 @@ const PARTITION: &str = "(consumergroup, topic, partition)";
 
 /// The partitions of one group that have stopped.
 pub(super) struct Stall {
-    group: String,
-    partitions: usize,
+    pub group: String,
+    pub partitions: usize,
     /// When the last of them stopped, so that the time holds for all.
-    since: Micros,
+    pub since: Micros,
 }
 
 /// Takes the selectors of the offset and the lag. The maximum merges redundant exporters.

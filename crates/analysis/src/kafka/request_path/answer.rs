@@ -28,25 +28,25 @@ pub enum Mechanism {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Answer {
-    /// The broker's name in the source.
+    /// The broker's name as in the title.
     pub broker: String,
     pub mechanism: Mechanism,
     /// The request type, such as `Produce`.
     pub request: String,
     /// The first slow sample. `None` if the window starts with it.
     pub began: Option<Micros>,
-    /// One line without a final full stop.
-    pub text: String,
-    /// The incident window, then the baseline.
-    pub evidence: Vec<EvidenceId>,
+    /// The broker and the mechanism, without a full stop.
+    pub title: String,
+    pub figures: String,
     /// The page that shows it, within the incident.
     pub path: String,
 }
 
-/// The answer of the newest run. `None` while it is pending, or if no broker stands out.
-pub async fn find_answer(store: &dyn EvidenceStore) -> Option<Answer> {
+/// Takes a run's query of the incident. `None` while the run is pending, or if no broker stands out.
+pub async fn find_answer(store: &dyn EvidenceStore, of: EvidenceId) -> Option<Answer> {
     let state = store.state();
-    let (page, _) = analyze(store, QueueMapParams::default()).await.ok()?;
+    let params = QueueMapParams { of: of.to_string(), ..QueueMapParams::default() };
+    let (page, _) = analyze(store, params).await.ok()?;
     let map = page.map.as_ref().filter(|_| page.assumed.is_none())?;
     let slow = map.conclusion.slow_stage()?;
     let (broker, mechanism) = match &map.conclusion {
@@ -58,13 +58,14 @@ pub async fn find_answer(store: &dyn EvidenceStore) -> Option<Answer> {
     };
     let pair = Loader { store, state }.load_pair(&page.ask, Vec::new()).await.ok()??;
     let (incident, baseline) = (pair.incident.id, pair.healthy?.id);
+    let broker = shorten_name(broker, &page.brokers);
     Some(Answer {
-        broker: broker.clone(),
+        title: write_title(&broker, mechanism, &slow.request),
+        figures: write_figures(&broker, mechanism, slow),
+        broker,
         mechanism,
         request: slow.request.clone(),
         began: pair.incident.metrics.find_rise(&map.broker, slow),
-        text: describe(&shorten_name(broker, &page.brokers), mechanism, slow),
-        evidence: vec![incident, baseline],
         path: format!("queue-map?of={incident}&healthy={baseline}"),
     })
 }
@@ -86,15 +87,22 @@ fn is_clear(map: &QueueMap, slow: &SlowStage, alerted_request: Option<&str>) -> 
     has_risen && !is_disputed && !slower_peers.any(is_alike)
 }
 
-fn describe(broker: &str, mechanism: Mechanism, slow: &SlowStage) -> String {
+fn write_figures(broker: &str, mechanism: Mechanism, slow: &SlowStage) -> String {
     let request = &slow.request;
     let percentile = f64::from(slow.permille) / 10.0;
     let [before, during] = [slow.healthy_ms, slow.incident_ms].map(format_latency);
     let figures = format!("p{percentile} rose from {before} to {during}");
+    match mechanism {
+        Mechanism::SlowFollower => {
+            format!("So {broker} is the suspect. {request} purgatory time {figures}")
+        }
+        Mechanism::SlowStage(_) => format!("That stage's {figures}"),
+    }
+}
+
+fn write_title(broker: &str, mechanism: Mechanism, request: &str) -> String {
     let Mechanism::SlowStage(stage) = mechanism else {
-        return format!(
-            "All brokers but {broker} wait for replication, so {broker} is the suspect: {request} purgatory time {figures}"
-        );
+        return format!("All brokers but {broker} wait for replication");
     };
     let symptom = match stage {
         Stage::RequestQueue => "requests wait for a handler",
@@ -103,7 +111,7 @@ fn describe(broker: &str, mechanism: Mechanism, slow: &SlowStage) -> String {
         Stage::ResponseQueue => "responses wait for a network thread",
         Stage::Send => "responses take longer to send",
     };
-    format!("{request} {symptom} on {broker}: {figures}")
+    format!("{request} {symptom} on {broker}")
 }
 
 /// Leaves out the domain and the port, unless the rest is ambiguous or part of an IP address.

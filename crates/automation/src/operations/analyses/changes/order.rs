@@ -34,6 +34,8 @@ struct OrderedEvent {
     /// Such as `6 min before the first episode`.
     timing: Option<String>,
     cite: Option<String>,
+    /// Its page within the incident.
+    page: Option<String>,
     facts: Option<Vec<EventFact>>,
 }
 
@@ -88,6 +90,7 @@ impl OrderedEvent {
             cite: change.and_then(|change| {
                 scans.rows.cite_event(change).or(change.entry.map(String::from))
             }),
+            page: answer.page.clone(),
             facts: list_unless_empty(facts),
         }
     }
