@@ -74,7 +74,7 @@ impl Engine {
         Ok(alerting_rules(self.playbooks(), &executed))
     }
 
-    fn playbooks(&self) -> &[Playbook] {
+    pub(crate) fn playbooks(&self) -> &[Playbook] {
         self.0.playbooks.get_or_init(built_in)
     }
 

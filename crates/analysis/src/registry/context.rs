@@ -42,7 +42,7 @@ pub trait Context: Sync {
     async fn analyze_files(&self) -> Vec<(EvidenceId, Arc<crate::Analysis>)>;
     /// What a running scan last reported; `None` once it has ended.
     async fn read_progress(&self, scan: EvidenceId) -> Option<String>;
-    /// The playbooks that the run of this check suggests. Empty until all its checks have ended.
+    /// The playbooks that the run of this check suggests.
     async fn list_playbook_matches(&self, _check: EvidenceId) -> Vec<PlaybookMatch> {
         Vec::new()
     }

@@ -31,6 +31,7 @@ const MAX_SENTENCE_CHARS: usize = 300;
 pub(super) struct Omissions {
     pub onset: Option<Skip>,
     pub earlier_changes: Option<Skip>,
+    pub kafka: Option<Skip>,
     /// By source.
     pub scans: BTreeMap<String, Skip>,
 }
@@ -174,6 +175,9 @@ impl Engine {
         }
         if let Some(skip) = &omissions.earlier_changes {
             sentences.push(format!("Changes before the fault began may be missing: {skip}."));
+        }
+        if let Some(skip) = &omissions.kafka {
+            sentences.push(format!("The Kafka analyses are incomplete: {skip}."));
         }
         if let Err(error) = ranking {
             sentences.push(format!("The scans could not be read: {}.", Skip::from(error.clone())));

@@ -6,12 +6,14 @@
 //! in one of the `lanes`, and `ending` records what was left out. First looks that need the same
 //! scan copy it from each other, in `crates/engine/src/queries/runs/shared.rs`.
 //!
-//! After the scan of the rule's source, `lookback` reads the two weeks before the alert.
+//! After the scan of the rule's source, `lookback` reads the two weeks before the alert. For an
+//! alert about Kafka, `kafka` and `playbooks` run then too.
 //!
 //! The ledger says whether a first look is running, and `may` limits how long it can query. Its
 //! server holds a lease from before it records the start until it has recorded the end.
 
-mod consumer_groups;
+mod kafka;
+mod playbooks;
 
 use super::ending::Omissions;
 use super::lanes::Lanes;
@@ -208,13 +210,19 @@ impl FirstPass {
             self.look_back().await
         };
         let history = history.boxed().shared();
-        let groups = async {
-            windows.clone().await;
-            // Many sources have no kafka_exporter. The page then says how to get the data.
-            let _ = self.read_consumer_groups().await;
+        let kafka = async {
+            let windows = windows.clone().await;
+            // Like the history, the analyses must not delay the first leads of their source.
+            let charted = self.charted_rule.get().map(|rule| &rule.target.source);
+            for (target, scan) in targets.iter().zip(&scans) {
+                if charted.map_or(target.has_metrics, |source| *source == target.source) {
+                    scan.clone().await;
+                }
+            }
+            self.analyze_kafka(windows).await;
         };
         tokio::select! {
-            _ = join(groups, join_all(scans.clone())) => {}
+            _ = join(kafka.boxed(), join_all(scans.clone())) => {}
             _ = join(history.clone(), self.keep_publishing_leads()) => {}
         }
         let rest = async {
@@ -232,10 +240,13 @@ impl FirstPass {
 
     /// Scans again if the baseline turns out to hold the fault, and reads the changes before its start.
     async fn apply_lookback(&self, lookback: &Lookback, scanned: Windows) {
-        if let Some(windows) = self.move_baseline(lookback, scanned) {
-            let windows = ready(windows).boxed().shared();
+        if let Some(moved) = self.move_baseline(lookback, scanned) {
+            let windows = ready(moved).boxed().shared();
             let targets = self.list_targets().await;
             join_all(targets.iter().map(|target| self.scan(target, windows.clone()))).await;
+            if let Err(skip) = self.compare_requests_again(moved).await {
+                self.omissions().kafka = Some(skip);
+            }
         }
         // If a drift is as old as the data, the changes of that time say nothing about it.
         let is_known = lookback.healthy.is_some() || lookback.drift_began.is_none();

@@ -7,6 +7,7 @@ use crate::parsing::{
     scan_body,
 };
 use crate::queries::results::parse_response;
+use analysis::kafka::answers::PlaybookMatch;
 use analysis::registry::{
     Body, Builder, Context, Erased, EvidenceStore, FileTest, Parser, Scanner, Shared, SharedParser,
     Work,
@@ -179,6 +180,11 @@ impl Context for IncidentContext<'_> {
 
     async fn read_progress(&self, scan: EvidenceId) -> Option<String> {
         self.engine.read_progress(self.stored.ledger, scan).await
+    }
+
+    async fn list_playbook_matches(&self, check: EvidenceId) -> Vec<PlaybookMatch> {
+        let StoredEvidence { ledger, state, .. } = self.stored;
+        self.engine.list_playbook_matches(ledger, state, check).await.unwrap_or_default()
     }
 
     fn remember(&self, key: String, value: Shared) {

@@ -6,6 +6,7 @@ use crate::backend::signed_in;
 use crate::exports::charts::parse_evidence;
 use crate::parsing::require_reads;
 use crate::queries::results::parse_response;
+use analysis::kafka::answers::PlaybookMatch;
 use analysis::playbooks::{
     Check, Evaluation, Measurement, Playbook, Status, UploadedFile, assess, measure_query,
 };
@@ -36,18 +37,7 @@ impl Engine {
         let state = as_of.unwrap_or(&current);
         let runs = history::list_runs(state);
         let run = history::select(&runs, selection);
-        let analyses = require_reads(self.analyze_files(&ledger, state).map(Ok)).await?;
-        let mut files = Vec::new();
-        for (id, analysis) in &analyses {
-            let captured_at = state.evidence.get(id).and_then(|record| captured_at(state, record));
-            files.push((*id, &**analysis, captured_at));
-        }
-        let evaluator = Evaluator { engine: self, ledger: &ledger, state, run, files };
-        let mut playbooks = Vec::new();
-        for playbook in self.playbooks() {
-            playbooks.push(evaluator.evaluate_playbook(playbook).await?);
-        }
-        playbooks.sort_by_key(|playbook| !playbook.suggested);
+        let playbooks = self.evaluate_run(&ledger, state, run).await?;
         let actor = &signed_in(session)?.actor;
         let proposal =
             Command::ProposeHypothesis { hunch: None, text: String::new(), refuters: Vec::new() };
@@ -59,6 +49,54 @@ impl Engine {
             chips: collect_chips(state, &playbooks),
             playbooks,
         })
+    }
+
+    /// The playbooks that the run of `check` suggests.
+    pub(crate) async fn list_playbook_matches(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        check: EvidenceId,
+    ) -> Result<Vec<PlaybookMatch>, ApiError> {
+        let runs = history::list_runs(state);
+        let run = history::select(&runs, RunSelection { run: Some(check), files_only: false });
+        let describe = |result: PlaybookResult| {
+            let mut keys = result
+                .checks
+                .iter()
+                .filter(|check| check.key && check.status == CheckStatus::Matched);
+            let mut found = PlaybookMatch::default();
+            found.evidence = keys.find_map(|check| check.evidence.first().copied());
+            found.id = result.id;
+            found.title = result.title;
+            found.description = result.description;
+            found.page = format!("playbooks?run={check}");
+            found
+        };
+        let results = self.evaluate_run(ledger, state, run).await?;
+        Ok(results.into_iter().filter(|result| result.suggested).map(describe).collect())
+    }
+
+    /// The suggested playbooks come first.
+    async fn evaluate_run(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        run: Option<&RecordedRun<'_>>,
+    ) -> Result<Vec<PlaybookResult>, ApiError> {
+        let analyses = require_reads(self.analyze_files(ledger, state).map(Ok)).await?;
+        let mut files = Vec::new();
+        for (id, analysis) in &analyses {
+            let captured_at = state.evidence.get(id).and_then(|record| captured_at(state, record));
+            files.push((*id, &**analysis, captured_at));
+        }
+        let evaluator = Evaluator { engine: self, ledger, state, run, files };
+        let mut playbooks = Vec::new();
+        for playbook in self.playbooks() {
+            playbooks.push(evaluator.evaluate_playbook(playbook).await?);
+        }
+        playbooks.sort_by_key(|playbook| !playbook.suggested);
+        Ok(playbooks)
     }
 
     fn list_check_streams(&self, state: &State, actor: &Actor) -> Vec<(StreamKey, String)> {
