@@ -21,6 +21,7 @@ mod metrics;
 mod roles;
 mod services;
 mod spans;
+pub mod spellings;
 mod subject;
 mod units;
 pub(crate) mod versions;

@@ -8,7 +8,7 @@ mod verify;
 
 use super::brokers::{broker_label, has_address};
 use super::context::Context;
-use super::queries::{COUNTS_LABEL, REPLICAS, normalize_name};
+use super::queries::{COUNTS_LABEL, REPLICAS};
 use super::roles::is_context;
 use super::scrapes::is_scrapes_query;
 use super::{Broker, KnownBrokers, Leadership, Missing, Partition};
@@ -17,6 +17,7 @@ use crate::promql;
 use crate::query::Query;
 use crate::reading::{Data, Reading, Series};
 use crate::telemetry::LabelRole;
+use crate::telemetry::spellings::{Spelling, spell_bean};
 use crate::time::Micros;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -40,11 +41,10 @@ pub fn origin_of(query: &str) -> Option<(Origin, String)> {
         return None;
     }
     let origin = |name: String| {
-        let normalized = normalize_name(&name);
-        if normalized.ends_with("kafka_topic_partition_leader") {
+        if name.to_ascii_lowercase().ends_with("kafka_topic_partition_leader") {
             Some((Origin::Exporter, name))
-        } else if normalized.contains("replicamanager_leadercount")
-            || (normalized.contains("replicamanager_value") && query.contains("LeaderCount"))
+        } else if find_leader_count(&name)
+            .is_some_and(|spelling| spelling.matcher.is_empty() || query.contains("LeaderCount"))
         {
             Some((Origin::ReplicaManager, name))
         } else {
@@ -57,8 +57,13 @@ pub fn origin_of(query: &str) -> Option<(Origin, String)> {
 /// Whether a metric holds the brokers' own leader counts, under any of the supported naming
 /// schemes.
 pub fn has_leader_counts(metric: &str) -> bool {
-    let name = normalize_name(metric);
-    name.contains("replicamanager_leadercount") || name.contains("replicamanager_value")
+    find_leader_count(metric).is_some()
+}
+
+fn find_leader_count(metric: &str) -> Option<Spelling> {
+    let name = metric.to_ascii_lowercase();
+    let mut spellings = spell_bean("ReplicaManager", "LeaderCount").into_iter();
+    spellings.find(|spelling| name.contains(&spelling.metric.to_ascii_lowercase()))
 }
 
 /// Whether the query returns leader counts rather than a derived value.

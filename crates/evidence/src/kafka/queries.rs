@@ -6,6 +6,7 @@ use super::conditions::{MIN_BASELINE_SAMPLES, MIN_DECREASES, WARM_UP_SECS};
 use super::roles::Role;
 use crate::entries::CHANGE_LABEL;
 use crate::promql::quote;
+use crate::telemetry::spellings::{GroupExporter, spell_bean};
 
 /// The label that distinguishes replica counts from leader counts.
 pub(super) const COUNTS_LABEL: &str = "counts";
@@ -113,27 +114,20 @@ impl Source<'_> {
         }
     }
 
-    /// Selects the first metric whose normalized name fits.
+    /// Selects the first metric whose lower-case name fits.
     fn select_first(&self, matchers: &str, predicate: impl Fn(&str) -> bool) -> Option<String> {
         self.names
             .iter()
-            .find(|name| predicate(&normalize_name(name)))
+            .find(|name| predicate(&name.to_ascii_lowercase()))
             .map(|name| self.select(name, matchers))
     }
 
-    /// Selects a value by its `own` metric, or by the `name` label of a `shared` one, as managed
-    /// services and the JMX exporter without rules expose it.
-    fn select_value(&self, own: &str, shared: &str, name: &str) -> Option<String> {
-        let by_label = || {
-            self.select_first(&format!("name={}", quote(name)), |metric| metric.contains(shared))
-        };
-        self.select_first("", |metric| metric.contains(own)).or_else(by_label)
-    }
-
-    /// A gauge of the JMX bean whose type is `bean`, in lower case.
-    fn select_gauge(&self, bean: &str, name: &str) -> Option<String> {
-        let own = format!("{bean}_{}", name.to_ascii_lowercase());
-        self.select_value(&own, &format!("{bean}_value"), name)
+    /// A gauge or the count of a meter, from the JMX bean with this type and name.
+    fn select_bean(&self, bean_type: &str, name: &str) -> Option<String> {
+        spell_bean(bean_type, name).iter().find_map(|spelling| {
+            let part = spelling.metric.to_ascii_lowercase();
+            self.select_first(&spelling.matcher, |metric| metric.contains(&part))
+        })
     }
 
     /// The exporter's series for the selected partitions.
@@ -146,7 +140,7 @@ impl Source<'_> {
             leaders
         } else {
             let lag = self.select_first(&format!("consumergroup={}", quote(group)), |name| {
-                name.ends_with("kafka_consumergroup_lag")
+                name.ends_with(GroupExporter::STANDARD.lag)
             })?;
             format!("{leaders} and on (topic, partition) {lag}")
         })
@@ -202,14 +196,14 @@ impl Source<'_> {
             (Role::NonPreferred, "PreferredReplicaImbalanceCount"),
         ];
         gauges.into_iter().filter_map(|(role, name)| {
-            let gauge = self.select_gauge("kafkacontroller", name)?;
+            let gauge = self.select_bean("kafkacontroller", name)?;
             Some(role.tag(&format!("max({gauge}) or max(last_over_time({gauge}[1m]))")))
         })
     }
 
     /// How many partitions each broker leads by its own count.
     fn select_leader_count(&self) -> Option<String> {
-        self.select_gauge("replicamanager", "LeaderCount")
+        self.select_bean("replicamanager", "LeaderCount")
     }
 
     /// The brokers' own counts, with the context for checking their total. `None` for a selection
@@ -226,7 +220,7 @@ impl Source<'_> {
             Role::NetChange1m.tag(&write_net_change(&led, "1m")),
             Role::NetChange5m.tag(&write_net_change(&led, "5m")),
         ];
-        let gauge = |name: &str| self.select_gauge("replicamanager", name);
+        let gauge = |name: &str| self.select_bean("replicamanager", name);
         parts.extend(
             gauge("PartitionCount").map(|replicas| add_label(&replicas, COUNTS_LABEL, REPLICAS)),
         );
@@ -280,7 +274,7 @@ impl Source<'_> {
     /// Says when each broker was starting. Also leaves out dedicated controllers, which have the
     /// same signals but no `BrokerState`.
     fn add_broker_state(&self, measured: String, step_secs: Option<u32>) -> String {
-        let Some(state) = self.select_gauge("kafkaserver", "BrokerState") else { return measured };
+        let Some(state) = self.select_bean("kafkaserver", "BrokerState") else { return measured };
         let secs = WARM_UP_SECS.saturating_add(step_secs.unwrap_or(0));
         let lowest = format!("min_over_time({state}[{secs}s])");
         let starting = Role::Starting.tag(&format!("{state} < {RUNNING}"));
@@ -310,8 +304,8 @@ impl Source<'_> {
 /// Selects the partitions below `min.insync.replicas`, with their topics if the source has those.
 pub fn select_under_min_isr(names: &[String], matchers: &str) -> Option<String> {
     let source = Source { names, only: QueryFilter { series: matchers, ..QueryFilter::default() } };
-    let per_broker = || source.select_gauge("replicamanager", "UnderMinIsrPartitionCount");
-    source.select_gauge("cluster_partition", "UnderMinIsr").or_else(per_broker)
+    let per_broker = || source.select_bean("replicamanager", "UnderMinIsrPartitionCount");
+    source.select_bean("cluster_partition", "UnderMinIsr").or_else(per_broker)
 }
 
 /// The PromQL queries for one reading, the preferred one last. Empty if the source lacks the
@@ -363,7 +357,7 @@ pub fn query_for(
             counted.or_else(|| source.build_broker_counts_query())
         }
         LeadershipMetric::BrokerCounts => source.build_broker_counts_query(),
-        LeadershipMetric::RequestQueue => source.select_gauge("requestchannel", "RequestQueueSize"),
+        LeadershipMetric::RequestQueue => source.select_bean("requestchannel", "RequestQueueSize"),
         LeadershipMetric::Names => select_by_suffix("kafka_broker_info"),
         LeadershipMetric::FollowerLocalTime => source
             .select_first("request=\"FetchFollower\",quantile=\"0.75\"", |name| {
@@ -399,7 +393,7 @@ pub fn query_for(
             })
         }
         LeadershipMetric::NoLeader => {
-            let offline = source.select_gauge("kafkacontroller", "OfflinePartitionsCount");
+            let offline = source.select_bean("kafkacontroller", "OfflinePartitionsCount");
             offline.map(|offline| format!("max({offline})")).or_else(|| {
                 let (all, led) = (select_by_suffix("kafka_topic_partitions")?, select_by_suffix(LEADER)?);
                 // The exporter leaves such partitions out of the leaders, or says -1: every id
@@ -408,9 +402,9 @@ pub fn query_for(
             })
         }
         LeadershipMetric::Followers => source
-            .select_gauge("replicamanager", "UnderReplicatedPartitions")
+            .select_bean("replicamanager", "UnderReplicatedPartitions")
             .or_else(|| {
-                source.select_first("", |name| name.contains("replicamanager_underminisrpartitioncount"))
+                source.select_bean("replicamanager", "UnderMinIsrPartitionCount")
             })
             .or_else(|| {
                 let (leaders, under_replicated) = (
@@ -422,15 +416,14 @@ pub fn query_for(
                 ))
             }),
         LeadershipMetric::Moves => {
-            let reassigning = source.select_gauge("replicamanager", "ReassigningPartitions");
-            let elected = "controllerstats_leaderelectionrateandtimems_count";
-            let elected =
-                source.select_value(elected, "controllerstats_count", "LeaderElectionRateAndTimeMs");
-            let unclean = source.select_value(
-                "controllerstats_uncleanleaderelections",
-                "controllerstats_count",
-                "UncleanLeaderElectionsPerSec",
-            );
+            let reassigning = source.select_bean("replicamanager", "ReassigningPartitions");
+            let timer = "controllerstats_leaderelectionrateandtimems_count";
+            let elected = source.select_first("", |name| name.contains(timer)).or_else(|| {
+                source.select_first("name=\"LeaderElectionRateAndTimeMs\"", |name| {
+                    name.contains("controllerstats_count")
+                })
+            });
+            let unclean = source.select_bean("controllerstats", "UncleanLeaderElectionsPerSec");
             // The step is five minutes. The extra minute includes the previous scrape, so that no
             // change falls between steps.
             let over = |function: &str, metric: Option<String>| {
@@ -471,16 +464,6 @@ pub fn query_for(
 /// Whether a query selects leadership moves or reassignments.
 pub fn is_moves_query(query: &str) -> bool {
     query.contains(&format!("\"{CHANGE_LABEL}\""))
-}
-
-/// Lower-cases a metric name and removes the `total` that Bitnami's rules insert.
-pub(super) fn normalize_name(name: &str) -> String {
-    name.to_ascii_lowercase().replace("replicamanager_total_", "replicamanager_")
-}
-
-/// The change of the sum of the leader counts `led` over `span`.
-fn write_net_change(led: &str, span: &str) -> String {
-    format!("sum(last_over_time({led}[{span}]) - last_over_time({led}[1h] offset {span}))")
 }
 
 /// Builds a series that is present during a change and labelled with its description.

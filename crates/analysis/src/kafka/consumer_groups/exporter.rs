@@ -1,4 +1,4 @@
-//! Reads consumer groups from kafka_exporter's series.
+//! Reads consumer groups from the series of kafka_exporter, KMinion or OpenTelemetry.
 
 use super::Reading;
 use crate::readers::groups::{Group, PartitionOffset};
@@ -7,13 +7,11 @@ use crate::selection::{keep_within, query_of, series_of};
 use evidence::promql;
 use evidence::query::QueryKind;
 use evidence::reading::{Data, Series};
+use evidence::telemetry::spellings::GroupExporter;
 use evidence::time::{Micros, Window};
 use ledger::state::{Evidence, EvidenceKind};
 use std::collections::{BTreeMap, BTreeSet};
 
-pub(super) const LAG: &str = "kafka_consumergroup_lag";
-pub(super) const OFFSET: &str = "kafka_consumergroup_current_offset";
-pub(super) const MEMBERS: &str = "kafka_consumergroup_members";
 /// The exporter's offset and lag for a partition without a commit.
 const NO_COMMIT: i64 = -1;
 const MEMBER_CAVEAT: &str =
@@ -26,12 +24,23 @@ type Key<'a> = (&'a str, Option<(&'a str, u32)>);
 pub(super) fn is_snapshot(record: &Evidence) -> bool {
     let EvidenceKind::Run(run) = &record.what else { return false };
     let first = run.query.ask.text().trim_start().split(['{', '(', ' ', '\n']).next();
-    first.is_some_and(|name| name.ends_with(LAG) || name.ends_with(MEMBERS))
+    first.and_then(find_exporter).is_some()
+}
+
+/// The exporter that has this metric of lag or members, which a source may have given a prefix.
+fn find_exporter(metric: &str) -> Option<&'static GroupExporter> {
+    let mut exporters = GroupExporter::ALL.iter();
+    exporters.find(|exporter| metric.ends_with(exporter.lag) || metric.ends_with(exporter.members))
+}
+
+/// The exporter whose lag a query or a metric's name mentions.
+fn find_lag_exporter(text: &str) -> Option<&'static GroupExporter> {
+    GroupExporter::ALL.iter().find(|exporter| text.contains(exporter.lag))
 }
 
 /// Whether a snapshot's query asks for lag, rather than only for members.
 pub(super) fn selects_lag(record: &Evidence) -> bool {
-    matches!(&record.what, EvidenceKind::Run(run) if run.query.ask.text().contains(LAG))
+    matches!(&record.what, EvidenceKind::Run(run) if find_lag_exporter(run.query.ask.text()).is_some())
 }
 
 /// Whether the evidence is a sum of lag over time.
@@ -44,7 +53,7 @@ pub(super) fn is_history(record: &Evidence) -> bool {
     // A range selector would make it a rate of change.
     text.starts_with("sum")
         && !text.contains('[')
-        && matches!(promql::metric_names(text).as_slice(), [name] if name.contains(LAG))
+        && matches!(promql::metric_names(text).as_slice(), [name] if find_lag_exporter(name).is_some())
 }
 
 /// The group, time and value of the highest lag in a history, during the impact if it covers that.
@@ -55,7 +64,8 @@ pub(super) fn find_peak(body: Body<'_>, impact: Option<Window>) -> Option<(Strin
     let (one, point) = points
         .filter(|(_, point)| times.contains(&point.at) && point.value.value().is_finite())
         .max_by(|(_, one), (_, other)| one.value.value().total_cmp(&other.value.value()))?;
-    Some((one.label("consumergroup")?.to_owned(), point.at, point.value.value()))
+    let group = GroupExporter::ALL.iter().find_map(|exporter| one.label(exporter.group_label))?;
+    Some((group.to_owned(), point.at, point.value.value()))
 }
 
 /// The sample times during the impact, or all if there are none.
@@ -66,11 +76,11 @@ fn list_times(series: &[Series], impact: Option<Window>) -> BTreeSet<Micros> {
 }
 
 /// The time with the most lag in total. Ties go to the latest.
-fn find_worst_time(series: &[Series], impact: Option<Window>) -> Option<Micros> {
+fn find_worst_time(series: &[Series], lag: &str, impact: Option<Window>) -> Option<Micros> {
     let mut totals: BTreeMap<Micros, f64> =
         list_times(series, impact).into_iter().map(|at| (at, 0.0)).collect();
     let lags =
-        series.iter().filter(|one| one.label("__name__").is_some_and(|name| name.ends_with(LAG)));
+        series.iter().filter(|one| one.label("__name__").is_some_and(|name| name.ends_with(lag)));
     for point in lags.flat_map(|one| &one.points) {
         totals.entry(point.at).and_modify(|total| *total += point.value.value().max(0.0));
     }
@@ -81,15 +91,20 @@ fn find_worst_time(series: &[Series], impact: Option<Window>) -> Option<Micros> 
 pub(super) fn read(body: Body<'_>, impact: Option<Window>) -> Option<Reading> {
     let (query, response) = body.response()?;
     let Data::Series { series } = &response.data else { return None };
-    let at = find_worst_time(series, impact)?;
-    let mut has_conflicts = false;
-    let [lags, offsets, members] =
-        [LAG, OFFSET, MEMBERS].map(|metric| read_metric(series, metric, at, &mut has_conflicts));
     let (id, text) = (body.record.id, query.ask.text());
+    let exporter = find_lag_exporter(text)
+        .or_else(|| promql::metric_names(text).iter().find_map(|name| find_exporter(name)))?;
+    let at = find_worst_time(series, exporter.lag, impact)?;
+    let mut has_conflicts = false;
+    let mut read_values = |metric| read_metric(series, exporter, metric, at, &mut has_conflicts);
+    let [lags, members] = [exporter.lag, exporter.members].map(&mut read_values);
+    let offsets = exporter.offset.map(read_values).unwrap_or_default();
     let omissions = response.truncated.iter().chain(&response.missing);
     let mut warnings: Vec<String> =
         omissions.map(|reason| format!("{id} is incomplete: {reason}.")).collect();
-    if ["topic", "partition"].iter().any(|label| promql::has_matcher_on(text, label))
+    if [exporter.topic_label, exporter.partition_label]
+        .iter()
+        .any(|label| promql::has_matcher_on(text, label))
         || text.contains(['<', '>'])
     {
         warnings.push(format!("{id} selects only some partitions, so totals may be higher."));
@@ -102,16 +117,17 @@ pub(super) fn read(body: Body<'_>, impact: Option<Window>) -> Option<Reading> {
     Some(Reading {
         id,
         at,
-        origin: "kafka_exporter",
+        origin: exporter.name,
         groups,
         shows_commits,
-        member_caveat: MEMBER_CAVEAT,
+        member_caveat: if *exporter == GroupExporter::STANDARD { MEMBER_CAVEAT } else { "" },
         warnings,
     })
 }
 
 fn read_metric<'a>(
     series: &'a [Series],
+    exporter: &GroupExporter,
     metric: &str,
     at: Micros,
     has_conflicts: &mut bool,
@@ -119,8 +135,9 @@ fn read_metric<'a>(
     let sample = |one: &'a Series| {
         one.label("__name__").filter(|name| name.ends_with(metric))?;
         let value = one.points.iter().find(|point| point.at == at)?.value.value();
-        let partition = one.label("partition").and_then(|number| number.parse().ok());
-        let key = (one.label("consumergroup")?, one.label("topic").zip(partition));
+        let partition = one.label(exporter.partition_label).and_then(|number| number.parse().ok());
+        let key =
+            (one.label(exporter.group_label)?, one.label(exporter.topic_label).zip(partition));
         #[expect(clippy::cast_possible_truncation, reason = "offsets and counts are integers")]
         value.is_finite().then_some((key, value as i64))
     };

@@ -1,6 +1,5 @@
-//! Queries kafka_exporter's consumer group metrics.
+//! Queries an exporter's consumer group metrics.
 
-use super::exporter::{LAG, MEMBERS, OFFSET};
 use super::stalls;
 use crate::kafka::clusters::check_one_cluster;
 use crate::kafka::list_metric_names;
@@ -10,6 +9,7 @@ use api::consumer_groups::ConsumerGroupsQuery;
 use api::error::ApiError;
 use api::plan::INSTANT;
 use api::records::RunStarted;
+use evidence::telemetry::spellings::{GroupExporter, RenamedLabel};
 
 /// Queues the lag and the offsets over a window and a snapshot at its end, and returns the snapshot.
 pub async fn run_queries(
@@ -17,26 +17,44 @@ pub async fn run_queries(
     ConsumerGroupsQuery { from, to, only, .. }: &ConsumerGroupsQuery,
 ) -> Result<RunStarted, ApiError> {
     let matchers = parse_matchers(only)?;
-    let window = source.resolve_promql(LAG, from, to, "")?.window;
+    let standard = GroupExporter::STANDARD.lag;
+    let window = source.resolve_promql(standard, from, to, "")?.window;
     let lookup = Lookup { matchers, window };
     let names = list_metric_names(source, lookup).await?;
-    let prefix = names.iter().find_map(|name| name.strip_suffix(LAG)).ok_or_else(|| {
-        let reason = format!("{} has no {LAG} around {} UTC", source.name(), window.end.day_time());
+    let found = GroupExporter::ALL.iter().find_map(|exporter| {
+        Some((exporter, names.iter().find_map(|name| name.strip_suffix(exporter.lag))?))
+    });
+    let (exporter, prefix) = found.ok_or_else(|| {
+        let reason = format!(
+            "{} has no {standard} around {} UTC, nor the lag of KMinion or OpenTelemetry",
+            source.name(),
+            window.end.day_time()
+        );
         refuse(QUERY_METRICS, reason, "Import the output of kafka-consumer-groups --describe.")
     })?;
-    check_one_cluster(source, lookup, &[format!("{prefix}{LAG}")]).await?;
+    check_one_cluster(source, lookup, &[format!("{prefix}{}", exporter.lag)]).await?;
     let filter = if matchers.is_empty() { String::new() } else { format!("{{{matchers}}}") };
-    let [lag, offset, members] =
-        [LAG, OFFSET, MEMBERS].map(|name| format!("{prefix}{name}{filter}"));
+    let select = |name: &str| format!("{prefix}{name}{filter}");
+    let lag = add_standard_labels(select(exporter.lag), exporter);
     // The maximum merges redundant exporters.
     let history = format!(
         "sum by (consumergroup) (clamp_min(max by (consumergroup, topic, partition) ({lag}), 0))"
     );
-    // `or` ignores metric names, so the offsets need a label of their own.
-    let snapshot =
-        format!(r#"{lag} or {members} or label_replace({offset}, "kind", "offset", "", "")"#);
     source.submit("history", source.resolve_promql(&history, from, to, "")?).await?;
-    let offsets = stalls::write_query(&offset, &lag);
-    source.submit("offsets", source.resolve_promql(&offsets, from, to, "")?).await?;
-    source.submit("", source.resolve_promql(&snapshot, from, to, INSTANT)?).await
+    let mut snapshot = vec![select(exporter.lag), select(exporter.members)];
+    if let Some(offset) = exporter.offset.map(select) {
+        // `or` ignores metric names, so the offsets need a label of their own.
+        snapshot.push(format!(r#"label_replace({offset}, "kind", "offset", "", "")"#));
+        let offsets = stalls::write_query(&add_standard_labels(offset, exporter), &lag);
+        source.submit("offsets", source.resolve_promql(&offsets, from, to, "")?).await?;
+    }
+    source.submit("", source.resolve_promql(&snapshot.join(" or "), from, to, INSTANT)?).await
+}
+
+/// Gives the series the labels of kafka_exporter, by which they are aggregated.
+fn add_standard_labels(mut vector: String, exporter: &GroupExporter) -> String {
+    for RenamedLabel { standard, own } in exporter.list_renamed_labels() {
+        vector = format!(r#"label_replace({vector}, "{standard}", "$1", "{own}", "(.*)")"#);
+    }
+    vector
 }

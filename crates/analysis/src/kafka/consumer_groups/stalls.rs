@@ -7,11 +7,11 @@
 //! For example, at a step of 30 s the offsets `410, 463, 498, 498, 498, 498` end at 10:05:00. That
 //! partition has not advanced since 10:03:30.
 
-use super::exporter::OFFSET;
 use crate::registry::Body;
 use crate::selection::{query_of, series_of, step_of};
 use evidence::display::format_count;
 use evidence::reading::{Point, Series};
+use evidence::telemetry::spellings::GroupExporter;
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
 use ledger::state::Evidence;
@@ -48,8 +48,9 @@ pub(super) fn covers(record: &Evidence, at: Micros) -> bool {
     let Some((query, _)) = query_of(record) else { return false };
     let Some(step_secs) = step_of(query) else { return false };
     let text = query.ask.text();
+    let mut offsets = GroupExporter::ALL.iter().filter_map(|exporter| exporter.offset);
     text.starts_with(&format!("max by {PARTITION} ("))
-        && text.contains(OFFSET)
+        && offsets.any(|offset| text.contains(offset))
         && text.ends_with(&format!(") > {IDLE_LAG})"))
         && (query.window.start..=query.window.end.plus_secs(step_secs.into())).contains(&at)
 }

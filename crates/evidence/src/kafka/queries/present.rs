@@ -127,7 +127,7 @@ fn write_counts(source: &Source<'_>, led: &str) -> String {
         Role::NetChange1m.tag(&write_net_change(led, "1m")),
         Role::NetChange5m.tag(&write_net_change(led, "5m")),
     ];
-    let under_replicated = source.select_gauge("replicamanager", "UnderReplicatedPartitions");
+    let under_replicated = source.select_bean("replicamanager", "UnderReplicatedPartitions");
     parts.extend(under_replicated.map(|count| tag(Role::UnderReplicated, count)));
     parts.extend(source.controller_context());
     parts.join(" or ")

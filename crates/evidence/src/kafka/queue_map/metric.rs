@@ -5,6 +5,7 @@
 
 use super::Timer;
 use crate::reading::Series;
+use crate::telemetry::spellings::spell_bean;
 
 /// Prefix for a network thread that has a number but no listener label.
 pub(super) const NUMBERED: &str = "processor ";
@@ -127,16 +128,14 @@ fn normalize_name(series: &Series) -> String {
     }
 }
 
+fn is_request_meter(suffix: &str) -> bool {
+    let name = format!("requestmetrics_{suffix}");
+    let mut spellings = spell_bean("RequestMetrics", "RequestsPerSec").into_iter();
+    spellings.any(|own| own.matcher.is_empty() && own.metric.eq_ignore_ascii_case(&name))
+}
+
 fn classify_request_metric(suffix: &str, series: &Series) -> Option<Metric> {
-    if [
-        "requests_total",
-        "requestspersec",
-        "requestspersec_total",
-        "requestspersec_count",
-        "totaltimems_count",
-    ]
-    .contains(&suffix)
-    {
+    if suffix == "totaltimems_count" || suffix.starts_with("requests") && is_request_meter(suffix) {
         return Some(Metric::RequestCount);
     }
     if let Some((timer, digits)) =
