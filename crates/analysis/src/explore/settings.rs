@@ -14,10 +14,12 @@ mod line;
 mod pairs;
 mod secrets;
 mod sentence;
+mod startup;
 mod tokens;
 mod words;
 
 pub(crate) use line::{Assignment, read_assignments};
+pub(crate) use startup::find_startup_secs;
 
 use super::annotation::{Annotation, Part};
 use super::filter::build_query;

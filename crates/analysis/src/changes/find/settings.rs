@@ -3,13 +3,13 @@
 //! The lines of one service and setting are taken in the order of time. Those with the same values
 //! that follow closely on different instances are one *occasion*. A setting is left out, and counted,
 //! if its occasions are many or evenly spaced. A line that only states a value is dropped if that is the value before, or
-//! if its program is starting.
+//! if its program is starting. So is any line of an instance that is known to replay its settings.
 //!
 //! For example, `mail-01` and `mail-02` log `Flag beta updated: 5 -> 50` a second apart, which is one
 //! change. `Pool size set to 10` at 10:00, 10:05 and 10:10 is none.
 
 use crate::changes::interpret::directory::address::{find_instance, name_instance};
-use crate::explore::settings::{Assignment, SettingLines, read_assignments};
+use crate::explore::settings::{Assignment, SettingLines, find_startup_secs, read_assignments};
 use crate::record;
 use api::changes::{Event, EventKind, Instance};
 use api::explore::{LineRef, Severity};
@@ -48,6 +48,8 @@ struct Logged {
     /// Either may be empty.
     service: String,
     host: String,
+    /// If the line shows that its instance is starting, until when that may print settings.
+    startup_end: Option<Micros>,
 }
 
 /// The lines in which the instances of a service logged one change.
@@ -99,6 +101,7 @@ fn read_lines(
                 at,
                 service: service.clone(),
                 host: host.to_owned(),
+                startup_end: find_startup_secs(&line.message).map(|secs| at.plus_secs(secs)),
             });
         }
     }
@@ -109,7 +112,13 @@ fn read_lines(
 /// Newest first.
 fn list_events(logged: &[Logged], instances: &[Instance], skipped: &mut Vec<String>) -> Vec<Event> {
     let mut settings: BTreeMap<(&str, &str), Vec<&Logged>> = BTreeMap::new();
-    for one in logged {
+    let (replayed, others): (Vec<&Logged>, Vec<&Logged>) =
+        logged.iter().partition(|line| is_replayed(line, logged));
+    if !replayed.is_empty() {
+        let count = format_count(replayed.len(), "setting");
+        skipped.push(format!("Left out {count} that a starting instance printed."));
+    }
+    for one in others {
         settings.entry((&one.service, &one.assignment.name)).or_default().push(one);
     }
     let mut events = Vec::new();
@@ -183,6 +192,18 @@ fn is_periodic(occasions: &[Occasion<'_>]) -> bool {
         [shortest, .., longest] => *longest as f64 <= MAX_PERIOD_RATIO * *shortest as f64,
         _ => false,
     }
+}
+
+/// Whether the latest sign of a start on the line's instance covers it. A real change at that time
+/// is still found in the lines of the other instances.
+fn is_replayed(line: &Logged, logged: &[Logged]) -> bool {
+    let mut signs = logged.iter().filter(|other| other.startup_end.is_some());
+    let latest = signs.rfind(|sign| {
+        sign.service == line.service
+            && sign.host == line.host
+            && sign.at <= line.at.plus_secs(LISTING_SECS)
+    });
+    latest.is_some_and(|sign| Some(line.at) <= sign.startup_end)
 }
 
 fn is_at_startup(line: &Logged, logged: &[Logged], instances: &[Instance]) -> bool {
