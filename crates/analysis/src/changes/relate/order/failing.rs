@@ -12,6 +12,7 @@ use super::{Viewpoint, quote_signal};
 use crate::changes::relate::services::row::{
     Pattern, Row, find_consumed_topic, has_moved, has_recovered,
 };
+use crate::changes::relate::services::sentences::find_own_instance;
 use crate::changes::word::log_sentence;
 use api::changes::{Answer, STANDS_OUT, Signal, SignalKind};
 use api::explore::Severity;
@@ -243,7 +244,7 @@ pub(super) fn describe(focus: &Focus<'_>, viewpoint: Viewpoint<'_>) -> Option<An
     let error = find_error(row);
     let mut answer = match (failure, error) {
         (Some(signal), _) => {
-            let mut answer = quote_signal(signal, name, write_title(name, signal));
+            let mut answer = quote_signal(signal, name, write_title(row, signal));
             let logged = error.and_then(|error| error.began);
             answer.at = answer.at.map(|measured| refine_start(measured, logged)).or(focus.began);
             answer.is_sampled = answer.at != logged;
@@ -265,12 +266,31 @@ pub(super) fn describe(focus: &Focus<'_>, viewpoint: Viewpoint<'_>) -> Option<An
     viewpoint.shows_row(row).then_some(answer)
 }
 
-fn write_title(name: &str, failure: &Signal) -> String {
+/// Whether the instance's name says whose it is, as `mail-2` does.
+fn is_numbered(instance: &str, service: &str) -> bool {
+    let ending = instance.strip_prefix(service);
+    ending.is_some_and(|ending| ending.trim_start_matches('-').parse::<u32>().is_ok())
+}
+
+/// Who has the failure: one instance, those that remain after a loss, or else the service.
+fn name_failing(row: &Row<'_>, failure: &Signal) -> String {
+    let is_own = failure.service == row.name && failure.callee.is_none();
+    match (find_own_instance(failure, row), row.find_lost_instance()) {
+        (Some(instance), _) if is_numbered(instance, &row.name) => instance.to_owned(),
+        (None, Some(lost)) if is_own && is_numbered(lost, &row.name) => {
+            format!("The peers of {lost}")
+        }
+        _ => row.name.clone(),
+    }
+}
+
+fn write_title(row: &Row<'_>, failure: &Signal) -> String {
+    let name = name_failing(row, failure);
     match failure.kind {
         SignalKind::Errors => format!("{name} began to fail"),
-        SignalKind::Down => write_outage(name, failure),
+        SignalKind::Down => write_outage(&row.name, failure),
         SignalKind::Lag => format!("{name} fell behind"),
-        SignalKind::Stopped => format!("{name} stopped some of its work"),
+        SignalKind::Stopped => format!("{} stopped some of its work", row.name),
         _ => format!("{name} slowed down"),
     }
 }
@@ -278,6 +298,7 @@ fn write_title(name: &str, failure: &Signal) -> String {
 /// Only its sentence says how many instances are down.
 pub(super) fn write_outage(name: &str, signal: &Signal) -> String {
     match &signal.instance {
+        Some(instance) if is_numbered(instance, name) => format!("{instance} became unavailable"),
         Some(instance) => format!("{instance} of {name} became unavailable"),
         None => format!("{name} lost availability"),
     }

@@ -26,6 +26,8 @@ const FLOOR_LINES_PER_MINUTE: f64 = 3.0;
 const SUPPORTING_SCORE: f64 = 1.0;
 /// A metric shows a change up to a minute late, so that much after the alert is still in time.
 const ALERT_GRACE_SECS: i64 = 60;
+/// Onsets that are less than two common scrape intervals apart cannot be put in order.
+pub(super) const SAME_TIME_SECS: i64 = 30;
 /// What began after the alert is mostly an effect, or a response such as a restart.
 const LATE_WEIGHT: f64 = 0.5;
 
@@ -246,6 +248,22 @@ impl<'a> Row<'a> {
             signal.is_total && signal.kind == kind && find_consumed_topic(signal).is_some()
         });
         totals.min_by_key(|signal| find_consumed_topic(signal) != Some(""))
+    }
+
+    /// The one instance that went down no later than the service's other symptoms began, and stayed
+    /// down. Its peers then fail or fall behind for lack of it.
+    pub fn find_lost_instance(&self) -> Option<&'a str> {
+        let symptoms = self.own.iter().copied().filter(|signal| signal.kind.is_symptom());
+        let leads = symptoms.filter(|signal| signal.stands_out());
+        let first = leads.clone().filter_map(|signal| signal.shift.began).min()?;
+        let latest = first.plus_secs(SAME_TIME_SECS);
+        let mut lost = leads.filter(|signal| signal.kind == SignalKind::Down).map(|signal| {
+            let is_first = signal.shift.began.is_some_and(|began| began <= latest);
+            let is_own = signal.callee.is_none() && !signal.have_peers_moved;
+            signal.instance.as_deref().filter(|_| is_first && is_own && !has_recovered(signal))
+        });
+        let instance = lost.next()??;
+        lost.all(|other| other == Some(instance)).then_some(instance)
     }
 
     /// The named topics that `find_topic` gives for its signals.

@@ -11,7 +11,8 @@
 //! went out at 09:56. The row has the heap, the latency and the release.
 
 use super::row::{
-    Pattern, Row, find_consumed_topic, find_published_topic, has_moved, has_recovered,
+    Pattern, Row, SAME_TIME_SECS, find_consumed_topic, find_published_topic, has_moved,
+    has_recovered,
 };
 use crate::changes::word::log_sentence;
 use api::changes::{
@@ -21,8 +22,6 @@ use evidence::time::Micros;
 use std::collections::BTreeSet;
 
 const MAX_SENTENCES: usize = 3;
-/// Onsets that are less than two common scrape intervals apart cannot be put in order.
-const SAME_TIME_SECS: i64 = 30;
 /// A metric shows a change up to this much later than logs and traces do.
 const METRIC_DELAY_SECS: i64 = 60;
 /// A part, such as a route, is described instead of its total if it moved twice as far.
@@ -83,7 +82,10 @@ impl<'a> Subject<'a> {
 }
 
 /// The instance of this row's service that the signal measures, if it sets that instance apart.
-pub(super) fn find_own_instance<'a>(signal: &'a Signal, row: &Row<'_>) -> Option<&'a str> {
+pub(in crate::changes::relate) fn find_own_instance<'a>(
+    signal: &'a Signal,
+    row: &Row<'_>,
+) -> Option<&'a str> {
     let owner = signal.callee.as_ref().unwrap_or(&signal.service);
     if *owner == row.name && !signal.have_peers_moved { signal.instance.as_deref() } else { None }
 }
@@ -295,11 +297,14 @@ fn sort_facts<'a>(mut facts: Vec<Fact<'a>>, row: &Row<'_>) -> Vec<Fact<'a>> {
     sorted
 }
 
-/// The one instance that is named by at least half of the symptoms, if they name no other. No instance
-/// differs if all were down.
+/// The instance that was lost, or else the one that is named by at least half of the symptoms, if they
+/// name no other. No instance differs if all were down.
 pub(super) fn find_differing_instance<'a>(facts: &[Fact<'a>], row: &Row<'_>) -> Option<&'a str> {
     if !row.stands_out() {
         return None;
+    }
+    if let Some(lost) = row.find_lost_instance() {
+        return Some(lost);
     }
     let leads = facts.iter().filter(|fact| fact.importance == Importance::Lead);
     let mut signals: Vec<&'a Signal> = leads.filter_map(|fact| fact.signal).collect();
