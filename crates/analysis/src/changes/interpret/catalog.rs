@@ -14,6 +14,7 @@ mod file;
 pub(in crate::changes) mod guess;
 pub(in crate::changes) mod health;
 mod index;
+mod spellings;
 #[cfg(test)]
 mod tests;
 mod title;

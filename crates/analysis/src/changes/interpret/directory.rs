@@ -64,6 +64,8 @@ struct Run {
     has_baseline: bool,
     last: i64,
     is_pod: bool,
+    /// Whether it reports on the clients of a cluster, as an exporter beside the cluster does.
+    is_observer: bool,
 }
 
 /// An instance that ran in the window.
@@ -83,6 +85,11 @@ impl Running {
             |peer: &&Self| !peer.run.has_baseline && peer.run.last > self.run.last + GONE_SECS;
         clearest.is_some_and(|clearest| clearest.run.is_pod != self.run.is_pod)
             || peers.iter().any(is_successor)
+    }
+
+    /// Whether it is only an exporter that has the name of the service which it watches.
+    fn is_outsider(&self, peers: &[&Self]) -> bool {
+        self.run.is_observer && peers.iter().any(|peer| peer.claim > self.claim)
     }
 }
 
@@ -192,7 +199,7 @@ impl Directory {
             find_first(member.labels, member.entry.instance.iter().map(String::as_str)).is_some();
         let has_instance = is_listed || names_own_instance(member);
         let identity = &mut member.identity;
-        if has_instance {
+        if has_instance && !member.entry.cluster_wide {
             member.instance = self.name_instance(&identity.service, identity.instance.value);
         }
         // A node of a cluster runs pods that are scraped at other addresses.
@@ -302,7 +309,8 @@ impl Directory {
         let mut instances = Vec::new();
         for peers in services.values() {
             for running in peers {
-                if named.contains(running.instance.name.as_str()) || !running.is_repeat(peers) {
+                let counts = !running.is_repeat(peers) && !running.is_outsider(peers);
+                if counts || named.contains(running.instance.name.as_str()) {
                     instances.push(running.instance.clone());
                 }
             }
@@ -373,6 +381,7 @@ fn list_targets<'a>(members: &'a [&mut Member<'_>]) -> BTreeMap<&'a str, Target<
         target.claims.entry(claim(entry)).or_default().insert(&identity.service);
         target.run.last = target.run.last.max(raw.recent.last().map_or(0, |(at, _)| *at));
         target.run.has_baseline |= !raw.baseline.is_empty();
+        target.run.is_observer |= entry.cluster_wide && !entry.caller.is_empty();
         target.run.is_pod |=
             identity.is_from_pod || LabelRole::Pod.includes(identity.instance.name);
         target.addresses.insert(identity.instance.value.to_lowercase());

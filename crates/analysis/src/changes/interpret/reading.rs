@@ -100,7 +100,9 @@ impl<'a> Reader<'a> {
     /// `is_job` says whether the series belongs to a job or another pod that ends by design.
     pub fn read(&self, member: &Member<'_>, is_job: bool) -> Vec<Reading> {
         let meaning = member.entry.meaning;
-        if is_job && meaning == Meaning::Ready {
+        // One instance does not show whether another has taken over its role.
+        let is_alone = member.entry.cluster_wide && member.raw.is_picked;
+        if (is_job || is_alone) && meaning == Meaning::Ready {
             return Vec::new();
         }
         let mut readings = self.read_series(member);
@@ -206,6 +208,10 @@ impl<'a> Reader<'a> {
         let entry = &member.entry;
         let (kind, measure) = match entry.meaning {
             _ if member.is_percentile() => (SignalKind::Other, Measure::Level),
+            Meaning::Ready if entry.cluster_wide => {
+                sums.iter_mut().for_each(|value| *value = 1.0 - *value);
+                (SignalKind::Down, Measure::Down)
+            }
             Meaning::Ready => {
                 let mut was_ready = false;
                 for value in sums.iter_mut().filter(|value| !value.is_nan()) {

@@ -161,6 +161,19 @@ fn combine_busiest(members: &[Member<'_>]) -> Values {
     combine(Measure::Level, Vec::from_iter(instances.into_values().map(add_up)).iter())
 }
 
+/// Several instances report on one cluster. It has their highest alarm, and is down only if all say so.
+fn combine_reports(members: &[Member<'_>], meaning: Meaning) -> Values {
+    let choose = if meaning == Meaning::Alarm { f64::max } else { f64::min };
+    let mut sums = Vec::new();
+    for Member { values, .. } in members {
+        sums.resize(values.sums.len(), f64::NAN);
+        for (kept, value) in sums.iter_mut().zip(&values.sums) {
+            *kept = choose(*kept, *value);
+        }
+    }
+    Values { sums, counts: Vec::new() }
+}
+
 /// What all series of a service say about it.
 #[derive(Clone, Copy, Default)]
 struct Presence {
@@ -316,6 +329,10 @@ impl<'a> Builder<'a, '_> {
                 key.scope.clone_from(member.labels);
             } else if measure == Measure::Usage {
                 key.scope = drop_labels(&key.scope, &member.entry.add_up);
+            } else if measure == Measure::Down && member.entry.cluster_wide {
+                key.scope.retain(|label, value| {
+                    LabelRole::AlertPlace.includes(label) || member.entry.when.fixes(label, value)
+                });
             } else if key.covers_all_statuses() {
                 key.scope.retain(|label, _| !member.entry.is_status(label));
             }
@@ -374,7 +391,12 @@ impl<'a> Builder<'a, '_> {
 
         let callers = entry.list_peers(&entry.caller, labels);
         let caller = (callers.iter())
-            .find_map(|peer| Some((peer.label, directory.find_caller(&peer.service)?)));
+            .find_map(|peer| Some((peer.label, directory.find_caller(&peer.service)?)))
+            .or_else(|| {
+                // A client without metrics of its own gets a row, which its logs can join.
+                let peer = callers.first().filter(|_| entry.cluster_wide)?;
+                Some((peer.label, peer.service.as_str()))
+            });
         if let Some((label, service)) = caller {
             self.separate(metric, label);
             service.clone_into(&mut key.service);
@@ -429,6 +451,8 @@ impl<'a> Builder<'a, '_> {
         let entry = Arc::clone(&members.first()?.entry);
         let mut values = if entry.is_share_of_time(key.metric) {
             combine_busiest(&members)
+        } else if key.measure == Measure::Down && entry.cluster_wide {
+            combine_reports(&members, entry.meaning)
         } else {
             combine(key.measure, members.iter().map(|member| &member.values))
         };
@@ -438,6 +462,8 @@ impl<'a> Builder<'a, '_> {
         let reporter = members.iter().map(|member| &member.identity.service).min()?;
         let Presence { has_baseline, last, .. } = *self.services.get(reporter)?;
         let is_count = match key.measure {
+            // An exporter that cannot reach its cluster omits the series.
+            _ if entry.cluster_wide => false,
             Measure::Rate | Measure::Share => true,
             Measure::Down => entry.meaning == Meaning::Alarm,
             Measure::Level => matches!(key.kind, SignalKind::Gauge | SignalKind::Saturation),

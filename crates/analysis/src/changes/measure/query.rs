@@ -104,6 +104,10 @@ pub(in crate::changes) fn write_query(describer: &Describer<'_>, part: &Part<'_>
             }
             None => format!("1 - min({selector}) / {top}"),
         },
+        Measure::Down if track.entry.cluster_wide => match track.entry.meaning {
+            Meaning::Alarm => format!("max({selector})"),
+            _ => format!("1 - max({selector})"),
+        },
         Measure::Down if track.entry.meaning == Meaning::Alarm => format!("sum({selector})"),
         // An instance that has never been ready is starting, rather than down.
         Measure::Down

@@ -49,7 +49,7 @@ pub(super) fn is_better_named_by_service(
         && key.metric != "up"
         && entry.sentence.contains("{instance}")
         && entry.service_prefix.is_empty()
-        && (is_address(place) || place.contains("exporter"))
+        && (entry.cluster_wide || is_address(place) || place.contains("exporter"))
 }
 
 /// Short enough for a chart.

@@ -36,6 +36,7 @@ pub(in crate::changes) struct Entry {
     pub add_up: Vec<String>,
     pub share_of_time: bool,
     pub probe: bool,
+    pub cluster_wide: bool,
     pub route: Vec<String>,
     pub merge: Vec<String>,
     pub failure: Vec<Condition>,

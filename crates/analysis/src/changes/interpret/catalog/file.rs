@@ -1,6 +1,6 @@
 //! Reads and checks the TOML file of one family.
 
-use super::{Condition, Entry, Meaning, MetricType};
+use super::{Condition, Entry, Meaning, MetricType, spellings};
 use serde::Deserialize;
 use toml::{Table, Value};
 
@@ -46,7 +46,8 @@ pub(super) fn parse(file: &str, text: &str) -> Result<Vec<Entry>, CatalogError> 
         let place = format!("entry {} ({})", index + 1, name_entry(&own));
         let mut table = defaults.clone();
         table.extend(own);
-        entries.push(parse_entry(table).map_err(|cause| fail(&place, cause))?);
+        let spelled = parse_entry(table).and_then(spellings::expand);
+        entries.extend(spelled.map_err(|cause| fail(&place, cause))?);
     }
     Ok(entries)
 }
