@@ -24,6 +24,7 @@ pub mod files;
 pub mod hypotheses;
 pub mod incident;
 pub(crate) mod interpretation;
+pub(crate) mod kafka_readings;
 pub mod leadership;
 pub(crate) mod numbers;
 pub mod overview;

@@ -58,7 +58,7 @@ test("leadership on the Kafka recording", async (context) => {
   await context.test("the headline gives coverage, replica counts and the remedy", async () => {
     const { take } = await openIncident(room);
     assert.match((await take({ to: time("23:45:30") })).said, /1 of 4 brokers reported; the oldest sample used is 13 s old/);
-    assert.match((await take({ to: time("23:40:53") })).advice, /Under-replicated: 145\. Not on the preferred leader: 27\. The skew needs a reassignment/);
+    assert.match((await take({ to: time("23:40:53") })).advice, /Under-replicated: 145\. Not on the preferred leader: 27\. Do not rebalance yet/);
     assert.match((await take({ to: time("23:48:07") })).advice, /Under-replicated: 146\. Not on the preferred leader: 28\./);
   });
 

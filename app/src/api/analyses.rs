@@ -11,7 +11,7 @@ use ledger::id::{CommandId, Slug, StreamKey};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
-/// Analyzes the evidence stored as of `at`.
+/// Analyzes the evidence stored as of `at`. A page that follows the incident also gets its reading.
 #[server(name = ReadAnalysis, prefix = "/rpc", endpoint = "analysis", input = GetUrl, output = Text)]
 pub async fn read_analysis(
     slug: Slug,
@@ -24,7 +24,11 @@ pub async fn read_analysis(
     let (analyses, state) = (backend.analyses()?, &snapshot.state);
     let descriptor = analyses.list_analyses().into_iter().find(|one| one.name == name);
     let descriptor = descriptor.ok_or(ApiError::Missing)?;
-    let result = analyses.analyze(&session, &slug, state, &name, &params).await?;
+    let mut result = analyses.analyze(&session, &slug, state, &name, &params).await?;
+    if at.is_none() {
+        let moment = api::kafka_readings::Moment::choose(&params);
+        result.followed = backend.follow_page(&session, &slug, &name, moment).await?;
+    }
     let ids = result.evidence.iter().map(|id| ledger::id::AnyId::from(*id));
     let chips = ids.filter_map(|id| Some((id, ledger::view::chip::chip(state, id)?))).collect();
     Ok(Page { frame: snapshot.frame, view: AnalysisPage { descriptor, result, chips } })

@@ -3,7 +3,10 @@
 use super::alerts::AlertScreen;
 use super::charts::ChartStatus;
 use super::codec::Text;
+use super::kafka_readings::LeadersCard;
 use super::related::RelatedScreen;
+#[cfg(feature = "ssr")]
+use crate::features::overview::leader_bars::draw_leaders_card;
 use api::alerts::AlertView;
 use api::charts::ChartCards;
 use api::error::ApiError;
@@ -48,6 +51,8 @@ pub struct OverviewData {
     pub(crate) verdicts: Vec<(FindingId, String)>,
     #[serde(default)]
     pub(crate) related: RelatedScreen,
+    #[serde(default)]
+    pub(crate) leaders: LeadersCard,
 }
 
 /// `notes` limits the entries of the running note.
@@ -76,6 +81,7 @@ pub async fn load_overview_page(
     };
     let related = super::related::draw_related(backend.as_ref(), &session, &slug, at).await;
     let view = OverviewData {
+        leaders: draw_leaders_card(backend.as_ref(), &session, &slug, state, at).await,
         related: related.unwrap_or_default(),
         alert,
         alert_screen,

@@ -40,7 +40,7 @@ pub async fn load_wall_screen(
         Ok(alerts) => load_scene(alerts, &session, &slug, state, at).await,
         Err(_) => Ok(None),
     };
-    let leaders = backend.read_leaders(&session, &slug, state).await;
+    let leaders = backend.read_leaders(&session, &slug, state, at).await;
     let charts = backend.draw_chart_cards(&session, &slug, state).await;
     // The status must stay readable, so a part that fails only says so.
     let errors = [
@@ -55,7 +55,7 @@ pub async fn load_wall_screen(
         viewer: &snapshot.frame.me.actor.id,
         now: at.map_or(snapshot.frame.now, |at| at.min(snapshot.frame.now)),
         alert: alert.unwrap_or_default(),
-        leaders: leaders.unwrap_or_default().filter(|leaders| at.is_none() || !leaders.is_live),
+        leaders: leaders.unwrap_or_default(),
         charts: charts.unwrap_or_default(),
         failures: failures.into_iter().flatten().collect(),
     };

@@ -1,9 +1,10 @@
-//! The pages of analyses. They show stored evidence, so viewing them runs no query.
+//! The pages of analyses. They show stored evidence, and two of them also follow the present.
 
 mod consumer_groups;
 pub mod controls;
 mod default_ranges;
 pub mod dialogs;
+pub(crate) mod followed;
 mod generic;
 mod leadership;
 pub mod page;

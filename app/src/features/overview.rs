@@ -12,6 +12,9 @@ pub(crate) mod history;
 #[cfg(feature = "ssr")]
 pub(crate) mod lanes;
 #[cfg(feature = "ssr")]
+pub(crate) mod leader_bars;
+mod leaders;
+#[cfg(feature = "ssr")]
 mod offers;
 #[cfg(feature = "ssr")]
 mod order;

@@ -2,8 +2,9 @@
 //! alert's chart.
 //!
 //! `rules` records the rules behind the alerts, and `episodes` reads them. `course` reads a metric, and
-//! `present` shares one such reading among everybody who looks. `measure` stores the verdict on an
-//! action, and `chart` the alert's chart once the incident has moved on.
+//! `present` describes its current value. `kafka` reads leadership and consumer groups, and `shared`
+//! shares one such reading among everybody who looks. `measure` stores the verdict on an action, and
+//! `chart` the alert's chart once the incident has moved on.
 //!
 //! What is left to do follows from the ledger alone, so a restart or another server carries on. Every
 //! server checks the incidents that it has loaded, and the first to take an incident's lease does its
@@ -12,11 +13,13 @@
 mod chart;
 mod course;
 mod episodes;
+mod kafka;
 mod measure;
 mod pace;
 mod peek;
 mod present;
 mod rules;
+mod shared;
 
 pub(crate) use episodes::MAX_UNATTENDED_SECS;
 pub(crate) use pace::ReadingPaces;
@@ -25,6 +28,7 @@ pub(crate) use rules::{describe_rule, fit_event, write_survey};
 
 use crate::{Engine, failed};
 use api::error::ApiError;
+use ledger::event::IncidentState;
 use ledger::id::{ActionId, LedgerId};
 use ledger::state::State;
 use std::collections::HashMap;
@@ -261,6 +265,13 @@ impl Engine {
         let measurements = self.list_open_measurements(state).into_iter().filter_map(to_task);
         of_rules.into_iter().flatten().chain(measurements).chain(chart).collect()
     }
+}
+
+/// Whether the present says anything about the incident.
+fn is_ongoing(state: &State) -> bool {
+    let is_open = (state.incident.as_ref())
+        .is_some_and(|found| found.closed.is_none() && found.state != IncidentState::Resolved);
+    is_open && !state.is_about_past_alert()
 }
 
 /// The name of the lease that a server must hold to measure the incident's actions.

@@ -3,6 +3,7 @@
 use super::controls::{
     choice_field, query_button, select_field, select_part, selection_form, write_button,
 };
+use super::followed::Followed;
 use super::page::{Loaded, follow, read_details};
 use super::panels::{card, chart_columns, finding_button, table_card};
 use crate::features::charts::chart::{Chart, chart_url};
@@ -21,6 +22,7 @@ use leptos::prelude::*;
 const QUESTION: &str = "What are the lag and the member count of each consumer group?";
 
 pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiError> {
+    let followed = Followed::start(page, "consumer_groups", &loaded);
     let data = follow(page, loaded, read_details::<ConsumerGroupsPage>)?.data;
     let chips = select_part(data, |data| data.chips.clone());
     let snapshot = select_part(data, |data| data.snapshot.clone());
@@ -29,21 +31,28 @@ pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiErro
         let text = data.read().warnings.join(" ");
         (!text.is_empty()).then(|| notice(Tone::Warning, text))
     };
-    let main = view! {
-        <main id="main" class="page stack kafka" tabindex="-1">
-            <header class="page-header">
-                <h1>"Consumer groups"</h1>
-                <div class="cluster push">
-                    {move || snapshot.read().as_ref().map(suggest_finding)}
-                    {write_button("Import CLI output", "kafka-import", &[("page", "groups")])}
-                    {query_button(page, "query-consumer-groups", QUESTION)}
-                </div>
-            </header>
+    let stored = move || {
+        view! {
             <Show when=move || !data.read().choices.is_empty()>{form(data)}</Show>
             {warnings}
             {move || snapshot.get().map_or_else(empty_card, |snapshot| summary(snapshot, chips))}
             {move || history.get().map(|id| history_card(page, id, chips))}
             {move || Some(snapshot.get()?.tables.into_iter().map(table_card).collect_view())}
+        }
+        .into_any()
+    };
+    let main = view! {
+        <main id="main" class="page stack kafka" tabindex="-1">
+            <header class="page-header">
+                <h1>"Consumer groups"</h1>
+                <div class="cluster push">
+                    {move || snapshot.read().as_ref().filter(|_| followed.shows_stored.get()).map(suggest_finding)}
+                    {write_button("Import CLI output", "kafka-import", &[("page", "groups")])}
+                    {query_button(page, "query-consumer-groups", QUESTION)}
+                </div>
+            </header>
+            {followed.render()}
+            {move || followed.shows_stored.get().then(|| untrack(stored))}
         </main>
     };
     Ok(main.into_any())

@@ -5,6 +5,7 @@ mod selection;
 mod slider;
 
 use super::controls::{query_button, select_part, write_button};
+use super::followed::Followed;
 use super::page::{Current, Loaded, follow, read_details};
 use super::panels::banner;
 use crate::features::charts::cards::offer_leadership;
@@ -24,6 +25,7 @@ type Data = RwSignal<LeadershipScreen>;
 const QUESTION: &str = "How many partitions does each broker lead?";
 
 pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiError> {
+    let followed = Followed::start(page, "leadership", &loaded);
     let Current { data, params, is_stale } =
         follow(page, loaded, read_details::<LeadershipScreen>)?;
     let show_time = Callback::new(move |at: Micros| {
@@ -34,6 +36,16 @@ pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiErro
         });
         is_stale.set(true);
     });
+    let stored = move || {
+        view! {
+            <Show when=move || !data.read().dashboard.page.readings.is_empty()>{selection::form(data)}</Show>
+            <FormError error=select_part(data, |data| data.dashboard.page.unread.clone())/>
+            {move || data.read().dashboard.page.missed.map(|missed| missing_time(page, missed))}
+            {headline(page, data)}
+            {sections::cards(page, data, show_time)}
+        }
+        .into_any()
+    };
     let main = view! {
         <main id="main" class="page stack kafka" tabindex="-1">
             <header class="page-header">
@@ -43,11 +55,8 @@ pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiErro
                     {query_button(page, "query-leadership", QUESTION)}
                 </div>
             </header>
-            <Show when=move || !data.read().dashboard.page.readings.is_empty()>{selection::form(data)}</Show>
-            <FormError error=select_part(data, |data| data.dashboard.page.unread.clone())/>
-            {move || data.read().dashboard.page.missed.map(|missed| missing_time(page, missed))}
-            {headline(page, data)}
-            {sections::cards(page, data, show_time)}
+            {followed.render()}
+            {move || followed.shows_stored.get().then(|| untrack(stored))}
         </main>
     };
     Ok(main.into_any())

@@ -43,7 +43,11 @@ pub(crate) fn follow_cards(page: PageContext, initial: ChartCards) -> RwSignal<C
 
 /// `drawn` is a result that the page already draws. Its card is left out, unless it has more to show.
 #[component]
-pub(crate) fn ChartRow(initial: ChartCards, drawn: Signal<Option<EvidenceId>>) -> impl IntoView {
+pub(crate) fn ChartRow(
+    initial: ChartCards,
+    drawn: Signal<Option<EvidenceId>>,
+    omits_leadership: Memo<bool>,
+) -> impl IntoView {
     let page = expect_context::<PageContext>();
     let data = follow_cards(page, initial);
     let chips = Signal::derive(move || data.read().chips.clone());
@@ -52,6 +56,9 @@ pub(crate) fn ChartRow(initial: ChartCards, drawn: Signal<Option<EvidenceId>>) -
         let repeated = drawn.get().filter(|id| Some(*id) != watched);
         let mut cards = data.read().cards.clone();
         cards.retain(|card| Some(card.links.pin.evidence) != repeated || !card.actions.is_empty());
+        if omits_leadership.get() {
+            cards.retain(|card| !card.links.page.starts_with("leadership"));
+        }
         cards
     });
     let notice = Memo::new(move |_| data.read().notice.clone());
@@ -59,6 +66,7 @@ pub(crate) fn ChartRow(initial: ChartCards, drawn: Signal<Option<EvidenceId>>) -
         (cards, _) if !cards.is_empty() => {
             cards.into_iter().map(|one| card(one, chips)).collect_view().into_any()
         }
+        _ if omits_leadership.get() => ().into_any(),
         (_, notice) if !notice.is_empty() => explain_missing_leadership(&notice),
         _ if drawn.get().is_some() => ().into_any(),
         _ => offer_leadership(page),

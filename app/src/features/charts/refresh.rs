@@ -1,11 +1,18 @@
 //! Reloads data that the server derives from stored evidence.
 
 use crate::live::Live;
+use crate::ui::page::PageContext;
 use crate::ui::reactive::{effect, spawn_local};
 use api::charts::{ChartCard, look_the_same};
 use api::error::ApiError;
 use evidence::time::Micros;
 use leptos::prelude::*;
+use std::time::Duration;
+
+/// The server shares its readings, so more polls cause no more queries.
+pub(crate) const PRESENT_INTERVAL: Duration = Duration::from_secs(5);
+/// A page that has had no new reading for this long has lost its server.
+pub(crate) const CURRENT_SECS: i64 = 60;
 
 /// Reloads `data`, which shows sequence number `seq`, when the displayed evidence changes. At most
 /// one request runs at a time. Setting the returned signal forces a reload.
@@ -36,6 +43,34 @@ where
         });
     });
     is_stale
+}
+
+/// Sets `is_stale` at an interval. A hidden page does not reload, so that it causes no queries.
+pub(crate) fn poll(is_stale: RwSignal<bool>, interval: Memo<Option<Duration>>) {
+    let reload = move || {
+        if !document().hidden() {
+            is_stale.set(true);
+        }
+    };
+    effect(move |_| {
+        if let Some(Ok(timer)) = interval.get().map(|every| set_interval_with_handle(reload, every))
+        {
+            on_cleanup(move || timer.clear());
+        }
+    });
+}
+
+/// Reloads a reading when the incident is resolved or reopened, or the page moves to another time.
+pub(crate) fn reload_with_status(page: PageContext, is_stale: RwSignal<bool>) {
+    let past = use_context::<Live>().unwrap_or_default().past;
+    effect(move |previous: Option<_>| {
+        let status =
+            page.header.with(|header| (header.state, header.closed.is_some(), past.at.get()));
+        if previous.is_some_and(|previous| previous != status) {
+            is_stale.set(true);
+        }
+        status
+    });
 }
 
 /// Changes only when the cards look different, so that a reload does not close their menus.

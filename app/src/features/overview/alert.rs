@@ -2,7 +2,7 @@
 
 use crate::api::alerts::{AlertScreen, Offer, ScanAgain, ScanOrigin, load_alert_screen};
 use crate::api::timeline::SaveEntry;
-use crate::features::charts::refresh::keep_current;
+use crate::features::charts::refresh::{PRESENT_INTERVAL, keep_current, poll};
 use crate::features::query::requested::request_linked_run;
 use crate::live::Live;
 use crate::ui::dialog::{dialog_button, dialog_url};
@@ -17,8 +17,6 @@ use std::time::Duration;
 
 /// A running first look is polled, because no event arrives if its server dies.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
-/// The server reads the source at most every 15 seconds, however often pages ask.
-const PRESENT_INTERVAL: Duration = Duration::from_secs(5);
 /// The warning that replaces a live reading once it is out of date.
 const LATE: &str = "<p><span class=\"status warning\"><span class=\"icon i-warn\"></span>\
                     No current value.</span> This page has not been updated for a minute.</p>";
@@ -59,18 +57,7 @@ fn keep_alert_current(page: PageContext, loaded: RwSignal<Option<AlertScreen>>, 
         alert if alert.is_running => Some(POLL_INTERVAL),
         alert => alert.current_until.map(|_| PRESENT_INTERVAL),
     });
-    // A hidden page does not reload, so that it causes no queries to the source.
-    let reload = move || {
-        if !document().hidden() {
-            is_stale.set(true);
-        }
-    };
-    effect(move |_| {
-        if let Some(Ok(timer)) = interval.get().map(|every| set_interval_with_handle(reload, every))
-        {
-            on_cleanup(move || timer.clear());
-        }
-    });
+    poll(is_stale, interval);
 }
 
 /// One part of the screen, which is drawn again only if it has changed.

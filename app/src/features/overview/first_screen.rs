@@ -14,6 +14,7 @@ use crate::features::changes::change_lines::draw_change_lines;
 use crate::features::changes::facts::{draw_cell, draw_sentence, link_row};
 use crate::features::changes::lead_link::{draw_headline_link, draw_lead_link};
 use crate::features::changes::map::draw_map;
+use crate::features::charts::refresh::CURRENT_SECS;
 use api::alerts::{AlertChart, AlertView, FirstLeads, KnownFix, Outage, Present};
 use api::changes::{Event, EventKind, FIRST_ROWS, Sentence, Service, ServiceState, Windows};
 use evidence::display::format_count;
@@ -30,8 +31,6 @@ const CHART_HEIGHT: f64 = 200.0;
 const CHART_HEIGHT_ABOVE_ORDER: f64 = 148.0;
 /// The chart always shows this much before the onset, where the trigger usually is.
 const LEAD_IN_SECS: i64 = 900;
-/// A page that has had no new reading for this long has lost its server.
-const CURRENT_SECS: i64 = 60;
 /// About one line beneath the chart.
 const MAX_ACTION_CHARS: usize = 60;
 

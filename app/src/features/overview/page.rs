@@ -7,6 +7,7 @@ use super::alert::{follow_alert, follow_leads, render_alert, render_map};
 use super::cards::{InvestigationCards, NoteCard, TimelineCard};
 use super::decisions::render_decisions;
 use super::first_steps::FirstSteps;
+use super::leaders::{follow_leaders, render_leaders};
 use super::related::{follow_related, render_merge_notice, render_related};
 use super::summary::Summary;
 use super::work::render_work;
@@ -48,6 +49,7 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
         work,
         verdicts,
         related,
+        leaders,
         ..
     } = data;
     provide_context(StoredValue::new(chart_statuses));
@@ -80,6 +82,10 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
     let map =
         Memo::new(move |_| Some(alert.read().as_ref()?.map.clone()).filter(|map| !map.is_empty()));
     let leads = follow_leads(page, alert, is_first_screen);
+    let leaders = follow_leaders(page, leaders, charts.seq);
+    let has_leaders = Memo::new(move |_| !leaders.read().html.is_empty());
+    let omits_leadership = Memo::new(move |_| leaders.read().replaces_stored);
+    let leaders = move || has_leaders.get().then(|| render_leaders(page, leaders));
     let has_alert = alert.read_untracked().is_some();
     let summary = Summary::new(page, summary, drafts, is_first_screen);
     let setup = Memo::new(move |_| {
@@ -106,11 +112,13 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
                     <FirstSteps page setup/>
                     {render_conflicts()}
                     <div class="overview-investigation">
+                        {move || if is_first_screen.get() { None } else { leaders() }}
                         <InvestigationCards page overview remarks steps/>
                     </div>
                     {has_alert.then(|| render_alert(page, alert, previous))}
                     {move || if is_first_screen.get() { leads() } else { None }}
-                    <div class="overview-charts"><ChartRow initial=charts drawn=alert_chart/></div>
+                    {move || if is_first_screen.get() { leaders() } else { None }}
+                    <div class="overview-charts"><ChartRow initial=charts drawn=alert_chart omits_leadership/></div>
                     <TimelineCard page overview is_first_screen/>
                     {move || if is_first_screen.get() { None } else { leads() }}
                 </div>

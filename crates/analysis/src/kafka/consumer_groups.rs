@@ -2,11 +2,13 @@
 
 pub(super) mod answer;
 mod exporter;
+mod live;
 mod present;
 mod proof;
 mod queries;
 mod stalls;
 
+pub use live::LiveQueries;
 pub use queries::run_queries;
 
 use crate::Report;

@@ -12,6 +12,8 @@ mod headline;
 mod history;
 mod kinds;
 mod lanes;
+mod leaders;
+mod live;
 mod marks;
 mod proof;
 mod queries;
@@ -33,6 +35,8 @@ use self::kinds::{
     counts_leaderless, counts_missing_followers, is_scrape_health, is_signal, is_text, shows_stalls,
 };
 pub use self::lanes::draw_document_lanes;
+pub use self::leaders::{continue_leaders, load_stored_leaders, start_leaders};
+pub use self::live::draw_reading;
 pub use self::queries::{is_available, run_queries};
 use self::ranked::SignalSnapshot;
 use self::reading::LeadershipReading;

@@ -12,6 +12,8 @@ use api::backend::Session;
 use api::charts::{LeadershipChartRequest, LeadershipDashboard};
 use api::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery};
 use api::error::ApiError;
+use api::kafka_readings::{FollowedPage, Moment, ShownReading, StoredReading};
+use api::leaders::Leaders;
 use api::records::{
     LeadershipPage, LeadershipParams, LeadershipQueryForm, QueueMapPage, QueueMapParams,
     QueueMapQueryForm, QueueMapSubmission, RunStarted,
@@ -20,6 +22,7 @@ use api::services::Kafka;
 use async_trait::async_trait;
 use charts::Chart;
 use evidence::kafka::Episode;
+use evidence::time::Micros;
 use ledger::actor::Actor;
 use ledger::id::{CommandId, LedgerId, Slug, StreamKey};
 use ledger::state::State;
@@ -112,6 +115,40 @@ impl Kafka for Engine {
         let actor = &signed_in(session)?.actor;
         self.convert_local_range(session, &state, &mut form.from, &mut form.to)?;
         Engine::take_leadership(self, actor, (&ledger, &state), &command_id, form).await
+    }
+
+    fn follows_kafka(&self, state: &State) -> bool {
+        self.find_followed_stream(state, leadership::NAME).is_some()
+    }
+
+    async fn read_leaders(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        at: Option<Micros>,
+    ) -> Result<Option<Leaders>, ApiError> {
+        self.follow_leaders(session, slug, state, at).await
+    }
+
+    async fn follow_page(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        analysis: &str,
+        moment: Moment,
+    ) -> Result<Option<FollowedPage>, ApiError> {
+        self.follow_kafka_page(session, slug, analysis, moment).await
+    }
+
+    async fn store_reading(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: &CommandId,
+        shown: ShownReading,
+    ) -> Result<StoredReading, ApiError> {
+        self.store_kafka_reading(session, slug, command_id, shown).await
     }
 
     async fn find_kafka_stream(

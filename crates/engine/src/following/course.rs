@@ -43,7 +43,7 @@ const DEFAULT_STEP_SECS: i64 = 10;
 /// A range usually holds at least this many scrapes, so a short one shows a short interval.
 const SCRAPES_PER_RANGE: i64 = 4;
 /// Both queries together stay below the usual proxy timeout of a minute.
-const QUERY_TIMEOUT: Duration = Duration::from_secs(25);
+pub(super) const QUERY_TIMEOUT: Duration = Duration::from_secs(25);
 const CHECKS_TITLE: &str = "Traffic and latest values behind a metric";
 
 /// A metric, and the time over which to read it.

@@ -4,7 +4,7 @@
 //! the reading continues from the record.
 
 use super::peek::Reader;
-use super::present::{INTERVAL_SECS, MAX_AGE_SECS};
+use super::shared::{INTERVAL_SECS, MAX_AGE_SECS};
 use crate::parsing::compute;
 use crate::{Engine, failed, ids};
 use analysis::episodes::{Batch, Limits};

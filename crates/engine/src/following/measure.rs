@@ -5,6 +5,7 @@
 //! evidence and judged from there.
 
 use super::course::{Answers, OPERATION, Request};
+use super::present::AlertMetric;
 use super::{MAX_DELAY_SECS, name_lease};
 use crate::access::source_access::authorize_contributor;
 use crate::commands::effects::check_fits;
@@ -208,7 +209,8 @@ impl Engine {
             };
             return Ok(stored.is_none_or(is_old));
         }
-        let present = self.read_shared(ledger, effect, sponsor).await?;
+        let metric = AlertMetric { ledger: ledger.clone(), effect: effect.clone() };
+        let present = self.read_shared(&metric, sponsor).await?;
         let measured = action.measured.as_ref().map(|(stamp, ..)| stamp.at);
         // Stamps do not follow a clock that is set back, but the end of a measured window does.
         let measured = (measured.filter(|at| !is_ahead(*at, now)))

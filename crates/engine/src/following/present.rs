@@ -1,34 +1,55 @@
 //! Reads a metric's current value, at most once in 15 seconds for each incident.
-//!
-//! Nothing is scheduled: a reading is taken when somebody needs one and the last is too old. Like a
-//! watch, it obeys the source's policy and queue, skips a stressed source and stores no response. The
-//! servers share it.
 
 use super::course::{Answers, Request};
+use super::is_ongoing;
 use super::measure::{Setup, choose_better_metric};
+use super::shared::{INTERVAL_SECS, SharedReading, Subject};
+use crate::Engine;
 use crate::parsing::compute;
-use crate::{Engine, failed};
 use analysis::course::Course;
 use api::alerts::{Outage, Present};
 use api::error::ApiError;
+use async_trait::async_trait;
 use evidence::time::{Micros, Window};
 use ledger::assessment::Level;
 use ledger::episodes::Lanes;
-use ledger::event::{Direction, Effect, IncidentState};
+use ledger::event::{Direction, Effect};
 use ledger::id::{ActorId, LedgerId};
 use ledger::state::State;
-use sources::clock::is_recent;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
-use std::time::Duration;
-use store::coordination::Retention;
 
-pub(super) const INTERVAL_SECS: i64 = 15;
-/// A reading that has outlasted three intervals no longer describes the present.
-pub(super) const MAX_AGE_SECS: i64 = 3 * INTERVAL_SECS;
-/// A page waits this long for a slow source, and then shows what is known.
-const MAX_WAIT: Duration = Duration::from_secs(1);
-const RETENTION: Retention = Retention::Expiring(Duration::from_secs(300));
+pub(super) struct AlertMetric {
+    pub ledger: LedgerId,
+    pub effect: Effect,
+}
+
+#[async_trait]
+impl Subject for AlertMetric {
+    type Reading = Present;
+
+    fn source(&self) -> &str {
+        &self.effect.source
+    }
+
+    fn name(&self) -> String {
+        name_reading(&self.ledger, &self.effect)
+    }
+
+    async fn read(&self, engine: &Engine, who: &ActorId, _: Present) -> Result<Present, ApiError> {
+        engine.take_present(&self.ledger, &self.effect, who).await
+    }
+}
+
+impl SharedReading for Present {
+    fn read_at(&self) -> Micros {
+        self.read_at
+    }
+
+    fn outdate(self, now: Micros, problem: String) -> Self {
+        Self::unknown(now, problem)
+    }
+}
 
 impl Engine {
     /// `None` if the incident is over or about a past alert, or if its alert has no metric on a live source.
@@ -38,13 +59,12 @@ impl Engine {
         state: Arc<State>,
         viewer: ActorId,
     ) -> Result<Option<Present>, ApiError> {
-        let is_ongoing = (state.incident.as_ref())
-            .is_some_and(|found| found.closed.is_none() && found.state != IncidentState::Resolved);
         let effect = state.find_main_metric().filter(|effect| self.is_live_source(&effect.source));
-        let Some(effect) = effect.filter(|_| is_ongoing && !state.is_about_past_alert()) else {
+        let Some(effect) = effect.filter(|_| is_ongoing(&state)) else {
             return Ok(None);
         };
-        let mut present = self.read_briefly(ledger.clone(), effect.clone(), viewer).await?;
+        let subject = AlertMetric { ledger: ledger.clone(), effect: effect.clone() };
+        let mut present = self.read_briefly(subject, viewer).await?;
         // A notification or a person may have changed the lanes since the reading.
         let state = self.state(&ledger).await?;
         present.follow_rules(self.load_lanes(&ledger, &state).await?);
@@ -65,90 +85,6 @@ impl Engine {
             present.lanes.judge(assessment, None);
         }
         Ok(Some(present))
-    }
-
-    /// The shared reading, or why the viewer cannot have a current one.
-    async fn read_briefly(
-        &self,
-        ledger: LedgerId,
-        effect: Effect,
-        viewer: ActorId,
-    ) -> Result<Present, ApiError> {
-        let (source, now) = (effect.source.clone(), self.clock.now());
-        match self.authorize_source(&viewer, &source).await {
-            Err(ApiError::Refused { .. }) => {
-                return Ok(Present::unknown(now, format!("You have no access to {source}.")));
-            }
-            authorized => authorized?,
-        }
-        if !self.may_query_unasked(&source).await {
-            return Ok(describe_stress(&source, now));
-        }
-        let key = name_reading(&ledger, &effect);
-        let known: Present = self.coordination().get(&key).await.map_err(failed)?;
-        if self.is_fresh_reading(&known) {
-            return Ok(known);
-        }
-        let is_being_read =
-            self.coordination().is_held(&name_reader(&key)).await.map_err(failed)?;
-        let engine = self.clone();
-        // Spawn a task, so that a slow reading is there for the next request.
-        let mut reading =
-            tokio::spawn(async move { engine.read_shared(&ledger, &effect, &viewer).await });
-        let present = match tokio::time::timeout(MAX_WAIT, &mut reading).await {
-            Ok(read) => read.map_err(failed)??,
-            Err(_) => {
-                // Otherwise every poll would leave a task behind for as long as a source hangs.
-                if is_being_read {
-                    reading.abort();
-                }
-                self.coordination().get(&key).await.map_err(failed)?
-            }
-        };
-        if !is_recent(present.read_at, MAX_AGE_SECS, self.clock.now()) {
-            return Ok(Present::unknown(now, format!("{source} has not answered yet.")));
-        }
-        Ok(present)
-    }
-
-    /// The caller has authorized `who` for the source.
-    pub(super) async fn read_shared(
-        &self,
-        ledger: &LedgerId,
-        effect: &Effect,
-        who: &ActorId,
-    ) -> Result<Present, ApiError> {
-        let (coordination, key) = (self.coordination(), name_reading(ledger, effect));
-        let known: Present = coordination.get(&key).await.map_err(failed)?;
-        if self.is_fresh_reading(&known) {
-            return Ok(known);
-        }
-        let lease_name = name_reader(&key);
-        let Some(_lease) = coordination.try_lock(&lease_name).await.map_err(failed)? else {
-            // Somebody else is reading. Their result counts however long it takes.
-            drop(coordination.lock(&lease_name).await.map_err(failed)?);
-            return coordination.get(&key).await.map_err(failed);
-        };
-        let known: Present = coordination.get(&key).await.map_err(failed)?;
-        if self.is_fresh_reading(&known) {
-            return Ok(known);
-        }
-        let source = self.sources.find(&effect.source).ok_or(ApiError::Missing)?;
-        let turn =
-            self.0.reading_paces.wait_for_turn(&effect.source, source.config().policy.permits);
-        let _turn = turn.await.map_err(failed)?;
-        // The source may have been marked as stressed during the wait.
-        if !self.may_query_unasked(&effect.source).await {
-            return Ok(describe_stress(&effect.source, self.clock.now()));
-        }
-        let present = Box::pin(self.take_present(ledger, effect, who)).await?;
-        let replace = |shared: &mut Present, _: &[_]| shared.clone_from(&present);
-        coordination.update(&key, RETENTION, replace).await.map_err(failed)?;
-        Ok(present)
-    }
-
-    fn is_fresh_reading(&self, present: &Present) -> bool {
-        is_recent(present.read_at, INTERVAL_SECS, self.clock.now())
     }
 
     async fn take_present(
@@ -258,16 +194,6 @@ fn describe(
     present
 }
 
-fn describe_stress(source: &str, now: Micros) -> Present {
-    Present::unknown(now, format!("{source} is stressed or paused."))
-}
-
-/// Whoever holds this lease takes the reading.
-fn name_reader(reading: &str) -> String {
-    format!("{reading}/reader")
-}
-
-/// The name must not contain the metric's text, because a redaction could not remove it from there.
 fn name_reading(ledger: &LedgerId, effect: &Effect) -> String {
     let mut hasher = DefaultHasher::new();
     (&effect.source, effect.ask.text(), effect.direction).hash(&mut hasher);

@@ -59,7 +59,15 @@ pub(super) fn is_history(record: &Evidence) -> bool {
 /// The group, time and value of the highest lag in a history, during the impact if it covers that.
 pub(super) fn find_peak(body: Body<'_>, impact: Option<Window>) -> Option<(String, Micros, f64)> {
     let (_, series) = series_of(body)?;
-    let times = list_times(&series, impact);
+    find_peak_in(&series, impact)
+}
+
+/// Like [`find_peak`], in the series of a response.
+pub(super) fn find_peak_in(
+    series: &[Series],
+    impact: Option<Window>,
+) -> Option<(String, Micros, f64)> {
+    let times = list_times(series, impact);
     let points = series.iter().flat_map(|one| one.points.iter().map(move |point| (one, point)));
     let (one, point) = points
         .filter(|(_, point)| times.contains(&point.at) && point.value.value().is_finite())
@@ -94,11 +102,8 @@ pub(super) fn read(body: Body<'_>, impact: Option<Window>) -> Option<Reading> {
     let (id, text) = (body.record.id, query.ask.text());
     let exporter = find_lag_exporter(text)
         .or_else(|| promql::metric_names(text).iter().find_map(|name| find_exporter(name)))?;
-    let at = find_worst_time(series, exporter.lag, impact)?;
-    let mut has_conflicts = false;
-    let mut read_values = |metric| read_metric(series, exporter, metric, at, &mut has_conflicts);
-    let [lags, members] = [exporter.lag, exporter.members].map(&mut read_values);
-    let offsets = exporter.offset.map(read_values).unwrap_or_default();
+    let Exported { at, groups, shows_commits, member_caveat, conflict } =
+        read_series(series, exporter, impact)?;
     let omissions = response.truncated.iter().chain(&response.missing);
     let mut warnings: Vec<String> =
         omissions.map(|reason| format!("{id} is incomplete: {reason}.")).collect();
@@ -109,19 +114,37 @@ pub(super) fn read(body: Body<'_>, impact: Option<Window>) -> Option<Reading> {
     {
         warnings.push(format!("{id} selects only some partitions, so totals may be higher."));
     }
-    if has_conflicts {
-        warnings
-            .push("Several exporters report different values. The highest is shown.".to_owned());
-    }
-    let (groups, shows_commits) = (build_groups(&lags, &offsets, &members), !offsets.is_empty());
-    Some(Reading {
-        id,
+    warnings.extend(conflict);
+    Some(Reading { id, at, origin: exporter.name, groups, shows_commits, member_caveat, warnings })
+}
+
+/// The part of a [`Reading`] that follows from the series alone.
+pub(super) struct Exported {
+    pub at: Micros,
+    pub groups: Vec<Group>,
+    pub shows_commits: bool,
+    pub member_caveat: &'static str,
+    /// A warning that exporters disagree.
+    pub conflict: Option<String>,
+}
+
+pub(super) fn read_series(
+    series: &[Series],
+    exporter: &GroupExporter,
+    impact: Option<Window>,
+) -> Option<Exported> {
+    let at = find_worst_time(series, exporter.lag, impact)?;
+    let mut has_conflicts = false;
+    let mut read_values = |metric| read_metric(series, exporter, metric, at, &mut has_conflicts);
+    let [lags, members] = [exporter.lag, exporter.members].map(&mut read_values);
+    let offsets = exporter.offset.map(read_values).unwrap_or_default();
+    Some(Exported {
         at,
-        origin: exporter.name,
-        groups,
-        shows_commits,
+        groups: build_groups(&lags, &offsets, &members),
+        shows_commits: !offsets.is_empty(),
         member_caveat: if *exporter == GroupExporter::STANDARD { MEMBER_CAVEAT } else { "" },
-        warnings,
+        conflict: has_conflicts
+            .then(|| "Several exporters report different values. The highest is shown.".to_owned()),
     })
 }
 

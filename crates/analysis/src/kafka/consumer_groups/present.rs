@@ -12,7 +12,7 @@ use ledger::event::Pin;
 use ledger::id::StreamKey;
 use std::cmp::Reverse;
 
-const MAX_BARS: usize = 10;
+pub(super) const MAX_BARS: usize = 10;
 const MAX_ROWS: usize = 200;
 const MAX_NAMED_GROUPS: usize = 3;
 
@@ -30,40 +30,9 @@ impl Reading {
     }
 
     fn summarize(&self) -> String {
-        let lag =
-            match self.groups.first().and_then(|group| Some((&group.name, group.total_lag()?))) {
-                Some((_, 0)) => "No listed partition has lag.".to_owned(),
-                Some((name, lag)) => {
-                    format!("Most lag: {name} ({}).", format_value(lag as f64, ""))
-                }
-                None => "Lag is not shown.".to_owned(),
-            };
-        let problems = [
-            self.list_groups("No members reported", Group::has_no_members),
-            self.list_groups("Missing commits", |group| {
-                self.shows_commits && group.missing_commits() > 0
-            }),
-            self.list_groups("Negative lag, counted as zero", |group| group.negative_lag() > 0),
-        ];
-        let has_empty_group = self.groups.iter().any(Group::has_no_members);
-        let caveat = if has_empty_group { self.member_caveat } else { "" };
-        format!(
-            "{} UTC, from {}. {lag}{}{caveat}",
-            self.at.day_time(),
-            self.origin,
-            problems.concat()
-        )
-    }
-
-    fn list_groups(&self, problem: &str, has_problem: impl Fn(&Group) -> bool) -> String {
-        let mut groups = self.groups.iter().filter(|group| has_problem(group));
-        let names: Vec<&str> =
-            groups.by_ref().take(MAX_NAMED_GROUPS).map(|group| group.name.as_str()).collect();
-        match groups.count() {
-            _ if names.is_empty() => String::new(),
-            0 => format!(" {problem}: {}.", names.join(", ")),
-            more => format!(" {problem}: {} and {more} more.", names.join(", ")),
-        }
+        let mut sentences = vec![describe_lag(&self.groups)];
+        sentences.extend(list_problems(&self.groups, self.shows_commits, self.member_caveat));
+        format!("{} UTC, from {}. {}", self.at.day_time(), self.origin, sentences.join(" "))
     }
 
     pub(super) fn charts(&self) -> Vec<ChartCard> {
@@ -87,17 +56,7 @@ impl Reading {
         title: &str,
         value: fn(&Group) -> Option<f64>,
     ) -> Option<ChartCard> {
-        let bar = |group: &Group| Bar {
-            name: group.name.clone(),
-            value: value(group),
-            status: group
-                .has_no_members()
-                .then_some(Status { tone: Tone::Warning, label: "No members seen" }),
-        };
-        let mut bars: Vec<Bar> = self.groups.iter().map(bar).collect();
-        bars.sort_by(|one, other| {
-            other.value.unwrap_or(-1.0).total_cmp(&one.value.unwrap_or(-1.0))
-        });
+        let bars = list_bars(&self.groups, value);
         let (id, highest) = (self.id, bars.first()?);
         let links = ChartLinks {
             pin: Pin { evidence: id, view: format!("{GROUPS_VIEW}{view}") },
@@ -117,31 +76,90 @@ impl Reading {
     }
 
     pub(super) fn group_table(&self) -> GroupsTable {
-        let row = |group: &Group| {
-            let has_offsets = !group.partitions.is_empty();
-            vec![
-                Cell::Text(group.name.clone()),
-                text(group.state.as_deref()),
-                number(group.member_count),
-                number(has_offsets.then_some(group.partitions.len())),
-                number(group.total_lag()),
-                number(group.max_lag()),
-                number((has_offsets && self.shows_commits).then(|| group.missing_commits())),
-                number(has_offsets.then(|| group.negative_lag())),
-            ]
-        };
-        let headings = [
-            "Group",
-            "State",
-            "Members",
-            "Partitions",
-            "Total lag",
-            "Highest lag",
-            "Missing commits",
-            "Negative lag",
-        ];
-        build_table("Groups".to_owned(), &headings, self.groups.iter().map(row))
+        group_table(&self.groups, self.shows_commits)
     }
+}
+
+/// The groups are sorted by lag, the most first.
+pub(super) fn describe_lag(groups: &[Group]) -> String {
+    match groups.first().and_then(|group| Some((&group.name, group.total_lag()?))) {
+        Some((_, 0)) => "No listed partition has lag.".to_owned(),
+        Some((name, lag)) => format!("Most lag: {name} ({}).", format_value(lag as f64, "")),
+        None => "Lag is not shown.".to_owned(),
+    }
+}
+
+pub(super) fn list_problems(
+    groups: &[Group],
+    shows_commits: bool,
+    member_caveat: &str,
+) -> Vec<String> {
+    let needs_caveat = !member_caveat.is_empty() && groups.iter().any(Group::has_no_members);
+    let problems = [
+        name_groups(groups, "No members reported", Group::has_no_members),
+        name_groups(groups, "Missing commits", |group| {
+            shows_commits && group.missing_commits() > 0
+        }),
+        name_groups(groups, "Negative lag, counted as zero", |group| group.negative_lag() > 0),
+        needs_caveat.then(|| member_caveat.trim().to_owned()),
+    ];
+    problems.into_iter().flatten().collect()
+}
+
+fn name_groups(
+    groups: &[Group],
+    problem: &str,
+    has_problem: impl Fn(&Group) -> bool,
+) -> Option<String> {
+    let mut groups = groups.iter().filter(|group| has_problem(group));
+    let names: Vec<&str> =
+        groups.by_ref().take(MAX_NAMED_GROUPS).map(|group| group.name.as_str()).collect();
+    match groups.count() {
+        _ if names.is_empty() => None,
+        0 => Some(format!("{problem}: {}.", names.join(", "))),
+        more => Some(format!("{problem}: {} and {more} more.", names.join(", "))),
+    }
+}
+
+/// The highest value comes first.
+pub(super) fn list_bars(groups: &[Group], value: fn(&Group) -> Option<f64>) -> Vec<Bar> {
+    let bar = |group: &Group| Bar {
+        name: group.name.clone(),
+        value: value(group),
+        status: group
+            .has_no_members()
+            .then_some(Status { tone: Tone::Warning, label: "No members seen" }),
+    };
+    let mut bars: Vec<Bar> = groups.iter().map(bar).collect();
+    bars.sort_by(|one, other| other.value.unwrap_or(-1.0).total_cmp(&one.value.unwrap_or(-1.0)));
+    bars
+}
+
+pub(super) fn group_table(groups: &[Group], shows_commits: bool) -> GroupsTable {
+    let row = |group: &Group| {
+        let has_offsets = !group.partitions.is_empty();
+        vec![
+            Cell::Text(group.name.clone()),
+            text(group.state.as_deref()),
+            number(group.member_count),
+            number(has_offsets.then_some(group.partitions.len())),
+            number(group.total_lag()),
+            number(group.max_lag()),
+            number((has_offsets && shows_commits).then(|| group.missing_commits())),
+            number(has_offsets.then(|| group.negative_lag())),
+        ]
+    };
+    let headings = [
+        "Group",
+        "State",
+        "Members",
+        "Partitions",
+        "Total lag",
+        "Highest lag",
+        "Missing commits",
+        "Negative lag",
+    ];
+    build_table("Groups".to_owned(), &headings, groups.iter().map(row))
 }
 
 pub(super) fn member_table(group: &Group) -> GroupsTable {

@@ -21,10 +21,7 @@ pub async fn run_queries(
     let window = source.resolve_promql(standard, from, to, "")?.window;
     let lookup = Lookup { matchers, window };
     let names = list_metric_names(source, lookup).await?;
-    let found = GroupExporter::ALL.iter().find_map(|exporter| {
-        Some((exporter, names.iter().find_map(|name| name.strip_suffix(exporter.lag))?))
-    });
-    let (exporter, prefix) = found.ok_or_else(|| {
+    let queries = write_queries(&names, matchers).ok_or_else(|| {
         let reason = format!(
             "{} has no {standard} around {} UTC, nor the lag of KMinion or OpenTelemetry",
             source.name(),
@@ -32,7 +29,28 @@ pub async fn run_queries(
         );
         refuse(QUERY_METRICS, reason, "Import the output of kafka-consumer-groups --describe.")
     })?;
-    check_one_cluster(source, lookup, &[format!("{prefix}{}", exporter.lag)]).await?;
+    check_one_cluster(source, lookup, &[queries.lag_metric]).await?;
+    source.submit("history", source.resolve_promql(&queries.history, from, to, "")?).await?;
+    if let Some(offsets) = &queries.offsets {
+        source.submit("offsets", source.resolve_promql(offsets, from, to, "")?).await?;
+    }
+    source.submit("", source.resolve_promql(&queries.snapshot, from, to, INSTANT)?).await
+}
+
+pub(super) struct Queries {
+    pub exporter: &'static GroupExporter,
+    lag_metric: String,
+    pub history: String,
+    /// `None` if the exporter has no offsets.
+    pub offsets: Option<String>,
+    pub snapshot: String,
+}
+
+/// `None` if no exporter's lag is among these metric names.
+pub(super) fn write_queries(names: &[String], matchers: &str) -> Option<Queries> {
+    let (exporter, prefix) = GroupExporter::ALL.iter().find_map(|exporter| {
+        Some((exporter, names.iter().find_map(|name| name.strip_suffix(exporter.lag))?))
+    })?;
     let filter = if matchers.is_empty() { String::new() } else { format!("{{{matchers}}}") };
     let select = |name: &str| format!("{prefix}{name}{filter}");
     let lag = add_standard_labels(select(exporter.lag), exporter);
@@ -40,15 +58,15 @@ pub async fn run_queries(
     let history = format!(
         "sum by (consumergroup) (clamp_min(max by (consumergroup, topic, partition) ({lag}), 0))"
     );
-    source.submit("history", source.resolve_promql(&history, from, to, "")?).await?;
+    let mut offsets = None;
     let mut snapshot = vec![select(exporter.lag), select(exporter.members)];
     if let Some(offset) = exporter.offset.map(select) {
         // `or` ignores metric names, so the offsets need a label of their own.
         snapshot.push(format!(r#"label_replace({offset}, "kind", "offset", "", "")"#));
-        let offsets = stalls::write_query(&add_standard_labels(offset, exporter), &lag);
-        source.submit("offsets", source.resolve_promql(&offsets, from, to, "")?).await?;
+        offsets = Some(stalls::write_query(&add_standard_labels(offset, exporter), &lag));
     }
-    source.submit("", source.resolve_promql(&snapshot.join(" or "), from, to, INSTANT)?).await
+    let lag_metric = format!("{prefix}{}", exporter.lag);
+    Some(Queries { exporter, lag_metric, history, offsets, snapshot: snapshot.join(" or ") })
 }
 
 /// Gives the series the labels of kafka_exporter, by which they are aggregated.

@@ -58,9 +58,13 @@ pub(super) fn covers(record: &Evidence, at: Micros) -> bool {
 /// The groups that have stopped at `at`, those with the most stopped partitions first.
 pub(super) fn find(body: Body<'_>, at: Micros) -> Option<Vec<Stall>> {
     let (query, series) = series_of(body)?;
-    let step_secs = i64::from(step_of(&query)?);
+    find_in(&series, step_of(&query)?.into(), at)
+}
+
+/// Like [`find`], in the series of a response.
+pub(super) fn find_in(series: &[Series], step_secs: i64, at: Micros) -> Option<Vec<Stall>> {
     let mut by_group: BTreeMap<&str, Stall> = BTreeMap::new();
-    for partition in &series {
+    for partition in series {
         let group = partition.label("consumergroup")?;
         if let Some(since) = find_start(partition, at, step_secs) {
             let first = || Stall { group: group.to_owned(), partitions: 0, since };
@@ -95,6 +99,11 @@ fn find_start(partition: &Series, at: Micros, step_secs: i64) -> Option<Micros> 
 
 /// `None` if no group has stopped.
 pub(super) fn describe(stalls: &[Stall], source: EvidenceId) -> Option<String> {
+    Some(format!("{}, from {source}.", describe_uncited(stalls)?))
+}
+
+/// A sentence without its full stop.
+pub(super) fn describe_uncited(stalls: &[Stall]) -> Option<String> {
     if stalls.is_empty() {
         return None;
     }
@@ -109,5 +118,5 @@ pub(super) fn describe(stalls: &[Stall], source: EvidenceId) -> Option<String> {
     if stalls.len() > MAX_NAMED_GROUPS {
         parts.push(format!("and {} more", stalls.len() - MAX_NAMED_GROUPS));
     }
-    Some(format!("Offsets have stopped while messages wait: {}, from {source}.", parts.join("; ")))
+    Some(format!("Offsets have stopped while messages wait: {}", parts.join("; ")))
 }

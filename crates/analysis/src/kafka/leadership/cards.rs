@@ -12,9 +12,9 @@ use evidence::time::Micros;
 use ledger::event::Pin;
 use url::form_urlencoded;
 
-const MAX_BARS: usize = 20;
+pub(super) const MAX_BARS: usize = 20;
 /// The overview does not search larger files for tool output.
-const MAX_SEARCHED_BYTES: u64 = 4 << 20;
+pub(super) const MAX_SEARCHED_BYTES: u64 = 4 << 20;
 
 /// The card of a pin, or of the default reading. Also returns why a reading could not be shown.
 pub(super) async fn build_card(
@@ -105,7 +105,7 @@ impl Analysis {
     fn history_card(&self) -> Option<ChartCard> {
         let history = self.history.as_ref()?;
         let skew = self.describe_skew().filter(|_| self.snapshot.id == history.id);
-        let at = self.snapshot.at.clock();
+        let at = self.snapshot.at.clock_on(history.window.end);
         let (figure, detail) =
             skew.map(|(broker, share)| (broker, format!("{share} at {at}"))).unwrap_or_default();
         Some(ChartCard {
@@ -137,11 +137,17 @@ impl Analysis {
         Some(format!("{reporting} of {} reporting", coverage.expected))
     }
 
-    /// The broker that leads most, and its share. `None` if the total is unknown.
+    /// The broker that leads most and its share, unless a missing broker explains that. `None` if the total is unknown.
     fn describe_skew(&self) -> Option<(String, String)> {
         let distribution = &self.snapshot.distribution;
         let totals = distribution.totals()?;
         let (broker, led) = *totals.by_load().first()?;
+        if let Some(missing) = distribution.list_missing().first()
+            && !totals.is_skewed_among_remaining(led)
+        {
+            let name = label_broker(missing, &distribution.counts().brokers);
+            return Some((name, "is missing".to_owned()));
+        }
         let bound = if distribution.counts().only_leaders { "at least " } else { "" };
         let detail = format!("leads {bound}{:.2}× an even share", totals.ratio(led)?);
         Some((label_broker(broker, &distribution.counts().brokers), detail))

@@ -5,7 +5,7 @@ use super::cards::label_broker;
 use super::ranked::{RankedBrokers, RankedRow};
 use super::reading::Snapshot;
 use api::records::NOTHING;
-use evidence::kafka::{Condition, Distribution, Shortfall, Stall, Totals, Unavailability};
+use evidence::kafka::{Broker, Condition, Distribution, Shortfall, Stall, Totals};
 use evidence::time::Micros;
 use ledger::event::MomentKind;
 use ledger::id::AnyId;
@@ -50,41 +50,104 @@ pub(super) fn write_banner(analysis: &Analysis, notices: &[String]) -> (String, 
     results.extend(is_calm.then(|| NO_STALL.to_owned()));
     coverage.insert(0, format!("As of {} UTC.", at.day_time()));
     let lines = [[notices, &results].concat().join(" "), coverage.join(" ")];
-    let brokers = &distribution.counts().brokers;
-    let addresses = brokers.iter().filter(|broker| broker.called().contains(['.', ':']));
-    let labels: Vec<_> = addresses.map(|one| (one.called(), label_broker(one, brokers))).collect();
-    let shorten =
-        |text: String| labels.iter().fold(text, |text, (name, label)| text.replace(name, label));
+    let shorten = |text: String| shorten_names(distribution, text);
     let lines = lines.into_iter().filter(|line| !line.is_empty()).map(shorten).collect();
     (shorten(headline.unwrap_or_default()), lines)
 }
 
-/// The stalled brokers and the one that leads most. A skew comes first unless a broker is blocked.
+/// Replaces the brokers' addresses with the names that the charts use.
+pub(super) fn shorten_names(distribution: &Distribution, mut text: String) -> String {
+    let brokers = &distribution.counts().brokers;
+    for broker in brokers {
+        let name = broker.called();
+        if name.contains(['.', ':']) && text.contains(&name) {
+            text = text.replace(&name, &label_broker(broker, brokers));
+        }
+    }
+    text
+}
+
+/// The order of the brokers if there are enough of them, and otherwise who leads how much.
+pub(super) fn draft_finding(analysis: &Analysis) -> Option<String> {
+    let Snapshot { at, distribution, .. } = &analysis.snapshot;
+    let is_telling = |ranked: &&RankedBrokers| ranked.has_telling_order() && !is_healthy(ranked);
+    let text = if let Some(ranked) = analysis.ranking.as_ref().filter(is_telling) {
+        ranked.sentence.clone()
+    } else {
+        let mut sentences = describe_brokers(analysis);
+        if distribution.totals().is_none() {
+            sentences.extend(distribution.describe_coverage());
+        }
+        shorten_names(distribution, sentences.join(" "))
+    };
+    (!text.is_empty()).then(|| format!("At {} UTC: {text}", at.short()))
+}
+
 fn describe_brokers(analysis: &Analysis) -> Vec<String> {
-    let totals = analysis.snapshot.distribution.totals();
-    let rows = analysis.ranking.iter().flat_map(|ranked| &ranked.rows);
+    let rows = analysis.ranking.as_ref().map_or(&[][..], |ranked| &ranked.rows);
+    describe_counts(&analysis.snapshot.distribution, rows, analysis.snapshot.at)
+}
+
+/// The stalled brokers, the one that leads most and those that lead nothing. The counts come first
+/// unless a broker is blocked.
+pub(super) fn describe_counts(
+    distribution: &Distribution,
+    rows: &[RankedRow],
+    at: Micros,
+) -> Vec<String> {
+    let totals = distribution.totals();
     let mut stalled: Vec<&RankedRow> =
-        rows.filter(|row| row.condition.and_then(Condition::stall).is_some()).collect();
+        rows.iter().filter(|row| row.condition.and_then(Condition::stall).is_some()).collect();
     stalled.sort_by_key(|row| Reverse(row.condition));
     let omitted = stalled.len().saturating_sub(MAX_STALLED);
     stalled.truncate(MAX_STALLED);
     let mut sentences: Vec<String> =
-        stalled.iter().map(|row| describe_stall(analysis, totals, row)).collect();
+        stalled.iter().map(|row| describe_stall(at, totals, row)).collect();
     sentences.extend((omitted > 0).then(|| format!("Other stalled brokers: {omitted}.")));
-    let most_led = totals.and_then(|totals| {
-        let (broker, led) = *totals.by_load().first()?;
+    let Some(totals) = totals else { return sentences };
+    let missing = distribution.list_missing();
+    let mut counts = Vec::new();
+    if let Some(&(broker, led)) = totals.by_load().first() {
         let is_named = stalled.iter().any(|row| row.broker.id == broker.id);
-        (stalled.is_empty() || totals.is_skewed(led) && !is_named)
-            .then(|| format!("{}.", totals.describe_share(broker)))
-    });
-    if let Some(sentence) = most_led {
-        let is_blocked = stalled.iter().any(|row| row.condition == Some(Condition::Blocked));
-        sentences.insert(if is_blocked { sentences.len() } else { 0 }, sentence);
+        let is_only_news = stalled.is_empty() && missing.is_empty();
+        if is_only_news || totals.is_skewed_among_remaining(led) && !is_named {
+            counts.push(format!("{}.", totals.describe_share(broker)));
+        }
     }
-    sentences
+    if !missing.is_empty() {
+        let verb = if missing.len() == 1 { "is" } else { "are" };
+        let (names, led) = (name_brokers(&missing), totals.led());
+        counts
+            .push(format!("{names} {verb} missing, and the other brokers lead {led} partitions."));
+    }
+    let idle = list_idle(distribution);
+    if !idle.is_empty() {
+        let verb = if idle.len() == 1 { "leads" } else { "lead" };
+        counts.push(format!("{} {verb} no partitions.", name_brokers(&idle)));
+    }
+    let is_blocked = stalled.iter().any(|row| row.condition == Some(Condition::Blocked));
+    if is_blocked { [sentences, counts].concat() } else { [counts, sentences].concat() }
 }
 
-fn describe_stall(analysis: &Analysis, totals: Option<Totals<'_>>, row: &RankedRow) -> String {
+/// The brokers that are up and lead nothing, although there is a partition for each.
+pub(super) fn list_idle(distribution: &Distribution) -> Vec<&Broker> {
+    let has_enough = distribution.totals().is_some_and(|totals| totals.even_share() >= 1.0);
+    let missing = distribution.list_missing();
+    let brokers = distribution.counts().brokers.iter();
+    brokers
+        .filter(|broker| has_enough && broker.led == Some(0) && !missing.contains(broker))
+        .collect()
+}
+
+fn name_brokers(brokers: &[&Broker]) -> String {
+    match brokers {
+        [only] => only.called(),
+        [first, second] => format!("{} and {}", first.called(), second.called()),
+        _ => format!("{} brokers", brokers.len()),
+    }
+}
+
+fn describe_stall(at: Micros, totals: Option<Totals<'_>>, row: &RankedRow) -> String {
     let subject = totals.map_or_else(
         || row.broker.called(),
         |totals| format!("{}, and", totals.describe_share(&row.broker)),
@@ -94,10 +157,10 @@ fn describe_stall(analysis: &Analysis, totals: Option<Totals<'_>>, row: &RankedR
     } else {
         "slower than its baseline"
     };
-    let time = if row.condition_at == analysis.snapshot.at {
+    let time = if row.condition_at == at {
         String::new()
     } else {
-        format!(" at {}", row.condition_at.clock_on(analysis.snapshot.at))
+        format!(" at {}", row.condition_at.clock_on(at))
     };
     format!("{subject} is {state}{time}.")
 }
@@ -137,14 +200,9 @@ pub(super) fn advise(analysis: &Analysis) -> String {
 
 /// Moving leaders or replicas during an outage adds load to the remaining brokers.
 pub(super) fn qualify_remedy(distribution: &Distribution) -> Option<&'static str> {
-    let mut brokers = distribution.counts().brokers.iter();
-    // A broker that still leads partitions has only missed a scrape.
-    let has_outage = brokers.any(|broker| {
-        matches!(broker.out, Some(Unavailability::DidNotReport | Unavailability::InSyncNowhere))
-            && broker.led.is_none_or(|led| led == 0)
-    });
+    let has_outage = !distribution.list_missing().is_empty();
     (has_outage && distribution.totals()?.remedy().is_some()).then_some(
-        "Do not rebalance yet: restore the missing brokers first, then check the skew again.",
+        "Do not rebalance yet: restore the missing brokers first, then check the counts again.",
     )
 }
 

@@ -15,7 +15,7 @@ use ledger::id::EvidenceId;
 
 /// How many lanes show their counts before the rest is folded.
 const CARD_LANES: usize = 4;
-const PAGE_LANES: usize = 12;
+pub(super) const PAGE_LANES: usize = 12;
 const DOCUMENT_LANES: usize = 24;
 const PROOF_LANES: usize = 6;
 

@@ -10,6 +10,8 @@ use ledger::id::EvidenceId;
 
 /// A rank correlation below this is weak.
 const WEAK_CORRELATION: f64 = 0.5;
+/// Three brokers have the same order by chance one time in six, and five only one time in 120.
+const MIN_TELLING_BROKERS: usize = 5;
 /// The order of values that differ by less than this fraction is noise.
 const MIN_SPREAD: f64 = 0.02;
 
@@ -117,6 +119,14 @@ impl RankedBrokers {
             .max_by_key(|row| row.condition)
     }
 
+    /// Whether the order of the brokers is worth a finding.
+    pub fn has_telling_order(&self) -> bool {
+        self.ranking.as_ref().is_some_and(|ranking| {
+            ranking.spearman.is_some() && ranking.rows.len() >= MIN_TELLING_BROKERS
+        })
+    }
+
+    /// It always has the date, because it also heads a downloaded chart.
     pub fn title(&self, at: Micros) -> String {
         let most_led = self.rows.first().and_then(|row| row.condition);
         let finding = match self.ranking.as_ref().zip(self.worst_stall()) {
@@ -132,7 +142,7 @@ impl RankedBrokers {
             }
             _ => "Leaders and stalls per broker",
         };
-        format!("{finding} at {}", at.clock().get(..5).unwrap_or_default())
+        format!("{finding} at {}", at.short())
     }
 }
 

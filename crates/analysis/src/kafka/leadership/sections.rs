@@ -2,7 +2,7 @@
 
 use super::analysis::Analysis;
 use super::disagreement::{self, DISAGREEMENT_TITLE};
-use super::headline::qualify_remedy;
+use super::headline::{draft_finding, qualify_remedy};
 use super::history::{History, has_inferred_zero};
 use super::ranked::{RankedBrokers, RankedRow};
 use super::reading::Snapshot;
@@ -239,6 +239,7 @@ fn build_ranking_section(analysis: &Analysis, replicas: &ReplicaProblems) -> Lea
         title: "Leaders per broker".to_owned(),
         about: format!("Partitions led per broker, {} UTC, {description}.", at.day_time()),
         said: distribution.describe(),
+        claim: draft_finding(analysis),
         remarks: analysis.remarks.clone(),
         cites: std::iter::once(*id).chain(analysis.group).collect(),
         // A range reading is pinned from its history, which is what a document shows of it.
@@ -329,9 +330,6 @@ fn add_ranking(section: &mut LeadershipSection, analysis: &Analysis, ranked: &Ra
             ranking.apart.join(", ")
         ));
     }
-    section.claim = ranking
-        .spearman
-        .map(|_| format!("At {} UTC: {}", analysis.snapshot.at.short(), ranked.sentence));
 }
 
 fn build_ranking_table(distribution: &Distribution, ranked: &RankedBrokers) -> Table {

@@ -409,7 +409,7 @@ async fn a_stall_outside_the_top_leader_is_reported() {
     let (of, _) = add_even_leadership(&mut fixture).await;
     assert_eq!(
         fixture.page(of, "").await.sheets[0].title,
-        "Who leads most does not stall most at 13:10"
+        "Who leads most does not stall most at 10 Sep 13:10"
     );
 }
 

@@ -5,7 +5,8 @@
 //! brokers that are beyond a limit, and the history has a point only where a count changes.
 
 use super::{
-    LeadershipMetric, QueryFilter, Source, add_label, build_queries, query_for, write_net_change,
+    LeadershipMetric, QueryFilter, RUNNING, Source, add_label, build_queries, query_for,
+    write_net_change,
 };
 use crate::kafka::brokers::broker_label;
 use crate::kafka::ranking::{BUSY_IDLE, SLOW_FOLLOWER_MS};
@@ -52,7 +53,7 @@ impl PresentQueries {
         let led = source.select_leader_count()?;
         let signals = [LeadershipMetric::ProcessorIdle, LeadershipMetric::FollowerLocalTime];
         let signals =
-            signals.into_iter().filter_map(|signal| write_signal(&source, signal)).collect();
+            signals.into_iter().filter_map(|signal| write_signal(&source, signal, &led)).collect();
         Some(Self { counts: write_counts(&source, &led), led, signals })
     }
 
@@ -133,18 +134,20 @@ fn write_counts(source: &Source<'_>, led: &str) -> String {
     parts.join(" or ")
 }
 
-/// A signal with its context, for the brokers that are beyond its fixed limit.
-fn write_signal(source: &Source<'_>, signal: LeadershipMetric) -> Option<String> {
+/// A signal with its context, for the brokers that are starting or beyond its fixed limit.
+fn write_signal(source: &Source<'_>, signal: LeadershipMetric, led: &str) -> Option<String> {
     let value = query_for(signal, source.names, source.only)?;
-    let suspects = if signal == LeadershipMetric::ProcessorIdle {
+    let mut suspects = if signal == LeadershipMetric::ProcessorIdle {
         // The highest value shows whether the exporter gives ratios or percentages.
         format!(
-            "{value} < {BUSY_IDLE} or topk(1, {value}) \
+            "{value} < {BUSY_IDLE} or topk(1, {value} and on (job, instance, pod) {led}) \
              or ({value} < 100 * {BUSY_IDLE} and on () max({value}) > {MAX_PROCESSOR_IDLE})"
         )
     } else {
         format!("{value} > {SLOW_FOLLOWER_MS}")
     };
+    let state = source.select_gauge("kafkaserver", "BrokerState");
+    suspects.extend(state.map(|state| format!(" or {state} < {RUNNING}")));
     let with_context = build_queries(signal, source.names, source.only, None).pop()?;
     Some(format!("({with_context}) and on (job, instance, pod) ({suspects})"))
 }

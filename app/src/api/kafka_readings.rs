@@ -1,0 +1,66 @@
+//! The readings with which pages follow an ongoing Kafka incident.
+
+use super::codec::Text;
+use api::error::ApiError;
+use api::kafka_readings::{FollowedPage, Moment};
+use evidence::time::Micros;
+use ledger::id::{CommandId, Slug, StreamKey};
+use leptos::prelude::*;
+use serde::{Deserialize, Serialize};
+use server_fn::codec::GetUrl;
+#[cfg(feature = "ssr")]
+use {
+    super::request::{redirect_locally, request_context},
+    crate::features::analyses::followed::link_stored_reading,
+    crate::features::overview::leader_bars::draw_leaders_card,
+    api::kafka_readings::ShownReading,
+};
+
+/// The overview's card "Partitions led".
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct LeadersCard {
+    /// Markup in which all user text is escaped. Empty if there is no card.
+    pub(crate) html: String,
+    /// The time of the counts, while they are live.
+    pub(crate) live_at: Option<Micros>,
+    pub(crate) is_followed: bool,
+    /// Whether it takes the place of a card of stored leadership, which nobody has pinned.
+    pub(crate) replaces_stored: bool,
+}
+
+#[server(prefix = "/rpc", endpoint = "overview-leaders", input = GetUrl, output = Text)]
+pub async fn load_leaders_card(
+    slug: Slug,
+    #[server(default)] at: Option<Micros>,
+) -> Result<LeadersCard, ApiError> {
+    let (backend, session) = request_context().await?;
+    let snapshot = backend.load_snapshot(&session, &slug, at).await?;
+    Ok(draw_leaders_card(backend.as_ref(), &session, &slug, &snapshot.state, at).await)
+}
+
+/// `None` unless the page of the analysis follows the incident.
+#[server(prefix = "/rpc", endpoint = "kafka-reading", input = GetUrl, output = Text)]
+pub async fn load_followed_page(
+    slug: Slug,
+    analysis: String,
+    #[server(default)] moment: Moment,
+) -> Result<Option<FollowedPage>, ApiError> {
+    let (backend, session) = request_context().await?;
+    backend.follow_page(&session, &slug, &analysis, moment).await
+}
+
+/// Stores the reading of the time `at` as evidence, and redirects to a finding that is drafted from it.
+#[server(prefix = "/rpc", endpoint = "store-kafka-reading")]
+pub async fn store_reading(
+    slug: Slug,
+    command_id: CommandId,
+    analysis: String,
+    stream: StreamKey,
+    at: Micros,
+) -> Result<(), ApiError> {
+    let (backend, session) = request_context().await?;
+    let shown = ShownReading { analysis, stream, at };
+    let stored = backend.store_reading(&session, &slug, &command_id, shown.clone()).await?;
+    redirect_locally(&format!("/i/{slug}/{}", link_stored_reading(&shown, &stored)));
+    Ok(())
+}

@@ -1,0 +1,36 @@
+//! Keeps the card "Partitions led" current. The server draws it.
+
+use crate::api::kafka_readings::{LeadersCard, load_leaders_card};
+use crate::features::charts::refresh::{
+    CURRENT_SECS, PRESENT_INTERVAL, keep_current, poll, reload_with_status,
+};
+use crate::ui::page::PageContext;
+use crate::ui::time::use_clock;
+use leptos::prelude::*;
+
+/// `initial` shows the incident at `seq`.
+pub(super) fn follow_leaders(
+    page: PageContext,
+    initial: LeadersCard,
+    seq: u64,
+) -> RwSignal<LeadersCard> {
+    let card = RwSignal::new(initial);
+    let is_stale = keep_current(card, seq, move |at| load_leaders_card(page.slug(), at));
+    reload_with_status(page, is_stale);
+    poll(is_stale, Memo::new(move |_| card.read().is_followed.then_some(PRESENT_INTERVAL)));
+    card
+}
+
+/// The link is outside the drawn markup, so that it keeps the focus when a reading arrives.
+pub(super) fn render_leaders(page: PageContext, card: RwSignal<LeadersCard>) -> AnyView {
+    let clock = use_clock();
+    let is_late =
+        move || card.read().live_at.is_some_and(|at| at.plus_secs(CURRENT_SECS) < clock.get());
+    view! {
+        <section class="card overview-leaders" class:late=is_late aria-label="Partitions led">
+            <div inner_html=move || card.read().html.clone()></div>
+            <a class="link" href=page.path("leadership")>"Leadership"</a>
+        </section>
+    }
+    .into_any()
+}

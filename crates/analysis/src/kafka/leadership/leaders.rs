@@ -1,0 +1,193 @@
+//! Reduces a reading of the present, or stored evidence, to each broker's counts and state.
+
+use super::Loader;
+use super::cards::{MAX_SEARCHED_BYTES, label_broker};
+use super::headline::{describe_counts, list_idle, qualify_remedy, shorten_names};
+use super::history::{BrokerHistory, History};
+use super::ranked::RankedRow;
+use crate::registry::{Builder, Context, EvidenceStore, Shared};
+use api::error::ApiError;
+use api::leaders::{Balance, BrokerLeaders, BrokerState, Leaders, Span};
+use api::records::LeadershipParams;
+use evidence::kafka::{
+    Broker, Condition, CountChange, Distribution, PresentCounts, Totals, Unavailability,
+};
+use evidence::reading::Series;
+use evidence::time::Micros;
+use std::sync::Arc;
+
+/// The first reading, whose past comes from the response to the query of the history.
+pub fn start_leaders(counts: &PresentCounts, history: &[Series], at: Micros) -> Leaders {
+    describe_present(counts, at, |broker, _| join_spans(&counts.list_changes(broker, history), at))
+}
+
+/// A reading that follows `previous` without a gap.
+pub fn continue_leaders(counts: &PresentCounts, previous: &Leaders, at: Micros) -> Leaders {
+    describe_present(counts, at, |_, name| {
+        let own = previous.brokers.iter().find(|broker| broker.name == name);
+        let mut spans = own.map(|broker| broker.spans.clone()).unwrap_or_default();
+        if let Some(last) = spans.last_mut().filter(|last| last.end == previous.at) {
+            last.end = at;
+        }
+        spans
+    })
+}
+
+/// `list_past` gives the spans of a broker, of which one ends at `at` if it was reporting until then.
+fn describe_present(
+    counts: &PresentCounts,
+    at: Micros,
+    list_past: impl Fn(&Broker, &str) -> Vec<Span>,
+) -> Leaders {
+    let brokers = &counts.distribution.counts().brokers;
+    let to_row = |broker: &Broker| RankedRow {
+        broker: broker.clone(),
+        value: None,
+        condition: counts.find_condition(broker),
+        condition_at: at,
+        measured: String::new(),
+    };
+    let rows: Vec<RankedRow> = brokers.iter().map(to_row).collect();
+    let mut leaders = summarize(&counts.distribution, &rows, at);
+    for (shown, broker) in leaders.brokers.iter_mut().zip(brokers) {
+        shown.spans = list_past(broker, &shown.name);
+        end_with(
+            &mut shown.spans,
+            CountChange { at, led: broker.led.filter(|_| broker.out.is_none()) },
+        );
+    }
+    leaders
+}
+
+/// A change is dated a second before the reading, so that only the current count has a span up to it.
+fn end_with(spans: &mut Vec<Span>, CountChange { at, led }: CountChange) {
+    let start = at.plus_secs(-1);
+    if let Some(last) = spans.last_mut().filter(|last| last.end == at) {
+        if Some(last.led) == led {
+            return;
+        }
+        last.end = start;
+    }
+    spans.retain(|span| span.start < span.end);
+    spans.extend(led.map(|led| Span { start, end: at, led }));
+}
+
+/// Each count holds until the next change, and the last one until `end`.
+fn join_spans(changes: &[CountChange], end: Micros) -> Vec<Span> {
+    let ends = changes.iter().skip(1).map(|change| change.at).chain([end]);
+    let mut spans: Vec<Span> = Vec::new();
+    for (change, end) in changes.iter().zip(ends) {
+        match (spans.last_mut(), change.led) {
+            (Some(last), Some(led)) if last.end == change.at && last.led == led => last.end = end,
+            (_, Some(led)) => spans.push(Span { start: change.at, end, led }),
+            (_, None) => {}
+        }
+    }
+    spans
+}
+
+/// The counts at the end of the evidence that the Leadership page shows by default.
+pub async fn load_stored_leaders(context: &dyn Context) -> Result<Option<Leaders>, ApiError> {
+    let build: Builder =
+        Box::new(|store| Box::pin(async move { Ok(Arc::new(read_stored(store).await) as Shared) }));
+    let seq = context.evidence().state().seq;
+    let shared = context.recall("leadership leaders".to_owned(), seq, build).await?;
+    Ok(shared.downcast_ref::<Option<Leaders>>().cloned().flatten())
+}
+
+async fn read_stored(store: &dyn EvidenceStore) -> Option<Leaders> {
+    let loader = Loader::new(store);
+    let readings = loader.list_readings_up_to(MAX_SEARCHED_BYTES).await;
+    let reading = loader.select_reading(None, None, &readings).await.ok()?.reading?;
+    let at = *reading.times().last()?;
+    // The history of other evidence may count other topics.
+    let over = reading.id.to_string();
+    let params = LeadershipParams { at: at.rfc3339(), over, ..LeadershipParams::default() };
+    let (analysis, _) = loader.analyze(reading, params, &[], Micros(0)).await.ok()?;
+    let rows = analysis.ranking.as_ref().map_or(&[][..], |ranked| &ranked.rows);
+    let mut leaders = summarize(&analysis.snapshot.distribution, rows, analysis.snapshot.at);
+    if let Some(history) = &analysis.history {
+        for shown in &mut leaders.brokers {
+            let own = history.brokers.iter().find(|broker| broker.label == shown.name);
+            shown.spans = own.map(|own| list_stored_spans(history, own, at)).unwrap_or_default();
+        }
+    }
+    Some(leaders)
+}
+
+fn list_stored_spans(history: &History, broker: &BrokerHistory, end: Micros) -> Vec<Span> {
+    let mut changes = Vec::new();
+    for (&at, led) in history.times.iter().zip(&broker.sampled) {
+        changes.push(CountChange { at, led: led.filter(|_| !broker.inferred_at.contains(&at)) });
+        if history.gaps.iter().any(|gap| gap.start == at) {
+            changes.push(CountChange { at, led: None });
+        }
+    }
+    join_spans(&changes, end)
+}
+
+/// Everything but the spans.
+fn summarize(distribution: &Distribution, rows: &[RankedRow], at: Micros) -> Leaders {
+    let (all, missing) = (&distribution.counts().brokers, distribution.list_missing());
+    let mut leaders = Leaders::default();
+    for broker in all {
+        let row = rows.iter().find(|row| row.broker.id == broker.id);
+        let mut shown = BrokerLeaders::default();
+        shown.name = label_broker(broker, all);
+        shown.led = broker.led;
+        shown.state = match row.and_then(|row| row.condition) {
+            Some(Condition::Blocked) => BrokerState::Blocked,
+            Some(Condition::Elevated) => BrokerState::Elevated,
+            Some(Condition::Starting) => BrokerState::Starting,
+            _ if missing.contains(&broker) || broker.out == Some(Unavailability::DidNotReport) => {
+                BrokerState::NotReporting
+            }
+            _ => BrokerState::Normal,
+        };
+        leaders.brokers.push(shown);
+    }
+    leaders.at = at;
+    leaders.even_share = distribution.totals().map(Totals::even_share);
+    leaders.balance = judge_balance(distribution);
+
+    let mut results = describe_counts(distribution, rows, at).into_iter();
+    let mut coverage = distribution.describe_coverage();
+    let mut advice = distribution.describe_replicas();
+    advice.extend(qualify_remedy(distribution).map(str::to_owned));
+    // Without a total, the coverage ends with the reason.
+    let summary = results.next().or_else(|| coverage.pop()).unwrap_or_default();
+    leaders.summary = shorten_names(distribution, summary);
+    let lines = [results.collect(), coverage, advice].into_iter().filter(|line| !line.is_empty());
+    leaders.caveats = lines.map(|line| shorten_names(distribution, line.join(" "))).collect();
+    leaders
+}
+
+fn judge_balance(distribution: &Distribution) -> Balance {
+    if distribution.counts().no_leader > Some(0) {
+        return Balance::Leaderless;
+    }
+    if !distribution.list_missing().is_empty() {
+        return Balance::BrokerMissing;
+    }
+    let Some(totals) = distribution.totals() else { return Balance::Unknown };
+    let has_excess = totals.by_load().first().is_some_and(|(_, led)| totals.is_skewed(*led));
+    // In a large cluster, the partitions of an idle broker add little to any of the others.
+    if has_excess || !list_idle(distribution).is_empty() { Balance::Skewed } else { Balance::Even }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_broker_that_stops_reporting_has_a_gap_instead_of_a_zero() {
+        let time = Micros::from_secs;
+        let change = |secs, led| CountChange { at: time(secs), led };
+        let span = |start, end, led| Span { start: time(start), end: time(end), led };
+        let changes =
+            [change(0, Some(14)), change(15, Some(14)), change(30, None), change(60, Some(0))];
+        let mut spans = join_spans(&changes, time(90));
+        end_with(&mut spans, change(90, Some(14)));
+        assert_eq!(spans, [span(0, 30, 14), span(60, 89, 0), span(89, 90, 14)]);
+    }
+}

@@ -1,0 +1,139 @@
+//! Shares one reading of a source among everybody who looks, on all servers.
+//!
+//! Nothing is scheduled: a reading is taken when somebody needs one and the last is too old. Like a
+//! watch, it obeys the source's policy and queue, skips a stressed source and stores no response.
+
+use crate::{Engine, failed};
+use api::error::ApiError;
+use async_trait::async_trait;
+use evidence::time::Micros;
+use ledger::id::ActorId;
+use sources::clock::is_recent;
+use std::time::Duration;
+use store::coordination::{Retention, SharedValue};
+
+pub(super) const INTERVAL_SECS: i64 = 15;
+/// A reading that has outlasted three intervals no longer describes the present.
+pub(super) const MAX_AGE_SECS: i64 = 3 * INTERVAL_SECS;
+/// A page waits this long for a slow source, and then shows what is known.
+const MAX_WAIT: Duration = Duration::from_secs(1);
+const RETENTION: Retention = Retention::Expiring(Duration::from_secs(300));
+
+/// Something that is read again and again.
+#[async_trait]
+pub(super) trait Subject: Send + Sync + 'static {
+    type Reading: SharedReading;
+
+    fn source(&self) -> &str;
+    /// The key of the shared reading. It must not contain text of the incident, because a redaction could
+    /// not remove that.
+    fn name(&self) -> String;
+    /// A failure of the source is a reading too, so that it is not asked again at once.
+    async fn read(
+        &self,
+        engine: &Engine,
+        who: &ActorId,
+        previous: Self::Reading,
+    ) -> Result<Self::Reading, ApiError>;
+}
+
+pub(super) trait SharedReading: SharedValue + Clone + 'static {
+    fn read_at(&self) -> Micros;
+    /// How long it is used before the next one is taken.
+    fn fresh_secs(&self) -> i64 {
+        INTERVAL_SECS
+    }
+    /// What to show instead, when `problem` prevents the next reading.
+    fn outdate(self, now: Micros, problem: String) -> Self;
+}
+
+impl Engine {
+    /// The shared reading, or why the viewer cannot have a current one.
+    pub(super) async fn read_briefly<S: Subject>(
+        &self,
+        subject: S,
+        viewer: ActorId,
+    ) -> Result<S::Reading, ApiError> {
+        let (source, key, now) = (subject.source().to_owned(), subject.name(), self.clock.now());
+        match self.authorize_source(&viewer, &source).await {
+            Err(ApiError::Refused { .. }) => {
+                return Ok(
+                    S::Reading::default().outdate(now, format!("You have no access to {source}."))
+                );
+            }
+            authorized => authorized?,
+        }
+        let known: S::Reading = self.coordination().get(&key).await.map_err(failed)?;
+        if !self.may_query_unasked(&source).await {
+            return Ok(known.outdate(now, describe_stress(&source)));
+        }
+        if self.is_fresh_reading(&known) {
+            return Ok(known);
+        }
+        let is_being_read =
+            self.coordination().is_held(&name_reader(&key)).await.map_err(failed)?;
+        let engine = self.clone();
+        // Spawn a task, so that a slow reading is there for the next request.
+        let mut task = tokio::spawn(async move { engine.read_shared(&subject, &viewer).await });
+        let reading = match tokio::time::timeout(MAX_WAIT, &mut task).await {
+            Ok(read) => read.map_err(failed)??,
+            Err(_) => {
+                // Otherwise every poll would leave a task behind for as long as a source hangs.
+                if is_being_read {
+                    task.abort();
+                }
+                self.coordination().get(&key).await.map_err(failed)?
+            }
+        };
+        if !is_recent(reading.read_at(), MAX_AGE_SECS, self.clock.now()) {
+            return Ok(reading.outdate(now, format!("{source} has not answered yet.")));
+        }
+        Ok(reading)
+    }
+
+    /// The caller has authorized `who` for the source.
+    pub(super) async fn read_shared<S: Subject>(
+        &self,
+        subject: &S,
+        who: &ActorId,
+    ) -> Result<S::Reading, ApiError> {
+        let (coordination, source, key) = (self.coordination(), subject.source(), subject.name());
+        let known: S::Reading = coordination.get(&key).await.map_err(failed)?;
+        if self.is_fresh_reading(&known) {
+            return Ok(known);
+        }
+        let lease_name = name_reader(&key);
+        let Some(_lease) = coordination.try_lock(&lease_name).await.map_err(failed)? else {
+            // Somebody else is reading. Their result counts however long it takes.
+            drop(coordination.lock(&lease_name).await.map_err(failed)?);
+            return coordination.get(&key).await.map_err(failed);
+        };
+        let known: S::Reading = coordination.get(&key).await.map_err(failed)?;
+        if self.is_fresh_reading(&known) {
+            return Ok(known);
+        }
+        let permits = self.sources.find(source).ok_or(ApiError::Missing)?.config().policy.permits;
+        let _turn = self.0.reading_paces.wait_for_turn(source, permits).await.map_err(failed)?;
+        // The source may have been marked as stressed during the wait.
+        if !self.may_query_unasked(source).await {
+            return Ok(known.outdate(self.clock.now(), describe_stress(source)));
+        }
+        let reading = subject.read(self, who, known).await?;
+        let replace = |shared: &mut S::Reading, _: &[_]| shared.clone_from(&reading);
+        coordination.update(&key, RETENTION, replace).await.map_err(failed)?;
+        Ok(reading)
+    }
+
+    fn is_fresh_reading(&self, reading: &impl SharedReading) -> bool {
+        is_recent(reading.read_at(), reading.fresh_secs(), self.clock.now())
+    }
+}
+
+fn describe_stress(source: &str) -> String {
+    format!("{source} is stressed or paused.")
+}
+
+/// Whoever holds this lease takes the reading.
+fn name_reader(reading: &str) -> String {
+    format!("{reading}/reader")
+}
