@@ -81,9 +81,11 @@ impl Engine {
     ) -> Result<Vec<EvidenceId>, ApiError> {
         // The metric checks may have started solo mode.
         let state = self.state(ledger).await?;
-        let works_alone = state.incident.as_ref().is_some_and(|incident| {
-            incident.solo && state.is_same_person(&incident.coordinator, &actor.id)
-        });
+        let person = state.find_agent_owner(&actor.id).unwrap_or_else(|| actor.id.clone());
+        let works_alone = state
+            .incident
+            .as_ref()
+            .is_some_and(|incident| incident.solo && incident.coordinator == person);
         let (window, matchers) = (metric_check.query.window, &metric_check.check.matchers);
         let mut searched = BTreeSet::new();
         let mut queued = Vec::new();
