@@ -53,10 +53,13 @@ pub const PGBOUNCER: Program =
 pub const JDK: Program = Program {
     names: &["javac"],
     packages: &["default-jdk-headless"],
-    purpose: "a search engine; JDK 17 or newer",
+    purpose: "a search engine and Kafka; JDK 17 or newer",
 };
-pub const MAVEN: Program =
-    Program { names: &["mvn"], packages: &["maven"], purpose: "the search engine's libraries" };
+pub const MAVEN: Program = Program {
+    names: &["mvn"],
+    packages: &["maven"],
+    purpose: "the jars of the search engine and Kafka",
+};
 pub const NGINX: Program =
     Program { names: &["nginx"], packages: &["nginx"], purpose: "a reverse proxy" };
 pub const OPENSSL: Program =

@@ -38,7 +38,7 @@ impl Tier {
             Self::Basic => vec![Unit, Rules, Api],
             Self::System => vec![Fmt, Js, Clippy, Compat, Servers, Browser, Postgres, Lab],
             Self::Release => {
-                vec![Site, Browser, Sweeps, Doc, Pure, Stress, Clients, Counts, Package]
+                vec![Site, Browser, Sweeps, Doc, Pure, Stress, Clients, Kafka, Counts, Package]
             }
         }
     }
@@ -64,12 +64,13 @@ pub enum Group {
     Pure,
     Stress,
     Clients,
+    Kafka,
     Counts,
     Package,
 }
 
 impl Group {
-    pub const ALL: [Self; 19] = [
+    pub const ALL: [Self; 20] = [
         Self::Unit,
         Self::Rules,
         Self::Api,
@@ -87,6 +88,7 @@ impl Group {
         Self::Pure,
         Self::Stress,
         Self::Clients,
+        Self::Kafka,
         Self::Counts,
         Self::Package,
     ];
@@ -116,6 +118,7 @@ impl Group {
             Self::Pure => "`evidence` and `ledger` with all features compile for the browser",
             Self::Stress => "load, the largest inputs and repeated crashes",
             Self::Clients => "API fuzzing and the SDKs of agents",
+            Self::Kafka => "the wall during a crash and an election in a real Kafka cluster",
             Self::Counts => "the instruction counts of the hot paths",
             Self::Package => "the Debian package and its sandbox, under systemd; needs root",
         }
@@ -127,7 +130,7 @@ impl Group {
         use Group::*;
         Duration::from_mins(match self {
             Unit | Rules | Api | Fmt | Js | Compat | Servers | Browser | Postgres | Lab => 10,
-            Sweeps | Site | Stress | Clients | Counts | Package => 30,
+            Sweeps | Site | Stress | Clients | Kafka | Counts | Package => 30,
             // These may have to compile every dependency first.
             Clippy | Doc | Pure => 45,
         })
@@ -178,6 +181,7 @@ impl Group {
                 &[GIT, PYTHON, VIRTUALENV, POSTGRES, NGINX, PROMETHEUS, PROMTOOL, FAKETIME]
             }
             Self::Clients => &[PROMETHEUS, VIRTUALENV],
+            Self::Kafka => &[CHROMIUM, PROMETHEUS, JDK, MAVEN],
             Self::Counts => &[PROMETHEUS, VALGRIND, FAKETIME],
             Self::Package => &[DEBOOTSTRAP, NSPAWN, NSENTER],
         }

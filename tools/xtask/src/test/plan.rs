@@ -75,9 +75,10 @@ const NODE_REPORTERS: [&str; 4] = [
 ];
 const DENY_WARNINGS: [&str; 3] = ["--", "-D", "warnings"];
 
-/// This check gives itself only 52 seconds, which other jobs beside it could use up.
+/// This check gives itself only 52 seconds, which other jobs beside it could use up. On a busy
+/// machine, Kafka loses brokers that the test did not kill.
 pub fn must_run_alone(job: &Job) -> bool {
-    job.name == "tests/compat/b425576/check.py"
+    job.name == "tests/compat/b425576/check.py" || job.group == Group::Kafka
 }
 
 /// The chosen groups.
@@ -118,8 +119,13 @@ impl Plan<'_> {
     pub fn choose_wasm(&self) -> Option<Profile> {
         if self.has(Group::Site) {
             Some(Profile::Release)
-        } else if self.has_any(&[Group::Browser, Group::Postgres, Group::Lab, Group::Sweeps])
-            || self.lints_by_building()
+        } else if self.has_any(&[
+            Group::Browser,
+            Group::Postgres,
+            Group::Lab,
+            Group::Sweeps,
+            Group::Kafka,
+        ]) || self.lints_by_building()
         {
             Some(Profile::Test)
         } else {
@@ -231,6 +237,7 @@ impl Plan<'_> {
             Group::Servers => jobs = self.list_folder(group, "tests/servers")?,
             Group::Site => jobs = self.list_folder(group, "tests/site")?,
             Group::Clients => jobs = self.list_folder(group, "tests/clients")?,
+            Group::Kafka => jobs = self.list_folder(group, "tests/kafka")?,
             Group::Counts => jobs = self.list_folder(group, "tests/counts")?,
             Group::Package => {
                 jobs = self.list_folder(group, "tests/package")?;
