@@ -18,6 +18,7 @@ export const MAX_WAIT_MS = 360_000;
 
 const POM = fileURLToPath(new URL("../kafka/pom.xml", import.meta.url));
 const RULES = fileURLToPath(new URL("../samples/kafka-live/alert-rules.yml", import.meta.url));
+const EXPORTER_JAR = "io.prometheus.jmx.jmx_prometheus_javaagent.jar";
 const CLUSTER_ID = Buffer.from("inquest-test-lab").toString("base64url");
 const LIGHT_JVM = ["-Xms64m", "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
 /** Each broker is the preferred leader of four partitions. */
@@ -29,7 +30,7 @@ async function fetchJars() {
   const jars = join(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "inquest-lab", `kafka-${digest}`);
   if (existsSync(jars)) return jars;
   const partial = `${jars}.${process.pid}`;
-  const goal = ["dependency:copy-dependencies", "-Dmdep.stripVersion", `-DoutputDirectory=${partial}`];
+  const goal = ["dependency:copy-dependencies", "-Dmdep.stripVersion", "-Dmdep.prependGroupId", `-DoutputDirectory=${partial}`];
   await promisify(execFile)("mvn", ["--quiet", "--batch-mode", "--file", POM, ...goal]);
   await rename(partial, jars);
   return jars;
@@ -121,7 +122,7 @@ export async function startKafka(context) {
   const format = ({ name }) => programs.run(name, [...java, "kafka.tools.StorageTool", "format", "-t", CLUSTER_ID, "-c", `${name}.properties`]);
   const runTool = (tool, ...args) => programs.run(tool, [...java, `org.apache.kafka.tools.${tool}`, "--bootstrap-server", bootstrap, ...args]);
   function startNode({ name, exporter }) {
-    const options = [`-javaagent:${join(jars, "jmx_prometheus_javaagent.jar")}=${exporter}:exporter.yml`, "-Dlog4j.configuration=file:log4j.properties"];
+    const options = [`-javaagent:${join(jars, EXPORTER_JAR)}=${exporter}:exporter.yml`, "-Dlog4j.configuration=file:log4j.properties"];
     return programs.serve(name, [...java, ...options, "kafka.Kafka", `${name}.properties`], "Kafka Server started");
   }
 
