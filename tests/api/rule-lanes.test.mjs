@@ -38,7 +38,8 @@ test("firing rules come first, then the latest to clear, and those beyond six ar
   const markup = (await loadScreen()).other_alerts;
   assert.match(markup, /class="rule-times"><span>\d+ \w{3} \d\d:\d\d</);
   assert.doesNotMatch(markup, /<img|success/);
-  for (const page of ["", "/wall"]) assert.match(await read(page), />2 more: 2 cleared</);
+  assert.match(await read(""), />2 more: 2 cleared</);
+  assert.match(await read("/wall"), />2 firing, 6 cleared<.*>2 more<.*>As last reported</);
 });
 
 test("a rule that is set aside stays visible, and prevents mitigation again once it is restored", async () => {

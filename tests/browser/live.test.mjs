@@ -60,14 +60,14 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   await submitDialog(dialog(page), "Change status");
 
   const wall = (await site.open(browser, site.ben, `/i/${slug}/wall`)).page;
-  const wallChart = wall.getByRole("region", { name: "Key chart" });
-  assert.match(await wallChart.innerText(), /Resolved at.*0% since/s);
+  const wallChart = wall.locator(".wall-lanes");
+  assert.match(await wallChart.innerText(), /1 cleared.*0% since/s);
   // A shorter recovery would rightly be called brief.
   await sleep(Math.max(0, (fixed + 30) * 1000 - Date.now()));
   const brokenAgain = site.shop.deploy("1.1.1", true);
   await hear(/an alert is firing again/);
   await see(/Firing since.*% over the last 10 s, normally 0%\. It began to fail again at.*OrdersFail cleared at [\d:]+; failed again at/s);
-  await wallChart.filter({ hasText: /Firing since.*% over the last/s }).waitFor({ timeout: PATIENCE_MS });
+  await wallChart.filter({ hasText: /1 firing.*% over the last/s }).waitFor({ timeout: PATIENCE_MS });
   assert.match((await call("/briefing")).alert.now, /It began to fail again/);
   await wall.getByText(/Out of date: A-2 was followed by another outage/).waitFor({ timeout: PATIENCE_MS });
   assert.match(await (await site.ada.get("/")).text(), /The trouble came back after the last status/);

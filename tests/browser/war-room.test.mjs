@@ -351,7 +351,7 @@ step("the test rules H-2 out, and no status still calls it leading", async () =>
   await expectInboxes({ forAda: [ruledOut], forLena: [ruledOut] });
   await expectText(status(ada), ["Out of date: H-2 was ruled out", /Draft H-2 .*was ruled out.*No hypothesis is leading/]);
   await expectText(region(wall, "Status"), ["Out of date: H-2 was ruled out"]);
-  await expectText(region(wall, "Latest decision"), [`Ruled out by ${MAX}: ${TRIGGER}`]);
+  await region(wall, "Hypotheses").filter({ hasText: `Ruled out${TRIGGER}` }).waitFor();
   const copy = await readChatCopy(ada);
   assert.match(copy, /^Status .*: Out of date\. H-2 was ruled out/m);
   assert.doesNotMatch(copy, /leading/i);
@@ -370,7 +370,7 @@ step("the other engineer is warned before recording a trigger and a cause for H-
   }
 
   await expectText(region(ada, "Contradiction about H-2"), ["F-5 and F-6 support H-2, which was ruled out", /F-6 by Lena/, CAUSE, WEAK_RESULT]);
-  await expectText(region(wall, "Explanation"), ["F-5 and F-6 support H-2"]);
+  await expectText(region(wall, "Hypotheses"), ["F-5 and F-6 support H-2"]);
   await expectInboxes({ onAdasPage: [["Contradiction: F-5 and F-6 support H-2, which was ruled out", CAUSE]] });
 });
 
@@ -423,7 +423,7 @@ step("the disputed finding is marked on each screen, in the drafts and in print"
   for (const person of [ada, max, lena]) await expectText(main(person), [`Disputed by Lena: ${OBJECTION}`], ["Fits the evidence"]);
   await expectText(region(ada, "Investigation"), ["F-7 is disputed", /Contradictions ?1/]);
   await expectText(status(ada), ["Out of date: F-7 was disputed", /Draft .*A finding is disputed/]);
-  await expectText(region(wall, "Explanation"), ["F-7 is disputed"]);
+  await expectText(region(wall, "Hypotheses"), ["F-7 is disputed"]);
   assert.match(await readChatCopy(ada), new RegExp(`F-7: ${WRONG_STEP} \\(disputed\\)`));
   assert.match(await readPrinted("internal"), new RegExp(`${WRONG_STEP}[^A-Z]*Disputed`));
   assert.match(await readPrinted("management"), /based on a disputed finding/);
@@ -459,7 +459,7 @@ step("the coordinator's conclusion reaches everyone", async () => {
   const marked = ["Root cause, marked by Ada", CONCLUSION];
   await expectInboxes({ forMax: [marked], forLena: [marked] });
   await expectText(region(lena, "Explanation"), ["Root cause", CONCLUSION], ["Depends on"]);
-  await expectText(region(wall, "Explanation"), [`Root cause ${REPORT_TITLE}`], ["Depends on", WRONG_STEP]);
+  await expectText(region(wall, "Hypotheses"), [`Root cause ${REPORT_TITLE}`], ["Depends on", WRONG_STEP]);
 });
 
 step("the status and the chat use the conclusion's words", async () => {
@@ -487,7 +487,6 @@ step("its approval tells everyone who is to do it", async () => {
   await expectInboxes({ forMax: [["Approved, for you to do", ACTION]], forLena: [[`Approved, for ${MAX} to do`, ACTION]] });
   await expectText(strip(lena), [], ["Take", "Start", "Mark done"]);
   await expectText(region(ada, "Who is doing what"), [`${MAX} A-2 ${ACTION}`, /not started/i]);
-  await expectText(region(wall, "Who is doing what"), [`${MAX} ${ACTION}`, /not started/i]);
 });
 
 step("a page with a task in its strip has no barriers", async () => {
@@ -495,11 +494,10 @@ step("a page with a task in its strip has no barriers", async () => {
   assert.deepEqual(await findBarriers(max.page), []);
 });
 
-step("the overview and the wall show that the assignee has taken it", async () => {
+step("the overview shows that the assignee has taken it", async () => {
   await act(max, () => press(strip(max), "Start"));
 
   await expectText(region(ada, "Who is doing what"), [`${MAX} A-2 ${ACTION}`, "In progress"], [/not started/i]);
-  await expectText(region(wall, "Who is doing what"), ["in progress"], [/not started/i]);
   await expectInboxes({ forAda: [[`Approved, and ${MAX} is on it`, ACTION]], forMax: [["Approved, for you to do", ACTION]] });
 });
 
@@ -508,8 +506,8 @@ step("the others hear that it is done", async () => {
 
   const done = [`Done by ${MAX}`, ACTION];
   await expectInboxes({ forAda: [done], forLena: [done] });
-  await expectText(region(wall, "Latest decision"), [`Done by ${MAX}: ${ACTION}`]);
-  for (const screen of [ada, wall]) await expectText(region(screen, "Who is doing what"), [], [ROLLBACK]);
+  await expectText(region(wall, "Last action"), [ROLLBACK]);
+  await expectText(region(ada, "Who is doing what"), [], [ROLLBACK]);
 });
 
 step("the printed report starts with the conclusion, and has the retracted step only as ruled out", async () => {

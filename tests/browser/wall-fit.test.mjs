@@ -1,0 +1,103 @@
+// The wall of a cluster with 30 brokers, from its first minute to a crowded third day, and that of a recurring fault without Kafka.
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { toTime } from "../support/alerts.mjs";
+import { listNotifications, startReplay, toSecs } from "../support/replay.mjs";
+import { startRuleStore } from "../support/rule-store.mjs";
+import { assertBecomes, assertFits, countRows, readLeaderCounts } from "../support/wall.mjs";
+import { launchBrowser } from "./support.mjs";
+
+const HOUR = 3600;
+const FAULT = toSecs("2026-03-02T12:00:00Z");
+const THIRD_DAY = FAULT + 50 * HOUR;
+const BROKER_DOWN = { name: "KafkaBrokerDown", expr: 'up{job="kafka"} == 0', holdSecs: 0 };
+const QUEUE_FULL = { name: "QueueFull", expr: "queue_depth > 100", holdSecs: 0 };
+const LONG_TEXT = "The replicas of the audit topic fall behind whenever the nightly export runs. ".repeat(4);
+/** More than any list has room for. */
+const ROWS = 14;
+
+const countTo = (length) => Array.from({ length }, (_, index) => index + 1);
+const see = (page, text) => page.getByText(text).filter({ visible: true }).first().waitFor();
+
+const browser = await launchBrowser();
+after(() => browser.close());
+
+test("thirty brokers", async (context) => {
+  const store = await startRuleStore(context, [BROKER_DOWN]);
+  const grid = { start: FAULT - HOUR, end: THIRD_DAY + HOUR, step: 30 };
+  // kafka-17 dies, and kafka-23 takes its partitions.
+  const countLed = (broker) => (broker === 17 ? null : broker === 23 ? 2400 : 1200);
+  for (const broker of countTo(30)) {
+    const labels = `{job="kafka",instance="kafka-${broker}:9404"}`;
+    await store.scrape(`up${labels}`, grid, (at) => Number(at < FAULT || broker !== 17));
+    await store.scrape(`kafka_server_replicamanager_leadercount${labels}`, grid, (at) => (at < FAULT ? 1200 : countLed(broker)));
+  }
+  const spells = await store.run(BROKER_DOWN, grid);
+  const others = countTo(8).map((number) => ({ rule: {}, labels: { alertname: `KafkaUnderReplicatedPartitionsInRack${number}` }, fired: FAULT + HOUR, end: FAULT + 9 * HOUR }));
+  const replay = await startReplay(context, store.url, FAULT + 45);
+  const incident = replay.follow(listNotifications("kafka", [...spells, ...others]));
+  await replay.playUntil(FAULT + 45);
+  const { room } = replay;
+  const send = (endpoint, fields) => room.ada.send(endpoint, { slug: incident.slug(), ...fields });
+  const { page } = await room.open(browser, room.ada, `/i/${incident.slug()}/wall`);
+
+  await context.test("in the first minute, the two that moved have lanes, and the others share one", async () => {
+    await page.getByRole("region", { name: "Partitions led" }).filter({ hasText: /kafka-17.*kafka-23.*2400.*28 other brokers\s*1200 each/ }).waitFor();
+    assert.equal(Object.keys(await readLeaderCounts(page)).length, 30);
+    await assertFits(page);
+  });
+
+  await context.test("on the third day, what is left out is counted, and an old retraction stays", async () => {
+    await send("record-finding", { stream: "metrics", text: "The broker is serving again.", evidence: "E-1" });
+    await send("retract-claim", { claim: "F-1", killed_by: "E-2", why: "Only its exporter was up." });
+    await replay.playUntil(THIRD_DAY);
+    for (const number of countTo(ROWS)) {
+      await send("write-paragraph", { text: `Note ${number}. ${LONG_TEXT}` });
+      await send("propose-hypothesis", { text: `The disks of rack ${number} are slower than those of the other racks`, observation: "They are idle", stream: "metrics" });
+    }
+    for (const hours of [30, 2, 1]) await incident.call("/actions", { text: `Moved the export. ${LONG_TEXT}`, done_at: toTime(THIRD_DAY - hours * HOUR) });
+    for (const endpoint of ["write-impact", "set-next-step"]) await send(endpoint, { text: LONG_TEXT.slice(0, 150) });
+    await send("write-stand", { text: `Still down. ${LONG_TEXT}` });
+    await see(page, "Still down.");
+    await assertFits(page);
+    for (const [name, total] of [["Running note", ROWS + 1], ["Hypotheses", ROWS], ["Alerts", 9]]) {
+      await assertBecomes(() => countRows(page, name).then(({ shown, more }) => shown > 0 && shown + more), total);
+    }
+    for (const text of [`Note ${ROWS}.`, "Retracted Only its exporter was up.", /^KafkaBrokerDown$/]) await see(page, text);
+  });
+
+  await context.test("a pinned chart leaves the brokers' counts", async () => {
+    const { id } = await incident.call("/queries", { stream: "metrics", query: "sum(up)", from: toTime(FAULT - HOUR), to: toTime(FAULT + HOUR) });
+    await send("pin-chart", { evidence: id, pinned: "true" });
+    await page.getByRole("region", { name: "Key chart" }).waitFor();
+    assert.equal((await readLeaderCounts(page))["kafka-23"], 2400);
+    await assertFits(page);
+  });
+  await page.close();
+});
+
+test("a recurring fault shows its three worst instances, and its quiet even beside a pinned chart", async (context) => {
+  const store = await startRuleStore(context, [QUEUE_FULL]);
+  const grid = { start: FAULT - 20 * HOUR, end: FAULT + HOUR, step: 30 };
+  const isFailing = (at) => [0, 3, 6].map((hours) => FAULT - hours * HOUR).some((start) => start <= at && at < start + 600);
+  for (const worker of countTo(5)) {
+    await store.scrape(`queue_depth{job="mail",instance="mail-${worker}.example:8080"}`, grid, (at) => (worker === 4 && isFailing(at) ? 500 : worker));
+  }
+  const spells = await store.run(QUEUE_FULL, grid);
+  const replay = await startReplay(context, store.url, FAULT + 120);
+  const incident = replay.follow(listNotifications("mail", spells.slice(-1)));
+  await replay.playUntil(FAULT + 1200);
+  await incident.read();
+  const { page } = await replay.room.open(browser, replay.room.ada, `/i/${incident.slug()}/wall`);
+  const chart = page.getByRole("region", { name: "Key chart" });
+  await chart.filter({ hasText: /2 more.*Quiet for.*mail-3 3 at worst.*mail-4 500 at worst.*mail-5 5 at worst/ }).waitFor();
+  await assertFits(page);
+
+  const { id } = await incident.call("/queries", { stream: "metrics", query: "sum(queue_depth)", from: toTime(FAULT - HOUR), to: toTime(FAULT + 1200) });
+  await replay.room.ada.send("pin-chart", { slug: incident.slug(), evidence: id, pinned: "true" });
+  await chart.filter({ hasNotText: "mail-3" }).waitFor();
+  for (const text of ["3rd time since", "Quiet for"]) await see(page, text);
+  await assertFits(page);
+  await page.close();
+});
