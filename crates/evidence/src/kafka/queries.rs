@@ -475,3 +475,8 @@ fn build_change_series(count: &str, description: &str) -> String {
 pub(super) fn add_label(vector: &str, label: &str, value: &str) -> String {
     format!("label_replace({vector}, \"{label}\", {}, \"\", \"\")", quote(value))
 }
+
+/// The change of the sum of the leader counts `led` over `span`.
+fn write_net_change(led: &str, span: &str) -> String {
+    format!("sum(last_over_time({led}[{span}]) - last_over_time({led}[1h] offset {span}))")
+}

@@ -146,7 +146,7 @@ fn write_signal(source: &Source<'_>, signal: LeadershipMetric, led: &str) -> Opt
     } else {
         format!("{value} > {SLOW_FOLLOWER_MS}")
     };
-    let state = source.select_gauge("kafkaserver", "BrokerState");
+    let state = source.select_bean("kafkaserver", "BrokerState");
     suspects.extend(state.map(|state| format!(" or {state} < {RUNNING}")));
     let with_context = build_queries(signal, source.names, source.only, None).pop()?;
     Some(format!("({with_context}) and on (job, instance, pod) ({suspects})"))
