@@ -23,6 +23,8 @@ const WAIT_FACTOR: f64 = 3.0;
 const CONTRAST_FACTOR: f64 = 4.0;
 /// With less than this share of the writes of every waiting broker, a broker counts as idle.
 const MIN_RATE_SHARE: f64 = 0.05;
+/// A stalled broker may miss a scrape. If its last sample is older than this, it may be dead.
+const MAX_AGE_SCRAPES: f64 = 2.5;
 
 /// The only broker whose writes do not wait long for replication.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -144,7 +146,10 @@ fn read_exception(
     if exception.comparison.find_restart().is_some() {
         return Err("has restarted");
     }
-    if exception.check_samples().is_some() {
+    let age_secs = exception.count_samples().age_secs.unwrap_or_default() as f64;
+    let interval_secs = exception.comparison.cluster.interval_secs;
+    let has_stopped = interval_secs.is_some_and(|secs| age_secs > MAX_AGE_SCRAPES * secs);
+    if has_stopped || exception.check_samples().is_some() {
         return Err("was down or has too few samples");
     }
     let find_rate = |broker: &Assessment<'_>| broker.comparison.incident.rate(PRODUCE);
@@ -199,5 +204,60 @@ impl SlowFollower {
             describe_stage(&self.wait)
         );
         Summary { headline: name_suspect(&self.suspect), details }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::tests::series;
+    use super::super::{QueueMap, RequestMetrics, queue_map};
+    use super::*;
+
+    /// Takes the wait in milliseconds and the writes a minute of the brokers `a`, `b` and `c`.
+    fn read(brokers: &[(f64, f64)], first_count: f64) -> RequestMetrics {
+        let mut all = Vec::new();
+        for (pod, (wait_ms, writes)) in ["a", "b", "c"].into_iter().zip(brokers) {
+            let labels = |name| [("__name__", name), ("pod", pod), ("request", PRODUCE)];
+            let timer = labels("kafka_network_requestmetrics_remotetimems");
+            let waits = [0.9, 1.0, 1.1, 0.95, 1.05].map(|part| part * wait_ms);
+            all.push(series(&[&timer[..], &[("quantile", "0.99")]].concat(), &waits));
+            let counts = [0.0, 1.0, 2.0, 3.0, 4.0].map(|minute| first_count + minute * writes);
+            all.push(series(&labels("kafka_network_requestmetrics_requests_total"), &counts));
+        }
+        RequestMetrics::read(&all).unwrap()
+    }
+
+    const NORMAL: (f64, f64) = (20.0, 600.0);
+    const WAITING: (f64, f64) = (2_000.0, 600.0);
+
+    fn compare(brokers: &[(f64, f64)]) -> QueueMap {
+        queue_map(None, &read(brokers, 9_000.0), Some(&read(&[NORMAL; 3], 0.0)), None).unwrap()
+    }
+
+    #[test]
+    fn the_broker_that_waits_far_less_is_the_suspect() {
+        for own in [NORMAL, (150.0, 600.0)] {
+            assert_eq!(compare(&[WAITING, own, WAITING]).headline(), name_suspect("b"));
+        }
+    }
+
+    #[test]
+    fn there_is_no_suspect_if_all_wait_or_only_one_does() {
+        for brokers in [[WAITING, WAITING, (900.0, 600.0)], [WAITING, NORMAL, NORMAL]] {
+            let QueueMap { said, advice, .. } = compare(&brokers);
+            assert!(!format!("{said} {advice}").contains("replication"), "{said} {advice}");
+        }
+    }
+
+    #[test]
+    fn a_dead_or_idle_broker_is_described_as_such() {
+        for (brokers, reason) in [
+            (vec![WAITING, WAITING], "c, which was down"),
+            (vec![WAITING, WAITING, (20.0, 0.0)], "c, which took almost no"),
+            (vec![WAITING, WAITING, (0.0, 600.0)], "c, which took almost no"),
+        ] {
+            let QueueMap { said, advice, .. } = compare(&brokers);
+            assert!(!said.contains("suspect") && advice.contains(reason), "{said} {advice}");
+        }
     }
 }
