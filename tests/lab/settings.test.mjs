@@ -72,6 +72,18 @@ test("periodic lines, a controller's steps and the settings listed at a start ar
   assert.deepEqual(titles, ["Flag ramp set to 20 (logged)", "Flag ramp set to 5 (logged)", "Flag ramp set to 50 (logged)"]);
 });
 
+test("a starting Kafka broker replays its settings, but what follows is a change", async (t) => {
+  const update = (topic, settings) => `Updating topic ${topic} with new configuration : ${settings}`;
+  const { titles } = await scan(t, [
+    line(100, "Updated connection-accept-rate max connection creation rate to 2147483647"),
+    line(130, update("letters", "retention.ms -> 1000"), { host: "mail-02" }),
+    line(170, update("letters", "max.message.bytes -> 2000")),
+    line(171, update("__consumer_offsets", "compression.type -> producer,cleanup.policy -> compact,segment.bytes -> 104857600")),
+    line(200, update("receipts", "min.insync.replicas -> 3")),
+  ]);
+  assert.deepEqual(titles, ["Setting min.insync.replicas set to 3 (logged)", "Setting retention.ms set to 1000 (logged)"]);
+});
+
 test("a flag that is ramped up and rolled back keeps every step, and a setting that a program tunes is counted", async (t) => {
   const { titles, result } = await scan(t, [
     ...[1, 5, 25, 50, 100, 0].map((share, n) => line(100 * n, `Flag ramp changed to ${share}`)),
