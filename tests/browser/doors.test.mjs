@@ -195,6 +195,7 @@ const writes = [
   // The owner gets as far as hearing that the source has no logs.
   ["explore", { stream: "prometheus" }, OWNER.with(5, 422)],
   ["take-leadership", { stream: "prometheus", what: "leaders" }, [401, 404, 403, 403, 403, 422, 403]],
+  ["store-kafka-reading", { stream: "prometheus", analysis: "leadership", at: "1789045200000000" }, [401, 404, 403, 403, 403, 422, 403]],
   ["take-queue-map", { stream: "prometheus", from: "2026-09-10 13:00", to: "2026-09-10 13:10" }, [401, 404, 403, 403, 403, 422, 403]],
   ["check-numbers", { "claims[0][text]": "It was 12 (E-2)." }, MEMBERS],
   ["ask-question", { stream: "prometheus", text: "Is it even?" }, CONTRIBUTORS],
@@ -376,7 +377,8 @@ const writes = [
 // Server functions called with GET: endpoint, query string and statuses.
 const queries = [
   ...["war-room", "overview", "hypotheses", "post-mortem", "ratings", "frame", "brief", "leadership", "queue-map", "timeline"].map((name) => [name, "", MEMBERS]),
-  ...["chart-cards", "kafka-stream", "leadership-dashboard", "consumer-groups"].map((name) => [name, "", MEMBERS]),
+  ["kafka-reading", "&analysis=leadership", MEMBERS],
+  ...["chart-cards", "overview-leaders", "kafka-stream", "leadership-dashboard", "consumer-groups"].map((name) => [name, "", MEMBERS]),
   ["stream", "stream=people", MEMBERS],
   ["source-restriction", "stream=prometheus", MEMBERS],
   ["stream-page", "stream=people", MEMBERS],

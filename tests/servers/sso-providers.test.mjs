@@ -140,6 +140,17 @@ test("the drawing of an alert that viewers share shows its current value only to
   assert.match(await look(member), /now-value/);
 });
 
+test("the Kafka pages follow the present only for the source's groups", async (context) => {
+  const { site, member, slug } = await openRestrictedIncident(context);
+  const insider = desk(site.address, member);
+  await insider.send("show-kafka-views", { slug, show: "true" });
+  for (const analysis of ["leadership", "consumer_groups"]) {
+    const look = async (viewer) => (await viewer.get(`/rpc/kafka-reading?slug=${slug}&analysis=${analysis}`)).json();
+    assert.doesNotMatch((await look(insider)).problem, /no access/);
+    assert.equal((await look(site.ben)).problem, "You have no access to metrics.");
+  }
+});
+
 test("only the self-signed certificate in ca_file is trusted", async () => {
   assert.equal(await signIn({}), true);
   provider.setSecureContext(await createCertificate("another"));

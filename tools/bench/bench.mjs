@@ -18,6 +18,7 @@ import { measureChanges } from "./changes.mjs";
 import { measureCluster } from "./cluster.mjs";
 import { measureFirstScreen } from "./first-screen.mjs";
 import { measureFollowing } from "./following.mjs";
+import { measureLeadership } from "./leadership.mjs";
 import { measureLookback } from "./lookback.mjs";
 import { measureGit } from "./git.mjs";
 import { GOALS, collectFigures } from "./goals.mjs";
@@ -369,7 +370,7 @@ await prometheus.stop();
 
 const parts = [
   measureCluster, measureMcp, measureWrites, measureNumbers, measureScale, measureHistory, measureReaders, measurePatterns, measureGit,
-  measureChanges, measureParsing, measureAlerts, measureFirstPass, measureFirstScreen, measureFollowing, measureLookback, measureTally, measureTraces,
+  measureChanges, measureParsing, measureAlerts, measureFirstPass, measureFirstScreen, measureFollowing, measureLeadership, measureLookback, measureTally, measureTraces,
 ];
 for (const measure of parts) {
   // One failure must not lose the other figures.

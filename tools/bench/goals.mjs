@@ -36,6 +36,11 @@ export const GOALS = {
   deliveryMs: atMost(100),
   followedIncidentsMib: atMost(500),
   queriesPerReading: atMost(3),
+  electionSeconds: atMost(15),
+  leadershipQueries: atMost(2),
+  unwatchedQueries: atMost(0),
+  leadershipReadingMs: under(500),
+  leadershipReadingKb: under(100),
   largeInputMib: under(512),
 
   instantQueryRatio: under(0.8),

@@ -166,10 +166,10 @@ fn judge_balance(distribution: &Distribution) -> Balance {
     if distribution.counts().no_leader > Some(0) {
         return Balance::Leaderless;
     }
+    let Some(totals) = distribution.totals() else { return Balance::Unknown };
     if !distribution.list_missing().is_empty() {
         return Balance::BrokerMissing;
     }
-    let Some(totals) = distribution.totals() else { return Balance::Unknown };
     let has_excess = totals.by_load().first().is_some_and(|(_, led)| totals.is_skewed(*led));
     // In a large cluster, the partitions of an idle broker add little to any of the others.
     if has_excess || !list_idle(distribution).is_empty() { Balance::Skewed } else { Balance::Even }

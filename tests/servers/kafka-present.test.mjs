@@ -1,0 +1,108 @@
+// The Kafka pages follow a recorded cluster. tests/samples/kafka-live/README.md says what happened, and the lags are Prometheus's own sums.
+
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { test } from "node:test";
+import { fileURLToPath } from "node:url";
+import { post, until } from "../browser/desk.mjs";
+import { serveArchive } from "../browser/prometheus.mjs";
+import { toTime } from "../support/alerts.mjs";
+import { startRelay } from "../support/relay.mjs";
+import { startReplay, toSecs } from "../support/replay.mjs";
+
+const at = (clock) => toSecs(`2027-01-01T${clock}Z`);
+const toText = (html) => html.replace(/<[^>]+>/g, " ").replace(/\s+/g, " ");
+const describe = ({ headline, caveats }) => [headline, ...caveats].join(" ");
+
+test("a Kafka incident follows the present without any setup", async (context) => {
+  const metrics = await serveArchive(fileURLToPath(new URL("../samples/kafka-live/tsdb.tar.gz", import.meta.url)));
+  const relay = await startRelay(metrics.url);
+  context.after(() => Promise.all([relay.close(), metrics.stop()]));
+  const replay = await startReplay(context, relay.address, at("07:02:00"));
+  const { ada, ben } = replay.room;
+  const slug = await ada.send("open-incident", {
+    title: "Kafka refuses writes", severity: "2", onset: toTime(at("07:00:05")), description: "", labels: "", "sources[0]": "metrics", streams: "", solo: "on",
+  });
+  const load = async (path, viewer = ada) => (await viewer.get(`/rpc/${path}&slug=${slug}`)).json();
+  const loadCard = async () => toText((await load("overview-leaders?")).html);
+  const loadPage = (analysis, moment = "Now", viewer = ada) => load(`kafka-reading?analysis=${analysis}&moment=${moment}`, viewer);
+  const loadWorst = (analysis) => until("the worst moment", async () => (await loadPage(analysis, "Worst")).reading);
+  const countQueries = () => relay.requests.filter(({ query }) => query?.includes("kafka")).length;
+  async function readAt(clock, analysis = "leadership") {
+    await replay.playUntil(at(clock));
+    return until(`the reading of ${clock}`, () => loadPage(analysis).then(({ reading }) => reading?.at === at(clock) * 1e6 && reading));
+  }
+  function store(viewer, analysis, reading) {
+    return post(viewer.address, viewer.cookie, "store-kafka-reading", { slug, command_id: randomUUID(), stream: "metrics", analysis, at: reading.at });
+  }
+  const readDraft = (response) => Object.fromEntries(new URL(response.headers.get("location"), ada.address).searchParams);
+
+  await context.test("a dead broker is missing, and is no reason for an election", async () => {
+    assert.equal(countQueries(), 0);
+    const reading = await readAt("07:02:00");
+    assert.equal(reading.headline, "kafka-2 is missing, and the other brokers lead 42 partitions.");
+    assert.doesNotMatch(describe(reading), /election|skew|even share/);
+    assert.match(await loadCard(), /Live .* kafka-1 20 .*kafka-2 0 Not reporting kafka-3 22 .*Even share 14/);
+  });
+
+  await context.test("somebody without a stream shares the reading, and cannot store it", async () => {
+    const { reading } = await loadPage("leadership", "Now", ben);
+    assert.match(reading.headline, /kafka-2 is missing/);
+    assert.equal((await store(ben, "leadership", reading)).status, 403);
+    assert.equal(countQueries(), 2);
+    assert.deepEqual((await (await ada.get(`/i/${slug}/state`)).json()).state.evidence, {});
+  });
+
+  await context.test("a starting broker is not blocked", async () => {
+    await readAt("07:08:07");
+    assert.match(await loadCard(), /kafka-2 0 Starting/);
+  });
+
+  await context.test("the election shows after one more query, and a finding keeps what was on the screen", async () => {
+    const before = await readAt("07:09:50");
+    assert.match(describe(before), /^kafka-3 leads 22 of 42 partitions, 1\.57 times.* kafka-2 leads no partitions.* election/);
+    const sent = countQueries();
+    const after = await readAt("07:10:20");
+    assert.equal(countQueries() - sent, 1);
+    assert.doesNotMatch(describe(after), /election|no partitions/);
+    assert.match(await loadCard(), /kafka-1 14 .*kafka-2 14 .*kafka-3 14 /);
+
+    const draft = readDraft(await store(ada, "leadership", before));
+    assert.match(draft.text, /^At 1 Jan 07:09 UTC: kafka-3 leads 22 of 42 partitions.* kafka-2 leads no partitions/);
+    assert.doesNotMatch(draft.text, /Spearman/);
+    assert.equal(draft.evidence.split(" ")[0], draft.of);
+  });
+
+  await context.test("the page opens at the present, and REST at the stored evidence", async () => {
+    await readAt("07:10:40");
+    const main = toText((await (await ada.get(`/i/${slug}/leadership`)).text()).match(/<main.*<\/main>/s)[0]);
+    assert.match(main, /Worst moment .*Live, read at 07:10:40 .*leads 14 of 42/);
+    assert.doesNotMatch(main, /leads 22/);
+    assert.match((await replay.api.call(`/incidents/${slug}/analyses/leadership`)).summary, /leads 22 of 42/);
+    assert.match((await loadWorst("leadership")).headline, /^kafka-2 is missing/);
+  });
+
+  await context.test("stopped offsets are reported only while they last", async () => {
+    const during = await readAt("07:19:00", "consumer_groups");
+    assert.match(describe(during), /fraud-scorer \(3,893\).* Offsets have stopped while messages wait: fraud-scorer/);
+    const after = describe(await readAt("07:26:00", "consumer_groups"));
+    assert.match(after, /fraud-scorer \(44\).* Peak lag .*\(7,078\)/);
+    assert.doesNotMatch(after, /stopped/);
+    assert.match((await loadWorst("consumer_groups")).headline, /7,078/);
+    assert.match(readDraft(await store(ada, "consumer_groups", during)).text, /07:19:00 UTC.*\(3,893\).* Offsets have stopped/);
+  });
+
+  await context.test("a failed reading says so, and dates the last counts", async () => {
+    await readAt("07:27:00");
+    relay.isBroken = true;
+    await replay.playUntil(at("07:27:20"));
+    const card = await until("the failure", () => loadCard().then((text) => text.includes("metrics could not be read") && text));
+    assert.match(card, /^ Partitions led As of 1 Jan 07:27 UTC kafka-1 14 /);
+  });
+
+  await context.test("an earlier time and a resolved incident are not followed", async () => {
+    assert.equal((await load(`overview-leaders?at=${at("07:20:00") * 1e6}`)).is_followed, false);
+    await ada.send("change-state", { slug, state: "resolved", why: "" });
+    assert.equal(await loadPage("leadership"), null);
+  });
+});
