@@ -377,7 +377,7 @@ const writes = [
 // Server functions called with GET: endpoint, query string and statuses.
 const queries = [
   ...["war-room", "overview", "hypotheses", "post-mortem", "ratings", "frame", "brief", "leadership", "queue-map", "timeline"].map((name) => [name, "", MEMBERS]),
-  ["kafka-reading", "&analysis=leadership", MEMBERS],
+  ["kafka-reading", "analysis=leadership", MEMBERS],
   ...["chart-cards", "overview-leaders", "kafka-stream", "leadership-dashboard", "consumer-groups"].map((name) => [name, "", MEMBERS]),
   ["stream", "stream=people", MEMBERS],
   ["source-restriction", "stream=prometheus", MEMBERS],
