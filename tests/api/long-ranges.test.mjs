@@ -105,13 +105,13 @@ test("long ranges", async (context) => {
     await site.waitForEnd(slug);
     const { id } = await run("queue", {}, slug);
     const loadCards = () => loadText(`/rpc/chart-cards?slug=${slug}`);
-    assert.match(await loadCards(), /Shaded: episode 1 of the incident/);
+    assert.match(await loadCards(), /Shaded: episode 1\b/);
 
     await reportStall(STALLS[1]);
-    assert.match(await loadCards(), /Shaded: episodes 1 and 2 of the incident/);
+    assert.match(await loadCards(), /Shaded: episodes 1 and 2\b/);
     const { series, caption } = await loadChart(slug, id);
     const shades = series[0].markArea.data.map((ends) => ends.map(({ xAxis }) => xAxis / 1000));
     assert.deepEqual(shades, STALLS.slice(0, 2).map((start) => [start, start + STALL_SECS]));
-    assert.match(caption, /shaded: episodes 1 and 2 of the incident/);
+    assert.match(caption, /shaded: episodes 1 and 2\b/);
   });
 });

@@ -36,7 +36,7 @@ pub(crate) fn list_shades(episodes: &[Episode], range: Window) -> Vec<EpisodeSha
     episodes.iter().zip(1..).filter_map(to_shade).collect()
 }
 
-/// Such as `episodes 3 to 9 of the incident`. `None` if `range` has none.
+/// Such as `episodes 3 to 9`. `None` if `range` has none.
 pub(crate) fn name_shades(episodes: &[Episode], range: Window) -> Option<String> {
     let named = match list_shades(episodes, range).as_slice() {
         [] => return None,
@@ -44,5 +44,5 @@ pub(crate) fn name_shades(episodes: &[Episode], range: Window) -> Option<String>
         [first, second] => format!("episodes {} and {}", first.number, second.number),
         [first, .., last] => format!("episodes {} to {}", first.number, last.number),
     };
-    Some(format!("{named} of the incident"))
+    Some(named)
 }

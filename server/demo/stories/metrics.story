@@ -494,7 +494,7 @@ metrics queries prometheus-main by demo-metrics
 2026-09-11T09:16:51Z compare E-115 on E-114 at 6
 
 2026-09-11T09:16:55Z finding F-31 on E-115
-    CPU was raised in 2 of 7 episodes, and not in the last.
+    Analytics CPU bursts coincided with 2 of 7 episodes.
 
 2026-09-11T09:16:57Z set H-2
     ruled_out_by F-31

@@ -5,7 +5,8 @@ use crate::api::timeline::SaveEntry;
 use crate::features::charts::refresh::{PRESENT_INTERVAL, keep_current, poll};
 use crate::features::query::requested::request_linked_run;
 use crate::live::Live;
-use crate::ui::dialog::{dialog_button, dialog_url};
+use crate::ui::dialog::{dialog_button, dialog_icon_button, dialog_url};
+use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::menu::render_command;
 use crate::ui::page::PageContext;
@@ -107,8 +108,16 @@ pub(super) fn render_alert(
     // The link is outside the drawn lanes, so that a reading leaves the focus on it.
     let has_lanes = has(|alert| !alert.other_alerts.is_empty() || !alert.history.is_empty());
     let may_set_aside = Memo::new(move |_| has_lanes.get() && page.can_write());
+    let has_history = has(|alert| !alert.history.is_empty());
     let set_aside = move || {
-        may_set_aside.get().then(|| dialog_button("Set aside or restore", "link", "set-aside", &[]))
+        let (label, dialog) = ("Set aside or restore", "set-aside");
+        may_set_aside.get().then(|| {
+            if has_history.get() {
+                dialog_icon_button(Icon::Edit, label, dialog, &[])
+            } else {
+                dialog_button(label, "link", dialog, &[])
+            }
+        })
     };
     let is_live = has(|alert| alert.current_until.is_some());
     let class = move || match (plot.read().is_empty(), is_live.get()) {
