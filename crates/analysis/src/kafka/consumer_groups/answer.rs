@@ -9,6 +9,7 @@ use crate::selection::series_of;
 use evidence::display::{format_count, format_value};
 use evidence::reading::Series;
 use evidence::time::Micros;
+use url::form_urlencoded;
 
 /// Lag swings by less than this factor between two commits.
 const MIN_GROWTH: f64 = 3.0;
