@@ -91,6 +91,7 @@ pub const SWEEPS: [Sweeps; 5] = [
             "tests/lab/diagnosis.test.mjs",
             "tests/lab/explorer.test.mjs",
             "tests/lab/first-screen.test.mjs",
+            "tests/lab/kafka-answers.test.mjs",
             "tests/lab/kql.test.mjs",
             "tests/lab/settings.test.mjs",
             "tests/lab/shippers.test.mjs",

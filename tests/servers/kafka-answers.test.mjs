@@ -1,0 +1,56 @@
+// From metrics alone, the first screen of a Kafka alert names the broker or the group, and the mechanism.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { until } from "../browser/desk.mjs";
+import { describeMetrics, openFromAlert, serveMetrics } from "../browser/recordings.mjs";
+import { INCIDENTS, at, checkFirstScreen, openIncident } from "../support/kafka-answers.mjs";
+import { assertNear, toSecs } from "../support/replay.mjs";
+
+async function serve(context, recording) {
+  const metrics = await serveMetrics(recording);
+  context.after(metrics.stop);
+  return describeMetrics(metrics);
+}
+
+const load = async (room, route) => (await room.ada.get(`/rpc/${route}?slug=${room.slug}`)).json();
+
+test("a cluster with three faults", async (context) => {
+  const sources = await serve(context, "kafka-live");
+
+  await context.test("a killed broker is named once, with the topic that refuses writes", async (context) => {
+    const { lines, html } = await checkFirstScreen(await openIncident(context, INCIDENTS.crash, sources), INCIDENTS.crash);
+    assertNear(lines[0].at, toSecs(at("07:00:05")), 45, "the loss of the broker");
+    assert.match(html, /Led 14 partitions.*40 under-replicated.*NOT_ENOUGH_REPLICAS/s);
+    assert.doesNotMatch(html, /stopped answering scrapes/);
+  });
+
+  await context.test("a rebalance storm belongs to its group", async (context) => {
+    await checkFirstScreen(await openIncident(context, INCIDENTS.storm, sources), INCIDENTS.storm);
+  });
+
+  await context.test("a slow follower is named, although the others have alerted", async (context) => {
+    const room = await openIncident(context, INCIDENTS.stall, sources);
+    await checkFirstScreen(room, INCIDENTS.stall);
+    assert.ok((await load(room, "consumer-groups")).view.snapshot, "a page without a line is filled too");
+  });
+
+  await context.test("another alert starts no Kafka analysis", async (context) => {
+    const alert = { status: "firing", startsAt: at("06:30:00"), labels: { alertname: "CheckoutErrors", job: "checkout" } };
+    const room = await openFromAlert({ blind_cutoff: at("06:32:00"), webhook: { groupKey: "checkout", alerts: [alert] } }, sources);
+    context.after(() => room.stop());
+    assert.deepEqual((await load(room, "consumer-groups")).view.choices, []);
+  });
+});
+
+test("commits that time out are found in their own episode, and again by a later scan", async (context) => {
+  const room = await openIncident(context, INCIDENTS.timeouts, await serve(context, "missed-completion"));
+  const first = await checkFirstScreen(room, INCIDENTS.timeouts);
+  const { scans } = await room.rest.call("/analyses/changes");
+  assertNear(scans[0].window.from, toSecs(at("06:53:30")), 30, "the onset");
+
+  await room.ada.send("scan-again", { slug: room.slug });
+  await until("the end of the second look", async () => !(await load(room, "overview-alert")).is_running, 180_000);
+  const second = await checkFirstScreen(room, INCIDENTS.timeouts);
+  for (const [index, { page }] of second.lines.entries()) assert.notEqual(page, first.lines[index].page);
+});

@@ -1,0 +1,49 @@
+// The first screens of the recorded Kafka incidents. The READMEs of tests/samples/kafka-live and missed-completion say what happened.
+
+import assert from "node:assert/strict";
+import { openFromAlert } from "../browser/recordings.mjs";
+import { sample } from "../browser/stub.mjs";
+
+export const at = (clock) => `2027-01-01T${clock}Z`;
+
+/** `titles` are all the lines that say what moved and where it fails, apart from the `playbook`. */
+export const INCIDENTS = {
+  crash: {
+    alert: "kafka-live/alert-1.json",
+    cutoff: "07:02:43",
+    titles: [/^kafka-2 dropped out/, /^4 partitions of audit-events fell below min ISR/],
+    playbook: "Broker loss and leadership skew",
+  },
+  storm: { alert: "kafka-live/alert-2.json", cutoff: "07:19:12", titles: [/^Consumer group fraud-scorer stopped committing/], playbook: "Rebalance storm" },
+  stall: { alert: "kafka-live/alert-3.json", cutoff: "07:33:42", titles: [/^All brokers but kafka-3 wait for replication/] },
+  timeouts: {
+    alert: "missed-completion/alert-1.json",
+    cutoff: "06:58:30",
+    titles: [/^Consumer group invoice-archiver stopped committing/, /^OffsetCommit requests wait in the purgatory on kafka-1/],
+    playbook: "Missed completion (KAFKA-8334)",
+  },
+};
+
+export async function openIncident(context, { alert, cutoff }, sources) {
+  const room = await openFromAlert({ blind_cutoff: at(cutoff), webhook: JSON.parse(await sample(alert)) }, sources);
+  context.after(() => room.stop());
+  return room;
+}
+
+/** Checks the briefing and the overview against the incident. Returns the briefing's `lines` and the overview's `html`. */
+export async function checkFirstScreen(room, { titles, playbook }) {
+  const { leads } = await room.rest.call("/briefing");
+  const { changed = [], moved = [], failing = [] } = leads.order;
+  const lines = [...moved, ...failing];
+  const shown = lines.map(({ title }) => title);
+  if (playbook) assert.equal(shown.pop(), `The playbook ${playbook} matches`);
+  assert.equal(shown.length, titles.length, shown.join("\n"));
+  for (const [index, title] of titles.entries()) assert.match(shown[index], title);
+  assert.match(leads.summary, titles[0]);
+  assert.doesNotMatch(JSON.stringify(changed), /Setting /);
+
+  const { leads: html } = await (await room.ada.get(`/rpc/overview-first-screen?slug=${room.slug}`)).json();
+  for (const { page } of lines) assert.ok(html.includes(`href="/i/${room.slug}/${page.replaceAll("&", "&amp;")}"`), page);
+  assert.doesNotMatch(html + leads.caution, /within noise|before the last outage|analyses are incomplete/);
+  return { lines, html };
+}
