@@ -328,7 +328,7 @@ pub(super) fn list_passing_on<'a>(
         let Some((row, signal)) = next else { return answers };
         reached.push(row);
         if viewpoint.shows_row(row) && viewpoint.shows(&signal.shift.key) {
-            let mut answer = quote_signal(signal, &row.name, write_title(&row.name, signal));
+            let mut answer = quote_signal(signal, &row.name, write_title(row, signal));
             answer.chart = None;
             answers.push(answer);
         }

@@ -299,7 +299,7 @@ fn sort_facts<'a>(mut facts: Vec<Fact<'a>>, row: &Row<'_>) -> Vec<Fact<'a>> {
 
 /// The instance that was lost, or else the one that is named by at least half of the symptoms, if they
 /// name no other. No instance differs if all were down.
-pub(super) fn find_differing_instance<'a>(facts: &[Fact<'a>], row: &Row<'_>) -> Option<&'a str> {
+pub(super) fn find_differing_instance<'a>(facts: &[Fact<'a>], row: &Row<'a>) -> Option<&'a str> {
     if !row.stands_out() {
         return None;
     }
