@@ -230,7 +230,7 @@ pub(super) fn to_status(condition: Condition) -> Status {
     let (tone, label) = match condition {
         Condition::Blocked => (Tone::Danger, "Blocked"),
         Condition::Elevated => (Tone::Warning, "Elevated"),
-        Condition::Clean | Condition::AtBaseline => (Tone::Success, "Healthy"),
+        Condition::Clean | Condition::AtBaseline => (Tone::Success, "No stall seen"),
         Condition::Starting => (Tone::Info, "Starting"),
         Condition::Falling => (Tone::Info, "Recovering"),
         _ => (Tone::Warning, "Over limit"),
