@@ -77,6 +77,7 @@ fn an_invalid_field_is_refused_with_its_cause() {
 fn kafka_views_follow_the_evidence_until_the_coordinator_chooses() {
     let mut fixture = Fixture::open();
     fixture.run_past_query("http_requests_total", 1, None, Outcome::Value);
+    fixture.run_past_query(r#"log_lines{text="broker connection lost"}"#, 1, None, Outcome::Value);
     assert!(!shows_kafka_views(&fixture.state));
     fixture.run_past_query("kafka_server_replicamanager_leadercount", 1, None, Outcome::Value);
     assert!(shows_kafka_views(&fixture.state));
