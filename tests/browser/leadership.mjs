@@ -13,9 +13,9 @@ export async function startInquest(context, source, settings = "") {
 }
 
 /** Opens an incident. `take` records a reading and returns the page; `show` returns the page for a selection. */
-export async function openIncident({ ada }) {
+export async function openIncident({ ada }, source = "prometheus") {
   const slug = await ada.send("open-incident", {
-    title: `Leaders ${crypto.randomUUID()}`, severity: "2", onset: "", description: "", labels: "", "sources[0]": "prometheus", streams: "", solo: "on",
+    title: `Leaders ${crypto.randomUUID()}`, severity: "2", onset: "", description: "", labels: "", "sources[0]": source, streams: "", solo: "on",
   });
   async function show(ask = {}) {
     const query = new URLSearchParams([["slug", slug], ...Object.entries(ask).map(([name, value]) => [`ask[${name}]`, value])]);
@@ -28,7 +28,7 @@ export async function openIncident({ ada }) {
     return { ...view, leaders: numbers(1), ratios: numbers(2), hasTotal: numbers(2).some((ratio) => ratio !== null), stateOf };
   }
   async function take(fields) {
-    await ada.send("take-leadership", { slug, stream: "prometheus", what: "leaders", ...fields });
+    await ada.send("take-leadership", { slug, stream: source, what: "leaders", ...fields });
     await until("all answers", async () => {
       const { state } = await (await ada.get(`/i/${slug}/state`)).json();
       return Object.values(state.evidence).every(({ what }) => !what.run || what.run.progress.answered);

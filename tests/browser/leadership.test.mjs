@@ -21,7 +21,7 @@ test("the demo shows the ranking of the account, its states and who did not repo
   const table = await rows(page);
   const text = await page.locator("main").textContent();
   const bars = await page.getByRole("list", { name: "Partitions led" }).getByRole("listitem").allTextContents();
-  assert.deepEqual([bars[0], bars[7]], ["broker-a Blocked 864", "broker-h Healthy 77"]);
+  assert.deepEqual([bars[0], bars[7]], ["broker-a Blocked 864", "broker-h No stall seen 77"]);
   await context.close();
   assert.deepEqual(table.map(([, led]) => led), ["864", "771", "756", "739", "674", "603", "258", "77", "0", "0"]);
   assert.deepEqual(table.map((row) => row[3]), ["blocked", ...Array(5).fill("no baseline"), "clean", "clean", "unknown", "unknown"]);
