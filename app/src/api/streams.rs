@@ -15,6 +15,7 @@ use ledger::rules::can_start_solo;
 use ledger::state::{EvidenceKind, State};
 use ledger::view::discussion::{Discussion, build_discussion};
 use ledger::view::evidence::{EvidencePage, evidence_card};
+use ledger::view::hypothesis_review::{HypothesisReview, review_hypothesis};
 use ledger::view::item::{ItemPage, item_page};
 use ledger::view::paging::PageRequest;
 use ledger::view::workspace::{Workspace, build_workspace};
@@ -90,6 +91,8 @@ pub struct ItemData {
     pub title: String,
     pub links: ResultLinks,
     pub discussion: Discussion,
+    /// Only a hypothesis has one.
+    pub review: Option<HypothesisReview>,
 }
 
 impl ItemData {
@@ -103,6 +106,12 @@ impl ItemData {
                 _ => ResultLinks::default(),
             },
             discussion: build_discussion(state, names, viewer, id),
+            review: match id {
+                AnyId::HypothesisId(id) => {
+                    Some(review_hypothesis(state, state.hypotheses.get(&id)?))
+                }
+                _ => None,
+            },
         })
     }
 }

@@ -1,14 +1,18 @@
 //! Released paths of the `hypotheses` module. Forms are now buttons that open a dialog.
 
-use crate::features::hypotheses::list::{HypothesisList, next_view, render_row};
+use crate::features::hypotheses::list::{
+    HypothesisList, next_view, render_hypothesis_page, render_row,
+};
 use crate::features::hypotheses::matrix::EvidenceMatrix;
 use crate::features::hypotheses::predictions::{Predictions, score_button};
 use crate::ui::dialog::dialog_button;
 use crate::ui::page::PageContext;
+use crate::ui::stream_context::StreamContext;
 use ledger::id::{HypothesisId, PredictionId, QuestionId, StreamKey};
 use ledger::view::chip::Chips;
-use ledger::view::hypothesis::{HypothesesPage, HypothesisRow};
+use ledger::view::hypothesis::{HypothesesPage, HypothesisPage, HypothesisRow};
 use ledger::view::hypothesis_board::HypothesisCard;
+use ledger::view::hypothesis_review::HypothesisReview;
 use ledger::view::matrix::Matrix;
 use leptos::prelude::*;
 
@@ -21,11 +25,10 @@ pub mod pages {
 pub mod panels {
     pub mod hypotheses {
         pub use crate::compat::hypotheses::{
-            Hunches, HunchesProps, Next, NextProps, Rows, RowsProps, hypothesis_view,
+            Hunches, HunchesProps, Next, NextProps, Rows, RowsProps, hypothesis_page,
+            hypothesis_view,
         };
-        pub use crate::features::hypotheses::list::{
-            hypothesis_page, next_view, render_state_badge as state_view,
-        };
+        pub use crate::features::hypotheses::list::{next_view, render_state_badge as state_view};
     }
     pub mod hypothesis_forms {
         pub use crate::compat::hypotheses::{
@@ -158,4 +161,9 @@ pub fn CauseForm(id: HypothesisId, others: Vec<HypothesisId>) -> impl IntoView {
 #[component]
 pub fn DemoteForm(id: HypothesisId) -> impl IntoView {
     dialog_button("Mark as trigger only", "button", "demote", &[("item", &id.to_string())])
+}
+
+/// Its findings and steps appear once the browser has loaded the incident.
+pub fn hypothesis_page(page: HypothesisPage, context: StreamContext) -> AnyView {
+    render_hypothesis_page(page, HypothesisReview::default(), context)
 }

@@ -270,9 +270,13 @@ fn render_menu(card: &HypothesisCard, review: &HypothesisReview) -> AnyView {
 }
 
 /// The body of a hypothesis's page and drawer.
-pub fn hypothesis_page(page: HypothesisPage, context: StreamContext) -> AnyView {
+pub(crate) fn render_hypothesis_page(
+    page: HypothesisPage,
+    review: HypothesisReview,
+    context: StreamContext,
+) -> AnyView {
     let (id, me) = (page.row.id, context.actor.get_value());
-    let initial = (HypothesisCard::from(page.row), HypothesisReview::default(), page.chips);
+    let initial = (HypothesisCard::from(page.row), review, page.chips);
     let current = live_view(initial, move |live| {
         let board = hypothesis_board(&live.state, &live.names, &me);
         let review = review_hypothesis(&live.state, live.state.hypotheses.get(&id)?);

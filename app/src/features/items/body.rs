@@ -9,7 +9,7 @@ use crate::features::evidence::page::EvidenceDetails;
 use crate::features::findings::contradictions::render_contradiction_page;
 use crate::features::findings::details::render_finding_page;
 use crate::features::findings::retractions::render_retraction_page;
-use crate::features::hypotheses::list::hypothesis_page;
+use crate::features::hypotheses::list::render_hypothesis_page;
 use crate::features::hypotheses::predictions::prediction_page;
 use crate::features::post_mortem::follow_ups::follow_up_page;
 use crate::features::timeline::item::entry_page;
@@ -75,7 +75,10 @@ pub(super) fn ItemBody(page: PageContext, initial: ItemData) -> impl IntoView {
         ItemPage::Contradiction(item) => render_contradiction_page(*item, context),
         ItemPage::Paragraph(item) => render_note(*item, context.chips),
         ItemPage::FollowUp(item) => follow_up_page(*item, context.chips, page.can_write()),
-        ItemPage::Hypothesis(item) => hypothesis_page(*item, context),
+        ItemPage::Hypothesis(hypothesis) => {
+            let review = item.read_untracked().review.clone().unwrap_or_default();
+            render_hypothesis_page(*hypothesis, review, context)
+        }
         ItemPage::Action(item) => action_page(*item, context),
         ItemPage::Prediction(item) => prediction_page(*item, context),
         ItemPage::Moment(item) => entry_page(*item, context),
