@@ -29,6 +29,10 @@ for (const [job, at] of Object.entries(DEPLOYS)) {
   await report(`app_build_info{job="${job}",version="1.1"}`, 1, at);
 }
 for (const [job, at] of JOB_RUNS) await report(`kube_job_status_start_time{job_name="${job}-${at / 60}"}`, at, at);
+// Each run has two pods, and another job has a similar name.
+for (const [job, at] of [["export", FIRST - HOUR], ["export", FIRST + HOUR], ["export-mail", FIRST]]) {
+  await store.scrape(`kube_job_status_active{job_name="${job}-${at / 60}"}`, { ...GRID, start: at }, (time) => (time < at + 600 ? 2 : 0));
+}
 
 const replay = await startReplay({ after }, store.url, ONSET + 600);
 const incident = replay.follow(listNotifications(RULE.name, (await store.run(RULE, GRID)).slice(-1)));
@@ -59,6 +63,14 @@ test("each change cites its row of stored evidence", async () => {
     const { data } = await incident.call(`/evidence/${cite}`);
     assert.ok(data.lines.find((line) => line.cite === cite).text.startsWith(title), cite);
   }
+});
+
+test("a job's query shows all of its runs as one series", async () => {
+  const { cite } = (await loadOrder()).changed.find(({ title }) => title === "Job export started");
+  const { query } = (await incident.call(`/evidence/${cite}`)).data.lines.find((line) => line.cite === cite).fields;
+  const fields = new URLSearchParams({ query, start: FIRST - HOUR, end: FIRST + HOUR, step: HOUR });
+  const { data } = await (await fetch(`${store.url}/api/v1/query_range?${fields}`)).json();
+  assert.deepEqual(data.result, [{ metric: { job_name: "export" }, values: [[FIRST - HOUR, "1"], [FIRST, "0"], [FIRST + HOUR, "1"]] }]);
 });
 
 test("the pages and the chat date the earlier changes, and names stay text", async () => {

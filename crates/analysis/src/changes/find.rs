@@ -9,6 +9,7 @@ pub(super) mod cluster;
 pub(super) mod deployment;
 mod deploys;
 pub(super) mod events;
+mod job_runs;
 pub(super) mod key;
 pub(super) mod limits;
 pub(super) mod logs;

@@ -8,6 +8,7 @@
 //! version. That is one deploy, at 10:00:03, and no restart.
 
 use super::deploys::{Deploy, VersionLabels, find_deploys};
+use super::job_runs::{JOB_ACTIVE, write_activity, write_first_runs};
 use super::search::{LOOKBACK_SECS, Search};
 use super::titles::{Untitled, Variant};
 use super::versions::{self, InstanceVersion};
@@ -81,7 +82,7 @@ impl<'a> Search<'a> {
             add(EventKind::Reload, name.as_str(), rose(name));
         }
         let jobs = now(&all(JOB_START));
-        let active = now(&all("kube_job_status_active"));
+        let active = now(&all(JOB_ACTIVE));
         let earlier_jobs = earlier(&all(JOB_START));
         let started = if self.is_for_origin {
             write_first_runs(&jobs, &earlier_jobs)
@@ -202,6 +203,11 @@ impl<'a> Search<'a> {
             (EventKind::Alert, "") => identity.origin.value,
             (_, instance) => instance,
         };
+        let has_activity = rule.metric == JOB_START && self.listing.names.contains(JOB_ACTIVE);
+        let query = match labels.get("job_name") {
+            Some(run) if has_activity => write_activity(run, labels),
+            _ => select(rule.metric, &match_labels(labels)),
+        };
         let event = Event {
             kind: rule.kind,
             at: Micros::from_secs(at),
@@ -212,7 +218,7 @@ impl<'a> Search<'a> {
                 EventKind::Deploy => find("version").to_owned(),
                 _ => String::new(),
             },
-            query: select(rule.metric, &match_labels(labels)),
+            query,
             ..Event::default()
         };
         let is_reboot = rule.metric == "node_boot_time_seconds";
@@ -221,15 +227,6 @@ impl<'a> Search<'a> {
         let places = [place.to_owned()].into();
         Merged { change: Untitled { event, variant, places, is_partial: false }, last }
     }
-}
-
-/// The query for the `runs` of jobs that have no `earlier` run. Kubernetes keeps the last runs of a
-/// scheduled job, and ends their names with a number.
-fn write_first_runs(runs: &str, earlier: &str) -> String {
-    let [runs, earlier] = [runs, earlier].map(|jobs| {
-        format!(r#"label_replace({jobs}, "scanned_job", "$1", "job_name", "(.+?)(?:-[0-9]+)?")"#)
-    });
-    format!("max without (scanned_job) ({runs} unless on(namespace, scanned_job) {earlier})")
 }
 
 fn is_start_time(name: &str) -> bool {
