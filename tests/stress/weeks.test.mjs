@@ -33,7 +33,7 @@ for (const { name, notification, page, expr, onsets, normal, cause, recurs, fixe
       const start = history?.drift_began ?? history?.first_began ?? `${page.start.slice(0, 11)}${onset.match(/\d\d:\d\d:\d\d/)}Z`;
       const [[earliest, latest]] = onsets;
       assert.ok(toSecs(earliest) <= toSecs(start) && toSecs(start) <= toSecs(latest), `${start} is not from ${earliest} to ${latest}`);
-      assert.equal(history?.episode_count > 1, Boolean(recurs));
+      assert.equal(history?.total_episode_count > 1, Boolean(recurs));
     });
     await context.test("the normal level is from before the fault", () => {
       for (const level of [readLevel(now, "normally", expr), readLevel(worst, "from", expr)]) {

@@ -59,16 +59,18 @@ pub(super) fn draw_history(
 }
 
 fn draw_heading(slug: &Slug, background: &Background, is_named_above: bool) -> String {
-    let draw_fact = |text: String, evidence: Option<EvidenceId>| match evidence {
-        Some(id) => format!("<h2><a href=\"/i/{slug}/{id}\">{text}</a></h2> "),
-        None => format!("<h2>{text}</h2> "),
-    };
     let Background { drift, evidence, lane, .. } = background;
+    // A strip on one line has no room for the name, so it is also the heading's title.
+    let name = escape_html(&lane.name);
+    let draw_fact = |text: String, evidence: Option<EvidenceId>| match evidence {
+        Some(id) => format!("<h2><a href=\"/i/{slug}/{id}\" title=\"{name}\">{text}</a></h2> "),
+        None => format!("<h2 title=\"{name}\">{text}</h2> "),
+    };
     let mut html = String::new();
     html.extend(background.describe_episodes().map(|text| draw_fact(text, *evidence)));
     html.extend(drift.map(|drift| draw_fact(drift.describe(), Some(drift.chart))));
     if !is_named_above {
-        html += &format!("<span class=\"meta\">{}</span>", escape_html(&lane.name));
+        html += &format!("<span class=\"meta\">{name}</span>");
     }
     html
 }

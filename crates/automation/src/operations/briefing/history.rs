@@ -17,7 +17,8 @@ pub(super) struct FaultHistory {
     first_began: Option<String>,
     /// The last 10 of several, oldest first, including those from before the incident.
     episodes: Option<Vec<RuleEpisode>>,
-    episode_count: Option<usize>,
+    /// How many there are, including those from before the incident.
+    total_episode_count: Option<usize>,
     /// When the metric began to move towards the alert, if that was long before the onset.
     drift_began: Option<String>,
     cite: Vec<String>,
@@ -35,7 +36,7 @@ pub(super) fn describe_history(state: &State, lanes: &Lanes) -> Option<FaultHist
         caveats: non_empty(&background.caveats.join(" ")),
         first_began: recurrence.map(|recurrence| recurrence.since.rfc3339()),
         episodes: recurrence.map(|recurrence| describe_latest(&recurrence.episodes)),
-        episode_count: recurrence.map(|recurrence| recurrence.episodes.len()),
+        total_episode_count: recurrence.map(|recurrence| recurrence.episodes.len()),
         drift_began: background.drift.map(|drift| drift.began.rfc3339()),
         cite: background.list_evidence().into_iter().map(String::from).collect(),
     })
