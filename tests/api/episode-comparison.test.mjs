@@ -175,6 +175,32 @@ test("only the count of raised episodes confirms such a count, whatever the epis
   for (const count of [3, 5]) assert.equal((await check(count))[0], "not_found");
 });
 
+/** The values of one container, without its name. */
+async function selectOne(container) {
+  const sql = `-- Load of <${container}>\nSELECT time, value FROM ${whole.replace("-", "_")} WHERE container = '${container}'`;
+  return (await call("/calculations", { sql })).id;
+}
+
+test("the headline has the count of a single series, which a finding need not name", async () => {
+  const assertHeadline = async ({ id }, text) => assert.ok((await (await room.ada.get(`/i/${slug}/${id}`)).text()).includes(text), text);
+  const result = await compare(await selectOne("backup"));
+  await assertHeadline(result, "Raised in 1 of 4 episodes");
+  await assertHeadline(await compare(await selectOne("job"), { level: 1 }), "Raised in 2 of 4 episodes, 2 unknown");
+  await assertHeadline(await compare(whole), "7 series compared with 4 episodes");
+  assert.match(await (await draw(result.id)).json(), /Load of &lt;backup/);
+
+  const check = async (text) => (await call("/findings", { text, evidence: [result.id] })).numbers[0].status;
+  assert.equal(await check("spark-etl ran in only 1 of 4 episodes, and not in the longest."), "found");
+  for (const text of ["spark-etl ran in 3 of 4 episodes.", "It was not raised in 1 of 4 episodes."]) assert.equal(await check(text), "not_found", text);
+});
+
+test("counting no data warns of a series that exists only once", async () => {
+  const warns = async (id, count_no_data) => /only one stretch/.test((await compare(id, { count_no_data, as_stored: true })).warnings?.join());
+  // This window has only the second of the job's two runs.
+  const late = await query({ ...WHOLE, from: toTime(hour(15)) });
+  assert.deepEqual([await warns(late, true), await warns(late, false), await warns(whole, true)], [true, false, false]);
+});
+
 test("the form edits one level as new evidence, and refuses what it cannot apply", async () => {
   const first = await compare(whole);
   const edit = (series, level) => room.ada.send("compare-with-episodes", { slug, evidence: first.id, "levels[0][series]": series, "levels[0][level]": level });

@@ -10,6 +10,7 @@ use server_fn::codec::GetUrl;
 #[cfg(feature = "ssr")]
 use {
     super::request::{redirect_locally, request_context},
+    super::streams::choose_title,
     crate::features::evidence::tally::markup,
     api::tally::NewTally,
     ledger::refusal::{Refusal, RefusalKind},
@@ -62,5 +63,10 @@ pub async fn draw_tally(
     #[server(default)] editable: bool,
 ) -> Result<String, ApiError> {
     let (backend, session) = request_context().await?;
-    Ok(markup::draw(&backend.read_tally(&session, &slug, evidence).await?, editable))
+    let tally = backend.read_tally(&session, &slug, evidence).await?;
+    // The title is not stored with the comparison, because it can be edited or redacted.
+    let state = backend.load_snapshot(&session, &slug, None).await?.state;
+    let input = state.evidence.get(&evidence).and_then(|record| record.inputs().pop());
+    let input_title = choose_title(&state, input.ok_or(ApiError::Missing)?.into());
+    Ok(markup::draw(&tally, &input_title, editable))
 }

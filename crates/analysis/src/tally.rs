@@ -31,6 +31,9 @@ const MAX_EPISODES: usize = 200;
 const MAX_CURVES: usize = 5;
 /// A curve keeps the lowest and the highest sample of this many parts.
 const CURVE_PARTS: usize = 300;
+const ONE_RUN_WARNING: &str = "A series has data for only one stretch of time, as one pod or one \
+    run of a job does. Others may have run in the other episodes, so combine them into one series \
+    before you rule it out.";
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
@@ -99,6 +102,8 @@ pub fn compare(
     for (row, signal) in rows.iter_mut().take(MAX_CURVES) {
         row.curve = reduce_curve(signal, signals.step_us);
     }
+    let has_single_run =
+        rows.iter().any(|(row, signal)| judge.counts_absence_of_one_run(signal, &row.marks));
     let mut tally = Tally::default();
     tally.criteria = request.criteria;
     tally.episodes = episodes.to_vec();
@@ -106,6 +111,9 @@ pub fn compare(
     tally.unit.clone_from(&signals.unit);
     tally.rows = rows.into_iter().map(|(row, _)| row).collect();
     let mut stored = StoredTally::new(tally, signals, request.evidence);
+    if has_single_run {
+        stored.warn(ONE_RUN_WARNING.to_owned());
+    }
     if !omitted.is_empty() {
         let all = omitted.len() + MAX_EPISODES;
         stored.warn(format!("Only the latest {MAX_EPISODES} of {all} episodes are compared."));

@@ -2,10 +2,12 @@
 
 use super::signals::{Signal, Signals};
 use api::tally::{Criteria, Mark};
-use evidence::time::Window;
+use evidence::time::{Micros, Window};
 
 /// With less data than this, a share of the samples is no longer a share of the time.
 const MIN_KNOWN_SHARE: f64 = 0.9;
+/// Failed scrapes do not divide a series into several runs, unless they last for an hour.
+const MAX_SCRAPE_GAP_SECS: i64 = 3_600;
 
 #[derive(Clone, Copy)]
 pub(super) struct Judge<'a> {
@@ -46,6 +48,15 @@ impl Judge<'_> {
         } else {
             Mark::Within
         }
+    }
+
+    /// Whether the series exists only once, and its absence is what decides one of its `marks`.
+    pub fn counts_absence_of_one_run(self, signal: &Signal, marks: &[Mark]) -> bool {
+        // It takes two steps to make a gap.
+        let step_us = self.signals.step_us.max(Micros::from_secs(MAX_SCRAPE_GAP_SECS / 2).0);
+        let mut marked = self.episodes.iter().zip(marks);
+        marked.any(|(episode, mark)| *mark == Mark::Within && signal.select(*episode).is_empty())
+            && signal.split_at_gaps(step_us).count() == 1
     }
 
     /// The time before the first episode is left out, or a series that rose then and never fell

@@ -33,8 +33,7 @@ pub struct StoredTally {
 impl StoredTally {
     /// The headline and the remarks go into an event, which outlasts a redaction. So they name no series.
     pub(super) fn new(tally: Tally, signals: Signals, input: EvidenceId) -> Self {
-        let episodes = format_count(tally.episodes.len(), "episode");
-        let headline = Headline::new(format!("{} series in {episodes}", tally.rows.len()), "");
+        let headline = Headline::new(write_headline(&tally), "");
         let attribute = |text: String| format!("{input}: {text}");
         let warnings = signals.warnings.into_iter().map(attribute);
         let warnings = describe_coverage(&tally, signals.step_us, input).chain(warnings);
@@ -65,6 +64,26 @@ pub fn describe_query(tally: &Tally) -> String {
     if !levels.is_empty() {
         text.push_str(&format!(", at the level {}", Vec::from_iter(levels).join(" or ")));
     }
+    text
+}
+
+fn write_headline(tally: &Tally) -> String {
+    let episodes = format_count(tally.episodes.len(), "episode");
+    let direction = tally.criteria.title_direction();
+    match tally.rows.as_slice() {
+        [row] => {
+            format!("{direction} in {} of {episodes}{}", row.count_beyond(), qualify_count(row))
+        }
+        rows => format!("{} series compared with {episodes}", rows.len()),
+    }
+}
+
+/// The episodes that are neither counted nor counter-examples, such as `, 2 unknown`.
+fn qualify_count(row: &Row) -> String {
+    let brief = row.marks.iter().filter(|mark| **mark == Mark::Brief).count();
+    let mut text = String::new();
+    text.extend((brief > 0).then(|| format!(", briefly in {brief} more")));
+    text.extend((row.count_unknown() > 0).then(|| format!(", {} unknown", row.count_unknown())));
     text
 }
 
@@ -197,13 +216,9 @@ impl ResultView for Tally {
 }
 
 fn list_proof_cells(tally: &Tally, row: &Row) -> Vec<String> {
-    let mut count = format!("{} of {}", row.count_beyond(), row.marks.len());
-    let brief = row.marks.iter().filter(|mark| **mark == Mark::Brief).count();
-    count.extend((brief > 0).then(|| format!(", briefly in {brief} more")));
-    count.extend((row.count_unknown() > 0).then(|| format!(", {} unknown", row.count_unknown())));
     vec![
         row.name.clone(),
-        count,
+        format!("{} of {}{}", row.count_beyond(), row.marks.len(), qualify_count(row)),
         row.describe_between(),
         format_value(row.level, &tally.unit),
         tally.describe_counter_example(row).unwrap_or_default(),

@@ -11,14 +11,15 @@ const MAX_ROWS: usize = 200;
 /// With more episodes, their columns are too narrow for a date.
 const MAX_DATED_EPISODES: usize = 12;
 
-pub(crate) fn draw(tally: &Tally, is_editable: bool) -> String {
+pub(crate) fn draw(tally: &Tally, input_title: &str, is_editable: bool) -> String {
     let drawn = tally.rows.iter().take_while(|row| !row.curve.is_empty());
     let lanes = Vec::from_iter(drawn.map(|row| LevelLane {
         name: &row.name,
         level: row.level,
         curve: &row.curve,
     }));
-    let mut html = draw_level_lanes(&lanes, &tally.episodes, tally.covered, &tally.unit);
+    let mut html = format!("<p class=\"prose\">{}</p>", escape_html(input_title));
+    html.push_str(&draw_level_lanes(&lanes, &tally.episodes, tally.covered, &tally.unit));
     html.push_str(&draw_legend(tally));
     html.push_str(&draw_table(tally, 0..lanes.len(), "Series by episode", is_editable));
     let folded = lanes.len()..tally.rows.len().min(MAX_ROWS);

@@ -71,10 +71,12 @@ impl Index {
         if let Data::Lines { .. } = reading.data {
             builder.add_counts(&headline);
         }
+        // As a draft, `Raised in 3 of 8 episodes` would also confirm `not raised in 3 of 8 episodes`.
+        let is_tally = query.ask.is_tally();
         Self {
-            is_tally: query.ask.is_tally(),
+            is_tally,
             step_secs: step_of(query).unwrap_or(0),
-            drafts: vec![Draft::new(headline, evidence, None)],
+            drafts: Vec::from_iter((!is_tally).then(|| Draft::new(headline, evidence, None))),
             ..builder.finish(evidence, text)
         }
     }

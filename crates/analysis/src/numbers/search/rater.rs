@@ -313,9 +313,11 @@ impl<'s, 'a> Rater<'s, 'a> {
         let is_said =
             |phrase: &str| wording.clauses.first().is_some_and(|near| near.contains(phrase));
         match column.strip_suffix("_in") {
-            Some(side @ ("raised" | "lowered")) => {
-                is_said(&format!("not {side}")).then_some(Doubt::Unproven)
+            Some(side @ ("raised" | "lowered")) if is_said(&format!("not {side}")) => {
+                Some(Doubt::Unproven)
             }
+            // A sentence need not name the only series.
+            Some("raised" | "lowered") => (self.column.values.len() == 1).then_some(Doubt::None),
             Some(other) => (!is_said(&other.replace('_', " "))).then_some(Doubt::Unproven),
             None => Some(Doubt::Contradicted),
         }
