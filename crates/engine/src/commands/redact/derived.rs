@@ -24,8 +24,8 @@ pub(super) struct Reach {
     /// The results that have lost their own blob or that of a probe. They are not part of `deleted`
     /// in the second case.
     pub affected: BTreeSet<EvidenceId>,
-    /// Whether a scan or a list of patterns is affected. A dismissed lead quotes one, and does not
-    /// say which.
+    /// Whether a scan, a list of patterns or an analysis of a first look is affected. A dismissed
+    /// lead quotes one, and does not say which.
     pub has_leads: bool,
 }
 
@@ -76,7 +76,7 @@ impl Reach {
                 affected.extend(parent.into_iter().chain([id]));
             }
         }
-        reach.has_leads = affected.iter().filter_map(|id| state.find_run(*id)).any(gives_leads);
+        reach.has_leads = affected.iter().any(|id| gives_leads(state, *id));
         reach.affected = affected;
         reach
     }
@@ -110,7 +110,9 @@ fn has_secret(state: &State, id: EvidenceId, secret: &Secret) -> bool {
     state.find_run(id).is_some_and(|run| secret.occurs_in(run.query.ask.text()))
 }
 
-fn gives_leads(run: &Run) -> bool {
+fn gives_leads(state: &State, id: EvidenceId) -> bool {
+    let Some(run) = state.find_run(id) else { return false };
     ScanRequest::from_query(&run.query).is_some()
+        || state.is_from_first_pass(id) && state.find_analysis_run(id).is_some()
         || run.query.ask.exploration().is_some_and(|label| label.kind == "patterns")
 }
