@@ -82,7 +82,10 @@ impl Engine {
             has_metrics.then(|| MetricStream { key: stream.key.clone(), source })
         });
         let best = streams.min_by_key(|stream| Some(&stream.source) != preferred.as_ref());
-        best.filter(|stream| self.is_live_source(&stream.source))
+        // A reading would show a redacted name again.
+        best.filter(|stream| {
+            self.is_live_source(&stream.source) && !state.has_redacted(&stream.source)
+        })
     }
 
     fn find_cluster(&self, ledger: &LedgerId, state: &State, topic: Topic) -> Option<Cluster> {

@@ -67,6 +67,11 @@ impl Engine {
         let mut present = self.read_briefly(subject, viewer).await?;
         // A notification or a person may have changed the lanes since the reading.
         let state = self.state(&ledger).await?;
+        if state.has_redacted(&effect.source) {
+            // The names of the series could show the redacted text again.
+            present.worst_series.clear();
+            present.series_count = 0;
+        }
         present.follow_rules(self.load_lanes(&ledger, &state).await?);
         // A recovery is known only to within a step, so it is not dated just before an action.
         let done = || state.actions.values().filter_map(|action| Some(action.done.as_ref()?.at));
