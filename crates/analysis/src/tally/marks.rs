@@ -38,7 +38,12 @@ impl Judge<'_> {
         let known = if self.criteria.counts_no_data { covered } else { samples.len() };
         let beyond = samples.iter().filter(|sample| self.is_beyond(sample.value, level)).count();
         if 2 * beyond >= steps {
-            Mark::Beyond
+            // The part that is missing may be what makes the values low.
+            if self.signals.is_partial && self.criteria.is_lowered {
+                Mark::Partial
+            } else {
+                Mark::Beyond
+            }
         } else if 2 * (known - beyond) <= steps {
             if steps - covered > covered - known { Mark::Outside } else { Mark::NoData }
         } else if self.signals.is_partial {

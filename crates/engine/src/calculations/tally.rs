@@ -19,6 +19,7 @@ use evidence::query::{Ask, Query};
 use evidence::time::Window;
 use ledger::actor::Actor;
 use ledger::decide::decide;
+use ledger::episodes::RuleStatus;
 use ledger::id::{CommandId, EvidenceId, LedgerId, Slug};
 use ledger::may::{Act, may};
 use ledger::state::{Evidence, State};
@@ -54,7 +55,10 @@ impl Engine {
         let input = check_usable(&state, request.evidence)?;
         let episodes = tally::list_episodes(&state, self.clock.now()).map_err(explain)?;
         let is_unread = state.list_lanes().list_counted().any(|lane| {
-            lane.as_of.is_none() && lane.episodes.last().is_some_and(|last| last.cleared.is_none())
+            // An episode that outlasts its only result is cut at that end.
+            let is_lost = lane.status.is_unknown() && lane.status != RuleStatus::ResultEnded;
+            (is_lost || lane.as_of.is_none())
+                && lane.episodes.last().is_some_and(|last| last.cleared.is_none())
         });
 
         let mut shortfall = None;
