@@ -11,6 +11,7 @@ use api::kafka_readings::{DrawnChart, PageReading};
 use charts::inline::BarChart;
 use charts::{Chart, ChartParams};
 use evidence::display::format_value;
+use evidence::promql::has_matcher_on;
 use evidence::query::Query;
 use evidence::reading::{Data, Series};
 use evidence::time::{Micros, Window};
@@ -73,6 +74,11 @@ impl LiveQueries {
         }
         reading.caveats.extend(list_problems(&groups, shows_commits, member_caveat));
         reading.caveats.extend(conflict);
+        let labels = [self.0.exporter.topic_label, self.0.exporter.partition_label];
+        if labels.iter().any(|label| has_matcher_on(&self.0.snapshot, label)) {
+            let caveat = "The label filter selects only some partitions, so totals may be higher.";
+            reading.caveats.push(caveat.to_owned());
+        }
 
         let bars = list_bars(&groups, |group| Some(group.total_lag()? as f64));
         let bars = BarChart { title: "Lag per group".to_owned(), bars, ..BarChart::default() };
