@@ -119,12 +119,16 @@ impl<'a> EpisodeSearch<'a> {
             }
             None => whole,
         };
-        // A slow follower gives every other broker an episode.
-        if episodes.len() > 1 && !names_follower(&map) {
-            map.said.push_str(&format!(" The window has {} episodes.", episodes.len()));
+        if names_follower(&map) {
+            // The follower accounts for the waits of the other brokers.
+            ranked.retain(|one| {
+                one.conclusion.slow_stage().is_none_or(|slow| slow.stage != Stage::Remote)
+            });
+        } else if ranked.len() > 1 {
+            map.said.push_str(&format!(" The window has {} episodes.", ranked.len()));
         }
         sentences.push(map.advice);
-        if episodes.len() > 1 || episodes.iter().any(|one| one.broker != map.broker) {
+        if ranked.len() > 1 || ranked.iter().any(|one| one.broker != map.broker) {
             sentences.push(describe_episodes(ranked));
         }
         QueueMap { advice: sentences.join(" "), ..map }
