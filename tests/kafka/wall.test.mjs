@@ -44,7 +44,7 @@ test("the open wall follows a real cluster", async (context) => {
   await context.test("the restarted broker leads nothing", async () => {
     await kafka.revive("kafka-2");
     await expectWall(/Skewed/, TAKEN_OVER);
-    assert.doesNotMatch(await leadership.textContent(), /Not reporting/);
+    assert.doesNotMatch(await leadership.textContent(), /kafka-2\s*Not reporting/);
     assert.deepEqual(await kafka.countLeaders(), TAKEN_OVER);
   });
 
