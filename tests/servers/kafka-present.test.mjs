@@ -71,6 +71,8 @@ test("a Kafka incident follows the present without any setup", async (context) =
     assert.match(draft.text, /^At 1 Jan 07:09 UTC: kafka-3 leads 22 of 42 partitions.* kafka-2 leads no partitions/);
     assert.doesNotMatch(draft.text, /Spearman/);
     assert.equal(draft.evidence.split(" ")[0], draft.of);
+    const page = await (await ada.get(`/i/${slug}/leadership?${new URLSearchParams(draft)}`)).text();
+    assert.match(page, /<textarea[^>]*>\s*At 1 Jan 07:09 UTC: kafka-3 leads 22/);
   });
 
   await context.test("the page opens at the present, and REST at the stored evidence", async () => {

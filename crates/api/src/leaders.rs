@@ -83,7 +83,8 @@ impl BrokerState {
         match self {
             Self::Normal => None,
             Self::Starting => Some("Starting"),
-            Self::Elevated => Some("Elevated"),
+            // Beside a count, "elevated" would seem to describe the count.
+            Self::Elevated => Some("Slow fetches"),
             Self::NotReporting => Some("Not reporting"),
             Self::Blocked => Some("Blocked"),
         }

@@ -113,6 +113,8 @@ impl Analysis for LeadershipAnalysis {
         for section in &screen.dashboard.page.sheets {
             if let (Some(claim), Some(evidence)) = (&section.claim, section.cites.first()) {
                 result.drafts.push(Draft::new(claim, *evidence, None));
+                // Findings of earlier releases quote the caption's ranking, even of three brokers.
+                result.drafts.push(Draft::new(&section.said, *evidence, None));
             }
         }
         Ok(result)

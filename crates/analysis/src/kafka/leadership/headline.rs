@@ -102,7 +102,7 @@ pub(super) fn describe_counts(
     let omitted = stalled.len().saturating_sub(MAX_STALLED);
     stalled.truncate(MAX_STALLED);
     let mut sentences: Vec<String> =
-        stalled.iter().map(|row| describe_stall(at, totals, row)).collect();
+        stalled.iter().map(|row| describe_stall(at, distribution, row)).collect();
     sentences.extend((omitted > 0).then(|| format!("Other stalled brokers: {omitted}.")));
     let Some(totals) = totals else { return sentences };
     let missing = distribution.list_missing();
@@ -147,8 +147,13 @@ fn name_brokers(brokers: &[&Broker]) -> String {
     }
 }
 
-fn describe_stall(at: Micros, totals: Option<Totals<'_>>, row: &RankedRow) -> String {
-    let subject = totals.map_or_else(
+fn describe_stall(at: Micros, distribution: &Distribution, row: &RankedRow) -> String {
+    // A share that is high only because a broker is missing would read as a skew.
+    let is_telling = |totals: &Totals<'_>| {
+        distribution.list_missing().is_empty()
+            || totals.is_skewed_among_remaining(row.broker.led.unwrap_or(0))
+    };
+    let subject = distribution.totals().filter(is_telling).map_or_else(
         || row.broker.called(),
         |totals| format!("{}, and", totals.describe_share(&row.broker)),
     );
