@@ -9,7 +9,7 @@ import { assertBecomes, assertFits, countRows, readLeaderCounts } from "../suppo
 import { launchBrowser } from "./support.mjs";
 
 const HOUR = 3600;
-const FAULT = toSecs("2026-03-02T12:00:00Z");
+const FAULT = toSecs("2026-10-05T12:00:00Z");
 const THIRD_DAY = FAULT + 50 * HOUR;
 const BROKER_DOWN = { name: "KafkaBrokerDown", expr: 'up{job="kafka"} == 0', holdSecs: 0 };
 const QUEUE_FULL = { name: "QueueFull", expr: "queue_depth > 100", holdSecs: 0 };

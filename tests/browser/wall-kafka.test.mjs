@@ -49,10 +49,10 @@ test("the wall follows a broker's crash without a reload", async (context) => {
   });
 
   await context.test("the election evens the leaders out, while an alert still fires", async () => {
-    await act("Ran leader election", "07:10:00", "07:10:50");
+    await act("Ran leader election", "07:10:00", "07:11:40");
     await expectCounts(14, 14, 14);
     await see("Partitions led", /Even share 14\s*Even/);
-    await see("Last action", /Ran leader election.*KafkaLeaderImbalance cleared.*KafkaOffsetCommitSlow still fires/);
+    await see("Last action", /Ran leader election.*Better, but still failing.*KafkaOffsetCommitSlow still fires/);
     await see("Timeline", /07:10Ran leader election.*07:04Started kafka-2/);
     assert.equal(await page.locator(".wall-markers").textContent(), "Ran leader electionStarted kafka-2Impact");
     await assertFits(page);

@@ -23,7 +23,14 @@ pub(super) fn draw_alerts(
     if rules.is_empty() {
         return String::new();
     }
-    let rows = rules.iter().take(MAX_LANES).map(|lane| draw_lane(shown, lane, axis, now));
+    let rows = rules.iter().take(MAX_LANES).enumerate().map(|(position, lane)| {
+        let priority = match position {
+            0 => Priority::High,
+            _ if Group::of(lane) == Group::Firing => Priority::Normal,
+            _ => Priority::Detail,
+        };
+        draw_lane(shown, lane, priority, axis, now)
+    });
     format!(
         "<section class=\"wall-alerts\" aria-label=\"Alerts\"><header><h2>Alerts</h2> {}</header>\
          <ul>{}</ul><footer>{} {}</footer></section>",
@@ -46,7 +53,13 @@ fn describe_basis(shown: &ShownLanes, rules: &[&Lane], now: Micros) -> String {
     parts.join("; ")
 }
 
-fn draw_lane(shown: &ShownLanes, lane: &Lane, axis: TimeAxis, now: Micros) -> String {
+fn draw_lane(
+    shown: &ShownLanes,
+    lane: &Lane,
+    priority: Priority,
+    axis: TimeAxis,
+    now: Micros,
+) -> String {
     let group = Group::of(lane);
     let LaneStatus { tone, symbol, text } = shown.describe_status(lane);
     let brief = match (group, find_clearing(lane)) {
@@ -64,18 +77,16 @@ fn draw_lane(shown: &ShownLanes, lane: &Lane, axis: TimeAxis, now: Micros) -> St
         draw_icon(symbol),
         escape_html(&text),
     );
-    let priority = if lane.is_open() { Priority::Normal } else { Priority::Detail };
     let class = if group == Group::Firing { "wall-lane wall-firing" } else { "wall-lane" };
     draw_row(priority, class, &content)
 }
 
 /// What the rule fired for, if the bar of its last episode has room for that.
 fn draw_subject(lane: &Lane, axis: TimeAxis) -> Option<String> {
+    let is_vague = lane.subject.is_empty() || lane.subject.starts_with("job ");
     let subject = match lane.subject.strip_prefix("instance ") {
         Some(instance) => shorten_instance(instance).to_owned(),
-        None if lane.subject.is_empty() && lane.alert_count > 1 => {
-            format_count(lane.alert_count, "alert")
-        }
+        None if is_vague && lane.alert_count > 1 => format_count(lane.alert_count, "alert"),
         None => lane.subject.clone(),
     };
     let episode = lane.episodes.last()?;

@@ -95,9 +95,11 @@ fn choose_axis(screen: &Screen<'_>, rules: &[&Lane], data: Option<Window>) -> Op
     }
     let episodes = || rules.iter().flat_map(|lane| list_episodes(lane));
     let changes = episodes().map(|episode| episode.cleared.unwrap_or(episode.began));
-    let known_end = changes.chain(data.map(|data| data.end)).max()?;
-    let is_open = data.is_none() && rules.iter().any(|lane| lane.is_open());
-    let reaches_now = is_live || is_open || screen.find_present().is_some();
+    let open = || rules.iter().filter(|lane| lane.is_open());
+    let readings = open().filter_map(|lane| lane.as_of);
+    let known_end = changes.chain(readings).chain(data.map(|data| data.end)).max()?;
+    let is_reported_open = data.is_none() && open().any(|lane| lane.as_of.is_none());
+    let reaches_now = is_live || is_reported_open || screen.find_present().is_some();
     let end = if reaches_now { known_end.max(screen.now) } else { known_end };
     let began =
         episodes().map(|episode| episode.began).fold(incident_start(screen.state), Micros::min);

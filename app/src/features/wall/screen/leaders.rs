@@ -6,7 +6,7 @@ use super::parts::{draw_meta, draw_warning, format_time};
 use crate::features::overview::present::draw_label;
 use crate::ui::icon::Icon;
 use crate::ui::status::Tone;
-use api::leaders::{Balance, BrokerLeaders, Leaders, Span};
+use api::leaders::{Balance, BrokerLeaders, BrokerState, Leaders, Span};
 use evidence::display::format_value;
 use evidence::time::{Micros, Window};
 use ledger::text::escape_html;
@@ -44,7 +44,7 @@ pub(super) fn draw_leaders(leaders: &Leaders, axis: Option<TimeAxis>, now: Micro
              <div class=\"wall-curve\">{}</div><p class=\"wall-value\">{}</p></li>",
             if notable == Some(&broker) { "series-1" } else { "neutral" },
             escape_html(&broker.name),
-            broker.state.label().map(draw_state).unwrap_or_default(),
+            name_trouble(broker).map(draw_state).unwrap_or_default(),
             history.unwrap_or_default(),
             draw_count(broker),
         );
@@ -62,6 +62,8 @@ pub(super) fn draw_leaders(leaders: &Leaders, axis: Option<TimeAxis>, now: Micro
 /// A broker's claim to a lane of its own. The fields are compared in this order.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Concern {
+    /// A blocked broker keeps its partitions, so its count does not give it away.
+    is_blocked: bool,
     is_unhealthy: bool,
     /// The range of its counts. An unknown count ranks like zero.
     moved: u64,
@@ -78,7 +80,8 @@ impl Concern {
         let least = if has_gap { 0 } else { counts().fold(led, u64::min) };
         let total: u64 = leaders.brokers.iter().filter_map(|broker| broker.led).sum();
         Self {
-            is_unhealthy: broker.state.label().is_some(),
+            is_blocked: broker.state == BrokerState::Blocked,
+            is_unhealthy: name_trouble(broker).is_some(),
             moved: counts().fold(led, u64::max) - least,
             deviation: led.abs_diff(total / leaders.brokers.len().max(1) as u64),
         }
@@ -107,6 +110,11 @@ fn draw_header(leaders: &Leaders, now: Micros) -> String {
         leaders.problem.as_deref().map(draw_warning).unwrap_or_default(),
         escape_html(&leaders.summary),
     )
+}
+
+/// Elevated latency is left out, because beside a count it would be read as a high count.
+fn name_trouble(broker: &BrokerLeaders) -> Option<&'static str> {
+    broker.state.label().filter(|_| broker.state != BrokerState::Elevated)
 }
 
 fn draw_state(text: &str) -> String {
@@ -140,7 +148,7 @@ fn draw_shared_lane(brokers: &[&BrokerLeaders], plot: Option<Plot>) -> String {
     let mut states = BTreeMap::<&str, usize>::new();
     let mut spoken = String::new();
     for broker in brokers {
-        if let Some(state) = broker.state.label().or(broker.led.is_none().then_some("unknown")) {
+        if let Some(state) = name_trouble(broker).or(broker.led.is_none().then_some("unknown")) {
             *states.entry(state).or_default() += 1;
         }
         spoken += &format!(" {}: {}.", escape_html(&broker.name), draw_count(broker));

@@ -72,7 +72,7 @@ pub(super) fn draw_last_action(
         rows += &draw_row(Priority::Detail, "", &escape_html(&values));
     }
     for note in notes {
-        rows += &draw_row(Priority::High, "", &escape_html(&capitalize(&note)));
+        rows += &draw_row(Priority::Normal, "", &escape_html(&capitalize(&note)));
     }
     Some(format!(
         "<section class=\"wall-action\" aria-label=\"Last action\">\
