@@ -3,8 +3,9 @@
 use super::course::find_flaw;
 use crate::parsing::parse_body;
 use crate::{Engine, series_of};
+use evidence::kafka::reduce_to_measurement;
 use evidence::query::Query;
-use evidence::reading::Series;
+use evidence::reading::{Reading, Series};
 use ledger::id::{ActorId, LedgerId, StreamKey};
 use sources::{Initiator, QueryOutcome, QueryRequest};
 use store::blobs::{BlobStore, TransientBlobStore};
@@ -82,14 +83,28 @@ impl Engine {
                 return Err("the server is stopping".to_owned());
             }
         };
-        let flaw = find_flaw(&answer.summary);
-        let Some(raw) = &answer.raw else { return flaw.map_or(Ok(Vec::new()), Err) };
+        let Some(raw) = &answer.raw else {
+            return find_flaw(&answer.summary).map_or(Ok(Vec::new()), Err);
+        };
         let (status, media_type) = (answer.status.unwrap_or(200), raw.media_type.clone());
+        let mut summary = answer.summary.clone();
         let parse = move |bytes: &[u8]| {
-            series_of(sources::parse_response(&query, status, &media_type, bytes, usize::MAX).data)
+            let reading = sources::parse_response(&query, status, &media_type, bytes, usize::MAX);
+            if !summary.missing.is_empty() {
+                let shortfalls = list_shortfalls(&reading, &query);
+                summary.missing.retain(|remark| !shortfalls.contains(remark));
+            }
+            find_flaw(&summary).map_or_else(|| Ok(series_of(reading.data)), Err)
         };
         let series = parse_body(&peeked.blobs, reader.ledger, raw.into(), parse).await;
         peeked.discard(reader.ledger).await;
-        flaw.map_or(series.map_err(|error| error.to_string()), Err)
+        series.map_err(|error| find_flaw(&answer.summary).unwrap_or_else(|| error.to_string()))?
     }
+}
+
+/// Why leader counts give no total. That describes the cluster, and is no flaw of the response.
+fn list_shortfalls(reading: &Reading, query: &Query) -> Vec<String> {
+    let mut reduced = Reading { missing: Vec::new(), ..reading.clone() };
+    reduce_to_measurement(&mut reduced, query.ask.text());
+    reduced.missing
 }
