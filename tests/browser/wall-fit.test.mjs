@@ -6,6 +6,7 @@ import { toTime } from "../support/alerts.mjs";
 import { listNotifications, startReplay, toSecs } from "../support/replay.mjs";
 import { startRuleStore } from "../support/rule-store.mjs";
 import { assertBecomes, assertFits, countRows, readLeaderCounts } from "../support/wall.mjs";
+import { signIn } from "./desk.mjs";
 import { launchBrowser } from "./support.mjs";
 
 const HOUR = 3600;
@@ -19,6 +20,12 @@ const ROWS = 14;
 
 const countTo = (length) => Array.from({ length }, (_, index) => index + 1);
 const see = (page, text) => page.getByText(text).filter({ visible: true }).first().waitFor();
+
+async function pinChart(incident, desk, query) {
+  await desk.send("start-solo", { slug: incident.slug() });
+  const { id } = await incident.call("/queries", { stream: "metrics", query, from: toTime(FAULT - HOUR), to: toTime(FAULT + 1200) });
+  await desk.send("pin-chart", { slug: incident.slug(), evidence: id, pinned: "true" });
+}
 
 const browser = await launchBrowser();
 after(() => browser.close());
@@ -39,11 +46,15 @@ test("thirty brokers", async (context) => {
   const incident = replay.follow(listNotifications("kafka", [...spells, ...others]));
   await replay.playUntil(FAULT + 45);
   const { room } = replay;
-  const send = (endpoint, fields) => room.ada.send(endpoint, { slug: incident.slug(), ...fields });
-  const { page } = await room.open(browser, room.ada, `/i/${incident.slug()}/wall`);
+  let { ada } = room;
+  const send = (endpoint, fields) => ada.send(endpoint, { slug: incident.slug(), ...fields });
+  const openWall = async () => (await room.open(browser, ada, `/i/${incident.slug()}/wall`)).page;
+  let page = await openWall();
 
   await context.test("in the first minute, the two that moved have lanes, and the others share one", async () => {
     await page.getByRole("region", { name: "Partitions led" }).filter({ hasText: /kafka-17.*kafka-23.*2400.*28 other brokers\s*1200 each/ }).waitFor();
+    // No controller gives the total, which must not keep the counts from being live.
+    await see(page, /^Now$/);
     assert.equal(Object.keys(await readLeaderCounts(page)).length, 30);
     await assertFits(page);
   });
@@ -51,7 +62,10 @@ test("thirty brokers", async (context) => {
   await context.test("on the third day, what is left out is counted, and an old retraction stays", async () => {
     await send("record-finding", { stream: "metrics", text: "The broker is serving again.", evidence: "E-1" });
     await send("retract-claim", { claim: "F-1", killed_by: "E-2", why: "Only its exporter was up." });
+    await page.close();
     await replay.playUntil(THIRD_DAY);
+    // The jump of the clock has ended the idle session.
+    ada = await signIn(room.address, "Ada", room.password);
     for (const number of countTo(ROWS)) {
       await send("write-paragraph", { text: `Note ${number}. ${LONG_TEXT}` });
       await send("propose-hypothesis", { text: `The disks of rack ${number} are slower than those of the other racks`, observation: "They are idle", stream: "metrics" });
@@ -59,6 +73,7 @@ test("thirty brokers", async (context) => {
     for (const hours of [30, 2, 1]) await incident.call("/actions", { text: `Moved the export. ${LONG_TEXT}`, done_at: toTime(THIRD_DAY - hours * HOUR) });
     for (const endpoint of ["write-impact", "set-next-step"]) await send(endpoint, { text: LONG_TEXT.slice(0, 150) });
     await send("write-stand", { text: `Still down. ${LONG_TEXT}` });
+    page = await openWall();
     await see(page, "Still down.");
     await assertFits(page);
     for (const [name, total] of [["Running note", ROWS + 1], ["Hypotheses", ROWS], ["Alerts", 9]]) {
@@ -68,8 +83,7 @@ test("thirty brokers", async (context) => {
   });
 
   await context.test("a pinned chart leaves the brokers' counts", async () => {
-    const { id } = await incident.call("/queries", { stream: "metrics", query: "sum(up)", from: toTime(FAULT - HOUR), to: toTime(FAULT + HOUR) });
-    await send("pin-chart", { evidence: id, pinned: "true" });
+    await pinChart(incident, ada, "sum(up)");
     await page.getByRole("region", { name: "Key chart" }).waitFor();
     assert.equal((await readLeaderCounts(page))["kafka-23"], 2400);
     await assertFits(page);
@@ -82,20 +96,19 @@ test("a recurring fault shows its three worst instances, and its quiet even besi
   const grid = { start: FAULT - 20 * HOUR, end: FAULT + HOUR, step: 30 };
   const isFailing = (at) => [0, 3, 6].map((hours) => FAULT - hours * HOUR).some((start) => start <= at && at < start + 600);
   for (const worker of countTo(5)) {
-    await store.scrape(`queue_depth{job="mail",instance="mail-${worker}.example:8080"}`, grid, (at) => (worker === 4 && isFailing(at) ? 500 : worker));
+    await store.scrape(`queue_depth{job="mail",instance="mail-${worker}.example:8080"}`, grid, (at) => (isFailing(at) ? 200 + 100 * worker : worker));
   }
   const spells = await store.run(QUEUE_FULL, grid);
   const replay = await startReplay(context, store.url, FAULT + 120);
-  const incident = replay.follow(listNotifications("mail", spells.slice(-1)));
+  const incident = replay.follow(listNotifications("mail", spells.slice(-5)));
   await replay.playUntil(FAULT + 1200);
   await incident.read();
   const { page } = await replay.room.open(browser, replay.room.ada, `/i/${incident.slug()}/wall`);
   const chart = page.getByRole("region", { name: "Key chart" });
-  await chart.filter({ hasText: /2 more.*Quiet for.*mail-3 3 at worst.*mail-4 500 at worst.*mail-5 5 at worst/ }).waitFor();
+  await chart.filter({ hasText: /2 more.*Quiet for.*mail-3 500 at worst.*mail-4 600 at worst.*mail-5 700 at worst/ }).waitFor();
   await assertFits(page);
 
-  const { id } = await incident.call("/queries", { stream: "metrics", query: "sum(queue_depth)", from: toTime(FAULT - HOUR), to: toTime(FAULT + 1200) });
-  await replay.room.ada.send("pin-chart", { slug: incident.slug(), evidence: id, pinned: "true" });
+  await pinChart(incident, replay.room.ada, "sum(queue_depth)");
   await chart.filter({ hasNotText: "mail-3" }).waitFor();
   for (const text of ["3rd time since", "Quiet for"]) await see(page, text);
   await assertFits(page);

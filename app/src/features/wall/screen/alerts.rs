@@ -84,10 +84,12 @@ fn draw_lane(
 /// What the rule fired for, if the bar of its last episode has room for that.
 fn draw_subject(lane: &Lane, axis: TimeAxis) -> Option<String> {
     let is_vague = lane.subject.is_empty() || lane.subject.starts_with("job ");
-    let subject = match lane.subject.strip_prefix("instance ") {
+    // The most specific part of a subject comes first.
+    let specific = lane.subject.split(", ").next().unwrap_or_default();
+    let subject = match specific.strip_prefix("instance ") {
         Some(instance) => shorten_instance(instance).to_owned(),
         None if is_vague && lane.alert_count > 1 => format_count(lane.alert_count, "alert"),
-        None => lane.subject.clone(),
+        None => specific.to_owned(),
     };
     let episode = lane.episodes.last()?;
     let bar = Window { start: episode.began, end: episode.cleared.unwrap_or(axis.window.end) };

@@ -11,7 +11,7 @@ use ledger::view::timeline;
 use std::cmp::Reverse;
 
 /// An average letter of a label, on the narrowest wall.
-const LETTER_WIDTH: f64 = 2.0;
+const LETTER_WIDTH: f64 = 2.15;
 /// The padding and the icon of a marker's label.
 const LABEL_MARGIN: f64 = 10.0;
 /// A label may reach into the column of current values.
