@@ -43,6 +43,10 @@ pub use interpret::catalog::{CatalogError, CustomEntries, find_catalog_title};
 pub use measure::onset::{Onset, estimate_onset};
 pub use scan::{Limits, scan, scan_with_entries, scan_with_roles};
 
+pub(crate) use find::key::to_key;
+pub(crate) use find::logs::find_service;
+pub(crate) use word::log_sentence::describe as describe_pattern;
+
 use crate::registry::{Analysis, Context, Source, with_details};
 use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest};
 use api::changes::{NAME, ScanStatus};

@@ -48,6 +48,8 @@ pub use kind::FileKind;
 pub use readers::{Options, Reader, UnknownFileKind, analyze, analyze_as};
 pub use report::{Analysis, Report, Section, SectionContent};
 
+use api::changes::{PatternLead, ServicesView};
+use evidence::time::Window;
 use std::sync::Arc;
 
 /// The analyses that every server has.
@@ -60,4 +62,15 @@ fn list_built_in() -> Vec<Arc<dyn registry::Analysis>> {
         Arc::new(traces::TracesAnalysis),
         Arc::new(traces::TraceAnalysis),
     ]
+}
+
+/// Lets the analyses that know one kind of system add to the order of events. The scan itself knows none.
+async fn add_specialist_answers(
+    context: &dyn registry::Context,
+    view: &mut ServicesView,
+    patterns: &[PatternLead],
+    scanned: Window,
+) {
+    let lines = Box::pin(kafka::answers::list_lines(context, scanned)).await;
+    kafka::answers::add_lines(view, &lines, patterns, scanned);
 }

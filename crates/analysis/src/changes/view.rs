@@ -1,7 +1,6 @@
 //! Combines the latest scan of each source with the timeline.
 
 mod drafts;
-mod kafka;
 mod origin;
 mod timeline;
 
@@ -12,7 +11,7 @@ use super::find::events::sort_events;
 use super::find::{cluster, logs};
 use super::relate::services::{Findings, Hosts, Times};
 use super::relate::{self, Origin, Viewpoint};
-use crate::kafka::answers::list_lines;
+use crate::add_specialist_answers;
 use crate::registry::Context;
 use api::changes::{
     ChangesView, Event, Instance, InterpretationSummary, MetricLead, Scan, ScanKind, ScanStatus,
@@ -79,9 +78,8 @@ pub(super) async fn build(context: &dyn Context) -> Result<Details, ApiError> {
     let of_traces = traces.comparisons.first().map(|comparison| comparison.windows);
     let mut services = match scans.first().map(|scan| scan.windows).or(of_traces) {
         Some(windows) => {
-            let lines = Box::pin(list_lines(context, windows.incident)).await;
             let mut services = build_rows(state, windows, found, &mut view);
-            kafka::add_lines(&mut services, &lines, &view.patterns, windows.incident);
+            add_specialist_answers(context, &mut services, &view.patterns, windows.incident).await;
             services
         }
         None => ServicesView::default(),

@@ -1,13 +1,15 @@
 //! The clear results of the Kafka analyses that a first look has run, each as one line.
 //!
-//! An analysis that shows nothing new, or is still running, gives no line. "What changed" puts the
-//! lines into its order of events.
+//! An analysis that shows nothing new, or is still running, gives no line. `order` puts the lines into
+//! the order of events.
 
 mod alert;
+mod order;
 mod playbooks;
 pub mod refused_writes;
 
 pub use alert::AlertScope;
+pub(crate) use order::add_lines;
 pub use playbooks::PlaybookMatch;
 
 use super::request_path::{self, Mechanism};

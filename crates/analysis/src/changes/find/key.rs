@@ -6,7 +6,7 @@ use crate::text::truncate;
 const MAX_KEY_BYTES: usize = 400;
 
 /// A lead's key is one short line.
-pub(in crate::changes) fn to_key(text: &str) -> String {
+pub(crate) fn to_key(text: &str) -> String {
     let line = text.split_whitespace().collect::<Vec<_>>().join(" ");
     truncate(&line, MAX_KEY_BYTES).trim_end().to_owned()
 }

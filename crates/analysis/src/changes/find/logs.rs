@@ -118,7 +118,7 @@ pub(in crate::changes) async fn add_leads(
 }
 
 /// The name of the row that a pattern counts for: that of its most frequent service.
-pub(in crate::changes) fn find_service(lead: &PatternLead) -> Option<String> {
+pub(crate) fn find_service(lead: &PatternLead) -> Option<String> {
     lead.pattern.services.first().map(|name| normalize_service(name))
 }
 

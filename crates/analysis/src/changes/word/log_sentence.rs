@@ -14,7 +14,7 @@ use evidence::time::Window;
 /// With an exception and its frame, this fills one line of a row.
 const MAX_MESSAGE_CHARS: usize = 80;
 
-pub(in crate::changes) fn describe(lead: &PatternLead, scanned: Window) -> Sentence {
+pub(crate) fn describe(lead: &PatternLead, scanned: Window) -> Sentence {
     let pattern = &lead.pattern;
     let noun = match pattern.severity {
         Severity::Error => "error",

@@ -4,10 +4,8 @@
 //! lines therefore replace the scan's answers about the same thing, and take over its charts and log
 //! patterns. What only the scan knows, such as a full disk or a burst of writes, stays.
 
-use crate::changes::find::key::to_key;
-use crate::changes::find::logs::find_service;
-use crate::changes::word::log_sentence;
-use crate::kafka::answers::{Fault, Line};
+use super::{Fault, Line};
+use crate::changes::{describe_pattern, find_service, to_key};
 use crate::text::contains_any;
 use api::changes::{
     Answer, EventKind, OrderOfEvents, PatternLead, Sentence, ServiceState, ServicesView, Signal,
@@ -54,7 +52,7 @@ const SYMPTOMS: [Symptom; 3] = [
     },
 ];
 
-pub(super) fn add_lines(
+pub(crate) fn add_lines(
     view: &mut ServicesView,
     lines: &[Line],
     patterns: &[PatternLead],
@@ -178,7 +176,7 @@ fn describe_logs(line: &Line, patterns: &[PatternLead], scanned: Window) -> Vec<
             let texts = [&lead.pattern.template, &lead.pattern.exception];
             texts.iter().any(|text| contains_any(text, symptom.markers))
         })?;
-        let mut sentence = log_sentence::describe(lead, scanned);
+        let mut sentence = describe_pattern(lead, scanned);
         sentence.text = format!("{} logs {}", find_service(lead)?, symptom.name);
         sentence.emphasis.clear();
         Some(sentence)
@@ -188,7 +186,7 @@ fn describe_logs(line: &Line, patterns: &[PatternLead], scanned: Window) -> Vec<
     if sentences.is_empty() {
         let error =
             related.clone().find(|lead| is_own(lead) && lead.pattern.severity == Severity::Error);
-        sentences.extend(error.map(|lead| log_sentence::describe(lead, scanned)));
+        sentences.extend(error.map(|lead| describe_pattern(lead, scanned)));
     }
     sentences
 }
