@@ -60,7 +60,8 @@ async function watchElection({ ada }, requests, election, report) {
     title: "Kafka is skewed", severity: "2", onset: "now-40m", description: "", labels: "", "sources[0]": "metrics", streams: "", solo: "on",
   });
   const shows = async (/** @type {string} */ text) => (await (await ada.get(`/rpc/wall-screen?slug=${slug}`)).text()).includes(text);
-  const countQueries = () => requests.filter(({ query }) => query).length;
+  // The health check of the source is sent whether or not an incident is followed.
+  const countQueries = () => requests.filter(({ query }) => query?.includes("kafka")).length;
   requests.length = 0;
   const start = performance.now();
   await until("the first reading", () => shows("Skewed"));
