@@ -19,10 +19,10 @@ test("a cluster with three faults", async (context) => {
   const sources = await serve(context, "kafka-live");
 
   await context.test("a killed broker is named once, with the topic that refuses writes", async (context) => {
-    const { lines, html } = await checkFirstScreen(await openIncident(context, INCIDENTS.crash, sources), INCIDENTS.crash);
+    const { lines, text } = await checkFirstScreen(await openIncident(context, INCIDENTS.crash, sources), INCIDENTS.crash);
     assertNear(lines[0].at, toSecs(at("07:00:05")), 45, "the loss of the broker");
-    assert.match(html, /Led 14 partitions.*40 under-replicated.*NOT_ENOUGH_REPLICAS/s);
-    assert.doesNotMatch(html, /stopped answering scrapes/);
+    assert.match(text, /Led 14 partitions.*40 under-replicated.*NOT_ENOUGH_REPLICAS/s);
+    assert.doesNotMatch(text, /stopped answering scrapes/);
   });
 
   await context.test("a rebalance storm belongs to its group", async (context) => {

@@ -30,7 +30,7 @@ export async function openIncident(context, { alert, cutoff }, sources) {
   return room;
 }
 
-/** Checks the briefing and the overview against the incident. Returns the briefing's `lines` and the overview's `html`. */
+/** Checks the briefing and the overview against the incident. Returns the briefing's `lines` and the overview's `text`. */
 export async function checkFirstScreen(room, { titles, playbook }) {
   const { leads } = await room.rest.call("/briefing");
   const { changed = [], moved = [], failing = [] } = leads.order;
@@ -45,5 +45,5 @@ export async function checkFirstScreen(room, { titles, playbook }) {
   const { leads: html } = await (await room.ada.get(`/rpc/overview-first-screen?slug=${room.slug}`)).json();
   for (const { page } of lines) assert.ok(html.includes(`href="/i/${room.slug}/${page.replaceAll("&", "&amp;")}"`), page);
   assert.doesNotMatch(html + leads.caution, /within noise|before the last outage|analyses are incomplete/);
-  return { lines, html };
+  return { lines, text: html.replaceAll(/<[^>]+>/g, "") };
 }

@@ -103,14 +103,19 @@ fn to_answer(line: &Line) -> Answer {
 }
 
 fn remove_repeats(order: &mut OrderOfEvents, lines: &[Line]) {
-    let is_told = |answer: &mut Answer| lines.iter().any(|line| replaces(line, answer));
-    let mut removed: Vec<Answer> = order.moved.extract_if(.., is_told).collect();
-    removed.extend(order.failing.extract_if(.., is_told));
-    order.other_changes += order.changed.extract_if(.., is_told).count();
-    // A phrase such as "kafka moved within 20 s" would point at a line that is gone.
-    let citations = Vec::from_iter(removed.iter().map(|answer| answer.chart.as_ref()?.cite()));
-    for change in &mut order.changed {
-        change.sentences.retain(|phrase| !citations.contains(&phrase.citation));
+    let is_told = |answer: &Answer| lines.iter().any(|line| replaces(line, answer));
+    order.moved.retain(|answer| !is_told(answer));
+    order.failing.retain(|answer| !is_told(answer));
+    order.other_changes += order.changed.extract_if(.., |answer| is_told(answer)).count();
+    // A phrase such as "kafka moved within 20 s" must not point at a line that is gone.
+    let charts =
+        order.moved.iter().chain(&order.failing).filter_map(|answer| answer.chart.as_ref());
+    let citations = Vec::from_iter(charts.map(Signal::cite));
+    for answer in &mut order.changed {
+        let own = answer.change.as_ref().and_then(|change| change.cite());
+        answer
+            .sentences
+            .retain(|phrase| phrase.citation == own || citations.contains(&phrase.citation));
     }
 }
 
@@ -125,11 +130,13 @@ fn replaces(line: &Line, answer: &Answer) -> bool {
     let is_own = answer.service == normalize_service(&line.subject);
     let Some(signal) = &answer.chart else { return is_own };
     let name = signal.shift.name.to_ascii_lowercase();
+    // Once a broker is back, the list of changes tells of its outage, and the skew is what remains.
+    let is_of_leaders =
+        fault == Fault::LostBroker || fault == Fault::Skew && signal.ended.is_some();
     match signal.kind {
         _ if fault == Fault::Playbook => false,
         SignalKind::Down if name == "up" => {
-            fault == Fault::LostBroker
-                && (answer.service.contains("kafka") || illustrates(signal, line))
+            is_of_leaders && (answer.service.contains("kafka") || illustrates(signal, line))
         }
         _ if !name.contains("kafka") => false,
         _ if signal.is_guess || is_own => true,
@@ -137,10 +144,11 @@ fn replaces(line: &Line, answer: &Answer) -> bool {
         SignalKind::Lag | SignalKind::Stopped => fault != Fault::Skew,
         SignalKind::Latency => fault.is_of_broker() || fault == Fault::SlowStage,
         SignalKind::Traffic => name.contains("requestmetrics") && fault == Fault::LaggingGroup,
-        _ => fault == Fault::LostBroker && contains_any(&name, &REPLICATION_WORDS),
+        _ => is_of_leaders && contains_any(&name, &REPLICATION_WORDS),
     }
 }
 
+/// Lag gets no chart, because the scan samples it at other times and so has other figures.
 fn illustrates(signal: &Signal, line: &Line) -> bool {
     let shift = &signal.shift;
     let is_subject = |value: &str| {
@@ -152,9 +160,6 @@ fn illustrates(signal: &Signal, line: &Line) -> bool {
     !shift.points.is_empty()
         && match line.fault {
             Fault::LostBroker => names_subject && signal.kind == SignalKind::Down,
-            Fault::LaggingGroup | Fault::StoppedGroup => {
-                names_subject && signal.kind == SignalKind::Lag
-            }
             Fault::RefusedWrites => shift.name.to_ascii_lowercase().contains("underminisr"),
             _ => false,
         }

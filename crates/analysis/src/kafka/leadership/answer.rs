@@ -60,6 +60,9 @@ impl History<'_> {
         let subject = self.name(losses.iter().map(|loss| loss.broker));
         let led = losses.iter().map(|loss| loss.led).fold(0, u64::saturating_add);
         let mut fact = format!("Led {} before", format_count(led, "partition"));
+        if !is_gone {
+            fact += ", and none now despite being up";
+        }
         let lacking = self.count_under_replicated();
         if lacking > 0 {
             fact += &format!(
