@@ -1,23 +1,23 @@
 //! Loads the wall display.
 
-use super::alerts::AlertScreen;
 use super::codec::Text;
-use api::charts::ChartCards;
 use api::error::ApiError;
 use api::records::Page;
 use evidence::time::Micros;
 use ledger::id::Slug;
-use ledger::view::wall::Wall;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 #[cfg(feature = "ssr")]
 use {
+    super::alerts::AlertScreen,
     crate::features::overview::first_screen::Scene,
     crate::features::wall::screen::Screen,
     api::alerts::{AlertReport, Alerts},
     api::backend::Session,
+    api::charts::ChartCards,
     ledger::state::State,
+    ledger::view::wall::Wall,
 };
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -80,6 +80,7 @@ async fn load_scene<'a>(
 }
 
 /// The response of a released route, which the page itself no longer calls.
+#[cfg(feature = "ssr")]
 #[derive(Clone, Serialize, Deserialize)]
 pub struct WallData {
     pub(crate) wall: Wall,
@@ -89,6 +90,7 @@ pub struct WallData {
     pub(crate) alert_failure: Option<String>,
 }
 
+#[cfg(feature = "ssr")]
 #[server(prefix = "/rpc", endpoint = "wall", input = GetUrl, output = Text)]
 pub async fn load_wall(
     slug: Slug,
