@@ -75,8 +75,9 @@ test("a page whose code does not come stays as the server made it; one that was 
   const { context, page, complaints } = await openPage(browser);
   await demo.enter(context, "demo-coordinator");
   await context.route(/split_investigation/, (route) => route.abort());
+  const hasGivenUp = page.waitForEvent("console", (message) => message.text().includes("Failed to fetch"));
   await page.goto(`${demo.address}/i/lock-convoy/hypotheses`);
-  await page.waitForLoadState("networkidle");
+  await hasGivenUp;
   const whole = await page.locator("main .hypothesis").count();
   // Its links are the browser's.
   await page.getByRole("link", { name: "Timeline", exact: true }).click();
