@@ -86,7 +86,7 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   await card.getByRole("button", { name: /Record recovery/ }).click();
   await hear(/the effect of A-3.*\nRecovered/);
   await call("/status", { status: "resolved", reason: "The release is withdrawn." });
-  const times = (await call("/timeline")).items.filter(({ text }) => text.startsWith("The alert's metric")).map((entry) => entry.occurred_at).sort();
+  const times = (await call("/timeline")).items.filter(({ text }) => /^The (alert's )?metric /.test(text)).map((entry) => entry.occurred_at).sort();
   assert.deepEqual([fixed, brokenAgain, fixedAgain].map((secs, index) => isNear(times[index], secs)), [true, true, true], times.join());
   assert.ok(isNear((await call("")).onset, broken));
 
