@@ -471,7 +471,7 @@ coordinator by demo-coordinator
     Where should dead letters go?
 
 2026-09-10T18:06:00Z question Q-26 to code-review component replicator
-    Are 16 members' fetches still wide?
+    Are 16 members' fetches wide?
 
 2026-09-10T18:07:00Z hypothesis H-6 refuted-by Q-26
     With 16 static members, the widest fetch spans about 55 partitions and no convoy forms.
@@ -503,7 +503,7 @@ coordinator by demo-coordinator
     **No failures overnight.** Stopping replication cleared the lock convoy. F-27
 
 2026-09-11T09:16:30Z set
-    next_step Shard the job before restarting. Q-26
+    next_step Shard replication before restarting. Q-26
 
 2026-09-11T09:16:45Z entry M-18 at 2026-09-10T15:50:00Z until 2026-09-10T17:41:00Z as about of metrics on E-112
     broker-d blocked
