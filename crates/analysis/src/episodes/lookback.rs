@@ -27,6 +27,8 @@ const FULL_SECS: i64 = 14 * DAY_SECS;
 const STEP_SECS: i64 = 300;
 /// A start that is nearer than this to an onset is only another estimate of that onset.
 const MIN_DRIFT_SECS: i64 = 1_800;
+/// A metric that has steadily gone more than this share of its way had no level to leave.
+const MAX_LEVEL_SHARE: f64 = 0.25;
 /// The history must fit in one event.
 const MAX_EPISODES: usize = 200;
 
@@ -40,9 +42,16 @@ impl LookbackPlan {
     /// Takes the results of the chart and of the firings. The normal level is that of the chart's
     /// peaks, which [`read_level`](Self::read_level) improves on.
     pub fn conclude(&self, chart: &[Series], firings: &[Series], onset: Micros) -> Lookback {
-        let samples = list_samples(chart);
+        let mut samples = list_samples(chart);
         let mut lookback = Lookback::default();
         let mut episodes = firings::list_episodes(self, firings, &samples);
+        // A series is also absent before the source's data begins, which is no episode.
+        if self.rule.tests_absence() {
+            let present = samples.iter().find(|sample| sample.value == 0.0);
+            let data_start = present.map_or(i64::MAX, |sample| sample.secs);
+            samples.retain(|sample| sample.secs >= data_start);
+            episodes.retain(|episode| episode.began.secs() >= data_start);
+        }
         let (Some(first), Some(own)) = (samples.first(), episodes.pop()) else { return lookback };
         let oldest = episodes.first().unwrap_or(&own).began;
         let data_start = Micros::from_secs(first.secs);
@@ -64,7 +73,8 @@ impl LookbackPlan {
             let healthy = select_day_before(&samples, start);
             let ends = healthy.first().zip(healthy.last());
             lookback.healthy = ends.map(|(first, last)| span_secs(first.secs, last.secs));
-            lookback.normal = find_median(healthy).filter(|_| self.rule.recovery.is_some());
+            lookback.normal = find_median(healthy)
+                .filter(|_| self.rule.recovery.is_some() && !is_climbing(healthy, &samples));
         }
 
         if episodes.len() > MAX_EPISODES {
@@ -103,6 +113,14 @@ impl LookbackPlan {
         let starts = ends.filter_map(|end| drift::find_start(&rising, end.secs()));
         starts.map(Micros::from_secs).find(adds_to_episodes)
     }
+}
+
+/// Whether the metric was on its way to the alert at every step of `healthy`, as an age is.
+fn is_climbing(healthy: &[Sample], all: &[Sample]) -> bool {
+    let ([first, _, .., last], Some(failing)) = (healthy, all.last()) else { return false };
+    let way = failing.value - first.value;
+    healthy.is_sorted_by(|one, next| (next.value - one.value) * way > 0.0)
+        && (last.value - first.value) / way > MAX_LEVEL_SHARE
 }
 
 /// The last day of data before a fault. A fault begins before it shows, so this leaves a margin, unless

@@ -140,8 +140,7 @@ impl Survey {
     }
 
     fn tests_absence(&self) -> bool {
-        let text = self.write_condition();
-        text.contains("absent(") || text.contains("absent_over_time(")
+        tests_absence(&self.write_condition())
     }
 
     /// The labels that the alerts share with the most similar series of the rule's result.
@@ -155,6 +154,10 @@ impl Survey {
         })?;
         Some(closest.labels.iter().filter(is_shared).map(|(name, _)| name.clone()).collect())
     }
+}
+
+pub(super) fn tests_absence(condition: &str) -> bool {
+    condition.contains("absent(") || condition.contains("absent_over_time(")
 }
 
 /// Fills in what follows from the text of the condition.

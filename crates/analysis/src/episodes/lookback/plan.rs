@@ -8,6 +8,7 @@ use crate::episodes::query::{Limits, Part, tag};
 use crate::episodes::ranges::measure_range;
 use crate::episodes::scope::{Scope, add_labels, write_names, write_selector};
 use crate::episodes::survey::RuleMetric;
+use crate::episodes::survey::tests_absence;
 use evidence::paste::FiringAlert;
 use evidence::promql::{BRANCH_LABEL, narrow, parse, quote, selectors};
 use evidence::query::{Ask, Query};
@@ -92,6 +93,10 @@ impl LookbackRule {
             hold_secs,
             fired: alert.started,
         })
+    }
+
+    pub(super) fn tests_absence(&self) -> bool {
+        tests_absence(&self.condition)
     }
 
     /// Asks how many series the rule reads, and whether the source has a record of the alert.
