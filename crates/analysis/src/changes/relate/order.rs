@@ -86,7 +86,9 @@ pub(super) fn answer<'a>(
 /// Two metrics can measure the same thing, such as a lag and its sum.
 fn repeats(moved: &Answer, failing: &Answer) -> bool {
     let text = moved.sentences.first().map(|sentence| &sentence.text);
+    let find_kind = |answer: &Answer| answer.chart.as_ref().map(|signal| signal.kind);
     moved.service == failing.service
+        && find_kind(moved) == find_kind(failing)
         && failing.sentences.iter().any(|sentence| Some(&sentence.text) == text)
 }
 
