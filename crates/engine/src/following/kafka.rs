@@ -20,6 +20,7 @@ use api::kafka_readings::{FollowedPage, Moment, PageReading, ShownReading, Store
 use api::leaders::Leaders;
 use api::records::RunStarted;
 use evidence::time::Micros;
+use ledger::event::IncidentState;
 use ledger::id::{CommandId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::kafka::{KafkaPage, choose_filter};
 use ledger::rules::shows_kafka_views;
@@ -125,7 +126,11 @@ impl Engine {
         if let Some(leaders) = &mut stored {
             leaders.problem = problem;
         }
-        Ok(stored)
+        // Counts from the outage would make a resolved incident look broken again.
+        let resolved = (state.incident.as_ref())
+            .filter(|incident| incident.state == IncidentState::Resolved)
+            .map(|incident| incident.state_since);
+        Ok(stored.filter(|leaders| Some(leaders.at) >= resolved))
     }
 
     pub(crate) async fn follow_kafka_page(

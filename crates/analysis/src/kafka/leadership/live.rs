@@ -75,9 +75,14 @@ impl Period {
     }
 }
 
+/// The first period in which every broker has a count, or else the very first.
+fn find_first_whole(periods: &[Period]) -> Option<&Period> {
+    periods.iter().find(|period| period.counts.iter().all(Option::is_some)).or(periods.first())
+}
+
 /// A time in the longest of the least even periods. `None` if leadership was never more even.
 fn find_worst_time(periods: &[Period], onset: Option<Micros>) -> Option<Micros> {
-    let first = periods.first()?;
+    let first = find_first_whole(periods)?;
     let complete = || periods.iter().filter(|period| period.is_complete(first));
     let during = complete().filter(|period| Some(period.window.end) > onset);
     let worst = during.max_by_key(|period| (period.measure_spread(), period.window.secs()))?;
@@ -109,8 +114,9 @@ fn draw_bars(leaders: &Leaders) -> DrawnChart {
 fn draw_lanes(state: &State, leaders: &Leaders, periods: &[Period]) -> Option<DrawnChart> {
     let first = periods.first()?;
     let window = Window { start: first.window.start, end: leaders.at };
+    let whole = find_first_whole(periods)?;
     let share = |period: &Period| {
-        if period.is_complete(first) {
+        if period.is_complete(whole) {
             period.sum() as f64 / period.counts.len() as f64
         } else {
             f64::NAN
