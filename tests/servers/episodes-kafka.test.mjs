@@ -71,7 +71,8 @@ test("the actions on a Kafka cluster", async (context) => {
   await check("the percentile has followed, and the chat hears only that", "07:42:30", stall, "A-1", async (alert, effect) => {
     assert.equal(effect.verdict.kind, "recovered");
     assertNear(alert.recovered_at, at("07:39:47"), 45, "the recovery");
-    await stall.hear(/Recovered/);
+    // This rule had already fired twice during the crash, and then paused for longer.
+    await stall.hear(/Quiet, not yet proven/);
     assert.equal(stall.listMessages().filter((text) => text.includes("the effect of")).length, 1);
     const messages = [crash, storm].flatMap((incident) => incident.listMessages());
     assert.doesNotMatch(messages.filter((text) => text.includes("the effect of")).join("\n"), /so far/);
