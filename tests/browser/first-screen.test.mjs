@@ -15,6 +15,8 @@ before(async () => {
   [browser, metrics] = await Promise.all([launchBrowser(), serveMetrics("parcels")]);
   const [, canary] = await listIncidents("parcels");
   room = await openFromAlert(canary, describeMetrics(metrics));
+  // The first reading of the rules can redraw the leads, which must not happen in the middle of a test.
+  await until("the first reading", async () => !(await room.rest.call("/briefing")).alert?.now?.includes("not answered"), 60_000);
   ({ page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}`));
   await page.setViewportSize(LAPTOP);
 });

@@ -56,8 +56,6 @@ export async function openFromAlert(incident, sources) {
     const { scans } = await rest.call("/analyses/changes");
     const isPastCutoff = ({ window }) => Date.parse(window.to) > Date.parse(incident.blind_cutoff);
     if (scans.some(isPastCutoff)) throw new Error("the server's clock did not stop; install libfaketime");
-    // The first reading of the rules can redraw the leads, which must not happen in the middle of a test.
-    await until("the first reading", async () => !(await rest.call("/briefing")).alert?.now?.includes("not answered"), 60_000);
     return { ...room, slug, token, rest, alert, seconds };
   } catch (error) {
     await room.stop();
