@@ -40,8 +40,7 @@ pub(super) fn operations() -> Vec<Operation> {
         Operation::new("get_briefing", Route::Get("/briefing"), Access::Read, get_briefing)
             .masking_secrets()
             .describe(
-                "Start here. Returns the alert, leads and changes, your role and budget, the \
-                 streams, your open questions, and the main hypotheses, findings and actions.",
+                "Start here. Returns the alert, leads, your role, budget and questions, and the work so far.",
             )
             .sized(),
     ]

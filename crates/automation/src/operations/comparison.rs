@@ -16,10 +16,7 @@ const PATH: &str = "/evidence/{id}/comparison";
 pub(super) fn operations() -> Vec<Operation> {
     vec![
         Operation::new("run_comparison", Route::Post(PATH), Access::Query, run_comparison)
-            .describe(
-                "Repeat a query over another window, or over the same one, and list the series, \
-                 buckets and counts that were added, are gone or changed.",
-            )
+            .describe("Repeat a query over another or the same window, and list what differs.")
             .with_page_fields(&["limit", "max_bytes"]),
         Operation::new("get_comparison", Route::Get(PATH), Access::Read, get_comparison)
             .describe("Compare two stored results of one query, without querying the source.")

@@ -37,7 +37,7 @@ pub(super) fn operations() -> Vec<Operation> {
         )
         .describe(
             "Answer a question that tests a hypothesis. Only evidence collected after the \
-                 hypothesis can pass it. Returns the hypothesis with its new status.",
+                 hypothesis can pass it.",
         ),
         Operation::new(
             "record_prediction",

@@ -23,19 +23,13 @@ use utoipa::ToSchema;
 pub(super) fn operations() -> Vec<Operation> {
     vec![
         Operation::new("list_items", Route::Get("/items"), Access::Read, list_items)
-            .describe(
-                "List the incident's questions, evidence, findings, hypotheses or other items, \
-                 oldest first, with their status and citations.",
-            )
+            .describe("List the items of one kind, oldest first, with their status and citations.")
             .paged(),
         Operation::new("get_item", Route::Get("/items/{id}"), Access::Read, get_item)
             .describe("Read one item of any kind. For the data behind evidence, use get_evidence.")
             .sized(),
         Operation::new("search", Route::Get("/search"), Access::Read, search)
-            .describe(
-                "Search what has been recorded in this incident. It does not search the \
-                 sources.",
-            )
+            .describe("Search this incident's record, not its sources.")
             .paged(),
         list_kind("list_questions", "/questions", Kind::Question),
         list_kind("list_evidence", "/evidence", Kind::Evidence),
