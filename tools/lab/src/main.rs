@@ -21,7 +21,9 @@ struct Options<'a> {
 fn main() -> ExitCode {
     let arguments: Vec<OsString> = std::env::args_os().skip(1).collect();
     let Some(options) = parse_options(&arguments) else {
-        eprintln!("usage: lab FOLDER [shop | shop-2 | tickets | parcels | rides] [--no-traces]");
+        eprintln!(
+            "usage: lab FOLDER [shop | shop-2 | tickets | parcels | rides | clinic] [--no-traces]"
+        );
         return ExitCode::from(2);
     };
     let Err(error) = serve(&options);

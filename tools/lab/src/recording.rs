@@ -26,12 +26,13 @@ pub struct Recording {
 impl Recording {
     pub const SHOP: Self = Self { name: "shop", has_traces: false };
     pub const TICKETS: Self = Self { name: "tickets", has_traces: true };
-    const ALL: [Self; 5] = [
+    const ALL: [Self; 6] = [
         Self::SHOP,
         Self { name: "shop-2", has_traces: false },
         Self::TICKETS,
         Self { name: "parcels", has_traces: true },
         Self { name: "rides", has_traces: true },
+        Self { name: "clinic", has_traces: false },
     ];
 
     /// The recording in the folder of this name.
