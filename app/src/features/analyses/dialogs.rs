@@ -230,7 +230,8 @@ fn stream_field(request: &DialogRequest<'_>) -> AnyView {
 
 pub(super) fn range_field(label: &'static str, (from, to): Range) -> AnyView {
     let (from, to) = (RwSignal::new(from), RwSignal::new(to));
-    view! { <div class="field"><b>{label}</b> <TimeRangePicker from to/></div> }.into_any()
+    view! { <div class="field"><b>{label}</b> <TimeRangePicker from to is_suggested=true/></div> }
+        .into_any()
 }
 
 pub(super) fn label_filter(value: String) -> AnyView {

@@ -35,6 +35,10 @@ pub(crate) fn TimeRangePicker(
     from: RwSignal<String>,
     to: RwSignal<String>,
     #[prop(default = ("from", "to"))] names: (&'static str, &'static str),
+    /// Whether the range gives way to a remembered one. That must not start earlier, or it could
+    /// overlap the form's baseline.
+    #[prop(optional)]
+    is_suggested: bool,
 ) -> impl IntoView {
     let page = expect_context::<PageContext>();
     let apply = move |range: Range| {
@@ -47,8 +51,12 @@ pub(crate) fn TimeRangePicker(
         apply(default_range(page));
     }
     let restore = move || remembered_range(page).into_iter().for_each(apply);
+    let now = use_wall_clock().get_untracked();
+    let starts_later = move |(start, _): Range| {
+        parse_timestamp(&start, now).ok() >= parse_timestamp(&from.read_untracked(), now).ok()
+    };
     effect(move |_| {
-        if was_empty {
+        if was_empty || is_suggested && remembered_range(page).is_some_and(starts_later) {
             restore();
         }
         let listener = window_event_listener_untyped("inquest:range", move |_| restore());
@@ -65,7 +73,6 @@ pub(crate) fn TimeRangePicker(
         };
         MenuItem::action(text, choose).render()
     };
-    let now = use_wall_clock().get_untracked();
     view! {
         <details class="menu-anchor time-range" aria-label="Time range">
             <summary class="button">
