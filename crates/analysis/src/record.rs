@@ -16,6 +16,7 @@
 //! | `entry` | The message and the fields |
 
 mod crash;
+mod delimited;
 mod entries;
 mod entry;
 mod indented;

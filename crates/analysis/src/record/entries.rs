@@ -4,6 +4,7 @@
 //! batch, so that a stack trace that has an entry for each line can be joined to its error.
 
 use super::MAX_JOINED_BYTES;
+use super::delimited::RowAssembler;
 use super::entry::Entry;
 use super::indented::{Assembler, Step};
 use super::layout::{Form, Layout};
@@ -38,7 +39,8 @@ pub(crate) struct EntryReader<'a> {
     visit: &'a mut dyn FnMut(Entry),
     splitter: Splitter,
     assembler: Option<Assembler>,
-    /// How many indented records lack their closing brace, and the line of the first.
+    rows: Option<RowAssembler>,
+    /// How many records lack their closing brace or quote, and the line of the first.
     unclosed_records: usize,
     first_unclosed: Option<u32>,
     open: Option<Entry>,
@@ -75,6 +77,7 @@ impl<'a> EntryReader<'a> {
         };
         Self {
             visit,
+            rows: layout.columns.clone().map(RowAssembler::new),
             splitter: Splitter::new(layout),
             assembler,
             unclosed_records: 0,
@@ -114,6 +117,10 @@ impl<'a> EntryReader<'a> {
 
     /// Returns the line's own time, or the reason why the line belongs to no entry.
     pub fn read_line(&mut self, line: &Line<'_>) -> Result<Option<Micros>, &'static str> {
+        if let Some(rows) = self.rows.as_mut().filter(|_| !line.is_framing()) {
+            let Some(record) = rows.read(line.number, line.text)? else { return Ok(None) };
+            return self.read_row(&line.with_text(record.number, &record.text));
+        }
         self.end_unclosed_record(line);
         let Some(assembler) = &mut self.assembler else { return self.read_whole_line(line) };
         match assembler.read(line.number, line.text) {
@@ -130,7 +137,8 @@ impl<'a> EntryReader<'a> {
         self.close();
         self.flush(0);
         let mut warnings = self.splitter.list_warnings();
-        if let Some(record) = self.assembler.take().and_then(Assembler::finish) {
+        let row = self.rows.take().and_then(RowAssembler::finish);
+        if let Some(record) = self.assembler.take().and_then(Assembler::finish).or(row) {
             self.count_unclosed(record.number);
         }
         if let Some(number) = self.first_unclosed {
@@ -157,6 +165,13 @@ impl<'a> EntryReader<'a> {
     fn count_unclosed(&mut self, number: u32) {
         self.unclosed_records += 1;
         self.first_unclosed = self.first_unclosed.or(Some(number));
+    }
+
+    fn read_row(&mut self, record: &Line<'_>) -> Result<Option<Micros>, &'static str> {
+        if record.parse_json().is_empty() {
+            return Err("without a readable time");
+        }
+        self.read_whole_line(record)
     }
 
     fn read_whole_line(&mut self, line: &Line<'_>) -> Result<Option<Micros>, &'static str> {

@@ -1,7 +1,7 @@
 //! Puts JSON records that were printed on several lines, as `jq` does, back on one.
 
 /// A longer object is no log record, and is passed on as far as it was read.
-const MAX_RECORD_BYTES: usize = 1024 * 1024;
+pub(super) const MAX_RECORD_BYTES: usize = 1024 * 1024;
 
 /// Collects the objects whose braces have one indentation.
 pub(super) struct Assembler {
@@ -10,7 +10,7 @@ pub(super) struct Assembler {
 }
 
 pub(super) struct Assembled {
-    /// The line of the opening brace.
+    /// The line in which the record starts.
     pub number: u32,
     pub text: String,
 }

@@ -9,6 +9,7 @@ mod survey;
 
 pub(super) use survey::Order;
 
+use super::delimited::Columns;
 use super::indented::{Assembler, Step, measure_indentation};
 use crate::input::{Input, Prefix, is_docker_log};
 use crate::patterns::{Header, Notation};
@@ -26,6 +27,8 @@ const MAX_LINES_ABOVE_RECORD: usize = 10;
 #[derive(Clone, Debug)]
 pub(crate) struct Layout {
     pub(super) form: Form,
+    /// Set if the log was saved as a table.
+    pub(super) columns: Option<Columns>,
     /// How the headers write their levels, if nearly all do so in one way.
     notation: Option<Notation>,
     pub(super) is_newest_first: bool,
@@ -83,6 +86,7 @@ impl Layout {
         }
         Ok(Self {
             form,
+            columns: Columns::find(&text, input.times.parser),
             notation: survey.notations.choose(),
             is_newest_first: survey.order.is_newest_first(),
             prefix_words: input.prefix.count_words(),
@@ -113,6 +117,7 @@ impl Layout {
     /// Such as `JSON lines, newest first`.
     pub fn describe(&self) -> String {
         let mut description = String::from(match self.form {
+            _ if self.columns.is_some() => "a table in which each row is an entry",
             Form::Text => self.text_description,
             Form::Untimed => "text in which each line is an entry",
             Form::Json => "JSON lines",

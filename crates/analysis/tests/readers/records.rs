@@ -61,6 +61,31 @@ fn list_patterns(text: &str) -> Vec<String> {
 }
 
 #[test]
+fn each_row_of_a_log_in_csv_is_one_entry() {
+    let export = load_input("log-export.csv");
+    for text in [
+        export.replace(',', ";"),
+        export.replace('\n', "\r\n"),
+        export.replace("timestamp,message", "Letters\n\nDate,Content"),
+        export.clone(),
+    ] {
+        assert_eq!(list_lines(&text).len(), 4, "{text}");
+        assert_eq!(list_patterns(&text).len(), 2, "{text}");
+    }
+    let refusal = &list_lines(&export)[2];
+    assert!(refusal.message.ends_with(r#"relay "north" refused letter 13"#), "{refusal:?}");
+    assert_eq!((refusal.id.index, refusal.severity), (6, Severity::Error));
+    assert_eq!(refusal.at, Some(Micros::from_secs(1_780_405_203)));
+}
+
+#[test]
+fn an_unquoted_message_keeps_its_commas_and_quotes() {
+    let lines = list_lines("time,message\n1780405200,a 5\" card, folded\n1780405201,sent\n");
+    let messages: Vec<_> = lines.iter().map(|line| line.message.as_str()).collect();
+    assert_eq!(messages, ["a 5\" card, folded", "sent"]);
+}
+
+#[test]
 fn entries_have_their_own_times_and_levels() {
     for (name, entries, errors, warnings, first, last) in [
         ("untimed-fatal.log", 7, 2, 0, "2026-04-07T08:10:00", "2026-04-07T08:14:08"),
