@@ -24,6 +24,18 @@ fn a_description_gives_the_last_termination() {
 }
 
 #[test]
+fn a_shortened_description_adds_to_the_row_of_a_table() {
+    let text = load_text("inputs/pods-then-describe.txt");
+    let (table, description) = text.split_at(text.find("$ kubectl describe").expect("a prompt"));
+    for text in [format!("{table}{description}"), format!("{description}{table}")] {
+        assert_eq!(
+            pick(&read(text)["pods"], "name namespace status restarts"),
+            json!([["mailer-1", "post", "CrashLoopBackOff", 87], ["mailer-0", null, "Running", 0]])
+        );
+    }
+}
+
+#[test]
 fn every_format_gives_the_same_pods() {
     for name in ["describe.txt", "get-pods.txt", "pods.json", "pods.yaml"] {
         let result = read(format!("$ kubectl\n{}", load_text(&format!("kubectl/{name}"))));

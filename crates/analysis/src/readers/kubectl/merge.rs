@@ -41,7 +41,7 @@ fn merge_named(listed: Vec<Pod>) -> Vec<Pod> {
         by_path.insert(path, index);
         match pods.get_mut(index) {
             // With `--watch`, a pod has several rows, and the last is current.
-            Some(known) if known.containers.is_empty() && pod.containers.is_empty() => *known = pod,
+            Some(known) if is_row(known) && is_row(&pod) => *known = pod,
             Some(known) => *known = combine(take(known), pod),
             None => pods.push(pod),
         }
@@ -49,11 +49,24 @@ fn merge_named(listed: Vec<Pod>) -> Vec<Pod> {
     pods
 }
 
+/// A description that ends above its containers has no count of the ready ones.
+fn is_row(pod: &Pod) -> bool {
+    pod.containers.is_empty() && pod.ready_containers.is_some()
+}
+
+/// Whether the status is only a description's phase, which stays `Running` during a crash loop.
+fn has_only_phase(pod: &Pod) -> bool {
+    matches!(pod.status.as_deref(), Some("Running" | "Pending"))
+}
+
 /// `other` fills the gaps of `current`. Either may omit containers, so the higher counts hold.
 fn combine(other: Pod, current: Pod) -> Pod {
     let count_containers = |pod: &Pod| pod.ready_containers.map(|it| it.total);
     let fuller =
         if count_containers(&other) > count_containers(&current) { &other } else { &current };
+    // The containers that a description omits may be the ones that fail.
+    let is_cut_off = !is_row(&current) && count_containers(&other) > count_containers(&current);
+    let keeps_status = is_cut_off && has_only_phase(&current) && other.status.is_some();
     Pod {
         ready: fuller.ready.or(other.ready),
         ready_containers: fuller.ready_containers,
@@ -62,7 +75,7 @@ fn combine(other: Pod, current: Pod) -> Pod {
         name: current.name,
         namespace: current.namespace.or(other.namespace),
         node: current.node.or(other.node),
-        status: current.status.or(other.status),
+        status: if keeps_status { other.status } else { current.status.or(other.status) },
         last_restart: current.last_restart.or(other.last_restart),
         containers: if current.containers.is_empty() {
             other.containers
