@@ -11,7 +11,7 @@ use crate::time::written;
 use chrono::Weekday;
 
 /// The states are in the order in which an incident or a maintenance passes through them.
-const STATES: [&str; 11] = [
+const STATES: [&str; 14] = [
     "scheduled",
     "investigating",
     "in progress",
@@ -23,7 +23,13 @@ const STATES: [&str; 11] = [
     "verifying",
     "resolved",
     "completed",
+    "postmortem",
+    "post-mortem",
+    "retrospective",
 ];
+
+/// The position in [`STATES`] of the first that stands for a report after the incident.
+const FIRST_REPORT_STAGE: usize = 11;
 
 struct Update {
     /// The position of the state in [`STATES`].
@@ -45,6 +51,12 @@ pub(super) fn split_updates(lines: &[Line<'_>], parser: &LineParser<'_>) -> Opti
         let text = strip_markup(line.text, parser);
         let time = strip_time_label(&text);
         if let Some(update) = Update::start(&text, line.number, parser) {
+            // `Postmortem: Sales fail` may also be the title above the updates.
+            let is_first = updates.len() == 1;
+            if let Some(title) = updates.pop_if(|above| is_first && above.may_be_title()) {
+                let text = format!("{} {}", title.state, title.text.trim());
+                blocks.push(Block::new(title.line, text, Kind::Heading));
+            }
             updates.push(update);
         } else if parser.strip_time(time).is_some() {
             let update = updates.last_mut()?;
@@ -69,6 +81,10 @@ pub(super) fn split_updates(lines: &[Line<'_>], parser: &LineParser<'_>) -> Opti
             list.push(Block::new(line.number, text, Kind::Remark));
         }
     }
+    // A document that only has such a title is no status page.
+    if updates.iter().all(|update| update.stage >= FIRST_REPORT_STAGE) {
+        return None;
+    }
     if updates.first()?.stage >= updates.last()?.stage {
         updates.reverse();
     }
@@ -90,6 +106,10 @@ pub(super) fn split_updates(lines: &[Line<'_>], parser: &LineParser<'_>) -> Opti
 }
 
 impl Update {
+    fn may_be_title(&self) -> bool {
+        self.stage >= FIRST_REPORT_STAGE && self.time.is_none()
+    }
+
     /// `None` unless the text starts with a state. `Monitoring shows errors` is a sentence.
     fn start(text: &str, line: usize, parser: &LineParser<'_>) -> Option<Self> {
         let text = text.trim_start_matches('[');

@@ -480,6 +480,18 @@ fn each_update_of_a_status_page_gets_its_own_time() {
 }
 
 #[test]
+fn a_post_mortem_is_an_update_if_it_has_a_time() {
+    let page = include_str!("../../../../tests/samples/inputs/status-postmortem.txt");
+    let expected = [
+        "2 Jun 2026 13:05:00 Investigating: Letters are late.",
+        "2 Jun 2026 13:40:00 Resolved: Letters go out again.",
+        "2 Jun 2026 17:00:00 Postmortem: Our report is ready.",
+    ];
+    assert_eq!(format_entries(page, ""), expected);
+    assert_eq!(format_entries(&format!("# Postmortem: late letters\n{page}"), ""), expected);
+}
+
+#[test]
 fn the_title_and_footer_of_a_status_page_are_listed_as_skipped() {
     let text = format!("Ticket sales fail\n{STATUS_PAGE}This incident affected: Desk.");
     let paste = parse_paste(&text, None, &Zone::utc(), at("2026-12-17")).expect("two updates");
