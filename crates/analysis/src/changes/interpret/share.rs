@@ -16,6 +16,9 @@ use crate::changes::fetch::samples::{Grid, Raw, Samples};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+/// New capacity gets this long to arrive. A pod that needs a new node takes a few minutes to start.
+const ARRIVAL_SECS: i64 = 300;
+
 /// The series of a limit, by the labels that join them to what they limit.
 type LimitSeries<'a> = BTreeMap<Labels, &'a Raw>;
 
@@ -81,7 +84,7 @@ impl<'a> ShareReader<'a> {
     pub fn read(&self, member: &Member<'_>) -> Option<Share> {
         let Member { entry, labels, .. } = member;
         let pool = self.pools.get(&PoolKey::of(member))?;
-        let (wholes, limit) = if entry.share_of_time {
+        let (mut wholes, limit) = if entry.share_of_time {
             let secs = self.grid.recent.step as f64 * pool.parts.len() as f64;
             (vec![secs * entry.count_per_second(); pool.amounts.sums.len()], None)
         } else {
@@ -92,12 +95,33 @@ impl<'a> ShareReader<'a> {
             let limit = Limit { metric, when: limit.when.clone() };
             (list_amounts(entry, series, self.grid), Some(limit))
         };
+        if entry.meaning == Meaning::Remaining && !entry.is_counted_share() {
+            wait_for_new_capacity(&pool.amounts.sums, &mut wholes, self.grid.recent.step);
+        }
         let divide = |(amount, whole): (&f64, f64)| {
             let share = if whole > 0.0 { amount / whole } else { f64::NAN };
             if entry.meaning == Meaning::Remaining { (1.0 - share).clamp(0.0, 1.0) } else { share }
         };
         let used: Vec<f64> = pool.amounts.sums.iter().zip(wholes).map(divide).collect();
         if used.iter().all(|share| share.is_nan()) { None } else { Some(Share { used, limit }) }
+    }
+}
+
+/// Makes a raised limit unknown while the added capacity may still be arriving. When a deployment is
+/// scaled from 2 to 10 pods, the 8 that are starting have not failed. The wait ends if any are lost.
+fn wait_for_new_capacity(remaining: &[f64], limits: &mut [f64], step_secs: i64) {
+    let mut previous = f64::NAN;
+    let mut secs_left = 0;
+    for (amount, limit) in remaining.iter().zip(limits).filter(|(amount, _)| !amount.is_nan()) {
+        if *amount >= *limit {
+            secs_left = ARRIVAL_SECS;
+        } else if *amount >= previous && secs_left > 0 {
+            secs_left -= step_secs;
+            *limit = f64::NAN;
+        } else {
+            secs_left = 0;
+        }
+        previous = *amount;
     }
 }
 
