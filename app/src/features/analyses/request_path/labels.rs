@@ -26,7 +26,7 @@ pub(super) fn timer_status(cell: &StageCell) -> AnyView {
         Verdict::First if cell.stage.is_some() => (Tone::Danger, Icon::Up, "First slow stage"),
         Verdict::First | Verdict::Agrees | Verdict::Further => (Tone::Warning, Icon::Up, "Slower"),
         Verdict::Small => (Tone::Warning, Icon::Up, "Slightly slower"),
-        Verdict::Still => (Tone::Neutral, Icon::Equal, "No change"),
+        Verdict::Still => (Tone::Neutral, Icon::Equal, "No clear rise"),
         Verdict::ByDesign => (Tone::Neutral, Icon::Clock, "Waits by design"),
         Verdict::NotExported => (Tone::Neutral, Icon::None, "Not exported"),
         Verdict::NoReport => (Tone::Danger, Icon::None, "Not reporting"),
