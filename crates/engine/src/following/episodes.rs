@@ -4,7 +4,7 @@
 //! the reading continues from the record.
 
 use super::peek::Reader;
-use super::shared::{INTERVAL_SECS, MAX_AGE_SECS};
+use super::shared::{INTERVAL_SECS, MAX_AGE_SECS, name_reader};
 use crate::parsing::compute;
 use crate::{Engine, failed, ids};
 use analysis::episodes::{Batch, Limits};
@@ -97,7 +97,8 @@ impl Engine {
         if may_read {
             let (coordination, key) = (self.coordination(), name_reading(ledger));
             let asked_at = self.clock.now();
-            let _lease = coordination.lock(&name_reader(ledger)).await.map_err(failed)?;
+            let _lease =
+                coordination.lock(&name_reader(&name_reading(ledger))).await.map_err(failed)?;
             let has_new_rules = self.assign_alerts(ledger).await?;
             let known: SharedReading = coordination.get(&key).await.map_err(failed)?;
             let now = self.clock.now();
@@ -117,7 +118,8 @@ impl Engine {
     /// Drops the shared reading, so that the next one continues from the record. None begins while the
     /// returned lease is held.
     pub(crate) async fn restart_readings(&self, ledger: &LedgerId) -> Result<Lease, ApiError> {
-        let lease = self.coordination().lock(&name_reader(ledger)).await.map_err(failed)?;
+        let lease =
+            self.coordination().lock(&name_reader(&name_reading(ledger))).await.map_err(failed)?;
         let clear = |shared: &mut SharedReading, _: &[_]| *shared = SharedReading::default();
         self.coordination()
             .update(&name_reading(ledger), RETENTION, clear)
@@ -369,10 +371,6 @@ fn complete(mut shared: Histories, state: &State, now: Micros) -> Histories {
         (id, usable.unwrap_or_default())
     };
     state.list_alert_rules().into_keys().map(choose).collect()
-}
-
-fn name_reader(ledger: &LedgerId) -> String {
-    format!("{}/reader", name_reading(ledger))
 }
 
 fn name_reading(ledger: &LedgerId) -> String {

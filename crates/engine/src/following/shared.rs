@@ -134,6 +134,6 @@ fn describe_stress(source: &str) -> String {
 }
 
 /// Whoever holds this lease takes the reading.
-fn name_reader(reading: &str) -> String {
+pub(super) fn name_reader(reading: &str) -> String {
     format!("{reading}/reader")
 }
