@@ -56,7 +56,13 @@ function readDrawing(root, overTime) {
 /** Whether two drawings say the same, to a hundredth of their axes. */
 function areAlike(one, other) {
   const near = (some, others, most) => some.length === others.length && some.every((value, n) => Math.abs(value - others[n]) <= most / 100);
-  return one.length === other.length && one.every(({ places, values, most }, n) => near(places, other[n].places, 1) && near(values, other[n].values, most));
+  const covers = (line, { places, values, most }) => places.every((place, index) => line.places.some((own, ownIndex) => near([own], [place], 1) && near([line.values[ownIndex]], [values[index]], most)));
+  function agree(drawn, shown) {
+    // Where a line has more points than pixels, its width decides which of them are drawn.
+    if (Math.min(drawn.places.length, shown.places.length) > 900) return covers(drawn, shown) && covers(shown, drawn);
+    return near(drawn.places, shown.places, 1) && near(drawn.values, shown.values, drawn.most);
+  }
+  return one.length === other.length && one.every((drawn, index) => agree(drawn, other[index]));
 }
 
 test("the server's drawing of every chart of the demo says by its axes what the browser's says", async () => {
