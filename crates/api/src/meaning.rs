@@ -116,6 +116,11 @@ impl<'a> Meaning<'a> {
             self.hypothesis
         };
         let propose = existing.is_none().then(|| Command::NoteHunch { text: name.to_owned() });
+        // A finding has one role, so a step replaces its impact mark.
+        let marked = finding.filter(|id| role.is_some() && state.describes_impact(*id));
+        let unmark = marked
+            .map(|id| Command::set_attribute(Some(id.into()), Attribute::DescribesImpact, ""));
+        let batch = batch.and(unmark, Vec::new(), |_, _| None);
         let mut undated = Vec::new();
         if is_trigger && at.is_none() {
             undated = list_cited_evidence(&batch, finding, text, state);
@@ -137,6 +142,25 @@ impl<'a> Meaning<'a> {
             })
         }))
     }
+}
+
+/// Extends `batch` to make `finding`, or else the finding that the batch records, a description of
+/// the incident's impact. It is then no longer a step of any hypothesis.
+pub fn add_impact(mut batch: Batch, finding: Option<FindingId>, state: &State) -> Batch {
+    if let Some(finding) = finding {
+        for &id in state.hypotheses.keys() {
+            if state.steps(id).iter().any(|step| step.finding == Some(finding)) {
+                let unlink =
+                    Command::set_attribute(Some(id.into()), Attribute::UnlinkedFinding, finding);
+                batch = batch.and(Some(unlink), Vec::new(), |_, _| None);
+            }
+        }
+    }
+    batch.and(None, Vec::new(), move |created, _| {
+        let recorded = created.iter().copied().find(|id| matches!(id, AnyId::FindingId(_)));
+        let item = finding.map(AnyId::from).or(recorded)?;
+        Some(Command::set_attribute(Some(item), Attribute::DescribesImpact, "true"))
+    })
 }
 
 /// Chooses the hypothesis of a step that names none. Without an `author`, it can be anybody's.

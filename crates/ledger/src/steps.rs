@@ -3,7 +3,7 @@
 use crate::command::Command;
 use crate::event::Attribute;
 use crate::id::{FindingId, HypothesisId};
-use crate::state::State;
+use crate::state::{Finding, State};
 use crate::timeline::find_step_time;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -111,6 +111,24 @@ impl Command {
 }
 
 impl State {
+    /// Whether the finding was recorded as the impact of the incident.
+    pub fn describes_impact(&self, id: FindingId) -> bool {
+        self.attribute(Some(id.into()), Attribute::DescribesImpact).is_some()
+    }
+
+    /// The unretracted findings about the incident's impact, oldest first.
+    pub(crate) fn list_impact_findings(&self) -> impl Iterator<Item = &Finding> {
+        self.findings.values().map(AsRef::as_ref).filter(|finding: &&Finding| {
+            self.describes_impact(finding.id) && self.retraction_of(finding.id).is_none()
+        })
+    }
+
+    /// Those findings as steps, which belong to no hypothesis.
+    pub(crate) fn list_impact_steps(&self) -> impl Iterator<Item = Step> {
+        self.list_impact_findings()
+            .map(|finding| Step::new(StepRole::Impact, None, Some(finding.id), ""))
+    }
+
     /// The written steps of a hypothesis, in order.
     pub fn steps(&self, id: HypothesisId) -> Vec<Step> {
         let text = self.attribute(Some(id.into()), Attribute::Steps).unwrap_or_default();

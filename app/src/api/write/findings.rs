@@ -15,8 +15,12 @@ use crate::api::request::{
 };
 #[cfg(feature = "ssr")]
 use {
-    api::batch::Batch, api::meaning::Meaning, ledger::command::Command, ledger::id::QuestionId,
+    api::batch::Batch,
+    api::meaning::{Meaning, add_impact},
+    ledger::command::Command,
+    ledger::id::QuestionId,
     ledger::linked_runs::AnalysisRequest,
+    ledger::steps::StepRole,
 };
 
 /// What a finding means. A blank `kind` gives it no meaning.
@@ -55,6 +59,10 @@ impl MeaningForm {
         let times = state.anchor_times(time_context(now()?));
         let hypothesis =
             if self.hypothesis.trim().is_empty() { &self.existing } else { &self.hypothesis };
+        // The form disables the other fields of an impact. A client that fills them asks for a step.
+        if self.kind == StepRole::Impact.as_str() && hypothesis.is_empty() && self.at.is_empty() {
+            return Ok(add_impact(batch, finding, &state));
+        }
         Meaning::new(&self.kind, hypothesis, &self.at).by(&author).add_to(
             batch,
             (finding, text),

@@ -35,7 +35,6 @@ pub(super) fn render_fields(required: bool, tested: Signal<Option<HypothesisId>>
     let choices =
         Memo::new(move |_| claims.read(|claims| claims.hypotheses.clone()).unwrap_or_default());
     let ids = move || choices.read().iter().map(|choice| choice.id).collect::<Vec<_>>();
-    let option = move |id| render_choice(id, choices);
     let placeholder =
         move || if choices.read().is_empty() { "New hypothesis" } else { "Or type a new one" };
     let kind = RwSignal::new(String::new());
@@ -51,6 +50,14 @@ pub(super) fn render_fields(required: bool, tested: Signal<Option<HypothesisId>>
         (.., Some(id)) => format!("{id} (default)"),
         (.., None) => "A new hypothesis".to_owned(),
     };
+    // The first option stands for the default, so the list need not offer it again.
+    let repeated = Signal::derive(move || match kind.get().as_str() {
+        "" | "rules_out" => None,
+        "supports" => tested.get(),
+        _ => step_default(),
+    });
+    let option = move |id| render_choice(id, choices, repeated);
+    let is_impact = move || kind.get() == "impact";
     let default = move || {
         let id = step_default();
         let choices = choices.read();
@@ -83,6 +90,7 @@ pub(super) fn render_fields(required: bool, tested: Signal<Option<HypothesisId>>
             <select
                 class="input grow"
                 name="meaning[existing]"
+                disabled=is_impact
                 aria-label="Hypothesis"
                 hidden=move || choices.read().is_empty()
             >
@@ -92,6 +100,7 @@ pub(super) fn render_fields(required: bool, tested: Signal<Option<HypothesisId>>
             <input
                 class="input grow"
                 name="meaning[hypothesis]"
+                disabled=is_impact
                 aria-label="New hypothesis"
                 placeholder=placeholder
                 autocomplete="off"
@@ -99,6 +108,7 @@ pub(super) fn render_fields(required: bool, tested: Signal<Option<HypothesisId>>
             <input
                 class="input for-step"
                 name="meaning[at]"
+                disabled=is_impact
                 aria-label="Time of the step"
                 placeholder="Time (UTC), optional"
                 autocomplete="off"
@@ -115,11 +125,16 @@ pub(super) fn render_fields(required: bool, tested: Signal<Option<HypothesisId>>
 }
 
 /// The option changes in place, so that it stays selected when its hypothesis is ruled out.
-fn render_choice(id: HypothesisId, choices: Memo<Vec<HypothesisChoice>>) -> AnyView {
+fn render_choice(
+    id: HypothesisId,
+    choices: Memo<Vec<HypothesisChoice>>,
+    repeated: Signal<Option<HypothesisId>>,
+) -> AnyView {
     let find = move || choices.read().iter().find(|choice| choice.id == id).cloned();
     let label = move || find().map(|choice| choice.label).unwrap_or_default();
     let dismissal = move || find()?.dismissal;
-    view! { <option value=id.to_string() data-dismissal=dismissal>{label}</option> }.into_any()
+    let is_repeated = move || repeated.get() == Some(id);
+    view! { <option value=id.to_string() data-dismissal=dismissal hidden=is_repeated>{label}</option> }.into_any()
 }
 
 fn render_warning(dismissal: String) -> AnyView {

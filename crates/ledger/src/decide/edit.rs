@@ -145,6 +145,7 @@ fn check_format(context: &Context<'_>, attribute: Attribute, value: &str) -> Res
     let (valid, hint) = match attribute {
         Attribute::KafkaViews => one_of(&["show", "hide"]),
         Attribute::FurtherOnset => one_of(&[FURTHER_ONSET]),
+        Attribute::DescribesImpact => one_of(&["true"]),
         Attribute::Unit => one_of(&Attribute::UNITS.map(|(unit, _)| unit)),
         Attribute::EntryType => one_of(&EntryType::ALL.map(EntryType::as_str)),
         Attribute::Outcome => one_of(&StatedOutcome::ALL.map(StatedOutcome::as_str)),

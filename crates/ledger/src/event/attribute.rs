@@ -129,6 +129,8 @@ pub enum Attribute {
     Lookback,
     /// The [`ChartLevel`](crate::episodes::ChartLevel) of an incident without an alert.
     Level,
+    /// `true` if a finding describes the incident's impact, whichever hypothesis is right.
+    DescribesImpact,
 }
 
 impl Attribute {
@@ -200,6 +202,7 @@ impl Attribute {
             Self::AlertRule => "alert rule",
             Self::Episodes => "list of episodes",
             Self::Level => "level",
+            Self::DescribesImpact => "impact mark",
             Self::Lookback => "history of the alert",
             Self::SetAside => "choice of unrelated episodes",
             Self::ReportedStart => "reported start",
@@ -237,6 +240,7 @@ impl Attribute {
             | Self::StoredVersion
             | Self::PostMortemOwner => item.is_none(),
             Self::Title => item.is_some(),
+            Self::DescribesImpact => matches!(item, Some(AnyId::FindingId(_))),
             Self::Dispute | Self::Withdrawn => matches!(item, Some(AnyId::QuestionId(_))),
             Self::AnalysisRequest => {
                 matches!(item, Some(AnyId::QuestionId(_) | AnyId::FindingId(_)))

@@ -23,7 +23,7 @@ use crate::stale::check_summary;
 use crate::state::{AuthoredText, Incident, State};
 use crate::steps::StepRole;
 use crate::text::{Prose, escape_markdown};
-use crate::view::drafts::{is_unedited_draft, quote_root_causes};
+use crate::view::drafts::{is_unedited_draft, quote_impact_findings, quote_root_causes};
 use evidence::time::Micros;
 use std::collections::BTreeSet;
 
@@ -236,7 +236,11 @@ fn describe_impact(state: &State, incident: &Incident) -> Vec<Statement> {
         return vec![Statement::new(&written.text)];
     }
     let Some(latest) = state.impact.last() else {
-        return causes::quote_steps(state, StepRole::Impact, &mut BTreeSet::new());
+        let mut statements: Vec<_> = quote_impact_findings(state).map(Statement::new).collect();
+        let mut quoted: BTreeSet<_> =
+            state.list_impact_findings().map(|finding| finding.id).collect();
+        statements.extend(causes::quote_steps(state, StepRole::Impact, &mut quoted));
+        return statements;
     };
     let mut statement = Statement::new(&latest.text);
     // Date a statement from before the recovery, because its tense and numbers may not be final.

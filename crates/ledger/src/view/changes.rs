@@ -461,6 +461,11 @@ fn describe_edit_event(context: &ViewContext<'_>, event: &Event) -> Description 
             let verb = if value.is_empty() { "restored" } else { "set aside" };
             row(*item, verb, &SetAside::parse(value)?.describe())
         }
+        Event::AttributeSet { item, attribute: Attribute::DescribesImpact, value, .. }
+            if !value.is_empty() =>
+        {
+            row(*item, "marked as impact", "")
+        }
         Event::AttributeSet { item, attribute: Attribute::Conclusion, .. } => {
             row(*item, "marked as the root cause", "")
         }

@@ -170,14 +170,23 @@ fn offer(
     if is_due && written.text != draft.text { Some(draft.text) } else { None }
 }
 
-/// The first observed impact step. It holds whichever hypothesis is right.
+/// Each finding about the incident's impact, as Markdown that cites it.
+pub(crate) fn quote_impact_findings(state: &State) -> impl Iterator<Item = String> {
+    state
+        .list_impact_findings()
+        .map(|finding| cite(skip_cited_lines(&finding.text), finding.id.into()))
+}
+
+/// The first finding about the incident's impact, or else the first observed impact step, which holds
+/// whichever hypothesis is right.
 fn draft_impact(state: &State, retractions: &RetractionImpact) -> Option<Draft> {
     let others = state.hypotheses.values().map(AsRef::as_ref);
     let others = others.filter(|other: &&Hypothesis| state.retraction_of(other.id).is_none());
     let hypotheses = explanations(state).into_iter().chain(others);
     let is_sound =
         |id: AnyId| state.retraction_of(id).is_none() && retractions.for_item(id).is_none();
-    let step = hypotheses.flat_map(|hypothesis| state.steps(hypothesis.id)).find(|step| {
+    let written = hypotheses.flat_map(|hypothesis| state.steps(hypothesis.id));
+    let step = state.list_impact_steps().chain(written).find(|step| {
         step.role == StepRole::Impact
             && !step.is_inferred
             && step.finding.is_none_or(|id| is_sound(id.into()))

@@ -4,6 +4,7 @@ use crate::id::FindingId;
 use crate::rules::{self, list_links};
 use crate::state::State;
 use crate::text::{headline, skip_cited_lines};
+use crate::view::steps::list_shown_steps;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -18,13 +19,13 @@ pub struct OtherFinding {
     /// Plain text.
     pub text: String,
     pub is_retracted: bool,
-    /// The results that it gave to tests, as in [`list_uses`].
+    /// Its impact mark and the results that it gave to tests, as in [`list_uses`].
     pub uses: Vec<String>,
 }
 
 /// For example, `Cause in H-1`, `Rules out H-2` and `Supports H-3 (ruled out)`.
 pub fn list_uses(state: &State, id: FindingId) -> Vec<String> {
-    let mut uses = Vec::new();
+    let mut uses = Vec::from_iter(state.describes_impact(id).then(|| "Impact".to_owned()));
     for (hypothesis_id, hypothesis) in &state.hypotheses {
         let step = state.steps(*hypothesis_id).into_iter().find(|step| step.finding == Some(id));
         let link = list_links(state, *hypothesis_id).find(|link| link.finding.id == id);
@@ -51,7 +52,7 @@ pub fn list_uses(state: &State, id: FindingId) -> Vec<String> {
     uses
 }
 
-/// What the finding said as the answer to tests, such as `Does not rule out H-1`.
+/// What the finding said as the answer to tests, such as `Agrees with H-1`.
 fn list_test_results(state: &State, id: FindingId) -> Vec<String> {
     use rules::TestResult::{Consistent, Disputed, Failed, Passed};
 
@@ -63,7 +64,7 @@ fn list_test_results(state: &State, id: FindingId) -> Vec<String> {
         let result = test.looks.iter().find(|result| result.stamp.seq > answer.stamp.seq)?;
         Some(match rules::test_result(state, hypothesis, result) {
             Failed => format!("Rules out {}", hypothesis.id),
-            Passed | Consistent => format!("Does not rule out {}", hypothesis.id),
+            Passed | Consistent => format!("Agrees with {}", hypothesis.id),
             Disputed => format!("Disputed test of {}", hypothesis.id),
             _ => format!("Inconclusive for {}", hypothesis.id),
         })
@@ -77,7 +78,7 @@ fn list_test_results(state: &State, id: FindingId) -> Vec<String> {
 pub fn list_other_findings(state: &State) -> Vec<OtherFinding> {
     let mut listed = BTreeSet::new();
     for id in state.hypotheses.keys() {
-        listed.extend(state.steps(*id).into_iter().filter_map(|step| step.finding));
+        listed.extend(list_shown_steps(state, *id).into_iter().filter_map(|step| step.finding));
         listed.extend(list_links(state, *id).map(|link| link.finding.id));
     }
     let others = state.findings.values().rev().filter(|finding| !listed.contains(&finding.id));
@@ -86,7 +87,7 @@ pub fn list_other_findings(state: &State) -> Vec<OtherFinding> {
             id: finding.id,
             text: headline(skip_cited_lines(&finding.text), MAX_TEXT_CHARS),
             is_retracted: state.retraction_of(finding.id).is_some(),
-            uses: list_test_results(state, finding.id),
+            uses: list_uses(state, finding.id),
         })
         .collect()
 }

@@ -1,6 +1,6 @@
 //! The steps of a hypothesis with their evidence.
 
-use crate::event::{Attribute, Cite, MomentKind, Occurred, Precision};
+use crate::event::{Attribute, CitationKind, Cite, MomentKind, Occurred, Precision};
 use crate::id::{ActorId, AnyId, EvidenceId, FindingId, HypothesisId};
 use crate::proof::{CitedEvidence, Claim};
 use crate::retraction_impact::RetractionImpact;
@@ -159,16 +159,32 @@ pub fn draft_steps(state: &State, hypothesis: &Hypothesis) -> Vec<Step> {
     list_steps(state, hypothesis).into_iter().map(to_step).collect()
 }
 
-/// The written steps, or else the related timeline entries from before the response.
+/// The written steps of a hypothesis. Those of the main one end with the incident's impact.
+pub(crate) fn list_shown_steps(state: &State, id: HypothesisId) -> Vec<Step> {
+    let mut steps = state.steps(id);
+    let is_new = |impact: &Step| steps.iter().all(|step| step.finding != impact.finding);
+    let impact: Vec<Step> = state.list_impact_steps().filter(is_new).collect();
+    if !steps.is_empty() && !impact.is_empty() && main_hypothesis(state) == Some(id) {
+        steps.extend(impact);
+    }
+    steps
+}
+
+/// The [shown steps](list_shown_steps), or else the related timeline entries from before the response.
 pub(crate) fn list_steps(state: &State, hypothesis: &Hypothesis) -> Vec<StepRow> {
-    let (written, impact) = (state.steps(hypothesis.id), RetractionImpact::of(state));
+    let (written, impact) = (list_shown_steps(state, hypothesis.id), RetractionImpact::of(state));
     if !written.is_empty() {
         let cites = state.authored_attribute(Some(hypothesis.id.into()), Attribute::Steps);
-        let cites = cites.map_or(&[][..], |steps| steps.cites.as_slice());
+        let mut cites = cites.map(|steps| steps.cites.clone()).unwrap_or_default();
+        cites.extend(state.list_impact_findings().map(|finding| Cite {
+            id: finding.id.into(),
+            line: None,
+            how: CitationKind::RestsOn,
+        }));
         return written
             .into_iter()
             .map(|step| {
-                let mut row = describe_step(state, &impact, step, cites);
+                let mut row = describe_step(state, &impact, step, &cites);
                 // A step is confirmed with its hypothesis, unless its finding has a flag of its own.
                 if state.affirmed.contains_key(&hypothesis.id.into()) && !row.is_retracted {
                     let mut owners = row.source.into_iter().chain([hypothesis.id.into()]);

@@ -26,7 +26,7 @@ use crate::state::{Finding, Hypothesis, State};
 use crate::steps::Step;
 use crate::text::{Prose, citations, escape_markdown};
 use crate::timeline::find_step_time;
-use crate::view::steps::{StepRow, claim_of_finding, claim_of_text, list_steps};
+use crate::view::steps::{StepRow, claim_of_finding, claim_of_text, list_shown_steps, list_steps};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
@@ -105,7 +105,7 @@ impl<'a> StepWriter<'a> {
 
     fn list_written_steps(&mut self, cause: &Hypothesis) -> Vec<ReportStep> {
         let state = self.state;
-        let written = state.steps(cause.id);
+        let written = list_shown_steps(state, cause.id);
         let rows = list_steps(state, cause);
         let time_of = |step: &Step| find_step_time(state, step).map(TimeFormat::to_occurred);
         // An incident that was opened on a later day spans several, so its steps need their day.

@@ -19,6 +19,7 @@ use crate::event::{Attribute, IncidentState, Occurred, Part, Precision};
 use crate::rules::impact::list_onsets;
 use crate::rules::{find_key_times, list_impact_periods, milestone_times, state_since};
 use crate::state::{AuthoredText, Incident, State};
+use crate::view::drafts::quote_impact_findings;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -140,7 +141,9 @@ fn describe_impact(state: &State, end: Option<End>) -> String {
     if let Some(written) = state.parts.get(&Part::Impact) {
         return written.text.clone();
     }
-    let Some(statement) = state.impact.last() else { return String::new() };
+    let Some(statement) = state.impact.last() else {
+        return quote_impact_findings(state).collect::<Vec<_>>().join(" ");
+    };
     if end.is_some_and(|end| statement.stamp.at < end.time()) {
         let stated = format_day_and_time(statement.stamp.at);
         return format!("As of {stated}:\n\n{}", statement.text);

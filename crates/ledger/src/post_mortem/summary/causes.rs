@@ -16,7 +16,7 @@ use crate::rules::{
 use crate::state::{Hypothesis, State};
 use crate::steps::StepRole;
 use crate::text::escape_markdown;
-use crate::view::steps::list_steps;
+use crate::view::steps::{list_shown_steps, list_steps};
 use crate::view::titles::{self, is_copy_of_finding};
 use std::collections::BTreeSet;
 
@@ -167,7 +167,7 @@ fn describe_cause(state: &State, cause: &Hypothesis, profile: Profile) -> Statem
     if !is_marked {
         remarks.push("The leading hypothesis.".to_owned());
     }
-    let written = state.steps(cause.id);
+    let written = list_shown_steps(state, cause.id);
     let steps = written.iter().filter(|step| !step.is_retracted(state)).count();
     if steps > 1 && profile == Profile::Internal {
         remarks.push(format!("Explained in {steps} steps."));
