@@ -2,7 +2,10 @@
 
 use crate::event::{CitationKind, Cite};
 use crate::id::{AnyId, EvidenceId};
-use crate::rules::{backing_findings, list_linked_support};
+use crate::rules::{
+    HypothesisState, backing_findings, find_dismissal, list_linked_support, state_of,
+};
+use crate::stale::is_pending;
 use crate::state::{Retraction, State};
 use crate::view::action_list::pending_actions;
 use crate::view::parts::{RetractedDependency, RetractionWarning, count};
@@ -15,8 +18,8 @@ pub(crate) struct RetractionImpact(BTreeMap<AnyId, RetractionWarning>);
 
 impl RetractionImpact {
     /// Follows citations, and what was linked to hypotheses, backwards from every retracted claim.
-    /// The traversal stops at claims that are themselves retracted or were reaffirmed despite that
-    /// retraction.
+    /// The traversal stops at claims that are themselves retracted, are settled, or were reaffirmed
+    /// despite that retraction.
     pub(crate) fn of(state: &State) -> Self {
         if state.fallen.is_empty() {
             return Self(BTreeMap::new());
@@ -33,6 +36,7 @@ impl RetractionImpact {
                 for citing in dependents.chain(supported.get(&cited).into_iter().flatten()) {
                     if is_affirmed(state, *citing, retraction)
                         || is_independent(state, *citing, cited, retraction)
+                        || is_settled(state, *citing, cited)
                         || !visited.insert(*citing)
                     {
                         continue;
@@ -136,6 +140,41 @@ fn is_affirmed(state: &State, id: AnyId, retraction: &Retraction) -> bool {
         .into_iter()
         .flatten()
         .any(|affirmation| affirmation.despite.contains(&retraction.id))
+}
+
+/// Whether the loss of `cited` leaves nothing to decide about `citing`, because that was dismissed,
+/// declined or done. The verdict on an action still depends on its measurements.
+fn is_settled(state: &State, citing: AnyId, cited: AnyId) -> bool {
+    if state.is_first_edition() {
+        return false;
+    }
+    match citing {
+        AnyId::HypothesisId(id) => {
+            state.hypotheses.get(&id).is_some_and(|found| find_dismissal(state, found).is_some())
+        }
+        AnyId::ActionId(id) => state.actions.get(&id).is_some_and(|action| {
+            let mut runs = action
+                .measured
+                .iter()
+                .flat_map(|(_, before, after)| [before.evidence, after.evidence]);
+            !is_pending(action) && runs.all(|run| AnyId::from(run) != cited)
+        }),
+        AnyId::FollowUpId(id) => {
+            state.follow_ups.get(&id).is_some_and(|task| task.closed.is_some())
+        }
+        _ => false,
+    }
+}
+
+/// Whether the item is a hypothesis that is no longer a possible cause. One that only repeated a
+/// retracted finding passes that retraction on, but needs no review itself.
+pub(crate) fn needs_no_review(state: &State, id: AnyId) -> bool {
+    let AnyId::HypothesisId(id) = id else { return false };
+    !state.is_first_edition()
+        && state.hypotheses.get(&id).is_some_and(|found| {
+            find_dismissal(state, found).is_some()
+                || state_of(state, found) == HypothesisState::Retracted
+        })
 }
 
 /// Whether the author of `citing` evidently did not rely on the retracted claim behind `cited`.

@@ -22,7 +22,10 @@
 use crate::event::{Attribute, Cite};
 use crate::id::AnyId;
 use crate::retraction_impact::RetractionImpact;
-use crate::rules::{find_reopening, list_disputes_of, root_cause, ruled_out_at};
+use crate::rules::{
+    find_reopening, is_candidate, leading_hypothesis, list_disputes_of, list_links, root_cause,
+    ruled_out_at,
+};
 use crate::state::{Action, AuthoredText, Hypothesis, Question, Stamp, State};
 use serde::{Deserialize, Serialize};
 
@@ -131,7 +134,8 @@ pub(crate) fn list_lapses<'a>(
     let mut lapses = Vec::new();
     let mut candidates = list_cited_lapses(state, &written.cites, &written.text, purpose);
     if purpose == Purpose::Report && calls_leading(&written.text) {
-        candidates.extend(find_root_cause_mark(state));
+        candidates
+            .extend(find_root_cause_mark(state).or_else(|| find_new_leader(state, &written.cites)));
     }
     for lapse in candidates {
         if lapse.stamp.seq > written.stamp.seq && !lapses.contains(&lapse) {
@@ -228,6 +232,22 @@ fn find_root_cause_mark(state: &State) -> Option<Lapse<'_>> {
     Some(Lapse { item: hypothesis.id.into(), verb: "marked as the root cause", stamp })
 }
 
+/// The leading hypothesis, if it has overtaken a cited one that is still a candidate. Its newest
+/// finding or test result dates that.
+fn find_new_leader<'a>(state: &'a State, cites: &[Cite]) -> Option<Lapse<'a>> {
+    let is_cited = |found: &Hypothesis| cites.iter().any(|cite| cite.id == AnyId::from(found.id));
+    let leader = leading_hypothesis(state)?;
+    let names_rival =
+        state.hypotheses.values().any(|rival| is_cited(rival) && is_candidate(state, rival));
+    if is_cited(leader) || !names_rival || state.is_first_edition() {
+        return None;
+    }
+    let results = leader.refuters.iter().flat_map(|test| &test.looks).map(|result| &result.stamp);
+    let links = list_links(state, leader.id).map(|link| link.stamp);
+    let stamp = results.chain(links).max_by_key(|stamp| stamp.seq)?;
+    Some(Lapse { item: leader.id.into(), verb: "in the lead", stamp })
+}
+
 fn check_hypothesis<'a>(
     state: &'a State,
     hypothesis: &'a Hypothesis,
@@ -281,7 +301,7 @@ fn check_question<'a>(state: &'a State, question: &'a Question) -> Option<Lapse<
     find_elimination(state, state.hypotheses.get(&question.refutes?)?)
 }
 
-fn is_pending(action: &Action) -> bool {
+pub(crate) fn is_pending(action: &Action) -> bool {
     action.done.is_none() && !matches!(action.decided, Some((_, false, _)))
 }
 

@@ -187,6 +187,7 @@ fn render_statement(
         Some(CausalRole::SupersededBy(id)) => Some(view! { <p>"Superseded by " {id_chip(id)}</p> }),
         _ => None,
     };
+    let warning = row.marked.filter(|_| card.status != HypothesisStatus::Retracted);
     let reason = row.demoted.or(review.contribution.clone());
     view! {
         {statement}
@@ -194,7 +195,7 @@ fn render_statement(
         {reason.map(|text| view! { <p><InlineProse text chips/></p> })}
         {review.caveat.clone().map(|text| view! { <p class="meta">{text}</p> })}
         {row.fallen.map(|retraction| render_retraction(retraction, chips))}
-        {row.marked.map(|warning| render_retraction_warning(row.id, warning, chips))}
+        {warning.map(|warning| render_retraction_warning(row.id, warning, chips))}
     }
     .into_any()
 }

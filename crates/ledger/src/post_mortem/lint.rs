@@ -10,7 +10,7 @@ use crate::event::{Attribute, CitationKind, Cite, Milestone, Part};
 use crate::id::{
     ActionId, AnyId, ContradictionId, FindingId, FollowUpId, HypothesisId, ParagraphId, QuestionId,
 };
-use crate::retraction_impact::RetractionImpact;
+use crate::retraction_impact::{RetractionImpact, needs_no_review};
 use crate::rules::{
     Absence, HypothesisState, Unmeasured, Verdict, absence_of_finding, current_verdict,
     explanations, missing_milestones, state_of,
@@ -306,6 +306,9 @@ fn check_hypotheses(state: &State, impact: &RetractionImpact, lints: &mut Vec<Li
                 lints.push(Lint::CauseRefuted(hypothesis.id))
             }
             _ => {}
+        }
+        if needs_no_review(state, hypothesis.id.into()) {
+            continue;
         }
         let steps = state.authored_attribute(Some(hypothesis.id.into()), Attribute::Steps);
         if steps.is_some()

@@ -3,6 +3,7 @@
 use crate::actor::Names;
 use crate::event::{IncidentState, Role};
 use crate::id::{ActorId, AnyId, EvidenceId, ParagraphId, QuestionId, StreamKey};
+use crate::retraction_impact::needs_no_review;
 use crate::rules::{milestone_times, state_since};
 use crate::solo::{is_idle_opener, list_takeable_streams};
 use crate::state::{Problem, State, Watch, WatchReading};
@@ -227,7 +228,12 @@ pub(super) fn collect_pending(context: &ViewContext<'_>) -> NeedsYou {
     });
     NeedsYou {
         questions: unseen.map(|question| question.id).collect(),
-        fallen: context.impact.affected().filter(is_author).collect(),
+        fallen: context
+            .impact
+            .affected()
+            .filter(is_author)
+            .filter(|id| !needs_no_review(context.state, *id))
+            .collect(),
         conflicts: conflicting.map(|paragraph| paragraph.id).collect(),
     }
 }
