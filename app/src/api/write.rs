@@ -10,6 +10,7 @@ mod findings;
 mod incidents;
 mod note;
 mod questions;
+mod rulings;
 mod streams;
 
 pub use attachments::*;
@@ -17,6 +18,7 @@ pub use findings::*;
 pub use incidents::*;
 pub use note::*;
 pub use questions::*;
+pub use rulings::*;
 pub use streams::*;
 
 #[doc(hidden)]

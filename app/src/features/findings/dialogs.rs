@@ -4,17 +4,20 @@ use super::meaning::render_meaning_fields;
 use crate::api::document::{CheckMend, MendFinding};
 use crate::api::proofs::NoteContradiction;
 use crate::api::streams::ExplainWithEvidence;
-use crate::api::write::{AddMeaning, AffirmClaims, AmendFinding, CompleteFinding, RetractClaim};
+use crate::api::write::{
+    AddMeaning, AffirmClaims, AmendFinding, CompleteFinding, RetractAndRuleOut,
+};
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
-use crate::ui::field::{RadioGroup, TextAreaField, TextField, hidden, options};
+use crate::ui::field::{Checkbox, RadioGroup, TextAreaField, TextField, hidden, options};
 use crate::ui::numbers::number_hints;
 use crate::ui::picker::ItemPicker;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use ledger::id::{AnyId, ContradictionId, FindingId};
-use ledger::rules::find_dispute;
+use ledger::rules::{backing_findings, find_dispute, is_candidate};
 use ledger::state::{Contradiction, Finding, State};
-use ledger::text::one_line;
+use ledger::steps::StepRole;
+use ledger::text::{citations, one_line};
 use ledger::view::chip::chip;
 use leptos::prelude::*;
 
@@ -123,19 +126,67 @@ fn verify_fix(finding: &Finding) -> Option<Dialog> {
 }
 
 fn retract(state: &State, id: AnyId) -> Option<Dialog> {
-    let (action, claim) = (Submission::to::<RetractClaim>(), quote(state, id)?);
+    let (action, claim) = (Submission::to::<RetractAndRuleOut>(), quote(state, id)?);
     let effect = "A retraction cannot be undone. The claim stays visible, and whatever depends on \
                   it is flagged.";
+    // Whoever concedes a dispute need not type its reason again.
+    let dispute = find_dispute(state, id).filter(|open| open.sides.contains(&id));
+    let reason = dispute.map(|open| open.text.replace('\n', " ")).unwrap_or_default();
+    let refuted_by = list_refuting_items(state, &reason, id);
+    let offers = offer_ruling_out(state, id, !refuted_by.is_empty());
     let form = view! {
         <DialogForm action name=format!("retract-{id}") submit="Retract" danger=true>
             {hidden("claim", id)} {claim}
-            <TextField name="why" label="Reason" required=true/>
-            <ItemPicker name="killed_by" label="Refuted by (optional)" kinds="EF" except=id/>
+            <TextField name="why" label="Reason" value=reason required=true/>
+            <ItemPicker name="killed_by" label="Refuted by (optional)" kinds="EF" value=refuted_by except=id/>
+            {offers}
             <TextField name="believed" label="Why it seemed right (optional)"/>
             {notice(Tone::Warning, effect)}
         </DialogForm>
     };
     Some(Dialog::new(format!("Retract {id}"), form))
+}
+
+/// The unretracted evidence and findings that `reason` cites against `claim`, separated by spaces.
+fn list_refuting_items(state: &State, reason: &str, claim: AnyId) -> String {
+    let mut items = Vec::new();
+    for (id, _) in citations(reason) {
+        let can_refute = matches!(id, AnyId::EvidenceId(_) | AnyId::FindingId(_))
+            && id != claim
+            && state.retraction_of(id).is_none();
+        if can_refute && !items.contains(&id.to_string()) {
+            items.push(id.to_string());
+        }
+    }
+    items.join(" ")
+}
+
+/// A checkbox for each open hypothesis that has `claim` as a cause or as its only support. It starts
+/// checked only if there is evidence, and nothing else speaks for the hypothesis.
+fn offer_ruling_out(state: &State, claim: AnyId, has_evidence: bool) -> Vec<AnyView> {
+    let AnyId::FindingId(finding) = claim else { return Vec::new() };
+    let mut offers = Vec::new();
+    for hypothesis in state.hypotheses.values().filter(|found| is_candidate(state, found)) {
+        let id = hypothesis.id;
+        let is_cause = state
+            .steps(id)
+            .iter()
+            .any(|step| step.role == StepRole::Cause && step.finding == Some(finding));
+        let is_only_support =
+            matches!(backing_findings(state, id).as_slice(), [only] if only.id == finding);
+        if !is_cause && !is_only_support {
+            continue;
+        }
+        let checked = has_evidence
+            && is_only_support
+            && hypothesis.refuters.is_empty()
+            && hypothesis.cause.is_none();
+        let text = chip(state, id.into()).map(|chip| chip.text).unwrap_or_default();
+        let label = format!("Also rule out {id} with this reason and evidence: {text}");
+        let name = format!("hypotheses[{}]", offers.len());
+        offers.push(view! { <Checkbox name label checked value=id.to_string()/> }.into_any());
+    }
+    offers
 }
 
 fn reaffirm(state: &State, ids: &str) -> Option<Dialog> {

@@ -7,6 +7,7 @@ use crate::api::hypotheses::{
     ProposeHypothesis, RateEvidence, RelateHypothesis,
 };
 use crate::api::proofs::{ScorePrediction, SealPrediction};
+use crate::api::write::RuleOutHypothesis;
 use crate::features::questions::dialogs::list_recipients;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
 use crate::ui::field::{
@@ -157,11 +158,15 @@ fn add_test(request: &DialogRequest<'_>, id: HypothesisId) -> Dialog {
 
 fn rule_out(hypothesis: &Hypothesis) -> Dialog {
     let (id, text) = (hypothesis.id, one_line(&hypothesis.text, 200));
-    let fields = view! {
-        <p class="prose">{text}</p>
-        <ItemPicker name="value" label="Finding that rules it out" kinds="F" single=true required=true/>
+    let action = Submission::to::<RuleOutHypothesis>();
+    let form = view! {
+        <DialogForm action name=format!("rule-out-{id}") submit="Rule out">
+            {hidden("hypothesis", id)} <p class="prose">{text}</p>
+            <ItemPicker name="refuted_by" label="Refuted by" kinds="FE" single=true required=true/>
+            <TextField name="why" label="Reason" hint="Say what the evidence shows. A finding needs no reason."/>
+        </DialogForm>
     };
-    annotate(format!("Rule out {id}"), "Rule out", (id.into(), "ruled_out_by"), fields.into_any())
+    Dialog::new(format!("Rule out {id}"), form)
 }
 
 /// A dialog that sets `attribute` of `item` to the `value` field in `fields`.

@@ -1,0 +1,107 @@
+//! Ruling out hypotheses, alone or together with the retraction of their cause.
+
+use api::error::ApiError;
+use ledger::command::CommandResult;
+use ledger::id::{AnyId, CommandId, HypothesisId, Slug};
+use leptos::prelude::*;
+
+#[cfg(feature = "ssr")]
+use {
+    crate::api::load_snapshot,
+    crate::api::request::{execute, invalid, parse_any_ids},
+    api::batch::Batch,
+    ledger::{command::Command, event::Attribute, state::State, text::citations},
+};
+
+/// Records `why` as a finding that cites `refuted_by` and rules out the hypothesis. If only findings
+/// refute it, `why` may be blank, and they rule it out themselves.
+#[server(prefix = "/rpc", endpoint = "rule-out")]
+pub async fn rule_out_hypothesis(
+    slug: Slug,
+    command_id: CommandId,
+    hypothesis: HypothesisId,
+    #[server(default)] refuted_by: String,
+    #[server(default)] why: String,
+) -> Result<CommandResult, ApiError> {
+    let reasons = parse_any_ids(&refuted_by)?;
+    let are_findings =
+        !reasons.is_empty() && reasons.iter().all(|id| matches!(id, AnyId::FindingId(_)));
+    if are_findings && why.trim().is_empty() {
+        let links: Vec<_> = reasons.into_iter().map(|finding| link(hypothesis, finding)).collect();
+        return execute(slug, command_id, links).await;
+    }
+    let state = load_snapshot(&slug, None).await?.state;
+    let record = record_reason(&state, &reasons, &why, None)?;
+    let batch = Batch::creating(record, move |finding| vec![link(hypothesis, finding)]);
+    execute(slug, command_id, batch).await
+}
+
+/// Does what `retract-claim` does, and rules out `hypotheses` with the same reason and evidence.
+#[server(prefix = "/rpc", endpoint = "retract-and-rule-out")]
+pub async fn retract_and_rule_out(
+    slug: Slug,
+    command_id: CommandId,
+    claim: AnyId,
+    #[server(default)] killed_by: String,
+    why: String,
+    #[server(default)] believed: String,
+    #[server(default)] hypotheses: Vec<HypothesisId>,
+) -> Result<CommandResult, ApiError> {
+    if hypotheses.is_empty() {
+        return super::retract_claim(slug, command_id, claim, killed_by, why, believed).await;
+    }
+    let reasons = parse_any_ids(&killed_by)?;
+    let state = load_snapshot(&slug, None).await?.state;
+    let record = record_reason(&state, &reasons, &why, Some(claim))?;
+    // The retraction comes first, so that a reason which names the claim does not depend on it.
+    let commands = vec![Command::RetractWithReasons { claim, reasons, why, believed }, record];
+    let batch = Batch::with_dependents(commands, move |created| {
+        let findings = created.iter().filter(|id| matches!(id, AnyId::FindingId(_)));
+        findings.flat_map(|&finding| hypotheses.iter().map(move |&id| link(id, finding))).collect()
+    });
+    execute(slug, command_id, batch).await
+}
+
+#[cfg(feature = "ssr")]
+fn link(hypothesis: HypothesisId, finding: AnyId) -> Command {
+    Command::set_attribute(Some(hypothesis.into()), Attribute::RuledOutBy, finding.to_string())
+}
+
+/// The finding goes into the stream of the first item that it cites, other than the `retracted` one.
+#[cfg(feature = "ssr")]
+fn record_reason(
+    state: &State,
+    reasons: &[AnyId],
+    why: &str,
+    retracted: Option<AnyId>,
+) -> Result<Command, ApiError> {
+    let refuse = |cause: &str| invalid("rule out the hypothesis", cause);
+    let mut text = why.trim().to_owned();
+    if text.is_empty() {
+        return Err(refuse("no reason says what the evidence shows"));
+    }
+    let in_text: Vec<AnyId> = citations(why).into_iter().map(|(id, _)| id).collect();
+    let mut cited = reasons.iter().chain(&in_text).filter(|id| Some(**id) != retracted);
+    let stream = cited.find_map(|id| match id {
+        AnyId::EvidenceId(id) => Some(state.evidence.get(id)?.stream.clone()),
+        AnyId::FindingId(id) => Some(state.findings.get(id)?.stream.clone()),
+        _ => None,
+    });
+    let stream = stream.ok_or_else(|| refuse("\"Refuted by\" names no evidence or finding"))?;
+    let mut evidence = Vec::new();
+    for reason in reasons {
+        if let AnyId::EvidenceId(id) = reason {
+            evidence.push(*id);
+        } else if !in_text.contains(reason) {
+            text = format!("{text} ({reason})");
+        }
+    }
+    Ok(Command::RecordFinding {
+        stream,
+        text,
+        evidence,
+        question: None,
+        severity: None,
+        observed: None,
+    })
+}
