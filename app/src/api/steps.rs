@@ -106,8 +106,10 @@ pub async fn write_steps(
     // A step that was moved to an occupied position takes it, whichever way it moved.
     forms.sort_by_key(|(form, row)| (form.position, form.position.cmp(row)));
     let times = incident_times(&slug).await?;
+    let trigger_times = times.clone().near_onset();
     let mut steps = Vec::new();
     for (StepForm { role, at, text, finding, inferred, .. }, _) in forms {
+        let times = if role == StepRole::Trigger { &trigger_times } else { &times };
         let at = times.parse_optional("at", &at)?;
         steps.push(Step::new(role, at, parse_id(&finding)?, &text).inferred(inferred));
     }

@@ -115,7 +115,9 @@ pub(super) async fn date_trigger(
 ) -> Result<Option<Command>, ApiError> {
     let state = load_snapshot(slug, None).await?.state;
     let times = state.anchor_times(time_context(now()?));
-    let Some(at) = times.parse_optional("trigger_at", typed)? else { return Ok(None) };
+    let Some(at) = times.near_onset().parse_optional("Time of the trigger", typed)? else {
+        return Ok(None);
+    };
     let mut steps = state.steps(hypothesis);
     let undated = steps.iter_mut().find(|step| step.is_undated_trigger(&state));
     let missing = || invalid("could not date the trigger", "no Trigger step lacks a time");

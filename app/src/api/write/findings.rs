@@ -57,6 +57,8 @@ impl MeaningForm {
             .and_then(|id| state.findings.get(&id))
             .map_or(text, |found| found.text.as_str());
         let times = state.anchor_times(time_context(now()?));
+        let times =
+            if self.kind == StepRole::Trigger.as_str() { times.near_onset() } else { times };
         let hypothesis =
             if self.hypothesis.trim().is_empty() { &self.existing } else { &self.hypothesis };
         // The form disables the other fields of an impact. A client that fills them asks for a step.

@@ -73,6 +73,14 @@ impl TimeContext {
         Self { onset, ..self }
     }
 
+    /// Makes a time of day mean its occurrence nearest to the [onset](Self::with_onset). It is
+    /// refused if that occurrence is still to come.
+    #[must_use]
+    pub fn near_onset(self) -> Self {
+        let end = self.onset.map(|onset| onset.plus_secs(DAY_SECS / 2));
+        Self { end_of_incident_day: end.or(self.end_of_incident_day), ..self }
+    }
+
     /// Parses whatever [`parse_timestamp`](super::parse_timestamp) and [`Zone::read`] accept, in
     /// UTC unless the text ends in an offset or `local`.
     ///
@@ -165,6 +173,16 @@ impl TimeContext {
             Ok(at) if may_be_local && self.is_ahead(at) => Err(ambiguous(format!(
                 "{time} UTC today is in the future, so add the day, or write {time} local if that is your own clock"
             ))),
+            Ok(at)
+                if is_bare
+                    && self.latest.is_none()
+                    && at > self.now.plus_secs(MAX_CLOCK_SKEW_SECS) =>
+            {
+                Err(ambiguous(format!(
+                    "{} UTC is in the future, so add the day, or write {time} local if that is your own clock",
+                    at.short()
+                )))
+            }
             Ok(at) => Ok(at),
             Err(LocalError::Text(_)) => parse_edge(text, self.now, edge).ok_or_else(invalid),
             Err(error) => Err(ambiguous(error.to_string())),
