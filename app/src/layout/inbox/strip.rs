@@ -68,13 +68,15 @@ fn identify(message: &Message) -> String {
 }
 
 /// The most urgent task stays until it is done. Later news takes its place until it is read, because
-/// it may change the task.
+/// it may change the task. No news hides a decision, for which others wait.
 fn choose_message(inbox: Inbox, tab: &Tab) -> Strip {
     let mut waiting = inbox.waiting.get();
     waiting.retain(|message| !inbox.page.is_alone() && !is_on_page(message, tab));
     let urgent = waiting.first().filter(|first| first.kind.is_urgent());
+    let has_decision = waiting.iter().any(|message| message.kind == Kind::Decision);
     let unread = waiting.iter().find(|message| {
-        !message.kind.is_urgent()
+        !has_decision
+            && !message.kind.is_urgent()
             && inbox.is_unread(message)
             && urgent.is_none_or(|task| task.seq < message.seq)
     });
