@@ -1,11 +1,9 @@
 //! Says who supplied evidence, which items are disputed or have lost their basis, and who has each
 //! action. The frame provides these facts, so that no page can leave them out.
 
-use super::dialog::dialog_button;
 use super::icon::Icon;
-use super::item::context::can_write;
 use super::status::{Tone, label};
-use ledger::id::{ActionId, AnyId, EvidenceId, FindingId};
+use ledger::id::{ActionId, AnyId, EvidenceId};
 use ledger::view::cautions::{Cautions, DetailedOutcome};
 use ledger::view::work::PendingAction;
 use leptos::prelude::*;
@@ -76,7 +74,8 @@ pub(crate) fn render_suppliers(evidence: &[EvidenceId]) -> Vec<AnyView> {
     marks.iter().map(SupplyMark::render).collect()
 }
 
-/// For a hypothesis or an action. It follows later retractions, also in an open dialog.
+/// What a hypothesis or an action has lost, or who disputes a finding and why. It follows later
+/// changes, also in an open dialog.
 pub(crate) fn render_retraction_flag(id: impl Into<AnyId>) -> AnyView {
     fn render(id: AnyId) -> AnyView {
         let cautions = PageCautions::current();
@@ -86,23 +85,6 @@ pub(crate) fn render_retraction_flag(id: impl Into<AnyId>) -> AnyView {
         flag.into_any()
     }
     render(id.into())
-}
-
-/// Who disputes an unretracted finding and why, or else the link that disputes it.
-pub(crate) fn render_dispute(id: FindingId) -> AnyView {
-    let cautions = PageCautions::current();
-    let render = move || match cautions.find_retraction_warning(id.into()) {
-        Some(warning) => Some(render_label(Tone::Warning, Icon::Warn, &warning)),
-        None => can_write().then(|| {
-            dialog_button(
-                "Dispute",
-                "link dispute",
-                "dispute-finding",
-                &[("item", &id.to_string())],
-            )
-        }),
-    };
-    render.into_any()
 }
 
 fn render_label(tone: Tone, symbol: Icon, text: &str) -> AnyView {

@@ -5,7 +5,7 @@ use super::meaning::{OFFER, render_meanings};
 use super::retractions::render_save_trap;
 use crate::layout::claims::render_author;
 use crate::ui::absence::explain_absence;
-use crate::ui::cautions::{render_dispute, render_supplier};
+use crate::ui::cautions::{render_retraction_flag, render_supplier};
 use crate::ui::chip::chip_list;
 use crate::ui::dialog::dialog_url;
 use crate::ui::icon::Icon;
@@ -50,7 +50,7 @@ pub fn render_finding(finding: FindingView, chips: Signal<Chips>) -> AnyView {
         <div class="stack">
             <div class="claim" class:is-retracted=is_retracted class:is-own-claim=finding.is_mine>{checked_prose(text, &[id.into()], chips)}</div>
             {finding.fallen.map(|retraction| render_retraction(retraction, chips))}
-            {(!is_retracted).then(|| view! { <p>{render_dispute(id)}</p> })}
+            {(!is_retracted).then(|| render_retraction_flag(id))}
             {retraction.and_then(render_save_trap)}
             {finding.marked.map(|warning| render_retraction_warning(id, warning, chips))}
             {unverified.map(|absence| explain_absence(absence, chips))}

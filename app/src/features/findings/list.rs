@@ -4,7 +4,7 @@ use super::meaning::{OFFER, render_meanings};
 use crate::layout::claims::render_author;
 use crate::live::live_view;
 use crate::ui::absence::render_absence_status;
-use crate::ui::cautions::{render_dispute, render_supplier};
+use crate::ui::cautions::{render_retraction_flag, render_supplier};
 use crate::ui::chip::Chip;
 use crate::ui::icon::Icon;
 use crate::ui::item::context::{can_write, item_url};
@@ -15,6 +15,7 @@ use crate::ui::reactive::{For, Show};
 use crate::ui::status::{Tone, empty_state, status};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;
+use ledger::id::FindingId;
 use ledger::view::chip::Chips;
 use ledger::view::finding::FindingView;
 use leptos::prelude::*;
@@ -84,9 +85,21 @@ fn render_flags(finding: &FindingView) -> AnyView {
         {finding.marked.is_some().then(|| warn("Cites a retracted claim"))}
         {(!finding.corroboration.against.is_empty()).then(|| warn("Contradicted"))}
         {finding.absence.filter(|absence| !absence.holds()).map(render_absence_status)}
-        {render_dispute(finding.id)}
+        {render_retraction_flag(finding.id)}
     }
     .into_any()
+}
+
+/// The short menu of a row that quotes an unretracted finding.
+pub(crate) fn render_row_menu(id: FindingId) -> AnyView {
+    let render = move || {
+        let items = vec![
+            MenuItem::item_dialog("Dispute", "dispute-finding", id),
+            MenuItem::item_dialog("Retract…", "retract", id).danger(),
+        ];
+        can_write().then(|| menu(&format!("Actions for {id}"), items))
+    };
+    render.into_any()
 }
 
 pub(super) fn list_actions(finding: &FindingView) -> Vec<MenuItem> {
@@ -107,6 +120,7 @@ pub(super) fn list_actions(finding: &FindingView) -> Vec<MenuItem> {
     });
     let needs_review = finding.marked.is_some() || finding.one_pair_of_eyes && !finding.is_mine;
     items.extend(needs_review.then(|| dialog("Confirm it still holds", "reaffirm")));
+    items.extend((!finding.is_mine).then(|| dialog("Dispute", "dispute-finding")));
     items.extend([
         dialog("Flag a contradiction", "new-contradiction"),
         dialog("Retract…", "retract").danger(),

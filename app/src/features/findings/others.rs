@@ -1,9 +1,10 @@
 //! The findings that no hypothesis lists, so that the hypotheses page shows every finding.
 
+use super::list::render_row_menu;
 use super::meaning::OFFER;
 use crate::layout::claims::render_origin;
 use crate::live::live_view;
-use crate::ui::cautions::render_dispute;
+use crate::ui::cautions::render_retraction_flag;
 use crate::ui::chip::id_chip;
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
@@ -60,7 +61,10 @@ fn render_row(page: PageContext, finding: OtherFinding) -> AnyView {
     let (text, remark) = if is_retracted {
         (view! { <s>{text}</s> }.into_any(), status(Tone::Danger, Icon::Undo, "Retracted"))
     } else {
-        (text.into_any(), view! { <span>{uses.join(", ")}</span> {render_dispute(id)} }.into_any())
+        (
+            text.into_any(),
+            view! { <span>{uses.join(", ")}</span> {render_retraction_flag(id)} }.into_any(),
+        )
     };
     let offer = move || {
         let can_link = !is_retracted && page.can_write();
@@ -72,6 +76,7 @@ fn render_row(page: PageContext, finding: OtherFinding) -> AnyView {
             <div class="grow">
                 <p>{text}</p> <p class="cluster meta">{render_origin(id)} {remark} {offer}</p>
             </div>
+            {(!is_retracted).then(|| render_row_menu(id))}
         </li>
     }
     .into_any()

@@ -1,10 +1,12 @@
 //! The tests of a hypothesis and their results.
 
+use crate::features::findings::list::render_row_menu;
 use crate::layout::claims::render_origin;
-use crate::ui::cautions::render_dispute;
+use crate::ui::cautions::render_retraction_flag;
 use crate::ui::chip::{chip_list, id_chip};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
+use crate::ui::menu::{MenuItem, menu};
 use crate::ui::numbers::checked_inline;
 use crate::ui::prose::InlineProse;
 use crate::ui::status::{Tone, status};
@@ -67,7 +69,8 @@ fn render_finding(linked: &LinkedFinding, chips: Signal<Chips>) -> AnyView {
     };
     let flaw = linked.flaw.clone().map(|text| view! { <div class="meta">{text}</div> });
     let text = render_claim(linked.text.clone(), Some(linked.id), linked.is_retracted, chips);
-    view! { <li>{label} <div>{text} {flaw}</div> <span>{chip_list([linked.id], chips)}</span></li> }
+    let menu = (!linked.is_retracted).then(|| render_row_menu(linked.id));
+    view! { <li>{label} <div>{text} {flaw}</div> <div>{chip_list([linked.id], chips)} {menu}</div></li> }
         .into_any()
 }
 
@@ -78,7 +81,8 @@ fn render_step(step: &StepLine, chips: Signal<Chips>) -> AnyView {
         status(Tone::Neutral, Icon::Dot, &step.label)
     };
     let text = render_claim(step.text.clone(), step.finding, step.is_retracted, chips);
-    view! { <li>{label} <div>{text}</div> <span>{chip_list(step.finding, chips)}</span></li> }
+    let menu = step.finding.filter(|_| !step.is_retracted).map(render_row_menu);
+    view! { <li>{label} <div>{text}</div> <div>{chip_list(step.finding, chips)} {menu}</div></li> }
         .into_any()
 }
 
@@ -93,7 +97,7 @@ fn render_claim(
     if is_retracted {
         text = view! { <s>{text}</s> }.into_any();
     }
-    let dispute = finding.filter(|_| !is_retracted).map(render_dispute);
+    let dispute = finding.filter(|_| !is_retracted).map(render_retraction_flag);
     view! { {text} " " {finding.map(render_origin)} " " {dispute} }.into_any()
 }
 
@@ -170,7 +174,8 @@ fn render_result(
     let answer = answer.filter(|_| result.look != TestOutcome::Fallen).cloned();
     let omitted = result.evidence.len().saturating_sub(MAX_EVIDENCE);
     let dispute = can_dispute.then(|| {
-        dialog_button("Dispute", "link", "dispute", &[("item", &test.question.to_string())])
+        let item = MenuItem::item_dialog("Dispute", "dispute", test.question);
+        menu(&format!("Actions for the result of {}", test.question), vec![item])
     });
     view! {
         <li>
@@ -179,11 +184,11 @@ fn render_result(
                 {caveat} {answer.map(|(id, _, text)| checked_inline(text, &[id.into()], chips))}
                 {render_condition(test, chips)}
             </div>
-            <span class="meta">
+            <div class="meta">
                 {chip_list(result.evidence.iter().copied().take(MAX_EVIDENCE), chips)}
                 {(omitted > 0).then(|| format!("+{omitted}"))}
                 " " {dispute}
-            </span>
+            </div>
         </li>
     }
     .into_any()

@@ -1,7 +1,7 @@
 //! One row of the running note.
 
 use crate::layout::claims::render_author;
-use crate::ui::cautions::render_dispute;
+use crate::ui::cautions::render_retraction_flag;
 use crate::ui::chip::{Chip, chip_list, id_chip};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
@@ -110,6 +110,7 @@ fn render_byline(
         AnyId::ParagraphId(_) => items.insert(0, MenuItem::item_dialog("Edit", "edit-note", id)),
         _ => {
             items.insert(0, MenuItem::item_dialog("Edit", "amend", id));
+            items.push(MenuItem::item_dialog("Dispute", "dispute-finding", id));
             items.push(MenuItem::item_dialog("Retract…", "retract", id).danger());
         }
     }
@@ -142,7 +143,7 @@ fn render_body(
     let mut parts = Vec::new();
     let mut dispute = None;
     if let AnyId::FindingId(finding) = id {
-        dispute = entry.fallen.is_none().then(|| render_dispute(finding));
+        dispute = entry.fallen.is_none().then(|| render_retraction_flag(finding));
         parts.extend(render_verdict(finding));
     }
     parts.push(match entry.fallen {

@@ -1,16 +1,16 @@
 //! The steps, each beside its evidence.
 
 use crate::features::charts::inline::inline_chart;
+use crate::features::findings::list::render_row_menu;
 use crate::features::hypotheses::summary::status_badge;
 use crate::features::timeline::strip::{format_day, format_time};
 use crate::layout::claims::render_origin;
-use crate::ui::cautions::{render_dispute, render_retraction_flag, render_suppliers};
+use crate::ui::cautions::{render_retraction_flag, render_suppliers};
 use crate::ui::chip::{chip_list, id_chip};
 use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::numbers::checked_inline;
 use crate::ui::status::{Tone, status};
-use ledger::id::FindingId;
 use ledger::view::chip::Chips;
 use ledger::view::steps::{StepRow, StepsView};
 use leptos::prelude::*;
@@ -29,15 +29,15 @@ pub(crate) fn render_steps(view: StepsView, button: AnyView) -> AnyView {
 }
 
 pub(crate) fn render_chain(view: StepsView) -> AnyView {
-    render_list(view, |_| ().into_any())
+    render_list(view, false)
 }
 
 pub(crate) fn render_chain_with_authors(view: StepsView) -> AnyView {
-    render_list(view, render_origin)
+    render_list(view, true)
 }
 
-/// `credit` follows the ID of a step's finding.
-fn render_list(view: StepsView, credit: fn(FindingId) -> AnyView) -> AnyView {
+/// If `is_detailed`, each step has the author and the menu of its finding.
+fn render_list(view: StepsView, is_detailed: bool) -> AnyView {
     let StepsView { steps, chips, .. } = view;
     let chips = Signal::stored(chips);
     let mut days = steps.iter().filter_map(|step| Some(step.occurred?.at.day()));
@@ -45,7 +45,7 @@ fn render_list(view: StepsView, credit: fn(FindingId) -> AnyView) -> AnyView {
     let (retracted, current): (Vec<_>, Vec<_>) =
         steps.into_iter().partition(|step| step.is_retracted);
     let render_rows = |steps: Vec<StepRow>| {
-        steps.into_iter().map(|step| render_step(step, has_days, chips, credit)).collect_view()
+        steps.into_iter().map(|step| render_step(step, has_days, chips, is_detailed)).collect_view()
     };
     let ruled_out = (!retracted.is_empty()).then(|| {
         view! { <p class="group-header">"Ruled out"</p> <ul class="chain">{render_rows(retracted)}</ul> }.into_any()
@@ -53,12 +53,7 @@ fn render_list(view: StepsView, credit: fn(FindingId) -> AnyView) -> AnyView {
     view! { <ol class="chain">{render_rows(current)}</ol> {ruled_out} }.into_any()
 }
 
-fn render_step(
-    step: StepRow,
-    has_days: bool,
-    chips: Signal<Chips>,
-    credit: fn(FindingId) -> AnyView,
-) -> AnyView {
+fn render_step(step: StepRow, has_days: bool, chips: Signal<Chips>, is_detailed: bool) -> AnyView {
     let cites = Vec::from_iter(step.source);
     let is_proven = !step.is_flagged && !step.proof.is_empty();
     let time = step.occurred.map(|time| {
@@ -81,11 +76,12 @@ fn render_step(
     if step.is_retracted {
         text = view! { <s>{text}</s> }.into_any();
     }
-    let credit = step.finding.map(credit);
-    let dispute = step.finding.filter(|_| !step.is_retracted).map(render_dispute);
+    let credit = step.finding.filter(|_| is_detailed).map(render_origin);
+    let menu = step.finding.filter(|_| is_detailed && !step.is_retracted).map(render_row_menu);
+    let dispute = step.finding.filter(|_| !step.is_retracted).map(render_retraction_flag);
     view! {
         <li class:unproven=is_unproven>
-            <div class="chain-role"><b>{step.label}</b> " " {time}</div>
+            <div class="chain-role"><b>{step.label}</b> " " {time} {menu}</div>
             <p>{text} " " {chip_list(step.finding, chips)} {credit} " " {inferred} " " {dispute}</p>
             {proof}
         </li>
