@@ -8,7 +8,7 @@ import { sample, startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 
 const LOG = "pool opened\ncheckout waited 4012 ms for token hunter2\n";
-const OPEN_POINT = /F-1 has numbers that its evidence does not confirm: 4 s/;
+const OPEN_POINT = /F-1 has numbers that were not found in its evidence: 4 s/;
 let room, api, browser;
 
 const statuses = ({ numbers }) => numbers.map(({ text, status, reason }) => `${text} ${reason ?? status}`);
@@ -76,8 +76,8 @@ test("an ambiguous number is no warning, and choosing a candidate confirms it", 
 
   const { page, context: profile, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/${finding.id}`);
   context.after(() => profile.close());
-  await page.getByRole("button", { name: "41 ms, not confirmed" }).waitFor();
-  assert.match(await page.locator(".number-key").innerText(), /Confirmed\s+Not confirmed\s+Reported\s+Differs from the evidence/);
+  await page.getByRole("button", { name: "41 ms, could match by chance" }).waitFor();
+  assert.match(await page.locator(".number-key").innerText(), /Found in the evidence\s+Uncertain\s+Reported\s+Differs from the evidence/);
   assert.equal(await page.locator(".number-status").count(), 0);
 
   await page.goto(`${room.address}/i/${room.slug}/${id}`);
@@ -87,7 +87,7 @@ test("an ambiguous number is no warning, and choosing a candidate confirms it", 
   assert.deepEqual(await findBarriers(page), []);
   await page.keyboard.press("Enter");
   await page.getByText("Found in the cited evidence: 57 ms").waitFor();
-  assert.equal(await field.inputValue(), `It took 57 ms. ${id}:48`);
+  assert.equal(await field.inputValue(), `It took 57 ms. (${id}:48)`);
   assert.deepEqual(complaints, []);
 });
 
@@ -98,8 +98,8 @@ test("a number that only an agent typed is marked as reported", async (context) 
   const finding = await agent.call("record_finding", { text: "There are 731,942 instances.", evidence: [id] });
   const { page, context: profile, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/${finding.id}`);
   context.after(() => profile.close());
-  await page.getByRole("button", { name: "731,942, reported by an agent, not confirmed" }).waitFor();
-  await page.getByText("Reported by an agent, not confirmed: 731,942").waitFor();
+  await page.getByRole("button", { name: "731,942, reported by an agent, not verified" }).waitFor();
+  await page.getByText("Reported by an agent, not verified: 731,942").waitFor();
   assert.deepEqual(await findBarriers(page), []);
   assert.deepEqual(complaints, []);
 });
@@ -149,10 +149,10 @@ test("actions and pass summaries are checked", async () => {
 test("only the internal export lists unmatched numbers", () => {
   const exported = (profile) => inquest(["export", room.slug, "--data", room.data, "--format", "md", "--profile", profile]).stdout;
   assert.match(exported("internal"), OPEN_POINT);
-  assert.match(exported("internal"), /A-1 has numbers that its evidence does not confirm: 9,012 ms/);
-  assert.doesNotMatch(exported("internal"), /its evidence does not confirm: 41 ms/);
+  assert.match(exported("internal"), /A-1 has numbers that were not found in its evidence: 9,012 ms/);
+  assert.doesNotMatch(exported("internal"), /were not found in its evidence: 41 ms/);
   assert.match(exported("management"), /Under test/);
-  assert.doesNotMatch(exported("management"), /its evidence does not confirm/);
+  assert.doesNotMatch(exported("management"), /were not found in its evidence/);
 });
 
 test("redacted evidence is no longer searched", async () => {

@@ -137,11 +137,11 @@ pub fn has_measurements(text: &str) -> bool {
     !extract(text, &Pin::list(text)).measurements.is_empty()
 }
 
-/// Extracts the measurements, skipping named pins. A pin refers to one number, and its words and
-/// time must not be taken to describe the others.
+/// Extracts the measurements, skipping the pins that are asides. Such a pin refers to one number,
+/// and its words and time must not be taken to describe the others.
 fn extract(text: &str, pins: &[Pin]) -> Extracted {
-    let named = pins.iter().filter(|pin| !pin.name.is_empty());
-    measurement::extract(text, &named.map(|pin| pin.place.clone()).collect::<Vec<_>>())
+    let asides = pins.iter().filter(|pin| pin.is_aside(text));
+    measurement::extract(text, &asides.map(|pin| pin.place.clone()).collect::<Vec<_>>())
 }
 
 /// A value in the unit of `wanted` that is not stored as such. `how` says how it follows from the
@@ -179,7 +179,7 @@ impl Sources<'_> {
         }
         let verdict = match repeat::find(wanted, &self.cited.findings) {
             Some(verdict @ Verdict::Confirmed { .. }) if !is_misattributed() => verdict,
-            repeated => match (search.judge(), repeated) {
+            repeated => match (self.judge_values(wanted, &search), repeated) {
                 // A finding's unconfirmed number is not called absent when it is repeated.
                 (
                     Verdict::Missing { .. },
@@ -196,6 +196,19 @@ impl Sources<'_> {
             // A copy is marked like its finding, although it may cite more evidence.
             (Verdict::Missing { .. } | Verdict::Ambiguous(_), Some(copied)) => copied,
             (verdict, _) => verdict,
+        }
+    }
+
+    /// A pinned sample is a rival of every other match, although it was cited for one number. So a
+    /// number that is found without the pins stays found.
+    fn judge_values(&self, wanted: &Measurement, search: &Search<'_>) -> Verdict {
+        let verdict = search.judge();
+        if self.pins.is_empty() || !matches!(verdict, Verdict::Ambiguous(_)) {
+            return verdict;
+        }
+        match Search::new(wanted, &self.trusted, &self.cited.lines, &[]).judge() {
+            found @ Verdict::Confirmed { .. } => found,
+            _ => verdict,
         }
     }
 

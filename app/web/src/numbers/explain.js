@@ -7,14 +7,14 @@ import { reveal } from "./reveal.js";
 export const OUTCOMES = {
   found: { label: "Found in the cited evidence", tone: "success", icon: "ok", mark: "confirmed" },
   computed: { label: "Computed", tone: "success", icon: "ok", mark: "confirmed" },
-  ambiguous: { label: "Not confirmed: a match could be chance", tone: "", icon: "ring", mark: "unconfirmed" },
-  unsearched: { label: "Not confirmed: some evidence was not searched", tone: "", icon: "ring", mark: "unconfirmed" },
-  reported: { label: "Reported by an agent, not confirmed", tone: "warning", icon: "ring", mark: "reported" },
+  ambiguous: { label: "Could match by chance", tone: "", icon: "ring", mark: "unconfirmed" },
+  unsearched: { label: "Some evidence was not searched", tone: "", icon: "ring", mark: "unconfirmed" },
+  reported: { label: "Reported by an agent, not verified", tone: "warning", icon: "ring", mark: "reported" },
   untraced: { label: "Not traced to the cited evidence", tone: "", icon: "ring", mark: "untraced" },
   contradicted: { label: "Differs from the cited evidence", tone: "warning", icon: "warn", mark: "unmatched" },
 };
 
-const KEY = { confirmed: "Confirmed", unconfirmed: "Not confirmed", reported: "Reported", unmatched: "Differs from the evidence" };
+const KEY = { confirmed: "Found in the evidence", unconfirmed: "Uncertain", reported: "Reported", unmatched: "Differs from the evidence" };
 
 /**
  * @param {CheckedNumber} number

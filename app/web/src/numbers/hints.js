@@ -59,8 +59,8 @@ function render(numbers, form, isCited) {
   const list = /** @type {const} */ ([
     ["found", "Found in the cited evidence: "],
     ["computed", "Computed: "],
-    ["ambiguous", "Not confirmed: "],
-    ["reported", "Reported by an agent, not confirmed: "],
+    ["ambiguous", "Could match by chance: "],
+    ["reported", "Reported by an agent, not verified: "],
     ["unsearched", "Not searched: "],
   ]).flatMap(([outcome, label]) => {
     const texts = new Set(numbers.filter((number) => getOutcome(number) === outcome).map(({ text }) => text));
@@ -70,7 +70,7 @@ function render(numbers, form, isCited) {
   const choices = [...new Map(offers.map((offer) => [offer.citation, offer])).values()].filter(({ citation }) => citation);
   if (choices.length > 0) list.push(create("div", { class: "number-choices" }, ...choices.map((offer) => renderChoice(offer, form))));
   const untraced = listNotFound(numbers, "untraced");
-  if (!isCited && untraced.length > 0) return [...list, create("p", { class: "meta" }, "This text cites no evidence, so its numbers are not confirmed.")];
+  if (!isCited && untraced.length > 0) return [...list, create("p", { class: "meta" }, "This text cites no evidence, so its numbers cannot be looked up.")];
   for (const number of untraced) list.push(renderStatus("untraced", `${number.text} could not be traced to the cited evidence. ${suggest(number)}`));
   for (const number of listNotFound(numbers, "contradicted")) {
     list.push(renderStatus("contradicted", create("b", {}, number.text), ` differs from the cited evidence. ${suggest(number)}`));
@@ -89,7 +89,8 @@ function renderChoice({ origin, citation }, form) {
   button.addEventListener("click", () => {
     const field = form.elements.namedItem("text");
     if (!(field instanceof HTMLInputElement || field instanceof HTMLTextAreaElement)) return;
-    field.value = `${field.value.trimEnd()} ${citation}`;
+    // Without brackets, the report would print the citation as a part of the sentence.
+    field.value = `${field.value.trimEnd()} (${citation})`;
     field.dispatchEvent(new Event("input", { bubbles: true }));
     field.focus();
   });

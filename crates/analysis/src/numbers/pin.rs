@@ -51,6 +51,13 @@ impl Pin {
         })
     }
 
+    /// Whether it was added to a sentence of `text`. In `E-3 at 12:01:00 has 57`, the time is a part
+    /// of the claim instead.
+    pub(super) fn is_aside(&self, text: &str) -> bool {
+        let after = text.get(self.place.end..).unwrap_or_default();
+        !self.name.is_empty() || after.starts_with(')') || after.trim().is_empty()
+    }
+
     /// Whether each part that it names is a part of one of `names`.
     pub fn matches(&self, names: [&str; 2]) -> bool {
         split_name(&self.name).all(|part| {

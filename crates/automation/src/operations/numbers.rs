@@ -9,8 +9,8 @@ use ledger::id::{AnyId, EvidenceId};
 use serde::Serialize;
 use utoipa::ToSchema;
 
-const AMBIGUOUS_HINT: &str = "Ambiguous is not wrong. To confirm a number, add the right \
-                              candidate's `citation` to the text, or cite a calculation's row.";
+const AMBIGUOUS_HINT: &str = "Ambiguous is not wrong. To trace a number, add the right \
+                              candidate's `citation` in brackets, or cite a calculation's row.";
 
 /// A measurement in a text, checked against the evidence that the text cites.
 #[derive(Default, Serialize, ToSchema)]
@@ -101,7 +101,7 @@ pub(super) fn list_warnings(numbers: Option<&[Measurement]>) -> Vec<String> {
     }
     if !untraced.is_empty() {
         warnings.push(format!(
-            "Not traced to the cited evidence: {untraced}. It may be right. To confirm it, cite \
+            "Not traced to the cited evidence: {untraced}. It may be right. To trace it, cite \
              evidence or a calculation that has it."
         ));
     }

@@ -158,12 +158,9 @@ impl Checker<'_> {
         let payload = views::load(&stored, View::find(state, id)).await?;
         let index = parse_body(stored.bodies, ledger, body, move |bytes| {
             let (query, reading) = parse_measurement(&record, bytes)?;
-            Some(Index::of_result(
-                id,
-                query,
-                &reading,
-                payload.map(|payload| payload.list_numbers()),
-            ))
+            let numbers = payload.map(|payload| payload.list_numbers());
+            let index = Index::of_result(id, query, &reading, numbers);
+            Some(index.with_stored_headline(&record.summary()?.headline))
         });
         index.await?.ok_or(ApiError::Missing)
     }

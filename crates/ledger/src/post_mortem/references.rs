@@ -11,6 +11,7 @@ mod cautions;
 mod named;
 mod numbering;
 mod provenance;
+mod samples;
 
 pub(super) use named::name_kind;
 pub(super) use numbering::resolve;
@@ -152,6 +153,9 @@ impl Rewriter<'_> {
             };
             let before = text_of(out.last()).to_owned();
             let joins_asides = self.listed.is_some() && before.ends_with('(');
+            if joins_asides && self.state.has(first.id) && !self.state.is_first_edition() {
+                samples::remove_places(first, &mut rest);
+            }
             let (group, original) = take_group(first, &mut rest, joins_asides);
             let after = text_of(rest.front()).to_owned();
             // In "Restart it (F-1) (A-1)", one warning is enough.

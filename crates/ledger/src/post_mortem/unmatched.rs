@@ -89,7 +89,7 @@ pub struct UnmatchedNumbers {
 impl UnmatchedNumbers {
     pub fn message(&self) -> String {
         let (place, numbers) = (self.place.label(), self.numbers.join("; "));
-        format!("{place} has numbers that its evidence does not confirm: {numbers}")
+        format!("{place} has numbers that were not found in its evidence: {numbers}")
     }
 
     /// The item that contains the text, if it is not a section.

@@ -160,9 +160,9 @@ fn each_place_has_one_open_point_and_an_item_is_quoted() {
     assert_eq!(
         build(&fixture, &[Appendix::OpenPoints], &numbers).open_points[..2],
         [
-            "The impact has numbers that its evidence does not confirm: 705; it states numbers without \
+            "The impact has numbers that were not found in its evidence: 705; it states numbers without \
              citing evidence.",
-            "Finding F-1 has numbers that its evidence does not confirm: 9 s. “The disk is slow.”",
+            "Finding F-1 has numbers that were not found in its evidence: 9 s. “The disk is slow.”",
         ]
     );
 }

@@ -5,6 +5,7 @@ use super::names::NamesBuilder;
 use super::{Column, Index, Kind, NameId, Typed, Value};
 use crate::calculation::Provenance;
 use claims::unit::{Unit, is_identifier};
+use evidence::telemetry::is_shipper_metadata;
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use std::collections::HashMap;
@@ -84,7 +85,7 @@ impl Builder {
         if let Some(known) = self.fields.get(name) {
             return *known;
         }
-        let field = if is_identifier(name) {
+        let field = if is_identifier(name) || is_shipper_metadata(name) {
             None
         } else {
             Some(Field { name: self.names.add(name), unit: Unit::of_name(name) })

@@ -11,7 +11,7 @@ use api::analyses::{AnalysisResult, Draft};
 use claims::unit::Unit;
 use evidence::promql::{metric_names, scaled_unit_of, share_unit_of, split_by_metric, unit_of};
 use evidence::query::Query;
-use evidence::reading::{Data, Line, Reading, Series, Total};
+use evidence::reading::{Data, Headline, Line, Reading, Series, Total};
 use evidence::reply::fit_query;
 use ledger::id::EvidenceId;
 use serde_json::Value as Json;
@@ -79,6 +79,16 @@ impl Index {
             drafts: Vec::from_iter((!is_tally).then(|| Draft::new(headline, evidence, None))),
             ..builder.finish(evidence, text)
         }
+    }
+
+    /// Adds the headline that was stored with a chart, and is shown above it. It names the largest
+    /// change, whereas parsing the response again only gives the range of the values.
+    #[must_use]
+    pub fn with_stored_headline(mut self, headline: &Headline) -> Self {
+        if self.columns.iter().any(|column| column.kind == Kind::Samples) {
+            self.drafts.push(Draft::new(headline.rounded().phrase(), self.evidence, None));
+        }
+        self
     }
 
     /// The values are attributed to `evidence`, which the result rests on.

@@ -2,7 +2,7 @@
 //!
 //! The editor lists every point, so that each can be resolved. Here, an item has one line with the
 //! start of its text, and the follow-ups are counted. For example, two uncited numbers and an
-//! absent one make the line `The impact has numbers that its evidence does not confirm: 705; it states
+//! absent one make the line `The impact has numbers that were not found in its evidence: 705; it states
 //! numbers without citing evidence.`
 
 use super::{Lint, Place, list_gaps};
@@ -25,8 +25,10 @@ pub(in crate::post_mortem) fn list_open_points(
     let mut points = Points::default();
     for point in &numbers.unmatched {
         let numbers = point.numbers.join(", ");
-        points
-            .add(point.place, format!("has numbers that its evidence does not confirm: {numbers}"));
+        points.add(
+            point.place,
+            format!("has numbers that were not found in its evidence: {numbers}"),
+        );
     }
     for point in &numbers.reported {
         points.add(point.place, "has numbers that are reported, not verified".to_owned());
