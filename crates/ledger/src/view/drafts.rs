@@ -90,6 +90,11 @@ pub fn draft_summary(state: &State) -> Drafts {
     }
 }
 
+/// The impact according to the findings, whether or not somebody has written a statement.
+pub(crate) fn draft_impact_statement(state: &State) -> Option<String> {
+    Some(draft_impact(state, &RetractionImpact::of(state))?.text)
+}
+
 /// The summary with which an incident is resolved, once it has a root cause.
 pub fn draft_resolution(state: &State) -> Option<String> {
     if root_causes(state).is_empty() {

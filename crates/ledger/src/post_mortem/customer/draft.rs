@@ -17,8 +17,12 @@
 use super::{HEADING, find_title};
 use crate::event::{Attribute, IncidentState, Occurred, Part, Precision};
 use crate::rules::impact::list_onsets;
-use crate::rules::{find_key_times, list_impact_periods, milestone_times, state_since};
+use crate::rules::{
+    find_dispute, find_key_times, list_impact_periods, milestone_times, root_causes, state_since,
+};
 use crate::state::{AuthoredText, Incident, State};
+use crate::text::citations;
+use crate::view::drafts::draft_impact_statement;
 use crate::view::drafts::quote_impact_findings;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -151,6 +155,13 @@ fn describe_impact(state: &State, end: Option<End>) -> String {
     statement.text.clone()
 }
 
+/// What the overview offers as the impact statement, unless its finding is disputed.
+fn quote_impact_finding(state: &State) -> String {
+    let is_undisputed =
+        |text: &String| citations(text).iter().all(|(id, _)| find_dispute(state, *id).is_none());
+    draft_impact_statement(state).filter(is_undisputed).unwrap_or_default()
+}
+
 fn describe_times(state: &State, end: Option<End>) -> String {
     let alert = find_key_times(state).alert.map(|at| Occurred::point(at, Precision::Minute));
     let [_, detected, ..] = milestone_times(state);
@@ -185,7 +196,12 @@ fn describe_status(state: &State, incident: &Incident) -> String {
         IncidentState::Mitigated => {
             format!("As of {now}, the problem is mitigated, but not yet fully resolved.")
         }
-        IncidentState::Investigating => format!("As of {now}, we are investigating."),
+        IncidentState::Investigating if root_causes(state).is_empty() => {
+            format!("As of {now}, we are investigating.")
+        }
+        IncidentState::Investigating => {
+            format!("As of {now}, we have identified the cause. The incident is not yet resolved.")
+        }
     }
 }
 
