@@ -19,7 +19,9 @@ use api::batch::Batch;
 #[cfg(feature = "ssr")]
 use ledger::command::{Command, DocumentCommand, FollowUpCommand};
 #[cfg(feature = "ssr")]
-use ledger::post_mortem::{Appendix, attribute_for, published::encode_appendices};
+use ledger::post_mortem::{
+    Appendix, SectionTemplate, attribute_for, published::encode_appendices, section_text,
+};
 #[cfg(feature = "ssr")]
 use ledger::view::post_mortem::{PendingPreview, build_post_mortem_editor};
 #[cfg(feature = "ssr")]
@@ -117,6 +119,14 @@ pub async fn read_ticket_template(slug: Slug) -> Result<Option<String>, ApiError
     Ok(template.and_then(|template| template.0))
 }
 
+/// The text of "What happened", with the template's sections that it lacks.
+#[server(prefix = "/rpc", endpoint = "own-sections", input = GetUrl, output = Text)]
+pub async fn read_own_sections(slug: Slug) -> Result<String, ApiError> {
+    let template = use_context::<SectionTemplate>().unwrap_or_default();
+    let snapshot = super::load_snapshot(&slug, None).await?;
+    Ok(template.prefill(section_text(&snapshot.state, Part::WhatHappened).unwrap_or_default()))
+}
+
 /// Sets the text of a section; an empty text leaves only the generated content. The root cause and
 /// the resolution are stored as attributes.
 #[server(prefix = "/rpc", endpoint = "write-section")]
@@ -126,6 +136,10 @@ pub async fn write_section(
     part: Part,
     #[server(default)] text: String,
 ) -> Result<CommandResult, ApiError> {
+    let text = match use_context::<SectionTemplate>() {
+        Some(template) if part == Part::WhatHappened => template.keep_answered(&text),
+        _ => text,
+    };
     let write = |text| Command::Document(DocumentCommand::Write { part, text });
     let Some(attribute) = attribute_for(part) else {
         return execute(slug, command_id, write(text)).await;

@@ -8,5 +8,6 @@ pub(crate) mod follow_ups;
 mod open_points;
 pub(crate) mod page;
 pub(crate) mod preview;
+mod sections;
 mod unfinished;
 pub(crate) mod versions;

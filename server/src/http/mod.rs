@@ -28,6 +28,7 @@ use axum::response::Response;
 use axum::routing::{get, post, put};
 use axum::{Extension, Router, middleware};
 use engine::Engine;
+use ledger::post_mortem::SectionTemplate;
 use leptos::config::LeptosOptions;
 use leptos::prelude::{IntoView, provide_context};
 use leptos_axum::{
@@ -103,7 +104,10 @@ pub(crate) fn build_router(
     let engine_build = engine.build.clone();
     let parts = assets::parts(&leptos.site_pkg_dir);
     let tickets = app::api::post_mortem::TicketTemplate(config.ticket_url.clone());
+    let sections =
+        config.post_mortem_template.as_deref().map(SectionTemplate::new).unwrap_or_default();
     let context = move || {
+        provide_context(sections.clone());
         provide_context(tickets.clone());
         provide_context(engine.to_services());
         crate::compat::provide_released_backend(&engine);

@@ -1,23 +1,19 @@
 //! Dialogs for the post-mortem and its follow-ups.
 
 use super::editor::join_names;
+use super::sections::edit_section;
 use crate::api::document::{CloseFollowUp, SetAlias};
-use crate::api::post_mortem::{
-    AcceptForCustomers, PublishVersion, SaveFollowUp, SetKeyFigures, WriteSection,
-};
+use crate::api::post_mortem::{AcceptForCustomers, PublishVersion, SaveFollowUp, SetKeyFigures};
 use crate::api::read::changed_since;
-use crate::features::hypotheses::conclusion::conclude;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::error::FormError;
 use crate::ui::field::{RadioGroup, SelectField, TextAreaField, TextField, hidden, options};
 use crate::ui::list::CollectView;
-use crate::ui::numbers::number_hints;
 use crate::ui::picker::ItemPicker;
 use crate::ui::submission::Submission;
-use ledger::event::{Attribute, Part};
+use ledger::event::Attribute;
 use ledger::id::FollowUpId;
-use ledger::post_mortem::{Appendix, CustomerDraft, Difference, heading, section_text};
-use ledger::rules::root_cause;
+use ledger::post_mortem::{Appendix, CustomerDraft, Difference};
 use ledger::state::{FollowUp, State};
 use ledger::text::{Prose, one_line};
 use leptos::prelude::*;
@@ -34,44 +30,6 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         "publish" => Some(publish(request)),
         "compare-version" => compare_version(request),
         _ => None,
-    }
-}
-
-fn edit_section(request: &DialogRequest<'_>) -> Option<Dialog> {
-    let part =
-        Part::ALL.into_iter().find(|part| request.param("section") == Some(part.anchor()))?;
-    let value = section_text(request.state, part).unwrap_or_default().to_owned();
-    if part == Part::Hypotheses
-        && value.is_empty()
-        && let Some(cause) = root_cause(request.state)
-    {
-        return Some(conclude(request, cause));
-    }
-    let hint = describe_place(part);
-    let (action, name) = (Submission::to::<WriteSection>(), format!("section-{}", part.anchor()));
-    let form = view! {
-        <DialogForm action name submit="Save">
-            {hidden("part", part.anchor().replace('-', "_"))}
-            <TextAreaField name="text" label=heading(part) value hint rows=12/>
-            {number_hints()}
-        </DialogForm>
-    };
-    Some(Dialog::new("Edit section", form).wide())
-}
-
-/// Says where the text appears, and what stands there without it.
-fn describe_place(part: Part) -> &'static str {
-    match part {
-        Part::Summary => "Markdown. Opens page one, above Impact.",
-        Part::Impact => {
-            "Markdown. The first row of page one. If empty, the impact statement is shown."
-        }
-        Part::Hypotheses => "Markdown. A row of page one. If empty, the hypothesis is shown.",
-        Part::Actions => "Markdown. A row of page one. If empty, the action that helped is shown.",
-        Part::FollowUps => "Markdown. On page one, above the table of follow-ups.",
-        Part::WhatHappened => "Markdown. A section after page one, before the steps.",
-        Part::NotKnown => "Markdown. A section after the causes that were ruled out.",
-        Part::Findings => "Markdown. A section after the steps, in the internal version only.",
     }
 }
 

@@ -1,6 +1,7 @@
 //! The menus and options of the post-mortem page.
 
 use super::preview::PREVIEW_ID;
+use super::sections::label_part;
 use crate::api::document::SetAlias;
 use crate::glue;
 use crate::live::Live;
@@ -10,7 +11,7 @@ use crate::ui::menu::{MenuItem, button_menu, menu};
 use crate::ui::page::PageContext;
 use crate::ui::toast::Toasts;
 use ledger::event::{Part, Profile};
-use ledger::post_mortem::{Appendix, heading};
+use ledger::post_mortem::Appendix;
 use ledger::view::post_mortem::PostMortemPage;
 use leptos::prelude::*;
 use server_fn::ServerFn;
@@ -35,8 +36,9 @@ pub fn Parts(page: Memo<PostMortemPage>) -> impl IntoView {
     if profile == Profile::Customer {
         return dialog_button("Review text", "button", "customer-text", &[]);
     }
-    let section =
-        |part: Part| MenuItem::dialog(heading(part), "edit-section", &[("section", part.anchor())]);
+    let section = |part: Part| {
+        MenuItem::dialog(label_part(part), "edit-section", &[("section", part.anchor())])
+    };
     // These rows come from the steps and roles of hypotheses, and have no text of their own.
     let hypotheses =
         use_context::<PageContext>().map(|context| context.path("hypotheses")).unwrap_or_default();

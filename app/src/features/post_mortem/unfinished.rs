@@ -1,11 +1,11 @@
-//! Asks for the decision that page one still lacks: the conclusion, and then the status.
+//! Asks for what the report still lacks: the conclusion, the status, and then the team's own sections.
 
 use crate::features::hypotheses::conclusion::is_concluded;
 use crate::live::live_view;
 use crate::ui::dialog::dialog_button;
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, notice};
-use ledger::event::Part;
+use ledger::event::{IncidentState, Part};
 use ledger::id::HypothesisId;
 use ledger::post_mortem::section_text;
 use ledger::rules::{explanations, may_be_mitigated};
@@ -16,14 +16,22 @@ use leptos::prelude::*;
 enum Missing {
     Conclusion(HypothesisId),
     Status,
+    OwnSections,
 }
 
 fn find_missing(state: &State) -> Option<Missing> {
     let is_written = section_text(state, Part::Hypotheses).is_some();
     match explanations(state).iter().find(|cause| !is_written && !is_concluded(state, cause.id)) {
         Some(cause) => Some(Missing::Conclusion(cause.id)),
-        None => may_be_mitigated(state).then_some(Missing::Status),
+        None if may_be_mitigated(state) => Some(Missing::Status),
+        None => lacks_own_sections(state).then_some(Missing::OwnSections),
     }
+}
+
+/// Lessons can wait until the incident is resolved.
+fn lacks_own_sections(state: &State) -> bool {
+    state.incident.as_ref().is_some_and(|incident| incident.state == IncidentState::Resolved)
+        && section_text(state, Part::WhatHappened).is_none()
 }
 
 pub(super) fn render_missing_decision(page: PageContext) -> AnyView {
@@ -46,6 +54,15 @@ pub(super) fn render_missing_decision(page: PageContext) -> AnyView {
                     "link",
                     "change-status",
                     &[("state", "mitigated")],
+                ),
+            ),
+            Missing::OwnSections if page.can_write() => (
+                "The report does not say what your team learned.",
+                dialog_button(
+                    "Write your own sections",
+                    "link",
+                    "edit-section",
+                    &[("section", Part::WhatHappened.anchor())],
                 ),
             ),
             _ => return None,

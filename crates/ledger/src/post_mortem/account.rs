@@ -5,6 +5,7 @@ mod steps;
 
 pub(super) use steps::{quote_step, tag_dispute};
 
+use super::own_sections::WrittenAccount;
 use super::report::{Content, Placement, ReportSection};
 use super::sections::{heading, prose, prose_blocks};
 use super::summary::{section_text, state_hypothesis};
@@ -45,8 +46,9 @@ pub(super) fn build_internal(state: &State, names: &Names) -> Account {
     } else {
         explain(state, &causes, &mut writer)
     };
+    let WrittenAccount { narrative, own_sections } = WrittenAccount::of(state, Placement::Account);
     let mut sections = vec![
-        written(Part::WhatHappened),
+        narrative,
         section("proof", name_explanation(state, &causes), explanation),
         written(Part::Findings),
     ];
@@ -72,6 +74,7 @@ pub(super) fn build_internal(state: &State, names: &Names) -> Account {
     if !rows.is_empty() {
         sections.push(section("timeline", "Timeline", vec![Content::Timeline(rows)]));
     }
+    sections.extend(own_sections);
     let heading = "Appendix: claims that were retracted";
     sections.push(ReportSection::new("retracted", heading, Placement::Appendix, retracted));
     Account { sections, quoted }
@@ -81,11 +84,14 @@ pub(super) fn build_internal(state: &State, names: &Names) -> Account {
 pub(super) fn build_management(state: &State) -> Vec<ReportSection> {
     let placement = Placement::PageOne;
     let ruled_out = Vec::from_iter(verdicts::list_ruled_out(state, &mut BTreeSet::new()));
-    vec![
-        build_written(state, Part::WhatHappened, placement),
+    let WrittenAccount { narrative, own_sections } = WrittenAccount::of(state, placement);
+    let mut sections = vec![
+        narrative,
         ReportSection::new(RULED_OUT, RULED_OUT_HEADING, placement, ruled_out),
         build_written(state, Part::NotKnown, placement),
-    ]
+    ];
+    sections.extend(own_sections);
+    sections
 }
 
 fn build_written(state: &State, part: Part, placement: Placement) -> ReportSection {

@@ -1,14 +1,16 @@
-//! The `[api]`, `[alerts]`, `[webhook]` and `[tickets]` tables.
+//! The `[api]`, `[alerts]`, `[webhook]`, `[tickets]` and `[post_mortem]` tables.
 
 use super::options::ProxyConfig;
 use super::{ConfigError, Secret, read_environment};
 use serde::Deserialize;
 use std::num::NonZeroU32;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 use url::Url;
 
 const DEFAULT_REQUESTS_PER_MINUTE: NonZeroU32 = NonZeroU32::new(6_000).unwrap();
+/// Half of what a written section may have, which leaves room for the answers.
+const MAX_TEMPLATE_CHARS: usize = 10_000;
 
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -26,6 +28,8 @@ pub struct AutomationConfig {
     pub runs_first_pass: bool,
     /// How long after its alerts have resolved an incident closes, if nobody has touched it.
     pub close_untouched_after: Option<Duration>,
+    /// The Markdown that prefills the team's own sections of a post-mortem.
+    pub post_mortem_template: Option<String>,
 }
 
 #[derive(Deserialize)]
@@ -36,6 +40,13 @@ struct FileTable {
     alerts: AlertsTable,
     webhook: Option<WebhookTable>,
     tickets: Option<TicketsTable>,
+    post_mortem: Option<PostMortemTable>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct PostMortemTable {
+    template_file: PathBuf,
 }
 
 #[derive(Deserialize)]
@@ -90,6 +101,7 @@ impl Default for AutomationConfig {
             ticket_url: None,
             runs_first_pass: false,
             close_untouched_after: None,
+            post_mortem_template: None,
         }
     }
 }
@@ -102,7 +114,7 @@ impl AutomationConfig {
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
         let text = std::fs::read_to_string(path)
             .map_err(|source| ConfigError::Unreadable { path: path.to_owned(), source })?;
-        Self::parse(&text)
+        Self::parse(&text, path.parent().unwrap_or(path))
             .map_err(|message| ConfigError::Syntax { file: path.display().to_string(), message })
     }
 
@@ -114,8 +126,9 @@ impl AutomationConfig {
         self.webhook_proxy.as_ref().map(ProxyConfig::build).transpose()
     }
 
-    fn parse(text: &str) -> Result<Self, String> {
-        let FileTable { api, alerts, webhook, tickets } =
+    /// Files are named relative to `folder`.
+    fn parse(text: &str, folder: &Path) -> Result<Self, String> {
+        let FileTable { api, alerts, webhook, tickets, post_mortem } =
             toml::from_str(text).map_err(|error| error.to_string())?;
         Ok(Self {
             requests_per_minute: api.requests_per_minute.unwrap_or(DEFAULT_REQUESTS_PER_MINUTE),
@@ -126,8 +139,22 @@ impl AutomationConfig {
             runs_first_pass: alerts.first_pass,
             close_untouched_after: (alerts.close_untouched_after_minutes)
                 .map(|minutes| Duration::from_mins(minutes.get().into())),
+            post_mortem_template: post_mortem
+                .map(|table| read_template(&folder.join(table.template_file)))
+                .transpose()?,
         })
     }
+}
+
+fn read_template(path: &Path) -> Result<String, String> {
+    let key = format!("[post_mortem] template_file names {}", path.display());
+    let text = std::fs::read_to_string(path)
+        .map_err(|error| format!("{key}, which cannot be read: {error}"))?;
+    if text.chars().count() > MAX_TEMPLATE_CHARS {
+        return Err(format!("{key}, which has over {MAX_TEMPLATE_CHARS} characters; shorten it"));
+    }
+    // A byte order mark would hide the first heading.
+    Ok(text.trim_start_matches('\u{feff}').to_owned())
 }
 
 fn read_ticket_url(TicketsTable { url }: TicketsTable) -> Result<String, String> {
@@ -193,7 +220,7 @@ mod tests {
             ("[api]\nlegacy_step_defaults = 'yes'", "expected a boolean"),
             ("[api]\nrequests_per_minute = 0", "nonzero"),
         ] {
-            let error = AutomationConfig::parse(text).unwrap_err();
+            let error = AutomationConfig::parse(text, Path::new(".")).unwrap_err();
             assert!(error.contains(cause), "{error}");
         }
     }

@@ -53,6 +53,8 @@ struct FileTable {
     _webhook: IgnoredAny,
     #[serde(default, rename = "tickets")]
     _tickets: IgnoredAny,
+    #[serde(default, rename = "post_mortem")]
+    _post_mortem: IgnoredAny,
     // Read by `SignInConfig`.
     #[serde(default, rename = "sign_in")]
     _sign_in: IgnoredAny,

@@ -1,0 +1,160 @@
+//! The team's own sections, which are written in the text of "What happened".
+//!
+//! Each `## Heading` in that text starts a section. A [`SectionTemplate`] prefills the editor, and
+//! only the sections that somebody answered are stored. So the report does not depend on the
+//! template, and a change to the template alters no report.
+
+use super::report::{Placement, ReportSection};
+use super::sections::{heading, prose, section};
+use crate::event::Part;
+use crate::state::State;
+use crate::text::{citations, one_line};
+use pulldown_cmark::{Event, Parser, Tag};
+
+const HEADING_MARK: &str = "## ";
+const DEFAULT_TEMPLATE: &str = "## How it was detected\n## What went well\n## What to improve\n";
+
+/// The Markdown with which the team's own sections start.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SectionTemplate(String);
+
+impl Default for SectionTemplate {
+    fn default() -> Self {
+        Self::new(DEFAULT_TEMPLATE)
+    }
+}
+
+impl SectionTemplate {
+    pub fn new(markdown: &str) -> Self {
+        Self(markdown.to_owned())
+    }
+
+    /// The text for the editor: what was `written`, with the sections that it lacks. Each of those
+    /// goes before the section that follows it in the template.
+    pub fn prefill(&self, written: &str) -> String {
+        let mut passages = split(written);
+        let mut position = passages.len();
+        for asked in split(&self.0).into_iter().rev() {
+            match passages.iter().position(|own| own.heading == asked.heading) {
+                Some(answered) => position = answered,
+                None if asked.heading.is_none() => passages.insert(0, asked),
+                None => passages.insert(position, asked),
+            }
+        }
+        let texts = passages.iter().flat_map(|passage| [passage.source.trim_end(), "\n\n"]);
+        texts.collect()
+    }
+
+    /// Removes the sections that are still as the template has them.
+    pub fn keep_answered(&self, edited: &str) -> String {
+        let asked = split(&self.0);
+        let mut passages = split(edited);
+        passages.retain(|own| !asked.iter().any(|asked| asked.has_same_words(own)));
+        passages.iter().map(|passage| passage.source).collect()
+    }
+}
+
+/// A section as it was typed, or the text before the first section.
+struct Passage<'a> {
+    source: &'a str,
+    heading: Option<&'a str>,
+    body: &'a str,
+}
+
+impl<'a> Passage<'a> {
+    fn read(source: &'a str) -> Self {
+        let (first_line, body) = source.split_once('\n').unwrap_or((source, ""));
+        // A citation needs its warnings, which a section's heading cannot carry.
+        if first_line.starts_with(HEADING_MARK) && citations(first_line).is_empty() {
+            Self { source, heading: Some(first_line.trim_end()), body }
+        } else {
+            Self { source, heading: None, body: source }
+        }
+    }
+
+    /// Ignores white space, because browsers change the line endings.
+    fn has_same_words(&self, other: &Passage<'_>) -> bool {
+        self.source.split_whitespace().eq(other.source.split_whitespace())
+    }
+}
+
+/// A heading within code, a quote or a list starts no section.
+fn split(text: &str) -> Vec<Passage<'_>> {
+    let mut passages = Vec::new();
+    let mut start = 0;
+    for (event, range) in Parser::new(text).into_offset_iter() {
+        if matches!(event, Event::Start(Tag::Heading { .. }))
+            && let Some(before) = text.get(start..range.start)
+            && before.ends_with('\n')
+            && text.get(range.clone()).is_some_and(|line| Passage::read(line).heading.is_some())
+        {
+            passages.push(Passage::read(before));
+            start = range.start;
+        }
+    }
+    passages.extend(text.get(start..).map(Passage::read));
+    passages.retain(|passage| !passage.source.trim().is_empty());
+    passages
+}
+
+/// The text of "What happened", divided as the report prints it.
+pub(super) struct WrittenAccount {
+    /// What precedes the first heading. It may have no content.
+    pub narrative: ReportSection,
+    pub own_sections: Vec<ReportSection>,
+}
+
+impl WrittenAccount {
+    pub fn of(state: &State, placement: Placement) -> Self {
+        let part = Part::WhatHappened;
+        let text = state.parts.get(&part).map_or("", |written| written.text.as_str());
+        let build = |anchor: &str, heading: &str, body: &str| {
+            let blocks = if body.trim().is_empty() { Vec::new() } else { vec![prose(body)] };
+            ReportSection::from_blocks(section(anchor, heading, blocks), placement)
+        };
+        if state.is_first_edition() {
+            let narrative = build(part.anchor(), heading(part), text);
+            return Self { narrative, own_sections: Vec::new() };
+        }
+        let mut narrative = "";
+        let mut own_sections = Vec::new();
+        for passage in split(text) {
+            match passage.heading {
+                None => narrative = passage.body,
+                Some(heading) => {
+                    let anchor = format!("own-section-{}", own_sections.len() + 1);
+                    own_sections.push(build(&anchor, &one_line(heading, usize::MAX), passage.body));
+                }
+            }
+        }
+        Self { narrative: build(part.anchor(), heading(part), narrative), own_sections }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn missing_sections_return_in_the_order_of_the_template() {
+        let template = SectionTemplate::new("## One\nWho?\n## Two\n## Three\n");
+        assert_eq!(
+            template.prefill("It broke.\n## Two\nYes."),
+            "It broke.\n\n## One\nWho?\n\n## Two\nYes.\n\n## Three\n\n"
+        );
+    }
+
+    #[test]
+    fn only_an_untouched_section_is_removed() {
+        let template = SectionTemplate::new("Be kind.\n## One\nWho?\n## Two\nWhy?\n");
+        let edited = "Be kind.\r\n## One\r\n\r\nWho?\r\n## Two\r\nWhy? Luck.";
+        assert_eq!(template.keep_answered(edited), "## Two\r\nWhy? Luck.");
+    }
+
+    #[test]
+    fn nested_and_citing_headings_start_no_section() {
+        let text = "## One\n```\n## Code\n```\n> ## Quote\n\n### Minor\n## After F-3\n## Two";
+        let headings: Vec<_> = split(text).iter().map(|passage| passage.heading).collect();
+        assert_eq!(headings, [Some("## One"), Some("## Two")]);
+    }
+}
