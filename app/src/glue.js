@@ -152,16 +152,8 @@ export function markQuoted(form, why) {
  */
 export async function copyRich(id) {
   const source = document.getElementById(id);
-  const copy = source.cloneNode(true);
-  for (const left of copy.querySelectorAll("script, style, button, form, input, details, [hidden]")) left.remove();
-  for (const element of copy.querySelectorAll("*")) {
-    // Only what other programs understand is kept; links become whole addresses.
-    for (const { name } of [...element.attributes]) {
-      if (!["href", "colspan", "rowspan", "scope"].includes(name)) element.removeAttribute(name);
-    }
-    if (element.hasAttribute("href")) element.setAttribute("href", new URL(element.getAttribute("href"), location.href).href);
-  }
-  const html = new Blob([copy.innerHTML], { type: "text/html" });
+  // Safari allows the write only during the click, so it takes the promise.
+  const html = import(new URL("./rich-text.js", import.meta.url).href).then((bundle) => bundle.renderRichText(source));
   const text = new Blob([source.innerText], { type: "text/plain" });
   await navigator.clipboard.write([new ClipboardItem({ "text/html": html, "text/plain": text })]);
 }

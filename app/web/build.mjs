@@ -23,6 +23,7 @@ const entries = {
   charts: join(folder, "src", "charts.js"),
   numbers: join(folder, "src", "numbers.js"),
   hover: join(folder, "src", "hover.js"),
+  "rich-text": join(folder, "src", "rich-text.js"),
   timeline: join(folder, "src", "timeline.js"),
   inquest: join(folder, "..", "..", "style", "index.css"),
 };

@@ -112,7 +112,7 @@ pub(super) fn copy_document(toasts: Toasts) {
         if succeeded {
             toasts.show("Copied");
         } else {
-            toasts.warn("The browser did not allow copying.".to_owned());
+            toasts.warn("The browser could not copy the document. Download it instead.".to_owned());
         }
     });
 }
