@@ -83,10 +83,27 @@ pub fn Timestamp(at: Micros, form: TimeFormat) -> impl IntoView {
 
 /// `17:50` for a time today, otherwise `2 Sep 17:46`.
 pub(crate) fn short_time(at: Micros) -> AnyView {
+    render_relative(at, |at, now| {
+        if at.day() == now.day() { format::hour_and_minute(at) } else { at.short() }
+    })
+}
+
+/// Such as `2 h 40 min ago`.
+pub(crate) fn time_ago(at: Micros) -> AnyView {
+    const DAY_SECS: i64 = 86_400;
+    /// Beyond a week, the hours tell nothing.
+    const MAX_PRECISE_SECS: i64 = 7 * DAY_SECS;
+    render_relative(at, |at, now| match now.secs() - at.secs() {
+        ..60 => "just now".to_owned(),
+        60..MAX_PRECISE_SECS => format!("{} ago", format::age(at, now)),
+        secs => format!("{} days ago", secs / DAY_SECS),
+    })
+}
+
+/// `describe` gets `at` and the page's time. The tooltip has the full time.
+fn render_relative(at: Micros, describe: fn(Micros, Micros) -> String) -> AnyView {
     let clock = use_clock();
-    let text = move || {
-        if at.day() == clock.get().day() { format::hour_and_minute(at) } else { at.short() }
-    };
+    let text = move || describe(at, clock.get());
     let title =
         format_local(at, Zone::day_time).unwrap_or_else(|| format!("{} UTC", at.day_time()));
     view! { <time datetime=at.rfc3339() title=title>{text}</time> }.into_any()

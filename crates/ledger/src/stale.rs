@@ -18,6 +18,13 @@
 //! For example, `Leading hypothesis: the disk is full (H-2).` is written at 04:05, and a test rules
 //! H-2 out at 04:12. The warning is `H-2 was ruled out on 10 Sep 04:12 UTC.` The same text written
 //! at 04:15 gets none, and neither does `H-2 is ruled out.` at any time.
+//!
+//! `later` adds the events that overtake a text whatever it cites.
+
+mod later;
+
+pub(crate) use later::describe_later_events;
+pub use later::{check_live_summary, find_relapse_since};
 
 use crate::event::{Attribute, Cite};
 use crate::id::AnyId;

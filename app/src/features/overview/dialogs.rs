@@ -13,9 +13,9 @@ use crate::ui::raw_text::TextArea;
 use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
-use crate::ui::time::short_time;
+use crate::ui::time::{short_time, time_ago};
 use ledger::id::{AnyId, MomentId, Slug};
-use ledger::stale::check_summary;
+use ledger::stale::check_live_summary;
 use ledger::text::{Prose as Text, one_line};
 use ledger::transfers::find_movable_alert;
 use ledger::view::drafts::draft_summary;
@@ -69,7 +69,7 @@ fn show_summary(request: &DialogRequest<'_>) -> Option<Dialog> {
         Some(Text(incident.description.clone())).filter(|text| !text.0.is_empty()).map(|text| {
             view! { <section><h3>"Description"</h3> <Prose text chips/></section> }
         });
-    let stale = check_summary(request.state);
+    let stale = check_live_summary(request.state);
     let fields = [
         ("Impact", summary.impact, stale.impact),
         ("Current status", summary.status, stale.status),
@@ -77,7 +77,8 @@ fn show_summary(request: &DialogRequest<'_>) -> Option<Dialog> {
     ];
     let fields = fields.into_iter().filter_map(|(title, written, warning)| {
         let written = written?;
-        let byline = view! { {written.by.name} " · " {short_time(written.at)} };
+        let byline =
+            view! { {written.by.name} " · " {short_time(written.at)} ", " {time_ago(written.at)} };
         Some(view! {
             <section>
                 <h3>{title} " " <span class="meta">{byline}</span></h3>

@@ -16,7 +16,7 @@ use crate::ui::prose::Prose;
 use crate::ui::reactive::effect;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
-use crate::ui::time::short_time;
+use crate::ui::time::{short_time, time_ago};
 use ledger::command::CommandResult;
 use ledger::event::IncidentState;
 use ledger::id::AnyId;
@@ -160,7 +160,7 @@ impl Summary {
     fn render_status(self, chat_text: String) -> AnyView {
         let chips = self.chips();
         let origin = move || match &self.written.read().status {
-            Some(written) => Some(short_time(written.at)),
+            Some(written) => Some(time_ago(written.at)),
             None if self.description.read().is_empty() => None,
             None => {
                 let opened = short_time(self.page.header.read().opened.at);

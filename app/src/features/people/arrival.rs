@@ -13,6 +13,7 @@ use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
+use crate::ui::time::time_ago;
 use ledger::view::arrival::{Arrival, Statement, build_arrival};
 use ledger::view::parts::StreamLink;
 use leptos::prelude::*;
@@ -64,7 +65,8 @@ fn render_facts(page: PageContext, arrival: Arrival) -> AnyView {
 
 fn render_statement(statement: Statement) -> AnyView {
     let warning = statement.warning.map(|why| notice(Tone::Warning, format!("Out of date: {why}")));
-    view! { {statement.text} {warning} }.into_any()
+    let age = statement.written_at.map(|at| view! { " " <span class="meta">{time_ago(at)}</span> });
+    view! { {statement.text} {age} {warning} }.into_any()
 }
 
 /// What was asked of the viewer, or else the best lead in their streams, their stream, or a free one.

@@ -27,7 +27,7 @@ use changes::RecentChange;
 use history::FaultHistory;
 use leads::Leads;
 use ledger::event::Attribute;
-use ledger::stale::check_summary;
+use ledger::stale::check_live_summary;
 use opening::build_opening;
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -180,7 +180,7 @@ fn describe_investigation(context: &Context) -> Result<Briefing, Problem> {
 }
 
 fn list_warnings(context: &Context) -> Option<Vec<String>> {
-    let stale = check_summary(&context.state);
+    let stale = check_live_summary(&context.state);
     let mut warnings = Vec::new();
     for (field, warning) in
         [("impact", stale.impact), ("summary", stale.status), ("next_step", stale.next_step)]

@@ -133,7 +133,7 @@ impl Incident {
 
     pub fn from_state(engine: &Engine, slug: &Slug, state: &State) -> Result<Self, Problem> {
         let row = incident_row(slug, state).ok_or(ApiError::Missing)?;
-        let summary_warning = ledger::stale::check_summary(state).status;
+        let summary_warning = ledger::stale::check_live_summary(state).status;
         Ok(Self { summary_warning, ..Self::new(engine, row, state.is_private()) })
     }
 }

@@ -5,13 +5,14 @@ use crate::id::{ActorId, HypothesisId, StreamKey};
 use crate::invitations::{Obstacle, list_missed};
 use crate::rules::{leading_hypothesis, root_cause};
 use crate::solo::list_takeable_streams;
-use crate::stale::check_summary;
+use crate::stale::check_live_summary;
 use crate::state::{AuthoredText, State};
 use crate::text::one_line;
 use crate::view::context::ViewContext;
 use crate::view::inbox::{Message, list_tasks};
 use crate::view::parts::StreamLink;
 use crate::view::titles::explanation_title;
+use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -43,6 +44,9 @@ pub struct Statement {
     pub text: String,
     /// Why it is out of date, if it is.
     pub warning: Option<String>,
+    /// `None` for a description or title.
+    #[serde(default)]
+    pub written_at: Option<Micros>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -58,7 +62,7 @@ pub struct Explanation {
 pub fn build_arrival(state: &State, names: &Names, viewer: &ActorId) -> Option<Arrival> {
     let incident = state.incident.as_ref()?;
     let context = ViewContext::new(state, names, viewer);
-    let stale = check_summary(state);
+    let stale = check_live_summary(state);
     let description =
         if incident.description.is_empty() { &incident.title } else { &incident.description };
     let owned = state.streams.iter().filter(|stream| stream.owner.as_ref() == Some(viewer));
@@ -68,6 +72,7 @@ pub fn build_arrival(state: &State, names: &Names, viewer: &ActorId) -> Option<A
         problem: quote_latest(&state.impact, stale.impact).unwrap_or_else(|| Statement {
             text: one_line(description, MAX_TEXT_CHARS),
             warning: None,
+            written_at: None,
         }),
         status: quote_latest(&state.stand, stale.status),
         explanation: find_explanation(state),
@@ -80,8 +85,9 @@ pub fn build_arrival(state: &State, names: &Names, viewer: &ActorId) -> Option<A
 }
 
 fn quote_latest(versions: &[Arc<AuthoredText>], warning: Option<String>) -> Option<Statement> {
-    let text = one_line(&versions.last()?.text, MAX_TEXT_CHARS);
-    (!text.is_empty()).then_some(Statement { text, warning })
+    let latest = versions.last()?;
+    let text = one_line(&latest.text, MAX_TEXT_CHARS);
+    (!text.is_empty()).then_some(Statement { text, warning, written_at: Some(latest.stamp.at) })
 }
 
 fn find_explanation(state: &State) -> Option<Explanation> {

@@ -8,7 +8,9 @@ use crate::id::Slug;
 use crate::post_mortem::status_label;
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{describe_objections, mark_dispute};
-use crate::stale::{Lapse, Purpose, describe_retractions, list_action_lapses, list_lapses};
+use crate::stale::{
+    Lapse, Purpose, describe_later_events, describe_retractions, list_action_lapses, list_lapses,
+};
 use crate::state::State;
 use crate::text::one_line;
 use crate::view::action_list::pending_actions;
@@ -20,6 +22,7 @@ use evidence::secrets::mask;
 /// Limits each list except that of the actions, so that the message is readable on a phone.
 const MAX_ITEMS: usize = 3;
 const MAX_LINE_CHARS: usize = 400;
+const IMPACT: &str = "Impact";
 const RETRACTION_WARNING: &str = " (depends on a retracted claim)";
 
 /// Summarizes the incident with links, without naming people. `base` is the server URL without a
@@ -70,7 +73,7 @@ fn format_list(heading: &str, items: impl Iterator<Item = String>, limit: usize)
 /// message, and nobody can correct it there.
 fn list_updates(state: &State, impact: &RetractionImpact) -> Vec<String> {
     let updates = [
-        ("Impact", state.impact.last().map(AsRef::as_ref), Purpose::Report),
+        (IMPACT, state.impact.last().map(AsRef::as_ref), Purpose::Report),
         ("Status", state.stand.last().map(AsRef::as_ref), Purpose::Report),
         ("Next step", state.authored_attribute(None, Attribute::NextStep), Purpose::Plan),
     ];
@@ -80,7 +83,10 @@ fn list_updates(state: &State, impact: &RetractionImpact) -> Vec<String> {
         let lapses = list_lapses(state, update, purpose);
         let text = if lapses.is_empty() {
             let retracted = describe_retractions(state, impact, update);
-            flatten(&update.text) + retracted.map_or("", |_| RETRACTION_WARNING)
+            let later = describe_later_events(state, update, purpose).filter(|_| label != IMPACT);
+            let warning =
+                later.map(|why| format!("Out of date. {why} It said: ")).unwrap_or_default();
+            warning + &flatten(&update.text) + retracted.map_or("", |_| RETRACTION_WARNING)
         } else {
             format!("Out of date.{}", describe_lapses(&lapses))
         };

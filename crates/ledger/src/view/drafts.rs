@@ -9,7 +9,7 @@ use crate::id::AnyId;
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{explanations, is_candidate, list_disputes_of, root_causes};
 use crate::stale::{
-    Lapse, Purpose, StaleSummary, check_action, check_summary, find_elimination, list_lapses,
+    Lapse, Purpose, StaleSummary, check_action, check_live_summary, find_elimination, list_lapses,
 };
 use crate::state::{Action, AuthoredText, Done, Hypothesis, Question, State};
 use crate::steps::StepRole;
@@ -68,7 +68,7 @@ impl Draft {
 }
 
 pub fn draft_summary(state: &State) -> Drafts {
-    let stale = check_summary(state);
+    let stale = check_live_summary(state);
     if state.past_onset().is_some() {
         return Drafts { stale, ..Drafts::default() };
     }

@@ -8,7 +8,7 @@ use crate::event::{Attribute, IncidentState};
 use crate::id::AnyId;
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{describe_objections, find_dispute, list_support_conflicts, root_causes};
-use crate::stale::{check_pending_action, check_summary};
+use crate::stale::{check_live_summary, check_pending_action};
 use crate::state::State;
 use crate::text::one_line;
 use crate::view::drafts::is_unedited_draft;
@@ -88,7 +88,7 @@ pub struct WorkLine {
 }
 
 pub fn build_wall(state: &State, names: &Names) -> Wall {
-    let stale = check_summary(state);
+    let stale = check_live_summary(state);
     let mut hypotheses = hypothesis_summaries(state);
     let explanation = take_explanation(state, &mut hypotheses);
     if explanation.as_ref().is_some_and(|explanation| !explanation.steps.is_empty()) {
