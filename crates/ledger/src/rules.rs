@@ -75,7 +75,9 @@ pub use ruling::{
 pub(crate) use support::{
     evidence_behind, findings_of, list_linked_support, supporting_evidence, supporting_findings,
 };
-pub use support::{explanations, other_results, supporting_results, symptom_results};
+pub use support::{
+    explanations, find_newest_run, other_results, supporting_results, symptom_results,
+};
 pub use team::{can_start_solo, streams_to_release};
 pub(crate) use test_result::predates;
 pub use test_result::{TestCount, TestResult, count_tests, passed_tests, test_result};

@@ -154,6 +154,23 @@ pub fn other_results(state: &State) -> Vec<EvidenceId> {
     keep_chartable(state, all.filter(|id| !dead_ends.contains(id)).collect())
 }
 
+/// The run of the same query whose chart reaches furthest in time, which may be `id` itself. The
+/// alert's chart and the watched query are kept current in their own ways, so they stay.
+pub fn find_newest_run(state: &State, id: EvidenceId) -> EvidenceId {
+    let is_followed = state.find_alert_chart() == Some(id)
+        || state.watch.as_ref().is_some_and(|watch| watch.evidence == id);
+    let Some(original) = state.find_run(id).filter(|_| !is_followed) else { return id };
+    let repeats = state.shapes.get(&original.shape_key()).cloned().unwrap_or_default();
+    let later = keep_chartable(state, repeats).into_iter().filter_map(|other| {
+        let run = state.find_run(other)?;
+        let is_auxiliary = run.control_of.is_some() || state.find_link(other).is_some();
+        let is_alike = run.query.ask.is_instant() == original.query.ask.is_instant();
+        let end = run.query.window.end;
+        (is_alike && !is_auxiliary && end > original.query.window.end).then_some((end, other))
+    });
+    later.max().map_or(id, |(_, newest)| newest)
+}
+
 /// The evidence that was collected to test hypotheses that are no longer candidates.
 fn list_dead_ends(state: &State) -> Vec<EvidenceId> {
     let mut found = Vec::new();

@@ -16,7 +16,8 @@ use ledger::event::{Material, Pin};
 use ledger::id::{ActionId, AnyId, EvidenceId, LedgerId, Slug};
 use ledger::proof::Proof;
 use ledger::rules::{
-    Verdict, absence_of, current_verdict, other_results, supporting_results, symptom_results,
+    Verdict, absence_of, current_verdict, find_newest_run, other_results, supporting_results,
+    symptom_results,
 };
 use ledger::state::{Evidence, EvidenceKind, State};
 use ledger::text::{escape_html, headline};
@@ -110,7 +111,7 @@ impl CardBuilder<'_> {
         ChartCards { cards, notice: notices.join(" "), ..ChartCards::default() }
     }
 
-    /// Adds the first results that have a chart, until there are `limit` cards.
+    /// Adds the newest run of the first results that have a chart, until there are `limit` cards.
     async fn add_results(
         &self,
         cards: &mut Vec<ChartCard>,
@@ -125,11 +126,20 @@ impl CardBuilder<'_> {
             let Some(record) = self.state.evidence.get(&id) else { continue };
             let is_input = self.registry.all().iter().any(|analysis| analysis.is_input(record));
             let title = title_of(self.state, record);
-            if is_input || cards.iter().any(|card| card.title == title) {
+            let newest = find_newest_run(self.state, id);
+            let is_same =
+                |card: &ChartCard| card.title == title || card.links.pin.evidence == newest;
+            if is_input || cards.iter().any(is_same) {
                 continue;
             }
             attempts += 1;
-            let card = self.build(&Pin { evidence: id, view: String::new() }).await;
+            let mut card = self.build(&Pin { evidence: newest, view: String::new() }).await;
+            if let Some(card) = &mut card
+                && newest != id
+                && self.state.title(newest).is_none()
+            {
+                card.title = title;
+            }
             // Keep a card without a chart if a failed read of the evidence store may be the reason.
             let may_have_chart =
                 check_reads().is_err() && record.summary().is_some_and(|it| it.series > 0);
@@ -167,10 +177,11 @@ impl CardBuilder<'_> {
         card.warning = find_warning(self.state, record).map(str::to_owned);
         if let EvidenceKind::Run(run) = &record.what {
             let is_timeless = run.query.ask.is_timeless() || run.query.ask.is_tool_call();
-            // Date instant queries, and range queries of a live source, whose value could be
-            // mistaken for the current one.
-            let needs_date = run.query.ask.is_instant()
-                || !is_timeless && self.engine.is_live_source(&run.source);
+            // Only the last value of a recording cannot be mistaken for the current one. The source
+            // of an imported incident may be unknown here.
+            let is_recording = self.engine.sources.find(&run.source).is_some()
+                && !self.engine.is_live_source(&run.source);
+            let needs_date = run.query.ask.is_instant() || !is_timeless && !is_recording;
             card.as_of = needs_date.then_some(run.query.window.end);
             if !run.query.ask.is_instant() && !run.query.ask.is_tool_call() {
                 card.actions = list_actions(self.state, run.query.window, id);
