@@ -119,10 +119,11 @@ pub async fn brief(
     let (backend, session) = super::request::request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let numbers = super::numbers::list_points(&*backend, &session, &slug, &snapshot.state).await?;
-    let view = ledger::view::post_mortem::brief_page(
+    let view = ledger::view::post_mortem::brief_page_as_of(
         &numbers.mark(&snapshot.state),
         &snapshot.names,
         &snapshot.frame.me.actor.id,
+        at.map_or(snapshot.frame.now, |at| at.min(snapshot.frame.now)),
     )
     .ok_or(ApiError::Missing)?;
     Ok(Page { frame: snapshot.frame, view })

@@ -27,7 +27,7 @@ use ledger::event::Profile;
 use ledger::id::{AnyId, HypothesisId, LedgerId, Slug, StreamKey};
 use ledger::post_mortem::report::Report;
 use ledger::post_mortem::{
-    Appendix, Charts, Document, ExportOptions, brief_with_names, build, build_with_number_points,
+    Appendix, Charts, Document, ExportOptions, brief_as_of, build, build_with_number_points,
     findings_file_with_names, markdown, running_note_with_names,
 };
 use ledger::proof::Proofs;
@@ -142,7 +142,10 @@ impl Engine {
 
     /// The handover brief as Markdown.
     pub async fn export_brief(&self, session: &Session, slug: &Slug) -> Result<String, ApiError> {
-        let text = self.export_markdown(session, slug, brief_with_names).await?;
+        let now = self.clock.now();
+        let text = self
+            .export_markdown(session, slug, |state, names| brief_as_of(state, names, now))
+            .await?;
         self.audit_export(session, slug, "Handover brief").await?;
         Ok(text)
     }

@@ -45,7 +45,7 @@ mod verdicts;
 mod wording;
 
 pub use appendix::Appendix;
-pub use brief::{PassDraft, brief_with_names, pass_draft};
+pub use brief::{PassDraft, brief_as_of, brief_with_names, pass_draft};
 pub use customer::{CustomerDraft, CustomerStatus, draft_for_customers};
 pub use diff::{Difference, diff};
 pub use excerpt::{CELL_SEPARATOR, render_excerpt};

@@ -13,13 +13,14 @@ use crate::ui::icon::{Icon, icon};
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::resource;
 use crate::ui::reload::reloading;
+use crate::ui::time::use_wall_clock;
 use crate::ui::toast::Toasts;
 use api::error::ApiError;
 use api::records::Page;
 use evidence::time::Micros;
 use ledger::id::Slug;
 use ledger::post_mortem::NumberPoints;
-use ledger::view::post_mortem::{BriefPage, brief_page};
+use ledger::view::post_mortem::{BriefPage, brief_page_as_of};
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 use serde::{Deserialize, Serialize};
@@ -58,10 +59,13 @@ fn render(context: PageContext, loaded: Loaded) -> AnyView {
     let (me, slug, toasts) = (context.me(), context.slug(), Toasts::current());
     let (live, numbers) =
         (use_context::<Live>().unwrap_or_default(), follow_numbers(context, numbers));
+    let clock = use_wall_clock();
     let brief = Memo::new(move |previous: Option<&BriefPage>| {
+        // The brief states its time. Drawing it again as the clock ticks would take the reader's focus.
+        let now = live.past.at.get().unwrap_or_else(|| clock.get_untracked());
         let rebuilt = live.shown(|incident| {
             let incident = incident.filter(|incident| incident.slug == context.slug())?;
-            brief_page(&numbers.read().mark(&incident.state), &incident.names, &me)
+            brief_page_as_of(&numbers.read().mark(&incident.state), &incident.names, &me, now)
         });
         rebuilt.unwrap_or_else(|| previous.unwrap_or(&initial).clone())
     });

@@ -1,20 +1,26 @@
 //! The handover brief for the next coordinator, and the summary that ends a pass.
+//!
+//! The brief starts with the `present` state and the `news` of the last shift. The rest is for
+//! looking things up.
+
+mod news;
+mod present;
 
 use super::format::{
     DEPENDENCY_FLAG, cite, describe_question, describe_retraction, format_time, join_ids,
     single_line, stream_name,
 };
 use super::references::add_cautions;
-use super::sections::{prose, prose_blocks, section, table, truncate};
-use super::{Block, Document, figures, findings, summary};
+use super::sections::{prose, section, table, truncate};
+use super::{Block, Document, Section, figures, findings, summary};
 use crate::actor::Names;
-use crate::event::Attribute;
-use crate::id::{ActorId, AnyId, FindingId};
+use crate::event::{Occurred, Precision};
+use crate::id::{ActorId, AnyId, EvidenceId, FindingId};
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{
-    HypothesisState, explanations, state_of, supporting_findings, supporting_results,
+    HypothesisState, explanations, find_newest_run, state_of, supporting_findings,
+    supporting_results, symptom_results,
 };
-use crate::stale::check_summary;
 use crate::state::{Contradiction, Incident, Question, State};
 use crate::text::escape_markdown;
 use crate::timeline::format_occurred;
@@ -23,15 +29,25 @@ use crate::view::context::claim_text;
 use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries, short_title};
 use crate::view::steps::{StepRow, explanation_with_steps, list_steps};
 use crate::view::timeline_list::timeline_strip;
+use evidence::time::Micros;
+use news::News;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 const MAX_FINDINGS: usize = 5;
 const MAX_RETRACTIONS: usize = 3;
+/// With the title and the facts, the first part then has 300 words, which take two minutes to read.
+const MAX_FIRST_PART_WORDS: usize = 270;
 
-/// Returns `None` before the incident is opened.
+/// The brief as of the last event. Returns `None` before the incident is opened.
 pub fn brief_with_names(state: &State, names: &Names) -> Option<Document> {
+    brief_as_of(state, names, state.at)
+}
+
+/// The brief for somebody who reads it at `now`. Returns `None` before the incident is opened.
+pub fn brief_as_of(state: &State, names: &Names, now: Micros) -> Option<Document> {
+    let now = now.max(state.at);
     let incident = state.incident.as_ref()?;
     let mut facts = summary::list_facts(state, incident);
     facts.extend(
@@ -39,15 +55,10 @@ pub fn brief_with_names(state: &State, names: &Names) -> Option<Document> {
             .map(|name| ("Coordinator".to_owned(), name.to_owned())),
     );
     facts.extend(state.update_due.map(|due| ("Next update".to_owned(), format_time(due))));
-    let next_step = Vec::from_iter(state.attribute(None, Attribute::NextStep).map(prose));
-    let stale = check_summary(state);
-    let impact = add_warning(stale.impact, prose_blocks(state.impact.last()));
-    let status = add_warning(stale.status, prose_blocks(state.stand.last()));
-    let sections = vec![
+    facts.push(("As of".to_owned(), format_time(now)));
+    let mut sections = build_first_part(state, names, now);
+    sections.extend([
         section("description", "Description", describe_incident(state, incident)),
-        section("impact", "Impact", impact),
-        section("stand", "Current status", status),
-        section("next-step", "Next step", add_warning(stale.next_step, next_step)),
         section("live", "Hypotheses", list_hypotheses(state)),
         section("findings", "Key findings", list_key_findings(state)),
         section("charts", "Charts", list_key_charts(state)),
@@ -59,13 +70,31 @@ pub fn brief_with_names(state: &State, names: &Names) -> Option<Document> {
         section("marked", "Items that depend on retracted claims", list_flagged(state)),
         section("pass", "Latest pass", summarize_last_pass(state)),
         section("streams", "Streams", list_streams(state, names)),
-    ];
+    ]);
     Some(add_cautions(Document::new(state, incident.title.clone(), facts, sections), state, names))
 }
 
-fn add_warning(warning: Option<String>, text: Vec<Block>) -> Vec<Block> {
-    let warning = warning.map(|warning| prose(format!("**Out of date:** {warning}")));
-    warning.into_iter().chain(text).collect()
+/// The present state is never cut, so the news get the words that it leaves.
+fn build_first_part(state: &State, names: &Names, now: Micros) -> Vec<Section> {
+    let present = present::list_sections(state, now);
+    let mut news = News::collect(state, now);
+    loop {
+        let mut sections = present.clone();
+        sections.push(news.to_section());
+        let part = Document::new(state, String::new(), Vec::new(), sections.clone());
+        if count_words(&add_cautions(part, state, names)) <= MAX_FIRST_PART_WORDS || !news.shorten()
+        {
+            return sections;
+        }
+    }
+}
+
+fn count_words(document: &Document) -> usize {
+    let texts = document
+        .sections
+        .iter()
+        .flat_map(|section| section.texts().map(|text| &text.0).chain([&section.heading]));
+    texts.flat_map(|text| text.split_whitespace()).count()
 }
 
 /// Prefilled values for the form that ends a pass.
@@ -212,20 +241,36 @@ fn list_key_findings(state: &State) -> Vec<Block> {
     table(["ID", "Finding", "Recorded"], rows.collect()).into_iter().chain(omitted).collect()
 }
 
-/// Written steps take the place of the supporting chart, so that the brief stays short.
+/// A pinned chart or else the symptom, and then the support for the explanation. Written steps take
+/// the place of that, so that the brief stays short.
 fn list_key_charts(state: &State) -> Vec<Block> {
-    let support = figures::first_chart(state, supporting_results(state))
-        .filter(|_| explanation_with_steps(state).is_none());
-    let mut charts: Vec<Block> = figures::lead_chart(state).into_iter().chain(support).collect();
+    let plot_newest = |ids: Vec<EvidenceId>| {
+        ids.into_iter().find_map(|id| figures::first_chart(state, vec![find_newest_run(state, id)]))
+    };
+    let lead = figures::first_chart(state, figures::list_pinned(state))
+        .or_else(|| plot_newest(symptom_results(state)));
+    let support = plot_newest(supporting_results(state))
+        .filter(|_| lead.is_none() || explanation_with_steps(state).is_none());
+    let mut charts: Vec<Block> = lead.into_iter().chain(support).collect();
     charts.dedup();
     charts
 }
 
+/// The entries of the overview's timeline, and every action that was done.
 fn list_key_entries(state: &State) -> Vec<Block> {
-    let rows = timeline_strip(state).into_iter().map(|entry| {
-        let time = format_occurred(state, entry.occurred);
-        [time, format!("{}{}", escape_markdown(&entry.label), cite(entry.id))]
+    let mut entries = timeline_strip(state);
+    entries.retain(|entry| !matches!(entry.id, Some(AnyId::ActionId(_))));
+    let actions = state.actions.values().filter_map(|action| {
+        let id = AnyId::from(action.id);
+        let occurred = Occurred::point(action.done.as_ref()?.at, Precision::Minute);
+        Some((occurred, escape_markdown(&short_title(state, id, &action.text)) + &cite([id])))
     });
+    let others = entries
+        .iter()
+        .map(|entry| (entry.occurred, escape_markdown(&entry.label) + &cite(entry.id)));
+    let mut events: Vec<_> = others.chain(actions).collect();
+    events.sort_by_key(|(occurred, _)| occurred.at);
+    let rows = events.into_iter().map(|(occurred, text)| [format_occurred(state, occurred), text]);
     table(["Time", "Event"], rows.collect())
 }
 

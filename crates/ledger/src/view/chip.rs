@@ -257,7 +257,7 @@ fn state_label(state: HypothesisState) -> &'static str {
 }
 
 /// The version to display: the newest one that no edit is based on.
-pub(super) fn newest_head(paragraph: &Paragraph) -> Option<&Version> {
+pub(crate) fn newest_head(paragraph: &Paragraph) -> Option<&Version> {
     paragraph.versions.iter().rev().find(|version| paragraph.heads.contains(&version.stamp.seq))
 }
 

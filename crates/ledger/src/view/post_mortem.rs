@@ -7,7 +7,7 @@ use crate::id::{ActorId, AnyId, EvidenceId, Slug};
 use crate::post_mortem::report::Report;
 use crate::post_mortem::{
     Appendix, CustomerDraft, CustomerStatus, Document, ImageUrls, Lint, NumberPoints, ReportMedia,
-    brief_with_names, build_report, build_with_number_points, ids_of, lint,
+    brief_as_of, build_report, build_with_number_points, ids_of, lint,
 };
 use crate::proof::{ProofContent, Proofs};
 use crate::state::State;
@@ -16,6 +16,7 @@ use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::follow_up::{FollowUpRow, collect_ids, follow_up_row};
 use crate::view::parts::Attribution;
+use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
 #[doc(hidden)]
@@ -264,7 +265,17 @@ fn build_page(
 
 /// Returns `None` before the incident is opened.
 pub fn brief_page(state: &State, names: &Names, viewer: &ActorId) -> Option<BriefPage> {
-    let document = brief_with_names(state, names)?;
+    brief_page_as_of(state, names, viewer, state.at)
+}
+
+/// Like [`brief_page`], for somebody who reads it at `now`.
+pub fn brief_page_as_of(
+    state: &State,
+    names: &Names,
+    viewer: &ActorId,
+    now: Micros,
+) -> Option<BriefPage> {
+    let document = brief_as_of(state, names, now)?;
     let mut referenced = ReferencedIds::default();
     referenced.ids(&ids_of(&document));
     Some(BriefPage { chips: ViewContext::new(state, names, viewer).chips(&referenced), document })

@@ -1,0 +1,224 @@
+//! What happened in the last shift: actions, hypotheses, retractions, open questions and paragraphs.
+
+use super::open_questions;
+use super::present::find_latest_note;
+use crate::id::AnyId;
+use crate::post_mortem::Section;
+use crate::post_mortem::format::{describe_question, format_time, join_ids, single_line};
+use crate::post_mortem::sections::{prose, section, table};
+use crate::rules::find_reopening;
+use crate::stale::find_elimination;
+use crate::state::{Action, LifecycleChange, Stamp, State};
+use crate::text::abridge;
+use crate::view::action_list::{describe_status, pending_actions};
+use crate::view::chip::newest_head;
+use crate::view::context::claim_text;
+use crate::view::hypothesis_board::hypothesis_summaries;
+use evidence::display::format_count;
+use evidence::time::Micros;
+use std::cmp::Reverse;
+
+/// Whoever took over more recently is still catching up on the shift before.
+const MIN_SHIFT_SECS: i64 = 3_600;
+/// A long status must not push out all the news.
+const MIN_ROWS: usize = 5;
+/// Even short rows would not fit in greater number.
+const MAX_ROWS: usize = 20;
+/// What was tried, and what still waits, matters most, so this many actions precede all other news.
+const LEADING_ACTIONS: usize = 3;
+/// One line of IDs.
+const MAX_NAMED_OMISSIONS: usize = 8;
+/// A sentence or two. The item's ID leads to the rest.
+const MAX_TEXT_CHARS: usize = 140;
+
+pub(super) struct News {
+    /// `None` in the first shift.
+    handover: Option<Micros>,
+    /// The most important first.
+    items: Vec<Item>,
+    /// How many of the items get a row.
+    shown: usize,
+    earlier_actions: usize,
+    now: Micros,
+}
+
+/// The last thing that happened to an item.
+struct Item {
+    id: AnyId,
+    /// The event that recorded it.
+    seq: u64,
+    at: Micros,
+    /// Markdown.
+    text: String,
+}
+
+impl Item {
+    fn new(id: impl Into<AnyId>, stamp: &Stamp, text: String) -> Self {
+        Self { id: id.into(), seq: stamp.seq, at: stamp.at, text }
+    }
+}
+
+impl News {
+    pub(super) fn collect(state: &State, now: Micros) -> Self {
+        let mut kinds =
+            [list_actions, list_hypotheses, list_retractions, list_questions, list_paragraphs]
+                .map(|list| list(state));
+        let newest = kinds.iter().flatten().map(|item| item.seq).max().unwrap_or(0);
+        let handover = find_handover(state, newest, now);
+        let start = handover.map_or(0, |stamp| stamp.seq);
+        // The next shift inherits a pending action, however old it is.
+        let pending: Vec<AnyId> = pending_actions(state).map(|action| action.id.into()).collect();
+        for items in &mut kinds {
+            items.retain(|item| item.seq > start || pending.contains(&item.id));
+            items.sort_by_key(|item| Reverse((pending.contains(&item.id), item.seq)));
+        }
+        let items = interleave(kinds);
+        let done = state.actions.values().filter_map(|action| action.done.as_ref());
+        Self {
+            handover: handover.map(|stamp| stamp.at),
+            shown: items.len().min(MAX_ROWS),
+            items,
+            earlier_actions: done.filter(|done| done.recorded.seq <= start).count(),
+            now,
+        }
+    }
+
+    /// Gives up the least important row. Returns whether there was one to spare.
+    pub(super) fn shorten(&mut self) -> bool {
+        let has_spare = self.shown > MIN_ROWS;
+        self.shown -= usize::from(has_spare);
+        has_spare
+    }
+
+    pub(super) fn to_section(&self) -> Section {
+        let mut shown = Vec::from_iter(self.items.iter().take(self.shown));
+        shown.sort_by_key(|item| Reverse((item.at, item.seq)));
+        let rows = shown
+            .iter()
+            .map(|item| [item.id.to_string(), self.format_time(item.at), item.text.clone()]);
+        let mut blocks = table(["ID", "Time", "Event"], rows.collect());
+        blocks.extend(self.describe_omissions().map(prose));
+        if self.earlier_actions > 0 {
+            let earlier = format_count(self.earlier_actions, "earlier action");
+            blocks.push(prose(format!("See below for {earlier}.")));
+        }
+        let heading = match self.handover {
+            Some(at) => format!("Since the handover on {}", format_time(at)),
+            None => "Since the incident was opened".to_owned(),
+        };
+        section("news", &heading, blocks)
+    }
+
+    fn describe_omissions(&self) -> Option<String> {
+        let omitted = self.items.get(self.shown..).filter(|omitted| !omitted.is_empty())?;
+        let named = join_ids(omitted.iter().take(MAX_NAMED_OMISSIONS).map(|item| item.id));
+        Some(match omitted.len().saturating_sub(MAX_NAMED_OMISSIONS) {
+            0 => format!("Not shown: {named}."),
+            more => format!("Not shown: {named} and {more} more."),
+        })
+    }
+
+    /// With the day, unless that is today.
+    fn format_time(&self, at: Micros) -> String {
+        let dated = format_time(at);
+        match dated.rsplit_once(' ') {
+            Some((_, clock)) if at.day() == self.now.day() => clock.to_owned(),
+            _ => dated,
+        }
+    }
+}
+
+/// The start of the last shift that has something to tell. `newest` is the event of the last news.
+fn find_handover(state: &State, newest: u64, now: Micros) -> Option<&Stamp> {
+    let handovers = state
+        .lifecycle
+        .iter()
+        .filter(|entry| matches!(entry.change, LifecycleChange::HandedOver { .. }));
+    handovers
+        .map(|entry| &entry.stamp)
+        .rfind(|stamp| stamp.seq < newest && stamp.at.plus_secs(MIN_SHIFT_SECS) <= now)
+}
+
+/// Takes the first item of each kind, then the second, and so on, so that no kind crowds out the rest.
+fn interleave(kinds: impl IntoIterator<Item = Vec<Item>>) -> Vec<Item> {
+    let mut ranked =
+        Vec::from_iter(kinds.into_iter().flat_map(|items| items.into_iter().enumerate()));
+    ranked.sort_by_key(|(rank, item)| match item.id {
+        AnyId::ActionId(_) => rank.saturating_sub(LEADING_ACTIONS - 1),
+        _ => *rank,
+    });
+    ranked.into_iter().map(|(_, item)| item).collect()
+}
+
+fn quote(text: &str) -> String {
+    abridge(&single_line(text), MAX_TEXT_CHARS)
+}
+
+fn list_actions(state: &State) -> Vec<Item> {
+    state.actions.values().map(|action| describe_action(state, action)).collect()
+}
+
+/// An action is a decision, so it is quoted whole. Its outcome says nothing about the present.
+fn describe_action(state: &State, action: &Action) -> Item {
+    let (text, status) = (single_line(&action.text), describe_status(state, action));
+    let Some(done) = &action.done else {
+        let stamp = action.decided.as_ref().map_or(&action.proposed, |(stamp, ..)| stamp);
+        return Item::new(action.id, stamp, format!("**{status}:** {text}"));
+    };
+    let text = format!("**Done:** {text}\nOutcome then: {status}");
+    Item { at: done.at, ..Item::new(action.id, &done.recorded, text) }
+}
+
+/// A retracted hypothesis is among the retractions.
+fn list_hypotheses(state: &State) -> Vec<Item> {
+    let items = hypothesis_summaries(state).into_iter().filter_map(|summary| {
+        let id = summary.id;
+        let hypothesis = state.hypotheses.get(&id).filter(|_| state.retraction_of(id).is_none())?;
+        let results = hypothesis.refuters.iter().flat_map(|test| &test.looks);
+        let changed = results
+            .map(|result| &result.stamp)
+            .chain([&hypothesis.noted])
+            .chain(&hypothesis.proposed)
+            .chain(hypothesis.cause.as_ref().map(|(stamp, _)| stamp))
+            .chain(find_elimination(state, hypothesis).map(|lapse| lapse.stamp))
+            .chain(find_reopening(state, hypothesis).map(|reopening| &reopening.stamp))
+            .max_by_key(|stamp| stamp.seq)?;
+        let label = summary.label(state).to_lowercase();
+        Some(Item::new(
+            id,
+            changed,
+            format!("**Hypothesis, {label}:** {}", quote(&hypothesis.text)),
+        ))
+    });
+    items.collect()
+}
+
+fn list_retractions(state: &State) -> Vec<Item> {
+    let items = state.retractions.values().filter_map(|retraction| {
+        let (claim, _) = claim_text(state, retraction.claim)?;
+        let text = format!("**Retracted:** ~~{}~~", quote(&claim));
+        Some(Item::new(retraction.id, &retraction.stamp, text))
+    });
+    items.collect()
+}
+
+fn list_questions(state: &State) -> Vec<Item> {
+    let items = open_questions(state).map(|question| {
+        let text = format!("**Unanswered:** {}", quote(&describe_question(question)));
+        Item::new(question.id, &question.asked, text)
+    });
+    items.collect()
+}
+
+/// Leaves out the paragraph with which the brief starts.
+fn list_paragraphs(state: &State) -> Vec<Item> {
+    let quoted = find_latest_note(state).map(|paragraph| paragraph.id);
+    let others = state.paragraphs.values().filter(|paragraph| {
+        Some(paragraph.id) != quoted && state.retraction_of(paragraph.id).is_none()
+    });
+    let items = others.filter_map(|paragraph| {
+        let version = newest_head(paragraph)?;
+        Some(Item::new(paragraph.id, &version.stamp, format!("**Note:** {}", quote(&version.text))))
+    });
+    items.collect()
+}

@@ -1,0 +1,71 @@
+//! The start of the handover brief: what the rules and the people last said, and how long ago.
+
+use crate::event::Attribute;
+use crate::post_mortem::Section;
+use crate::post_mortem::format::{cite, format_time, single_line};
+use crate::post_mortem::sections::{prose, section};
+use crate::stale::check_live_summary;
+use crate::state::{AuthoredText, Paragraph, State};
+use crate::text::{abridge, escape_markdown};
+use crate::view::chip::newest_head;
+use evidence::display::format_duration;
+use evidence::time::Micros;
+
+/// About four sentences. The paragraph's ID leads to the rest.
+const MAX_NOTE_CHARS: usize = 400;
+
+pub(super) fn list_sections(state: &State, now: Micros) -> Vec<Section> {
+    let stale = check_live_summary(state);
+    let quote = |anchor, title, written: Option<&AuthoredText>, warning: Option<String>| {
+        let written = written?;
+        let warning = warning.map(|warning| prose(format!("**Out of date:** {warning}")));
+        let blocks = warning.into_iter().chain([prose(&written.text)]).collect();
+        Some(section(anchor, &add_age(title, written.stamp.at, now), blocks))
+    };
+    let next_step = state.authored_attribute(None, Attribute::NextStep);
+    let sections = [
+        describe_rules(state, now).map(|text| section("rules", "Alert rules", vec![prose(text)])),
+        quote_latest_note(state, now),
+        quote("stand", "Status", state.stand.last().map(AsRef::as_ref), stale.status),
+        quote("next-step", "Next step", next_step, stale.next_step),
+        quote("impact", "Impact", state.impact.last().map(AsRef::as_ref), stale.impact),
+    ];
+    sections.into_iter().flatten().collect()
+}
+
+/// The newest paragraph, unless the status is newer.
+pub(super) fn find_latest_note(state: &State) -> Option<&Paragraph> {
+    let paragraph =
+        state.paragraphs.values().rfind(|paragraph| state.retraction_of(paragraph.id).is_none())?;
+    let is_newer = state.stand.last().is_none_or(|status| status.stamp.seq < paragraph.written.seq);
+    is_newer.then_some(paragraph.as_ref())
+}
+
+fn quote_latest_note(state: &State, now: Micros) -> Option<Section> {
+    let paragraph = find_latest_note(state)?;
+    let text = abridge(&single_line(&newest_head(paragraph)?.text), MAX_NOTE_CHARS);
+    let heading = add_age("Latest note", paragraph.written.at, now);
+    Some(section("latest-note", &heading, vec![prose(text + &cite([paragraph.id]))]))
+}
+
+/// The brief is built from the record, so it says when the rules were read. `None` without rules.
+fn describe_rules(state: &State, now: Micros) -> Option<String> {
+    let lanes = state.list_lanes();
+    let known_end = lanes.find_known_end();
+    let condition = lanes.describe_open().or_else(|| {
+        let recovered = format!("No rule has held since {}", format_time(lanes.find_recovery()?));
+        Some(match lanes.find_quiet(now) {
+            Some(quiet) => format!("{recovered}; {}", quiet.describe_pauses()),
+            None => recovered,
+        })
+    })?;
+    let basis = match known_end {
+        Some(at) => format!("As last recorded, on {}", format_time(at)),
+        None => "As last recorded".to_owned(),
+    };
+    Some(format!("{basis}: {}.", escape_markdown(&condition)))
+}
+
+fn add_age(title: &str, written: Micros, now: Micros) -> String {
+    format!("{title}, {} ago", format_duration(now.0.saturating_sub(written.0)))
+}
