@@ -434,6 +434,7 @@ const queries = [
   ["stored-incidents", "", ADMINS],
   ["incidents", "", SIGNED_IN],
   ["incident-page", "", SIGNED_IN],
+  ["incident-listing", "", SIGNED_IN],
   ["search", "text=disks", SIGNED_IN],
   ["account-name", "", everyone(200)],
   ["demo-people", "", everyone(200)],

@@ -10,7 +10,8 @@ pub use crate::compat::endpoints::{
 use super::codec::Text;
 use api::error::ApiError;
 use api::records::{
-    DemoPerson, Hits, Hypotheses, IncidentPage, Incidents, Page, ParsedPaste, ResultView,
+    DemoPerson, Hits, Hypotheses, IncidentListing, IncidentPage, Incidents, Page, ParsedPaste,
+    ResultView,
 };
 use evidence::time::Micros;
 use ledger::event::Profile;
@@ -34,9 +35,18 @@ pub async fn incident_page(
     #[server(default)] only_open: bool,
     #[server(default)] page: usize,
 ) -> Result<IncidentPage, ApiError> {
+    Ok(incident_listing(only_open, page).await?.page)
+}
+
+/// That page, with the age of each status and the overdue follow-ups.
+#[server(name = ReadIncidentListing, prefix = "/rpc", endpoint = "incident-listing", input = GetUrl, output = Text)]
+pub async fn incident_listing(
+    #[server(default)] only_open: bool,
+    #[server(default)] page: usize,
+) -> Result<IncidentListing, ApiError> {
     const PAGE_SIZE: usize = 20;
     let (backend, session) = super::request::request_context().await?;
-    backend.load_incident_page(&session, only_open, PageRequest::new(page, PAGE_SIZE)).await
+    backend.load_incident_listing(&session, only_open, PageRequest::new(page, PAGE_SIZE)).await
 }
 
 /// Loads the user, sources and clock for pages that list no incidents.

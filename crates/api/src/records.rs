@@ -3,6 +3,7 @@
 mod alert_tokens;
 mod history;
 mod leadership;
+mod listing;
 mod people;
 mod queue_map;
 mod search;
@@ -18,6 +19,7 @@ pub use leadership::{
     Choice, LeadershipPage, LeadershipParams, LeadershipQueryForm, LeadershipSection,
     MissingMinute, NOTHING, SectionChart,
 };
+pub use listing::{IncidentListing, IncidentRemarks};
 pub use people::{
     Account, AccountChange, Colleague, InvitationPreview, MemberKind, Roster, RosterMember,
     SourceStatus,

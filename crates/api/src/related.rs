@@ -61,6 +61,7 @@ pub struct PreviousIncident {
     pub fix: Option<KnownFix>,
     /// What followed that fix, such as `Not measured`.
     pub outcome: Option<String>,
+    pub open_follow_ups: usize,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -102,7 +103,16 @@ impl Nearby {
 
 impl PreviousIncident {
     pub fn new(slug: Slug, title: String, fired: Micros) -> Self {
-        Self { slug, title, fired, is_private: false, cause: None, fix: None, outcome: None }
+        Self {
+            slug,
+            title,
+            fired,
+            is_private: false,
+            cause: None,
+            fix: None,
+            outcome: None,
+            open_follow_ups: 0,
+        }
     }
 }
 

@@ -23,8 +23,8 @@
 
 mod later;
 
+pub use later::check_live_summary;
 pub(crate) use later::describe_later_events;
-pub use later::{check_live_summary, find_relapse_since};
 
 use crate::event::{Attribute, Cite};
 use crate::id::AnyId;

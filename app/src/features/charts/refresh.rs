@@ -14,8 +14,8 @@ pub(crate) const PRESENT_INTERVAL: Duration = Duration::from_secs(5);
 /// A page that has had no new reading for this long has lost its server.
 pub(crate) const CURRENT_SECS: i64 = 60;
 
-/// Reloads `data`, which shows sequence number `seq`, when the displayed evidence changes. At most
-/// one request runs at a time. Setting the returned signal forces a reload.
+/// Reloads `data`, which shows sequence number `seq`, when the displayed evidence changes.
+/// Setting the returned signal forces a reload.
 pub(crate) fn keep_current<T, Loading>(
     data: RwSignal<T>,
     seq: u64,
@@ -26,23 +26,36 @@ where
     Loading: Future<Output = Result<T, ApiError>> + 'static,
 {
     let live = use_context::<Live>().unwrap_or_default();
-    let (is_stale, is_loading) = (detect_changes(live, seq), RwSignal::new(false));
+    let is_stale = detect_changes(live, seq);
+    reload_when_stale(data, is_stale, move || load(live.past.at.get()));
+    is_stale
+}
+
+/// Reloads `data` whenever `is_stale` is set. At most one request runs at a time.
+pub(crate) fn reload_when_stale<T, Loading>(
+    data: RwSignal<T>,
+    is_stale: RwSignal<bool>,
+    load: impl Fn() -> Loading + 'static,
+) where
+    T: Send + Sync + 'static,
+    Loading: Future<Output = Result<T, ApiError>> + 'static,
+{
+    let is_loading = RwSignal::new(false);
     effect(move |_| {
         if is_loading.get() || !is_stale.get() {
             return;
         }
         is_stale.set(false);
         is_loading.set(true);
-        let loading = untrack(|| load(live.past.at.get()));
+        let loading = untrack(&load);
         spawn_local(async move {
-            // The header reports a lost connection, and the next change tries again.
+            // The header shows that the page is behind, and the next change tries again.
             if let Ok(fresh) = loading.await {
                 data.try_set(fresh);
             }
             is_loading.try_set(false);
         });
     });
-    is_stale
 }
 
 /// Sets `is_stale` at an interval. A hidden page does not reload, so that it causes no queries.

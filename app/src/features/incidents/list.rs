@@ -2,16 +2,16 @@
 
 use super::create::{Choices, load_choices, new_incident};
 use crate::api::read;
+use crate::features::charts::refresh::{PRESENT_INTERVAL, poll, reload_when_stale};
 use crate::format::{age, capitalize, count, severity_class, state_class, state_word};
 use crate::layout::site_page::{SitePage, in_site_frame};
 use crate::ui::icon::{Icon, icon};
-use crate::ui::list::CollectView;
 use crate::ui::pager::{Pager, use_page_number};
 use crate::ui::prose::InlineProse;
-use crate::ui::reactive::resource;
-use crate::ui::status::{Tone, badge, empty_state, status};
-use crate::ui::time::{Age, use_clock};
-use api::records::{IncidentPage, IncidentSummary, Incidents};
+use crate::ui::reactive::{For, Show, resource};
+use crate::ui::status::{Tone, badge, empty_state, notice, status};
+use crate::ui::time::{Age, time_ago, use_clock};
+use api::records::{IncidentListing, IncidentRemarks, IncidentSummary, Incidents};
 use evidence::time::Micros;
 use ledger::event::{Occurred, Precision};
 use ledger::id::Slug;
@@ -34,18 +34,42 @@ fn use_open_filter() -> Memo<bool> {
     Memo::new(move |_| query.read().get_str("show") == Some("open"))
 }
 
-async fn load((only_open, number): (bool, usize)) -> SitePage<(IncidentPage, Option<Choices>)> {
-    let page = read::incident_page(only_open, number).await?;
-    let choices = if page.all == 0 { Some(load_choices().await?) } else { None };
-    Ok((page.list.clone(), (page, choices)))
+async fn load((only_open, number): (bool, usize)) -> SitePage<(IncidentListing, Option<Choices>)> {
+    let listing = read::incident_listing(only_open, number).await?;
+    let choices = if listing.page.all == 0 { Some(load_choices().await?) } else { None };
+    Ok((listing.page.list.clone(), (listing, choices)))
 }
 
-fn render(site: Incidents, (page, choices): (IncidentPage, Option<Choices>)) -> AnyView {
-    let IncidentPage { incidents, paging, all, open, .. } = page;
-    if let Some(choices) = choices {
-        return new_incident("Create your first incident", site, choices);
-    }
+/// The list belongs to no incident, so no events reach it.
+fn follow_listing(initial: IncidentListing, only_open: bool) -> RwSignal<IncidentListing> {
+    let number = initial.page.paging.number;
+    let (listing, is_stale) = (RwSignal::new(initial), RwSignal::new(false));
+    reload_when_stale(listing, is_stale, move || read::incident_listing(only_open, number));
+    poll(is_stale, Memo::new(|_| Some(PRESENT_INTERVAL)));
+    listing
+}
+
+/// A first incident is only announced, because somebody may be typing in the form.
+fn render_first_use(
+    site: Incidents,
+    choices: Choices,
+    listing: RwSignal<IncidentListing>,
+) -> AnyView {
+    let announcement = move || {
+        let row = listing.read().page.incidents.first()?.row.clone();
+        let link = view! { <a href=format!("/i/{}", row.slug)>{row.title}</a> };
+        Some(notice(Tone::Info, view! { "An incident has been opened: " {link} }))
+    };
+    let form = new_incident("Create your first incident", site, choices);
+    view! { {announcement} {form} }.into_any()
+}
+
+fn render(site: Incidents, (initial, choices): (IncidentListing, Option<Choices>)) -> AnyView {
     let only_open = use_open_filter();
+    let listing = follow_listing(initial, only_open.get_untracked());
+    if let Some(choices) = choices {
+        return render_first_use(site, choices, listing);
+    }
     let current = move |filter: bool| move || (only_open.get() == filter).then_some("true");
     let create = (!site.me.name.by_link).then(|| {
         view! {
@@ -54,41 +78,72 @@ fn render(site: Incidents, (page, choices): (IncidentPage, Option<Choices>)) -> 
             </a>
         }
     });
-    let empty = incidents.is_empty().then(|| {
-        empty_state(Icon::Ok, "No open incidents", "Everything is resolved or closed.", None)
-    });
-    let (ongoing, ended) = incidents.into_iter().partition(|incident| incident.ended.is_none());
+    let empty = move || {
+        listing.read().page.incidents.is_empty().then(|| {
+            empty_state(Icon::Ok, "No open incidents", "Everything is resolved or closed.", None)
+        })
+    };
+    let all = move || format!("All {}", listing.read().page.all);
+    let open = move || format!("Open {}", listing.read().page.open);
+    // This time stands still while the server cannot be reached.
+    let as_of = move || format!("As of {} UTC", listing.read().page.list.now.clock());
+    let paging = Signal::derive(move || listing.read().page.paging.clone());
     view! {
         <header class="page-header">
             <h1>"Incidents"</h1>
             <nav class="segmented" aria-label="Filter">
-                <a href="/" aria-current=current(false)>{format!("All {all}")}</a>
-                <a href="/?show=open" aria-current=current(true)>{format!("Open {open}")}</a>
+                <a href="/" aria-current=current(false)>{all}</a>
+                <a href="/?show=open" aria-current=current(true)>{open}</a>
             </nav>
-            // The list is not kept up to date.
-            <span class="meta">{format!("As of {} UTC", site.now.clock())}</span>
+            <span class="meta">{as_of}</span>
+            {move || render_overdue(listing.read().overdue_follow_ups)}
             {create}
         </header>
         {empty}
-        {group("Open", ongoing)}
-        {group("Resolved or closed", ended)}
+        {group("Open", listing, |incident| incident.ended.is_none())}
+        {group("Resolved or closed", listing, |incident| incident.ended.is_some())}
         <Pager paging items="incidents" anchor="main"/>
     }
     .into_any()
 }
 
-fn group(title: &'static str, incidents: Vec<IncidentSummary>) -> Option<impl IntoView> {
-    (!incidents.is_empty()).then(|| {
-        view! {
+/// The rows are keyed, so that the focus stays on its incident when another one arrives.
+fn group(
+    title: &'static str,
+    listing: RwSignal<IncidentListing>,
+    belongs: fn(&IncidentSummary) -> bool,
+) -> AnyView {
+    let slugs = move || {
+        listing.with(|listing| {
+            let members = listing.page.incidents.iter().filter(|incident| belongs(incident));
+            Vec::from_iter(members.map(|incident| incident.row.slug.clone()))
+        })
+    };
+    let row = move |slug: Slug| {
+        let shown = Memo::new(move |_| {
+            let listing = listing.read();
+            let incident = listing.page.incidents.iter().find(|other| other.row.slug == slug)?;
+            Some((incident.clone(), listing.remarks.get(&slug).cloned().unwrap_or_default()))
+        });
+        move || shown.get().map(|(incident, remarks)| incident_row(incident, remarks))
+    };
+    view! {
+        <Show when=move || !slugs().is_empty()>
             <section class="card" aria-label=title>
                 <header class="card-header"><h2>{title}</h2></header>
-                <ul>{incidents.into_iter().map(incident_row).collect_view()}</ul>
+                <ul><For each=slugs key=Slug::clone children=row/></ul>
             </section>
-        }
-    })
+        </Show>
+    }
+    .into_any()
 }
 
-fn incident_row(incident: IncidentSummary) -> AnyView {
+fn render_overdue(number: usize) -> Option<AnyView> {
+    let text = count(number, "overdue follow-up", "overdue follow-ups");
+    (number > 0).then(|| badge(Tone::Warning, Icon::Clock, &text))
+}
+
+fn incident_row(incident: IncidentSummary, remarks: IncidentRemarks) -> AnyView {
     let IncidentSummary { row, coordinator, ended, chips, private } = incident;
     let (class, state) = match row.closed {
         Some(_) => ("badge neutral", "closed"),
@@ -97,7 +152,9 @@ fn incident_row(incident: IncidentSummary) -> AnyView {
     let severity = if ended.is_none() { severity_class(row.severity) } else { "badge neutral" };
     let facts = describe_progress(&row, ended);
     let href = format!("/i/{}", row.slug);
-    let summary = row.stand.map(|text| status_summary(row.slug, text, chips));
+    let summary =
+        row.stand.map(|text| status_summary(row.slug, text, chips, remarks.status_warning));
+    let status_age = remarks.status_at.map(|at| view! { "Status written " {time_ago(at)} " · " });
     let coordinator = coordinator.map(|name| {
         view! {
             <p><span class="meta">"Coordinator"</span> " " {name}</p>
@@ -111,9 +168,10 @@ fn incident_row(incident: IncidentSummary) -> AnyView {
                     <span class=severity>{format!("SEV {}", row.severity)}</span>
                     <span class=class>{capitalize(state)}</span>
                     {private.then(|| badge(Tone::Neutral, Icon::Lock, "Private"))}
+                    {render_overdue(remarks.overdue_follow_ups)}
                 </div>
                 {summary}
-                <p class="meta">{facts}</p>
+                <p class="meta">{status_age} {facts}</p>
             </div>
             <div class="incident-activity">
                 {coordinator}
@@ -142,11 +200,12 @@ fn describe_progress(row: &IncidentRow, ended: Option<Micros>) -> Memo<String> {
     })
 }
 
-fn status_summary(slug: Slug, text: Prose, chips: Chips) -> AnyView {
+fn status_summary(slug: Slug, text: Prose, chips: Chips, stale: Option<String>) -> AnyView {
     let warning = chips
         .values()
         .any(|chip| matches!(chip.standing, ItemStatus::Fallen | ItemStatus::CitesFallen))
-        .then(|| status(Tone::Warning, Icon::Warn, "Depends on a retracted claim"));
+        .then(|| status(Tone::Warning, Icon::Warn, "Depends on a retracted claim"))
+        .or_else(|| Some(notice(Tone::Warning, format!("Out of date: {}", stale?))));
     view! {
         <Provider value=slug>
             <p class="incident-summary"><InlineProse text chips=Signal::stored(chips)/></p>

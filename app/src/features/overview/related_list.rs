@@ -35,10 +35,12 @@ pub(crate) fn draw(relatives: &Relatives) -> RelatedScreen {
 fn draw_previous(previous: &PreviousIncident) -> String {
     let privacy = if previous.is_private { " (private)" } else { "" };
     let title = format!("Previous incident{privacy}: {}, {}", previous.title, previous.fired.day());
+    let follow_ups = (previous.open_follow_ups > 0).then(|| previous.open_follow_ups.to_string());
     let facts = [
         ("Its cause", previous.cause.as_ref()),
         ("Its fix", previous.fix.as_ref().map(|fix| &fix.text)),
         ("Outcome then", previous.outcome.as_ref()),
+        ("Open follow-ups", follow_ups.as_ref()),
     ];
     let mut html = draw_link(&previous.slug, &title);
     for (label, text) in facts {

@@ -10,9 +10,10 @@ use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::prose::{InlineProse, Prose};
 use crate::ui::reactive::{effect, spawn_local};
+use crate::ui::time::use_clock;
 use ledger::id::Slug;
 use ledger::view::chip::Chips;
-use ledger::view::follow_up::{FollowUpPage, FollowUpRow};
+use ledger::view::follow_up::{FollowUpPage, FollowUpRow, is_overdue};
 use ledger::view::post_mortem::PostMortemPage;
 use leptos::prelude::*;
 use server_fn::ServerFn;
@@ -108,6 +109,9 @@ fn describe_status(row: &FollowUpRow) -> String {
     match (&row.closed, row.due) {
         (Some((closed, true, _)), _) => format!("{owner} · Done {}", closed.at.day()),
         (Some((closed, false, _)), _) => format!("{owner} · Dropped {}", closed.at.day()),
+        (None, Some(due)) if is_overdue(due, use_clock().get_untracked()) => {
+            format!("{owner} · Due {} · Overdue", due.day())
+        }
         (None, Some(due)) => format!("{owner} · Due {}", due.day()),
         (None, None) => format!("{owner} · No due date"),
     }

@@ -2,7 +2,7 @@
 
 use super::fit::fit_wall;
 use crate::api::wall::{WallScreen, load_wall_screen};
-use crate::features::charts::refresh::keep_current;
+use crate::features::charts::refresh::{keep_current, poll};
 use crate::format::{capitalize, severity_class, state_class, state_word};
 use crate::layout::clock::PageClock;
 use crate::layout::connection::ConnectionNotice;
@@ -144,17 +144,7 @@ fn follow_screen(page: PageContext, live: Live, initial: WallScreen) -> RwSignal
             is_stale.set(true);
         }
     });
-    // A hidden page does not poll, so that it causes no queries to the source.
-    let poll = move || {
-        if !document().hidden() {
-            is_stale.set(true);
-        }
-    };
-    effect(move |_| {
-        if let Ok(timer) = set_interval_with_handle(poll, POLL_INTERVAL) {
-            on_cleanup(move || timer.clear());
-        }
-    });
+    poll(is_stale, Memo::new(|_| Some(POLL_INTERVAL)));
     screen
 }
 

@@ -2,7 +2,7 @@
 
 use crate::backend::Session;
 use crate::error::ApiError;
-use crate::records::{IncidentPage, IncidentSummary, Incidents};
+use crate::records::{IncidentListing, IncidentPage, IncidentSummary, Incidents};
 use async_trait::async_trait;
 use ledger::view::paging::PageRequest;
 
@@ -23,4 +23,13 @@ pub trait Listing {
         only_open: bool,
         page: PageRequest,
     ) -> Result<IncidentPage, ApiError>;
+    /// Like [`load_incident_page`](Self::load_incident_page), with what may need attention.
+    async fn load_incident_listing(
+        &self,
+        session: &Session,
+        only_open: bool,
+        page: PageRequest,
+    ) -> Result<IncidentListing, ApiError> {
+        Ok(self.load_incident_page(session, only_open, page).await?.into())
+    }
 }

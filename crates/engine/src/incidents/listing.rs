@@ -7,7 +7,7 @@ use crate::related::AlertFacts;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
-use api::records::{IncidentPage, IncidentSummary, Incidents};
+use api::records::{IncidentListing, IncidentPage, IncidentRemarks, IncidentSummary, Incidents};
 use api::services::{Authentication, Listing};
 use async_trait::async_trait;
 use evidence::time::Micros;
@@ -16,10 +16,12 @@ use ledger::agents::{list_removed, list_stream_owners};
 use ledger::event::IncidentState;
 use ledger::id::{ActorId, AnyId, LedgerId, Slug};
 use ledger::may::Audience;
-use ledger::rules::{list_impact_periods, state_since};
+use ledger::rules::state_since;
+use ledger::stale::check_live_summary;
 use ledger::state::State;
-use ledger::text::{Prose, citations};
+use ledger::text::citations;
 use ledger::view::chip::{Chips, chip};
+use ledger::view::follow_up::is_overdue;
 use ledger::view::paging::PageRequest;
 use ledger::view::row::{IncidentRow, incident_row};
 use serde::{Deserialize, Serialize};
@@ -30,8 +32,6 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use store::bundle::is_being_imported;
 use store::{LedgerKind, LedgerRow};
 use tokio::sync::OnceCell;
-
-const OUTDATED_STATUS: &str = "The trouble came back after the last status was written.";
 
 /// An incident as of one event. Any later event, including a redaction, outdates it.
 #[derive(Serialize, Deserialize)]
@@ -59,22 +59,21 @@ pub(crate) struct Summary {
     joined_agents: BTreeSet<ActorId>,
     #[serde(default)]
     pub alerts: AlertFacts,
-    /// Whether an alert fired again, or the impact began again, after the status was written.
     #[serde(default)]
-    has_relapsed: bool,
-}
-
-fn has_relapsed_since_status(state: &State) -> bool {
-    let Some(status) = state.stand.last() else { return false };
-    let firings = state.list_firing_changes().into_iter().filter(|change| change.is_firing);
-    let onsets = list_impact_periods(state).into_iter().skip(1).map(|period| period.began);
-    firings.map(|change| change.at).chain(onsets).any(|at| at > status.stamp.at)
+    status_at: Option<Micros>,
+    /// Why the status is out of date.
+    #[serde(default)]
+    status_warning: Option<String>,
+    /// The due dates of the open follow-ups.
+    #[serde(default)]
+    due_dates: Vec<Micros>,
 }
 
 impl Summary {
     fn new(stored: &LedgerRow, state: &State) -> Option<Self> {
         let row = incident_row(&stored.slug, state)?;
         let cited = row.stand.iter().flat_map(|text| citations(&text.0));
+        let open_follow_ups = state.follow_ups.values().filter(|task| task.closed.is_none());
         Some(Self {
             ledger: stored.ledger.clone(),
             coordinator: state.incident.as_ref().map(|incident| incident.coordinator.clone()),
@@ -90,7 +89,9 @@ impl Summary {
             agents_with_streams: list_stream_owners(state),
             joined_agents: state.list_own_agents().map(|joined| joined.agent.clone()).collect(),
             alerts: AlertFacts::of(state),
-            has_relapsed: has_relapsed_since_status(state),
+            status_at: state.stand.last().map(|status| status.stamp.at),
+            status_warning: check_live_summary(state).status,
+            due_dates: open_follow_ups.filter_map(|task| task.due).collect(),
         })
     }
 
@@ -98,14 +99,16 @@ impl Summary {
         self.resolved.or(self.row.closed)
     }
 
-    /// The page has no room for a warning beside a status, so it leaves out one that a relapse has overtaken.
-    fn to_page_row(&self, names: &Names) -> IncidentSummary {
-        let mut record = self.to_record(names);
-        if self.has_relapsed && record.ended.is_none() {
-            record.row.stand = Some(Prose(OUTDATED_STATUS.to_owned()));
-            record.chips.clear();
-        }
-        record
+    fn count_overdue(&self, now: Micros) -> usize {
+        self.due_dates.iter().filter(|due| is_overdue(**due, now)).count()
+    }
+
+    fn to_remarks(&self, now: Micros) -> IncidentRemarks {
+        let mut remarks = IncidentRemarks::default();
+        remarks.status_at = self.status_at;
+        remarks.status_warning.clone_from(&self.status_warning);
+        remarks.overdue_follow_ups = self.count_overdue(now);
+        remarks
     }
 
     pub fn to_record(&self, names: &Names) -> IncidentSummary {
@@ -207,15 +210,33 @@ impl Listing for Engine {
         only_open: bool,
         page: PageRequest,
     ) -> Result<IncidentPage, ApiError> {
+        Ok(self.load_incident_listing(session, only_open, page).await?.page)
+    }
+
+    async fn load_incident_listing(
+        &self,
+        session: &Session,
+        only_open: bool,
+        page: PageRequest,
+    ) -> Result<IncidentListing, ApiError> {
         let list = self.load_site_frame(session).await?;
         let names = self.auth.names().await.map_err(failed)?;
         let mut summaries = self.list_summaries(session).await?;
         summaries.sort_by_key(|summary| summary.ended().is_some());
         let (all, open) = (summaries.len(), summaries.partition_point(|one| one.ended().is_none()));
         let paging = page.locate(if only_open { open } else { all });
-        let incidents =
-            paging.select(summaries).map(|summary| summary.to_page_row(&names)).collect();
-        Ok(IncidentPage { list, incidents, paging, all, open })
+        let now = list.now;
+        let overdue = summaries.iter().map(|summary| summary.count_overdue(now)).sum();
+        let shown: Vec<_> = paging.select(summaries).collect();
+        let incidents = shown.iter().map(|summary| summary.to_record(&names)).collect();
+        let mut listing =
+            IncidentListing::from(IncidentPage { list, incidents, paging, all, open });
+        listing.remarks = shown
+            .iter()
+            .map(|summary| (summary.row.slug.clone(), summary.to_remarks(now)))
+            .collect();
+        listing.overdue_follow_ups = overdue;
+        Ok(listing)
     }
 }
 

@@ -76,6 +76,8 @@ impl Engine {
         let mut previous = PreviousIncident::new(row.slug.clone(), row.title.clone(), fired);
         previous.is_private = state.is_private();
         previous.cause = describe_cause(&state);
+        previous.open_follow_ups =
+            state.follow_ups.values().filter(|task| task.closed.is_none()).count();
         if let Some(fix) = list_fixes(&state).pop() {
             let text = one_line(state.title(fix.id).unwrap_or(&fix.text), MAX_TEXT_CHARS);
             previous.fix = fix.done.as_ref().map(|done| KnownFix { text, done_at: done.at });

@@ -26,7 +26,7 @@ pub fn check_live_summary(state: &State) -> StaleSummary {
 }
 
 /// When an alert last fired again, or the impact began again, if that was after `written`.
-pub fn find_relapse_since(state: &State, written: Micros) -> Option<Micros> {
+fn find_relapse_since(state: &State, written: Micros) -> Option<Micros> {
     let firings = state.list_firing_changes().into_iter().filter(|change| change.is_firing);
     let onsets = list_impact_periods(state).into_iter().skip(1).map(|period| period.began);
     firings.map(|change| change.at).chain(onsets).max().filter(|at| *at > written)

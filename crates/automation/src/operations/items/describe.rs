@@ -112,6 +112,12 @@ pub(crate) struct Item {
     assignee: Option<String>,
     /// Whether they have accepted it.
     taken: Option<bool>,
+    /// The team or role that owns a follow-up.
+    owner: Option<String>,
+    /// When a follow-up is due.
+    due_at: Option<String>,
+    /// The URL of a follow-up's ticket.
+    ticket: Option<String>,
     /// Needed to revise a paragraph.
     version: Option<u64>,
     /// The checked numbers of a finding, a paragraph, an action or a question's latest answer. Not in lists.
@@ -410,6 +416,9 @@ fn describe_paragraph(context: &Context, paragraph: &state::Paragraph) -> Option
 fn describe_follow_up(context: &Context, follow_up: &state::FollowUp) -> Item {
     Item {
         status: if follow_up.closed.is_some() { Status::Closed } else { Status::Open },
+        owner: non_empty(&follow_up.owner),
+        due_at: follow_up.due.map(|due| due.rfc3339()),
+        ticket: non_empty(&follow_up.ticket),
         ..Item::new(context, Kind::FollowUp, &follow_up.recorded, &follow_up.text)
     }
 }
