@@ -6,3 +6,4 @@ pub(crate) mod entry;
 pub(crate) mod list;
 pub(crate) mod paragraph;
 pub(crate) mod suggestions;
+mod unread;

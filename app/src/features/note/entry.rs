@@ -30,6 +30,7 @@ pub(super) fn render_row(
     chips: Signal<Chips>,
     can_write: bool,
     is_expanded: bool,
+    is_unread: Memo<bool>,
 ) -> AnyView {
     let anchor = row.anchor();
     let (header, body) = match row {
@@ -43,8 +44,11 @@ pub(super) fn render_row(
             view! { <Prose text chips/> }.into_any(),
         ),
     };
+    let mark =
+        move || is_unread.get().then(|| view! { <span class="sr-only unread-mark">"New"</span> });
     view! {
         <article id=anchor class="note-entry">
+            {mark}
             <header class="cluster meta">{header}</header>
             {body}
         </article>

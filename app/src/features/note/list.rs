@@ -2,6 +2,7 @@
 
 use super::composer::{Composer, can_add};
 use super::entry::{Verdicts, render_row};
+use super::unread::Unread;
 use crate::api::write::WriteParagraph;
 use crate::live::{Live, live_view};
 use crate::ui::dialog::{Overlays, dialog_url};
@@ -92,6 +93,7 @@ fn Rows(page: PageContext, feed: Memo<NoteFeed>) -> impl IntoView {
         let anchors = feed.read().rows.iter().map(NoteRow::anchor).collect();
         assign_keys(previous.map_or(&[], Vec::as_slice), anchors, past.is_on())
     });
+    let unread = Unread::follow(page, feed);
     let row = move |key: usize| {
         let row = Memo::new(move |_| {
             // Leptos can miss a change of `feed` if a memo derived from it is read first.
@@ -99,10 +101,16 @@ fn Rows(page: PageContext, feed: Memo<NoteFeed>) -> impl IntoView {
             let index = keys.read().iter().position(|(_, other)| *other == key)?;
             feed.read().rows.get(index).cloned()
         });
-        move || row.get().map(|row| render_row(page, row, chips, can_write.get(), expanded.get()))
+        let is_unread = Memo::new(move |_| {
+            row.read().as_ref().is_some_and(|row| unread.contains(&row.anchor()))
+        });
+        move || {
+            row.get()
+                .map(|row| render_row(page, row, chips, can_write.get(), expanded.get(), is_unread))
+        }
     };
     let each = move || keys.read().iter().map(|(_, key)| *key).collect::<Vec<_>>();
-    view! { <For each key=usize::clone children=row/> }
+    view! { {move || unread.render_bar()} <For each key=usize::clone children=row/> }
 }
 
 /// Pairs each row's anchor with a key. A row keeps its key, so that it is not rendered again and an

@@ -32,6 +32,8 @@ pub struct ClaimContext {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Author {
+    #[serde(default)]
+    pub id: Option<ActorId>,
     pub name: String,
     /// The stream's name.
     pub stream: String,
@@ -158,6 +160,7 @@ fn list_authors(state: &State, names: &Names) -> Vec<Author> {
         groups.entry((&finding.recorded.by, &finding.stream)).or_default().push(finding.id);
     }
     let to_author = |((actor, key), findings): ((&ActorId, &StreamKey), Vec<FindingId>)| Author {
+        id: Some(actor.clone()),
         name: find_name(names, actor).to_owned(),
         stream: state.stream(key).map_or(&key.0, |stream| &stream.name).clone(),
         findings,

@@ -1,0 +1,135 @@
+//! Marks the entries that others added or retracted while the reader was away.
+//!
+//! The browser remembers up to which time the note was read. That time moves on by itself while the
+//! reader watches and has nothing unread, and otherwise only with **Mark as read**.
+
+use crate::glue::storage;
+use crate::layout::claims::PageClaims;
+use crate::live::Live;
+use crate::ui::dom::find;
+use crate::ui::page::PageContext;
+use crate::ui::reactive::effect;
+use crate::ui::time::use_wall_clock;
+use evidence::time::Micros;
+use ledger::id::AnyId;
+use ledger::view::note::Author;
+use ledger::view::note_feed::{NoteFeed, NoteRow};
+use leptos::prelude::*;
+use leptos::wasm_bindgen::JsCast;
+use leptos::web_sys::HtmlElement;
+
+/// An entry that arrives later than this was written while the computer was asleep or offline.
+const MAX_DELAY_SECS: i64 = 60;
+
+#[derive(Clone, Copy)]
+pub(super) struct Unread {
+    page: PageContext,
+    feed: Memo<NoteFeed>,
+    claims: PageClaims,
+    /// The anchors of the unread rows. It is empty on the server, and at an earlier time.
+    anchors: RwSignal<Vec<String>>,
+}
+
+impl Unread {
+    pub(super) fn follow(page: PageContext, feed: Memo<NoteFeed>) -> Self {
+        let unread =
+            Self { page, feed, claims: PageClaims::current(), anchors: RwSignal::default() };
+        let past = use_context::<Live>().unwrap_or_default().past;
+        let clock = use_wall_clock();
+        effect(move |was_present: Option<bool>| {
+            feed.track();
+            let is_present = !past.is_on();
+            if is_present {
+                let is_watching = was_present == Some(true) && !document().hidden();
+                untrack(|| unread.update(is_watching, clock.get()));
+            } else {
+                unread.anchors.set(Vec::new());
+            }
+            is_present
+        });
+        unread
+    }
+
+    pub(super) fn contains(self, anchor: &str) -> bool {
+        self.anchors.read().iter().any(|unread| unread == anchor)
+    }
+
+    pub(super) fn render_bar(self) -> Option<AnyView> {
+        let count = Some(self.anchors.read().len()).filter(|count| *count > 0)?;
+        let may_be_more = self.feed.with(|feed| {
+            let oldest = feed.rows.iter().rev().find_map(find_last_change);
+            feed.older > 0 && oldest > self.load_read_time()
+        });
+        let text =
+            format!("{}{count} new since you left", if may_be_more { "At least " } else { "" });
+        let dismiss = move |_| {
+            self.mark_as_read();
+            // The button disappears, and would take the focus with it.
+            if let Some(tab) = find("#note [role=tab]") {
+                let _ = tab.unchecked_ref::<HtmlElement>().focus();
+            }
+        };
+        let bar = view! {
+            <div class="unread-bar">
+                <b>{text}</b>
+                <button type="button" class="link push" on:click=dismiss>"Mark as read"</button>
+            </div>
+        };
+        Some(bar.into_any())
+    }
+
+    fn update(self, is_watching: bool, now: Micros) {
+        // Whoever comes for the first time has not left.
+        let Some(read) = self.load_read_time() else { return self.mark_as_read() };
+        let mut is_seen = is_watching && self.anchors.read().is_empty();
+        let mut anchors = Vec::new();
+        for row in &self.feed.get().rows {
+            if let Some(at) = find_last_change(row).filter(|at| *at > read && !self.is_own(row)) {
+                is_seen &= at.plus_secs(MAX_DELAY_SECS) > now;
+                anchors.push(row.anchor());
+            }
+        }
+        if is_seen { self.mark_as_read() } else { self.anchors.set(anchors) }
+    }
+
+    fn mark_as_read(self) {
+        let newest = self.feed.read_untracked().rows.iter().filter_map(find_last_change).max();
+        // Another tab may have read further.
+        let read = newest.max(self.load_read_time()).unwrap_or_default();
+        storage::write(&self.name_storage(), &read.0.to_string());
+        self.anchors.set(Vec::new());
+    }
+
+    /// A retraction names nobody, so it is news even to the entry's author.
+    fn is_own(self, row: &NoteRow) -> bool {
+        let NoteRow::Entry(entry) = row else { return false };
+        match (&entry.voice, entry.id) {
+            _ if entry.fallen.is_some() => false,
+            (Author::Person(person), _) => person.is_me,
+            (_, AnyId::FindingId(id)) => {
+                let author = self.claims.read(|claims| claims.find_author(id)?.id.clone());
+                author.flatten() == Some(self.page.me())
+            }
+            _ => false,
+        }
+    }
+
+    fn load_read_time(self) -> Option<Micros> {
+        storage::read(&self.name_storage())?.parse().ok().map(Micros)
+    }
+
+    fn name_storage(self) -> String {
+        format!("inquest:read-note:{}:{}", self.page.slug(), self.page.me().0)
+    }
+}
+
+/// When the row was added or retracted. `None` for a heading.
+fn find_last_change(row: &NoteRow) -> Option<Micros> {
+    match row {
+        NoteRow::Pass(_) => None,
+        NoteRow::Entry(entry) => {
+            Some(entry.fallen.as_ref().map_or(entry.at, |retraction| retraction.at))
+        }
+        NoteRow::Prediction { at, .. } => Some(*at),
+    }
+}
