@@ -2,7 +2,6 @@
 
 use super::Block;
 use super::evidence_list::{describe_outcome, format_window, title_of};
-use super::format::single_line;
 use super::sections::prose;
 use crate::event::Material;
 use crate::id::{AnyId, EvidenceId};
@@ -10,7 +9,7 @@ use crate::proof::ProofRequest;
 use crate::rules::{supporting_results, symptom_results};
 use crate::state::{Action, Evidence, EvidenceKind, State};
 use crate::text::{Prose, code_span, escape_markdown};
-use crate::view::action_list::{ActionStatus, action_status, describe_status};
+use crate::view::action_list::{ActionStatus, action_status};
 use crate::view::context::describe_result;
 use evidence::reading::Summary;
 
@@ -43,14 +42,6 @@ pub(super) fn list_pinned(state: &State) -> Vec<EvidenceId> {
 
 fn find_measured_fix(state: &State) -> Option<&Action> {
     measured_actions(state).rfind(|action| action_status(state, action).0 == ActionStatus::Improved)
-}
-
-/// The handover brief's chart: a pinned one, or else an action that helped, or else the symptom.
-pub(super) fn lead_chart(state: &State) -> Option<Block> {
-    first_chart(state, list_pinned(state))
-        .or_else(|| Some(plot_action(state, find_measured_fix(state)?)))
-        .or_else(|| first_chart(state, symptom_results(state)))
-        .or_else(|| first_chart(state, supporting_results(state)))
 }
 
 pub(super) fn first_chart(state: &State, ids: Vec<EvidenceId>) -> Option<Block> {
@@ -111,19 +102,6 @@ pub(super) fn plot_evidence(state: &State, record: &Evidence) -> Block {
     chart(
         id,
         if describe_result(state, record).missing.is_empty() { caption } else { with_outcome },
-    )
-}
-
-fn plot_action(state: &State, action: &Action) -> Block {
-    let title = single_line(state.title(action.id).unwrap_or(&action.text));
-    let outcome = describe_status(state, action);
-    chart(
-        action.id,
-        format!(
-            "**Before and after:** {} ({}). {outcome}.",
-            title.trim_end_matches('.'),
-            action.id
-        ),
     )
 }
 
