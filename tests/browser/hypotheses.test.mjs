@@ -60,7 +60,7 @@ test("a hypothesis is edited, marked as the root cause and ruled out on its own 
 test("a result is disputed, answered again from an earlier finding, and becomes a contributing factor", async () => {
   const { context, page, complaints } = await demo.open(browser, "demo-coordinator", path);
   const hypothesis = row(page, "H-7");
-  await hypothesis.getByRole("link", { name: "Dispute" }).click();
+  await chooseFromMenu(hypothesis, /^Actions for the result/, "Dispute");
   await dialog(page).getByLabel("Why is the result wrong or weak?").fill("E-72 shows no disks.");
   await submitDialog(dialog(page), "Dispute and reopen");
   await hypothesis.getByRole("link", { name: "Record result" }).click();

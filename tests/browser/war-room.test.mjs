@@ -409,9 +409,9 @@ step("an inconclusive answer starts with that verdict", async () => {
 step("a dispute is a task for the finding's author and the coordinator", async () => {
   const card = await runQuery(max, "sum by (channel) (rate(notifications_sent_total[1m]))");
   await recordFinding(max, card, { id: "F-7", text: WRONG_STEP, meaning: "effect", hypothesis: "H-2" });
-  await expectText(region(ada, "Note and actions"), [`${WRONG_STEP} Dispute`]);
+  await expectText(region(ada, "Note and actions"), [WRONG_STEP], [`${WRONG_STEP} Dispute`]);
   await act(lena, async (page) => {
-    await follow(region(lena, "Explanation").getByRole("listitem").filter({ hasText: WRONG_STEP }), "Dispute");
+    await chooseFromMenu(region(lena, "Explanation"), "Actions for F-7", "Dispute");
     await complete(page, { fill: { Reason: OBJECTION }, submit: "Dispute" });
   });
 
