@@ -38,6 +38,7 @@ mod onset;
 mod prediction;
 mod question;
 mod reopening;
+mod resolution;
 mod retraction;
 mod revision;
 mod set_aside;

@@ -27,6 +27,7 @@ pub mod proof;
 pub mod ratings;
 pub mod record;
 pub mod refusal;
+pub mod resolution;
 pub mod result_views;
 mod retraction_impact;
 pub mod rules;

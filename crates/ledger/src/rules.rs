@@ -19,6 +19,7 @@ mod duplicates;
 mod effect;
 mod effect_windows;
 mod feed;
+mod fixes;
 pub(crate) mod impact;
 mod kafka;
 mod key_times;
@@ -49,10 +50,14 @@ pub use effect_windows::{
 };
 pub(crate) use effect_windows::{find_competing_change, requested_windows};
 pub use feed::{Feed, feeds};
-pub use impact::{ImpactPeriod, find_onset_of, list_further_onset_events, list_impact_periods};
+pub use fixes::list_fixes;
+pub(crate) use fixes::{are_fixes_drafted, has_lost_hypothesis, list_done_actions};
+pub use impact::{
+    ImpactPeriod, find_impact_span, find_onset_of, list_further_onset_events, list_impact_periods,
+};
 pub use kafka::{shows_kafka_views, uses_kafka};
-pub use key_times::{KeyTimes, find_key_times, list_fixes};
-pub(crate) use key_times::{find_past_end, find_relapse, list_done_actions};
+pub use key_times::{KeyTimes, find_key_times};
+pub(crate) use key_times::{find_past_end, find_relapse};
 pub use leading::{
     CausalRole, causal_role, contributing_factors, is_candidate, leading_hypothesis, root_cause,
     root_causes,

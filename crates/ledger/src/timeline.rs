@@ -4,12 +4,15 @@
 //! size of a drawing is bounded even with thousands of entries.
 
 mod category;
+mod cited;
 mod draw;
 mod lane;
 mod layout;
 mod trigger;
 
 pub use category::Category;
+pub use cited::is_row_cited;
+pub(crate) use cited::{is_entry_cited, list_cited_changes};
 pub use draw::{LEGEND, Links, lane_width, svg, svg_for};
 pub use evidence::display::Tick;
 pub use layout::{Lane, Layout, Mark, layout};

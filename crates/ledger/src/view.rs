@@ -38,6 +38,7 @@ pub mod post_mortem;
 pub mod prediction;
 pub mod question;
 pub mod question_status;
+pub mod resolution;
 pub mod row;
 pub mod steps;
 pub mod stream;

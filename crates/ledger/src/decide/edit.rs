@@ -3,7 +3,7 @@
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{
     Context, Decision, assignee, conclusion, incident, meaning, merge, onset, question, reopening,
-    revision, set_aside, steps,
+    resolution, revision, set_aside, steps,
 };
 use crate::command::{ActionCommand, Command};
 use crate::event::{Attribute, EntryType, Event, Pin, StatedOutcome};
@@ -69,6 +69,8 @@ pub(super) fn set_attributes(
             (Attribute::SetAside, Some(AnyId::MomentId(id))) => {
                 Vec::from_iter(set_aside::choose(context, id, value)?)
             }
+            (Attribute::Fixes, None) => resolution::name_fixes(context, value)?,
+            (Attribute::ImpactPeriods, None) => resolution::choose_periods(context, value)?,
             (Attribute::DismissedStreams, None) => vec![incident::dismiss(context, value)?],
             (Attribute::Steps, Some(AnyId::HypothesisId(id))) => {
                 context.active_hypothesis(id)?;

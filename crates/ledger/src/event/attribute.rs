@@ -103,7 +103,7 @@ pub enum Attribute {
     /// The [`Transfers`](crate::transfers::Transfers) of alerts from and to other incidents.
     Transfers,
     /// Marks a hypothesis as a root cause that a person has put into words. Setting it, to how the
-    /// trigger caused the impact, makes that the text of the hypothesis. Its title then heads the report.
+    /// trigger caused the impact, makes that the text of the hypothesis.
     Conclusion,
     /// The words that are offered to the person who writes the [`Self::Conclusion`].
     DraftConclusion,
@@ -129,6 +129,12 @@ pub enum Attribute {
     Lookback,
     /// The [`ChartLevel`](crate::episodes::ChartLevel) of an incident without an alert.
     Level,
+    /// The IDs of the actions that a person has named as the fix, separated by spaces, or `none`.
+    Fixes,
+    /// The periods of impact that a person has chosen. See [`resolution`](crate::resolution).
+    ImpactPeriods,
+    /// The title of the post-mortem, which all its root causes share.
+    ReportTitle,
     /// `true` if a finding describes the incident's impact, whichever hypothesis is right.
     DescribesImpact,
 }
@@ -202,6 +208,9 @@ impl Attribute {
             Self::AlertRule => "alert rule",
             Self::Episodes => "list of episodes",
             Self::Level => "level",
+            Self::Fixes => "list of fixes",
+            Self::ImpactPeriods => "list of periods of impact",
+            Self::ReportTitle => "title of the report",
             Self::DescribesImpact => "impact mark",
             Self::Lookback => "history of the alert",
             Self::SetAside => "choice of unrelated episodes",
@@ -237,6 +246,9 @@ impl Attribute {
             | Self::AlertGaps
             | Self::Lookback
             | Self::Level
+            | Self::Fixes
+            | Self::ImpactPeriods
+            | Self::ReportTitle
             | Self::StoredVersion
             | Self::PostMortemOwner => item.is_none(),
             Self::Title => item.is_some(),
@@ -317,7 +329,7 @@ impl Attribute {
     }
 
     pub(crate) fn is_searchable(self) -> bool {
-        self.is_prose() || matches!(self, Self::Title | Self::KeyFigures)
+        self.is_prose() || matches!(self, Self::Title | Self::ReportTitle | Self::KeyFigures)
     }
 }
 

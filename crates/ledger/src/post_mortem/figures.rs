@@ -6,24 +6,57 @@ use super::sections::prose;
 use crate::event::Material;
 use crate::id::{AnyId, EvidenceId};
 use crate::proof::ProofRequest;
-use crate::rules::{supporting_results, symptom_results};
+use crate::rules::{find_impact_span, list_fixes, supporting_results, symptom_results};
 use crate::state::{Action, Evidence, EvidenceKind, State};
 use crate::text::{Prose, code_span, escape_markdown};
 use crate::view::action_list::{ActionStatus, action_status};
 use crate::view::context::describe_result;
 use evidence::reading::Summary;
+use evidence::time::Window;
 
 /// The chart on page one, which should show the impact over time: the alert's chart, or else a
-/// pinned one, or else the effect of an action that helped, or else the symptom or the cause.
+/// pinned one, or else the effect of an action that helped, or else the symptom or the cause. A result
+/// that spans the impact comes before an effect that shows only a small part of it.
 pub(super) fn choose_key_chart(state: &State) -> Option<ProofRequest> {
     let first_over_time = |ids: Vec<EvidenceId>| {
         ids.into_iter().find(|id| is_over_time(state, *id)).map(ProofRequest::KeyChart)
     };
-    let alert_chart = state.find_fullest_alert_chart();
+    let alert_chart = choose_alert_chart(state);
     first_over_time(alert_chart.into_iter().chain(list_pinned(state)).collect())
+        .or_else(|| first_over_time(list_spanning_results(state)))
         .or_else(|| Some(ProofRequest::Effect(find_measured_fix(state)?.id)))
         .or_else(|| first_over_time(symptom_results(state)))
         .or_else(|| first_over_time(supporting_results(state)))
+}
+
+/// The chosen periods can begin before the alert's chart, and the look-back then shows more of them.
+fn choose_alert_chart(state: &State) -> Option<EvidenceId> {
+    let periods = state.list_chosen_periods();
+    let lookback = state.find_lookback().and_then(|lookback| lookback.chart);
+    let fullest = state.find_fullest_alert_chart()?;
+    // Of equal charts, the last one wins.
+    let charts = lookback.into_iter().chain(state.list_alert_charts()).chain([fullest]);
+    charts.max_by_key(|id| {
+        periods.iter().filter(|period| measure_overlap(state, *id, **period) > 0).count()
+    })
+}
+
+/// The results of the symptom that cover most of the impact. Empty if the effect of the fix does too.
+fn list_spanning_results(state: &State) -> Vec<EvidenceId> {
+    let Some(span) = find_impact_span(state) else { return Vec::new() };
+    let covers_most = |id: &EvidenceId| 2 * measure_overlap(state, *id, span) > span.secs();
+    let effect = find_measured_fix(state).and_then(|fix| fix.measured.as_ref());
+    if effect.is_some_and(|(_, before, _)| covers_most(&before.evidence)) {
+        return Vec::new();
+    }
+    symptom_results(state).into_iter().filter(covers_most).collect()
+}
+
+/// In seconds. It is not positive if the query of `id` lies outside `time`.
+fn measure_overlap(state: &State, id: EvidenceId, time: Window) -> i64 {
+    let queried = state.find_run(id).map(|run| run.query.window);
+    queried
+        .map_or(0, |window| window.end.min(time.end).secs() - window.start.max(time.start).secs())
 }
 
 fn is_over_time(state: &State, id: EvidenceId) -> bool {
@@ -41,7 +74,10 @@ pub(super) fn list_pinned(state: &State) -> Vec<EvidenceId> {
 }
 
 fn find_measured_fix(state: &State) -> Option<&Action> {
-    measured_actions(state).rfind(|action| action_status(state, action).0 == ActionStatus::Improved)
+    let fixes = if state.is_first_edition() { Vec::new() } else { list_fixes(state) };
+    let helped = measured_actions(state)
+        .filter(|action| action_status(state, action).0 == ActionStatus::Improved);
+    helped.max_by_key(|action| fixes.iter().any(|fix| fix.id == action.id))
 }
 
 pub(super) fn first_chart(state: &State, ids: Vec<EvidenceId>) -> Option<Block> {

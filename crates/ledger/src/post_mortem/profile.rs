@@ -10,10 +10,11 @@ use super::{
 };
 use crate::actor::Names;
 use crate::event::{Attribute, Profile};
-use crate::rules::{incident_start, root_causes};
+use crate::rules::incident_start;
 use crate::state::{Incident, State};
 use crate::text::tokens::{Token, tokenize};
 use crate::text::{Prose, images, to_source};
+use crate::view::titles::find_report_title;
 
 /// Builds the post-mortem; `None` before the incident is opened. Only the internal version has
 /// appendices. `numbers` are marked in the text, and listed among the open points.
@@ -109,7 +110,7 @@ fn start_report(state: &State, incident: &Incident, profile: Profile) -> Report 
         facts.push((STATUS.to_owned(), status_label(incident).to_owned()));
         let owner = state.attribute(None, Attribute::PostMortemOwner);
         facts.extend(owner.map(|owner| ("Owner".to_owned(), owner.to_owned())));
-        find_concluded_title(state).unwrap_or(&incident.title).to_owned()
+        find_report_title(state).unwrap_or(&incident.title).to_owned()
     };
     let mut report = Report {
         profile,
@@ -128,12 +129,6 @@ fn start_report(state: &State, incident: &Incident, profile: Profile) -> Report 
         report.mark_published(version);
     }
     report
-}
-
-/// The title that came with the latest conclusion.
-fn find_concluded_title(state: &State) -> Option<&str> {
-    let mut causes = root_causes(state).into_iter().rev();
-    causes.find_map(|cause| state.find_conclusion(cause.id).and(state.title(cause.id)))
 }
 
 fn build_sections(

@@ -6,8 +6,8 @@
 mod actions;
 mod causes;
 
-pub(super) use actions::tag_action;
-pub(super) use causes::{is_still_open, state_hypothesis};
+pub(super) use actions::{list_attempt_details, tag_action};
+pub(super) use causes::{describe_late_trigger, is_still_open, state_hypothesis};
 
 use super::format::{SEVERITY, STATUS, cite, format_severity, status_label};
 use super::report::{Content, KeyFigure, Placement, ReportSection, Statement, SummaryRow};

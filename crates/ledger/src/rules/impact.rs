@@ -7,6 +7,8 @@
 //! For example, errors begin at 10:00, a Recovery entry is at 10:10, an alert fires at 11:02, and
 //! another Recovery entry is at 11:25. The periods are 10:00 to 10:10 and 11:02 to 11:25. With a
 //! further onset at 11:00, the second one starts then.
+//!
+//! The periods that a person has [chosen](crate::resolution) replace all that began before that choice.
 
 use super::{find_relapse, milestone_times};
 use crate::alert::MIN_SCAN_SECS;
@@ -97,9 +99,33 @@ fn list_times(state: &State, is_wanted: impl Fn(&Moment) -> bool) -> Vec<Micros>
     times
 }
 
-/// Oldest first, and empty without an onset. The last one has no end if the investigation was
-/// resumed after its recovery.
+/// Oldest first, and empty without an onset or a choice. The last one has no end if the investigation
+/// was resumed after its recovery.
 pub fn list_impact_periods(state: &State) -> Vec<ImpactPeriod> {
+    let recorded = list_timeline_periods(state);
+    let Some(choice) = state.find_current_answer(Attribute::ImpactPeriods) else { return recorded };
+    let chosen = state.list_chosen_periods().into_iter();
+    let later = recorded.into_iter().filter(|period| choice.stamp.at < period.began);
+    chosen.map(|period| ImpactPeriod::new(period.start, Some(period.end))).chain(later).collect()
+}
+
+/// The time that the key chart should show: the periods of impact and, until a person has chosen
+/// those, the episodes since the onset. It ends at the last known time, even if the impact goes on.
+pub fn find_impact_span(state: &State) -> Option<Window> {
+    if state.is_first_edition() {
+        return None;
+    }
+    let mut periods = list_impact_periods(state);
+    let start = periods.first()?.began;
+    if state.list_chosen_periods().is_empty() {
+        let episodes = state.list_lanes().list_episodes().into_iter();
+        periods.extend(episodes.map(|episode| ImpactPeriod::new(episode.began, episode.stopped)));
+    }
+    let end = periods.iter().map(|period| period.ended.unwrap_or(period.began)).max()?;
+    Some(Window { start, end })
+}
+
+fn list_timeline_periods(state: &State) -> Vec<ImpactPeriod> {
     let (onsets, recoveries) = (list_onsets(state), list_recoveries(state));
     let alerts = if recoveries.is_empty() || state.is_first_edition() {
         Vec::new()
@@ -143,7 +169,7 @@ pub fn find_onset_of(state: &State, window: Window) -> Option<Micros> {
     if relapse.is_some_and(|began| opening.contains(&began)) {
         return relapse;
     }
-    let starts = || list_impact_periods(state).into_iter().map(|period| period.began);
+    let starts = || list_timeline_periods(state).into_iter().map(|period| period.began);
     let begun = starts().filter(|began| *began <= window.end);
     let nearest = begun.min_by_key(|began| began.0.abs_diff(window.start.0));
     let began = nearest.or_else(|| starts().next())?;

@@ -8,11 +8,10 @@
 //! at 10:09, and the end of the impact is unknown until someone adds a Recovery entry.
 
 use super::impact::{has_held, is_alert, list_recoveries};
-use super::{ImpactPeriod, list_impact_periods, milestone_times};
+use super::{list_fixes, list_impact_periods, milestone_times};
 use crate::event::IncidentState;
-use crate::state::{Action, LifecycleChange, LifecycleEntry, State};
+use crate::state::{LifecycleChange, LifecycleEntry, State};
 use crate::timeline::list_triggers;
-use crate::view::action_list::{ActionStatus, action_status};
 use evidence::time::Micros;
 
 /// A team may open an incident some hours after a short impact and then work on it as usual. One
@@ -23,7 +22,7 @@ const MIN_AFTERWARDS_SECS: i64 = 86_400;
 #[non_exhaustive]
 pub struct KeyTimes {
     pub trigger: Option<Micros>,
-    /// The start of the first [period](ImpactPeriod).
+    /// The start of the first [period](super::ImpactPeriod).
     pub impact_began: Option<Micros>,
     /// The first alert of the incident. `None` if a person noticed it.
     pub alert: Option<Micros>,
@@ -37,7 +36,8 @@ pub fn find_key_times(state: &State) -> KeyTimes {
     let [onset, detected, ..] = milestone_times(state);
     let is_copied =
         onset.moment.is_none() && onset.at.map(Micros::secs) == detected.at.map(Micros::secs);
-    let impact_began = if is_copied { None } else { onset.at };
+    let chosen_start = state.list_chosen_periods().first().map(|first| first.start);
+    let impact_began = chosen_start.or(onset.at.filter(|_| !is_copied));
     let detection = detected.moment.and_then(|id| state.moments.get(&id));
     let alert = detected.at.filter(|_| detection.is_none_or(|entry| is_alert(state, entry)));
     let fixes = list_fixes(state);
@@ -80,69 +80,4 @@ pub(crate) fn find_relapse(state: &State) -> Option<Relapse<'_>> {
         .find(|entry| entry.change == LifecycleChange::Status(IncidentState::Investigating))?;
     let declared = newest_first.find(|entry| matches!(entry.change, LifecycleChange::Status(_)))?;
     Some(Relapse { declared, resumed })
-}
-
-/// The actions that are done and not retracted, oldest first.
-pub(crate) fn list_done_actions(state: &State) -> Vec<&Action> {
-    let mut done: Vec<&Action> = state.actions.values().map(AsRef::as_ref).collect();
-    done.retain(|action| action.done.is_some() && state.retraction_of(action.id).is_none());
-    done.sort_by_key(|action| done_at(action));
-    done
-}
-
-fn done_at(action: &Action) -> Option<Micros> {
-    action.done.as_ref().map(|done| done.at)
-}
-
-/// The actions that helped, oldest first. If a period of impact ended and no action is known to
-/// have helped, the last action before its end counts, provided that its effect is unknown. Callers
-/// must show such an action with its status.
-///
-/// Each period has its own fixes. In the last period, actions from before a Mitigated or Resolved
-/// status that did not hold are left out, unless the incident ended again without another action.
-pub fn list_fixes(state: &State) -> Vec<&Action> {
-    let mut done = list_done_actions(state);
-    let periods = list_impact_periods(state);
-    let mut fixes = Vec::new();
-    for (period, next) in periods.iter().zip(periods.iter().skip(1)) {
-        let count = done.partition_point(|action| done_at(action) < Some(next.began));
-        let own: Vec<&Action> = done.drain(..count).collect();
-        fixes.extend(choose_fixes(state, &own, period.ended));
-    }
-    let is_ongoing = state
-        .incident
-        .as_ref()
-        .is_none_or(|incident| incident.state == IncidentState::Investigating);
-    if let Some(relapse) = find_relapse(state) {
-        let is_later = |action: &&Action| done_at(action) > Some(relapse.declared.at);
-        if is_ongoing || done.iter().any(is_later) {
-            done.retain(is_later);
-        }
-    }
-    let end = (!is_ongoing).then(|| find_declared_end(state, &periods).unwrap_or(Micros(i64::MAX)));
-    fixes.extend(choose_fixes(state, &done, end));
-    fixes
-}
-
-/// When the last period was mitigated or resolved.
-fn find_declared_end(state: &State, periods: &[ImpactPeriod]) -> Option<Micros> {
-    let [.., mitigated, resolved] = milestone_times(state);
-    let is_of_last = |at: &Micros| periods.iter().skip(1).all(|period| period.began <= *at);
-    [mitigated.at, resolved.at].into_iter().flatten().find(is_of_last)
-}
-
-/// The fixes among the actions of one period. Without an `end`, only the actions that are known to
-/// have helped count.
-fn choose_fixes<'a>(state: &State, done: &[&'a Action], end: Option<Micros>) -> Vec<&'a Action> {
-    let mut helped = done.to_vec();
-    helped.retain(|action| action_status(state, action).0 == ActionStatus::Improved);
-    if !helped.is_empty() || end.is_none() {
-        return helped;
-    }
-    let last = done.iter().copied().rfind(|action| done_at(action) <= end);
-    let is_unknown = |action: &&Action| {
-        let (status, _) = action_status(state, action);
-        matches!(status, ActionStatus::NotMeasured | ActionStatus::Inconclusive)
-    };
-    last.into_iter().filter(is_unknown).collect()
 }

@@ -51,10 +51,11 @@ pub fn milestone_times(state: &State) -> [MilestoneTime; 5] {
     };
     let onset = assigned(Milestone::Onset).map(|moment| moment.occurred.at).or(incident_onset);
     let first_response = find_first_response(state, onset);
+    let earliest = find_early_warning(state, onset).or(onset);
     let time_of = |milestone| match assigned(milestone) {
         Some(moment) => Some(moment.occurred.at),
         None if milestone == Milestone::Responding => first_response,
-        None => automatic_time(state, milestone, onset),
+        None => automatic_time(state, milestone, earliest),
     };
     Milestone::ALL.map(|milestone| {
         let moment = assigned(milestone);
@@ -67,7 +68,8 @@ pub fn milestone_times(state: &State) -> [MilestoneTime; 5] {
                     .into_iter()
                     .filter(|other| *other > milestone)
                     .filter_map(time_of);
-                onset.is_none_or(|onset| onset <= *at) && later.all(|later| *at <= later)
+                let start = if milestone < Milestone::Mitigated { earliest } else { onset };
+                start.is_none_or(|start| start <= *at) && later.all(|later| *at <= later)
             };
             time_of(milestone).filter(|at| moment.is_some() || is_in_order(at))
         };
@@ -79,6 +81,18 @@ pub fn milestone_times(state: &State) -> [MilestoneTime; 5] {
             since_onset_secs: since.filter(|_| milestone != Milestone::Onset),
         }
     })
+}
+
+/// The last alert before the incident was opened, if the impact began only after that opening.
+fn find_early_warning(state: &State, onset: Option<Micros>) -> Option<Micros> {
+    let opened = state.incident.as_ref()?.opened.at;
+    if onset? <= opened || state.is_first_edition() {
+        return None;
+    }
+    let alerts = state
+        .timeline_entries()
+        .filter(|entry| entry.kind == MomentKind::Alert && state.retraction_of(entry.id).is_none());
+    alerts.map(|entry| entry.occurred.at).filter(|at| *at <= opened).max()
 }
 
 /// When the incident reached a milestone, unless its status has since gone back. It was detected by

@@ -7,7 +7,8 @@ use crate::id::{ActionId, ActorId};
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{
     MeasurementStage, Verdict, describe_change, describe_effect, early_verdict,
-    find_competing_change, measured_verdict, measurement_stage, stated_afterwards,
+    find_competing_change, list_done_actions, measured_verdict, measurement_stage,
+    stated_afterwards,
 };
 use crate::state::{Action, State};
 use crate::text::Prose;
@@ -198,6 +199,9 @@ pub fn action_status(state: &State, action: &Action) -> (ActionStatus, Option<Ou
 /// The outcome without its caveats, such as `Better, but still failing`.
 pub fn name_outcome(state: &State, action: &Action) -> String {
     match (find_current_assessment(state, action), action_status(state, action).0) {
+        (_, ActionStatus::Improved) if has_helped_for_a_time(state, action) => {
+            "Helped for a time".to_owned()
+        }
         (Some(assessment), _) => assessment.name_verdict(),
         (None, ActionStatus::Inconclusive) => describe_inconclusive(state, action),
         (None, ActionStatus::NotMeasured) if action.expects.is_some() => {
@@ -222,7 +226,34 @@ pub fn is_better_but_failing(state: &State, action: &Action) -> bool {
         found.judgement == Judgement::StillFailing
             || found.judgement == Judgement::Recovered && found.failed_again_at.is_some()
             || found.find_quiet().is_some()
+            || has_helped_for_a_time(state, action)
     })
+}
+
+/// Whether the measurement of a later action found the same metric nearer to its old level than to the
+/// improved one. Without a rule, nothing else tells of a relapse after the measured window.
+pub(crate) fn has_helped_for_a_time(state: &State, action: &Action) -> bool {
+    let Some((_, metric)) = &action.expects else { return false };
+    let improvement = find_current_assessment(state, action).filter(|own| {
+        own.rules.is_none()
+            && own.failed_again_at.is_none()
+            && own.judgement.to_status() == ActionStatus::Improved
+    });
+    let Some(Assessment { before: Some(failing), after: Some(improved), series, .. }) = improvement
+    else {
+        return false;
+    };
+    let mut levels = list_done_actions(state).into_iter().filter_map(|other| {
+        other.expects.as_ref().filter(|(_, effect)| {
+            effect.source == metric.source && effect.ask.text() == metric.ask.text()
+        })?;
+        state.find_assessment(other).filter(|found| found.series == series)?.before
+    });
+    !state.is_first_edition()
+        && levels.any(|later| {
+            improved.window.end <= later.window.start
+                && (later.value - failing.value).abs() < (later.value - improved.value).abs()
+        })
 }
 
 /// What a reader of [`name_outcome`] must know too.

@@ -466,6 +466,11 @@ fn describe_edit_event(context: &ViewContext<'_>, event: &Event) -> Description 
         {
             row(*item, "marked as impact", "")
         }
+        Event::AttributeSet { attribute: Attribute::ImpactPeriods, value, .. }
+            if !value.is_empty() =>
+        {
+            row(None, "periods of impact chosen", &format!("{} in all", value.split(' ').count()))
+        }
         Event::AttributeSet { item, attribute: Attribute::Conclusion, .. } => {
             row(*item, "marked as the root cause", "")
         }

@@ -13,12 +13,12 @@ use crate::stale::{
 };
 use crate::state::{Action, AuthoredText, Done, Hypothesis, Question, State};
 use crate::steps::StepRole;
-use crate::text::{citations, headline, skip_cited_lines};
+use crate::text::{citations, headline, lead, skip_cited_lines};
 use crate::view::action_list::{
     ActionStatus, action_status, describe_status, find_current_assessment, is_better_but_failing,
     pending_actions,
 };
-use crate::view::titles::{Statement, StepText, is_copy_of_finding};
+use crate::view::titles::{Statement, StepText, find_report_title, is_copy_of_finding};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 
@@ -128,7 +128,7 @@ pub(crate) fn quote_root_causes(state: &State) -> String {
 pub struct ConclusionDraft {
     /// Markdown.
     pub text: String,
-    /// Plain text.
+    /// The title of the report, as plain text.
     pub title: String,
 }
 
@@ -136,7 +136,7 @@ pub struct ConclusionDraft {
 /// retracted, or else from the hypothesis and its trigger, cause and effect steps.
 pub fn draft_conclusion(state: &State, hypothesis: &Hypothesis) -> ConclusionDraft {
     let id = hypothesis.id;
-    let title = state.title(id).map(str::to_owned);
+    let title = find_report_title(state).or(state.title(id)).map(str::to_owned);
     if state.find_conclusion(id).is_some() {
         return ConclusionDraft { text: hypothesis.text.clone(), title: title.unwrap_or_default() };
     }
@@ -160,8 +160,15 @@ pub fn draft_conclusion(state: &State, hypothesis: &Hypothesis) -> ConclusionDra
     let claim = quote(&Statement::of(state, hypothesis).cause);
     ConclusionDraft {
         text: suggested.map_or_else(|| sentences.join(" "), str::to_owned),
-        title: title.unwrap_or_else(|| headline(&claim, MAX_TITLE_CHARS)),
+        title: title.unwrap_or_else(|| draft_title(&claim)),
     }
+}
+
+/// Empty if the claim would have to be cut within a clause. The incident's title then heads the report.
+fn draft_title(claim: &str) -> String {
+    let whole = headline(claim, usize::MAX);
+    let title = lead(&whole, MAX_TITLE_CHARS).trim_end_matches('.');
+    if title.chars().count() <= 2 * MAX_TITLE_CHARS { title.to_owned() } else { String::new() }
 }
 
 fn offer(

@@ -229,6 +229,8 @@ pub fn onset(state: &State) -> Option<Micros> {
 /// Resolves the requested window. The default ignores retractions and entries long before the
 /// onset, which can be months away and would compress the rest.
 fn resolve_window(items: &[Item], params: TimelineParams, onset: Option<Micros>) -> Option<Window> {
+    /// In lengths of the incident. With an earlier trigger, the incident would get too little of the width.
+    const MAX_TRIGGER_LEAD: i64 = 3;
     let onset =
         onset.filter(|_| params.axis == Axis::Occurred).map(|at| at.plus_secs(-LEAD_IN_SECS));
     let is_in_incident = |item: &&Item| {
@@ -238,6 +240,12 @@ fn resolve_window(items: &[Item], params: TimelineParams, onset: Option<Micros>)
     let default = match (params.from, params.to) {
         (Some(start), Some(end)) => Window { start, end },
         _ => extent(items.iter().filter(is_in_incident), params.axis)
+            .and_then(|incident| {
+                let earliest = incident.start.plus_secs(-MAX_TRIGGER_LEAD * incident.secs());
+                let is_shown =
+                    |item: &&Item| is_in_incident(item) || item.is_trigger() && earliest <= item.at;
+                extent(items.iter().filter(is_shown), params.axis)
+            })
             .or_else(|| extent(items, params.axis))?,
     };
     let start = params.from.unwrap_or(default.start);

@@ -4,7 +4,9 @@
 //! from a finding has only a copy of that finding as its text. Until a person concludes, its first
 //! current cause or trigger step names it, so that it follows an amendment or a retraction.
 
+use crate::event::Attribute;
 use crate::id::{AnyId, FindingId};
+use crate::rules::root_causes;
 use crate::state::{Hypothesis, State};
 use crate::steps::{Step, StepRole};
 use crate::text::{escape_markdown, headline, skip_cited_lines};
@@ -92,6 +94,15 @@ pub fn derive_title(state: &State, hypothesis: &Hypothesis) -> Option<String> {
         return None;
     }
     Some(headline(&cause, MAX_TITLE_CHARS))
+}
+
+/// The title that a person gave the report, or else that of its first conclusion. It names a cause, so
+/// it applies only while a conclusion stands.
+pub(crate) fn find_report_title(state: &State) -> Option<&str> {
+    let mut concluded = root_causes(state);
+    concluded.retain(|cause| state.find_conclusion(cause.id).is_some());
+    let given = state.attribute(None, Attribute::ReportTitle).filter(|_| !concluded.is_empty());
+    given.or_else(|| concluded.iter().find_map(|cause| state.title(cause.id)))
 }
 
 /// Plain text. A title that was shortened ends in an ellipsis.

@@ -91,6 +91,9 @@ impl End {
 /// `None` if the onset was only copied from the alert.
 fn find_start(state: &State) -> Option<Occurred> {
     let began = find_key_times(state).impact_began?;
+    if !state.list_chosen_periods().is_empty() {
+        return Some(find_recorded_time(state, began));
+    }
     let [onset, ..] = milestone_times(state);
     if let Some(entry) = onset.moment.and_then(|id| state.moments.get(&id)) {
         return Some(entry.occurred);

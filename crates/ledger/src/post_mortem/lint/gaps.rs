@@ -2,7 +2,7 @@
 //!
 //! These are open points too. The released [`Lint`](super::Lint) cannot grow, so they are sentences.
 
-use crate::post_mortem::summary::{format_minute, has_lost_summary};
+use crate::post_mortem::summary::{describe_late_trigger, format_minute, has_lost_summary};
 use crate::rules::impact::list_recoveries;
 use crate::rules::{ImpactPeriod, list_impact_periods};
 use crate::state::State;
@@ -19,6 +19,10 @@ pub(crate) fn list_gaps(state: &State) -> Vec<String> {
     }
     if has_lost_summary(state) {
         gaps.push("The report has no summary, because the last status is out of date.".to_owned());
+    }
+    gaps.extend(describe_late_trigger(state));
+    if !state.list_chosen_periods().is_empty() {
+        return gaps;
     }
     let (periods, recoveries) = (list_impact_periods(state), list_recoveries(state));
     for (position, period) in periods.iter().enumerate() {

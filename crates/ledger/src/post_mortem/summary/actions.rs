@@ -1,5 +1,6 @@
 //! The row "Fix", and the rows of the actions that are not known to be one.
 
+use super::causes::tag_unconfirmed;
 use super::section_text;
 use crate::event::{Attribute, Part, Profile};
 use crate::evidence_title::title_without_query;
@@ -7,8 +8,10 @@ use crate::post_mortem::format::{capitalize, cite, single_line};
 use crate::post_mortem::report::{Statement, SummaryRow, Tag, TagTone};
 use crate::post_mortem::sections::heading;
 use crate::post_mortem::timeline::TimeFormat;
-use crate::post_mortem::wording::join_sentences;
-use crate::rules::{MeasurementStage, list_done_actions, list_fixes, measurement_stage};
+use crate::post_mortem::wording::{count_of, join_sentences};
+use crate::rules::{
+    MeasurementStage, are_fixes_drafted, list_done_actions, list_fixes, measurement_stage,
+};
 use crate::state::{Action, State};
 use crate::text::code_span;
 use crate::view::action_list::{
@@ -18,39 +21,76 @@ use crate::view::action_list::{
 use crate::view::context::describe_result;
 use evidence::reading::Headline;
 
-pub(super) fn list_rows(state: &State, profile: Profile) -> [SummaryRow; 4] {
+pub(super) fn list_rows(state: &State, profile: Profile) -> Vec<SummaryRow> {
     let describe = |actions: Vec<&Action>| -> Vec<Statement> {
         let describe = |action| {
             [Some(describe_action(state, action, profile)), quote_command(action, profile)]
         };
         actions.into_iter().flat_map(describe).flatten().collect()
     };
-    let in_vain =
+    let mut in_vain =
         list_done(state, |status| matches!(status, ActionStatus::NoEffect | ActionStatus::Worse));
     let mut unclear =
         list_done(state, |status| !matches!(status, ActionStatus::NoEffect | ActionStatus::Worse));
     let written = section_text(state, Part::Actions);
     let mut fixes = list_fixes(state);
-    if written.is_some() {
+    if written.is_some() && state.find_named_fixes().is_none() {
         // The written text may not mention an action whose effect is unknown, so such an action
         // keeps its own row.
         fixes.retain(|fix| action_status(state, fix).0 == ActionStatus::Improved);
     }
-    unclear.retain(|action| fixes.iter().all(|fix| fix.id != action.id));
-    let fixes = match written {
+    for attempts in [&mut unclear, &mut in_vain] {
+        attempts.retain(|action| fixes.iter().all(|fix| fix.id != action.id));
+    }
+    let mut fixes = match written {
         Some(text) => {
             let commands = fixes.iter().filter_map(|fix| quote_command(fix, profile));
             std::iter::once(Statement::new(text)).chain(commands).collect()
         }
+        None if are_fixes_drafted(state) => {
+            describe(fixes).into_iter().map(mark_as_draft).collect()
+        }
+        None if fixes.is_empty() && state.find_named_fixes().is_some() => {
+            vec![Statement::new("No recorded action was named as the fix.")]
+        }
         None => describe(fixes),
     };
+    if profile == Profile::Internal && leaves_attempts_to_timeline(state) {
+        let count = unclear.drain(..).chain(in_vain.drain(..)).count();
+        if let Some(last) = fixes.last_mut().filter(|_| count > 0) {
+            let attempts = count_of(count, "other action", "other actions");
+            last.remark =
+                join_sentences([last.remark.clone(), format!("The timeline has {attempts}.")]);
+        }
+    }
     let unclear_label = if fixes.is_empty() { "Actions taken" } else { "Also done" };
-    [
+    vec![
         SummaryRow::new("resolution", heading(Part::Actions), fixes),
         SummaryRow::new("unclear", unclear_label, describe(unclear)),
         SummaryRow::new("no-help", "Did not help", describe(in_vain)),
         SummaryRow::new("pending", "Not done yet", describe(pending_actions(state).collect())),
     ]
+}
+
+/// Without a fix, page one says what was tried. So does the management version, which has no timeline.
+fn leaves_attempts_to_timeline(state: &State) -> bool {
+    !state.is_first_edition() && !list_fixes(state).is_empty()
+}
+
+/// The note on the outcome and the command of an attempt, unless page one has them.
+pub(in crate::post_mortem) fn list_attempt_details(state: &State, action: &Action) -> Vec<String> {
+    let note = state.attribute(Some(action.id.into()), Attribute::OutcomeNote).map(single_line);
+    let details = Vec::from_iter(note.into_iter().chain(action.command.lines().map(code_span)));
+    if details.is_empty() || leaves_attempts_to_timeline(state) { details } else { Vec::new() }
+}
+
+/// The outcome moves from the tag into the remark. A command has no tag, and stays as it is.
+fn mark_as_draft(mut statement: Statement) -> Statement {
+    if let Some(outcome) = statement.tag.take() {
+        statement.remark = join_sentences([format!("{}.", outcome.text), statement.remark]);
+        statement.tag = Some(tag_unconfirmed());
+    }
+    statement
 }
 
 /// Only the internal version has commands.

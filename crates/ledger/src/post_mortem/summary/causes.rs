@@ -11,13 +11,16 @@ use crate::post_mortem::verdicts::choose_result;
 use crate::post_mortem::wording::{cite_remaining, count_of, join_sentences};
 use crate::rules::{
     HypothesisState, TestResult, contributing_factors, evidence_behind, explanations,
-    has_tested_rival, is_candidate, root_causes, state_of, supporting_findings, test_result,
+    find_key_times, has_tested_rival, is_candidate, root_causes, state_of, supporting_findings,
+    test_result,
 };
 use crate::state::{Hypothesis, State};
 use crate::steps::StepRole;
 use crate::text::escape_markdown;
 use crate::view::steps::{list_shown_steps, list_steps};
 use crate::view::titles::{self, is_copy_of_finding};
+use evidence::display::format_duration;
+use evidence::time::Micros;
 use std::collections::BTreeSet;
 
 const UNKNOWN_CAUSE: &str = "The root cause has not been identified.";
@@ -88,7 +91,7 @@ pub(super) fn quote_steps(
     statements
 }
 
-fn tag_unconfirmed() -> Tag {
+pub(super) fn tag_unconfirmed() -> Tag {
     Tag::new("Not confirmed", TagTone::Doubtful)
 }
 
@@ -101,10 +104,23 @@ fn mark_if_unconfirmed(state: &State, statements: &mut [Statement]) {
     }
 }
 
+/// A sentence for a trigger that is dated after its own impact. Only a person knows which time is wrong.
+pub(in crate::post_mortem) fn describe_late_trigger(state: &State) -> Option<String> {
+    let times = find_key_times(state);
+    let delay_secs = times.trigger?.secs() - times.impact_began?.secs();
+    (delay_secs > 0 && !state.is_first_edition()).then(|| {
+        let delay = format_duration(Micros::from_secs(delay_secs).0);
+        format!(
+            "The trigger is dated {delay} after the impact began, so one of the two times is off."
+        )
+    })
+}
+
 fn describe_triggers(state: &State, quoted: &mut BTreeSet<FindingId>) -> Vec<Statement> {
     let mut statements = quote_steps(state, StepRole::Trigger, quoted);
     mark_if_unconfirmed(state, &mut statements);
-    if !statements.is_empty() {
+    if let Some(last) = statements.last_mut() {
+        last.remark = describe_late_trigger(state).unwrap_or_default();
         return statements;
     }
     let hypotheses = state.hypotheses.values();

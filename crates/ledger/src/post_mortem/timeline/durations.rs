@@ -62,10 +62,16 @@ pub(in crate::post_mortem) fn list_durations(state: &State) -> Vec<KeyFigure> {
     let figures = [
         lasted.or_else(|| measure_until(state, start, end).filter(|_| periods.len() <= 1)),
         between(trigger, start),
-        between(impact, detection),
+        between(find_detected_impact(state, detection).unwrap_or(impact), detection),
         to_fix,
     ];
     figures.into_iter().flatten().collect()
+}
+
+/// The start of the chosen period that was detected. Earlier episodes had alerts of their own.
+fn find_detected_impact(state: &State, detection: Point) -> Option<Point> {
+    let mut starts = state.list_chosen_periods().into_iter().map(|period| Some(period.start));
+    starts.rfind(|start| *start <= detection.at).map(|start| Point::new("impact", start))
 }
 
 /// The last fix of the period that `start` is in. A later one would add healthy time.
@@ -78,7 +84,7 @@ fn find_fix(state: &State, periods: &[ImpactPeriod], start: Option<Micros>) -> O
 /// `None` unless every period has a length.
 fn measure_impact(state: &State, periods: &[ImpactPeriod]) -> Option<Prose> {
     let onsets = list_onsets(state);
-    let mut total = Length { secs: 0, is_exact: true };
+    let mut total = Length { secs: 0, is_exact: state.list_chosen_periods().is_empty() };
     for period in periods {
         let length = Length::between(state, period.began, period.ended?)?;
         // An alert only approximates the start of the period that it opens.
@@ -161,5 +167,6 @@ fn is_exact(state: &State, at: Micros) -> bool {
         let is_precise = matches!(entry.occurred.precision, Precision::Second | Precision::Minute);
         entry.occurred.at == at && !is_precise
     };
-    !is_estimated_onset && !state.timeline_entries().any(is_vague)
+    let is_episode = state.list_chosen_periods().iter().any(|period| period.start == at);
+    !is_estimated_onset && !is_episode && !state.timeline_entries().any(is_vague)
 }

@@ -1,29 +1,31 @@
 //! The post-mortem's timeline: changes, alerts, milestones and actions.
 //!
-//! Every milestone, trigger, pinned entry and completed action has a row. Other entries fill what
+//! Every milestone, trigger, pinned entry, cited change and action has a row. Other entries fill what
 //! room is left: changes before alerts before the rest, and each nearest to the onset first. Findings
 //! have no row, because when one was recorded says nothing about the incident.
 
 use super::times::TimeFormat;
 use crate::actor::Names;
-use crate::event::{EntryType, IncidentState, Milestone, MomentKind, Occurred, Profile};
+use crate::event::{EntryType, IncidentState, Milestone, MomentKind, Occurred, Precision, Profile};
 use crate::id::{AnyId, FindingId};
 use crate::post_mortem::account::{quote_step, tag_dispute};
 use crate::post_mortem::format::{single_line, with_citations};
 use crate::post_mortem::references::place_proof;
 use crate::post_mortem::report::{Tag, TagTone, TimelineRow};
-use crate::post_mortem::summary::tag_action;
+use crate::post_mortem::summary::{list_attempt_details, tag_action};
+use crate::post_mortem::wording::join_sentences;
 use crate::proof::ProofRequest;
 use crate::rules::impact::FURTHER_ONSET_LABEL;
 use crate::rules::{
-    are_alike, explanations, find_key_times, incident_start, is_change, list_done_actions,
-    list_fixes, list_impact_periods, milestone_times, root_causes, ruled_out_at,
+    are_alike, are_fixes_drafted, explanations, find_key_times, incident_start, is_change,
+    list_done_actions, list_fixes, list_impact_periods, milestone_times, root_causes, ruled_out_at,
 };
 use crate::solo::is_notification;
 use crate::state::{Action, LifecycleChange, Moment, State};
 use crate::steps::StepRole;
 use crate::text::{Prose, escape_markdown};
-use crate::timeline::{Trigger, list_triggers};
+use crate::timeline::{Trigger, is_entry_cited, list_cited_changes, list_triggers};
+use crate::view::action_list::pending_actions;
 use crate::view::steps::list_steps;
 use crate::view::titles::StepText;
 use evidence::time::Micros;
@@ -59,6 +61,11 @@ pub(in crate::post_mortem) fn list_rows(
     let unlisted = triggers.iter().filter(|trigger| trigger.entry.is_none());
     rows.extend(unlisted.filter_map(|trigger| describe_unlisted_trigger(state, trigger)));
     rows.extend(list_actions(state));
+    if !state.is_first_edition() {
+        rows.extend(list_scanned_changes(state, &triggers));
+        rows.extend(list_approvals(state));
+        rows.extend(list_chosen_periods(state));
+    }
     rows.extend(list_automatic_rows(state));
     rows.sort_by_key(|row| row.occurred.at);
 
@@ -106,6 +113,7 @@ fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
             || periods.iter().skip(1).any(|period| period.began == entry.occurred.at)
             || triggers.iter().any(|trigger| trigger.entry == Some(entry.id))
             || state.entry_type(entry.id) == Some(EntryType::Recovery)
+            || !state.is_first_edition() && is_change(state, entry) && is_entry_cited(state, entry)
     };
     let current = state.timeline_entries().filter(|entry| state.retraction_of(entry.id).is_none());
     let actions = list_done_actions(state);
@@ -221,7 +229,12 @@ fn list_actions(state: &State) -> Vec<Row> {
     let describe = |action: &Action| {
         let text = format!("{} ({})", single_line(&action.text), action.id);
         let mut row = Row::new(action.done.as_ref()?.at, text);
-        if fixes.iter().any(|fix| fix.id == action.id) {
+        if fixes.iter().all(|fix| fix.id != action.id) {
+            row.text =
+                join_sentences([row.text].into_iter().chain(list_attempt_details(state, action)));
+        } else if are_fixes_drafted(state) {
+            row.tags.push(Tag::new("Fix, not confirmed", TagTone::Doubtful));
+        } else {
             row.tags.push(Tag::new("Fix", TagTone::Good));
         }
         row.tags.push(tag_action(state, action));
@@ -233,12 +246,47 @@ fn list_actions(state: &State) -> Vec<Row> {
     list_done_actions(state).into_iter().filter_map(describe).collect()
 }
 
+fn list_scanned_changes(state: &State, triggers: &[Trigger]) -> Vec<Row> {
+    let mut changes = list_cited_changes(state);
+    changes.retain(|change| triggers.iter().all(|trigger| trigger.at.secs() != change.at.secs()));
+    changes.into_iter().map(|change| Row::new(change.at, change.text)).collect()
+}
+
+/// An action that is done has its own row, and nobody reviewed one that was added as a to-do.
+fn list_approvals(state: &State) -> impl Iterator<Item = Row> {
+    pending_actions(state).filter(|action| !action.is_added_as_to_do()).filter_map(|action| {
+        let (approval, ..) = action.decided.as_ref()?;
+        Some(Row::new(
+            approval.at,
+            format!("Approved: {} ({})", single_line(&action.text), action.id),
+        ))
+    })
+}
+
+/// Periods that would crowd out the rest share one row.
+fn list_chosen_periods(state: &State) -> Vec<Row> {
+    let describe = |start: Micros, end: Micros, text: String| Row {
+        occurred: Occurred { until: Some(end), ..Occurred::point(start, Precision::About) },
+        ..Row::new(start, text)
+    };
+    match state.list_chosen_periods().as_slice() {
+        all @ [first, .., last] if all.len() > MAX_ENTRIES => {
+            vec![describe(first.start, last.end, format!("**{} periods of impact**", all.len()))]
+        }
+        all => all
+            .iter()
+            .map(|period| describe(period.start, period.end, "**Period of impact**".to_owned()))
+            .collect(),
+    }
+}
+
 /// The key times that have no entry, and the decisions that changed the incident's status.
 fn list_automatic_rows(state: &State) -> Vec<Row> {
     let mut rows = Vec::new();
     let [onset, ..] = milestone_times(state);
     if let Some(at) = find_key_times(state).impact_began
         && onset.moment.is_none()
+        && state.list_chosen_periods().is_empty()
     {
         let basis = state.qualify_onset().map(|basis| format!(" ({basis})")).unwrap_or_default();
         rows.push(Row::new(at, format!("**Impact began**{basis}")));

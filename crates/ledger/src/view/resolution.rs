@@ -1,0 +1,105 @@
+//! The choices that resolving an incident offers. [`crate::resolution`] reads the answers.
+
+use crate::episodes::Quiet;
+use crate::id::ActionId;
+use crate::rules::impact::{list_onsets, list_recoveries};
+use crate::rules::{find_key_times, has_lost_hypothesis, list_done_actions, list_fixes};
+use crate::state::{Action, State};
+use crate::text::headline;
+use crate::view::action_list::{
+    ActionStatus, action_status, find_current_assessment, is_better_but_failing, name_outcome,
+};
+use evidence::display::format_duration;
+use evidence::time::{Micros, Window};
+
+/// An onset and an episode that begin within two slow scrapes of each other date the same event.
+const SAME_START_SECS: u64 = 120;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct FixChoice {
+    pub id: ActionId,
+    /// The whole action, as plain text.
+    pub text: String,
+    pub done: Micros,
+    /// An improvement that is in doubt is `Mixed`.
+    pub status: ActionStatus,
+    pub outcome: String,
+    pub is_selected: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct PeriodChoice {
+    pub period: Window,
+    pub is_selected: bool,
+}
+
+/// The actions that are done, newest first.
+pub fn list_fix_choices(state: &State) -> Vec<FixChoice> {
+    let fixes = list_fixes(state);
+    let is_answered = state.find_named_fixes().is_some();
+    let describe = |action: &Action| {
+        let assessment = find_current_assessment(state, action);
+        let quiet = assessment.as_ref().and_then(|found| found.find_quiet());
+        let lasted =
+            assessment.and_then(|found| Some(found.failed_again_at?.0 - found.recovered_at?.0));
+        let is_refuted = has_lost_hypothesis(state, action);
+        let (status, caveat) = action_status(state, action);
+        let mut notes = vec![name_outcome(state, action)];
+        notes.extend(caveat.map(|caveat| caveat.label().to_owned()));
+        notes.extend(quiet.map(Quiet::describe_pauses));
+        notes.extend(lasted.map(|time| format!("failed again {} later", format_duration(time))));
+        notes.extend(is_refuted.then(|| "its hypothesis no longer stands".to_owned()));
+        Some(FixChoice {
+            id: action.id,
+            text: headline(&action.text, usize::MAX),
+            done: action.done.as_ref()?.at,
+            status: if is_better_but_failing(state, action) { ActionStatus::Mixed } else { status },
+            outcome: notes.join("; "),
+            is_selected: fixes.iter().any(|fix| fix.id == action.id)
+                || quiet.is_some() && !is_refuted && !is_answered,
+        })
+    };
+    list_done_actions(state).into_iter().rev().filter_map(describe).collect()
+}
+
+/// The periods that were chosen, and the other episodes, oldest first. Until a person has chosen, all
+/// are selected but those that had ended before the trigger.
+pub fn list_period_choices(state: &State) -> Vec<PeriodChoice> {
+    let (chosen, trigger) = (state.list_chosen_periods(), find_key_times(state).trigger);
+    let mut choices =
+        Vec::from_iter(chosen.iter().map(|&period| PeriodChoice { period, is_selected: true }));
+    for period in list_ended_episodes(state).unwrap_or_default() {
+        if chosen.iter().all(|other| other.end <= period.start || period.end <= other.start) {
+            let is_selected = chosen.is_empty() && trigger < Some(period.end);
+            choices.push(PeriodChoice { period, is_selected });
+        }
+    }
+    choices.sort_by_key(|choice| choice.period.start);
+    choices
+}
+
+/// Whether the episodes are the default. Times that a person has entered are better, and notifications
+/// alone lag behind the impact.
+pub fn prefers_episodes(state: &State) -> bool {
+    let is_entered = state.qualify_onset().is_none() || !list_recoveries(state).is_empty();
+    !state.list_chosen_periods().is_empty()
+        || !is_entered && state.list_lanes().find_known_end().is_some()
+}
+
+/// `None` while one goes on, since recording only the others would end the impact.
+fn list_ended_episodes(state: &State) -> Option<Vec<Window>> {
+    let onsets = list_onsets(state);
+    let mut periods: Vec<Window> = Vec::new();
+    for episode in state.list_lanes().list_episodes() {
+        let end = episode.find_recovery()?;
+        let free = periods.last().map(|last| last.end).unwrap_or_default()..end;
+        let is_same = |at: &Micros| {
+            free.contains(at) && at.secs().abs_diff(episode.began.secs()) <= SAME_START_SECS
+        };
+        let start = onsets.iter().map(|onset| onset.at).find(is_same).unwrap_or(episode.began);
+        periods.extend((start.secs() < end.secs()).then_some(Window { start, end }));
+    }
+    Some(periods)
+}
