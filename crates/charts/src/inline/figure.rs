@@ -32,12 +32,13 @@ use course::draw_courses;
 use evidence::display::{format_count, format_grouped};
 use evidence::promql::split_by_metric;
 use evidence::reading::Series;
-use evidence::time::Micros;
+use evidence::time::{Micros, Window};
 use ledger::episodes::Episode;
 use ledger::id::EvidenceId;
 use ledger::proof::{Proof, ProofContent};
 use ledger::rules::{
-    ImpactPeriod, KeyTimes, find_key_times, incident_start, list_fixes, list_impact_periods,
+    ImpactPeriod, KeyTimes, find_impact_span, find_key_times, incident_start, list_fixes,
+    list_impact_periods,
 };
 use ledger::state::State;
 use metrics::MetricLines;
@@ -64,6 +65,10 @@ pub struct FigureOptions {
     pub is_key_chart: bool,
     /// The value at which the alert fires, if the figure shows what the alert watches.
     pub threshold: Option<f64>,
+    /// The time that the key chart keeps in view.
+    pub impact_span: Option<Window>,
+    /// When the last episode before that time ended. The key chart shows nothing older.
+    pub earlier_episode_end: Option<Micros>,
 }
 
 impl FigureOptions {
@@ -83,7 +88,18 @@ impl FigureOptions {
     }
 
     pub fn for_key_chart(state: &State) -> Self {
-        Self { is_key_chart: true, episodes: Vec::new(), ..Self::for_claim(state, "") }
+        let impact_span = find_impact_span(state);
+        let episodes = state.list_lanes().list_episodes();
+        let ends = episodes.iter().filter_map(|episode| episode.cleared);
+        let earlier_episode_end =
+            impact_span.and_then(|span| ends.filter(|end| *end < span.start).max());
+        Self {
+            is_key_chart: true,
+            impact_span,
+            earlier_episode_end,
+            episodes: Vec::new(),
+            ..Self::for_claim(state, "")
+        }
     }
 
     fn list_periods(&self) -> Vec<ImpactPeriod> {

@@ -12,7 +12,7 @@ use api::error::ApiError;
 use evidence::time::{Micros, Window};
 use ledger::alert::AFTERMATH_SECS;
 use ledger::episodes::Episode;
-use ledger::event::{CitationKind, Cite, Effect, EntryType, Event, IncidentState};
+use ledger::event::{Attribute, CitationKind, Cite, Effect, EntryType, Event, IncidentState};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::rules::{incident_start, list_further_onset_events, list_impact_periods};
 use ledger::state::{LifecycleChange, Stamp, State};
@@ -49,6 +49,8 @@ impl Engine {
             matches!(entry.change, LifecycleChange::Status(status) if status != IncidentState::Investigating)
         });
         let stamps = changes.iter().map(|change| &change.known).chain(recoveries);
+        let choice = state.authored_attribute(None, Attribute::ImpactPeriods);
+        let stamps = stamps.chain(choice.map(|choice| &choice.stamp));
         let stamps = stamps.chain(endings.map(|entry| &entry.stamp)).filter(|stamp| is_new(stamp));
         let seq = stamps.map(|stamp| stamp.seq).max()?;
         let fired_again = changes.iter().rfind(|change| change.is_firing).map(|change| change.at);
@@ -77,7 +79,10 @@ impl Engine {
         }
         let request = self.plan_course(&state, &work.effect, window)?;
         let known = state.find_fullest_alert_chart().and_then(|id| state.find_run(id));
-        let is_longer = known.is_none_or(|run| run.query.window.end < request.window.end);
+        let chosen = state.list_chosen_periods();
+        let is_longer = known.map(|run| run.query.window).is_none_or(|known| {
+            known.end < request.window.end || chosen.iter().any(|period| period.start < known.start)
+        });
         let past =
             state.alert().filter(|alert| alert.recovered.is_none() && state.is_about_past_alert());
         let resolved = past.and_then(|alert| alert.ended);
@@ -117,7 +122,8 @@ fn find_recovery(outages: &[Episode], resolved: Micros) -> Option<Micros> {
 /// From the baseline to now, or for an old incident or a past alert to its last known time.
 fn choose_window(state: &State, now: Micros) -> Window {
     let began = incident_start(state);
-    let start = began.plus_secs(-BASELINE_SECS);
+    let first = state.list_chosen_periods().first().map_or(began, |first| first.start.min(began));
+    let start = first.plus_secs(-BASELINE_SECS);
     if now < began.plus_secs(MAX_ONGOING_SECS) && !state.is_about_past_alert() {
         return Window { start, end: now };
     }

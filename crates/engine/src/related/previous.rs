@@ -81,7 +81,9 @@ impl Engine {
         if let Some(fix) = list_fixes(&state).pop() {
             let text = one_line(state.title(fix.id).unwrap_or(&fix.text), MAX_TEXT_CHARS);
             previous.fix = fix.done.as_ref().map(|done| KnownFix { text, done_at: done.at });
-            previous.outcome = Some(describe_status(&state, fix));
+            let doubt =
+                if state.find_named_fixes().is_some() { "" } else { "; not confirmed as the fix" };
+            previous.outcome = Some(describe_status(&state, fix) + doubt);
         }
         Some(previous)
     }

@@ -82,7 +82,10 @@ pub(super) fn draw_courses(
 }
 
 impl Course {
-    fn new(metric: MetricLines, claim: &ClaimText, options: &FigureOptions) -> Self {
+    fn new(mut metric: MetricLines, claim: &ClaimText, options: &FigureOptions) -> Self {
+        if let Some(start) = options.earlier_episode_end {
+            metric.drop_samples_before(start);
+        }
         if metric.is_binary {
             let lanes = choose_lanes(&metric.lines, claim);
             let shown =

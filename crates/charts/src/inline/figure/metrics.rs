@@ -9,7 +9,7 @@ use crate::{ChartParams, distinguishing_names};
 use evidence::promql::{self, Metric};
 use evidence::reading::Series;
 use evidence::reduce::reduce;
-use evidence::time::Window;
+use evidence::time::{Micros, Window};
 use evidence::units::Unit;
 use std::collections::BTreeSet;
 
@@ -114,6 +114,16 @@ impl MetricLines {
             "ratio".clone_into(&mut self.unit);
         }
         self
+    }
+
+    /// Does nothing if no sample would be left.
+    pub fn drop_samples_before(&mut self, start: Micros) {
+        if self.lines.iter().flat_map(Line::samples).any(|(at, _)| start.millis() < at) {
+            self.window.start = self.window.start.max(start);
+            for line in &mut self.lines {
+                line.points.retain(|(at, _)| start.millis() <= *at);
+            }
+        }
     }
 
     fn is_cited_as_share(&self, claim: &ClaimText) -> bool {

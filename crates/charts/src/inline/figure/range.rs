@@ -36,6 +36,7 @@ pub(super) fn list_key_times(options: &FigureOptions) -> impl Iterator<Item = i6
     let times = options.times;
     let all = [times.trigger, times.impact_began, times.alert, times.fix, times.impact_ended];
     let edges = options.periods.iter().flat_map(|period| [Some(period.began), period.ended]);
+    let edges = edges.chain([options.impact_span.map(|span| span.end)]);
     all.into_iter().chain(edges).flatten().chain(options.fixes.iter().copied()).map(Micros::millis)
 }
 
