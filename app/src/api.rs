@@ -38,6 +38,7 @@ pub mod redaction;
 pub(crate) mod related;
 #[cfg(feature = "ssr")]
 pub(crate) mod request;
+pub(crate) mod resolution;
 pub mod restrictions;
 pub(crate) mod results;
 pub(crate) mod root_cause;

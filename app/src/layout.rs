@@ -15,6 +15,7 @@ pub(crate) mod navigation;
 mod overlays;
 mod palette;
 mod preview;
+mod resolution;
 pub(crate) mod shortcuts;
 mod sidebar;
 pub(crate) mod site;

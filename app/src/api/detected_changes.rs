@@ -18,6 +18,7 @@ use {
     api::changes::{ChangesView, EventKind, NAME, ScanKind, ScanStatus, ServicesView},
     ledger::rules::{find_key_times, milestone_times},
     ledger::state::State,
+    ledger::timeline::is_row_cited,
 };
 
 /// A large system deploys all the time, and What changed has the whole list.
@@ -110,7 +111,8 @@ struct Bounds {
 }
 
 /// Whether `change` is an unrecorded, undismissed release during the incident. That period runs
-/// from the trigger or the onset, whichever is earlier, to the resolution.
+/// from the trigger or the onset, whichever is earlier, to the resolution. A change that somebody
+/// cites is offered whatever its kind and time.
 #[cfg(feature = "ssr")]
 fn is_offered(state: &State, times: &Bounds, change: &Event, scan: &Scan) -> bool {
     let began = times.onset.unwrap_or(scan.windows.incident.start);
@@ -119,9 +121,13 @@ fn is_offered(state: &State, times: &Bounds, change: &Event, scan: &Scan) -> boo
         Some(trigger) if trigger < began => trigger.secs() + 1 < change.at.secs(),
         _ => began <= change.at,
     };
-    matches!(change.kind, EventKind::Deploy | EventKind::Rollout)
+    let is_release = matches!(change.kind, EventKind::Deploy | EventKind::Rollout)
         && is_inside
-        && times.resolved.is_none_or(|end| change.at <= end)
+        && times.resolved.is_none_or(|end| change.at <= end);
+    let row = change.row.and_then(|row| u32::try_from(row).ok());
+    let is_cited = change.evidence.zip(row).is_some_and(|(id, row)| is_row_cited(state, id, row));
+    let is_trigger = times.trigger.is_some_and(|at| at.secs().abs_diff(change.at.secs()) <= 1);
+    (is_release || is_cited && !is_trigger)
         && change.entry.is_none()
         && change.action.is_none()
         && !state.is_lead_dismissed(&change.to_key())

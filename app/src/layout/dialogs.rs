@@ -5,9 +5,10 @@ use super::clock::ZoneForm;
 use super::history::ExactTime;
 use super::inbox::inbox_dialog;
 use super::palette::Palette;
+use super::resolution;
 use super::shortcuts::ShortcutList;
 use super::watch::WatchForm;
-use crate::api::incident::{EditIncident, ResolveIncident};
+use crate::api::incident::EditIncident;
 use crate::api::write::{ChangeSeverity, ChangeState, CloseIncident, ReopenIncident, SetUpdateDue};
 use crate::live::Live;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
@@ -18,12 +19,9 @@ use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use evidence::time::Micros;
 use ledger::command::CommandResult;
-use ledger::event::Attribute;
 use ledger::rules::milestone_times;
 use ledger::state::State;
-use ledger::view::action_list::describe_pending_actions;
 use ledger::view::chip::Chips;
-use ledger::view::drafts::draft_resolution;
 use ledger::view::header::Header;
 use leptos::prelude::*;
 
@@ -70,7 +68,8 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
                 fields.into_any(),
             )
         }
-        "resolve" => resolve(request.state),
+        "resolve" => resolution::resolve(request.state),
+        "name-fixes" => resolution::name_fixes(request.state),
         "update-due" => schedule_update(page.header.read_untracked().update_due),
         "close-incident" => {
             let fields = reason(true, "Closing ends the investigation. You can reopen it.");
@@ -83,7 +82,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     })
 }
 
-fn form(
+pub(super) fn form(
     title: &str,
     submit: &'static str,
     action: Submission<CommandResult>,
@@ -96,29 +95,6 @@ fn form(
 fn reason(required: bool, hint: &'static str) -> AnyView {
     let label = if required { "Reason" } else { "Reason (optional)" };
     view! { <TextField name="why" label hint required/> }.into_any()
-}
-
-fn resolve(state: &State) -> Dialog {
-    let pending = describe_pending_actions(state).map(|text| notice(Tone::Warning, text));
-    let firing = state.describe_firing_alerts().map(|text| notice(Tone::Warning, text));
-    let next_step = state.attribute(None, Attribute::NextStep);
-    let cleared =
-        next_step.map(|_| view! { <p class="meta">"Resolving clears the next step."</p> });
-    let fields = view! {
-        {firing}
-        {pending}
-        <TextAreaField
-            name="summary"
-            label="Summary"
-            value=draft_resolution(state).unwrap_or_default()
-            placeholder="What happened, and what fixed it?"
-            hint="The post-mortem starts with this."
-            required=true
-        />
-        <TextField name="at" label="Resolved at (UTC)" placeholder="Now"/>
-        {cleared}
-    };
-    form("Resolve incident", "Resolve", Submission::to::<ResolveIncident>(), fields.into_any())
 }
 
 fn schedule_update(due: Option<Micros>) -> Dialog {

@@ -79,6 +79,12 @@ pub(super) fn InvestigationCards(
         let links = (offer_action(&view.hypothesis, can_write.get()), open).into_any();
         Some(render_steps(view, links))
     };
+    let other_causes = move || {
+        let shown = steps.read().as_ref()?.hypothesis.id;
+        let mut causes = rows.get();
+        causes.retain(|row| row.status == HypothesisStatus::RootCause && row.id != shown);
+        (!causes.is_empty()).then(|| render_summaries(causes, &remarks.read()))
+    };
     let chips = Signal::from(Memo::new(move |_| overview.read().chips.clone()));
     let conflicting = Signal::from(Memo::new(move |_| overview.read().contradictions.clone()));
     let contradictions = move || view! { <ContradictionRows rows=conflicting chips/> }.into_any();
@@ -88,7 +94,7 @@ pub(super) fn InvestigationCards(
     move || {
         if has_steps.get() {
             let mut panels = vec![
-                TabPanel::new("steps", "How it happened", move || chain.into_any()),
+                TabPanel::new("steps", "How it happened", move || (chain, other_causes).into_any()),
                 TabPanel::new("hypotheses", "Hypotheses", move || hypotheses.into_any())
                     .count(Signal::derive(move || rows.read().len())),
             ];

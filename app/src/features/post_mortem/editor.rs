@@ -49,6 +49,7 @@ pub fn Parts(page: Memo<PostMortemPage>) -> impl IntoView {
         section(Part::Hypotheses),
         MenuItem::link("Contributing (in Hypotheses)", hypotheses),
         section(Part::Actions),
+        MenuItem::dialog("Actions and periods", "name-fixes", &[]),
         MenuItem::dialog("Key figures and owner", "key-figures", &[]),
         section(Part::FollowUps),
         section(Part::WhatHappened),

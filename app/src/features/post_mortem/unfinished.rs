@@ -16,6 +16,7 @@ use leptos::prelude::*;
 enum Missing {
     Conclusion(HypothesisId),
     Status,
+    Fix,
     OwnSections,
 }
 
@@ -64,6 +65,10 @@ pub(super) fn render_missing_decision(page: PageContext) -> AnyView {
                     "edit-section",
                     &[("section", Part::WhatHappened.anchor())],
                 ),
+            ),
+            Missing::Fix if page.can_write() => (
+                "Nobody has said which actions fixed it.",
+                dialog_button("Name the fix", "link", "name-fixes", &[]),
             ),
             _ => return None,
         };

@@ -10,7 +10,9 @@ use crate::ui::chip::{chip_list, id_chip};
 use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;
 use crate::ui::numbers::checked_inline;
+use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, status};
+use evidence::time::Micros;
 use ledger::view::chip::Chips;
 use ledger::view::steps::{StepRow, StepsView};
 use leptos::prelude::*;
@@ -40,7 +42,9 @@ pub(crate) fn render_chain_with_authors(view: StepsView) -> AnyView {
 fn render_list(view: StepsView, is_detailed: bool) -> AnyView {
     let StepsView { steps, chips, .. } = view;
     let chips = Signal::stored(chips);
-    let mut days = steps.iter().filter_map(|step| Some(step.occurred?.at.day()));
+    let onset = use_context::<PageContext>().and_then(|page| page.header.read_untracked().onset);
+    let times = steps.iter().filter_map(|step| Some(step.occurred?.at));
+    let mut days = times.chain(onset).map(Micros::day);
     let has_days = days.next().is_some_and(|first| days.any(|day| day != first));
     let (retracted, current): (Vec<_>, Vec<_>) =
         steps.into_iter().partition(|step| step.is_retracted);
