@@ -22,8 +22,7 @@ use crate::rules::{
 };
 use crate::state::{AuthoredText, Incident, State};
 use crate::text::citations;
-use crate::view::drafts::draft_impact_statement;
-use crate::view::drafts::quote_impact_findings;
+use crate::view::drafts::{draft_impact_statement, quote_impact_findings};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -149,7 +148,7 @@ fn describe_impact(state: &State, end: Option<End>) -> String {
         return written.text.clone();
     }
     let Some(statement) = state.impact.last() else {
-        return quote_impact_findings(state).collect::<Vec<_>>().join(" ");
+        return quote_impact(state);
     };
     if end.is_some_and(|end| statement.stamp.at < end.time()) {
         let stated = format_day_and_time(statement.stamp.at);
@@ -158,11 +157,17 @@ fn describe_impact(state: &State, end: Option<End>) -> String {
     statement.text.clone()
 }
 
-/// What the overview offers as the impact statement, unless its finding is disputed.
-fn quote_impact_finding(state: &State) -> String {
+/// The incident's Impact findings, or else the Impact step of a hypothesis. Customers are told
+/// nothing that is disputed.
+fn quote_impact(state: &State) -> String {
     let is_undisputed =
         |text: &String| citations(text).iter().all(|(id, _)| find_dispute(state, *id).is_none());
-    draft_impact_statement(state).filter(is_undisputed).unwrap_or_default()
+    let mut quotes: Vec<String> = quote_impact_findings(state).collect();
+    if quotes.is_empty() {
+        quotes.extend(draft_impact_statement(state));
+    }
+    quotes.retain(is_undisputed);
+    quotes.join(" ")
 }
 
 fn describe_times(state: &State, end: Option<End>) -> String {
