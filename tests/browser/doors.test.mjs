@@ -226,6 +226,8 @@ const writes = [
   ["accept-drafts", { status: "We still look." }, COORDINATOR],
   ["show-kafka-views", { show: "true" }, COORDINATOR],
   ["edit-incident", { title: "" }, [401, 404, 403, 403, 403, 403, 422]],
+  ["resolve-with-fixes", { summary: "" }, [401, 404, 403, 403, 403, 403, 422]],
+  ["name-fixes", { "answers[fixes][]": "H-1" }, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],
   ["resolve-incident", { summary: "" }, [401, 404, 403, 403, 403, 403, 422]],
   ["end-solo-with-streams", {}, COORDINATOR],
   ["undo-solo", {}, COORDINATOR.with(6, 409)],

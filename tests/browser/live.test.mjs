@@ -96,6 +96,8 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   assert.ok(fullest.start / 1e6 < broken && fullest.end / 1e6 > fixedAgain);
   const report = await call("/exports/post-mortem?format=markdown");
   assert.match(report, /in 2 periods/);
-  assert.match(report, /## Fix\n\n.*Roll back to 1\.0\.0.*Measured: recovered for a time.*Roll back again.*Measured: recovered.*## Did not help\n\nClear the cache.*Measured: no effect/s);
+  assert.match(report, /## Fix\n\nRoll back again.*Not confirmed.*Measured: recovered.*The timeline has 2 other actions/s);
+  assert.match(report, /\| Roll back to 1\.0\.0.*Measured: recovered for a time/);
+  assert.match(report, /\| Clear the cache.*Measured: no effect/);
   assert.deepEqual(complaints, []);
 });

@@ -486,7 +486,7 @@ step("its approval tells everyone who is to do it", async () => {
 
   await expectInboxes({ forMax: [["Approved, for you to do", ACTION]], forLena: [[`Approved, for ${MAX} to do`, ACTION]] });
   await expectText(strip(lena), [], ["Take", "Start", "Mark done"]);
-  await expectText(region(ada, "Who is doing what"), [`${MAX} A-2 ${ACTION}`, /not started/i]);
+  await expectText(region(ada, "Who is doing what"), [`${MAX} A-2 ${ACTION}`, "To do"]);
 });
 
 step("a page with a task in its strip has no barriers", async () => {
@@ -497,7 +497,7 @@ step("a page with a task in its strip has no barriers", async () => {
 step("the overview shows that the assignee has taken it", async () => {
   await act(max, () => press(strip(max), "Start"));
 
-  await expectText(region(ada, "Who is doing what"), [`${MAX} A-2 ${ACTION}`, "In progress"], [/not started/i]);
+  await expectText(region(ada, "Who is doing what"), [`${MAX} A-2 ${ACTION}`, "In progress"], ["To do"]);
   await expectInboxes({ forAda: [[`Approved, and ${MAX} is on it`, ACTION]], forMax: [["Approved, for you to do", ACTION]] });
 });
 

@@ -10,6 +10,9 @@ use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
+use ledger::{command::Command, event::Attribute, rules::root_causes, state::State};
+
+#[cfg(feature = "ssr")]
 mod trigger;
 
 /// The value and the label of each change that can be chosen as the trigger, newest first.
@@ -20,10 +23,7 @@ pub async fn list_trigger_choices(slug: Slug) -> Result<Vec<(String, String)>, A
     Ok(choices.iter().map(trigger::Choice::to_option).collect())
 }
 
-/// `report_title` names the report. Without it, `title` names the hypothesis, and the report too if
-/// that has no other root cause. If both are blank, such a report has the incident's title.
-///
-/// `trigger` is blank, or a value from
+/// A blank `title` leaves the report with the incident's. `trigger` is blank, or a value from
 /// `trigger-choices`, and `trigger_at` dates a Trigger step that has no time.
 ///
 /// With a `rival` and a `text` for the note, this does what `propose-cause` does, and needs no
@@ -35,28 +35,24 @@ pub async fn mark_root_cause(
     hypothesis: HypothesisId,
     #[server(default)] conclusion: String,
     #[server(default)] title: String,
-    #[server(default)] report_title: String,
     #[server(default)] trigger: String,
     #[server(default)] trigger_at: String,
     #[server(default)] rival: String,
     #[server(default)] text: String,
 ) -> Result<CommandResult, ApiError> {
     use super::request::{execute, non_blank, parse_id};
-    use ledger::{command::Command, event::Attribute, rules::root_causes};
 
     let rival: Option<HypothesisId> = parse_id(&rival)?;
     let mut commands =
         Vec::from_iter(self::trigger::date_trigger(&slug, hypothesis, &trigger_at).await?);
     if rival.is_none() || !conclusion.is_empty() || !title.is_empty() {
         let state = super::load_snapshot(&slug, None).await?.state;
-        let is_only_cause = root_causes(&state).iter().all(|cause| cause.id == hypothesis);
-        let has_report_title = !report_title.trim().is_empty();
-        let mut values = Vec::from_iter((!has_report_title).then_some((Attribute::Title, title)));
-        values.push((Attribute::Conclusion, conclusion));
-        commands.push(Command::SetAttributes { item: Some(hypothesis.into()), values });
-        if has_report_title || is_only_cause {
-            commands.push(Command::set_attribute(None, Attribute::ReportTitle, report_title));
-        }
+        commands.extend(title_report(&state, hypothesis, &title));
+        commands.push(Command::set_attribute(
+            Some(hypothesis.into()),
+            Attribute::Conclusion,
+            conclusion,
+        ));
     }
     commands.extend(match rival {
         Some(rival) => Some(Command::ProposeCause { hypothesis, rival, text }),
@@ -64,4 +60,19 @@ pub async fn mark_root_cause(
     });
     let batch = self::trigger::add_trigger(commands, &slug, hypothesis, &trigger).await?;
     execute(slug, command_id, batch).await
+}
+
+/// A report shares the title of its only root cause. With several, the title names none of them.
+#[cfg(feature = "ssr")]
+fn title_report(state: &State, cause: HypothesisId, title: &str) -> Vec<Command> {
+    let name_report = |title: &str| Command::set_attribute(None, Attribute::ReportTitle, title);
+    let name_cause = |id: HypothesisId, title: &str| {
+        Command::set_attribute(Some(id.into()), Attribute::Title, title)
+    };
+    let mut causes = root_causes(state);
+    if causes.iter().all(|marked| marked.id == cause) {
+        return vec![name_cause(cause, title), name_report("")];
+    }
+    causes.retain(|marked| state.title(marked.id) == Some(title.trim()));
+    causes.iter().map(|namesake| name_cause(namesake.id, "")).chain([name_report(title)]).collect()
 }

@@ -75,7 +75,7 @@ fn render_form(
                 rows=5
                 required=true
             />
-            <TextField name="report_title" label="Title of the report" value=title/>
+            <TextField name="title" label="Title of the report" value=title/>
             {trigger}
         </DialogForm>
     }

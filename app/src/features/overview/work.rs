@@ -125,7 +125,7 @@ fn list_lines(work: &[Work], hidden: &[AnyId]) -> Vec<Line> {
 }
 
 fn render_action(id: ActionId, text: String, is_taken: bool) -> AnyView {
-    let progress = if is_taken { "To do" } else { "To do, not accepted yet" };
+    let progress = if is_taken { "In progress" } else { "To do" };
     view! {
         <li class="row multiline">
             {id_chip(id)}

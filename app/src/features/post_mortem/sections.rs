@@ -92,7 +92,9 @@ fn describe_place(part: Part) -> &'static str {
             "Markdown. The first row of page one. If empty, the impact statement is shown."
         }
         Part::Hypotheses => "Markdown. A row of page one. If empty, the hypothesis is shown.",
-        Part::Actions => "Markdown. A row of page one. If empty, the action that helped is shown.",
+        Part::Actions => {
+            "Markdown. A row of page one. If empty, it lists the actions that fixed it."
+        }
         Part::FollowUps => "Markdown. On page one, above the table of follow-ups.",
         Part::WhatHappened => {
             "Markdown. Text above the first heading is printed before the steps. Each “## Heading” \

@@ -1,4 +1,4 @@
-//! Asks for what the report still lacks: the conclusion, the status, and then the team's own sections.
+//! Asks for what the report still lacks: the conclusion, the status, the fix, and the team's own sections.
 
 use crate::features::hypotheses::conclusion::is_concluded;
 use crate::live::live_view;
@@ -25,8 +25,18 @@ fn find_missing(state: &State) -> Option<Missing> {
     match explanations(state).iter().find(|cause| !is_written && !is_concluded(state, cause.id)) {
         Some(cause) => Some(Missing::Conclusion(cause.id)),
         None if may_be_mitigated(state) => Some(Missing::Status),
+        None if lacks_fix(state) => Some(Missing::Fix),
         None => lacks_own_sections(state).then_some(Missing::OwnSections),
     }
+}
+
+fn lacks_fix(state: &State) -> bool {
+    state.incident.as_ref().is_some_and(|incident| incident.state != IncidentState::Investigating)
+        && state
+            .actions
+            .values()
+            .any(|action| action.done.is_some() && state.retraction_of(action.id).is_none())
+        && state.find_named_fixes().is_none()
 }
 
 /// Lessons can wait until the incident is resolved.

@@ -17,6 +17,11 @@ pub(crate) struct CitedChange {
 /// The part of [`Attribute::FirstPassLeads`] that lists changes.
 #[derive(Deserialize)]
 struct StoredLeads {
+    view: StoredView,
+}
+
+#[derive(Deserialize)]
+struct StoredView {
     events: Vec<StoredChange>,
 }
 
@@ -43,7 +48,7 @@ pub(crate) fn list_cited_changes(state: &State) -> Vec<CitedChange> {
         (is_row_cited(state, evidence, row) && !is_recorded)
             .then_some(CitedChange { at: change.at, text })
     };
-    leads.events.into_iter().filter_map(describe).collect()
+    leads.view.events.into_iter().filter_map(describe).collect()
 }
 
 /// Whether a finding or a hypothesis cites this row, and neither it nor the evidence is retracted.

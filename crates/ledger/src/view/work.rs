@@ -83,7 +83,9 @@ pub fn list_work(state: &State, names: &Names) -> Vec<Work> {
         let task = Task {
             id: action.id.into(),
             text: one_line(&action.text, usize::MAX),
-            is_taken: assignment.as_ref().is_some_and(Assignment::is_taken),
+            // Adding a to-do for oneself does not start it.
+            is_taken: assignment.as_ref().is_some_and(Assignment::is_taken)
+                && !(action.is_added_as_to_do() && assigned_at == approved.at),
             since: assigned_at.max(approved.at),
         };
         add_task(&mut rows, names, assignment.map(|assignment| assignment.person), task);

@@ -121,7 +121,7 @@ fn page_one_has_a_row_for_what_is_known_and_says_when_the_cause_is_not() {
             "Trigger: The release went out.",
             cause,
             "Contributing: Nothing alerts on the disk.",
-            "Fix: Roll back. [Reported, not measured: improved]",
+            "Fix: Roll back. [Not confirmed]",
         ]
     );
 }
@@ -138,14 +138,7 @@ fn what_people_wrote_replaces_a_row_and_the_hypothesis_is_still_stated_once() {
         coordinate(&mut fixture, Command::set_attribute(None, attribute, text));
     }
     let report = build_internal(&fixture);
-    assert_eq!(
-        list_rows(&report),
-        [
-            "Root cause: Old segments piled up.",
-            "Fix: We went back.",
-            "Did not help: Restart. [Reported, not measured: no effect]",
-        ]
-    );
+    assert_eq!(list_rows(&report), ["Root cause: Old segments piled up.", "Fix: We went back.",]);
     assert_eq!(count_mentions(&report, "indexer fills the disk"), 1);
 }
 
@@ -162,7 +155,7 @@ fn an_unmeasured_action_says_so_and_a_proposed_one_is_never_the_fix() {
     fixture.advance_secs(60);
     coordinate(&mut fixture, Command::Resolve { summary: "It is over.".into(), at: None });
     let rows = list_rows(&build_internal(&fixture));
-    assert_eq!(rows[1..], ["Fix: Roll back. [Not measured]", pending]);
+    assert_eq!(rows[1..], ["Fix: Roll back. [Not confirmed]", pending]);
 }
 
 #[test]
@@ -341,10 +334,7 @@ fn the_fix_and_the_summary_of_a_resolution_that_did_not_hold_are_not_final() {
     record_action(&mut fixture, "Roll back.", "");
     change_status(&mut fixture, IncidentState::Resolved);
     let report = build_internal(&fixture);
-    assert_eq!(
-        list_rows(&report)[1..],
-        ["Fix: Roll back. [Not measured]".to_owned(), format!("Also done: {restart}")]
-    );
+    assert_eq!(list_rows(&report)[1..], ["Fix: Roll back. [Not confirmed]"]);
     assert_eq!(count_mentions(&report, "It is over"), 0);
 }
 

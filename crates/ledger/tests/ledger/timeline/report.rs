@@ -290,7 +290,7 @@ fn a_version_keeps_the_periods_of_its_edition() {
 }
 
 #[test]
-fn each_period_keeps_its_fix() {
+fn only_the_first_edition_drafts_a_fix_for_each_period() {
     let mut fixture = recovered();
     log_action(&mut fixture, 540, "Restart the gateway");
     set_status(&mut fixture, IncidentState::Mitigated);
@@ -300,6 +300,10 @@ fn each_period_keeps_its_fix() {
     fixture.advance_secs(600);
     log_action(&mut fixture, 8_700, "Roll back to 4.1");
     set_status(&mut fixture, IncidentState::Resolved);
+    let drafted = list_fixes(&fixture.state);
+    assert_eq!(Vec::from_iter(drafted.iter().map(|fix| &fix.text)), ["Roll back to 4.1"]);
+
+    restore_edition(&mut fixture.state);
     let fixes = list_fixes(&fixture.state);
     let texts = Vec::from_iter(fixes.iter().map(|fix| &fix.text));
     assert_eq!(texts, ["Restart the gateway", "Roll back to 4.1"]);
