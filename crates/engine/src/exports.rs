@@ -30,7 +30,7 @@ use ledger::post_mortem::{
     Appendix, Charts, Document, ExportOptions, brief_as_of, build, build_with_number_points,
     findings_file_with_names, markdown, running_note_with_names,
 };
-use ledger::proof::Proofs;
+use ledger::proof::{Claim, Proof, Proofs};
 use ledger::state::State;
 use ledger::view::steps::StepsView;
 use proofs::ProofOptions;
@@ -72,6 +72,17 @@ impl Exports for Engine {
         let requests = report.list_proof_requests();
         let options = ProofOptions { needs_svg: false, hides_queries: report.hides_queries() };
         Ok(self.load_proofs(&ledger, state, &requests, options).await)
+    }
+
+    async fn preview_proof(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        claim: Claim,
+    ) -> Result<Option<Proof>, ApiError> {
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
+        require_reads(async { Ok(self.prove_draft(&ledger, state, claim).await) }).await
     }
 
     async fn load_post_mortem_excerpts(

@@ -7,9 +7,13 @@
 mod html;
 mod markdown;
 mod masking;
+mod shortening;
 mod text;
+mod view;
 
 pub(crate) use html::Frame;
+pub(crate) use shortening::MAX_STEP_HEIGHT;
+pub use view::{ProofView, draft_claim, find_claim};
 
 use crate::id::{ActionId, EvidenceId, FindingId};
 use evidence::time::Micros;
@@ -23,7 +27,7 @@ pub type Proofs = BTreeMap<ProofRequest, Proof>;
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum ProofRequest {
-    /// The lines that a claim cites, or else the part of its evidence that shows it best.
+    /// The result that a claim was recorded on, and the lines that it cites.
     Claim(Claim),
     /// A chart of the incident's course, with the trigger, the alert, the fix and the impact marked.
     KeyChart(EvidenceId),
@@ -40,7 +44,7 @@ pub struct Claim {
     pub text: String,
     /// The finding that it comes from, which may have been drafted by an analysis.
     pub finding: Option<FindingId>,
-    /// Not retracted, and the most specific first.
+    /// Not retracted. The first is the proof, unless `view` names another.
     pub evidence: Vec<CitedEvidence>,
     /// When it happened.
     pub at: Option<Micros>,
@@ -48,6 +52,9 @@ pub struct Claim {
     /// lines: the cited ones, or else the start of a text.
     #[serde(default)]
     pub quoted_lines: Option<usize>,
+    /// What its author saw, or what an editor of the report chose.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub view: Option<Box<ProofView>>,
 }
 
 impl Claim {

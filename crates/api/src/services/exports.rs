@@ -6,7 +6,7 @@ use crate::error::ApiError;
 use async_trait::async_trait;
 use ledger::id::{AnyId, HypothesisId, Slug};
 use ledger::post_mortem::report::Report;
-use ledger::proof::Proofs;
+use ledger::proof::{Claim, Proof, Proofs};
 use ledger::state::State;
 use ledger::view::steps::StepsView;
 
@@ -38,6 +38,16 @@ pub trait Exports {
         _report: &mut Report,
     ) -> Result<Proofs, ApiError> {
         Ok(Proofs::new())
+    }
+    /// The proof of a claim that is still being edited. `None` if it has nothing to show.
+    async fn preview_proof(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _state: &State,
+        _claim: Claim,
+    ) -> Result<Option<Proof>, ApiError> {
+        Ok(None)
     }
     /// The lines, rows and pasted texts that the internal post-mortem quotes.
     async fn load_post_mortem_excerpts(

@@ -25,8 +25,8 @@ pub use effect::{EffectFigure, EffectRow};
 pub use metrics::name_unit;
 
 use super::axis::TimeAxis;
-use crate::ChartParams;
 use crate::model::{Chart, Plot};
+use crate::{ChartParams, distinguishing_names};
 use claim::ClaimText;
 use course::draw_courses;
 use evidence::display::{format_count, format_grouped};
@@ -35,7 +35,7 @@ use evidence::reading::Series;
 use evidence::time::{Micros, Window};
 use ledger::episodes::Episode;
 use ledger::id::EvidenceId;
-use ledger::proof::{Proof, ProofContent};
+use ledger::proof::{Proof, ProofContent, ProofView};
 use ledger::rules::{
     ImpactPeriod, KeyTimes, find_impact_span, find_key_times, incident_start, list_fixes,
     list_impact_periods,
@@ -65,6 +65,10 @@ pub struct FigureOptions {
     pub is_key_chart: bool,
     /// The value at which the alert fires, if the figure shows what the alert watches.
     pub threshold: Option<f64>,
+    /// The range and the series that a person chose. Without it, the claim and the times choose them.
+    pub view: Option<ProofView>,
+    /// What the value axis measures. Empty if the figure's title says that.
+    pub measure: String,
     /// The time that the key chart keeps in view.
     pub impact_span: Option<Window>,
     /// When the last episode before that time ended. The key chart shows nothing older.
@@ -100,6 +104,25 @@ impl FigureOptions {
             episodes: Vec::new(),
             ..Self::for_claim(state, "")
         }
+    }
+
+    /// `name` is the name of a series in the legend of the interactive chart.
+    fn hides(&self, name: &str) -> bool {
+        self.view.iter().flat_map(|view| &view.hidden_series).any(|hidden| hidden == name)
+    }
+
+    /// The series that a person switched off.
+    fn list_hidden<'a>(&self, series: &'a [Series]) -> Vec<&'a Series> {
+        if self.view.as_ref().is_none_or(|view| view.hidden_series.is_empty()) {
+            return Vec::new();
+        }
+        let named = series.iter().zip(distinguishing_names(series));
+        named.filter(|(_, name)| self.hides(name)).map(|(one, _)| one).collect()
+    }
+
+    fn find_chosen_range(&self) -> Option<TimeAxis> {
+        let range = self.view.as_ref()?.find_range()?;
+        Some(TimeAxis { start: range.start.millis(), end: range.end.millis() })
     }
 
     fn list_periods(&self) -> Vec<ImpactPeriod> {
@@ -168,13 +191,17 @@ impl Figure {
         let metrics = split_by_metric(params.query.ask.text(), series);
         let is_mixed = metrics.len() > 1;
         let claim = ClaimText::new(options);
-        let metrics = metrics
-            .iter()
-            .map(|metric| MetricLines::new(metric, params, is_mixed).adopt_unit(&claim));
+        let hidden = options.list_hidden(series);
+        let metrics = metrics.iter().map(|metric| {
+            let is_hidden = |one: &&Series| hidden.iter().any(|other| other.labels == one.labels);
+            let lines = MetricLines::new(metric, params, is_mixed);
+            lines.hide(metric.series.iter().map(is_hidden)).adopt_unit(&claim)
+        });
+        let metrics = metrics.filter(|metric| !metric.lines.is_empty());
         let mut figure = if series.iter().all(|one| one.points.len() <= 1) {
             rows::tabulate(&metrics.collect::<Vec<_>>(), &claim, options)?
         } else {
-            draw_courses(metrics.collect(), 0, &claim, options)?
+            draw_courses(metrics.collect(), hidden.len(), &claim, options)?
         };
         // Infinite values leave a gap, as NaN does. They lie beyond the high or low that the figure
         // states, so the detail counts them.
@@ -204,8 +231,10 @@ impl Chart {
         let claim = ClaimText::new(options);
         match &self.plot {
             Plot::Time(plot) => {
-                let metric = MetricLines::of_plot(plot, &self.unit).adopt_unit(&claim);
-                draw_courses(vec![metric], self.omissions.series, &claim, options)
+                let hidden = plot.lines.iter().map(|line| options.hides(&line.name));
+                let metric = MetricLines::of_plot(plot, &self.unit).hide(hidden).adopt_unit(&claim);
+                let omitted = self.omissions.series + plot.lines.len() - metric.lines.len();
+                draw_courses(vec![metric], omitted, &claim, options)
             }
             Plot::Bars(plot) => bars::draw_bars(self, plot, &claim, options),
         }

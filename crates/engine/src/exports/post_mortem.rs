@@ -198,6 +198,8 @@ impl Engine {
         let mut report = self.build_version(ledger, state, version, appendices).await?;
         if current.find_stored_version(version.version).is_some() {
             report.facts.push(("Note".to_owned(), REBUILT.to_owned()));
+        } else {
+            published::restore_proofs(&mut report, state);
         }
         Ok((report, None))
     }

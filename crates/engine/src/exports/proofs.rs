@@ -19,7 +19,7 @@ use analysis::views::View;
 use evidence::secrets::mask;
 use ledger::evidence_title::title_evidence;
 use ledger::id::LedgerId;
-use ledger::proof::{Proof, ProofContent, ProofRequest, Proofs};
+use ledger::proof::{Claim, Proof, ProofContent, ProofRequest, Proofs};
 use ledger::rules::incident_start;
 use ledger::state::State;
 
@@ -69,15 +69,29 @@ impl Engine {
         // Tracked as a whole, so that all proofs together wait for a failing store only once.
         track_reads(load_all).await.0
     }
+
+    /// A draft changes with each word, so its proof is not cached.
+    pub(super) async fn prove_draft(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        claim: Claim,
+    ) -> Option<Proof> {
+        let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state };
+        let context = ProofContext { engine: self, stored, options: ProofOptions::default() };
+        Box::pin(answer(context, &ProofRequest::Claim(claim))).await
+    }
 }
 
 async fn answer(context: ProofContext<'_>, request: &ProofRequest) -> Option<Proof> {
     let state = context.stored.state;
     let mut proof = match request {
+        ProofRequest::Claim(claim) if claim.is_hidden() => return None,
         ProofRequest::Claim(claim) => {
-            let mut parts = claims::prove_claim(context, claim).await?.split();
+            let mut parts = claims::prove_claim(context, &claim.apply_view()).await?.split();
             for part in &mut parts {
                 replace_query_title(context, part);
+                apply_chosen_title(claim, part);
                 part.date_entries(incident_start(state));
                 add_search_window(state, part);
                 add_reply_caveat(state, part);
@@ -94,6 +108,12 @@ async fn answer(context: ProofContext<'_>, request: &ProofRequest) -> Option<Pro
     };
     proof.mask_secrets();
     Some(proof)
+}
+
+fn apply_chosen_title(claim: &Claim, proof: &mut Proof) {
+    if let Some(view) = claim.find_view_of(proof.evidence).filter(|view| !view.title.is_empty()) {
+        proof.title.clone_from(&view.title);
+    }
 }
 
 /// Replaces a proof's default title with one that follows the catalog and the options. A title that

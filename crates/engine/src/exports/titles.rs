@@ -4,7 +4,10 @@
 use super::proofs::ProofOptions;
 use crate::Engine;
 use analysis::changes::find_catalog_title;
+use evidence::display::query_title;
+use evidence::query::QueryKind;
 use evidence::secrets::mask;
+use evidence::zero_fill::strip_zero_fill;
 use ledger::evidence_title::{
     find_given_title, is_named_by_response, title_evidence, title_without_query,
 };
@@ -14,7 +17,7 @@ use ledger::proof::{CitedEvidence, Claim, ProofRequest};
 use ledger::state::{Evidence, State};
 
 impl Engine {
-    /// The given title, or else the catalog's, or else the query if `options` allow that.
+    /// The given title, or else the catalog's, or else the one on its card if `options` allow that.
     pub(super) fn title_proof(
         &self,
         state: &State,
@@ -24,7 +27,8 @@ impl Engine {
         let title = match self.title_from_catalog(state, record.id) {
             Some(title) => title,
             None if options.hides_queries => title_without_query(state, record),
-            None => title_evidence(state, record),
+            None if find_given_title(state, record.id).is_some() => title_evidence(state, record),
+            None => find_card_title(record).unwrap_or_else(|| title_evidence(state, record)),
         };
         mask(&title).into_owned()
     }
@@ -34,8 +38,34 @@ impl Engine {
         if !ask.is_promql() || find_given_title(state, id).is_some() {
             return None;
         }
+        self.look_up_title(ask.text())
+    }
+
+    fn look_up_title(&self, query: &str) -> Option<String> {
         let custom = self.0.custom_entries.get().cloned().unwrap_or_default();
-        find_catalog_title(&mask(ask.text()), &custom)
+        find_catalog_title(&mask(query), &custom)
+    }
+
+    /// What a chart of `record` measures, which a title such as an alert's name does not say. Empty if
+    /// `title` has it, or if only a hidden query could tell.
+    pub(super) fn name_axis(
+        &self,
+        state: &State,
+        record: &Evidence,
+        title: &str,
+        options: ProofOptions,
+    ) -> String {
+        let Some(run) = record.run().filter(|run| run.query.ask.is_promql()) else {
+            return String::new();
+        };
+        let query = strip_zero_fill(run.query.ask.text());
+        let name = match self.look_up_title(query) {
+            Some(name) => Some(name),
+            None if !options.hides_queries => find_card_title(record),
+            None if state.list_alert_charts().contains(&record.id) => name_lone_metric(query),
+            None => None,
+        };
+        name.filter(|name| !title.contains(name.as_str())).unwrap_or_default()
     }
 
     /// A reference whose response cannot be read keeps its query as its title.
@@ -57,6 +87,23 @@ impl Engine {
             }
         }
     }
+}
+
+/// `None` where the report has a better title, and for a query with a likely secret, which could no
+/// longer be recognized once it is reworded.
+fn find_card_title(record: &Evidence) -> Option<String> {
+    let ask = &record.run()?.query.ask;
+    let is_reworded = ask.is_promql() || matches!(ask.kind(), QueryKind::Dsl(_));
+    let text = ask.entered_text();
+    (is_reworded && mask(&text) == text).then(|| query_title(ask))
+}
+
+/// The words of the metric's name, if the query does nothing but select it.
+fn name_lone_metric(query: &str) -> Option<String> {
+    let (name, matchers) = query.split_once('{').unwrap_or((query, "}"));
+    let is_name = name.chars().all(|letter| letter.is_ascii_alphanumeric() || letter == '_');
+    let is_all = matchers.split_once('}').is_some_and(|(_, rest)| rest.is_empty());
+    (is_name && is_all).then(|| name.replace('_', " "))
 }
 
 fn request_whole(id: EvidenceId) -> ProofRequest {

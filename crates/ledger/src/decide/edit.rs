@@ -10,6 +10,7 @@ use crate::event::{Attribute, EntryType, Event, Pin, StatedOutcome};
 use crate::id::AnyId;
 use crate::linked_runs::AnalysisRequest;
 use crate::may::{Act, may};
+use crate::proof::ProofView;
 use crate::refusal::{Refusal, RefusalKind};
 use crate::rules::impact::FURTHER_ONSET;
 use crate::state::{is_web_url, parse_key_figure};
@@ -128,6 +129,7 @@ fn max_chars(attribute: Attribute) -> usize {
         | Attribute::CustomerText
         | Attribute::DraftConclusion
         | Attribute::SetAside
+        | Attribute::ProofView
         | Attribute::AnalysisRequest => MAX_PARAGRAPH_CHARS,
         Attribute::NextStep
         | Attribute::ContributingFactor
@@ -157,6 +159,10 @@ fn check_format(context: &Context<'_>, attribute: Attribute, value: &str) -> Res
         Attribute::AnalysisRequest => (
             serde_json::from_str::<AnalysisRequest>(value).is_ok(),
             "Give a JSON object with `analysis` and `settings`.".to_owned(),
+        ),
+        Attribute::ProofView => (
+            serde_json::from_str::<ProofView>(value).is_ok(),
+            "Give a JSON object with the fields of a view.".to_owned(),
         ),
         Attribute::Appendices => (
             serde_json::from_str::<Vec<crate::post_mortem::Appendix>>(value).is_ok(),

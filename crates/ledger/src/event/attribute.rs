@@ -129,6 +129,9 @@ pub enum Attribute {
     Lookback,
     /// The [`ChartLevel`](crate::episodes::ChartLevel) of an incident without an alert.
     Level,
+    /// The [`ProofView`](crate::proof::ProofView) of a finding. On evidence, it is that of the claims
+    /// that have no finding and cite this evidence first.
+    ProofView,
     /// The IDs of the actions that a person has named as the fix, separated by spaces, or `none`.
     Fixes,
     /// The periods of impact that a person has chosen. See [`resolution`](crate::resolution).
@@ -208,6 +211,7 @@ impl Attribute {
             Self::AlertRule => "alert rule",
             Self::Episodes => "list of episodes",
             Self::Level => "level",
+            Self::ProofView => "view of a proof",
             Self::Fixes => "list of fixes",
             Self::ImpactPeriods => "list of periods of impact",
             Self::ReportTitle => "title of the report",
@@ -252,6 +256,7 @@ impl Attribute {
             | Self::StoredVersion
             | Self::PostMortemOwner => item.is_none(),
             Self::Title => item.is_some(),
+            Self::ProofView => matches!(item, Some(AnyId::FindingId(_) | AnyId::EvidenceId(_))),
             Self::DescribesImpact => matches!(item, Some(AnyId::FindingId(_))),
             Self::Dispute | Self::Withdrawn => matches!(item, Some(AnyId::QuestionId(_))),
             Self::AnalysisRequest => {
@@ -300,7 +305,8 @@ impl Attribute {
 
     /// Whether the value is for programs, and people never see it. Most are JSON objects.
     pub(crate) fn is_structured(self) -> bool {
-        self.is_internal() || matches!(self, Self::AnalysisRequest | Self::Appendices)
+        self.is_internal()
+            || matches!(self, Self::AnalysisRequest | Self::Appendices | Self::ProofView)
     }
 
     /// Whether only the server sets it. Such a value is structured.

@@ -11,8 +11,10 @@
 
 mod earlier;
 mod earlier_evidence;
+mod earlier_proofs;
 mod stored;
 
+pub use earlier_proofs::restore_proofs;
 pub use stored::StoredVersion;
 
 use super::report::Report;

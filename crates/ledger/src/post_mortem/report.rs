@@ -183,6 +183,9 @@ pub struct PlacedProof {
     /// Set if it stands beneath no step, because the hypothesis itself cites the evidence.
     #[serde(default)]
     pub is_of_hypothesis: bool,
+    /// A proof that is higher than this many pixels continues in the appendix.
+    #[serde(default)]
+    pub max_height: Option<usize>,
 }
 
 impl PlacedProof {

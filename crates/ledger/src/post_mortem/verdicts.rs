@@ -65,8 +65,8 @@ fn to_table(columns: [&str; 2], rows: Vec<VerdictRow>) -> Option<Content> {
     Some(Content::Verdicts { columns: columns.map(str::to_owned), rows })
 }
 
-/// The table of the cause's tests. A finding that is already in `quoted` is only cited. Other
-/// findings are quoted and added to that set.
+/// The table of the cause's tests. A finding that is already in `quoted` is only cited, unless
+/// the cause survived its test. Other findings are quoted and added to that set.
 pub(super) fn list_tests(
     state: &State,
     cause: &Hypothesis,
@@ -100,10 +100,12 @@ fn describe_test(
         return Some(VerdictRow { subject, tag, reason: Prose(why.unwrap_or_default()) });
     };
     let mut observation = Observation::of_result(state, test, result);
-    if observation.finding.is_some_and(|id| !quoted.insert(id)) {
+    let outcome = test_result(state, cause, result);
+    let is_repeated = observation.finding.is_some_and(|id| !quoted.insert(id));
+    // Beside a bare "Passed", the observation that would have refuted the cause reads as a fact.
+    if is_repeated && !matches!(outcome, TestResult::Passed | TestResult::Consistent) {
         observation.text.clear();
     }
-    let outcome = test_result(state, cause, result);
     if let (TestResult::Disputed, Some(dispute)) = (outcome, state.dispute(test.question)) {
         let why = format!("**Disputed because:** {}", single_line(&dispute.text));
         observation.text = join_sentences([observation.text, why]);

@@ -2,8 +2,8 @@
 
 use super::text::UNREADABLE;
 use super::{
-    CodeLine, CodeLineKind, Interval, LogEntry, Proof, ProofContent, SpanMark, SpanRow, TableProof,
-    TableRow,
+    CodeLine, CodeLineKind, Interval, LogEntry, MAX_STEP_HEIGHT, Proof, ProofContent, SpanMark,
+    SpanRow, TableProof, TableRow,
 };
 use crate::text::escape_html;
 
@@ -44,6 +44,31 @@ impl Proof {
             incident_url: Some(incident_url),
             image_url,
         })
+    }
+
+    /// The figures that a report would have beneath the claim, without links.
+    pub fn to_preview_html(&self, incident_url: &str) -> String {
+        let fitted = self.fit(MAX_STEP_HEIGHT);
+        let render = |part: &Self| {
+            part.render_in(&Frame {
+                class: "proof",
+                tags: "",
+                detail: &part.detail,
+                citation: "",
+                incident_url: None,
+                image_url: Some(&format!("{incident_url}/{}/raw", part.evidence)),
+            })
+        };
+        let mut html: String = fitted.shown.iter().map(render).collect();
+        if self.content == ProofContent::NoMatchingLines {
+            html.push_str(
+                "<p class=\"meta\">No line matches these words. Cite the lines that show them.</p>",
+            );
+        }
+        if !fitted.continued.is_empty() {
+            html.push_str("<p class=\"meta\">It continues in the appendix.</p>");
+        }
+        html
     }
 
     /// A figure of one line: the most telling line of the content, or else the title. The markup of
@@ -121,6 +146,7 @@ impl Proof {
             ProofContent::Code(lines) => {
                 let changed = || lines.iter().find(|line| !line.sign().is_empty());
                 let line = lines.iter().find(|line| line.is_cited).or_else(changed)?;
+                let line = find_replacement(lines, line).unwrap_or(line);
                 Some(format!("{} {}", line.sign(), line.text.trim()))
             }
             ProofContent::Log(entries) => entries.first().map(|entry| match &entry.exception {
@@ -135,6 +161,17 @@ impl Proof {
             _ => None,
         }
     }
+}
+
+/// The added line that sets what a `removed` line set. The old value alone would read as the cause.
+fn find_replacement<'a>(lines: &'a [CodeLine], removed: &CodeLine) -> Option<&'a CodeLine> {
+    let (name, _) =
+        removed.text.split_once([':', '=']).filter(|_| removed.kind == CodeLineKind::Removed)?;
+    let following = lines.iter().skip_while(|line| *line != removed);
+    following.take_while(|line| !line.sign().is_empty()).find(|line| {
+        line.kind == CodeLineKind::Added
+            && line.text.split_once([':', '=']).is_some_and(|(own, _)| own == name)
+    })
 }
 
 fn render_code(lines: &[CodeLine]) -> String {

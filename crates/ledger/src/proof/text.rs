@@ -58,7 +58,7 @@ impl LogEntry {
         parts.into_iter().flatten().collect::<Vec<_>>().join(" ")
     }
 
-    fn to_text(&self) -> String {
+    pub(super) fn to_text(&self) -> String {
         let mut lines = vec![self.format_head()];
         if let Some(exception) = &self.exception {
             lines.push(format!("{}{}", exception.name, exception.format_message()));

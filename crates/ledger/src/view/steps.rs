@@ -52,9 +52,9 @@ pub struct StepRow {
     /// The evidence that `proof` shows. The caller adds it.
     #[serde(default)]
     pub proof_evidence: Vec<EvidenceId>,
-    /// The whole of what the step and its finding say. `text` may be only the start of it.
+    /// Its text is the whole of what the step and its finding say, of which `text` may be only the start.
     #[serde(skip)]
-    statement: String,
+    claim: Claim,
 }
 
 impl StepRow {
@@ -63,23 +63,20 @@ impl StepRow {
         if self.evidence.is_empty() || self.is_retracted {
             return None;
         }
-        Some(Claim {
-            text: self.statement.clone(),
-            // A timeline entry only shares evidence with its finding.
-            finding: self.finding.filter(|id| self.source == Some((*id).into())),
-            evidence: to_cited_evidence(self.evidence.clone()),
-            at: self.occurred.map(|occurred| occurred.at),
-            quoted_lines: None,
-        })
+        Some(Claim { at: self.occurred.map(|occurred| occurred.at), ..self.claim.clone() })
     }
 }
 
 pub fn claim_of_finding(state: &State, finding: &Finding) -> Claim {
     Claim { finding: Some(finding.id), ..claim_of_text(state, &finding.text, &finding.cites) }
+        .with_stored_view(state)
 }
 
+/// The first citation comes first, and then the evidence with cited lines.
 pub(crate) fn claim_of_text(state: &State, text: &str, cites: &[Cite]) -> Claim {
-    let evidence = to_cited_evidence(list_evidence(state, text, cites));
+    let first = evidence_behind(state, cites).first().copied();
+    let mut evidence = to_cited_evidence(list_evidence(state, text, cites));
+    evidence.sort_by_key(|cited| Some(cited.id) != first);
     Claim { text: text.to_owned(), evidence, ..Claim::default() }
 }
 
@@ -211,7 +208,8 @@ pub(crate) fn list_steps(state: &State, hypothesis: &Hypothesis) -> Vec<StepRow>
             source: Some(entry.id.into()),
             proof: String::new(),
             proof_evidence: Vec::new(),
-            statement: entry.text.clone(),
+            // The claim has no finding, because the entry only shares evidence with one.
+            claim: claim_of_text(state, &entry.text, &entry.cites).with_stored_view(state),
         }
     };
     select_entries(state, hypothesis).into_iter().map(describe).collect()
@@ -251,6 +249,11 @@ fn describe_step(
     let evidence = list_evidence(state, &step.text, &cites);
     let finding_text = finding.map_or("", |finding| finding.text.as_str());
     let statement = format!("{}\n{finding_text}", step.text).trim().to_owned();
+    let claim = Claim {
+        text: statement,
+        finding: step.finding,
+        ..claim_of_text(state, &step.text, &cites)
+    };
     let text = match finding.filter(|_| step.text.is_empty()) {
         Some(finding) => escape_markdown(&headline(
             state.title(finding.id).unwrap_or(skip_cited_lines(&finding.text)),
@@ -271,7 +274,7 @@ fn describe_step(
         source: step.finding.map(AnyId::from),
         proof: String::new(),
         proof_evidence: Vec::new(),
-        statement,
+        claim: claim.with_stored_view(state),
     }
 }
 

@@ -68,24 +68,25 @@ async fn show_example(
     row: &PatternRow,
     has_baseline: bool,
 ) -> Proof {
-    let (level, noun) = match row.severity {
-        Severity::Error => (Some("ERROR"), "Errors"),
-        Severity::Warn => (Some("WARN"), "Warnings"),
-        Severity::Info => (Some("INFO"), "Log lines"),
-        Severity::Other => (None, "Log lines"),
+    let noun = match row.severity {
+        Severity::Error => "Errors",
+        Severity::Warn => "Warnings",
+        Severity::Info | Severity::Other => "Log lines",
     };
     let title = match row.services.as_slice() {
         [service] => format!("{noun} from {service}"),
         _ => noun.to_owned(),
     };
-    // A pattern does not keep the time of its example.
+    // A pattern keeps neither the time nor the level of its example. Its severity covers several levels.
     let entry = LogEntry::new(
         None,
-        level.map(str::to_owned),
+        None,
         row.example.lines().next().unwrap_or(&row.template).to_owned(),
         find_exception(store, evidence, row).await,
     );
-    Proof::new(evidence, title, describe_counts(row, has_baseline), ProofContent::Log(vec![entry]))
+    let searched_from = store.state().find_run(evidence).map(|run| run.query.window.start);
+    let detail = describe_counts(row, has_baseline, searched_from);
+    Proof::new(evidence, title, detail, ProofContent::Log(vec![entry]))
 }
 
 /// A pattern has only the class of its exception, so the message comes from its sampled lines.
@@ -109,14 +110,23 @@ async fn find_exception(
     Some(RootException::new(describe_briefly(&class, ""), message, frame))
 }
 
-/// Such as `35 like it, 03:28:30 to 03:29:31; 0 in the baseline`.
-fn describe_counts(row: &PatternRow, has_baseline: bool) -> String {
+/// Such as `35 like it, 03:28:30 to 03:29:31; 0 in the baseline`. A new pattern may have begun
+/// before `searched_from`, where its lines were not counted.
+fn describe_counts(row: &PatternRow, has_baseline: bool, searched_from: Option<Micros>) -> String {
     let mut text = format!("{} like it", row.current.format_count());
     if let Tally { first: Some(first), last: Some(last), is_estimate: false, .. } = row.current
         && first < last
     {
         let format = if first.day() == last.day() { Micros::clock } else { Micros::day_time };
-        text += &format!(", {} to {}", format(first), format(last));
+        text += &if Some(first) < searched_from {
+            format!(
+                " in the searched time, until {}; it began earlier, at {}",
+                format(last),
+                format(first)
+            )
+        } else {
+            format!(", {} to {}", format(first), format(last))
+        };
     }
     if has_baseline {
         text += &format!("; {} in the baseline", row.baseline.format_count());
@@ -152,4 +162,21 @@ pub(super) fn list_values(view: &FieldsView) -> impl Iterator<Item = &FieldValue
     view.differences.iter().flat_map(|difference| {
         [&difference.value].into_iter().chain(&difference.equivalent).chain(&difference.shared)
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_count_is_not_given_for_time_that_was_not_searched() {
+        let at = |secs| Some(Micros::from_secs(secs));
+        let current = Tally { count: 11, is_estimate: false, first: at(22), last: at(133) };
+        let row = PatternRow { current, ..PatternRow::default() };
+        assert_eq!(describe_counts(&row, false, at(0)), "11 like it, 00:00:22 to 00:02:13");
+        assert_eq!(
+            describe_counts(&row, false, at(31)),
+            "11 like it in the searched time, until 00:02:13; it began earlier, at 00:00:22"
+        );
+    }
 }

@@ -68,6 +68,9 @@ pub(super) fn draw_courses(
             let title = course.metric.title();
             drawing.append(&Drawing::of_heading(&title));
             sentences.push(format!("{title}:"));
+        } else if !options.measure.is_empty() {
+            drawing.append(&Drawing::of_axis_name(&options.measure));
+            sentences.push(format!("{}:", options.measure));
         }
         course.crop(axis);
         drawing.append(&course.draw(axis, height, options));
@@ -83,6 +86,11 @@ pub(super) fn draw_courses(
 
 impl Course {
     fn new(mut metric: MetricLines, claim: &ClaimText, options: &FigureOptions) -> Self {
+        if let Some(range) = options.find_chosen_range() {
+            for line in &mut metric.lines {
+                line.points.retain(|(at, _)| (range.start..=range.end).contains(at));
+            }
+        }
         if let Some(start) = options.earlier_episode_end {
             metric.drop_samples_before(start);
         }
@@ -92,15 +100,24 @@ impl Course {
                 lanes.lines.into_iter().map(|line| ShownLine::new_subject(line, 0)).collect();
             return Self { metric, shown, omitted_series: lanes.omitted };
         }
-        let shown = choose_lines(&metric, claim, list_key_times(options).min());
+        let shown =
+            choose_lines(&metric, claim, list_key_times(options).min(), options.view.is_some());
         let omitted_series = metric.lines.len() - shown.len();
         Self { metric, shown, omitted_series }
     }
 
-    /// Lanes keep all their data, since any flip may be the one that matters.
+    /// Lanes keep all their data, since any flip may be the one that matters. So does a view
+    /// without a range.
     fn choose_range(&self, options: &FigureOptions) -> Option<TimeAxis> {
+        if let Some(range) = options.find_chosen_range() {
+            let window = self.metric.window;
+            let start = range.start.max(window.start.millis());
+            let end = range.end.min(window.end.millis());
+            return (start < end).then_some(TimeAxis { start, end });
+        }
         let without_times = FigureOptions::default();
-        let options = if self.metric.is_binary { &without_times } else { options };
+        let options =
+            if self.metric.is_binary || options.view.is_some() { &without_times } else { options };
         choose_range(&self.shown, self.metric.window, options)
     }
 

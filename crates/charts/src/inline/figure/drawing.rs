@@ -8,6 +8,7 @@ use ledger::proof::ChartProof;
 const FILE_WIDTH: f64 = 720.0;
 const FILE_PADDING: f64 = 8.0;
 const HEADING_HEIGHT: f64 = 16.0;
+const AXIS_NAME_HEIGHT: f64 = 13.0;
 /// The file has the labels of this layout, which fits beside the widest margin.
 const FILE_LAYOUT: u16 = 480;
 
@@ -29,6 +30,17 @@ impl Drawing {
             format!("<text y=\"12\" font-weight=\"600\" fill=\"var(--text)\">{text}</text>")
         });
         Self { height: HEADING_HEIGHT, labels, ..Self::default() }
+    }
+
+    /// Stands above the value axis, where it can be read without turning the page.
+    pub fn of_axis_name(text: &str) -> Self {
+        let labels = LAYOUT_WIDTHS.map(|width| {
+            format!(
+                "<text y=\"11\">{}</text>",
+                escape_text(&shorten(&format!("↑ {text}"), width.into()))
+            )
+        });
+        Self { height: AXIS_NAME_HEIGHT, labels, ..Self::default() }
     }
 
     /// Adds another drawing below.

@@ -91,6 +91,13 @@ impl MetricLines {
         }
     }
 
+    /// `hidden` has a value for each line. The other lines keep the names that told them from those.
+    #[must_use]
+    pub fn hide(mut self, mut hidden: impl Iterator<Item = bool>) -> Self {
+        self.lines.retain(|_| hidden.next() != Some(true));
+        self
+    }
+
     /// A title that distinguishes this metric from the others in its result. Every audience reads
     /// the title, so it never quotes the query.
     pub fn title(&self) -> String {

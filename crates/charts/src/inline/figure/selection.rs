@@ -8,8 +8,8 @@
 
 use super::claim::{Cited, ClaimText};
 use super::metrics::MetricLines;
-use crate::colour;
 use crate::model::{Line, LineKind, Sample};
+use crate::{COLOURS, colour};
 use evidence::number::Number;
 use evidence::reading::{Point, Series, ShiftKind, rank_changes};
 use evidence::time::Micros;
@@ -128,18 +128,25 @@ pub(super) fn find_named(names: &[&str], claim: &ClaimText) -> Vec<bool> {
 }
 
 /// Subjects come first. `incident_start` is the time from which a cited value is looked for first.
+/// With `is_as_seen`, a person had all the lines on the screen, so as many are kept as have a colour.
 pub(super) fn choose_lines(
     metric: &MetricLines,
     claim: &ClaimText,
     incident_start: Option<i64>,
+    is_as_seen: bool,
 ) -> Vec<ShownLine> {
     let cited = claim.list_cited(&metric.unit);
     let mut candidates = list_candidates(metric, claim, &cited);
     candidates
         .sort_by_key(|one| std::cmp::Reverse((one.is_named, one.mentions, one.has_cited_extreme)));
     let named = candidates.iter().filter(|one| one.is_named).count();
-    let limit =
-        if candidates.len() <= MAX_WHOLE_LINES { MAX_WHOLE_LINES } else { named.max(MAX_LINES) };
+    let limit = if is_as_seen {
+        named.max(COLOURS.len())
+    } else if candidates.len() <= MAX_WHOLE_LINES {
+        MAX_WHOLE_LINES
+    } else {
+        named.max(MAX_LINES)
+    };
     let Some(best) = candidates.first().copied() else { return Vec::new() };
     let is_subject = |one: &Candidate<'_>| {
         if best.is_named {
@@ -168,8 +175,9 @@ pub(super) fn choose_lines(
     }
     mark_cited(&mut shown, &cited, claim.at.or(incident_start));
     // If the subjects are zero throughout, no peer can flatten them, so every peer fits.
-    let fits =
-        |one: &Candidate<'_>| highest == 0.0 || one.extremes.height() <= MAX_PEER_HEIGHT * highest;
+    let fits = |one: &Candidate<'_>| {
+        is_as_seen || highest == 0.0 || one.extremes.height() <= MAX_PEER_HEIGHT * highest
+    };
     for peer in others.into_iter().filter(fits).take(limit - shown.len()) {
         shown.push(ShownLine {
             is_subject: false,

@@ -1,31 +1,25 @@
 //! Proofs that are an analysis's own row, table or chart.
 
-use super::ProofContext;
 use super::charts::finish_chart;
-use analysis::excerpts::ClaimTerms;
-use analysis::numbers::has_measurements;
+use super::{ProofContext, apply_chosen_title};
 use analysis::proofs::{is_name_lookup, prove_with_file};
 use analysis::registry::Analysis;
 use analysis::views::{self, View};
 use ledger::proof::{CitedEvidence, Claim, Proof};
 use ledger::state::{Evidence, State};
 
-/// The proof of a claim that was made from an analysis. It wins over any other.
-///
-/// Only an analysis page with settings records that it drafted a finding. Any other claim counts as
-/// made from an analysis if the analysis reads its first evidence, and no other evidence could show
-/// its numbers better.
+/// The proof of a finding that the page of an analysis drafted, unless an editor chose other evidence
+/// than it was recorded on. Only a page with settings records that it drafted a finding.
 pub(super) async fn prove_with_analysis(context: ProofContext<'_>, claim: &Claim) -> Option<Proof> {
     let state = context.stored.state;
-    if claim.finding.is_some_and(|finding| state.find_drafting_analysis(finding).is_some()) {
-        return ask_analyses(context, claim, claim).await;
+    let finding = state.findings.get(&claim.finding?)?;
+    state.find_drafting_analysis(finding.id)?;
+    let chosen = claim.view.as_ref().and_then(|view| view.evidence);
+    let recorded_on = finding.cites.first()?.id;
+    if chosen.is_some_and(|id| recorded_on != id.into()) {
+        return None;
     }
-    let first = claim.evidence.first()?;
-    let proof = prove_with_input(context, claim, first).await?;
-    let is_best = claim.evidence.len() == 1
-        || !has_measurements(&claim.text)
-        || ClaimTerms::new(&claim.text).holds_number(&proof.to_text());
-    if is_best { Some(proof) } else { None }
+    ask_analyses(context, claim, claim).await
 }
 
 /// The proof that one piece of evidence gives through an analysis, its view or its file reader.
@@ -44,7 +38,11 @@ pub(super) async fn prove_with_view(
     match View::find(state, cited.id) {
         Some(view) if is_whole || view.is_citable() => {
             let payload = views::load(&stored, Some(view)).await.ok()??;
-            Some(finish(context, payload.prove(&stored, claim, cited).await?))
+            let mut drafted = claim.clone();
+            if let Some(seen) = claim.find_view_of(cited.id).filter(|seen| !seen.draft.is_empty()) {
+                drafted.text.clone_from(&seen.draft);
+            }
+            Some(finish(context, claim, payload.prove(&stored, &drafted, cited).await?))
         }
         None if is_whole && state.find_run(cited.id).is_none() => {
             prove_with_file(&engine.open_context(stored.ledger, state), claim, cited.id).await
@@ -83,7 +81,7 @@ async fn ask_analyses(context: ProofContext<'_>, origin: &Claim, claim: &Claim) 
     let incident = engine.open_context(stored.ledger, &state).uncached();
     for analysis in analyses {
         if let Some(proof) = analysis.prove(&incident, claim).await {
-            return Some(finish(context, proof));
+            return Some(finish(context, claim, proof));
         }
     }
     None
@@ -122,9 +120,10 @@ pub(super) fn is_known_to_author(state: &State, claim: &Claim, record: &Evidence
 }
 
 /// A title that someone typed wins over the analysis's own.
-fn finish(context: ProofContext<'_>, mut proof: Proof) -> Proof {
+fn finish(context: ProofContext<'_>, claim: &Claim, mut proof: Proof) -> Proof {
     if let Some(title) = context.stored.state.title(proof.evidence) {
         title.clone_into(&mut proof.title);
     }
+    apply_chosen_title(claim, &mut proof);
     finish_chart(context, proof)
 }

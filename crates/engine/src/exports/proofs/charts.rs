@@ -4,6 +4,7 @@ use super::ProofContext;
 use super::analyses::prove_with_view;
 use crate::drawing::{add_title_and_caption, to_standalone_svg};
 use crate::exports::charts::{load_figure, prove_effect};
+use analysis::proofs::add_detail;
 use api::error::ApiError;
 use charts::inline::FigureOptions;
 use evidence::display::format_duration;
@@ -22,8 +23,14 @@ pub(super) async fn prove_with_chart(
 ) -> Result<Proof, ApiError> {
     let state = context.stored.state;
     let record = state.evidence.get(&cited.id).ok_or(ApiError::Missing)?;
-    let title = context.engine.title_proof(state, record, context.options);
+    let view = claim.find_view_of(cited.id);
+    let title = match view.filter(|view| !view.title.is_empty()) {
+        Some(view) => view.title.clone(),
+        None => context.engine.title_proof(state, record, context.options),
+    };
     let mut options = FigureOptions::for_claim(state, &claim.text);
+    options.view = view.cloned();
+    options.measure = context.engine.name_axis(state, record, &title, context.options);
     options.at = claim.at;
     let figure = load_figure(context.stored, cited.id, options).await?;
     Ok(finish_chart(context, figure.into_proof(cited.id, title)))
@@ -36,6 +43,7 @@ pub(super) async fn draw_key_chart(context: ProofContext<'_>, id: EvidenceId) ->
     let ask = record.run().map(|run| &run.query.ask);
     let mut options = FigureOptions::for_key_chart(state);
     let title = context.engine.title_proof(state, record, context.options);
+    options.measure = context.engine.name_axis(state, record, &title, context.options);
     if let Some(alert) = state.alert().filter(|_| state.list_alert_charts().contains(&id)) {
         // The chart of a level has it in its title, and no alert's threshold.
         let threshold = alert.threshold.filter(|_| alert.level.is_none());
@@ -54,7 +62,8 @@ pub(super) async fn draw_key_chart(context: ProofContext<'_>, id: EvidenceId) ->
     Some(finish_chart(context, proof))
 }
 
-/// A claim keeps only its citation if its chart would show the key chart's only series again.
+/// A claim keeps only its citation if its chart would show the key chart's only series again,
+/// unless a person chose that chart for it.
 pub(super) fn remove_repeated_key_chart(state: &State, proofs: &mut Proofs) {
     let key_chart = proofs.iter().find(|(request, _)| matches!(request, ProofRequest::KeyChart(_)));
     let Some(id) = key_chart.map(|(_, proof)| proof.evidence) else { return };
@@ -63,7 +72,9 @@ pub(super) fn remove_repeated_key_chart(state: &State, proofs: &mut Proofs) {
         proofs.retain(|request, proof| {
             let is_chart =
                 matches!(proof.content, ProofContent::Chart(_)) && proof.further.is_empty();
-            !(matches!(request, ProofRequest::Claim(_)) && proof.evidence == id && is_chart)
+            !(matches!(request, ProofRequest::Claim(Claim { view: None, .. }))
+                && proof.evidence == id
+                && is_chart)
         });
     }
 }
@@ -90,6 +101,10 @@ pub(super) async fn draw_effect(context: ProofContext<'_>, id: ActionId) -> Opti
     let mut proof = prove_effect(context.stored, id).await.ok()?;
     let record = state.evidence.get(&proof.evidence)?;
     proof.title = context.engine.title_proof(state, record, context.options);
+    let measure = context.engine.name_axis(state, record, &proof.title, context.options);
+    if !measure.is_empty() {
+        add_detail(&mut proof, &measure);
+    }
     Some(finish_chart(context, proof))
 }
 

@@ -19,7 +19,7 @@ use crate::post_mortem::report::{Content, PlacedProof, ReportStep, RetractedClai
 use crate::post_mortem::sections::prose;
 use crate::post_mortem::timeline::TimeFormat;
 use crate::post_mortem::wording::{cite_remaining, count_of, to_sentence};
-use crate::proof::{CitedEvidence, Claim, ProofRequest};
+use crate::proof::{CitedEvidence, Claim, MAX_STEP_HEIGHT, ProofRequest};
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{TestResult, evidence_behind, find_dispute, supporting_findings, test_result};
 use crate::state::{Finding, Hypothesis, State};
@@ -133,8 +133,10 @@ impl<'a> StepWriter<'a> {
             shown.flat_map(|finding| evidence_behind(self.state, &finding.cites)).collect();
         let mut claim = claim_of_text(self.state, &cause.text, &cause.cites);
         claim.evidence.retain(|cited| !covered.contains(&cited.id));
+        claim.evidence.sort_by_key(|cited| cited.lines.is_empty());
         let prove = |cited: &CitedEvidence| {
-            let placed = self.place(Claim { evidence: vec![cited.clone()], ..claim.clone() })?;
+            let alone = Claim { evidence: vec![cited.clone()], ..claim.clone() };
+            let placed = self.place(alone.with_stored_view(self.state))?;
             Some(PlacedProof { is_of_hypothesis: true, ..placed })
         };
         claim.evidence.iter().take(MAX_OWN_PROOFS).filter_map(prove).map(Content::Proof).collect()
@@ -220,7 +222,9 @@ impl<'a> StepWriter<'a> {
         if claim.evidence.is_empty() {
             return None;
         }
-        Some(place_proof(self.state, self.names, Profile::Internal, ProofRequest::Claim(claim)))
+        let placed =
+            place_proof(self.state, self.names, Profile::Internal, ProofRequest::Claim(claim));
+        Some(PlacedProof { max_height: Some(MAX_STEP_HEIGHT), ..placed })
     }
 }
 

@@ -4,11 +4,11 @@ use super::{MAX_NOWRAP_CHARS, Writer, format_page_style, render_file};
 use crate::id::AnyId;
 use crate::post_mortem::format::{MITIGATED, RESOLVED, SEVERITY, STATUS, format_severity};
 use crate::post_mortem::output::{
-    CLOSING, Numbering, ProofSupply, ReportExport, ReportMedia, ShownProof,
+    CLOSING, CONTINUED_HEADING, Numbering, ProofSupply, ReportExport, ReportMedia, ShownProof,
 };
 use crate::post_mortem::report::{
-    Content, Placement, Reference, Report, ReportSection, ReportStep, RetractedClaim, Statement,
-    SummaryRow, Tag, TagTone, TimelineRow, VerdictRow,
+    Content, PlacedProof, Placement, Reference, Report, ReportSection, ReportStep, RetractedClaim,
+    Statement, SummaryRow, Tag, TagTone, TimelineRow, VerdictRow,
 };
 use crate::post_mortem::{Block, DRAFT};
 use crate::proof::{Frame, ProofContent, ProofRequest};
@@ -81,7 +81,31 @@ impl<'a> ReportWriter<'a> {
             placement = section.placement;
             out.push_str(&self.render_section(section, starts_part, &content));
         }
+        out.push_str(&self.render_continued_proofs());
         out + &self.writer.render_open_points(&report.open_points, "sheet-heading")
+    }
+
+    fn render_continued_proofs(&mut self) -> String {
+        let parts = self.proofs.take_continued().into_iter();
+        let content: String = parts.map(|part| self.render_proof(Some(part))).collect();
+        if content.is_empty() {
+            return content;
+        }
+        let section =
+            ReportSection::new("long-proofs", CONTINUED_HEADING, Placement::Appendix, Vec::new());
+        self.render_section(&section, false, &content)
+    }
+
+    /// The link that opens the editor of a claim's proof. A file has none.
+    fn render_proof_link(&self, placed: Option<&PlacedProof>) -> Option<String> {
+        let placed = placed.filter(|_| self.writer.incident_url.is_some())?;
+        let ProofRequest::Claim(claim) = &placed.request else { return None };
+        let owner = claim.find_owner()?;
+        let label = if claim.is_hidden() { "Change hidden proof" } else { "Change proof" };
+        Some(format!(
+            "<a class=\"change-proof screen-only\" href=\"?dialog=proof&amp;item={owner}\" \
+             aria-label=\"{label} of {owner}\">{label}</a>"
+        ))
     }
 
     fn render_header(&self) -> String {
@@ -152,7 +176,9 @@ impl<'a> ReportWriter<'a> {
                 .render_key_figures(figures.iter().map(|figure| (&figure.label, &figure.value))),
             Content::Proof(placed) => {
                 let shown = self.proofs.take(Some(placed));
-                self.render_proof(shown)
+                let link =
+                    self.render_proof_link(Some(placed).filter(|placed| placed.is_of_hypothesis));
+                self.render_proof(shown) + &link.unwrap_or_default()
             }
             Content::Steps(steps) => {
                 let steps: String = steps.iter().map(|step| self.render_step(step)).collect();
@@ -221,7 +247,8 @@ impl<'a> ReportWriter<'a> {
         append_markup(&mut tokens, step.tags.iter().map(render_tag));
         let evidence = shown.as_ref().map(|shown| shown.proof.evidence);
         let text = self.writer.render_tokens(tokens, evidence);
-        let proof = self.render_proof(shown);
+        let link = self.render_proof_link(step.proof.as_ref());
+        let proof = self.render_proof(shown) + &link.unwrap_or_default();
         let retracted: String =
             step.retracted.iter().map(|claim| self.render_retracted(claim)).collect();
         format!(

@@ -3,7 +3,7 @@
 use super::{Writer, render_list};
 use crate::post_mortem::OPEN_POINTS;
 use crate::post_mortem::output::{
-    CLOSING, Numbering, ProofSupply, ReportExport, ReportMedia, ShownProof,
+    CLOSING, CONTINUED_HEADING, Numbering, ProofSupply, ReportExport, ReportMedia, ShownProof,
 };
 use crate::post_mortem::report::{
     Content, KeyFigure, Reference, Report, ReportSection, ReportStep, RetractedClaim, SummaryRow,
@@ -31,6 +31,11 @@ impl Report {
         };
         let mut blocks = vec![render_header(self)];
         blocks.extend(self.sections.iter().map(|section| writer.render_section(section)));
+        let continued = writer.proofs.take_continued();
+        if !continued.is_empty() {
+            blocks.push(format!("## {CONTINUED_HEADING}"));
+            blocks.extend(continued.into_iter().map(|part| writer.render_proof(Some(part))));
+        }
         if !self.open_points.is_empty() {
             blocks.extend([format!("## {OPEN_POINTS}"), render_list(&self.open_points)]);
         }
@@ -148,7 +153,7 @@ impl<'a> ReportWriter<'a> {
 
     fn render_proof(&self, shown: Option<ShownProof<'_>>) -> String {
         let Some(shown) = shown else { return String::new() };
-        let proof = shown.proof;
+        let proof = &shown.proof;
         let caption = proof.render_markdown_caption(&shown.describe());
         let tags = render_tags(shown.cautions.iter().map(|caution| &caution.tag));
         let citation = self.writer.render_references(&[proof.evidence]);

@@ -41,7 +41,7 @@ pub(in crate::post_mortem) fn place_proof(
         cautions
             .extend(tag_result(state, record).into_iter().map(|tag| caution(tag, String::new())));
     }
-    PlacedProof { request, cautions, is_fallback: false, is_of_hypothesis: false }
+    PlacedProof { request, cautions, is_fallback: false, is_of_hypothesis: false, max_height: None }
 }
 
 pub(in crate::post_mortem) fn build_reference(

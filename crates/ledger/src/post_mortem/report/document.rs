@@ -104,7 +104,8 @@ impl Converter<'_> {
     /// `None` if it has been shown.
     fn convert_proof(&mut self, proof: &PlacedProof) -> Option<Block> {
         let (of, evidence) = match &proof.request {
-            ProofRequest::Claim(claim) => self.choose_item(claim)?,
+            ProofRequest::Claim(claim) if claim.is_hidden() => return None,
+            ProofRequest::Claim(claim) => self.choose_item(&claim.apply_view())?,
             ProofRequest::KeyChart(id) => (AnyId::from(*id), *id),
             ProofRequest::Effect(id) => {
                 let (.., after) = self.state.actions.get(id)?.measured.as_ref()?;
