@@ -31,6 +31,7 @@ pub mod overview;
 pub mod people;
 pub mod playbooks;
 pub mod post_mortem;
+pub(crate) mod proof_views;
 pub mod proofs;
 pub mod queue_map;
 pub mod read;

@@ -23,6 +23,7 @@ pub mod outcome;
 pub(crate) mod page;
 pub(crate) mod pager;
 pub(crate) mod picker;
+pub(crate) mod proof_preview;
 pub mod prose;
 pub(crate) mod query_string;
 pub(crate) mod raw_text;

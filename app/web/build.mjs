@@ -22,6 +22,7 @@ const entries = {
   editor: join(folder, "src", "editor.js"),
   charts: join(folder, "src", "charts.js"),
   numbers: join(folder, "src", "numbers.js"),
+  proof: join(folder, "src", "proof.js"),
   hover: join(folder, "src", "hover.js"),
   "rich-text": join(folder, "src", "rich-text.js"),
   timeline: join(folder, "src", "timeline.js"),

@@ -8,6 +8,7 @@ pub(crate) mod follow_ups;
 mod open_points;
 pub(crate) mod page;
 pub(crate) mod preview;
+mod proof_dialog;
 mod sections;
 mod unfinished;
 pub(crate) mod versions;

@@ -26,6 +26,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         "follow-up" if request.param("item").is_none() => Some(add_follow_up(request.state)),
         "follow-up" => edit_follow_up(request),
         "close-follow-up" => request.parse("item").map(close_follow_up),
+        "proof" => super::proof_dialog::change_proof(request),
         "alias" => Some(add_alias()),
         "publish" => Some(publish(request)),
         "compare-version" => compare_version(request),

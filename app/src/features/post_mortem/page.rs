@@ -104,7 +104,7 @@ fn render_sheet(preview: Memo<PostMortemPreview>, writes: Memo<bool>) -> AnyView
         }
     };
     view! {
-        <div class="stack">
+        <div class="stack" class:is-editable=move || writes.get()>
             {move || render_status_notice(status.get()?, writes.get())}
             {move || preview.with(render_secret_warning)}
             {move || preview.with(render_rewording_request)}

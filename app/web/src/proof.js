@@ -1,0 +1,71 @@
+// Shows the proof that a form would save. See app/src/ui/proof_preview.rs.
+
+import { VIEW_EVENT, readView } from "./chart-view.js";
+
+const TYPING_PAUSE_MS = 400;
+const VIEW_FIELD = "meaning[proof]";
+/** The fields that a proof depends on. */
+const INPUTS = /^(slug|item|text|evidence|analysis|meaning\[proof\]|(settings|proof)\[.*)$/;
+
+/**
+ * @param {HTMLElement} preview
+ * @returns {{ destroy(): void }}
+ */
+export function enhance(preview) {
+  const lifetime = new AbortController();
+  const form = preview.closest("form");
+  if (form) follow(form, preview, lifetime.signal);
+  return { destroy: () => lifetime.abort() };
+}
+
+/**
+ * @param {HTMLFormElement} form
+ * @param {HTMLElement} preview
+ * @param {AbortSignal} signal
+ */
+function follow(form, preview, signal) {
+  const card = form.closest(".result-card");
+  let timer = 0;
+  let latest = "";
+  async function update() {
+    const fields = [...new FormData(form)].filter(([name]) => INPUTS.test(name));
+    const body = new URLSearchParams(fields.map(([name, value]) => [name, String(value)]));
+    if (signal.aborted || String(body) === latest) return;
+    latest = String(body);
+    const content = body.get("text")?.trim() === "" ? [] : await load(preview.dataset.url ?? "", body, signal);
+    if (String(body) === latest) preview.replaceChildren(...content);
+  }
+  /** @param {Event} [event] */
+  function schedule(event) {
+    clearTimeout(timer);
+    timer = window.setTimeout(update, !event || event.type === "reset" ? 0 : TYPING_PAUSE_MS);
+  }
+  // The view is read whenever the form is, so that a finding never gets an earlier zoom.
+  if (card) form.addEventListener("formdata", ({ formData }) => formData.set(VIEW_FIELD, JSON.stringify(readView(card, String(formData.get("evidence"))))), { signal });
+  // Citing a line and opening another tab of a result change fields without an input event.
+  for (const type of ["input", "click", "focusin", "reset", VIEW_EVENT]) (card ?? form).addEventListener(type, schedule, { signal });
+  schedule();
+}
+
+/**
+ * @param {string} url
+ * @param {URLSearchParams} body
+ * @param {AbortSignal} signal
+ * @returns {Promise<Node[]>}
+ */
+async function load(url, body, signal) {
+  try {
+    const response = await fetch(url, { method: "POST", body, signal });
+    const answer = await response.json();
+    if (!response.ok) return [createNote(`There is no preview: ${answer.refusal?.why ?? "the server could not read the evidence"}.`)];
+    if (!answer) return [createNote("The report will show no proof.")];
+    // The server has escaped all text in it.
+    const template = Object.assign(document.createElement("template"), { innerHTML: answer });
+    return [createNote("Proof in the report"), template.content];
+  } catch {
+    return [createNote("The preview of the proof could not be loaded.")];
+  }
+}
+
+/** @param {string} textContent */
+const createNote = (textContent) => Object.assign(document.createElement("p"), { className: "meta", textContent });
