@@ -36,6 +36,8 @@ pub struct MeaningForm {
     /// The question that a new finding answers, and the result if that is a test.
     question: String,
     observed: String,
+    /// The JSON of the [`ProofView`](ledger::proof::ProofView) that the author of a new finding saw.
+    proof: String,
 }
 
 #[cfg(feature = "ssr")]
@@ -48,6 +50,7 @@ impl MeaningForm {
         slug: &Slug,
         (finding, text): (Option<FindingId>, &str),
     ) -> Result<Batch, ApiError> {
+        let batch = crate::api::proof_views::add_seen_view(batch, &self.proof)?;
         if self.kind.is_empty() {
             return Ok(batch);
         }

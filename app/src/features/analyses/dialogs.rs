@@ -15,6 +15,7 @@ use crate::ui::field::{
     Checkbox, SelectField, TextAreaField, TextField, hidden, options, stream_choices,
 };
 use crate::ui::page::PageContext;
+use crate::ui::proof_preview::render_finding_proof;
 use crate::ui::reactive::effect;
 use crate::ui::submission::Submission;
 use crate::ui::toast::Toasts;
@@ -185,13 +186,14 @@ fn record_finding(request: &DialogRequest<'_>) -> Option<Dialog> {
             fields.push(hidden(&format!("settings[{name}]"), value));
         }
     }
+    let proof = render_finding_proof(&text);
     let meaning = render_answer_and_meaning(request.state);
     let form = view! {
         <DialogForm action name="kafka-finding" submit="Record finding">
             {fields}
             <TextAreaField name="text" label="Finding" value=text rows=6 required=true/>
             <p class="meta">{format!("Cites {cites}")}</p>
-            {meaning}
+            {meaning} {proof}
         </DialogForm>
     };
     Some(Dialog::new("Record finding", form))

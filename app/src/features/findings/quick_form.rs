@@ -7,6 +7,7 @@ use crate::ui::field::hidden;
 use crate::ui::form::{CommandForm, count_successes};
 use crate::ui::item::context::{ShownResult, parse_cited_lines, scope_form_name};
 use crate::ui::numbers::number_hints;
+use crate::ui::proof_preview::render_finding_proof;
 use crate::ui::reactive::{For, effect};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
@@ -133,6 +134,7 @@ pub fn FindingForm(
                 <button class="button">"Record finding"</button>
             </div>
             {number_hints()}
+            {render_finding_proof("")}
         </CommandForm>
     }
 }

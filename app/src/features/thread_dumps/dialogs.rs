@@ -5,6 +5,7 @@ use crate::features::findings::answer::render_answer_and_meaning;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::field::{SelectField, TextAreaField, stream_choices};
 use crate::ui::picker::ItemPicker;
+use crate::ui::proof_preview::render_finding_proof;
 use crate::ui::submission::Submission;
 use leptos::prelude::*;
 
@@ -25,7 +26,7 @@ fn record_finding(request: &DialogRequest<'_>) -> Dialog {
             <TextAreaField name="text" label="Finding" value=text required=true/>
             <ItemPicker name="evidence" label="Evidence" kinds="E" value=evidence/>
             <SelectField name="stream" label="Stream" options=streams value=stream/>
-            {meaning}
+            {meaning} {render_finding_proof("")}
         </DialogForm>
     };
     Dialog::new("Record finding", form)
