@@ -36,10 +36,22 @@ function spellOutLayout(copy) {
   for (const line of copy.querySelectorAll(LINES)) if (line.previousSibling) line.before(create("br"));
   for (const tag of copy.querySelectorAll(".tag")) tag.replaceChildren("(", ...tag.childNodes, ")");
   for (const code of copy.querySelectorAll(".proof-code")) code.replaceWith(create("pre", ...[...code.children].map(renderCodeLine)));
+  for (const steps of copy.querySelectorAll(".report-steps")) steps.replaceWith(...[...steps.children].map(renderStep));
   for (const term of copy.querySelectorAll("dt")) term.replaceWith(create("p", create("b", ...term.childNodes)));
   for (const title of copy.querySelectorAll("figcaption > span:first-child")) title.after(" ");
   for (const caption of copy.querySelectorAll("figcaption")) caption.replaceWith(create("p", ...caption.childNodes));
   for (const block of copy.querySelectorAll("dl, dd, figure, header, section")) block.replaceWith(create("div", ...block.childNodes));
+}
+
+/**
+ * In a list item, the table of a proof would be pushed over the edge of the page.
+ * @param {Element} step
+ * @param {number} position
+ */
+function renderStep(step, position) {
+  const role = step.querySelector(".step-role");
+  role?.replaceChildren(create("b", `${position + 1}. `, ...role.childNodes));
+  return create("div", ...step.childNodes);
 }
 
 /** @param {Element} line the name of a file, or the cells with a line's number, sign and text */

@@ -1,6 +1,6 @@
 // Converts the charts and images of a document to embedded PNG images.
 
-/** In CSS pixels. This fits between the usual margins of A4 and Letter, even in a list. */
+/** In CSS pixels. This fits between the usual margins of A4 and Letter. */
 const PAGE_WIDTH = 550;
 /** The column of a table is narrower. */
 const CELL_WIDTH = 440;
