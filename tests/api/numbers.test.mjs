@@ -14,6 +14,9 @@ const SERIES = {
   duration_seconds: [0.089, 0.088, 0.09, 0.089, 0.45, 2.9, 8.01, 8.01],
   gc_pause: [0, 0, 0.01, 0.12, 0.49, 0.71, 0.8, 0.78],
   heap_bytes: [21.04, 34.2, 57.13, 85.38],
+  // Each level is the median of many different samples.
+  calls_total: [6.8, 6.1, 7.5, 6.3, 7.3, 6.8, 6.5, 7.1, 6.2, 7.4, 6.8, 41.2, 40.1, 42.3, 41.2, 40.6, 41.9, 41.2],
+  failed_total: [0, 0, 0, 0, 0.31, 0.71, 0.45, 0.52, 0.63, 0.38, 0.85],
   vector: [731942, 731942],
 };
 let room, source, person, agent;
@@ -164,4 +167,28 @@ test("the drafted Impact and status keep the numbers of their findings confirmed
   const checked = [];
   for (const text of drafts) checked.push(...outcomes(await person.call("/note", { text })));
   assert.deepEqual(checked, ["323 found", "4,170 found"]);
+});
+
+test("the levels in a chart's headline are found, unlike the samples around them", async () => {
+  const { id, headline } = await agent.call("run_query", { query: "sum(rate(calls_total[1m]))", ...window, to: "2026-09-10T13:17:00Z", step: "60s" });
+  assert.match(headline, /from 6\.8 to 41\.2 per second/);
+  assert.deepEqual(outcomes(await claim("Calls went from 6.8/s to 41.2/s.", id)), ["6.8/s found", "41.2/s found"]);
+  assert.deepEqual(outcomes(await claim("Calls started from 6.5/s.", id)), ["6.5/s ambiguous"]);
+});
+
+test("citing a sample takes nothing from the other numbers, and its time is not printed", async () => {
+  const id = await query("sum(rate(failed_total[1m])) / sum(rate(all_total[1m]))");
+  const text = "Failures rose from 0% to 71% after the 13:01:00 deploy";
+  assert.deepEqual(outcomes(await claim(text, id)), ["0% found", "71% ambiguous"]);
+  for (const citation of [`${id} at 13:05:00`, `(${id} at 13:05:00)`]) {
+    assert.deepEqual(outcomes(await claim(`${text} ${citation}`, id)), ["0% found", "71% found"]);
+  }
+  await room.ada.send("write-section", { slug: room.slug, part: "summary", text: `${text} (${id} at 13:05:00) (${id} \`job="web"\` at 13:00:00).` });
+  assert.match(await person.call("/exports/post-mortem?appendices=evidence"), /13:01:00 deploy\.? \\?\[1\\?\]\.?\n/);
+});
+
+test("a shipper's own fields match no number", async () => {
+  const id = await pasteAsPerson("file,log.offset,bytes\nreferrals,10765,11014\n");
+  assert.deepEqual(outcomes(await claim("The export had 11,014 bytes.", id)), ["11,014 bytes found"]);
+  assert.deepEqual(outcomes(await claim("We counted 10,765.", id)), ["10,765 absent"]);
 });

@@ -65,6 +65,18 @@ test("the draft for customers has the impact, its times and the status, and noth
   });
 });
 
+test("after a conclusion, the draft has the Impact step, and says only that the cause is known", async () => {
+  const { slug, send, preview } = await openIncident("No confirmations");
+  const api = restClient(room.address, token, `/incidents/${slug}`);
+  await send("add-paste", { stream: "prometheus", title: "Queue", text: "no consumer" });
+  await api.call("/hypotheses", { text: "A certificate expired.", tests: [{ stream: "prometheus", refuted_if: "It is valid." }] });
+  await api.call("/findings", { stream: "prometheus", text: "Confirmations were not sent.", evidence: ["E-1"], step: "impact", hypothesis: "H-1" });
+  await send("mark-root-cause", { hypothesis: "H-1", conclusion: "A certificate expired." });
+  const { text } = (await preview("profile=customer")).customer_draft;
+  assert.match(text, /^## What happened\nConfirmations were not sent[^]*we have identified the cause\./);
+  assert.doesNotMatch(text, /certificate|investigating/);
+});
+
 test("the draft invents no impact, start or end", async () => {
   const { send, preview } = await openIncident("Nothing is known", "");
   await send("change-state", { state: "mitigated", why: "" });

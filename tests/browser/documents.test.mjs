@@ -79,12 +79,43 @@ test("a follow-up is added, assigned and completed", async () => {
   await sheet.getByRole("cell", { name: "Done" }).waitFor();
 });
 
-test("rich text keeps headings and tables, without classes", async () => {
+test("the default sections are asked for, and only the answered one is printed", async () => {
+  await chooseFromMenu(page, "Edit", "What happened");
+  const field = dialog(page).locator("textarea:focus");
+  const text = await field.inputValue();
+  assert.match(text, /^It crashed[^]*## How it was detected\s+## What went well\s+## What to improve\s+$/);
+  await field.fill(`${text}Alert on the lock.`);
+  await complete("Save");
+  await sheet.getByRole("heading", { name: "What to improve" }).waitFor();
+  assert.doesNotMatch(await sheet.innerText(), /How it was detected|What went well/);
+});
+
+/** Runs in the browser. Gives the shares of white and of coloured pixels in each image. */
+function measureImages(html) {
+  const measure = async ([, src]) => {
+    const image = Object.assign(new Image(), { src });
+    await image.decode();
+    const canvas = new OffscreenCanvas(image.width, image.height).getContext("2d");
+    canvas.drawImage(image, 0, 0);
+    const { data } = canvas.getImageData(0, 0, image.width, image.height);
+    const share = (matches) => (4 * data.filter((red, at) => at % 4 === 0 && matches(red, data[at + 2])).length) / data.length;
+    return { width: image.width, white: share((red) => red > 230), coloured: share((red, blue) => Math.abs(red - blue) > 80) };
+  };
+  return Promise.all([...html.matchAll(/src="(data:image\/png[^"]+)"/g)].map(measure));
+}
+
+test("rich text keeps headings and tables, and has every chart as a light PNG", async () => {
+  await page.emulateMedia({ colorScheme: "dark" });
   await page.context().grantPermissions(["clipboard-read", "clipboard-write"], { origin: room.address });
   await chooseFromMenu(page, "Export", "Copy as rich text");
   await page.getByText("Copied").waitFor();
   const html = await page.evaluate(async () => (await (await navigator.clipboard.read())[0].getType("text/html")).text());
-  assert.ok(html.includes("<h3") && html.includes("<table") && !html.includes("class="), html);
+  assert.ok(html.includes("<h3") && html.includes("<table") && !/class=|<svg/.test(html), html);
+  const images = await page.evaluate(measureImages, html);
+  assert.equal(images.length, await sheet.locator(".figure-plot, img").count());
+  const charts = images.filter(({ width }) => width > 800);
+  assert.ok(charts.length > 0 && charts.every(({ white, coloured }) => white > 0.5 && coloured > 0), JSON.stringify(images));
+  await page.emulateMedia({ colorScheme: "light" });
 });
 
 test("the customer draft is shown at once, cannot be exported, and is accepted in one step", async () => {

@@ -1,0 +1,65 @@
+// The team's own sections of a post-mortem, and the file that prefills them.
+
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { startRoom, startSource } from "../browser/stub.mjs";
+
+const TEMPLATE = "## Detection\nWho noticed first?\n\n## Luck\nWhat could have been worse?\n\n## Lessons\n\n";
+
+const folder = await mkdtemp(join(tmpdir(), "inquest-sections-"));
+await writeFile(join(folder, "team.md"), `\ufeff${TEMPLATE}`);
+const source = await startSource((_, response) => response.writeHead(404).end());
+const configure = (file) => `[post_mortem]\ntemplate_file = "${file}"\n[[source]]\nname = "metrics"\nkind = "prometheus"\nurl = "${source.address}"\n`;
+const room = await startRoom(configure(join(folder, "team.md")), "metrics");
+after(async () => {
+  source.close();
+  await room.stop();
+  await rm(folder, { recursive: true });
+});
+
+const send = (endpoint, fields) => room.ada.send(endpoint, { slug: room.slug, ...fields });
+const write = (text) => send("write-section", { part: "what_happened", text: text.replaceAll("\n", "\r\n") });
+const read = async (path) => (await room.ada.get(`/i/${room.slug}/${path}`)).text();
+const readEditor = async () => (await room.ada.get(`/rpc/own-sections?slug=${room.slug}`)).json();
+
+test("the file prefills the editor, also without scripts, and prints nothing by itself", async () => {
+  assert.equal(await readEditor(), TEMPLATE);
+  assert.ok((await read("post-mortem?dialog=edit-section&section=what-happened")).includes(TEMPLATE));
+  await write(TEMPLATE);
+  assert.doesNotMatch(await read("post-mortem.md"), /What happened|Detection|Luck|Lessons/);
+});
+
+test("only answered sections are printed, and the others are asked again", async () => {
+  const edited = `The disk filled.\n\n${TEMPLATE.replace("What could have been worse?", "It was a quiet night.")}`;
+  await write(edited);
+  for (const profile of ["internal", "management"]) {
+    const report = await read(`post-mortem.md?profile=${profile}`);
+    assert.match(report, /\n## What happened\s+The disk filled\.[^]*\n## Luck\s+It was a quiet night\./);
+    assert.doesNotMatch(report, /Detection|Who noticed|Lessons/);
+  }
+  assert.doesNotMatch(await read("post-mortem.md?profile=customer"), /quiet night/);
+  assert.equal((await readEditor()).replaceAll("\r", ""), edited);
+});
+
+test("a heading stays text and gets its aliases, and the numbers below it are checked", async () => {
+  await send("add-paste", { stream: "metrics", title: "Errors", text: "host,errors\nweb-01,53\nweb-02,17\n" });
+  await send("set-alias", { name: "web-01", alias: "a server" });
+  await write("## Why <b>web-01</b>\nweb-01 had 35 errors (E-1).");
+  const report = await read("post-mortem.html?profile=management");
+  assert.match(report, /Why &lt;b&gt;a server&lt;\/b&gt;<\/h2>[^]*Differs from the cited evidence/);
+});
+
+test("a missing or overlong file stops the server, which names it beside the configuration", async () => {
+  await writeFile(join(folder, "long.md"), "a".repeat(10_001));
+  for (const [file, cause] of [["absent.md", "cannot be read"], ["long.md", "has over 10000 characters"]]) {
+    const config = join(folder, "inquest.toml");
+    await writeFile(config, configure(file));
+    const command = ["serve", "--config", config, "--data", folder, "--listen", "127.0.0.1:0"];
+    const { stderr } = spawnSync(process.env.INQUEST_BIN, command, { encoding: "utf8", timeout: 60_000 });
+    assert.ok(stderr.includes(`template_file names ${join(folder, file)}, which ${cause}`), stderr);
+  }
+});
