@@ -286,6 +286,9 @@ step("the claim's retraction reaches everyone, the banner and the open approval 
 
   await expectText(dialog(ada.page, "Review A-1"), [RESTART, WRONG_CLAIM, `was retracted: ${RETRACTION}`]).finally(() => ada.page.keyboard.press("Escape"));
   await expectText(region(ada, "Decisions"), [RESTART, /retracted/i]);
+  // On a page without the banner, the news of the retraction does not hide the decision.
+  await goTo(ada, "Hypotheses");
+  await expectText(strip(ada), ["Needs your decision", "and 1 more"]).finally(() => ada.page.goBack());
   const retraction = [`Retracted by ${MAX}`, WRONG_CLAIM, `Reason: ${RETRACTION}`];
   await expectInboxes({
     forAda: [retraction],

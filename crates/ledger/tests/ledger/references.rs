@@ -136,10 +136,9 @@ fn retracted_evidence_gets_a_caution_instead_of_a_number() {
 #[test]
 fn the_caution_on_an_action_is_about_its_finding() {
     let mut fixture = investigate();
-    let (by, how) = Default::default();
     let text = "Replace the disk (F-1).".into();
-    let done = ActionCommand::Done { action: None, text, by, at: fixture.now, how };
-    fixture.execute(&person("carla"), Command::Action(done));
+    let propose = ActionCommand::Propose { text, how: String::new(), effect: None };
+    fixture.execute(&person("carla"), Command::Action(propose));
     retract(&mut fixture, FindingId(1).into());
     let report = build(&fixture, &[Appendix::Evidence], &NumberPoints::default());
     let action = report.texts().find(|text| text.0.starts_with("Replace")).expect("the action");
