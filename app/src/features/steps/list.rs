@@ -13,6 +13,7 @@ use crate::ui::numbers::checked_inline;
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, status};
 use evidence::time::Micros;
+use ledger::steps::StepRole;
 use ledger::view::chip::Chips;
 use ledger::view::steps::{StepRow, StepsView};
 use leptos::prelude::*;
@@ -60,8 +61,10 @@ fn render_list(view: StepsView, is_detailed: bool) -> AnyView {
 fn render_step(step: StepRow, has_days: bool, chips: Signal<Chips>, is_detailed: bool) -> AnyView {
     let cites = Vec::from_iter(step.source);
     let is_proven = !step.is_flagged && !step.proof.is_empty();
+    // A trigger's day may have been inferred from a bare time, so its author must be able to check it.
+    let shows_day = has_days || is_detailed && step.label == StepRole::Trigger.label();
     let time = step.occurred.map(|time| {
-        let day = has_days.then(|| format!("{} ", format_day(time.at)));
+        let day = shows_day.then(|| format!("{} ", format_day(time.at)));
         view! { <time class="meta" datetime=time.at.rfc3339() title=time.full()>{day} {format_time(time)}</time> }
     });
     let proof = match (step.is_flagged, is_proven) {
