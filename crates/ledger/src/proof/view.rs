@@ -2,11 +2,11 @@
 
 use super::{CitedEvidence, Claim};
 use crate::command::Command;
-use crate::event::{Attribute, CitationKind, Cite, Stamp};
+use crate::event::{Attribute, CitationKind, Cite};
 use crate::id::{AnyId, EvidenceId, FindingId};
 use crate::linked_runs::AnalysisRequest;
 use crate::rules::explanations;
-use crate::state::{AuthoredText, Finding, State};
+use crate::state::{AuthoredText, Finding, Stamp, State};
 use crate::text::{citations, cited_lines};
 use crate::view::steps::{claim_of_finding, claim_of_text, list_steps};
 use evidence::secrets::mask_in_place;
