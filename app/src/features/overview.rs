@@ -24,6 +24,8 @@ pub(crate) mod present;
 mod related;
 #[cfg(feature = "ssr")]
 pub(crate) mod related_list;
+#[cfg(feature = "ssr")]
+mod same_metric;
 mod set_aside;
 pub(crate) mod summary;
 mod work;

@@ -11,6 +11,8 @@ use ledger::text::escape_html;
 /// In pixels: the room for the labels above the plot, and for the times below it.
 const TOP: f64 = 18.0;
 const BOTTOM: f64 = 22.0;
+/// In pixels: one line of small text.
+const LABEL_HEIGHT: f64 = 16.0;
 /// The widths of labels in percent of the axis, in a chart of 500 px. A narrower one hides the time
 /// of impact and the word Baseline.
 const IMPACT_WIDTH: f64 = 36.0;
@@ -67,7 +69,10 @@ fn fit_plot(axis: Axis, chart: &AlertChart, height: f64) -> Plot {
 fn draw_values(plot: Plot, chart: &AlertChart) -> String {
     let mut shapes = plot.draw_baseline();
     let middle = if plot.low < 0.0 && plot.high > 0.0 { 0.0 } else { plot.low.midpoint(plot.high) };
-    for value in [plot.low, middle, plot.high] {
+    // Zero can be very near one end of the scale, whose label would then cover it.
+    let is_clear =
+        |end: &f64| (plot.locate_value(*end) - plot.locate_value(middle)).abs() >= LABEL_HEIGHT;
+    for value in [plot.low, plot.high].into_iter().filter(is_clear).chain([middle]) {
         shapes += &plot.draw_level(value, "grid");
         shapes += &format!(
             "<text x=\"-7\" y=\"{:.1}\" text-anchor=\"end\">{}</text>",
@@ -120,7 +125,7 @@ fn round_up(value: f64) -> f64 {
 fn draw_labelled_level(plot: Plot, value: f64, class: &str, text: &str) -> String {
     let y = plot.locate_value(value);
     // At the top, a label above the line would run into those of the times.
-    let y = if y < TOP + 16.0 { y + 13.0 } else { y - 5.0 };
+    let y = if y < TOP + LABEL_HEIGHT { y + 13.0 } else { y - 5.0 };
     let label = format!("<text class=\"halo\" x=\"6\" y=\"{y:.1}\">{}</text>", escape_html(text));
     plot.draw_level(value, class) + &label
 }

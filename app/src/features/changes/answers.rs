@@ -3,7 +3,7 @@
 
 use super::axis::Axis;
 use super::change_lines::{choose_icon, describe_uncertainty, draw_time, draw_title};
-use super::facts::{Cell, draw_log_line, draw_qualifiers, emphasize, link_row};
+use super::facts::{draw_qualifiers, draw_series, emphasize, link_row};
 use super::lead_link::LeadLink;
 use crate::ui::icon::Icon;
 use api::changes::{
@@ -12,9 +12,6 @@ use api::changes::{
 use evidence::time::Micros;
 use ledger::id::Slug;
 use ledger::text::escape_html;
-
-/// In pixels: one line of small text.
-const TICKS_HEIGHT: f64 = 16.0;
 
 /// Names a question for the style sheet.
 pub(crate) fn name_question(question: Question) -> &'static str {
@@ -33,7 +30,7 @@ fn choose_tone(question: Question) -> &'static str {
     }
 }
 
-/// Draws an answer's time, icon, title and sentences, and then its chart. A change takes one line.
+/// Draws an answer's time, icon, title and sentences, and then its chart.
 pub(crate) fn draw_answer(
     slug: &Slug,
     axis: Axis,
@@ -56,22 +53,21 @@ pub(crate) fn draw_answer(
     let write = |at: Micros| if needs_date { at.short() } else { axis.format_time(at) };
     let time = answer.at.map(|at| draw_time(&write(at), at, doubt)).unwrap_or_default();
     let dated = if answer.at.is_some_and(|at| write(at) != at.clock()) { " dated" } else { "" };
-    let mut facts = String::new();
-    for sentence in &answer.sentences {
-        facts += &format!("<p class=\"answer-fact\">{}</p>", draw_fact(slug, sentence));
+    let own = answer.find_own_sentence();
+    let heading = match own {
+        Some(own) => draw_lead(slug, answer, own),
+        None => draw_heading(slug, axis, answer),
+    };
+    let mut text = format!("<h4>{heading}</h4>");
+    for sentence in answer.sentences.iter().filter(|sentence| Some(*sentence) != own) {
+        text += &format!("<p class=\"answer-fact\">{}</p>", draw_fact(slug, sentence));
     }
     let tone = choose_tone(question);
-    let mut text = format!("<h4>{}</h4>{facts}", draw_heading(slug, axis, answer));
-    let aside = match draw_timing(order, answer) {
-        Some(timing) => {
-            text = format!("<div class=\"answer-line\">{text}</div>");
-            timing
-        }
-        None => draw_chart(axis, tone, answer).unwrap_or_default(),
-    };
+    let aside =
+        draw_timing(order, answer).or_else(|| draw_chart(axis, tone, answer)).unwrap_or_default();
     format!(
         "<div class=\"answer-text{dated}\">{time} <span class=\"change-icon {tone}\">\
-         <span class=\"{}\"></span></span>{text}</div>{aside}",
+         <span class=\"{}\"></span></span><div class=\"answer-line\">{text}</div></div>{aside}",
         symbol.class(),
     )
 }
@@ -115,94 +111,84 @@ fn draw_heading(slug: &Slug, axis: Axis, answer: &Answer) -> String {
     if answer.service.is_empty() {
         return title;
     }
+    link_service(slug, answer, &title)
+}
+
+/// `content` is markup.
+fn link_service(slug: &Slug, answer: &Answer, content: &str) -> String {
     let link = LeadLink {
         url: link_row(&format!("/i/{slug}/changes"), &answer.service),
-        query: change.and_then(|change| {
+        query: answer.change.as_ref().and_then(|change| {
             change.write_commit_query().or_else(|| write_configuration_query(&answer.service))
         }),
     };
     let service = escape_html(&answer.service);
-    format!("<a {} data-service=\"{service}\">{title}</a>", link.write_attributes())
+    format!("<a {} data-service=\"{service}\">{content}</a>", link.write_attributes())
 }
 
-/// Draws a sentence as a link to its query or log lines. A sentence without a measurement has no
-/// link.
-fn draw_fact(slug: &Slug, sentence: &Sentence) -> String {
-    let is_quote = matches!(sentence.target, Some(Target::Query { kind: ScanKind::Logs, .. }))
-        && !sentence.emphasis.is_empty()
-        && sentence.text.ends_with(&sentence.emphasis);
-    let mut html = if is_quote {
-        draw_log_line(sentence, "")
-    } else {
-        emphasize(&sentence.text, &sentence.emphasis)
+/// Draws the subject, which opens its row, and the measurement, which opens its query. A log line has
+/// no figures, and nor has a lead of an earlier release, so their `own` sentence is drawn instead.
+fn draw_lead(slug: &Slug, answer: &Answer, own: &Sentence) -> String {
+    let name = answer.title.strip_suffix(&answer.figures).filter(|_| !answer.figures.is_empty());
+    let (subject, fact) = match name.and_then(|name| name.split_once(": ")) {
+        Some((subject, quantity)) => {
+            let (before, after) = answer.figures.split_at(answer.figures.find('→').unwrap_or(0));
+            let html = format!(
+                "{}<span class=\"figures\">{}{}</span>",
+                escape_html(quantity),
+                escape_html(before),
+                emphasize(after, &own.emphasis)
+            );
+            (subject, link_sentence(slug, own, html))
+        }
+        None => (answer.service.as_str(), draw_fact(slug, own)),
     };
+    format!("{}: {fact}", link_service(slug, answer, &format!("<b>{}</b>", escape_html(subject))))
+}
+
+/// Draws a sentence, with what it quotes from a log as code.
+fn draw_fact(slug: &Slug, sentence: &Sentence) -> String {
+    let Sentence { text, emphasis, target, .. } = sentence;
+    let is_quote =
+        matches!(target, Some(Target::Query { kind: ScanKind::Logs, .. })) && !emphasis.is_empty();
+    let html = match text.split_once(emphasis.as_str()).filter(|_| is_quote) {
+        Some((before, after)) => {
+            let [before, quote, after] = [before, emphasis.as_str(), after].map(escape_html);
+            format!("{before}<code>{quote}</code>{after}")
+        }
+        None => emphasize(text, emphasis),
+    };
+    link_sentence(slug, sentence, html)
+}
+
+/// Links `html` to the sentence's query or log lines, if it has any, and adds its qualifiers.
+fn link_sentence(slug: &Slug, sentence: &Sentence, mut html: String) -> String {
     if let Some(link) = sentence.target.clone().and_then(|target| LeadLink::new(slug, target)) {
         html = format!("<a {}>{html}</a>", link.write_attributes());
     }
     html + &draw_qualifiers(sentence)
 }
 
-/// A mark beneath the line shows the answer's own time.
 fn draw_chart(axis: Axis, tone: &str, answer: &Answer) -> Option<String> {
-    let signal = answer.chart.as_ref().filter(|signal| !signal.shift.points.is_empty())?;
-    let mut label = signal.shift.title.clone();
-    if signal.service != answer.service && !label.contains(&signal.service) {
-        label = format!("{}: {label}", signal.service);
-    }
-    let Cell { heading, chart } = match signal.peers {
-        Some(_) => Cell::of_signal(axis, signal, &label),
-        None => Cell::of_change(axis, &signal.shift, &signal.add_end(&label), tone),
-    };
-    let mark = match answer.at.filter(|at| axis.shows(*at)) {
-        Some(at) => {
-            format!("<i class=\"answer-mark {tone}\" style=\"left:{:.2}%\"></i>", axis.locate(at))
-        }
-        None => String::new(),
-    };
-    Some(format!(
-        "<div class=\"cell\"><p class=\"cell-heading\">{heading}</p>\
-         <div class=\"chart\">{chart}{mark}</div></div>"
-    ))
+    let shift = &answer.chart.as_ref().filter(|signal| !signal.shift.points.is_empty())?.shift;
+    let label = format!("{} over time", shift.title);
+    let chart = draw_series(axis, shift, &label, tone);
+    Some(format!("<div class=\"chart\" title=\"{}\">{chart}</div>", escape_html(&label)))
 }
 
-/// What follows the answers: the times of their charts, and the services that pass the failure on.
-pub(crate) fn draw_ending(slug: &Slug, axis: Axis, order: &OrderOfEvents) -> String {
-    let mut answers = Question::ALL.into_iter().flat_map(|question| order.answers_to(question));
-    let mut html = String::new();
-    if answers.any(|answer| answer.chart.is_some()) {
-        html += &draw_ticks(axis);
-    }
-    if let Some(summary) = order.name_passing_on() {
-        let mut items = String::new();
-        for answer in &order.passing_on {
-            items += &format!("<li><b>{}</b>", escape_html(&answer.service));
-            for sentence in &answer.sentences {
-                items += &format!(" {}", draw_fact(slug, sentence));
-            }
-            items += "</li>";
-        }
-        html += &format!(
-            "<details class=\"passing-on\"><summary><span class=\"{}\"></span>{}</summary>\
-             <ul>{items}</ul></details>",
-            Icon::Right.class(),
-            escape_html(&summary),
-        );
-    }
-    html
-}
-
-fn draw_ticks(axis: Axis) -> String {
-    let mut labels = String::new();
-    for tick in axis.list_ticks() {
-        labels += &format!(
-            "<text x=\"{:.2}%\" y=\"10\" text-anchor=\"middle\">{}</text>",
-            axis.locate(tick.at),
-            tick.label
-        );
+/// The services that pass the failure on, folded into one line. Empty if there are none.
+pub(crate) fn draw_passing_on(slug: &Slug, order: &OrderOfEvents) -> String {
+    let Some(summary) = order.name_passing_on() else { return String::new() };
+    let mut items = String::new();
+    for answer in &order.passing_on {
+        let line = answer.sentences.first().map(|own| draw_lead(slug, answer, own));
+        items.extend(line.map(|line| format!("<li>{line}</li>")));
     }
     format!(
-        "<div class=\"order-times\" aria-hidden=\"true\"><div class=\"chart\">\
-         <svg width=\"100%\" height=\"{TICKS_HEIGHT}\">{labels}</svg></div></div>"
+        "<details class=\"passing-on\"><summary><span class=\"{}\"></span>{}</summary>\
+         <ul>{items}</ul></details>",
+        Icon::Right.class(),
+        escape_html(&summary),
     )
 }
 
@@ -227,13 +213,14 @@ mod tests {
         let shift = MetricShift { title: name.to_owned(), points, ..MetricShift::default() };
         let mut answer = Answer::default();
         answer.service = name.to_owned();
-        answer.title = format!("{name} began to fail");
+        answer.title = format!("{name}: {name} {name} → {name}");
+        answer.figures = format!("{name} → {name}");
         answer.sentences.push(sentence);
         answer.chart = Some(Signal::new(name, SignalKind::Errors, shift));
         let mut order = OrderOfEvents::default();
         order.passing_on.push(answer.clone());
         let of_answer = draw_answer(&slug, axis, &order, Question::Failing, &answer);
-        for html in [of_answer, draw_ending(&slug, axis, &order)] {
+        for html in [of_answer, draw_passing_on(&slug, &order)] {
             assert!(html.contains("&lt;img") && !html.contains("<img"), "{html}");
         }
     }

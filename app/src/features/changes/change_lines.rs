@@ -154,7 +154,9 @@ pub(super) fn draw_title(event: &Event) -> String {
         if !after.is_empty() && title.starts_with(&with_version) { &with_version } else { subject };
     let mut html = match title.strip_prefix(name.as_str()) {
         Some(rest) if !name.is_empty() => {
-            format!("<b>{}</b>{}", escape_html(name), escape_html(rest))
+            // The name of an instance, such as `mail-2`, goes on after that of its service.
+            let (ending, rest) = rest.split_at(rest.find([' ', ':', ',']).unwrap_or(rest.len()));
+            format!("<b>{}{}</b>{}", escape_html(name), escape_html(ending), escape_html(rest))
         }
         _ => escape_html(title),
     };

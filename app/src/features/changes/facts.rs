@@ -177,7 +177,12 @@ fn has_fallen(shift: &MetricShift) -> bool {
         .is_some_and(|(before, after)| before > 0.0 && before >= FALL_FACTOR * after)
 }
 
-fn draw_series(axis: Axis, shift: &MetricShift, description: &str, tone: &str) -> String {
+pub(super) fn draw_series(
+    axis: Axis,
+    shift: &MetricShift,
+    description: &str,
+    tone: &str,
+) -> String {
     let mut plot = Plot::new(axis, 1.0, SPARK_HEIGHT - 1.0);
     plot.include_points(&shift.points);
     if tone == "neutral" {

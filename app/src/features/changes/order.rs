@@ -1,7 +1,7 @@
 //! The order of events above the ranked rows. Each answer has a menu of what can be done with it.
 
 use super::actions::render_menu;
-use super::answers::{draw_answer, draw_ending, name_question};
+use super::answers::{draw_answer, draw_passing_on, name_question};
 use super::axis::Axis;
 use super::events::{render_chip, render_items};
 use super::page::Leads;
@@ -15,10 +15,7 @@ use leptos::prelude::*;
 
 pub(super) fn render_section(leads: Leads) -> AnyView {
     let is_empty = Memo::new(move |_| leads.order.read().is_empty());
-    let ending = Memo::new(move |_| {
-        let draw = |axis| draw_ending(&leads.page.slug(), axis, &leads.order.read());
-        leads.axis.get().map(draw).unwrap_or_default()
-    });
+    let passing_on = Memo::new(move |_| draw_passing_on(&leads.page.slug(), &leads.order.read()));
     let section = move || {
         (!is_empty.get()).then(|| {
             let parts = Question::ALL.into_iter().map(|question| render_question(leads, question));
@@ -26,7 +23,7 @@ pub(super) fn render_section(leads: Leads) -> AnyView {
                 <header class="group-header svc-head"><h2>"Order of events"</h2></header>
                 <div class="order">
                     {parts.collect_view()}
-                    <div inner_html=ending on:click=|event| request_linked_run(&event)></div>
+                    <div inner_html=passing_on on:click=move |event| open_link(leads, &event)></div>
                 </div>
             }
             .into_any()
@@ -78,15 +75,16 @@ fn render_row(leads: Leads, Row { answer, html, .. }: Row) -> AnyView {
     let chip = change.as_ref().and_then(render_chip);
     let items = ViewFn::from(move || untrack(|| render_items(leads, change.as_ref()?)));
     let menu = render_menu(leads, &key, &title, items);
-    let open = move |event: MouseEvent| {
-        request_linked_run(&event);
-        open_linked_row(leads, &event);
-    };
     view! {
         <li class="answer" class:dismissed=move || leads.is_dismissed(&key)>
-            <div class="drawn" on:click=open inner_html=html></div>
+            <div class="drawn" on:click=move |event| open_link(leads, &event) inner_html=html></div>
             <div class="answer-actions">{chip} {menu}</div>
         </li>
     }
     .into_any()
+}
+
+fn open_link(leads: Leads, event: &MouseEvent) {
+    request_linked_run(event);
+    open_linked_row(leads, event);
 }

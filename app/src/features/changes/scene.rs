@@ -103,12 +103,12 @@ fn draw_figure(leads: Leads) -> Option<Figure> {
         });
     }
     let alert = alert?;
-    let name = if alert.name == alert.title { "" } else { &alert.name };
+    let title = if alert.name == alert.title { "" } else { &alert.title };
     let [title, figure, comparison, name] =
-        [alert.title.as_str(), &alert.figure, &alert.comparison, name].map(escape_html);
+        [title, &alert.figure, &alert.comparison, &alert.name].map(escape_html);
     let caption = format!(
-        "<b>{title}: {figure}</b> <span class=\"figures\">{comparison}</span> \
-         <span class=\"meta push\">{name}</span>"
+        "<b>{name}: {figure}</b> <span class=\"figures\">{comparison}</span> \
+         <span class=\"meta push\">{title}</span>"
     );
     Some(Figure { caption, chart: draw_alert_chart(axis, alert, &events, CHART_HEIGHT) })
 }

@@ -7,6 +7,7 @@ use super::offers::{
 };
 use super::order::{align_charts, count_others, draw_order};
 use super::present::draw_now;
+use super::same_metric::defer_to_alert;
 use crate::api::alerts::AlertScreen;
 use crate::features::changes::alert_chart::draw_alert_chart;
 use crate::features::changes::axis::Axis;
@@ -26,9 +27,9 @@ use ledger::text::{escape_html, one_line};
 use ledger::view::timeline;
 
 /// In pixels.
-const CHART_HEIGHT: f64 = 200.0;
+const CHART_HEIGHT: f64 = 184.0;
 /// Leaves a laptop's screen room for five answers beneath the chart.
-const CHART_HEIGHT_ABOVE_ORDER: f64 = 148.0;
+const CHART_HEIGHT_ABOVE_ORDER: f64 = 132.0;
 /// The chart always shows this much before the onset, where the trigger usually is.
 const LEAD_IN_SECS: i64 = 900;
 /// About one line beneath the chart.
@@ -55,9 +56,13 @@ pub(crate) fn is_first_screen(state: &State) -> bool {
 
 impl Scene<'_> {
     pub fn draw(mut self) -> AlertScreen {
-        if let (Some(present), Some(chart)) = (self.present.as_ref(), self.chart.as_mut())
-            && !present.points.is_empty()
+        let live = self.present.as_ref().filter(|present| !present.points.is_empty());
+        if let Some((leads, chart)) = self.leads.as_mut().zip(self.chart.as_ref())
+            && (live.is_some() || is_first_screen(self.state))
         {
+            defer_to_alert(&mut leads.view.order, self.state, chart, live);
+        }
+        if let Some((present, chart)) = live.zip(self.chart.as_mut()) {
             chart.points.clone_from(&present.points);
             chart.figure = present.describe();
             chart.comparison.clear();
@@ -151,11 +156,8 @@ impl Scene<'_> {
         };
         let onset = self.draw_onset_origin().unwrap_or_default();
         let evidence = chart.evidence.map(|id| id.to_string()).unwrap_or_default();
-        let title = draw_link(&format!("/i/{}/{evidence}", self.slug), &escape_html(&chart.title));
-        let is_repeated = self.state.alert().is_some_and(|alert| alert.name == chart.title);
-        let name =
-            if is_repeated { String::new() } else { format!("<span class=\"meta\">{name}</span>") };
-        let heading = format!("<div class=\"alert-name\"><h2>{title}</h2> {name} {runbook}</div>");
+        let title = draw_link(&format!("/i/{}/{evidence}", self.slug), &name);
+        let heading = format!("<div class=\"alert-name\"><h2>{title}</h2> {runbook}</div>");
         if self.find_live().is_some() {
             return heading + &onset;
         }
@@ -205,7 +207,10 @@ impl Scene<'_> {
         if let Some(chart) = &self.chart {
             let height = if is_above_order { CHART_HEIGHT_ABOVE_ORDER } else { CHART_HEIGHT };
             let drawing = draw_alert_chart(axis, chart, &changes, height);
-            plot = format!("<div class=\"chart alert-plot\">{drawing}</div>");
+            let title = escape_html(&chart.title);
+            plot = format!(
+                "<p class=\"meta axis-title\">{title}</p><div class=\"chart alert-plot\">{drawing}</div>"
+            );
         }
         // A link would lose the focus with every reading.
         let page = self.find_live().is_none().then(|| self.link_changes());

@@ -1,9 +1,9 @@
 //! Draws the order of events that the first look recorded, as markup in which all text is escaped.
 
-use crate::features::changes::answers::{draw_answer, draw_ending, name_question};
+use crate::features::changes::answers::{draw_answer, draw_passing_on, name_question};
 use crate::features::changes::axis::Axis;
 use api::alerts::FirstLeads;
-use api::changes::{Question, ServiceState, ServicesView};
+use api::changes::{Answer, Question, ServiceState, ServicesView};
 use evidence::display::format_count;
 use ledger::id::Slug;
 use ledger::text::escape_html;
@@ -20,7 +20,7 @@ pub(super) fn draw_order(slug: &Slug, axis: Axis, leads: &FirstLeads, notes: &st
     for question in Question::ALL {
         let mut items = String::new();
         for answer in order.answers_to(question) {
-            let content = draw_answer(slug, axis, order, question, answer);
+            let content = draw_answer(slug, axis, order, question, &abridge(answer));
             let key = escape_html(&answer.key);
             items += &format!("<li class=\"answer\" data-key=\"{key}\">{content}</li>");
         }
@@ -45,10 +45,18 @@ pub(super) fn draw_order(slug: &Slug, axis: Axis, leads: &FirstLeads, notes: &st
     }
     format!(
         "<header class=\"order-header\"><h2>Order of events</h2> \
-         <p class=\"meta\">Leads to check, not causes</p> {notes}</header>\
+         <p class=\"meta\">Leads, not causes</p> {notes}</header>\
          <div class=\"order\">{parts}{}</div>",
-        draw_ending(slug, axis, order)
+        draw_passing_on(slug, order)
     )
+}
+
+/// A change keeps only a phrase that points something out, such as a new operation. The times of the
+/// other lines already show what followed it, and "What changed" has all phrases.
+fn abridge(answer: &Answer) -> Answer {
+    let mut abridged = answer.clone();
+    abridged.sentences.retain(|phrase| answer.change.is_none() || !phrase.emphasis.is_empty());
+    abridged
 }
 
 /// The style that narrows the answers' charts to the part of the alert's chart which the scan covers,
@@ -81,7 +89,7 @@ pub(super) fn count_others(view: &ServicesView) -> String {
             counts.push(format_count(count, noun));
         }
     }
-    if counts.is_empty() { String::new() } else { format!("{} to check", counts.join(" and ")) }
+    counts.join(" and ")
 }
 
 #[cfg(test)]

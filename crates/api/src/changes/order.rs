@@ -38,8 +38,11 @@ pub struct Answer {
     /// Whether `at` is the time of the first sample that shows the event, which then began somewhat
     /// earlier.
     pub is_sampled: bool,
-    /// Such as `redis reached its memory limit`, without a full stop.
+    /// Such as `redis: Memory in use 60% → 100%`, without a full stop.
     pub title: String,
+    /// The end of the title, such as `60% → 100%`, if the title quotes a measurement.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub figures: String,
     /// Its measured link to the next answer, and its figures. At most three.
     pub sentences: Vec<Sentence>,
     pub chart: Option<Signal>,
@@ -54,6 +57,16 @@ pub struct Answer {
 }
 
 impl Answer {
+    /// The sentence about the signal or log pattern that the answer stands for.
+    pub fn find_own_sentence(&self) -> Option<&Sentence> {
+        self.sentences.iter().find(|sentence| self.change.is_none() && sentence.key == self.key)
+    }
+
+    /// The sentences that say more than the title does.
+    pub fn list_additions(&self) -> impl Iterator<Item = &Sentence> {
+        self.sentences.iter().filter(|sentence| self.figures.is_empty() || sentence.key != self.key)
+    }
+
     /// Whether it is a change before the first episode or the start of a climb.
     pub fn precedes_origin(&self) -> bool {
         self.precedes.is_some_and(|start| start.kind.is_origin())

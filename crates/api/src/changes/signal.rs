@@ -65,6 +65,12 @@ pub struct Signal {
     /// says when that began.
     #[serde(default)]
     pub new_operation: Option<String>,
+    /// What sets it apart from other measurements with its title, such as a route or a pool's name.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub qualifiers: Vec<String>,
+    /// What follows its figures, such as ` of the limit`.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub suffix: String,
 }
 
 /// What a service does with messages. The topic is empty if it is unknown, or if there are several.
@@ -99,6 +105,8 @@ impl Signal {
             have_peers_moved: false,
             is_left_over: false,
             new_operation: None,
+            qualifiers: Vec::new(),
+            suffix: String::new(),
         }
     }
 

@@ -31,7 +31,7 @@ pub(super) fn write_order(
     lines
 }
 
-/// Such as `• 18:54:25 redis reached its memory limit. Evicts 20 keys/s, up from 0.`
+/// Such as `• 18:54:25 redis: Memory in use 60% → 100% of the limit.`
 fn write_answer(
     order: &OrderOfEvents,
     answer: &Answer,
@@ -43,7 +43,7 @@ fn write_answer(
         None => answer.title.clone(),
     };
     let mut facts = vec![title.as_str()];
-    for sentence in &answer.sentences {
+    for sentence in answer.list_additions() {
         facts.push(if quotes.contains(&sentence.key) { LOGS_DIFFER } else { &sentence.text });
     }
     facts.dedup();

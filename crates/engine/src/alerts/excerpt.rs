@@ -115,6 +115,7 @@ fn excerpt_answer(answer: &Answer) -> Answer {
     let mut excerpt = Answer::default();
     excerpt.service = cut(&answer.service);
     excerpt.at = answer.at;
+    excerpt.figures = cut(&answer.figures);
     excerpt.precedes = answer.precedes;
     excerpt.page.clone_from(&answer.page);
     excerpt.is_sampled = answer.is_sampled;
@@ -175,6 +176,7 @@ fn choose_chart(service: &Service) -> Option<&Signal> {
 fn excerpt_signal(signal: &Signal) -> Signal {
     let mut excerpt = signal.clone();
     excerpt.link.clear();
+    excerpt.qualifiers.clear();
     excerpt.text = cut(&signal.text);
     excerpt.shift = excerpt_shift(&signal.shift);
     excerpt.peers = signal.peers.as_ref().map(excerpt_shift);

@@ -48,7 +48,7 @@ fn draw_answers(order: &OrderOfEvents, now: Micros) -> Vec<String> {
             rows.push(draw_row(
                 priority,
                 "",
-                &(caption + &draw_lead(&answer.title, &answer.sentences)),
+                &(caption + &draw_lead(&answer.title, answer.list_additions().next())),
             ));
             priority = Priority::Detail;
         }
@@ -59,12 +59,12 @@ fn draw_answers(order: &OrderOfEvents, now: Micros) -> Vec<String> {
 /// The headline, and the services that changed beyond their noise.
 fn draw_services(leads: &FirstLeads) -> impl Iterator<Item = String> {
     let services = leads.view.services.iter().filter(|row| row.state != ServiceState::WithinNoise);
-    let rows =
-        services.map(|row| draw_row(Priority::Detail, "", &draw_lead(&row.name, &row.sentences)));
-    [draw_row(Priority::High, "", &draw_lead(&leads.headline, &[]))].into_iter().chain(rows)
+    let rows = services
+        .map(|row| draw_row(Priority::Detail, "", &draw_lead(&row.name, row.sentences.first())));
+    [draw_row(Priority::High, "", &draw_lead(&leads.headline, None))].into_iter().chain(rows)
 }
 
-fn draw_lead(title: &str, sentences: &[Sentence]) -> String {
-    let fact = sentences.first().map(draw_sentence).unwrap_or_default();
+fn draw_lead(title: &str, fact: Option<&Sentence>) -> String {
+    let fact = fact.map(draw_sentence).unwrap_or_default();
     format!("<h3>{}</h3><p>{fact}</p>", escape_html(title))
 }

@@ -58,7 +58,12 @@ impl Untitled {
         } else {
             let count = instances.iter().filter(|other| other.service == event.subject).count();
             let place = write_place(&event, &names, is_partial, count);
-            event.title = write_title(&event, variant, &event.subject, names.len()) + &place;
+            event.title = match names.as_slice() {
+                [only] if !place.is_empty() && can_be_subject(only, &event) => {
+                    write_title(&event, variant, only, 1)
+                }
+                _ => write_title(&event, variant, &event.subject, names.len()) + &place,
+            };
         }
         event.detail = if names.len() > MAX_INSTANCES_IN_DETAIL {
             format!("{} instances", names.len())
@@ -67,6 +72,11 @@ impl Untitled {
         };
         event
     }
+}
+
+/// Whether the instance's name says whose it is, as `mail-2` does. A release belongs to its service.
+fn can_be_subject(instance: &str, event: &Event) -> bool {
+    event.kind != EventKind::Deploy && instance.starts_with(&event.subject)
 }
 
 /// Finds the service whose instances are this workload's pods. The workload must be named after the
@@ -144,16 +154,17 @@ fn write_place(event: &Event, names: &[String], is_partial: bool, count: usize) 
 
 /// Lists the prefixes that identify a timeline entry or action made from this change. The first is
 /// the title without the instances, since a later scan may see more instances. The rest are the
-/// titles that releases up to 0.3.0 used.
+/// titles that earlier releases used.
 pub(in crate::changes) fn list_titles(event: &Event) -> Vec<String> {
     let endings: &[&str] = match event.kind {
         EventKind::Deploy => &[" deployed", " rolled back"],
         EventKind::Restart => &[" restarted", " rebooted"],
-        EventKind::OomKill => &[": out-of-memory kill"],
+        EventKind::OomKill => &[": out-of-memory kill", " ran out of memory"],
+        EventKind::Reload => &[" reloaded its configuration"],
         EventKind::JobStart | EventKind::JobUnfinished => &[": job started"],
         EventKind::TargetAppeared => &[": target appeared"],
         EventKind::TargetVanished => &[": target vanished"],
-        EventKind::TargetDown => &[": scrapes failed"],
+        EventKind::TargetDown => &[": scrapes failed", " stopped answering scrapes"],
         _ => &[],
     };
     let variants = [Variant::Plain, Variant::Rollback, Variant::Reboot];
@@ -193,6 +204,12 @@ mod tests {
         let event = finish(EventKind::Deploy, Variant::Plain, "mail", "10.0.0.2:8080");
         assert_eq!(event.title, "mail 1.1 deployed, on mail-02 only");
         assert_eq!(list_titles(&event), ["mail 1.1 deployed", "mail deployed", "mail rolled back"]);
+    }
+
+    #[test]
+    fn an_instance_that_is_named_after_its_service_is_the_subject_of_its_restart() {
+        let event = finish(EventKind::Restart, Variant::Plain, "mail", "10.0.0.2:8080");
+        assert_eq!([event.subject, event.title], ["mail", "mail-02 restarted"]);
     }
 
     #[test]

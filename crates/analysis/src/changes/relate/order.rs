@@ -14,15 +14,15 @@
 mod changed;
 mod failing;
 mod graph;
+mod line;
 mod links;
 mod moved;
 #[cfg(test)]
 mod tests;
 
 use super::services::row::{Row, Rows};
-use super::services::sentences::describe_signal;
 use super::services::{Findings, Times};
-use api::changes::{Answer, Event, OrderOfEvents, Signal, Start};
+use api::changes::{Event, OrderOfEvents, Signal, Start};
 use graph::Graph;
 use links::Scene;
 use std::collections::BTreeMap;
@@ -69,7 +69,6 @@ pub(super) fn answer<'a>(
         order.failing = Vec::from_iter(failing::describe(focus, viewpoint));
         order.passing_on = failing::list_passing_on(&graph, focus, viewpoint);
         order.moved = movements.iter().map(moved::describe).collect();
-        order.moved.retain(|moved| !order.failing.iter().any(|failing| repeats(moved, failing)));
         order.moved.sort_by_key(|answer| (answer.at.is_none(), answer.at));
     } else if viewpoint.labels.is_empty() && viewpoint.origin.is_none() {
         // Nothing stands out and no alert has fired, so there is nothing that a change could precede.
@@ -80,34 +79,8 @@ pub(super) fn answer<'a>(
     order.changed = changes.answers;
     order.changed.sort_by_key(|answer| answer.at);
     order.other_changes = changes.others;
+    line::remove_repeats(&mut order);
     order
-}
-
-/// Two metrics can measure the same thing, such as a lag and its sum.
-fn repeats(moved: &Answer, failing: &Answer) -> bool {
-    let text = moved.sentences.first().map(|sentence| &sentence.text);
-    let find_kind = |answer: &Answer| answer.chart.as_ref().map(|signal| signal.kind);
-    moved.service == failing.service
-        && find_kind(moved) == find_kind(failing)
-        && failing.sentences.iter().any(|sentence| Some(&sentence.text) == text)
-}
-
-/// An answer that has the signal as its key, its time, its sentence and its chart.
-fn quote_signal(signal: &Signal, service: &str, title: String) -> Answer {
-    let mut answer = Answer::default();
-    answer.key.clone_from(&signal.shift.key);
-    service.clone_into(&mut answer.service);
-    answer.at = signal.shift.began;
-    answer.is_sampled = true;
-    answer.title = title;
-    answer.sentences.push(describe_signal(signal, service));
-    answer.chart = find_chart(signal);
-    answer
-}
-
-/// A comparison of traces has no points.
-fn find_chart(signal: &Signal) -> Option<Signal> {
-    (!signal.shift.points.is_empty()).then(|| signal.clone())
 }
 
 fn has_risen(signal: &Signal) -> bool {

@@ -104,7 +104,7 @@ pub(crate) fn write_sentence_with(signal: &Signal, wording: &Wording<'_>) -> Str
 }
 
 /// Leaves out each part of several words that the title has already. A single word may be a name.
-fn drop_repeated_parts(qualifier: &str, title: &str) -> String {
+pub(super) fn drop_repeated_parts(qualifier: &str, title: &str) -> String {
     let title = title.to_lowercase();
     let is_in_title = |word: &str| title.split(' ').any(|other| other == word);
     let is_repeated = |part: &str| part.contains(' ') && part.split(' ').all(is_in_title);

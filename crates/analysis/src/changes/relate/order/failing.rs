@@ -7,13 +7,12 @@
 //! For example, the calls of `web` to `cart` fail, and so do those of `cart` to `cache`. It fails in
 //! `cart`, and `web` passes the failure on.
 
+use super::Viewpoint;
 use super::graph::{Graph, list_publishers};
-use super::{Viewpoint, quote_signal};
+use super::line::{quote_pattern, quote_signal};
 use crate::changes::relate::services::row::{
     Pattern, Row, find_consumed_topic, has_moved, has_recovered,
 };
-use crate::changes::relate::services::sentences::find_own_instance;
-use crate::changes::word::log_sentence;
 use api::changes::{Answer, STANDS_OUT, Signal, SignalKind};
 use api::explore::Severity;
 use evidence::telemetry::{LabelRole, normalize_service};
@@ -240,68 +239,17 @@ fn find_behind_proxy<'a>(row: &Row<'_>, graph: &Graph<'a>) -> Option<&'a Row<'a>
 /// `None` if the service does not fail, or if that is dismissed.
 pub(super) fn describe(focus: &Focus<'_>, viewpoint: Viewpoint<'_>) -> Option<Answer> {
     let Focus { row, failure, .. } = focus;
-    let name = &row.name;
-    let error = find_error(row);
-    let mut answer = match (failure, error) {
-        (Some(signal), _) => {
-            let mut answer = quote_signal(signal, name, write_title(row, signal));
-            let logged = error.and_then(|error| error.began);
-            answer.at = answer.at.map(|measured| refine_start(measured, logged)).or(focus.began);
-            answer.is_sampled = answer.at != logged;
-            answer
-        }
-        (None, Some(error)) => {
-            let mut answer = Answer::default();
-            answer.key.clone_from(&error.lead.key);
-            answer.service.clone_from(name);
-            answer.at = error.began;
-            answer.title = format!("{name} logs more errors");
-            answer
-        }
-        (None, None) => return None,
-    };
-    if let Some(error) = error {
-        answer.sentences.insert(0, log_sentence::describe(error.lead, row.times.windows.incident));
+    if !viewpoint.shows_row(row) {
+        return None;
     }
-    viewpoint.shows_row(row).then_some(answer)
-}
-
-/// Whether the instance's name says whose it is, as `mail-2` does.
-fn is_numbered(instance: &str, service: &str) -> bool {
-    let ending = instance.strip_prefix(service);
-    ending.is_some_and(|ending| ending.trim_start_matches('-').parse::<u32>().is_ok())
-}
-
-/// Who has the failure: one instance, those that remain after a loss, or else the service.
-fn name_failing(row: &Row<'_>, failure: &Signal) -> String {
-    let is_own = failure.service == row.name && failure.callee.is_none();
-    match (find_own_instance(failure, row), row.find_lost_instance()) {
-        (Some(instance), _) if is_numbered(instance, &row.name) => instance.to_owned(),
-        (None, Some(lost)) if is_own && is_numbered(lost, &row.name) => {
-            format!("The peers of {lost}")
-        }
-        _ => row.name.clone(),
-    }
-}
-
-fn write_title(row: &Row<'_>, failure: &Signal) -> String {
-    let name = name_failing(row, failure);
-    match failure.kind {
-        SignalKind::Errors => format!("{name} began to fail"),
-        SignalKind::Down => write_outage(&row.name, failure),
-        SignalKind::Lag => format!("{name} fell behind"),
-        SignalKind::Stopped => format!("{} stopped some of its work", row.name),
-        _ => format!("{name} slowed down"),
-    }
-}
-
-/// Only its sentence says how many instances are down.
-pub(super) fn write_outage(name: &str, signal: &Signal) -> String {
-    match &signal.instance {
-        Some(instance) if is_numbered(instance, name) => format!("{instance} became unavailable"),
-        Some(instance) => format!("{instance} of {name} became unavailable"),
-        None => format!("{name} lost availability"),
-    }
+    let error = find_error(row).map(|error| quote_pattern(error, row));
+    let Some(signal) = failure else { return error };
+    let mut answer = quote_signal(signal, &row.name);
+    let logged = error.as_ref().and_then(|error| error.at);
+    answer.at = answer.at.map(|measured| refine_start(measured, logged)).or(focus.began);
+    answer.is_sampled = answer.at != logged;
+    answer.sentences.splice(..0, error.into_iter().flat_map(|error| error.sentences));
+    Some(answer)
 }
 
 /// Lists the services that pass the failure on: those on the path from the alert, and any other
@@ -328,7 +276,7 @@ pub(super) fn list_passing_on<'a>(
         let Some((row, signal)) = next else { return answers };
         reached.push(row);
         if viewpoint.shows_row(row) && viewpoint.shows(&signal.shift.key) {
-            let mut answer = quote_signal(signal, &row.name, write_title(row, signal));
+            let mut answer = quote_signal(signal, &row.name);
             answer.chart = None;
             answers.push(answer);
         }

@@ -172,11 +172,10 @@ impl<'a> Scene<'a, '_> {
         let mut phrase = Sentence::default();
         phrase.citation = event.cite();
         phrase.text = match relation {
-            Relation::Own | Relation::Moved | Relation::Unmeasured => return None,
             Relation::Used if self.graph.uses(failing, &event.subject) => {
                 format!("Used by {failing}")
             }
-            Relation::Used => "Used by what moved".to_owned(),
+            Relation::Own | Relation::Moved | Relation::Used | Relation::Unmeasured => return None,
             Relation::Shares(shared) if self.graph.uses(failing, shared) => {
                 format!("Shares {shared} with {failing}")
             }
@@ -209,7 +208,8 @@ fn describe_sequel(event: &Event, sequel: &Sequel<'_>) -> Option<Sentence> {
     let mut phrase = Sentence::default();
     phrase.text = match sequel.link {
         Link::OnlyInstance => {
-            format!("Only {} differs", signal.instance.as_deref().unwrap_or(place))
+            signal.instance.as_deref().unwrap_or(place).clone_into(&mut phrase.emphasis);
+            format!("Only {} differs", phrase.emphasis)
         }
         Link::NewOperation => {
             phrase.emphasis = signal.new_operation.clone().unwrap_or_default();

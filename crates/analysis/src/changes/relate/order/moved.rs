@@ -8,11 +8,12 @@
 //! For example, `cart` fails from 10:02. The memory of `cache` rose from 10:00 until it was full, and
 //! the CPU use of `cart` tripled at 10:01. Both are answers, and without the CPU there is only one.
 
-use super::failing::{Focus, SAME_TIME_SECS, can_fail_itself, is_troubled_call, write_outage};
+use super::failing::{Focus, SAME_TIME_SECS, can_fail_itself, is_troubled_call};
 use super::graph::{Graph, is_machine};
-use super::{Viewpoint, has_risen, quote_signal};
+use super::line::quote_signal;
+use super::{Viewpoint, has_risen};
 use crate::changes::relate::services::row::{Row, has_moved, has_recovered};
-use crate::changes::relate::services::sentences::{describe_signal, is_nearly_full};
+use crate::changes::relate::services::sentences::is_nearly_full;
 use api::changes::{Answer, Sentence, Signal, SignalKind};
 use evidence::time::Micros;
 
@@ -43,7 +44,6 @@ pub(super) struct Movement<'a> {
     class: Class,
     /// The name of the failing service, if no measured link leads from there to this row's service.
     unlinked_from: Option<&'a str>,
-    onset: Micros,
 }
 
 pub(super) fn choose<'a>(
@@ -126,7 +126,7 @@ fn find_movement<'a>(
             && !(is_failure || is_repeated || is_over || signal.is_left_over)
             && viewpoint.shows(&signal.shift.key)
         {
-            movements.push(Movement { row, signal, class, unlinked_from, onset });
+            movements.push(Movement { row, signal, class, unlinked_from });
         }
     }
     movements.into_iter().min_by_key(|Movement { signal, class, .. }| {
@@ -155,20 +155,18 @@ fn classify(signal: &Signal, is_seen: bool) -> Option<Class> {
 
 pub(super) fn describe(movement: &Movement<'_>) -> Answer {
     let Movement { row, signal, .. } = movement;
-    let mut answer = quote_signal(signal, &row.name, write_title(&row.name, signal));
+    let mut answer = quote_signal(signal, &row.name);
     if let Some(filled) = find_filling(signal)
         && let Some(began) = signal.shift.began.filter(|began| *began < filled)
         && let Some(sentence) = answer.sentences.first_mut()
     {
         answer.at = Some(filled);
-        sentence.detail = format!("began rising by {}", signal.format_time(began));
+        sentence.detail = format!("rising since {}", signal.format_time(began));
     }
-    if let Some(failing) = movement.unlinked_from {
+    if movement.unlinked_from.is_some() {
         let mut sentence = Sentence::default();
-        sentence.text = format!("No measurement shows whether {failing} uses it");
+        "Linked only by timing".clone_into(&mut sentence.text);
         answer.sentences.push(sentence);
-    } else if let Some(second) = find_second(movement) {
-        answer.sentences.push(describe_signal(second, &row.name));
     }
     answer
 }
@@ -178,33 +176,4 @@ fn find_filling(signal: &Signal) -> Option<Micros> {
     let began = signal.shift.began.filter(|_| is_nearly_full(signal))?;
     let mut points = signal.shift.points.iter();
     points.find(|(at, share)| *at >= began && *share >= FULL).map(|(at, _)| *at)
-}
-
-/// The strongest other known measurement that moved in time, such as the evictions of a full cache.
-fn find_second<'a>(movement: &Movement<'a>) -> Option<&'a Signal> {
-    let latest = movement.onset.plus_secs(SAME_TIME_SECS);
-    movement.row.own.iter().copied().find(|signal| {
-        signal.shift.title != movement.signal.shift.title
-            && signal.shift.began.is_some_and(|began| began <= latest)
-            && classify(signal, false).is_some_and(|class| class < Class::Guessed)
-    })
-}
-
-fn write_title(name: &str, signal: &Signal) -> String {
-    let what = &signal.shift.title;
-    match (signal.kind, &signal.instance) {
-        (SignalKind::Down, _) => write_outage(name, signal),
-        (SignalKind::Errors, _) => format!("Calls to {name} began to fail"),
-        (SignalKind::Latency, _) => format!("Calls to {name} slowed down"),
-        (SignalKind::Restarts, _) => format!("{name} began to restart"),
-        (_, Some(instance)) if signal.is_share_of_traffic() => {
-            format!("{instance} got a larger share of the requests to {name}")
-        }
-        _ if is_nearly_full(signal) && signal.shift.after >= Some(FULL) => {
-            format!("{name}: {what} reached the limit")
-        }
-        _ if is_nearly_full(signal) => format!("{name}: {what} neared the limit"),
-        _ if has_risen(signal) => format!("{name}: {what} rose"),
-        _ => format!("{name}: {what} fell"),
-    }
 }

@@ -25,6 +25,8 @@ fn rise(service: &str, kind: SignalKind, secs: i64) -> Signal {
         title: format!("{kind:?}"),
         before: Some(0.5),
         after: Some(1.0),
+        before_text: "50%".to_owned(),
+        after_text: "100%".to_owned(),
         began: Some(at(secs)),
         score: 3.0,
         points: vec![(at(secs), 0.6), (at(secs + 40), 1.0)],
@@ -107,7 +109,7 @@ fn a_release_that_fills_a_shared_cache_precedes_the_failing_services_own() {
     assert_eq!(read(&order.changed[0]), ["cache moved within 10 s"]);
     assert_eq!(order.changed[1].sentences, []);
     assert_eq!(order.other_changes, 0);
-    assert_eq!(order.moved[0].title, "cache: Saturation reached the limit");
+    assert_eq!(order.moved[0].title, "cache: Saturation 50% → 100%");
     assert_eq!(order.moved[0].at, Some(at(-20)));
     assert_eq!(name(&order.failing), ["cart"]);
     assert_eq!(name(&order.passing_on), ["web"]);

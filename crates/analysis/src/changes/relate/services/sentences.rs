@@ -82,10 +82,7 @@ impl<'a> Subject<'a> {
 }
 
 /// The instance of this row's service that the signal measures, if it sets that instance apart.
-pub(in crate::changes::relate) fn find_own_instance<'a>(
-    signal: &'a Signal,
-    row: &Row<'_>,
-) -> Option<&'a str> {
+pub(super) fn find_own_instance<'a>(signal: &'a Signal, row: &Row<'_>) -> Option<&'a str> {
     let owner = signal.callee.as_ref().unwrap_or(&signal.service);
     if *owner == row.name && !signal.have_peers_moved { signal.instance.as_deref() } else { None }
 }
