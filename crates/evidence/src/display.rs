@@ -16,5 +16,5 @@ pub(crate) use share::format_percent_with_digits;
 pub use share::{format_percent, format_relative_change, format_share};
 pub use text::shorten;
 pub use ticks::{Tick, list_ticks};
-pub use title::{query_title, title_line};
+pub use title::{query_title, title_line, title_line_with};
 pub use value::{format_size, format_tick, format_value};

@@ -44,8 +44,9 @@ pub(crate) use spans::reading::{
     is_failed_response, is_name_key,
 };
 pub use spans::{ERROR_KEYS, PEER_KEYS, SYSTEM_KEYS, is_trace_id};
+#[cfg(feature = "readers")]
+pub(crate) use subject::find_subject;
 pub use subject::name_subject;
-pub(crate) use subject::{find_subject, names_exporter};
 pub(crate) use units::unit_of_name;
 pub use units::{FAMILY_SUFFIXES, Measure, unit_of_field};
 pub use versions::VERSION_WORDS;

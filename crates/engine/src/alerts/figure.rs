@@ -11,11 +11,12 @@
 
 use crate::analyses::StoredEvidence;
 use crate::{Engine, series_of};
+use analysis::changes::find_metric_title;
 use analysis::registry::EvidenceStore;
 use api::alerts::AlertChart;
 use api::error::ApiError;
 use evidence::data_end::Tail;
-use evidence::display::{format_value, title_line};
+use evidence::display::{format_value, title_line_with};
 use evidence::promql::BRANCH_LABEL;
 use evidence::reading::Series;
 use evidence::statistics::median;
@@ -102,7 +103,10 @@ impl Engine {
 
         let lookback = state.find_lookback().filter(Lookback::decides_normal);
         let mut summary = summarize(alert, points, onset, lookback.as_ref(), chart.unit());
-        summary.title = title_line(&query.ask, alert.labels.as_deref().unwrap_or_default());
+        let custom = self.0.custom_entries.get().cloned().unwrap_or_default();
+        let labels = alert.labels.as_deref().unwrap_or_default();
+        summary.title =
+            title_line_with(&query.ask, labels, |metric| find_metric_title(metric, &custom));
         summary.evidence = Some(id);
         Ok(summary)
     }

@@ -116,7 +116,7 @@ pub(crate) fn find_subject(labels: &[(String, String)]) -> Vec<SubjectPart<'_>> 
 }
 
 /// Whether the label names the exporter that reported a series, instead of what it measures.
-pub(crate) fn names_exporter(label: &str, value: &str) -> bool {
+fn names_exporter(label: &str, value: &str) -> bool {
     TARGET_LABELS.contains(&label)
         && (value == "node" || EXPORTER_WORDS.iter().any(|word| value.contains(word)))
 }

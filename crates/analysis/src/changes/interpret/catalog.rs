@@ -26,7 +26,7 @@ pub(in crate::changes) use entry::{Limit, Meaning, Unit};
 pub use file::CatalogError;
 pub(super) use file::can_have_type;
 pub(super) use index::escape_name;
-pub use title::find_catalog_title;
+pub use title::{find_catalog_title, find_metric_title};
 
 use crate::changes::fetch::labels::Labels;
 use guess::Guesser;

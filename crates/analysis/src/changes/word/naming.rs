@@ -4,7 +4,6 @@
 //! the qualifier "reports" from `pool="reports"`. The unknown `letters_sent_total` keeps its own
 //! name, since an English one would claim to know what it measures.
 
-use super::wording::capitalize;
 use crate::changes::fetch::labels::{Labels, find_first};
 use crate::changes::fetch::promql::select;
 use crate::changes::interpret::catalog::Meaning;
@@ -12,9 +11,7 @@ use crate::changes::interpret::identity::is_address;
 use crate::changes::interpret::member::Measure;
 use crate::changes::interpret::track::{Key, Track};
 use api::changes::{Messages, SignalKind};
-use evidence::display::query_title;
 use evidence::promql::unit_of;
-use evidence::query::Ask;
 use evidence::telemetry::normalize_service;
 
 /// More values make a sentence hard to read. The query has them all.
@@ -73,13 +70,12 @@ pub(super) fn write_title(track: &Track<'_>) -> String {
         "Failures".to_owned()
     } else if entry.title.is_empty() && is_ready {
         "Instances not ready".to_owned()
+    } else if entry.title.is_empty() || is_count || is_remainder {
+        quote_metric(track)
+    } else if key.measure == Measure::Share {
+        format!("Failures of {}", decapitalize(&fill_in(&entry.title, track)))
     } else {
-        let is_named = entry.title.is_empty() || is_count || is_remainder;
-        let name = if is_named { name_metric(key) } else { fill_in(&entry.title, track) };
-        match key.measure {
-            Measure::Share => format!("Failures of {}", decapitalize(&name)),
-            _ => name,
-        }
+        fill_in(&entry.title, track)
     };
     match &key.callee {
         Some(callee) => format!("{title} ({callee})"),
@@ -130,22 +126,6 @@ pub(super) fn fill_in(template: &str, track: &Track<'_>) -> String {
         }
     }
     words.join(" ")
-}
-
-/// A name repeats a word where a library appends the unit, as in `threads_busy_threads`.
-fn name_metric(key: &Key<'_>) -> String {
-    let is_mean = key.measure == Measure::Mean;
-    let stem = if is_mean { key.metric.trim_end_matches("_sum") } else { key.metric };
-    let name = query_title(&Ask::promql_instant(select(stem, "")));
-    let words: Vec<&str> = name.split(' ').collect();
-    let mut kept = Vec::new();
-    for (index, word) in words.iter().enumerate() {
-        if !words.iter().skip(index + 1).any(|later| later.eq_ignore_ascii_case(word)) {
-            kept.push(*word);
-        }
-    }
-    let name = kept.join(" ");
-    if is_mean { format!("Mean {}", decapitalize(&name)) } else { capitalize(&name) }
 }
 
 /// An acronym keeps its capitals.

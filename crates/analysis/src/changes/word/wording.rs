@@ -240,7 +240,7 @@ fn word_requests(signal: &Signal, wording: &Wording<'_>, method: &str) -> String
     }
 }
 
-pub(super) fn capitalize(text: &str) -> String {
+fn capitalize(text: &str) -> String {
     let mut letters = text.chars();
     letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
 }

@@ -1,6 +1,5 @@
 //! Titles a Query DSL search by what it groups by and what it looks for.
 
-use super::append_filters;
 use serde_json::Value;
 
 /// A title such as "Logs by tenant (status: 504)". `None` if the body has neither part.
@@ -13,7 +12,7 @@ pub(super) fn describe(body: &str) -> Option<String> {
         return (!filters.is_empty()).then(|| format!("Logs matching {}", filters.join(", ")));
     }
     let mut title = format!("Logs by {}", groups.join(", "));
-    append_filters(&mut title, filters);
+    title.extend((!filters.is_empty()).then(|| format!(" ({})", filters.join(", "))));
     Some(title)
 }
 

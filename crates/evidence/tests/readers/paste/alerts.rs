@@ -185,19 +185,19 @@ fn dumps_of_values_are_removed_from_an_annotation() {
 }
 
 #[test]
-fn the_title_of_a_line_puts_its_subject_before_other_filters() {
+fn the_title_of_a_line_has_its_subject_in_place_of_its_labels() {
     for (query, labels, expected) in [
         (
             r#"node_condition{status="true",condition="Ready",instance="10.9.0.4:8080",job="kube-state-metrics",node="quay-b"}"#,
             "condition=Ready status=true instance=10.9.0.4:8080 job=kube-state-metrics node=quay-b",
-            "Node condition (node quay-b, Ready)",
+            "node_condition (node quay-b)",
         ),
         (
             r#"sum by (job) (rate(calls_total{code=~"5..",job="desk"}[1m]))"#,
             "job=desk",
-            "Calls per second (job desk, code 5xx)",
+            r#"calls_total{code=~"5.."} (job desk)"#,
         ),
-        (r#"sum by (zone) (calls{job="desk"})"#, "", "Calls (desk)"),
+        (r#"sum by (zone) (calls{code="200"})"#, "", r#"calls{code="200"}"#),
     ] {
         assert_eq!(title_line(&Ask::promql_instant(query), &parse_labels(labels)), expected);
     }
@@ -208,10 +208,10 @@ fn a_title_names_a_workload_and_a_cluster_without_their_patterns() {
     let select = |workload: &str| {
         Ask::promql_instant(format!(r#"depth{{pod=~"{workload}{POD_SUFFIX}",cluster=~"eu|"}}"#))
     };
-    assert_eq!(query_title(&select("desk")), "Depth (desk, eu)");
+    assert_eq!(query_title(&select("desk")), r#"depth{pod=~"desk.*", cluster=~"eu"}"#);
     for (workload, labels, expected) in [
-        ("desk", "pod=desk-0", "Depth (pods of desk, eu)"),
-        ("mq-exporter", "pod=mq-exporter-0 queue=mail", "Depth (queue mail, eu)"),
+        ("desk", "pod=desk-0", "depth (pod desk-*)"),
+        ("mq-exporter", "pod=mq-exporter-0 queue=mail", "depth (queue mail)"),
     ] {
         assert_eq!(title_line(&select(workload), &parse_labels(labels)), expected);
     }

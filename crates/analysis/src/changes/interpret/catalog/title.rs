@@ -50,6 +50,19 @@ pub fn find_catalog_title(query: &str, custom: &CustomEntries) -> Option<String>
     Some(if scope.is_empty() { title } else { format!("{title} ({scope})") })
 }
 
+/// The catalog's title for the values of the gauge or counter with this name.
+pub fn find_metric_title(name: &str, custom: &CustomEntries) -> Option<String> {
+    let Ok(Expr::VectorSelector(selector)) = parse(name) else { return None };
+    let catalog = Catalog::built_in().ok()?.with_custom(custom);
+    let metric = catalog.describe(name, None);
+    let entry = &metric.fallback;
+    let is_described = selector.name.as_deref() == Some(name)
+        && metric.entries.is_empty()
+        && matches!(entry.metric_type, Some(MetricType::Gauge | MetricType::Counter))
+        && titles_own_values(entry);
+    is_described.then(|| entry.title.clone())
+}
+
 /// Some titles describe what a scan derives from the metric, as "Unreachable databases" for `mysql_up`.
 fn titles_own_values(entry: &Entry) -> bool {
     use Meaning::{Alarm, Finished, Ready, Remaining, Success};
