@@ -51,7 +51,7 @@ const WORDINGS = {
   BudgetBurns({ alert, effects }) {
     assert.doesNotMatch([alert.measures, alert.now, effects[0].change].join(), /alert_branch/);
     assert.ok(parseFloat(alert.now) < 1 && /^[\d.]+%/.test(alert.now), alert.now);
-    assert.equal(Number(alert.threshold), 0.1);
+    assert.equal(Number(alert.threshold), 0.09);
   },
   ShareDown({ alert }) {
     assert.match(alert.worst, /^50%/);

@@ -1,7 +1,7 @@
 //! Finds the quickest form of a rule, whose ranges may also be hidden in the names of recorded series.
 
 use crate::course::shorten_ranges;
-use evidence::promql::{edit_selectors, measure_lookback, selectors};
+use evidence::promql::{Threshold, edit_selectors, find_threshold, measure_lookback, selectors};
 use evidence::time::parse_duration;
 use promql_parser::parser::Expr;
 use promql_parser::parser::token::{T_LAND, T_LOR};
@@ -62,6 +62,16 @@ pub(super) fn find_shortest_window(condition: &Expr) -> Option<&Expr> {
     let are_alike = tests.iter().all(|test| list_inputs(test) == list_inputs(shortest));
     let has_longer = tests.iter().any(|test| measure_range(test) > measure_range(shortest));
     (are_alike && has_longer && measure_range(shortest) > 0).then_some(shortest)
+}
+
+/// The threshold of the rule's metric. A burn rate has one for each pair of windows, and fires beyond
+/// the mildest of them if it stays there.
+pub(super) fn find_mildest_threshold(condition: &Expr) -> Option<Threshold> {
+    let Some(shortest) = find_shortest_window(condition) else { return find_threshold(condition) };
+    let fires_below = find_threshold(shortest)?.fires_below;
+    let thresholds = list_tests(condition).into_iter().filter_map(find_threshold);
+    let alike = thresholds.filter(|threshold| threshold.fires_below == fires_below);
+    alike.reduce(|one, other| if (other.value > one.value) == fires_below { other } else { one })
 }
 
 fn list_tests(condition: &Expr) -> Vec<&Expr> {

@@ -5,7 +5,8 @@
 
 use super::query::{Part, tag};
 use super::ranges::{
-    find_shortest_window, measure_range, measure_recorded_range, write_quick_condition,
+    find_mildest_threshold, find_shortest_window, measure_range, measure_recorded_range,
+    write_quick_condition,
 };
 use super::scope::{Scope, is_place_label, write_names, write_selector};
 use crate::course::{choose_live_sibling, fill_absent_errors, is_error_rate};
@@ -47,7 +48,7 @@ impl RuleMetric {
         for matcher in Scope::new(labels).list_matchers() {
             narrow(&mut measured, &matcher);
         }
-        let threshold = find_threshold(test);
+        let threshold = find_mildest_threshold(&condition);
         let fires_above = threshold.map(|found| !found.fires_below).or(infer_firing_side(test));
         let recovery = fires_above.map(|above| if above { Direction::Down } else { Direction::Up });
         Some(Self { text: measured.to_string(), threshold, recovery })
@@ -165,7 +166,7 @@ fn describe(condition: &Expr) -> RuleQuery {
     let test = find_shortest_window(condition).unwrap_or(condition);
     let mut query = RuleQuery::default();
     query.condition = condition.to_string();
-    query.threshold = find_threshold(test).map(|threshold| threshold.value);
+    query.threshold = find_mildest_threshold(condition).map(|threshold| threshold.value);
     query.range_secs = measure_range(condition);
     query.lag_secs = match write_quick_condition(condition) {
         Some(_) => measure_recorded_range(test),
