@@ -28,7 +28,7 @@ test("a source is described by its services, its families and its guesses", asyn
   ]);
   const { code, output } = await describe();
   assert.equal(code, 0, output);
-  assert.match(output, /metrics: Found 2 services, and guessed the meaning of 1 metric\./);
+  assert.match(output, /metrics: Scanned 2 services, and guessed the meaning of 1 metric\./);
   assert.match(output, /mail: Named by job\. 2 instances: mail-01, mail-02\n/);
   assert.match(output, /shop: Named by app/);
   assert.match(output, /# Known\n# +Go\b/);
@@ -66,7 +66,7 @@ test("an entry that covers nothing is pointed out, unlike one that ignores a met
 test("the description of a large source is cut, and says so", async (t) => {
   const { describe } = await start(t, Array.from({ length: 900 }, (_, index) => ({ __name__: `made_up_${index}_total`, job: `job${index % 250}x` })));
   const { output } = await describe();
-  assert.match(output, /Found 250 services, and guessed the meaning of 900 metrics[^]*Not shown: 50 services/);
+  assert.match(output, /Scanned 250 services, and guessed the meaning of 900 metrics[^]*Not shown: 50 services/);
   assert.equal(listEntries(output).length + Number(output.match(/Not shown: (\d+) guessed metrics/)[1]), 900);
   assert.ok(output.length < 100_000, `${output.length} characters`);
 });

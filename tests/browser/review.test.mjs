@@ -17,7 +17,7 @@ test("Review lists the guesses as text, and copies an entry", async (t) => {
   t.after(() => room.stop());
   await room.ada.send("find-changes", { slug: room.slug });
   const path = `/i/${room.slug}/changes`;
-  await until("the end of the scan", async () => (await (await room.ada.get(path)).text()).includes("Found 1 service, and guessed the meaning of 8 metrics"));
+  await until("the end of the scan", async () => (await (await room.ada.get(path)).text()).includes("Scanned 1 service, and guessed the meaning of 8 metrics"));
   const browser = await launchBrowser();
   t.after(() => browser.close());
   const { page, context, complaints } = await room.open(browser, room.ada, path);

@@ -57,7 +57,7 @@ pub struct GuessedMetric {
 pub struct InterpretationSummary {
     pub evidence: EvidenceId,
     pub source: String,
-    /// Such as `Found 6 services, and guessed the meaning of 10 metrics`.
+    /// Such as `Scanned 6 services, and guessed the meaning of 10 metrics`.
     pub text: String,
 }
 
@@ -66,9 +66,9 @@ impl Interpretation {
     pub fn describe(&self) -> String {
         let services = format_count(self.service_count, "service");
         match self.guess_count {
-            0 => format!("Found {services}, with nothing to guess"),
+            0 => format!("Scanned {services}, with nothing to guess"),
             count => format!(
-                "Found {services}, and guessed the meaning of {}",
+                "Scanned {services}, and guessed the meaning of {}",
                 format_count(count, "metric")
             ),
         }
