@@ -1,6 +1,7 @@
 //! Titles evidence with what the ledger does not hold: the catalog of instrumentation, the subject of
 //! a commit, and the operation of a trace.
 
+use super::charts::title_of;
 use super::proofs::ProofOptions;
 use crate::Engine;
 use analysis::changes::find_catalog_title;
@@ -31,6 +32,11 @@ impl Engine {
             None => find_card_title(record).unwrap_or_else(|| title_evidence(state, record)),
         };
         mask(&title).into_owned()
+    }
+
+    /// The given title, or else the catalog's, or else the name of the metric.
+    pub(super) fn title_card(&self, state: &State, record: &Evidence) -> String {
+        self.title_from_catalog(state, record.id).unwrap_or_else(|| title_of(state, record))
     }
 
     fn title_from_catalog(&self, state: &State, id: EvidenceId) -> Option<String> {

@@ -2,7 +2,6 @@
 //! strongest support for the explanation.
 
 use super::cache::DrawingCache;
-use super::title_of;
 use crate::exports::proofs::ProofKey;
 use crate::parsing::{check_reads, hold_memory};
 use crate::{Engine, is_redacted, raw_of};
@@ -125,7 +124,7 @@ impl CardBuilder<'_> {
             }
             let Some(record) = self.state.evidence.get(&id) else { continue };
             let is_input = self.registry.all().iter().any(|analysis| analysis.is_input(record));
-            let title = title_of(self.state, record);
+            let title = self.engine.title_card(self.state, record);
             let newest = find_newest_run(self.state, id);
             let is_same =
                 |card: &ChartCard| card.title == title || card.links.pin.evidence == newest;
@@ -173,7 +172,7 @@ impl CardBuilder<'_> {
     /// Evidence without a chart gets a card with only its headline.
     async fn draw(&self, record: &Evidence, id: AnyId, pin: &Pin) -> ChartCard {
         let links = ChartLinks::for_item(id, pin.clone());
-        let mut card = ChartCard::new(title_of(self.state, record), links);
+        let mut card = ChartCard::new(self.engine.title_card(self.state, record), links);
         card.warning = find_warning(self.state, record).map(str::to_owned);
         if let EvidenceKind::Run(run) = &record.what {
             let is_timeless = run.query.ask.is_timeless() || run.query.ask.is_tool_call();
