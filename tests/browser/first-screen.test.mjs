@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { answerAsQueue, buildGroup, describeSource, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
+import { assertCalm, measureScreen } from "../support/calm-screen.mjs";
 import { until } from "./desk.mjs";
 import { describeMetrics, listIncidents, METRICS, openFromAlert, serveMetrics } from "./recordings.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
@@ -36,11 +37,16 @@ async function listBelowFold(parts) {
 test("the faulty service and its deploy are on the first screen, beside no empty card", async () => {
   assert.match(await listAnswers("What changed").innerText(), /rating-service.*2\.8\.0/);
   assert.match(await listAnswers("Where it fails").innerText(), /rating-service/);
-  assert.match(await region("Leads").innerText(), /Order of events.*Leads to check, not causes.*As of .*rating-02/s);
+  assert.match(await region("Leads").innerText(), /Order of events.*Leads, not causes.*As of .*rating-02/s);
   assert.equal(await region("Alert").getByText("2.8.0").count(), 0);
   assert.deepEqual(await listBelowFold(page.locator(".answer")), []);
   assert.deepEqual(await listCards(page), ["Alert", "Leads", "Note and actions"]);
   assert.deepEqual([await findBarriers(page), complaints], [[], []]);
+});
+
+test("each lead has one line, and there is little to read", async () => {
+  assert.match(await listAnswers("What moved first").getByRole("heading").first().innerText(), /^rating\S+: (Heap|Garbage).*% → .*%/);
+  assertCalm(await measureScreen(page), "the canary's screen");
 });
 
 test("the services that pass the failure on unfold by keyboard", async () => {
@@ -60,7 +66,7 @@ test("it has no sideways scrolling on a phone", async (context) => {
 test("one click on a lead shows its result and starts solo mode, which can be undone", async () => {
   const isQuery = /\/rpc\/run-query$/;
   const held = new Promise((resolve) => page.route(isQuery, resolve, { times: 1 }));
-  await listAnswers("Where it fails").getByRole("paragraph").getByRole("link").first().click();
+  await listAnswers("Where it fails").getByRole("heading").getByRole("link").last().click();
   await page.waitForURL(`**/s/${METRICS}?*`);
   // Until the query is on record, no earlier result can be taken for its own.
   const query = await held;
@@ -121,5 +127,5 @@ test("an alert's labels and name stay text", async (context) => {
   const slug = await site.notify(buildGroup("<b>Backlog</b>", { labels }));
   await site.waitForEnd(slug);
   const opened = await site.open(browser, site.ada, `/i/${slug}`);
-  assert.match(await region("Alert", opened.page).innerText(), /<img src=x>.*<b>Backlog<\/b>/s);
+  assert.match(await region("Alert", opened.page).innerText(), /^<b>Backlog<\/b>.*<img src=x>/s);
 });

@@ -79,22 +79,22 @@ describe("an incident from a notification", () => {
 
   test("the title and the chart name the node, and Alertmanager opened the incident", async () => {
     const { slug, incident, briefing } = await open(await loadSample("alert-without-subject"));
-    assert.deepEqual([incident.title, briefing.alert.measures], ["A node has left the cluster (node quay-b)", "Kube node status condition (node quay-b, Ready)"]);
+    assert.deepEqual([incident.title, briefing.alert.measures], ["A node has left the cluster (node quay-b)", "kube_node_status_condition (node quay-b)"]);
     const timeline = await read(`/i/${slug}/timeline`);
     assert.ok(timeline.includes("Alertmanager opened the incident") && !timeline.includes("Ada opened"));
   });
 
-  test("a forecast is called one, and keeps its unit", async () => {
+  test("a forecast keeps its function and its unit", async () => {
     const { alert } = (await open(await loadSample("alert-forecast"))).briefing;
-    assert.equal(alert.measures, "Node filesystem avail bytes, forecast (mount point /, instance quay-c)");
+    assert.match(alert.measures, /^predict_linear\(node_filesystem_avail_bytes.* \(mount point \/, instance quay-c\)$/);
     assert.match(alert.worst, /^-\d+ GB, down from 80 GB$/);
   });
 
   for (const [name, expression, labels, measures, worst] of [
-    ["Gone", 'absent(up{job="stamper"})', { job: "stamper" }, "Absence of up (job stamper)", /^1, up from 0$/],
-    ["ShareDown", '100 * count(up{job="franker"} == 0) / count(up{job="franker"}) > 20', {}, "Share of targets that are down (franker)", /^50%/],
-    ["RunsTooLong", "time() - round_start_time_seconds > 14400", {}, "Time since round start", /^4\.\d+ h$/],
-    ["Moves", "backlog > 100", { pod: "spool-0" }, "Backlog (pods of spool)", /^700, up from 3$/],
+    ["Gone", 'absent(up{job="stamper"})', { job: "stamper" }, "absent(up) (job stamper)", /^1, up from 0$/],
+    ["ShareDown", '100 * count(up{job="franker"} == 0) / count(up{job="franker"}) > 20', {}, '100 * count(up{job="franker"} == 0) / count(up{job="franker"})', /^50%/],
+    ["RunsTooLong", "time() - round_start_time_seconds > 14400", {}, "time() - round_start_time_seconds", /^4\.\d+ h$/],
+    ["Moves", "backlog > 100", { pod: "spool-0" }, "backlog (pod spool-*)", /^700, up from 3$/],
   ]) {
     test(`the caption and the worst value of ${expression}`, async () => {
       const { alert } = (await open(buildGroup(name, { expression, labels, started: ONSET + 300 }))).briefing;

@@ -55,7 +55,7 @@ const WORDINGS = {
   },
   ShareDown({ alert }) {
     assert.match(alert.worst, /^50%/);
-    assert.match(alert.measures, /down/i);
+    assert.match(alert.measures, /count\(up.* == 0\) \/ count\(up/);
   },
   SlotsRunOut: ({ alert }) => assert.match(alert.worst, /^97%.* 30%/),
   StamperGone: ({ alert }) => assert.match(alert.worst, /^(1\b|absent)/i),
