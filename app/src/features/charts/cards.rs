@@ -47,6 +47,7 @@ pub(crate) fn ChartRow(
     initial: ChartCards,
     drawn: Signal<Option<EvidenceId>>,
     omits_leadership: Memo<bool>,
+    follows_leadership: Memo<bool>,
 ) -> impl IntoView {
     let page = expect_context::<PageContext>();
     let data = follow_cards(page, initial);
@@ -68,7 +69,7 @@ pub(crate) fn ChartRow(
         }
         _ if omits_leadership.get() => ().into_any(),
         (_, notice) if !notice.is_empty() => explain_missing_leadership(&notice),
-        _ if drawn.get().is_some() => ().into_any(),
+        _ if drawn.get().is_some() || follows_leadership.get() => ().into_any(),
         _ => offer_leadership(page),
     };
     view! { <div class="chart-cards">{cards}</div> }

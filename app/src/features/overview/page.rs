@@ -84,6 +84,7 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
     let leads = follow_leads(page, alert, is_first_screen);
     let leaders = follow_leaders(page, leaders, charts.seq);
     let has_leaders = Memo::new(move |_| !leaders.read().html.is_empty());
+    let follows_leadership = Memo::new(move |_| leaders.read().is_followed);
     let omits_leadership = Memo::new(move |_| leaders.read().replaces_stored);
     let leaders = move || has_leaders.get().then(|| render_leaders(page, leaders));
     let has_alert = alert.read_untracked().is_some();
@@ -118,7 +119,7 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
                     {has_alert.then(|| render_alert(page, alert, previous))}
                     {move || if is_first_screen.get() { leads() } else { None }}
                     {move || if is_first_screen.get() { leaders() } else { None }}
-                    <div class="overview-charts"><ChartRow initial=charts drawn=alert_chart omits_leadership/></div>
+                    <div class="overview-charts"><ChartRow initial=charts drawn=alert_chart omits_leadership follows_leadership/></div>
                     <TimelineCard page overview is_first_screen/>
                     {move || if is_first_screen.get() { None } else { leads() }}
                 </div>
