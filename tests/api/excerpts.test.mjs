@@ -92,11 +92,15 @@ test("a result without a matching line is given by its size, and the page asks f
   assert.match(await (await room.ada.get(`/i/${incident.slug}/hypotheses`)).text(), /Pick the lines/);
 });
 
-test("picked lines beat a whole result, and all of them are shown", async () => {
+const readLongProofs = async (incident) => (await incident.call("/exports/post-mortem?format=markdown")).split("## Appendix: long proofs")[1];
+
+test("picked lines that would fill more than a third of a page continue in the appendix", async () => {
   const incident = await openCase(room, token, "logs");
-  const whole = await search(incident, RECORDS);
   const picked = await search(incident, RECORDS);
-  const proof = await incident.prove(`The pool timed out (${picked}:1-40).`, whole, picked);
+  const start = await incident.prove(`The pool timed out (${picked}:1-40).`, picked);
+  assert.match(start, /Continued in the appendix as long proof 1[^]*13:00:07 ERROR/);
+  assert.doesNotMatch(start, /13:00:20/);
+  const proof = await readLongProofs(incident);
   assert.deepEqual(listFenced(proof), RECORDS.map((record) => `${record["@timestamp"].slice(11, 19)} ${record.level} ${record.message}`));
 });
 
@@ -123,11 +127,12 @@ test("lines that are picked from several results are all shown", async () => {
 const moveCommit = (length) =>
   ["--- a/job.py", "+++ b/job.py", `@@ -1,${length + 1} +1,${length + 1} @@`, "-db.commit()", ...list(length, (index) => ` settle_payouts(batch_${index})`), "+db.commit()"].join("\n");
 
-test("a hunk is shown whole, whether one of its lines is cited or the diff", async () => {
+test("a long hunk keeps its changes and is whole in the appendix, whether one of its lines is cited or the diff", async () => {
   for (const line of [":4", ""]) {
     const incident = await openCase(room, token, "logs");
     const id = await incident.paste(moveCommit(40));
-    const lines = listFenced(await incident.prove(`The job holds its locks (${id}${line}).`, id));
+    assert.match(await incident.prove(`The job holds its locks (${id}${line}).`, id), /^- .*db\.commit[^]*…[^]*^\+ 41: db\.commit/m);
+    const lines = listFenced(await readLongProofs(incident));
     assert.equal(lines.length, 42);
     assert.match(lines.at(-1), /^\+ 41: db\.commit/);
   }
@@ -137,7 +142,7 @@ test("a hunk of several pages says where it is cut", async () => {
   const incident = await openCase(room, token, "logs");
   const id = await incident.paste(moveCommit(500));
   const proof = await incident.prove(`The job holds its locks (${id}:4).`, id);
-  assert.equal(listFenced(proof).length, 61);
+  assert.equal(listFenced(await readLongProofs(incident)).length, 61);
   assert.match(proof, /hunk cut 60 lines from the cited ones/);
 });
 
@@ -148,20 +153,21 @@ test("an unchanged line is not highlighted for having the claim's words", async 
   assert.deepEqual(file.match(/class="is-\w+ is-cited"/g), ['class="is-added is-cited"']);
 });
 
-test("of several whole results, the one with the claim's number is shown, as its row and one to compare", async () => {
+test("a table is shown as the row with the claim's number and one to compare", async () => {
   const incident = await openCase(room, token, "logs");
   const buckets = list(12, (index) => ({ key: `shop${String.fromCharCode(97 + index)}`, doc_count: 900 - 37 * index }));
-  const lines = await search(incident, RECORDS);
   const table = await search(incident, [], { total: 8358, aggregations: { by_tenant: { buckets } } });
-  const proof = await incident.prove("Customers of shopj saw 567 errors.", lines, table);
+  const proof = await incident.prove("Customers of shopj saw 567 errors.", table);
   assert.deepEqual(listRows(proof).slice(1), [["shopi", "604"], ["shopj", "567"]]);
   assert.match(proof, /2 of 12 rows, 8,358 matches in all · Searched 10 Sep 13:00 to 13:01/);
 });
 
-test("a result that has the claim's number beats one whose title has its words", async () => {
+test("the first citation is the proof, even if another has the claim's words", async () => {
   const incident = await openCase(room, token, "logs");
-  const { id: titled } = await incident.call("/evidence", { stream: "logs", title: "Workers waited for 567 connections", text: "unknown" });
-  assert.match(await incident.prove("Workers waited for 567 connections.", titled, await incident.paste("count=567")), /count=567/);
+  const rule = await incident.paste("summary: Certificate expires within 20 days");
+  const proof = await incident.prove(`The certificate expires, and no rule notices (${rule}).`, await incident.paste("LIFETIME=90"));
+  assert.deepEqual(listFenced(proof), ["LIFETIME=90"]);
+  assert.doesNotMatch(proof, /20 days/);
 });
 
 test("a table of only the most frequent values says that it is truncated", async () => {

@@ -1,4 +1,4 @@
-// A chart's title is the author's, the catalog's or its query. Only the internal version has queries.
+// A chart's title is the author's, the catalog's or its card's. Only the internal version has queries.
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
@@ -22,12 +22,13 @@ async function pinChart(query) {
   const { id } = await call("/queries", { stream, query, from: FROM, to: TO, step: "60s" });
   const send = (endpoint, fields) => room.ada.send(endpoint, { slug, ...fields });
   await send("pin-chart", { evidence: id, pinned: "true" });
-  return { id, send, read: async (ending) => (await room.ada.get(`/i/${slug}/post-mortem${ending}`)).text() };
+  const { title } = await call(`/items/${id}`);
+  return { id, title, send, read: async (ending) => (await room.ada.get(`/i/${slug}/post-mortem${ending}`)).text() };
 }
 
-test("a ratio is titled with its query, but only in a report that lists its evidence", async () => {
-  const { send, read } = await pinChart(RATIO);
-  assert.ok((await read(".html")).includes(`<b>${RATIO}</b>`));
+test("a ratio is titled like its card, but only in a report that lists its evidence", async () => {
+  const { title, send, read } = await pinChart(RATIO);
+  assert.ok((await read(".html")).includes(`<span><b>${title}</b>`), title);
   await send("publish", { profile: "management" });
   for (const ending of [".html?appendices=", ".html?profile=management", ".md?profile=management", ".tar?profile=management", ".html?version=1", ".tar?version=1"]) {
     const text = await read(ending);
@@ -48,6 +49,13 @@ test("the preview for management asks for a title until it has one", async () =>
 test("management gets the catalog's title for a listed gauge", async () => {
   const { read } = await pinChart("redis_connected_clients");
   assert.match(await read(".html?profile=management"), /<b>Connected clients \(Redis metric\)<\/b>/);
+});
+
+test("beneath a typed title, the axis says what is measured", async () => {
+  const { id, send, read } = await pinChart("redis_connected_clients");
+  assert.doesNotMatch(await read(".html"), />↑ /);
+  await send("set-title", { id, title: "RedisIsLonely" });
+  for (const profile of ["internal", "management"]) assert.match(await read(`.html?profile=${profile}`), />↑ Connected clients/);
 });
 
 test("a secret in a title is masked in the text and in the chart's file", async () => {

@@ -309,6 +309,9 @@ const writes = [
   ["end-watch", {}, OWNER_OR_COORDINATOR], // The owner started this watch.
   ["record-finding-with-meaning", { stream: "people", text, evidence: "E-2", "meaning[kind]": "supports", "meaning[hypothesis]": addHypothesis }, CONTRIBUTORS],
   ["record-drafted-finding", { stream: "people", text, evidence: "E-2", analysis: "leadership", "settings[signal]": "idle" }, CONTRIBUTORS],
+  ["preview-finding-proof", { text, evidence: "E-2" }, MEMBERS],
+  ["preview-changed-proof", { item: addFinding, "proof[evidence]": "E-2" }, MEMBERS],
+  ["change-proof", { item: addFinding, "proof[evidence]": "E-2" }, CONTRIBUTORS],
   ["add-meaning", { finding: addFinding, "meaning[kind]": "rules_out", "meaning[hypothesis]": addHypothesis }, CONTRIBUTORS],
   ["record-finding", { stream: "people", text, evidence: "E-2" }, CONTRIBUTORS],
   ["complete-finding", { finding: addFinding, reasoning: text, ruled_out: "", could_not_check: "" }, CONTRIBUTORS],

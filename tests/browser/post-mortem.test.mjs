@@ -19,7 +19,7 @@ const countPages = async (page) => (await page.pdf({ preferCSSPageSize: true }))
 const readText = (page) =>
   page.locator(".sheet").evaluate((sheet) => {
     const copy = sheet.cloneNode(true);
-    for (const chart of copy.querySelectorAll("svg")) chart.remove();
+    for (const chart of copy.querySelectorAll("svg, .change-proof")) chart.remove();
     for (const cell of copy.querySelectorAll("th, td")) cell.append(" ");
     return copy.textContent.replace(/\s+/g, " ").trim();
   });

@@ -1,0 +1,102 @@
+// A proof shows what its author saw, or what an editor chose. Expected values are those that the source's answer is built with.
+
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { startPrometheusRoom } from "../browser/stub.mjs";
+import { createToken } from "../support/agents.mjs";
+import { seal } from "../support/bundles.mjs";
+import { succeed } from "../support/released.mjs";
+import { openCase } from "./proof.mjs";
+
+const stream = "prometheus";
+const toSecs = (minute) => Date.UTC(2026, 8, 10, 13, minute) / 1000;
+const buildSeries = (pod, valueAt) => ({ metric: { pod }, values: Array.from({ length: 31 }, (_, minute) => [toSecs(minute), String(valueAt(minute))]) });
+const result = [buildSeries("web-1", (minute) => (minute < 20 ? 3 : 42)), buildSeries("web-2", () => 900)];
+const body = JSON.stringify({ status: "success", data: { resultType: "matrix", result } });
+const room = await startPrometheusRoom((_, response) => response.setHeader("content-type", "application/json").end(body));
+after(() => room.stop());
+const token = createToken(room.data, "Script", { user: "Ada" });
+
+/** E-1 is a chart, and E-2 a file. */
+async function start() {
+  const incident = await openCase(room, token, stream);
+  await incident.call("/queries", { stream, query: "queue_length", from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:30:00Z", step: "60s" });
+  await incident.upload("retries: 6\ntimeout: 0.25\nreferrer: none\n", "settings.txt");
+  const send = (endpoint, fields) => room.ada.send(endpoint, { slug: incident.slug, ...fields });
+  const read = async (ending) => (await room.ada.get(`/i/${incident.slug}/post-mortem${ending}`)).text();
+  return {
+    ...incident,
+    send,
+    read,
+    readSteps: async (query = "") => (await read(`.md?${query}`)).split(/^## /m).find((section) => section.startsWith("How it")),
+    change: (fields) => send("change-proof", { item: "F-1", ...Object.fromEntries(Object.entries(fields).map(([name, value]) => [`proof[${name}]`, value])) }),
+  };
+}
+
+const fillForm = (view) => ({ stream, text: "The queue of web-1 grew.", evidence: "E-1", "meaning[kind]": "trigger", "meaning[at]": "2026-09-10 13:20", "meaning[proof]": JSON.stringify(view) });
+
+test("a chart keeps its whole range and every series that was on the screen", async () => {
+  const { send, readSteps } = await start();
+  await send("record-finding-with-meaning", fillForm({}));
+  assert.match(await readSteps(), /web-1 was 3 at 13:00:00[^]*web-2 stayed at 900/);
+});
+
+test("the preview and the report have the zoomed range, and count a hidden series", async () => {
+  const { send, readSteps } = await start();
+  const form = fillForm({ from: toSecs(5) * 1e6, to: toSecs(27) * 1e6, hidden_series: ["web-2"] });
+  const preview = await send("preview-finding-proof", form);
+  await send("record-finding-with-meaning", form);
+  for (const proof of [preview, await readSteps()]) {
+    assert.match(proof, /1 other series not shown[^]*web-1 was 3 at 13:05:00/);
+    assert.doesNotMatch(proof, /web-2/);
+  }
+});
+
+test("a reworded finding keeps the line that its page offered", async () => {
+  const { send, read } = await start();
+  await send("record-drafted-finding", { ...fillForm({ draft: "It is short (E-2:2)." }), evidence: "E-2" });
+  assert.match(await read(".html"), /is-cited"><i>2<\/i><i><\/i><code>timeout/);
+});
+
+test("an editor changes and hides a proof, but not that of a published version", async () => {
+  const { prove, send, change, read, readSteps } = await start();
+  await prove("The queue grew.", "E-1", "E-2");
+  await send("publish", { profile: "internal" });
+  const published = await read(".html?version=1");
+  await change({ evidence: "E-2", lines: "2", title: "The <new> timeout" });
+  assert.match(await readSteps(), /```\n2: timeout: 0.25\n```/);
+  assert.match(await read(".html"), /<b>The &lt;new&gt; timeout<\/b>/);
+  await change({ evidence: "E-2", hidden: "true" });
+  assert.doesNotMatch(await readSteps(), /timeout|web-1/);
+  assert.match(await read(""), /Change hidden proof/);
+  assert.equal(await read(".html?version=1"), published);
+});
+
+test("a choice that cannot be shown is refused", async () => {
+  const { prove, change, paste } = await start();
+  await prove("The queue grew.", "E-1", "E-2");
+  await assert.rejects(change({ evidence: await paste("Unrelated") }), /does not cite that evidence/);
+  await assert.rejects(change({ evidence: "E-2", lines: "40" }), /no such lines/);
+  await assert.rejects(change({ evidence: "E-2", lines: "1-4000000000" }), /at most 200 lines/);
+  await assert.rejects(change({ evidence: "E-1", from: "2026-09-09 10:00", to: "2026-09-09 11:00" }), /E-1 covers only/);
+});
+
+test("a version whose content was not stored keeps the result that matched its step best", async () => {
+  const { prove, send, read } = await start();
+  await prove("The timeout is 0.25.", "E-1", "E-2");
+  await send("publish", { profile: "internal" });
+  assert.doesNotMatch(await read(".md?version=1"), /timeout: 0.25/);
+  const bundle = { ...JSON.parse(await read(".json")), ledger: randomUUID(), slug: "unstored" };
+  for (const record of bundle.records) {
+    record.ledger = bundle.ledger;
+    if (JSON.parse(record.body).attribute === "stored_version") record.body = record.body.replace('"version":1', '"version":9');
+  }
+  seal(bundle);
+  const file = join(room.data, "bundle.json");
+  await writeFile(file, JSON.stringify(bundle));
+  succeed(["import", file, "--data", room.data]);
+  assert.match(await (await room.ada.get("/i/unstored/post-mortem.md?version=1")).text(), /timeout: 0.25/);
+});

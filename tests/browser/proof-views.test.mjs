@@ -1,0 +1,43 @@
+// The chart that an author zoomed is previewed, reaches the report, and can be changed there.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { createToken, restClient } from "../support/agents.mjs";
+import { hydrated } from "./demo.mjs";
+import { startPrometheusRoom } from "./stub.mjs";
+import { findBarriers, launchBrowser } from "./support.mjs";
+
+const buildSeries = (pod, valueAt) => ({ metric: { pod }, values: Array.from({ length: 41 }, (_, minute) => [Date.UTC(2026, 8, 10, 13, minute) / 1000, String(valueAt(minute))]) });
+const result = [buildSeries("web-1", (minute) => (minute < 20 ? 3 : 42)), buildSeries("web-2", () => 9)];
+/** Zooming in once leaves the middle half of the 40 minutes. */
+const ZOOMED = /^(?!.*web-2).*web-1 was 3 at 13:10:00/;
+
+test("a finding keeps the range and the series of its chart", async (context) => {
+  const body = JSON.stringify({ status: "success", data: { resultType: "matrix", result } });
+  const room = await startPrometheusRoom((_, response) => response.setHeader("content-type", "application/json").end(body));
+  const browser = await launchBrowser();
+  context.after(() => Promise.all([browser.close(), room.stop()]));
+  const api = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
+  await api.call("/queries", { stream: "prometheus", query: "queue_length", from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:40:00Z", step: "60s" });
+
+  const { page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/E-1`);
+  await page.getByRole("textbox", { name: "Finding", exact: true }).fill("The queue grew.");
+  await page.getByRole("button", { name: "Zoom in" }).click();
+  await page.locator(".legend").getByRole("button", { name: "web-2" }).click();
+  await page.locator(".proof-preview").getByRole("img", { name: ZOOMED }).waitFor();
+  await page.getByRole("button", { name: "Record finding" }).click();
+  await page.locator(".proof-preview figure").waitFor({ state: "detached" });
+
+  await page.goto(`${room.address}/i/${room.slug}/post-mortem`);
+  await hydrated(page);
+  const proof = page.locator(".report-steps").getByRole("img", { name: ZOOMED });
+  await proof.waitFor();
+  await page.getByRole("link", { name: "Change proof of F-1" }).click();
+  const dialog = page.getByRole("dialog");
+  await dialog.getByRole("img", { name: ZOOMED }).waitFor();
+  assert.deepEqual(await findBarriers(page), []);
+  await dialog.getByLabel("Hide this proof").check();
+  await dialog.getByRole("button", { name: "Save" }).click();
+  await proof.waitFor({ state: "detached" });
+  assert.deepEqual(complaints, []);
+});
