@@ -15,7 +15,7 @@ use {
     super::codec::from_json,
     super::request::request_context,
     api::analyses::Params,
-    api::changes::{ChangesView, EventKind, NAME, ScanKind, ScanStatus, ServicesView},
+    api::changes::{ChangesView, NAME, ScanKind, ScanStatus, ServicesView},
     ledger::rules::{find_key_times, milestone_times},
     ledger::state::State,
     ledger::timeline::is_row_cited,
@@ -121,9 +121,8 @@ fn is_offered(state: &State, times: &Bounds, change: &Event, scan: &Scan) -> boo
         Some(trigger) if trigger < began => trigger.secs() + 1 < change.at.secs(),
         _ => began <= change.at,
     };
-    let is_release = matches!(change.kind, EventKind::Deploy | EventKind::Rollout)
-        && is_inside
-        && times.resolved.is_none_or(|end| change.at <= end);
+    let is_release =
+        change.is_release() && is_inside && times.resolved.is_none_or(|end| change.at <= end);
     let row = change.row.and_then(|row| u32::try_from(row).ok());
     let is_cited = change.evidence.zip(row).is_some_and(|(id, row)| is_row_cited(state, id, row));
     let is_trigger = times.trigger.is_some_and(|at| at.secs().abs_diff(change.at.secs()) <= 1);

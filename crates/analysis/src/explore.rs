@@ -45,6 +45,7 @@ mod windows;
 
 pub(crate) use annotation::find_comparison;
 pub use annotation::{counts_patterns, find_quoted_line, find_search, mark_as_ad_hoc};
+pub(crate) use counts::load_gap_counts;
 pub use differences::compare_windows;
 pub use field_use::{FieldUse, RoleUse, describe_fields};
 pub use file::{FileExplorer, FileRequest, find_entry, find_span};

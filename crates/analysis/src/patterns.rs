@@ -39,3 +39,4 @@ pub(crate) use miner::Grouping;
 pub use miner::{Entry, Miner, Period, Slot};
 pub use pattern::{Pattern, PatternId, Patterns, Tally};
 pub(crate) use template::find_value;
+pub(crate) use words::is_method;

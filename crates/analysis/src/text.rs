@@ -2,6 +2,9 @@
 
 /// Bounds the memory of a name or message that is copied from a file.
 const MAX_FIELD_BYTES: usize = 500;
+/// Together they make about sixteen words. The end gets more, since the reason is usually there.
+const QUOTED_START_BYTES: usize = 40;
+const QUOTED_END_BYTES: usize = 60;
 
 /// The text after the first `marker`.
 pub(crate) fn after<'a>(text: &'a str, marker: &str) -> Option<&'a str> {
@@ -23,6 +26,18 @@ pub(crate) fn word_after<'a>(text: &'a str, marker: &str) -> Option<&'a str> {
 
 pub(crate) fn truncate(text: &str, max_bytes: usize) -> &str {
     text.get(..text.floor_char_boundary(max_bytes)).unwrap_or(text)
+}
+
+/// Leaves out the middle of a long message. It cuts between words where each part has several.
+pub(crate) fn shorten_quotation(text: &str) -> String {
+    if text.chars().count() <= QUOTED_START_BYTES + QUOTED_END_BYTES {
+        return text.to_owned();
+    }
+    let start = truncate(text, QUOTED_START_BYTES);
+    let (_, end) = text.split_at(text.ceil_char_boundary(text.len() - QUOTED_END_BYTES));
+    let start = start.rsplit_once(' ').map_or(start, |(words, _)| words);
+    let end = end.split_once(' ').map_or(end, |(_, words)| words);
+    format!("{} … {}", start.trim_end_matches([' ', '…']), end.trim_start_matches([' ', '…']))
 }
 
 pub(crate) fn copy_field(text: &str) -> String {

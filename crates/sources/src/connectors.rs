@@ -192,6 +192,11 @@ pub trait Client: Debug + Send + Sync {
         None
     }
 
+    /// The configured KQL for the log lines that are changes.
+    fn find_changes_query(&self) -> Option<String> {
+        None
+    }
+
     /// The tools that `check_access` permits, if queries are tool calls.
     fn allowed_tools(&self) -> &[String] {
         &[]

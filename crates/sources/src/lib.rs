@@ -405,6 +405,11 @@ impl Sources {
         self.target(source).ok()?.client.find_allowed_indices()
     }
 
+    /// The configured KQL for the log lines that are changes.
+    pub fn find_changes_query(&self, source: &str) -> Option<String> {
+        self.target(source).ok()?.client.find_changes_query()
+    }
+
     /// Lists running and queued queries in order. Empty for an unknown source.
     pub fn list_queue(&self, source: &str) -> Vec<QueuedQuery> {
         self.target(source).map_or_else(|_| Vec::new(), |target| target.queue.list_queue())

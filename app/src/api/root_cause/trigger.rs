@@ -41,21 +41,12 @@ impl Choice {
 
     /// `None` for a change that is usually an effect, was dismissed or cannot be cited.
     fn from_scan(state: &State, change: &Event) -> Option<Self> {
-        use EventKind::{
-            Cordon, Deploy, Drain, JobStart, JobUnfinished, Reload, Rollout, Scaling, Setting,
-        };
-        let is_deliberate = matches!(
-            change.kind,
-            Deploy
-                | Rollout
-                | Setting
-                | Reload
-                | Scaling
-                | JobStart
-                | JobUnfinished
-                | Drain
-                | Cordon
-        );
+        use EventKind::{Cordon, Drain, JobStart, JobUnfinished, Reload, Scaling, Setting};
+        let is_deliberate = change.is_release()
+            || matches!(
+                change.kind,
+                Setting | Reload | Scaling | JobStart | JobUnfinished | Drain | Cordon
+            );
         let key = change.to_key();
         let evidence = change.evidence?;
         let is_retracted = state.retraction_of(evidence).is_some();

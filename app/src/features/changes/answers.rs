@@ -100,6 +100,9 @@ fn draw_heading(slug: &Slug, axis: Axis, answer: &Answer) -> String {
         Some(change) if change.title == answer.title => draw_title(change),
         _ => emphasize(&answer.title, &answer.service),
     };
+    if let Some(link) = answer.target.clone().and_then(|target| LeadLink::new(slug, target)) {
+        return format!("<a {}>{title}</a>", link.write_attributes());
+    }
     if let Some(page) = &answer.page {
         return format!("<a href=\"{}\">{title}</a>", escape_html(&format!("/i/{slug}/{page}")));
     }

@@ -2,6 +2,7 @@
 //! that labels cannot collide. The functions return markup in which all text is escaped.
 
 use super::axis::Axis;
+use super::facts::emphasize;
 use crate::ui::icon::Icon;
 use api::changes::{Event, EventKind, quote_name};
 use evidence::display::format_count;
@@ -98,12 +99,15 @@ pub(super) fn draw_change(axis: Axis, event: &Event) -> String {
 
 pub(super) fn choose_icon(kind: EventKind) -> Icon {
     match kind {
-        EventKind::Deploy | EventKind::Rollout => Icon::Change,
+        EventKind::Deploy | EventKind::Rollout | EventKind::Announcement => Icon::Change,
         EventKind::Setting | EventKind::Limit => Icon::Toggle,
         EventKind::Restart | EventKind::Reload => Icon::Undo,
         EventKind::JobStart | EventKind::JobUnfinished => Icon::Play,
         EventKind::Scaling => Icon::Columns,
-        EventKind::OomKill | EventKind::TargetDown | EventKind::NodeFailure => Icon::Stop,
+        EventKind::ProcessExit
+        | EventKind::OomKill
+        | EventKind::TargetDown
+        | EventKind::NodeFailure => Icon::Stop,
         EventKind::TargetAppeared | EventKind::FirstLog => Icon::Plus,
         EventKind::TargetVanished | EventKind::Drain | EventKind::Eviction => Icon::Minus,
         EventKind::Cordon => Icon::Lock,
@@ -142,13 +146,16 @@ pub(crate) fn name_event(change: &Event) -> String {
 /// Whether the title includes the version. Earlier releases of Inquest stored deploy titles without
 /// it.
 fn names_its_version(event: &Event) -> bool {
-    event.kind == EventKind::Deploy && event.title.contains(&event.after)
+    event.is_quoted() || event.kind == EventKind::Deploy && event.title.contains(&event.after)
 }
 
 /// Draws the title with its subject in bold, and appends the changed values unless the title has
 /// the version.
 pub(super) fn draw_title(event: &Event) -> String {
     let Event { title, subject, after, .. } = event;
+    if event.is_quoted() {
+        return emphasize(title, subject);
+    }
     let with_version = format!("{subject} {after}");
     let name =
         if !after.is_empty() && title.starts_with(&with_version) { &with_version } else { subject };

@@ -42,7 +42,11 @@ impl CommitQuery {
             stream: choose_stream(leads, &change.subject)?,
             text: change.write_commit_query()?,
             service: change.subject.clone(),
-            scope: format!("from {old} to {new}"),
+            scope: if change.is_quoted() {
+                format!("at {}", change.after)
+            } else {
+                format!("from {old} to {new}")
+            },
             window: None,
         })
     }

@@ -149,8 +149,7 @@ fn render_source(leads: Leads, change: &Event, scan: &Scan) -> Option<AnyView> {
 /// Offers "Measure effect" for a release after the impact began, which is probably a rollback or a
 /// fix.
 fn render_measure_link(axis: Axis, change: &Event, scan: &Scan) -> Option<AnyView> {
-    let is_response = matches!(change.kind, EventKind::Deploy | EventKind::Rollout)
-        && change.at > axis.find_impact();
+    let is_response = change.is_release() && change.at > axis.find_impact();
     let is_running = matches!(scan.status, ScanStatus::Running { .. });
     if !is_response || change.action.is_some() || is_running {
         return None;

@@ -28,6 +28,11 @@ impl LeadLink {
                 let url = format!("/i/{slug}/s/{stream}{}{view}", fields.to_url(None));
                 Some(Self { url, query: Some(fields.text) })
             }
+            Target::Code { stream, text } => {
+                let fields = Fields { text, ..Fields::default() };
+                let url = format!("/i/{slug}/s/{stream}{}", fields.to_url(None));
+                Some(Self { url, query: Some(fields.text) })
+            }
             Target::Page(path) => Some(Self { url: format!("/i/{slug}/{path}"), query: None }),
             _ => None,
         }

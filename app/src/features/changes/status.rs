@@ -134,7 +134,9 @@ pub(super) fn render_gaps(leads: Leads) -> AnyView {
                 let why = why.trim_end_matches('.');
                 texts.push(format!("The scan of {} stopped: {why}.", scan.source));
             }
-            texts.extend(scan.skipped.iter().filter(|text| *text == UNHEALTHY_BASELINE).cloned());
+            texts.extend(
+                scan.skipped.iter().filter(|text| text.starts_with(UNHEALTHY_BASELINE)).cloned(),
+            );
         }
         texts.into_iter().map(|text| notice(Tone::Warning, text)).collect_view()
     };

@@ -2,9 +2,10 @@
 //!
 //! It takes the listing of a source of metrics, or the log explorer's comparison of two windows,
 //! and the instances of the services. From metrics it gives deploys, restarts and other events,
-//! each with its title. From logs it gives the settings that changed, the events of a cluster, and
-//! the patterns and fields that are leads.
+//! each with its title. From logs it gives the settings that changed, the events of a cluster, the
+//! lines that announce a change, and the patterns and fields that are leads.
 
+mod announcements;
 pub(super) mod cluster;
 pub(super) mod deployment;
 mod deploys;

@@ -15,9 +15,10 @@ use crate::add_specialist_answers;
 use crate::registry::Context;
 use api::changes::{
     ChangesView, Event, Instance, InterpretationSummary, MetricLead, Scan, ScanKind, ScanStatus,
-    ServicesView, Signal, Windows,
+    ServicesView, Signal, Target, Windows,
 };
 use api::error::ApiError;
+use evidence::code::quote;
 use evidence::secrets::mask_in_place;
 use ledger::state::{Evidence, Progress, State};
 use serde::Serialize;
@@ -58,9 +59,11 @@ pub(super) async fn build(context: &dyn Context) -> Result<Details, ApiError> {
         add_metric_leads(context, scan, &mut view, &mut found).await?;
     }
     view.metrics.sort_by(|left, right| right.shift.score.total_cmp(&left.shift.score));
+    let mut messages = logs::Messages::default();
     let hosts = Hosts::new(&found.instances, &found.signals);
     for scan in scans.iter_mut().filter(|scan| scan.kind == ScanKind::Logs) {
-        let settings = logs::add_leads(context, scan, &mut view, &found.instances).await?;
+        let settings =
+            logs::add_leads(context, scan, &mut view, &mut messages, &found.instances).await?;
         found.events.extend(settings);
         cluster::add_changes(context, scan, &found.instances, &mut found.events).await;
     }
@@ -78,8 +81,17 @@ pub(super) async fn build(context: &dyn Context) -> Result<Details, ApiError> {
     let of_traces = traces.comparisons.first().map(|comparison| comparison.windows);
     let mut services = match scans.first().map(|scan| scan.windows).or(of_traces) {
         Some(windows) => {
-            let mut services = build_rows(state, windows, found, &mut view);
-            add_specialist_answers(context, &mut services, &view.patterns, windows.incident).await;
+            let mut services = build_rows(state, windows, found, &messages, &mut view);
+            add_specialist_answers(context, &mut services, &messages.listed, windows.incident)
+                .await;
+            let moved = services.order.moved.iter();
+            view.patterns.extend(moved.filter_map(|answer| messages.find_unlisted(&answer.key)));
+            for answer in &mut services.order.changed {
+                let quoted = answer.change.as_ref().filter(|change| change.is_quoted());
+                answer.target = quoted.and_then(|change| {
+                    find_diff(context, change).or_else(|| Target::of_change(&view, change))
+                });
+            }
             services
         }
         None => ServicesView::default(),
@@ -88,11 +100,18 @@ pub(super) async fn build(context: &dyn Context) -> Result<Details, ApiError> {
     Ok(Details { leads: ChangesView { scans, ..view }, services })
 }
 
+fn find_diff(context: &dyn Context, change: &Event) -> Option<Target> {
+    let (_, revision) = change.find_revisions()?;
+    let stream = context.find_code_stream(&change.subject)?;
+    Some(Target::Code { stream, text: format!("show {}", quote(&revision)) })
+}
+
 /// Also lists the changes in `view`.
 fn build_rows(
     state: &State,
     windows: Windows,
     found: Collected,
+    messages: &logs::Messages,
     view: &mut ChangesView,
 ) -> ServicesView {
     let Collected { signals, mut events, instances, interpretations, mut origin } = found;
@@ -102,14 +121,15 @@ fn build_rows(
         earlier.retain(|one| !events.iter().any(|known| origin::is_same(one, known)));
     }
     view.changes = events.iter().filter_map(Event::to_change).collect();
-    let mut patterns = view.patterns.clone();
+    let mut patterns = messages.listed.clone();
     patterns.retain(|lead| !state.is_lead_dismissed(&lead.key));
     let has_series = !view.metrics.is_empty();
     let onset = ledger::rules::find_onset_of(state, windows.incident);
     let mut times = Times::new(windows, onset, state.find_fired_alert().map(|alert| alert.started));
     times.is_relapse = onset > ledger::view::timeline::onset(state);
     times.is_estimated = times.is_relapse || state.qualify_onset().is_some();
-    let findings = Findings { signals, events, patterns, instances, has_series };
+    let new_lines = messages.list_unlisted();
+    let findings = Findings { signals, events, patterns, new_lines, instances, has_series };
     let labels =
         state.incident.as_ref().map(|incident| incident.labels.clone()).unwrap_or_default();
     let viewpoint = Viewpoint {

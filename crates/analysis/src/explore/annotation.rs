@@ -45,7 +45,7 @@ pub(super) struct Annotation {
     /// Set for a page of a scan's search for settings, counted from 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub settings_page: Option<usize>,
-    /// Set for a scan's search for Kubernetes events or first lines.
+    /// Set for a scan's search for Kubernetes events, announced changes or first lines.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster_topic: Option<Topic>,
 }

@@ -1,14 +1,16 @@
-//! Searches the logs for the events of a Kubernetes cluster, and for the first line of each service.
+//! Searches the logs for the events of a Kubernetes cluster, announced changes and each service's first line.
 //!
-//! Both are too rare for a sample, so a scan asks for them from an hour before its window. The events of
+//! All are too rare for a sample, so a scan asks for them from an hour before its window. The events of
 //! nodes, of workloads and of pods each have a request, so that many pods cannot crowd out one drain.
 //! `record` reads each event, whichever exporter wrote it.
 //!
 //! For example, an index with the field `involvedObject.kind` is searched for
 //! `reason:(NodeNotSchedulable or …)`. An index without such a field or any pod is not searched for events.
 
+mod announcement;
 mod record;
 
+pub(crate) use announcement::{DEPLOY_PHRASES, EXIT_PHRASES};
 pub(crate) use record::{ClusterEvent, Object, Reason};
 
 use super::annotation::{Annotation, Part};
@@ -42,6 +44,10 @@ pub(super) enum Topic {
     /// All events, in an index that holds each as one string of JSON.
     Unparsed,
     FirstLines,
+    /// The lines of the source's `changes` query.
+    Declared,
+    /// The lines that have the words of a deploy or a crash.
+    Announced,
 }
 
 impl Topic {
@@ -52,6 +58,8 @@ impl Topic {
             Self::Pods => "Kubernetes events about pods",
             Self::Unparsed => "Kubernetes events",
             Self::FirstLines => "The first log line of each service",
+            Self::Declared => "The lines of the changes query",
+            Self::Announced => "Logs about deploys and crashes",
         }
     }
 }
@@ -63,6 +71,9 @@ pub(crate) struct ClusterLines {
     pub events: Vec<ClusterEvent>,
     /// The first line of each service, in the order of time.
     pub first_lines: Vec<LogLine>,
+    /// The lines that the source's configuration calls changes, and others that may be changes.
+    pub declared: Vec<LogLine>,
+    pub announced: Vec<LogLine>,
     pub roles: Roles,
     /// One sentence for each request that failed or filled its page.
     pub gaps: Vec<String>,
@@ -75,13 +86,17 @@ pub(crate) async fn load_cluster_lines(
     let state = store.state();
     let mut found = ClusterLines::default();
     for (id, _) in state.run_links.iter().filter(|(_, link)| *link == RunLink::ProbeOf(scan)) {
-        let Some(Annotation { cluster_topic: Some(topic), roles, .. }) =
+        let Some(Annotation { cluster_topic: Some(topic), roles, unknown_fields, .. }) =
             find_annotation(state, *id)
         else {
             continue;
         };
         if state.fallen.contains_key(&(*id).into()) {
             continue;
+        }
+        if topic == Topic::Declared && !unknown_fields.is_empty() {
+            let fields = unknown_fields.join(", ");
+            found.gaps.push(format!("The changes query names {fields}, which the index lacks."));
         }
         match load_page(store, *id).await {
             Ok(page) => {
@@ -109,7 +124,11 @@ impl ClusterLines {
         } else {
             let describe = |time| format!("{} were read only back to {time} UTC.", topic.title());
             self.gaps.extend(reached.map(describe));
-            self.events.extend(lines.iter().rev().filter_map(ClusterEvent::read));
+            match topic {
+                Topic::Declared => self.declared = lines,
+                Topic::Announced => self.announced = lines,
+                _ => self.events.extend(lines.iter().rev().filter_map(ClusterEvent::read)),
+            }
         }
     }
 }
@@ -122,6 +141,19 @@ impl Planner<'_> {
         if find_service_field(self.schema).is_some() {
             searches.push((Topic::FirstLines, String::new()));
         }
+        self.plan_topics(&searches)
+    }
+
+    /// Like [`plan_cluster`](Self::plan_cluster), for the lines that announce a change. `declared` is
+    /// the source's KQL for them, which replaces the search for the words of a deploy.
+    pub fn plan_announcements(&self, declared: Option<String>) -> Vec<Vec<Query>> {
+        let guessed = announcement::write_search(self.schema, declared.is_none());
+        let mut searches = Vec::from_iter(guessed.map(|text| (Topic::Announced, text)));
+        searches.extend(declared.map(|text| (Topic::Declared, text)));
+        self.plan_topics(&searches)
+    }
+
+    fn plan_topics(&self, searches: &[(Topic, String)]) -> Vec<Vec<Query>> {
         let list_forms = |(topic, text): &(Topic, String)| -> Vec<Query> {
             let request = |secs: &i64| {
                 let window = Window { start: self.window.start.plus_secs(-secs), ..self.window };

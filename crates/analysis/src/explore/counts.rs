@@ -13,8 +13,9 @@ use super::filter::{all_of, any_of, build_query, match_filters, none_of};
 use super::levels::match_severe;
 use super::plan::{Planner, build_aggregation_body};
 use super::read::read;
-use super::stored::{find_annotation, find_part};
+use super::stored::{find_annotation, find_part, list_parts, load};
 use crate::registry::EvidenceStore;
+use api::changes::Windows;
 use api::explore::{Baseline, Change, Content, PatternRow, PatternsView, Tally, Task};
 use evidence::query::{MAX_QUERY_CHARS, Query};
 use evidence::time::{Micros, Window};
@@ -218,6 +219,19 @@ pub(super) fn find_gap(baseline: Window, window: Window) -> Option<Window> {
         return None;
     }
     Some(Window { start: baseline.end, end: window.start })
+}
+
+/// The lines of each new pattern between the baseline and the window, by the pattern's ID.
+pub(crate) async fn load_gap_counts(
+    store: &dyn EvidenceStore,
+    result: EvidenceId,
+    Windows { baseline, incident }: Windows,
+) -> Option<BTreeMap<String, Tally>> {
+    let gap = find_gap(baseline, incident)?;
+    let (id, _) = list_parts(store.state(), result, Part::Counts)
+        .into_iter()
+        .find(|(_, run)| run.query.window == gap)?;
+    load(store, id, |_, _, body| read_counts(body)).await.ok()
 }
 
 /// The lines of each pattern in a response, by the pattern's ID.

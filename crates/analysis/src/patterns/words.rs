@@ -256,7 +256,7 @@ impl Words {
     }
 }
 
-pub(super) fn is_method(word: &[u8]) -> bool {
+pub(crate) fn is_method(word: &[u8]) -> bool {
     matches!(word, b"GET" | b"HEAD" | b"POST" | b"PUT" | b"PATCH" | b"DELETE" | b"OPTIONS")
 }
 

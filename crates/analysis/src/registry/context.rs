@@ -7,7 +7,7 @@ use async_trait::async_trait;
 use evidence::query::Query;
 use evidence::reading::Reading;
 use evidence::time::{Micros, TimeContext};
-use ledger::id::EvidenceId;
+use ledger::id::{EvidenceId, StreamKey};
 use ledger::state::{Evidence, State};
 use std::any::Any;
 use std::io::{self, Read};
@@ -45,6 +45,10 @@ pub trait Context: Sync {
     /// The playbooks that the run of this check suggests.
     async fn list_playbook_matches(&self, _check: EvidenceId) -> Vec<PlaybookMatch> {
         Vec::new()
+    }
+    /// A stream with a git source, preferably one whose name contains the service's.
+    fn find_code_stream(&self, _service: &str) -> Option<StreamKey> {
+        None
     }
     /// Caches a value derived from this state. `key` must include the name of the analysis.
     fn remember(&self, key: String, value: Shared);

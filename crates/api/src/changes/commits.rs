@@ -44,13 +44,16 @@ impl Event {
     }
 }
 
-/// Where a repository has a folder for the service, keeps the commits that touch it.
+/// Where a repository has a folder for the service, keeps the commits that touch it or a file of that
+/// name. A package may spell `mail-api` as `mail_api`.
 pub fn keep_own_commits<'a>(lines: &'a [Line], service: &str) -> Vec<&'a Line> {
-    let is_own = |line: &Line| {
+    let has_name = |line: &Line, ending: char| {
         let files = line.find_field(field::FILES).unwrap_or_default().to_lowercase();
-        files.split(", ").any(|path| path.split('/').rev().skip(1).any(|folder| folder == service))
+        let paths = format!("/{}", files.replace(", ", " /")).replace('_', "-");
+        paths.contains(&format!("/{}{ending}", service.replace('_', "-")))
     };
-    let has_folder = lines.iter().any(is_own);
+    let has_folder = lines.iter().any(|line| has_name(line, '/'));
+    let is_own = |line: &Line| has_name(line, '/') || has_name(line, '.');
     // A long list of files is cut, so the rest may be the service's.
     let is_cut =
         |line: &Line| line.find_field(field::FILES).is_none_or(|files| files.ends_with(" more"));

@@ -113,8 +113,10 @@ impl PatternLead {
     }
 
     pub fn draft_finding(&self) -> String {
+        let services = quote_text(&self.pattern.services.join(", "));
+        let origin = if services.is_empty() { services } else { format!(" from {services}") };
         format!(
-            "{} has {} lines in the incident and {} in the baseline.",
+            "{}{origin} has {} lines in the incident and {} in the baseline.",
             quote_name(&self.name()),
             self.pattern.current.format_count(),
             self.pattern.baseline.format_count(),

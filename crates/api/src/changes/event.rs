@@ -1,7 +1,7 @@
 //! Deploys, restarts and other discrete changes.
 
 use super::{Change, ChangeKind, LabelChange, cite};
-use evidence::code::{find_revision, name_release};
+use evidence::code::{find_revision, is_hash, name_release};
 use evidence::time::Micros;
 use ledger::id::{ActionId, EvidenceId, MomentId};
 use serde::{Deserialize, Serialize};
@@ -66,6 +66,11 @@ pub enum EventKind {
     FirstLog,
     /// A limit or setting that got a new value, according to a metric.
     Limit,
+    /// A log line announces a deploy or another change. The title quotes it, and `after` has the
+    /// commit or version that it names.
+    Announcement,
+    /// A log line, which the title quotes, says that a process crashed or was killed.
+    ProcessExit,
 }
 
 const RELEASED_KINDS: [(EventKind, ChangeKind); 9] = [
@@ -91,6 +96,16 @@ impl Event {
         self.kind == EventKind::Setting || self.row.is_some() && self.query.is_empty()
     }
 
+    /// Whether its title quotes a log line, and so must stay out of the chat.
+    pub fn is_quoted(&self) -> bool {
+        matches!(self.kind, EventKind::Announcement | EventKind::ProcessExit)
+    }
+
+    /// Whether somebody shipped code or configuration.
+    pub fn is_release(&self) -> bool {
+        matches!(self.kind, EventKind::Deploy | EventKind::Rollout | EventKind::Announcement)
+    }
+
     /// Whether it is a deploy that replaced a version by the one that an earlier of `changes` replaced.
     pub fn is_rollback<'a>(&self, changes: impl IntoIterator<Item = &'a Self>) -> bool {
         let is_undone = |other: &Self| {
@@ -109,8 +124,14 @@ impl Event {
         format!("{} at {}", self.title, self.at.rfc3339())
     }
 
-    /// The revisions before and after a deploy, if its labels give them.
+    /// The revisions before and after a deploy, if its labels give them. An announcement names only
+    /// the new one, which is then compared with its parent.
     pub fn find_revisions(&self) -> Option<(String, String)> {
+        if self.kind == EventKind::Announcement {
+            let commit = is_hash(&self.after).then(|| self.after.clone());
+            let after = commit.or_else(|| name_release(&self.subject, &self.after))?;
+            return Some((format!("{after}^"), after));
+        }
         let find = |version: &str, read: fn(&LabelChange) -> &str| {
             let labels: Vec<(&str, &str)> =
                 self.labels.iter().map(|label| (label.name.as_str(), read(label))).collect();

@@ -74,6 +74,7 @@ fn is_symptom(kind: EventKind) -> bool {
         EventKind::Alert
             | EventKind::Restart
             | EventKind::OomKill
+            | EventKind::ProcessExit
             | EventKind::TargetAppeared
             | EventKind::TargetVanished
             | EventKind::TargetDown

@@ -1,6 +1,6 @@
 //! The order of events: what changed, what moved first, and where it fails.
 
-use super::{Event, Sentence, Signal, Start};
+use super::{Event, Sentence, Signal, Start, Target};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
@@ -54,6 +54,9 @@ pub struct Answer {
     /// The path of its page within the incident, if another analysis than the scans has found it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub page: Option<String>,
+    /// What a quoted change opens: the diff of its revision, or else its log line.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub target: Option<Target>,
 }
 
 impl Answer {

@@ -234,6 +234,9 @@ pub struct Sentence {
     /// Such as `35 lines`; may be empty.
     pub detail: String,
     pub is_guess: bool,
+    /// Whether it is about a change whose title quotes a log line.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub quotes_change: bool,
     /// The key of its signal or log pattern. Empty for an event.
     pub key: String,
     /// What a finding would cite, such as `E-4:17`.

@@ -2,7 +2,7 @@
 
 use super::{ChangesView, Event, PatternLead, Scan, ScanKind, Sentence, Service, Signal, Windows};
 use crate::explore::Filter;
-use evidence::time::Window;
+use evidence::time::{Micros, Window};
 use ledger::id::{EvidenceId, StreamKey};
 use serde::{Deserialize, Serialize};
 
@@ -17,6 +17,8 @@ const MARGIN_SECS: i64 = 300;
 /// The query of a change that is older than this shows only the time around it.
 const MAX_AGE_SECS: i64 = 86_400;
 const AROUND_SECS: i64 = 1_800;
+/// An onset is estimated at most this late. A message that began earlier is counted within the window.
+const MAX_LEAD_IN_SECS: i64 = 600;
 
 /// It is stored with the leads of a first look, so its JSON must stay readable.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -32,6 +34,8 @@ pub enum Target {
     },
     /// A path relative to the incident.
     Page(String),
+    /// A query of a git source.
+    Code { stream: StreamKey, text: String },
 }
 
 impl Target {
@@ -68,6 +72,20 @@ impl Target {
         Self::of_query(scan, &Filter::join_as_kql(&lead.pattern.filters), window)
     }
 
+    /// The lines that a sentence counts: those of every pattern with its error, from the first one on.
+    fn of_message(view: &ChangesView, lead: &PatternLead) -> Option<Self> {
+        let mut target = Self::of_pattern(view, lead)?;
+        if let Self::Query { text, window, .. } = &mut target {
+            let scanned = *window;
+            window.start = lead.find_start(scanned);
+            for other in view.patterns.iter().filter(|other| other.shares_error_with(lead)) {
+                *text = format!("({text}) or ({})", Filter::join_as_kql(&other.pattern.filters));
+                window.start = window.start.min(other.find_start(scanned));
+            }
+        }
+        Some(target)
+    }
+
     /// The log line or the series in which the change was found.
     pub fn of_change(view: &ChangesView, change: &Event) -> Option<Self> {
         let evidence = change.evidence?;
@@ -95,11 +113,36 @@ impl Target {
             };
         }
         if let Some(lead) = view.patterns.iter().find(|lead| lead.key == sentence.key) {
-            return Self::of_pattern(view, lead);
+            return Self::of_message(view, lead);
         }
         let overall = service.overall.iter().flatten();
         let mut signals = service.signals.iter().chain(&service.charts).chain(overall);
         Self::of_signal(view, signals.find(|signal| signal.shift.key == sentence.key)?)
+    }
+}
+
+impl PatternLead {
+    /// From when its sentence counts its lines. A new message often begins just before the window.
+    pub fn find_start(&self, scanned: Window) -> Micros {
+        let lead_in = scanned.start.plus_secs(-MAX_LEAD_IN_SECS)..scanned.start;
+        let first = self.pattern.current.first.filter(|first| lead_in.contains(first));
+        first.map_or(scanned.start, |first| Micros::from_secs(first.secs()))
+    }
+
+    /// Whether two different patterns have the same new exception, from one place in one service.
+    pub fn shares_error_with(&self, other: &Self) -> bool {
+        let identify = |Self { pattern, evidence, .. }: &Self| {
+            let (_, message) = pattern.example.rsplit_once(&format!("{}: ", pattern.exception))?;
+            let is_countable = pattern.baseline.count == 0 && !pattern.filters.is_empty();
+            let words = message.replace(char::is_numeric, "");
+            (is_countable && !pattern.exception.is_empty()).then_some((*evidence, words))
+        };
+        let (own, others) = (&self.pattern, &other.pattern);
+        own.filters != others.filters
+            && own.services == others.services
+            && own.exception == others.exception
+            && own.frame == others.frame
+            && identify(self).is_some_and(|error| identify(other) == Some(error))
     }
 }
 

@@ -38,10 +38,12 @@ fn write_answer(
     quotes: &[String],
     scanned: Option<Micros>,
 ) -> String {
-    let title = match order.describe_timing(answer) {
-        Some(timing) => format!("{}, {timing}", answer.title),
+    let mut title = match answer.change.as_ref().filter(|change| change.is_quoted()) {
+        Some(change) if change.subject.is_empty() => "The logs report a change".to_owned(),
+        Some(change) => format!("The logs report a change in {}", change.subject),
         None => answer.title.clone(),
     };
+    title.extend(order.describe_timing(answer).map(|timing| format!(", {timing}")));
     let mut facts = vec![title.as_str()];
     for sentence in answer.list_additions() {
         facts.push(if quotes.contains(&sentence.key) { LOGS_DIFFER } else { &sentence.text });

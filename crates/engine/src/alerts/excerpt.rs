@@ -118,6 +118,7 @@ fn excerpt_answer(answer: &Answer) -> Answer {
     excerpt.figures = cut(&answer.figures);
     excerpt.precedes = answer.precedes;
     excerpt.page.clone_from(&answer.page);
+    excerpt.target.clone_from(&answer.target);
     excerpt.is_sampled = answer.is_sampled;
     excerpt.sentences = answer.sentences.iter().map(excerpt_sentence).collect();
     excerpt.chart = answer.chart.as_ref().map(excerpt_signal);

@@ -270,7 +270,10 @@ fn is_from_logs(sentence: &Sentence, service: &Service) -> bool {
 
 /// A headline may repeat any sentence of its row, with the service's name in place of its start.
 fn quotes_logs(headline: &str, service: &Service) -> bool {
-    let mut quotes = service.sentences.iter().filter(|sentence| is_from_logs(sentence, service));
+    let mut quotes = service
+        .sentences
+        .iter()
+        .filter(|sentence| sentence.quotes_change || is_from_logs(sentence, service));
     quotes.any(|sentence| headline.contains(&sentence.emphasis))
 }
 
@@ -278,8 +281,13 @@ fn quotes_logs(headline: &str, service: &Service) -> bool {
 fn write_line(service: &Service) -> String {
     let mut facts = Vec::new();
     for sentence in &service.sentences {
-        let is_quote = is_from_logs(sentence, service);
-        facts.push(if is_quote { "its logs differ from the baseline" } else { &sentence.text });
+        facts.push(if sentence.quotes_change {
+            "the logs report a change"
+        } else if is_from_logs(sentence, service) {
+            "its logs differ from the baseline"
+        } else {
+            &sentence.text
+        });
     }
     facts.dedup();
     if facts.is_empty() {

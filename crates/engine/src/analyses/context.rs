@@ -16,7 +16,7 @@ use api::backend::Session;
 use api::error::ApiError;
 use async_trait::async_trait;
 use evidence::time::{Micros, TimeContext};
-use ledger::id::{EvidenceId, LedgerId};
+use ledger::id::{EvidenceId, LedgerId, StreamKey};
 use ledger::state::State;
 use sources::memory::MAX_ORDINARY_BODY_BYTES;
 use std::sync::Arc;
@@ -185,6 +185,20 @@ impl Context for IncidentContext<'_> {
     async fn list_playbook_matches(&self, check: EvidenceId) -> Vec<PlaybookMatch> {
         let StoredEvidence { ledger, state, .. } = self.stored;
         self.engine.list_playbook_matches(ledger, state, check).await.unwrap_or_default()
+    }
+
+    fn find_code_stream(&self, service: &str) -> Option<StreamKey> {
+        let with_code = self.stored.state.streams.iter().filter_map(|stream| {
+            let source = stream.source.as_ref()?;
+            self.engine
+                .find_source(source)
+                .ok()?
+                .descriptor()
+                .has_code()
+                .then_some((stream, source))
+        });
+        let (stream, _) = with_code.min_by_key(|(_, source)| !source.contains(service))?;
+        Some(stream.key.clone())
     }
 
     fn remember(&self, key: String, value: Shared) {

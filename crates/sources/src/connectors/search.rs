@@ -52,7 +52,7 @@ impl Connector for SearchConnector {
     }
 
     fn config_keys(&self) -> &'static [&'static str] {
-        &["index", "time_field", "msearch", "allowed_indices"]
+        &["index", "time_field", "msearch", "allowed_indices", "changes"]
     }
 
     fn configure(
@@ -76,7 +76,19 @@ impl Connector for SearchConnector {
         let url = keys.get::<String>("url")?.unwrap_or_default();
         let msearch = keys.get("msearch")?.unwrap_or(url.contains("/api/datasources/proxy/"));
         let (time_fields, known_fields, has_esql) = Default::default();
-        Ok(Arc::new(SearchClient { msearch, allowed_indices, time_fields, known_fields, has_esql }))
+        let changes = keys.get::<String>("changes")?.filter(|query| !query.trim().is_empty());
+        if let Some(query) = &changes {
+            evidence::paste::translate_kql(query, &config.time_field)
+                .map_err(|why| keys.invalid("changes", format!("is not valid KQL: {why}")))?;
+        }
+        Ok(Arc::new(SearchClient {
+            msearch,
+            changes,
+            allowed_indices,
+            time_fields,
+            known_fields,
+            has_esql,
+        }))
     }
 
     fn uses_http(&self) -> bool {

@@ -10,6 +10,7 @@ use sources::{HealthState, parse_response};
 #[test]
 fn invalid_options_are_refused_with_the_cause() {
     for (kind, keys, cause) in [
+        ("search", "changes = 'service:(deploy'", "changes is not valid KQL"),
         ("search", "allowed_indices = []", "allowed_indices is empty"),
         ("search", "allowed_indices = ['*', '-hr']", "without exclusions"),
         ("search", "allowed_indices = ['a']\nindex = 'b'", "index is not covered"),

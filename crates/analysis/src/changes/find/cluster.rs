@@ -14,6 +14,7 @@ mod rollouts;
 #[cfg(test)]
 mod tests;
 
+use super::announcements;
 use super::events::sort_events;
 use super::titles::find_service;
 use crate::explore::cluster::{ClusterEvent, ClusterLines, load_cluster_lines};
@@ -54,7 +55,7 @@ impl Cluster<'_> {
 }
 
 /// A change without a title that cites a line.
-fn cite_line(kind: EventKind, subject: &str, line: LineRef, at: Micros) -> Event {
+pub(super) fn cite_line(kind: EventKind, subject: &str, line: LineRef, at: Micros) -> Event {
     Event {
         kind,
         at,
@@ -73,7 +74,9 @@ pub(in crate::changes) async fn add_changes(
     known: &mut Vec<Event>,
 ) {
     let lines = load_cluster_lines(context.evidence(), scan.evidence).await;
-    let skipped = join_changes(&lines, instances, scan.windows.incident, known);
+    let window = scan.windows.incident;
+    let mut skipped = join_changes(&lines, instances, window, known);
+    skipped.extend(announcements::join_changes(&lines, instances, window.start, known));
     if scan.status == ScanStatus::Complete {
         scan.skipped.extend(skipped);
     }

@@ -4,12 +4,15 @@
 //! field is one if it sets the window's lines, or their slowest, apart. For example, `timeout <*>` with
 //! 40 lines against none is a lead, and so is `region: north` in 60% of the lines against 5%.
 
+mod totals;
+
 use super::key::to_key;
 use super::settings;
 use super::trend::clear_cut_trend;
 use crate::changes::interpret::directory::address::find_instance;
-use crate::explore::settings::load_setting_lines;
-use crate::explore::{describe_members, find_comparison, read};
+use crate::explore::settings::{hide_secret_values, load_setting_lines};
+use crate::explore::{describe_members, find_comparison, load_gap_counts, read};
+use crate::patterns::is_method;
 use crate::registry::Context;
 use api::changes::{
     ChangesView, Event, FieldLead, Instance, PatternLead, Scan, ScanStatus, UNHEALTHY_BASELINE,
@@ -24,13 +27,16 @@ use evidence::display::format_grouped;
 use evidence::query::Query;
 use evidence::secrets::{is_secret_name, mask, mask_in_place};
 use evidence::telemetry::{FieldRole, normalize_service};
-use evidence::time::Window;
 use ledger::id::EvidenceId;
 use ledger::state::State;
 use std::borrow::Cow;
+use std::collections::BTreeSet;
+use totals::Counted;
 
 /// The page lists them all, and the explorer has the rest.
 const MAX_PATTERNS: usize = 8;
+/// The earliest new line of the failing service is among the first few of the whole system.
+const MAX_UNLISTED_PATTERNS: usize = 24;
 /// What has ended says less about an incident than what has begun.
 const MAX_DECLINING_PATTERNS: usize = 2;
 /// A new error counts even if it is too rare for a statistical test.
@@ -39,6 +45,40 @@ const MIN_NEW_ERRORS: u64 = 3;
 const MAX_FIELDS_PER_COMPARISON: usize = 4;
 /// The patterns, and two comparisons of fields.
 const STEPS: usize = 3;
+
+/// The patterns of all scans, with the counts that their sentences give.
+#[derive(Default)]
+pub(in crate::changes) struct Messages {
+    pub listed: Vec<PatternLead>,
+    /// Further new patterns. One of them is listed only if it is the earliest of the failure.
+    unlisted: Vec<Counted>,
+}
+
+impl Messages {
+    pub fn list_unlisted(&self) -> Vec<PatternLead> {
+        self.unlisted.iter().map(|counted| counted.add_up(&[])).collect()
+    }
+
+    /// The unlisted pattern with this key, as its row counts it.
+    pub fn find_unlisted(&self, key: &str) -> Option<PatternLead> {
+        self.unlisted.iter().map(|counted| &counted.lead).find(|lead| lead.key == key).cloned()
+    }
+
+    /// `chosen` has the IDs of the patterns to list. Others with the same error are listed with them.
+    fn add(&mut self, leads: Vec<Counted>, chosen: &[String], view: &mut ChangesView) {
+        let (mut listed, others): (Vec<_>, Vec<_>) =
+            leads.into_iter().partition(|counted| chosen.contains(&counted.lead.pattern.id));
+        for other in others {
+            if listed.iter().any(|counted| counted.lead.shares_error_with(&other.lead)) {
+                listed.push(other);
+            } else {
+                self.unlisted.push(other);
+            }
+        }
+        self.listed.extend(listed.iter().map(|counted| counted.add_up(&listed)));
+        view.patterns.extend(listed.into_iter().map(|counted| counted.lead));
+    }
+}
 
 /// `None` unless the query compares the patterns of all lines with a baseline.
 pub(in crate::changes) fn find_windows(query: &Query) -> Option<Windows> {
@@ -50,6 +90,7 @@ pub(in crate::changes) async fn add_leads(
     context: &dyn Context,
     scan: &mut Scan,
     view: &mut ChangesView,
+    messages: &mut Messages,
     instances: &[Instance],
 ) -> Result<Vec<Event>, ApiError> {
     // Read first, so that a scan that ends meanwhile is not taken for complete too early.
@@ -75,16 +116,19 @@ pub(in crate::changes) async fn add_leads(
             scan.status = ScanStatus::Stopped("the window has no lines. Choose another".to_owned());
             return Ok(events);
         }
-        if has_unhealthy_baseline(&patterns) {
-            skipped.push(UNHEALTHY_BASELINE.to_owned());
-        }
+        skipped.extend(doubt_baseline(&patterns));
         let data_end = patterns.patterns.iter().filter_map(|row| row.current.last).max();
-        let mut rows = choose_patterns(patterns.patterns);
+        let mut rows = choose_patterns(&patterns.patterns);
+        let chosen = Vec::from_iter(rows.iter().map(|row| row.id.clone()));
+        let mut others = patterns.patterns;
+        others.retain(|row| is_new(row) && !chosen.contains(&row.id));
+        others.sort_by_key(|row| row.current.first);
+        rows.extend(others.into_iter().take(MAX_UNLISTED_PATTERNS));
         for row in &mut rows {
             clear_cut_trend(row, scan.windows.incident.start, data_end);
         }
-        view.patterns
-            .extend(to_leads(context, evidence, rows, scan.windows.incident, instances).await);
+        let leads = to_leads(context, evidence, rows, scan.windows, instances).await;
+        messages.add(leads, &chosen, view);
         done += 1;
     }
     let window = Selection::Window(Baseline::Window(scan.windows.baseline));
@@ -122,23 +166,38 @@ pub(crate) fn find_service(lead: &PatternLead) -> Option<String> {
     lead.pattern.services.first().map(|name| normalize_service(name))
 }
 
+/// Whether the whole baseline lacks the message. A line of an access log only repeats a metric.
+pub(in crate::changes) fn is_new(pattern: &PatternRow) -> bool {
+    let is_request = !matches!(pattern.severity, Severity::Error | Severity::Warn)
+        && pattern.template.split([' ', '"', '=']).any(|word| is_method(word.as_bytes()));
+    (pattern.change == Some(Change::New) || pattern.is_rare_and_new()) && !is_request
+}
+
 fn is_declining(pattern: &PatternRow) -> bool {
     matches!(pattern.change, Some(Change::Gone | Change::PossiblyGone | Change::Shrunk))
 }
 
-/// Whether an error with over 1% of the baseline's lines has ended. A release that rewords a rarer one
+/// A warning if an error with over 1% of the baseline's lines has ended. A release that rewords a rarer one
 /// is no sign of an outage.
-fn has_unhealthy_baseline(view: &PatternsView) -> bool {
+fn doubt_baseline(view: &PatternsView) -> Option<String> {
     let frequent = view.baseline.map_or(0, |(_, size)| size.total / 100);
-    let mut ended = view.patterns.iter().filter(|row| is_declining(row) && row.current.count == 0);
-    ended.any(|row| row.severity == Severity::Error && row.baseline.count > frequent)
+    let ended = view.patterns.iter().filter(|row| is_declining(row) && row.current.count == 0);
+    let mut errors = ended
+        .filter(|row| row.severity == Severity::Error && row.baseline.count > frequent)
+        .peekable();
+    errors.peek()?;
+    let services: BTreeSet<&str> =
+        errors.flat_map(|row| &row.services).map(String::as_str).collect();
+    let names = Vec::from_iter(services).join(", ");
+    let origin = if names.is_empty() { names } else { format!(" They come from {names}.") };
+    Some(format!("{UNHEALTHY_BASELINE}{origin} Choose a baseline without them."))
 }
 
 /// Chooses the patterns to list. New and growing patterns come first, but a few places are reserved
 /// for declining patterns.
-fn choose_patterns(patterns: Vec<PatternRow>) -> Vec<PatternRow> {
+fn choose_patterns(patterns: &[PatternRow]) -> Vec<PatternRow> {
     let (mut declining, mut growing): (Vec<_>, Vec<_>) =
-        patterns.into_iter().filter(is_lead).partition(is_declining);
+        patterns.iter().filter(|row| is_lead(row)).cloned().partition(is_declining);
     declining.truncate(MAX_DECLINING_PATTERNS);
     growing.truncate(MAX_PATTERNS - declining.len());
     growing.append(&mut declining);
@@ -152,10 +211,11 @@ async fn to_leads(
     context: &dyn Context,
     evidence: EvidenceId,
     rows: Vec<PatternRow>,
-    window: Window,
+    windows: Windows,
     instances: &[Instance],
-) -> Vec<PatternLead> {
-    let store = context.evidence();
+) -> Vec<Counted> {
+    let (store, window) = (context.evidence(), windows.incident);
+    let gap_counts = load_gap_counts(store, evidence, windows).await.unwrap_or_default();
     let members = describe_members(store, evidence, &rows).await;
     let mut leads = Vec::new();
     for (mut pattern, members) in rows.into_iter().zip(members) {
@@ -176,13 +236,20 @@ async fn to_leads(
             }
             pattern.exception.clone_from(&cause.exception);
         }
+        let whole = pattern.current.count;
+        let earlier = gap_counts.get(&pattern.id).map_or(0, |tally| tally.count);
         let parts =
             if is_declining(&pattern) { vec![pattern] } else { members.split(pattern, window) };
         for (position, mut pattern) in parts.into_iter().enumerate() {
             mask_pattern(&mut pattern);
             let service = pattern.services.first().filter(|_| position > 0);
             let key = to_key(&format!("{} {key}", service.map_or("", String::as_str)));
-            leads.push(PatternLead { key, evidence, pattern });
+            leads.push(Counted::new(
+                PatternLead { key, evidence, pattern },
+                window,
+                whole,
+                earlier,
+            ));
         }
     }
     leads
@@ -190,8 +257,10 @@ async fn to_leads(
 
 fn mask_pattern(pattern: &mut PatternRow) {
     let original = format!("{} {}", pattern.template, pattern.example);
-    mask_in_place(&mut pattern.template);
-    mask_in_place(&mut pattern.example);
+    for text in [&mut pattern.template, &mut pattern.example] {
+        *text = hide_secret_values(text, &[]);
+        mask_in_place(text);
+    }
     // The filters that find the pattern's lines repeat its words.
     let masked = format!("{} {}", pattern.template, pattern.example);
     if masked != original {

@@ -2,6 +2,7 @@
 //!
 //! 1. `failing` follows the troubled calls from the alert to the deepest service that fails.
 //! 2. `moved` finds what left its baseline by then, in that service or in something that it uses.
+//!    `first_line` adds the earliest new log line.
 //! 3. `changed` lists the changes before that, each with the link to those that `links` has measured.
 //!
 //! All three use only what was measured, through `graph`. None of them names a cause, and each may
@@ -13,6 +14,7 @@
 
 mod changed;
 mod failing;
+mod first_line;
 mod graph;
 mod line;
 mod links;
@@ -69,6 +71,7 @@ pub(super) fn answer<'a>(
         order.failing = Vec::from_iter(failing::describe(focus, viewpoint));
         order.passing_on = failing::list_passing_on(&graph, focus, viewpoint);
         order.moved = movements.iter().map(moved::describe).collect();
+        order.moved.extend(first_line::find(findings, rows, focus, &order, viewpoint));
         order.moved.sort_by_key(|answer| (answer.at.is_none(), answer.at));
     } else if viewpoint.labels.is_empty() && viewpoint.origin.is_none() {
         // Nothing stands out and no alert has fired, so there is nothing that a change could precede.

@@ -57,7 +57,10 @@ impl Details {
         for shift in &leads.weaker {
             drafts.add(shift.draft_clause(), scan.map(|scan| scan.evidence), None);
         }
-        for lead in &leads.patterns {
+        for mut lead in leads.patterns.iter().cloned() {
+            drafts.add(lead.draft_finding(), Some(lead.evidence), None);
+            // The findings of earlier releases name no service.
+            lead.pattern.services.clear();
             drafts.add(lead.draft_finding(), Some(lead.evidence), None);
         }
         for lead in &leads.fields {

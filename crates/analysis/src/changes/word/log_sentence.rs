@@ -5,14 +5,11 @@
 //! A message without an exception is quoted, so that it does not read as part of the sentence.
 
 use crate::changes::find::trend::has_ended_early;
+use crate::text::shorten_quotation;
 use api::changes::{PatternLead, Sentence};
 use api::explore::{Change, PatternRow, Severity};
-use evidence::display::shorten;
 use evidence::stack_trace::describe_briefly;
 use evidence::time::Window;
-
-/// With an exception and its frame, this fills one line of a row.
-const MAX_MESSAGE_CHARS: usize = 80;
 
 pub(crate) fn describe(lead: &PatternLead, scanned: Window) -> Sentence {
     let pattern = &lead.pattern;
@@ -57,30 +54,17 @@ pub(crate) fn describe(lead: &PatternLead, scanned: Window) -> Sentence {
 fn name_pattern(PatternRow { exception, example, template, .. }: &PatternRow) -> String {
     let template = template.lines().next().unwrap_or_default().replace("<*>", "…");
     if exception.is_empty() {
-        return format!("“{}”", shorten_message(template.trim()));
+        return format!("“{}”", shorten_quotation(template.trim()));
     }
     let title = format!("{exception}: ");
     let own = example.lines().rev().find_map(|line| line.rsplit_once(&title));
     let message = own.map_or(template.as_str(), |(_, message)| message);
-    let message = shorten_message(message.trim().trim_end_matches('.'));
+    let message = shorten_quotation(message.trim().trim_end_matches('.'));
     // JavaScript's plain class would only repeat the word before it.
     if exception == "Error" {
         return format!("“{message}”");
     }
     format!("{}: {message}", describe_briefly(exception, ""))
-}
-
-/// Ends with a whole word, unless that would lose more than half of what fits.
-fn shorten_message(message: &str) -> String {
-    let Some((end, _)) = message.char_indices().nth(MAX_MESSAGE_CHARS) else {
-        return message.to_owned();
-    };
-    match message.split_at(end).0.rsplit_once(' ') {
-        Some((words, _)) if 2 * words.len() >= end => {
-            format!("{} …", words.trim_end_matches([' ', ',', ':', ';', '…']))
-        }
-        _ => shorten(message, MAX_MESSAGE_CHARS),
-    }
 }
 
 /// The frame's name without its package. A JVM lambda such as `lambda$load$0` is shown as its
@@ -177,14 +161,14 @@ mod tests {
     }
 
     #[test]
-    fn a_plain_message_is_quoted_and_cut_between_words() {
+    fn a_plain_message_is_quoted_with_its_start_and_its_end() {
         let sentence = describe(&lead(PatternRow {
-            template: format!("{}(total=10, active=10)", "slow ".repeat(15)),
+            template: format!("Call failed: {} pool is empty", "é".repeat(99)),
             severity: Severity::Warn,
             baseline: tally(2, 0, 9),
             change: Some(Change::Grown),
             ..PatternRow::default()
         }));
-        assert_eq!(sentence.text, format!("More frequent warning “{}…”", "slow ".repeat(15)));
+        assert_eq!(sentence.text, "More frequent warning “Call failed: … pool is empty”");
     }
 }

@@ -27,8 +27,6 @@ const MIN_ERROR_SHARE: f64 = 0.25;
 const MIN_KEPT_SHARE: f64 = 0.5;
 /// Fewer lines can agree on an address by chance.
 const MIN_AGREEING_LINES: usize = 3;
-/// What a lead's sentence has room for.
-const MAX_TEXT_CHARS: usize = 80;
 const WILDCARD: &str = "<*>";
 
 /// A sampled line of a pattern.
@@ -231,9 +229,7 @@ fn add_error(part: &mut PatternRow, example: &Occurrence, own: &[&Occurrence]) {
         part.example = format!("{}\n{}", example.first_line, error.text);
         let texts = own.iter().filter_map(|line| Some(line.error.as_ref()?.text.as_str()));
         let text = generalize(&error.text, &texts.collect::<Vec<_>>());
-        let both = format!("{}: {text}", part.template);
-        let fits = both.chars().count() <= MAX_TEXT_CHARS;
-        part.template = if fits { both } else { drop_wrappers(&text).to_owned() };
+        part.template = format!("{}: {text}", part.template);
     }
 }
 
@@ -250,12 +246,6 @@ fn generalize(text: &str, others: &[&str]) -> String {
         }
     }
     words.join(" ")
-}
-
-/// A wrapped error, such as `load: query: timed out`, ends with its cause.
-fn drop_wrappers(text: &str) -> &str {
-    let mut ends = std::iter::successors(Some(text), |rest| Some(rest.split_once(": ")?.1));
-    ends.find(|rest| rest.chars().count() <= MAX_TEXT_CHARS).unwrap_or(text)
 }
 
 /// An address that all lines have says what could not be reached, so it is no mere value.

@@ -101,6 +101,24 @@ pub(crate) fn read_assignments(message: &str, fields: &[(String, String)]) -> Ve
     assignments
 }
 
+/// Masks the values that a message gives to a secret in prose, as in `password changed from a to b`.
+pub(crate) fn hide_secret_values(message: &str, fields: &[(String, String)]) -> String {
+    let mut text = message.to_owned();
+    for Assignment { name, old, new, .. } in read_assignments(message, fields) {
+        let mut values = Vec::from_iter(old.into_iter().chain(new));
+        values.retain(|value| {
+            secrets::mentions_secret(&name, message) && !secrets::may_show(value, &name, message)
+        });
+        values.extend(secrets::may_be_secret(&name, message).then_some(name));
+        // One value may contain the other.
+        values.sort_by_key(String::len);
+        for value in values.iter().rev().filter(|value| !value.is_empty()) {
+            text = text.replace(value, "[masked]");
+        }
+    }
+    text
+}
+
 /// The noun in the last part of a logger's name. Its packages say little: `config` holds all sorts.
 fn find_logger_noun(fields: &[(String, String)]) -> Option<Noun> {
     let (_, logger) = fields.iter().find(|(name, _)| name.to_lowercase().contains("logger"))?;

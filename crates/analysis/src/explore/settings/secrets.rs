@@ -21,14 +21,17 @@ pub(super) fn may_show(value: &str, name: &str, message: &str) -> bool {
     if is_in("true false on off enabled disabled", &value.to_lowercase()) {
         return true;
     }
-    let text = format!("{name} {message}").to_lowercase();
-    let mentions_secret = SECRET_STEMS.split(' ').any(|stem| text.contains(stem))
-        || split_words(name).iter().any(|word| is_in(SECRET_WORDS, word) || word.ends_with("key"));
     let is_plain = value.chars().all(|char| char.is_alphanumeric() || " .,_-%/*".contains(char));
-    !mentions_secret
+    !mentions_secret(name, message)
         && is_plain
         && value.chars().count() <= MAX_VALUE_CHARS
         && !looks_generated(value)
+}
+
+pub(super) fn mentions_secret(name: &str, message: &str) -> bool {
+    let text = format!("{name} {message}").to_lowercase();
+    SECRET_STEMS.split(' ').any(|stem| text.contains(stem))
+        || split_words(name).iter().any(|word| is_in(SECRET_WORDS, word) || word.ends_with("key"))
 }
 
 /// Whether what was read as a name may be the secret itself, as in `Password changed: swordfish`.

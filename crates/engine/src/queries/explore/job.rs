@@ -166,7 +166,7 @@ impl Job {
         Ok(())
     }
 
-    /// Sends a scan's searches for Kubernetes events and for the first line of each service.
+    /// Sends a scan's searches for Kubernetes events, announced changes and each service's first line.
     pub async fn search_cluster(
         &self,
         request: &TaskRequest,
@@ -175,8 +175,14 @@ impl Job {
     ) -> Result<(), ApiError> {
         let TaskRequest { search, window, .. } = request;
         let planner = Planner { search, window: *window, schema, onset: None, all_indices: &[] };
+        let sources = &self.engine.sources;
+        let mut searches = planner.plan_cluster();
+        // A recording has no response to these.
+        if sources.find(&self.source).is_some_and(|source| source.recorded_until().is_none()) {
+            searches.extend(planner.plan_announcements(sources.find_changes_query(&self.source)));
+        }
         let mut queries = Vec::new();
-        for alternatives in planner.plan_cluster() {
+        for alternatives in searches {
             queries.push(self.choose(alternatives).await?);
         }
         // This empty round waits for the first sample, so that a failing source gets no further

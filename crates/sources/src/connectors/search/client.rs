@@ -24,6 +24,7 @@ pub(super) struct SearchClient {
     /// Whether to send searches to `_msearch`.
     pub msearch: bool,
     pub allowed_indices: Option<AllowList>,
+    pub changes: Option<String>,
     pub time_fields: VerifiedFields,
     pub known_fields: VerifiedFields,
     /// Unset until the server has given a definite answer.
@@ -54,6 +55,10 @@ impl Client for SearchClient {
 
     fn describe_limits(&self) -> Vec<(String, String)> {
         Vec::from_iter(self.find_allowed_indices().map(|list| ("allowed indices".to_owned(), list)))
+    }
+
+    fn find_changes_query(&self) -> Option<String> {
+        self.changes.clone()
     }
 
     fn find_allowed_indices(&self) -> Option<String> {

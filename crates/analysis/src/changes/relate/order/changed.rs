@@ -189,11 +189,12 @@ fn is_same_node_event(one: &Event, other: &Event) -> bool {
 impl Candidate<'_> {
     /// Whether somebody decided on it, unlike a crash, automatic scaling or a job's regular run.
     fn is_deliberate(&self) -> bool {
-        use EventKind::{Deploy, Drain, JobStart, Limit, Reload, Rollout, Setting, Timeline};
+        use EventKind::{Drain, JobStart, Limit, Reload, Setting, Timeline};
         match self.event.kind {
             // The search before an origin finds only the first run of a job.
             JobStart => self.start.kind.is_origin(),
-            kind => matches!(kind, Deploy | Drain | Limit | Reload | Rollout | Setting | Timeline),
+            Drain | Limit | Reload | Setting | Timeline => true,
+            _ => self.event.is_release(),
         }
     }
 

@@ -70,6 +70,7 @@ fn fill_cache() -> Findings {
         signals,
         events: events.map(|(name, secs)| change(EventKind::Deploy, name, secs)).to_vec(),
         patterns: Vec::new(),
+        new_lines: Vec::new(),
         instances: Vec::new(),
         has_series: false,
     }
@@ -264,7 +265,8 @@ fn replay(recorded: Recorded) -> OrderOfEvents {
     let Recorded { labels, alert, windows, calls, mut signals, events, patterns, instances } =
         recorded;
     signals.extend(calls.iter().map(|call| steady_call(&call.caller, &call.callee)));
-    let findings = Findings { signals, events, patterns, instances, has_series: true };
+    let findings =
+        Findings { signals, events, patterns, new_lines: Vec::new(), instances, has_series: true };
     let times = Times::new(windows, None, Some(alert));
     let viewpoint = Viewpoint { labels: &labels, is_dismissed: &|_| false, origin: None };
     answer(&findings, &Rows::gather(&findings, times), times, viewpoint)

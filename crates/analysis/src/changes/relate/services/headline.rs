@@ -182,6 +182,8 @@ pub(super) fn write_second_line<'a>(row: &Row<'_>, rows: &'a Rows<'a>) -> String
         EventKind::Deploy => "was deployed",
         EventKind::Rollout => "was rolled out",
         EventKind::Setting => "logged a new setting",
+        EventKind::Announcement => "was changed",
+        EventKind::ProcessExit => "lost a process",
         EventKind::Reload => "reloaded its configuration",
         EventKind::Scaling => "was scaled",
         EventKind::Restart => "restarted",

@@ -15,7 +15,7 @@ use crate::changes::measure::score::{DETAIL_WEIGHT, MOVED, weigh_kind};
 use api::changes::{
     Event, EventKind, Instance, Messages, PatternLead, STANDS_OUT, Signal, SignalKind, Windows,
 };
-use api::explore::{Change, PatternRow, Severity};
+use api::explore::{Change, Severity};
 use evidence::time::Micros;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -275,15 +275,28 @@ impl<'a> Row<'a> {
     /// The last change that may have preceded the impact. One that somebody made says more than a
     /// restart, which may be an effect.
     pub fn find_preceding_change(&self) -> Option<&'a Event> {
+        use EventKind::{
+            Announcement, Drain, Eviction, NodeFailure, ProcessExit, Scaling, Setting,
+        };
         use EventKind::{Deploy, JobStart, JobUnfinished, OomKill, Reload, Restart, Rollout};
-        use EventKind::{Drain, Eviction, NodeFailure, Scaling, Setting};
         let preceding =
             || self.events.iter().copied().filter(|event| self.times.may_precede(event));
         let find_last = |kinds: &[EventKind]| {
             preceding().filter(|event| kinds.contains(&event.kind)).max_by_key(|event| event.at)
         };
-        find_last(&[Deploy, Rollout, Setting, Reload, Drain, NodeFailure])
-            .or_else(|| find_last(&[Scaling, JobStart, JobUnfinished, OomKill, Restart, Eviction]))
+        find_last(&[Deploy, Rollout, Announcement, Setting, Reload, Drain, NodeFailure]).or_else(
+            || {
+                find_last(&[
+                    Scaling,
+                    JobStart,
+                    JobUnfinished,
+                    OomKill,
+                    ProcessExit,
+                    Restart,
+                    Eviction,
+                ])
+            },
+        )
     }
 
     /// Each instance once, although metrics and traces may both know it.
@@ -319,7 +332,7 @@ impl<'a> Pattern<'a> {
         }
         let is_new = pattern.baseline.count == 0;
         let is_new_error = is_new && pattern.severity == Severity::Error;
-        let mut score = weight * count_doublings(pattern, windows);
+        let mut score = weight * count_doublings(lead, windows);
         // The explorer has found it too frequent to be chance, and absent from the whole baseline.
         if is_new_error && change == Change::New {
             score = score.max(STANDS_OUT);
@@ -331,12 +344,13 @@ impl<'a> Pattern<'a> {
 
 /// A new pattern's rate is that of the time in which it occurred. Any other is averaged over the window
 /// as it is over the baseline, so that the same bursts in both are no change.
-fn count_doublings(pattern: &PatternRow, Windows { baseline, incident }: Windows) -> f64 {
+fn count_doublings(lead: &PatternLead, Windows { baseline, incident }: Windows) -> f64 {
+    let pattern = &lead.pattern;
     let per_minute = |count: u64, secs: i64| 60.0 * count as f64 / secs.max(60) as f64;
     let secs = match pattern.current.first.zip(pattern.current.last) {
-        // The count is of the window, although the first line may be long before it.
+        // The first line may be long before the time that is counted.
         Some((first, last)) if pattern.baseline.count == 0 => {
-            last.secs() - first.max(incident.start).secs()
+            last.secs() - first.max(lead.find_start(incident)).secs()
         }
         _ => incident.secs(),
     };

@@ -262,6 +262,7 @@ fn describe_event(event: &Event, row: &Row<'_>) -> Sentence {
     sentence.emphasis = row.times.describe(event);
     sentence.text = format!("{title}{separator}{}", sentence.emphasis);
     sentence.citation = event.cite();
+    sentence.quotes_change = event.is_quoted();
     sentence
 }
 

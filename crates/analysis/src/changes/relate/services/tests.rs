@@ -78,6 +78,7 @@ fn find(signals: Vec<Signal>) -> Findings {
         signals,
         events: Vec::new(),
         patterns: Vec::new(),
+        new_lines: Vec::new(),
         instances: Vec::new(),
         has_series: false,
     }

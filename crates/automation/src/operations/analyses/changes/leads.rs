@@ -12,7 +12,7 @@ use utoipa::ToSchema;
 #[derive(Serialize, ToSchema)]
 pub(super) struct SystemChange {
     /// `deploy`, `rollout`, `restart`, `oom_kill`, `target_appeared`, `target_vanished`,
-    /// `target_down`, `alert`, `timeline` or `setting` (a flag or setting, from a log line).
+    /// `target_down`, `alert`, `timeline` or, from a log line, `setting`, `announcement` or `process_exit`.
     #[schema(value_type = String)]
     kind: EventKind,
     at: String,

@@ -152,7 +152,7 @@ impl ChangedService {
         let weigh = |change: &ServiceChange| match change.kind {
             _ if change.is_live => 4,
             EventKind::JobUnfinished => 3,
-            EventKind::Setting => 2,
+            EventKind::Setting | EventKind::Announcement => 2,
             EventKind::Deploy => 1,
             _ => 0,
         };

@@ -1,0 +1,115 @@
+//! Finds the earliest new log line, at any level, as one more answer to "What moved first?".
+//!
+//! It must come from the failing service or from one that stopped working with it, and begin no later
+//! than the failure. For example, `mail` stops sending at 10:02, and has logged the notice `quota
+//! used up` since 10:01.
+
+use super::Viewpoint;
+use super::failing::Focus;
+use super::links::CLOCK_SECS;
+use crate::changes::find::logs::{find_service, is_new};
+use crate::changes::relate::services::Findings;
+use crate::changes::relate::services::row::{Row, Rows};
+use crate::changes::word::log_sentence;
+use api::changes::{Answer, OrderOfEvents, PatternLead, SignalKind};
+use api::explore::{PatternRow, Severity};
+use evidence::time::Micros;
+
+/// A metric shows a stop up to this much later than a log or another metric does.
+const TOGETHER_SECS: i64 = 60;
+/// Both sides of a connection log one event within this time.
+const SAME_EVENT_SECS: i64 = 1;
+/// The errors of one failure begin within this time, as one timeout after another expires.
+const SAME_FAILURE_SECS: i64 = 15;
+/// Fewer lines, or lines within a shorter time, may be those of instances that start.
+const MIN_RECURRING_LINES: u64 = 3;
+const MIN_RECURRING_SECS: i64 = 30;
+
+struct Candidate<'a> {
+    lead: &'a PatternLead,
+    service: String,
+    first: Micros,
+}
+
+impl Candidate<'_> {
+    /// Whether it says more than the failing service's error: it came before that, or it is another
+    /// service's side of the same event.
+    fn adds_to(&self, error: &PatternLead) -> bool {
+        let lead_secs = if self.lead.pattern.severity == Severity::Error {
+            SAME_FAILURE_SECS
+        } else if find_service(error).as_ref() == Some(&self.service) {
+            SAME_EVENT_SECS
+        } else {
+            -SAME_EVENT_SECS
+        };
+        let began = error.pattern.current.first.filter(|_| error.pattern.baseline.count == 0);
+        began.is_none_or(|began| self.first.plus_secs(lead_secs) < began)
+    }
+}
+
+/// `order` has the other answers about what moved and what fails.
+pub(super) fn find(
+    findings: &Findings,
+    rows: &Rows<'_>,
+    focus: &Focus<'_>,
+    order: &OrderOfEvents,
+    viewpoint: Viewpoint<'_>,
+) -> Option<Answer> {
+    let began = focus.began.unwrap_or_else(|| focus.find_onset());
+    let is_involved = |row: &Row<'_>| {
+        let is_in = |answers: &[Answer]| answers.iter().any(|answer| answer.service == row.name);
+        row.name == focus.row.name
+            || is_in(&order.moved)
+            || has_stopped_at(row, began) && !is_in(&order.passing_on)
+    };
+    let mut candidates = Vec::new();
+    for lead in findings.patterns.iter().chain(&findings.new_lines) {
+        if let Some((service, first)) = find_service(lead).zip(lead.pattern.current.first)
+            && is_new(&lead.pattern)
+            && leads_up_to(&lead.pattern, began)
+            && viewpoint.shows(&lead.key)
+            && rows.get(&service).is_some_and(|row| is_involved(row) && viewpoint.shows_row(row))
+        {
+            candidates.push(Candidate { lead, service, first });
+        }
+    }
+    let quoted = Vec::from_iter(order.failing.iter().flat_map(|answer| &answer.sentences));
+    let is_quoted = |lead: &PatternLead| quoted.iter().any(|sentence| sentence.key == lead.key);
+    if let Some(error) = findings.patterns.iter().find(|lead| is_quoted(lead)) {
+        candidates.retain(|candidate| candidate.adds_to(error));
+    }
+    let earliest = candidates.iter().map(|candidate| candidate.first).min()?;
+    candidates.retain(|candidate| candidate.first <= earliest.plus_secs(SAME_EVENT_SECS));
+    let Candidate { lead, service, first } = candidates
+        .iter()
+        .min_by_key(|candidate| (candidate.service != focus.row.name, candidate.first))?;
+    let mut answer = Answer::default();
+    answer.key.clone_from(&lead.key);
+    answer.service.clone_from(service);
+    answer.at = Some(*first);
+    answer.is_sampled = lead.pattern.current.is_estimate;
+    answer.title = format!("{service} logs a new line");
+    answer.sentences.push(log_sentence::describe(lead, focus.row.times.windows.incident));
+    Some(answer)
+}
+
+/// Whether the service began to fail, went down or ceased some work at about that time.
+fn has_stopped_at(row: &Row<'_>, at: Micros) -> bool {
+    use SignalKind::{Down, Errors, Stopped};
+    let stops = row.own.iter().filter(|signal| matches!(signal.kind, Down | Errors | Stopped));
+    let measured = stops.filter(|signal| signal.stands_out()).map(|signal| signal.shift.began);
+    let logged = row.patterns.iter().filter(|pattern| pattern.needs_row);
+    let mut starts = measured.chain(logged.map(|pattern| pattern.began)).flatten();
+    starts.any(|start| (start.secs() - at.secs()).abs() <= TOGETHER_SECS)
+}
+
+/// Whether the line came first and went on during the failure. A warning or error needs only to have
+/// come just before it.
+fn leads_up_to(PatternRow { current, severity, .. }: &PatternRow, failure: Micros) -> bool {
+    let Some((first, last)) = current.first.zip(current.last) else { return false };
+    let recurs = current.count >= MIN_RECURRING_LINES
+        && last >= failure.max(first.plus_secs(MIN_RECURRING_SECS));
+    let is_warning = matches!(severity, Severity::Error | Severity::Warn)
+        && last >= failure.plus_secs(-TOGETHER_SECS);
+    first <= failure.plus_secs(CLOCK_SECS) && (recurs || is_warning)
+}
