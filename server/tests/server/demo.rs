@@ -427,7 +427,7 @@ fn the_leaders_sum_to_4742() {
 
 #[test]
 fn each_group_covers_4742_partitions() {
-    assert_eq!(headline(&["kafka_consumergroup_lag)", "> 300"]), "8 series, 4742");
+    assert_eq!(headline(&["kafka_consumergroup_lag)", "> 300"]), "8 series, each 4742");
 }
 
 #[test]

@@ -10,6 +10,7 @@ use crate::features::logs::render_change;
 use crate::ui::reactive::For;
 use api::changes::{FieldLead, PatternLead, ScanKind, ServiceState};
 use evidence::display::{format_count, format_share};
+use evidence::time::Window;
 use ledger::text::escape_html;
 use leptos::prelude::*;
 
@@ -92,7 +93,13 @@ fn render_pattern(leads: Leads, axis: Axis, lead: &PatternLead) -> Option<AnyVie
         {render_pattern_text(leads, lead)} " " <span class="meta">{pattern.services.join(", ")}</span>
     };
     let figures = draw_delta(&pattern.baseline.format_count(), &pattern.current.format_count());
-    let cell = Cell::of_counts(axis, &figures, &pattern.trend, scan.windows.incident);
+    let cell = match pattern.baseline.first.zip(pattern.baseline.last) {
+        // The baseline has no trend, so one bar spans the time in which the lines were logged.
+        Some((start, end)) if pattern.current.count == 0 => {
+            Cell::of_counts(axis, &figures, &[pattern.baseline.count], Window { start, end })
+        }
+        _ => Cell::of_counts(axis, &figures, &pattern.trend, scan.windows.incident),
+    };
     Some(render_single(leads, &lead.key, text.into_any(), cell, render_pattern_menu(leads, lead)))
 }
 

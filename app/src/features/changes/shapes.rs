@@ -104,11 +104,13 @@ impl Plot {
         let [left, right] =
             [window.start, window.end].map(|at| self.axis.locate(at).clamp(0.0, 100.0));
         let width = (right - left) / counts.len().max(1) as f64;
+        // A single bar needs no gap, and must stay visible if its time is short.
+        let filled = if counts.len() == 1 { width.max(1.0) } else { 0.8 * width };
         let mut path = String::new();
         for (index, count) in counts.iter().enumerate().filter(|(_, count)| **count > 0) {
             let x = left + width * index as f64;
             let height = (100.0 * *count as f64 / highest).max(MIN_BAR_HEIGHT);
-            path += &format!("M{x:.1} 100v-{height:.0}h{:.2}V100z", 0.8 * width);
+            path += &format!("M{x:.1} 100v-{height:.0}h{filled:.2}V100z");
         }
         self.stretch(&format!("<path class=\"mark series-1\" d=\"{path}\"/>"))
     }

@@ -78,6 +78,17 @@ impl FrameLinks {
         input.into_any()
     }
 
+    /// A note for beneath `text`, if its frames open at `HEAD`. The line that ran may have moved since.
+    pub(crate) fn render_caveat(self, text: &str) -> AnyView {
+        let has_frame = text.lines().any(|line| find_frame(line).is_some());
+        let note = move || {
+            let is_at_head =
+                has_frame && self.links.read().is_some() && self.revision.read().is_empty();
+            is_at_head.then(|| view! { <p class="meta">"Links open the code at HEAD."</p> })
+        };
+        note.into_any()
+    }
+
     /// Keeps the text as it is.
     pub(crate) fn link(self, text: &str) -> AnyView {
         self.render(text, |place| place)
@@ -108,8 +119,10 @@ impl FrameLinks {
 
     /// A field's value, which may be a stack trace.
     pub(crate) fn render_value(self, text: &str) -> AnyView {
-        self.render_trace(text)
-            .unwrap_or_else(|| view! { <code>{self.link(text)}</code> }.into_any())
+        let value = self
+            .render_trace(text)
+            .unwrap_or_else(|| view! { <code>{self.link(text)}</code> }.into_any());
+        (value, self.render_caveat(text)).into_any()
     }
 
     /// Leaves out the folders of each frame's file.
@@ -136,13 +149,9 @@ impl FrameLinks {
             return Some(format!("{before}{place}{after}").into_any());
         };
         let revision = self.revision.get();
-        // The deployed line may have moved since, so the link says where it leads.
-        let (revision, caveat) = match revision.trim() {
-            "" => ("HEAD", " at HEAD"),
-            revision => (revision, ""),
-        };
+        let revision = if revision.trim().is_empty() { "HEAD" } else { revision.trim() };
         let query = format_file_query(revision, &frame.path, Some((frame.line, frame.line)));
-        let link = links.render(query, Some(frame.line), format!("{place}{caveat}"));
+        let link = links.render(query, Some(frame.line), place.to_owned());
         Some((before.to_owned(), link, after.to_owned()).into_any())
     }
 }

@@ -216,10 +216,13 @@ fn describe_sample([selected, others]: [SampleSize; 2]) -> String {
             format!("all {}", grouped(total))
         }
     };
-    let against =
-        if others.total > 0 { format!(" against {}", describe(others)) } else { String::new() };
+    let compared = if others.total > 0 {
+        format!(", and {} to compare with", describe(others))
+    } else {
+        String::new()
+    };
     let key = if is_sampled(selected) || is_sampled(others) { " · ~ estimated" } else { "" };
-    format!("{} lines{against}{key}", describe(selected))
+    format!("Read {} lines{compared}{key}", describe(selected))
 }
 
 pub(super) fn is_sampled(size: SampleSize) -> bool {
@@ -250,7 +253,10 @@ mod tests {
     fn estimates_are_mentioned_only_if_a_side_is_sampled() {
         let (all, part) =
             (SampleSize { sampled: 40, total: 40 }, SampleSize { sampled: 50, total: 1_200 });
-        assert_eq!(describe_sample([all, SampleSize::default()]), "all 40 lines");
-        assert_eq!(describe_sample([all, part]), "all 40 lines against 50 of 1,200 · ~ estimated");
+        assert_eq!(describe_sample([all, SampleSize::default()]), "Read all 40 lines");
+        assert_eq!(
+            describe_sample([all, part]),
+            "Read all 40 lines, and 50 of 1,200 to compare with · ~ estimated"
+        );
     }
 }

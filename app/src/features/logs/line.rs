@@ -164,6 +164,7 @@ fn LineDetails(context: LogContext, columns: Columns, line: LogLine) -> impl Int
     let message = frames
         .render_trace(&line.message)
         .unwrap_or_else(|| view! { <pre>{frames.link(&line.message)}</pre> }.into_any());
+    let caveat = frames.render_caveat(&line.message);
     let root_exception = render_root_exception(&line.message, &line.fields);
     let all = line.fields;
     let shows_all = RwSignal::new(false);
@@ -195,7 +196,7 @@ fn LineDetails(context: LogContext, columns: Columns, line: LogLine) -> impl Int
                 <span class="meta push">{line.at.map(|at| format!("{} · ", at.day()))} {format_citation(id)}</span>
             </div>
             <Show when=move || related.read().is_some()><RelatedLines context columns anchor=id task=related/></Show>
-            {root_exception} {message}
+            {root_exception} {message} {caveat}
             <dl class="log-fields">{fields}</dl>
         </div>
     }

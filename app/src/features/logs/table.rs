@@ -26,7 +26,8 @@ pub(super) fn LineTable(context: LogContext, columns: Columns) -> impl IntoView 
         all_pages.flat_map(|page| page.lines.clone()).collect::<Vec<LogLine>>()
     });
     let sorting = Memo::new(move |_| Sorting::read(context));
-    let headers = move || render_headers(context, columns, &sorting.get());
+    let wraps = RwSignal::new(false);
+    let headers = move || render_headers(context, columns, &sorting.get(), wraps);
     view! {
         <div class="log-scroll" hidden=move || lines.read().is_empty()>
             <table
@@ -68,16 +69,22 @@ impl Sorting {
     }
 }
 
-fn render_headers(context: LogContext, columns: Columns, sorting: &Sorting) -> Vec<AnyView> {
+fn render_headers(
+    context: LogContext,
+    columns: Columns,
+    sorting: &Sorting,
+    wraps: RwSignal<bool>,
+) -> Vec<AnyView> {
     let header = |class, label: &str, field: Option<&str>, extra| {
         render_header(context, class, label, sorting.current.as_ref().zip(field), extra)
     };
+    let wrap = view! { <label class="log-wrap"><input type="checkbox" bind:checked=wraps/> "Wrap"</label> };
     let mut cells = vec![
         // An empty field sorts by time.
         header("log-time", "Time (UTC)", Some(""), None),
         header("log-level", "Level", sorting.level_field.as_deref(), None),
         header("log-service", "Service", sorting.service_field.as_deref(), None),
-        header("log-message", "Message", None, None),
+        header("log-message", "Message", None, Some(wrap.into_any())),
     ];
     for name in columns.names.get() {
         let field = name.clone();

@@ -20,7 +20,9 @@ impl Headline {
         let histograms: u64 = series.iter().map(|series| series.histograms).sum();
         let numbers = match (range.lowest, range.highest) {
             (Some((_, low)), Some((_, high))) if low.value.value() == high.value.value() => {
-                low.value.text().to_owned()
+                // A single number after a count of series would read as their total.
+                let each = if series.len() > 1 && low.value.value() != 0.0 { "each " } else { "" };
+                format!("{each}{}", low.value.text())
             }
             (Some((_, low)), Some((_, high))) => {
                 format!("{} to {}", low.value.text(), high.value.text())

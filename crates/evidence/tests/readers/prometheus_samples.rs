@@ -321,7 +321,7 @@ const EXPECTED: &[(&str, Endpoint, u16, Outcome, &str, &str)] = &[
         200,
         Outcome::Value,
         "",
-        "2 series, 145",
+        "2 series, each 145",
     ),
     (
         "prometheus2/45-activecontroller.json",

@@ -169,11 +169,11 @@ pub(crate) fn render_change(change: Change, pattern: &PatternRow) -> AnyView {
     match change {
         Change::New => badge(tone, Icon::Dot, "New"),
         Change::PossiblyNew => badge(tone, Icon::Ring, "Possibly new"),
-        Change::Grown => badge(tone, Icon::Up, &by("Up", pattern.ratio)),
+        Change::Grown => badge(tone, Icon::Up, &by("Rate up", pattern.ratio)),
         Change::Gone => badge(Tone::Neutral, Icon::None, "Gone"),
         Change::PossiblyGone => badge(Tone::Neutral, Icon::Ring, "Possibly gone"),
         Change::Shrunk => {
-            badge(Tone::Neutral, Icon::Down, &by("Down", pattern.ratio.map(f64::recip)))
+            badge(Tone::Neutral, Icon::Down, &by("Rate down", pattern.ratio.map(f64::recip)))
         }
         Change::Unchanged => quiet("Unchanged"),
         Change::Rare if pattern.is_rare_and_new() => badge(tone, Icon::Ring, "New, rare"),
