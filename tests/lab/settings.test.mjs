@@ -1,46 +1,13 @@
 // What a scan of logs makes of one-off lines about settings, and of errors with stack traces, on a real search engine.
 
 import assert from "node:assert/strict";
-import { randomUUID } from "node:crypto";
 import { test } from "node:test";
-import { connect, describeSource } from "../support/connected.mjs";
-import { until } from "../browser/desk.mjs";
-import { at, callSearch } from "./diagnosis-cases.mjs";
-
-const START = Date.parse(at("13:00"));
-const WINDOWS = { healthy_from: at("13:00"), healthy_to: at("13:08"), from: at("13:10"), to: at("13:20") };
-
-const line = (seconds, message, fields) => ({
-  "@timestamp": new Date(START + 1000 * seconds).toISOString(),
-  level: "info",
-  service: "mail",
-  host: "mail-01",
-  message,
-  ...fields,
-});
-const repeat = (count, make) => Array.from({ length: count }, (_, n) => make(n));
-
-/** Scans these lines and one ordinary line every two seconds. */
-async function scan(t, lines, properties = {}) {
-  const index = `settings${randomUUID().slice(0, 8)}`;
-  const url = `${process.env.LAB_SEARCH}/${index}`;
-  await callSearch(url, "PUT", JSON.stringify({ settings: { number_of_replicas: 0 }, mappings: { properties } }));
-  t.after(() => callSearch(url, "DELETE"));
-  const documents = [...repeat(600, (n) => line(2 * n, `delivered in ${n % 50} ms`)), ...lines];
-  await callSearch(`${url}/_bulk?refresh=true`, "POST", documents.map((one) => `{"index":{}}\n${JSON.stringify(one)}\n`).join(""));
-  const { rest, read, ada, slug } = await connect(t, { logs: describeSource("search", process.env.LAB_SEARCH, `index = "${index}"`) });
-  await rest.call("/analyses/queries", { analysis: "changes", stream: "logs", ...WINDOWS });
-  const result = await until("the scan", async () => {
-    const changes = await rest.call("/analyses/changes");
-    return !changes.pending && changes;
-  });
-  return { rest, read, ada, slug, result, titles: result.changes.map(({ title }) => title).sort() };
-}
+import { line, repeat, scan } from "./log-scan.mjs";
 
 for (const type of ["text", "keyword"]) {
   test(`a flag that each instance logs between the windows is one change that cites its line, in a ${type} field`, async (t) => {
     const message = "Flag mail.short-links updated: 5 -> 50";
-    const { rest, result } = await scan(t, [line(540, message, { host: "mail-02" }), line(547, message)], { message: { type } });
+    const { rest, result } = await scan(t, [line(540, message, { host: "mail-02" }), line(547, message)], { properties: { message: { type } } });
     assert.deepEqual(result.warnings, []);
     const [{ cite, ...change }, ...others] = result.changes;
     assert.deepEqual([change, others], [{ kind: "setting", at: "2026-09-10T13:09:00Z", title: "Flag mail.short-links 5 → 50 (logged)", detail: "mail-01, mail-02" }, []]);

@@ -93,6 +93,7 @@ pub const SWEEPS: [Sweeps; 5] = [
             "tests/lab/first-screen.test.mjs",
             "tests/lab/kafka-answers.test.mjs",
             "tests/lab/kql.test.mjs",
+            "tests/lab/clinic-logs.test.mjs",
             "tests/lab/settings.test.mjs",
             "tests/lab/shippers.test.mjs",
             "tests/lab/traps.test.mjs",
