@@ -13,6 +13,8 @@ use std::collections::BTreeMap;
 const MIN_GAP_SECS: i64 = 60;
 /// The longest usual range of a `rate`, which goes on for that long after its samples stop.
 const MAX_FADE_SECS: i64 = 300;
+/// A jump covers at least this share of the way at once, allowing for noise.
+const MIN_JUMP_SHARE: f64 = 0.75;
 const MAX_NAME_CHARS: usize = 60;
 
 /// Returns the position and the change of each series that changed, the largest change first.
@@ -159,6 +161,9 @@ impl Span {
             let ended = Shift { kind, began, until: None, before, after: None };
             shift = find_shift(points, is_counter).unwrap_or(ended);
         }
+        if shift.kind == ShiftKind::Step && is_gradual(series, &shift) {
+            shift.kind = ShiftKind::Uneven;
+        }
         // The series of an error often exists only from its first occurrence, and later falls to 0.
         let (first, (before, after)) = (series.points.first()?.at, shift.values());
         let is_episode =
@@ -197,6 +202,16 @@ impl Span {
             None
         }
     }
+}
+
+/// A brief climb counts as a step, because a `rate` spreads one over its range. A series that has its
+/// name is not computed, so it really took that time.
+fn is_gradual(series: &Series, shift: &Shift<'_>) -> bool {
+    let (before, after) = shift.values();
+    let is_partway =
+        |point: &Point| (point.value.value() - before) / (after - before) < MIN_JUMP_SHARE;
+    series.label("__name__").is_some()
+        && series.points.iter().find(|point| point.at == shift.began).is_some_and(is_partway)
 }
 
 /// Many gauges end in `_count`, so that of a histogram is known by the unit before it.

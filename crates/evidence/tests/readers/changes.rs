@@ -98,6 +98,18 @@ fn a_climb_to_a_new_level_is_not_described_as_a_jump() {
     assert_eq!(describe(stages), "rose starting at 00:25:00 from 10 to 100");
 }
 
+#[test]
+fn a_gauge_that_drains_over_a_few_samples_did_not_fall_at_once() {
+    let describe = |parts: &[(f64, usize)]| {
+        let points = series("a", 0, levels(parts)).points;
+        let labels = [("__name__".into(), "free_slots".into())];
+        read(vec![Series::new(labels.into(), points, 0)]).headline.text
+    };
+    let drained = describe(&[(95.0, 30), (59.0, 1), (22.0, 1), (0.0, 28)]);
+    assert_eq!(drained, "fell starting at 00:30:00 from 95 to 0");
+    assert_eq!(describe(&[(95.0, 30), (0.0, 30)]), "fell at 00:30:00 from 95 to 0");
+}
+
 /// The headline of values from `rating-02` in samples/parcels, ten seconds apart from 03:20:00.
 fn describe_recorded(values: Vec<f64>) -> String {
     let mut recorded = series("rating-02", 0, values);
