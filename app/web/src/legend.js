@@ -8,7 +8,7 @@ const COLOURS = 10;
 /**
  * @typedef {{ name: string, data?: [number, number | null][], itemStyle?: { color?: string }, lineStyle?: { type?: string | number[] }, markArea?: { data: Band[] } }} Series
  * @typedef {{ name?: string, itemStyle?: { color?: string } }[]} Band
- * @typedef {{ xAxis: { name?: string }, unit?: string, grid?: object, legend?: object, series: Series[] }} Option
+ * @typedef {{ xAxis: { name?: string, type?: string }, lanes?: boolean, unit?: string, grid?: object, legend?: object, series: Series[] }} Option
  */
 
 /** @param {Option} option */
@@ -42,6 +42,16 @@ export function listLegendEntries(option) {
 }
 
 /**
+ * Empty if the series of this name have no values.
+ * @param {Option} option
+ * @param {string} name
+ */
+function describeMaximum(option, name) {
+  const values = option.series.flatMap((series) => (series.name === name && series.data) || []).flatMap(([, value]) => value ?? []);
+  return values.length > 0 ? `max ${formatValue(values.reduce((most, value) => Math.max(most, value)), option.unit)}` : "";
+}
+
+/**
  * Builds a list of buttons. Each highlights a series while it is pointed at, and hides or shows it when pressed.
  * @param {import("echarts/core").ECharts} chart
  * @param {HTMLElement} host
@@ -63,9 +73,8 @@ export function createLegend(chart, host, option) {
     swatch?.setAttribute("stroke", colour);
     swatch?.setAttribute("stroke-dasharray", dashes.join(" "));
     button.append(Object.assign(document.createElement("span"), { className: "truncate", textContent: name }));
-    const values = option.series.flatMap((series) => (series.name === name && series.data) || []).flatMap(([, value]) => value ?? []);
-    const highest = values.reduce((most, value) => Math.max(most, value), -Infinity);
-    if (values.length > 0) button.append(Object.assign(document.createElement("small"), { textContent: `max ${formatValue(highest, option.unit)}` }));
+    const maximum = describeMaximum(option, name);
+    if (maximum) button.append(Object.assign(document.createElement("small"), { textContent: maximum }));
     button.addEventListener("click", () => {
       button.ariaPressed = String(button.ariaPressed === "false");
       chart.dispatchAction({ type: "legendToggleSelect", name });
@@ -75,6 +84,10 @@ export function createLegend(chart, host, option) {
     for (const type of ["pointerleave", "blur"]) button.addEventListener(type, () => highlight());
     list.appendChild(document.createElement("li")).append(button);
   }
+  // A lead quotes the worst value of its series, whereas the headline of its result gives the level that lasted.
+  const isAlone = entries.length === 0 && option.series.length === 1 && option.xAxis.type === "time" && !option.lanes;
+  const maximum = isAlone && describeMaximum(option, option.series[0].name);
+  if (maximum) list.append(Object.assign(document.createElement("li"), { textContent: maximum }));
   return list;
 }
 
