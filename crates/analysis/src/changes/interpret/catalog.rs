@@ -53,6 +53,7 @@ const FAMILIES: &[Family<'static>] = &[
     embed!("django.toml"),
     embed!("elasticsearch.toml"),
     embed!("envoy.toml"),
+    embed!("erlang.toml"),
     embed!("flask.toml"),
     embed!("go.toml"),
     embed!("grpc.toml"),

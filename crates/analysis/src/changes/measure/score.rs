@@ -12,6 +12,7 @@
 mod floor;
 mod lasting;
 mod plateau;
+mod rare_failures;
 mod scale;
 
 pub(super) use scale::{Scale, average};
@@ -83,6 +84,7 @@ pub(super) fn score_all<'a>(tracks: &'a [Track<'a>], grid: Grid, slots: &Slots) 
     let score = |track: &'a Track<'a>| {
         let scale = Scale::new(track, grid).with_least_floor(floors.find(track));
         let shift = scale.compare(&track.values, &track.values, slots);
+        let shift = shift.map(|shift| rare_failures::raise(shift, track, &scale, slots));
         let mut scored = Scored {
             track,
             shift,

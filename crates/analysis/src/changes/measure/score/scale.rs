@@ -58,7 +58,7 @@ pub(in crate::changes) fn average(samples: &[Sample]) -> f64 {
     total / sum_weights(samples).max(f64::MIN_POSITIVE)
 }
 
-fn sum_weights(samples: &[Sample]) -> f64 {
+pub(super) fn sum_weights(samples: &[Sample]) -> f64 {
     samples.iter().map(|sample| sample.weight).sum()
 }
 
