@@ -1,6 +1,7 @@
 // Judges the order of events on the overview against the truth of a recorded incident.
 //
-// The first screen is what fits 1440 × 900 pixels without scrolling or unfolding. An event is an answer to one of the three questions.
+// The first screen is what fits 1440 × 900 pixels without scrolling or unfolding. An event is an answer to one of the three questions, and only
+// the text that it shows there counts. A suggested playbook is no event.
 
 import { openFromAlert } from "../browser/recordings.mjs";
 import { openPage } from "../browser/support.mjs";
@@ -8,17 +9,21 @@ import { openPage } from "../browser/support.mjs";
 const VIEWPORT = { width: 1440, height: 900 };
 const QUESTIONS = ["changed", "moved", "failing"];
 const MAX_CHANGES = 5;
-/** Two that moved, and one that fails. */
-const MAX_MEASUREMENTS = 3;
-const RANKED_ROWS = 3;
+/** Two that moved, the earliest new log line, and one that fails. */
+const MAX_MEASUREMENTS = 4;
+const BASELINE_PATTERNS = 3;
+const BROKERS = ["kafka-1", "kafka-2", "kafka-3"];
 /** The truth gives the start of a step, such as a drain, that a cluster reports piece by piece. */
 const MAX_TRIGGER_DELAY_MS = 30_000;
 
-export const GOALS = { incidents: 9, unconnected: 1 };
+export const GOALS = { incidents: 16, unconnected: 1 };
 
 /**
  * What each TRUTH.md says only in prose: the `mechanism`, the services that the incident goes `through` besides the faulty one and its
  * victims, and the `kinds` of change that show a trigger which is no release.
+ *
+ * Where no kind of change fits, `trigger` matches a statement of the first link of the truth's `cause_chain`, and `at` tells it from others
+ * like it. The mechanism is then any later link but the one that the alert states.
  */
 export const CHAINS = {
   shop: [
@@ -42,6 +47,19 @@ export const CHAINS = {
     { mechanism: /memory|evict/i, through: ["redis", "api.maps.example"] },
     { mechanism: /share of the requests/i, through: [], kinds: ["drain"] },
   ],
+  clinic: [
+    { trigger: /booking-web.*config|config.*booking-web/i, at: "2026-12-30T20:21:54Z", mechanism: /calendar|retr(y|ie)|timed? ?out|connections/i, through: [] },
+    { trigger: /certificate.expired/i, mechanism: /handshake|TLS|reconnect/i, through: [] },
+    { trigger: /warehouse-sync.*config|config.*warehouse-sync/i, mechanism: /space|disk ?full|\/srv\/data/i, through: ["node db-01", "postgres"] },
+  ],
+  "kafka-live": [
+    { trigger: /kafka-2.*(kill|down|unavailable|lost|dropped out)|status=9\/KILL/i, mechanism: /min.{0,6}ISR|in-sync|NOT_ENOUGH_REPLICAS|refuse/i, through: [...BROKERS, "systemd", "audit-events"] },
+    { trigger: /fraud-scorer.*1\.5\.0/i, mechanism: /poll|rebalanc|failed commits|commit.*fail/i, through: ["kafka"] },
+    { trigger: /kafka-3.*(stall|suspect|follower)|wait.* for kafka-3/i, mechanism: /wait.*replica|remote ?time|purgatory/i, through: BROKERS },
+  ],
+  "missed-completion": [
+    { trigger: /invoice-archiver.*(config|stop|off\b)|(config|stop).*invoice-archiver/i, mechanism: /purgatory|missed completion/i, through: [...BROKERS, "invoice-archiver"] },
+  ],
 };
 
 /** The answers of an order of events in one list, each with its `question`. */
@@ -49,30 +67,47 @@ export function listEvents(order) {
   return QUESTIONS.flatMap((question) => order[question].map((answer) => ({ ...answer, question })));
 }
 
-/** The rows and the order of events that the page What changed gets. */
+/** What the page What changed gets. */
+async function loadChanges(room) {
+  return (await (await room.ada.get(`/rpc/changes?slug=${room.slug}`)).json()).view;
+}
+
+/** The rows and the order of events. */
 export async function loadServices(room) {
-  return (await (await room.ada.get(`/rpc/changes?slug=${room.slug}`)).json()).view.services;
+  return (await loadChanges(room)).services;
 }
 
-/** Runs in the page. For each title, whether some element shows all of it without scrolling. */
-function findVisible(titles) {
+/** Runs in the page. The text of each answer that it shows without scrolling, by key. */
+function readVisible() {
   const isVisible = (element) => element.checkVisibility() && element.getBoundingClientRect().bottom <= innerHeight;
-  const texts = [...document.querySelectorAll(".overview-leads *")].filter(isVisible).map((element) => element.innerText?.replace(/\s+/g, " ") ?? "");
-  return titles.map((title) => texts.some((text) => text.includes(title)));
+  const answers = [...document.querySelectorAll(".overview-leads .answer")].filter(isVisible);
+  return Object.fromEntries(answers.map((answer) => [answer.dataset.key, answer.innerText.replace(/\s+/g, " ")]));
 }
 
-/** Opens the incident from its alert. Returns the `events` on its first screen, the ranked `rows`, and the `seconds` that the first look took. */
+/** The simple alternative, as events: the five latest changes that the scans found, and the three largest new log patterns in full. */
+export function listBaseline({ services, view }) {
+  const changes = [...services.services.flatMap(({ events }) => events), ...services.events].filter(({ kind }) => kind !== "alert");
+  const latest = changes.sort((one, other) => other.at - one.at).slice(0, MAX_CHANGES);
+  const patterns = view.patterns.map(({ pattern }) => pattern).filter(({ baseline }) => baseline.count === 0);
+  const largest = patterns.sort((one, other) => other.current.count - one.current.count).slice(0, BASELINE_PATTERNS);
+  return [
+    ...latest.map((change) => ({ change, service: change.subject, at: change.at, text: change.title })),
+    ...largest.map(({ services: [service], current, example, exception }) => ({ service, at: current.first, text: `${example} ${exception}` })),
+  ];
+}
+
+/** Opens the incident from its alert. Returns the `events` on its first screen, those of the `baseline`, and the `seconds` that the first look took. */
 export async function lookAtOverview(browser, incident, sources) {
   const room = await openFromAlert(incident, sources);
   try {
-    const { order, services: rows } = await loadServices(room);
-    const events = listEvents(order);
+    const changes = await loadChanges(room);
     const { context, page } = await openPage(browser, { viewport: VIEWPORT });
     await room.enter(context, room.ada);
     await page.goto(`${room.address}/i/${room.slug}`);
-    const visible = await page.evaluate(findVisible, events.map(({ title }) => title));
+    const texts = await page.evaluate(readVisible);
     await context.close();
-    return { events: events.filter((_, index) => visible[index]), rows, seconds: room.seconds };
+    const shown = listEvents(changes.services.order).filter((event) => texts[event.key] && !event.page?.includes("playbook"));
+    return { events: shown.map((event) => ({ ...event, text: texts[event.key] })), baseline: listBaseline(changes), seconds: room.seconds };
   } finally {
     await room.stop();
   }
@@ -82,32 +117,26 @@ function readTruth(truth, chain) {
   const faulty = truth.faulty_service ?? truth.cause_service;
   const services = [faulty, ...truth.loudest_service.split(" and "), ...(truth.victims ?? []), ...chain.through];
   const [version] = truth.culprit_release?.match(/\d+\.\d+\.\d+$/) ?? [];
-  const triggered = Date.parse(truth.trigger.time ?? truth.trigger);
+  const triggered = Date.parse(chain.at ?? truth.trigger.time ?? truth.trigger);
   const isConnected = (service) => services.includes(service);
   return {
     isConnected,
-    isTrigger({ kind, subject, after, at }) {
-      if (!chain.kinds) return kind === "deploy" && subject === faulty && after.replace(/^v/, "") === version;
-      return chain.kinds.includes(kind) && isConnected(subject) && Math.abs(at / 1000 - triggered) <= MAX_TRIGGER_DELAY_MS;
+    isTrigger({ change, service, at, text }) {
+      const isOnTime = Math.abs(at / 1000 - triggered) <= MAX_TRIGGER_DELAY_MS;
+      if (chain.trigger) return chain.trigger.test(text) && (isOnTime || !chain.at);
+      if (chain.kinds) return chain.kinds.includes(change?.kind) && isConnected(service) && isOnTime;
+      return change?.kind === "deploy" && service === faulty && change.after.replace(/^v/, "") === version;
     },
-    isMechanism: (service, title, sentences) => isConnected(service) && [title, ...sentences.map(({ text }) => text)].some((text) => chain.mechanism.test(text)),
   };
 }
 
-/** Whether the events have the trigger and the mechanism, and the titles of the measurements that the truth does not connect with the incident. */
+/** Whether the events have the trigger and the mechanism, and the texts of the measurements that the truth does not connect with the incident. */
 export function judgeEvents(events, truth, chain) {
-  const { isConnected, isTrigger, isMechanism } = readTruth(truth, chain);
-  const hasTrigger = events.some(({ change }) => change && isTrigger(change));
-  const hasMechanism = events.some(({ change, service, title, sentences }) => !change && isMechanism(service, title, sentences));
+  const { isConnected, isTrigger } = readTruth(truth, chain);
   const measurements = events.filter(({ change }) => !change);
-  const unconnected = measurements.filter(({ service }) => !isConnected(service)).map(({ title }) => title);
+  const hasTrigger = events.some(isTrigger);
+  const hasMechanism = measurements.some(({ service, text }) => isConnected(service) && chain.mechanism.test(text));
+  const unconnected = measurements.filter(({ service }) => !isConnected(service)).map(({ text }) => text);
   const isShort = measurements.length <= MAX_MEASUREMENTS && events.length - measurements.length <= MAX_CHANGES;
   return { hasTrigger, hasMechanism, isMet: hasTrigger && hasMechanism && isShort, unconnected };
-}
-
-/** The simple alternative: whether the first ranked rows have both, in their sentences and in any of their changes. */
-export function judgeRows(rows, truth, chain) {
-  const { isTrigger, isMechanism } = readTruth(truth, chain);
-  const first = rows.filter(({ state }) => state !== "unchanged").slice(0, RANKED_ROWS);
-  return first.some(({ events }) => events.some(isTrigger)) && first.some(({ name, sentences }) => isMechanism(name, "", sentences));
 }

@@ -1,7 +1,7 @@
 // What the overview shows of the recorded incidents from their alerts alone, at the default settings, and how soon. Part of `cargo xtask bench`.
 //
 // Each incident's webhook is posted with the clock at its blind cutoff, which needs libfaketime. tests/support/order.mjs says what counts as
-// its trigger, as its mechanism, and as connected with it. The first three ranked rows are judged beside the order of events.
+// its trigger, as its mechanism, and as connected with it. A simple baseline is judged in the same way.
 //
 // Alone, on labs that it starts, or on running ones:
 // INQUEST_BIN=$PWD/target/release/inquest node tools/bench/first-screen.mjs [RECORDING=CONFIG...]
@@ -12,12 +12,13 @@ import { fileURLToPath } from "node:url";
 import { listIncidents, openFromAlert } from "../../tests/browser/recordings.mjs";
 import { launchBrowser } from "../../tests/browser/support.mjs";
 import { startLab } from "../../tests/support/lab.mjs";
-import { CHAINS, judgeEvents, judgeRows, lookAtOverview } from "../../tests/support/order.mjs";
+import { CHAINS, judgeEvents, lookAtOverview } from "../../tests/support/order.mjs";
 import { GOALS, printFigure } from "./goals.mjs";
 
 /** @typedef {import("./goals.mjs").Report} Report */
 /** @typedef {{ sources: string, stop: () => Promise<void> }} Lab */
 /** @typedef {{ title: string }} Truth */
+/** @typedef {{ hasTrigger: boolean, hasMechanism: boolean, isMet: boolean }} Outcome */
 
 const RECORDINGS_WITH_TRACES = ["tickets", "parcels", "rides"];
 const TIMED_ROUNDS = 5;
@@ -47,7 +48,7 @@ async function timeFirstPass(lab, incident) {
  */
 export async function measureFirstScreen(report, recordings = Object.keys(CHAINS), serve = startLab) {
   const browser = await launchBrowser();
-  /** @type {{ byEvents: boolean, byRows: boolean }[]} */
+  /** @type {{ screen: Outcome, baseline: Outcome }[]} */
   const outcomes = [];
   /** @type {(what: string, seconds: number) => void} */
   const reportTime = (what, seconds) => report(`alert to leads with logs and traces, ${what}`, seconds, "s", GOALS.leadsSeconds);
@@ -60,9 +61,9 @@ export async function measureFirstScreen(report, recordings = Object.keys(CHAINS
     for (const [index, incident] of incidents.entries()) {
       const name = `${recording}, incident ${index + 1}`;
       const chain = Object.entries(CHAINS).find(([key]) => key === recording)?.[1][index];
-      const { events, rows, seconds } = await lookAtOverview(browser, incident, lab.sources);
+      const { events, baseline, seconds } = await lookAtOverview(browser, incident, lab.sources);
       const { hasTrigger, hasMechanism, isMet, unconnected } = judgeEvents(events, incident, chain);
-      outcomes.push({ byEvents: isMet, byRows: judgeRows(rows, incident, chain) });
+      outcomes.push({ screen: { hasTrigger, hasMechanism, isMet }, baseline: judgeEvents(baseline, incident, chain) });
       const found = `${hasTrigger ? "with" : "without"} its trigger, ${hasMechanism ? "with" : "without"} its mechanism`;
       report(`${name}: ${events.length} events, ${found}`, Number(isMet), "of 1");
       const isFocused = GOALS.unconnectedEvents.isMetBy(unconnected.length);
@@ -81,11 +82,14 @@ export async function measureFirstScreen(report, recordings = Object.keys(CHAINS
   } finally {
     await browser.close();
   }
-  const count = outcomes.filter(({ byEvents }) => byEvents).length;
-  const ranked = outcomes.filter(({ byRows }) => byRows).length;
   const unit = `of ${outcomes.length} incidents`;
-  report("trigger and mechanism on the first screen", count, unit, GOALS.explainedIncidents);
-  report("trigger and mechanism in the first three ranked rows", ranked, unit);
+  for (const side of /** @type {const} */ (["screen", "baseline"])) {
+    const count = (/** @type {keyof Outcome} */ part) => outcomes.filter((outcome) => outcome[side][part]).length;
+    const place = side === "screen" ? "on the first screen" : "in the five latest changes and the three largest new log patterns";
+    report(`trigger ${place}`, count("hasTrigger"), unit);
+    report(`mechanism ${place}`, count("hasMechanism"), unit);
+    report(`trigger and mechanism ${place}`, count("isMet"), unit, side === "screen" ? GOALS.explainedIncidents : undefined);
+  }
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {

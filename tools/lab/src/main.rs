@@ -22,7 +22,8 @@ fn main() -> ExitCode {
     let arguments: Vec<OsString> = std::env::args_os().skip(1).collect();
     let Some(options) = parse_options(&arguments) else {
         eprintln!(
-            "usage: lab FOLDER [shop | shop-2 | tickets | parcels | rides | clinic] [--no-traces]"
+            "usage: lab FOLDER [shop | shop-2 | tickets | parcels | rides | clinic | kafka-live | \
+             missed-completion] [--no-traces]"
         );
         return ExitCode::from(2);
     };

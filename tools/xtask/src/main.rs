@@ -44,7 +44,7 @@ usage: cargo xtask COMMAND
   dist BINARY           pack only BINARY
   deb BINARY FOLDER     pack BINARY as a Debian package in FOLDER
   lab                   start a real Prometheus and a real search engine that hold the demo's data
-  lab RECORDING         start the same servers with an application: shop, shop-2, tickets, parcels, rides or clinic
+  lab RECORDING         start the same servers with a recording that tools/lab/README.md lists, such as shop
   lab record            run the demo's queries against the lab and save the responses in server/demo/recording
   matrix [SERVER ...]   test against each supported version of each source, or only those named
   s3                    test evidence storage against SeaweedFS (needs weed or micromamba)
@@ -77,9 +77,11 @@ fn main() -> ExitCode {
         ["dist", binary] => dist::run(&mut steps, Some(binary.as_ref())),
         ["deb", binary, folder] => dist::write_debian_package(binary.as_ref(), folder.as_ref()),
         ["lab"] => lab::run(&mut steps, None),
-        ["lab", recording @ ("shop" | "shop-2" | "tickets" | "parcels" | "rides" | "clinic")] => {
-            lab::run(&mut steps, Some(recording))
-        }
+        [
+            "lab",
+            recording @ ("shop" | "shop-2" | "tickets" | "parcels" | "rides" | "clinic"
+            | "kafka-live" | "missed-completion"),
+        ] => lab::run(&mut steps, Some(recording)),
         ["lab", "record"] => lab::record(&mut steps),
         ["matrix", servers @ ..] => matrix::run(&mut steps, servers),
         ["pictures", names @ ..] => pictures::run(&mut steps, names),
