@@ -19,6 +19,7 @@ use api::changes::{
 };
 use api::error::ApiError;
 use evidence::code::quote;
+use evidence::promql::metric_names;
 use evidence::secrets::mask_in_place;
 use ledger::state::{Evidence, Progress, State};
 use serde::Serialize;
@@ -132,8 +133,11 @@ fn build_rows(
     let findings = Findings { signals, events, patterns, new_lines, instances, has_series };
     let labels =
         state.incident.as_ref().map(|incident| incident.labels.clone()).unwrap_or_default();
+    let chart = state.find_alert_chart().and_then(|chart| state.find_run(chart));
+    let metrics = chart.map(|run| metric_names(run.query.ask.text())).unwrap_or_default();
     let viewpoint = Viewpoint {
         labels: &labels,
+        metrics: &metrics,
         is_dismissed: &|key| state.is_lead_dismissed(key),
         origin: origin.as_ref(),
     };

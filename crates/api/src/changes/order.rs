@@ -17,7 +17,8 @@ pub struct OrderOfEvents {
     pub changed: Vec<Answer>,
     /// What left its baseline before or with the onset, in what fails or in something that it uses.
     pub moved: Vec<Answer>,
-    /// The deepest failing service on the path from the alert.
+    /// The deepest failing service on the path from the alert. If its calls are not measured, one
+    /// service that began to fail with it may follow, whichever of the two was earlier.
     pub failing: Vec<Answer>,
     /// The services that only pass the failure on, each with one sentence about its calls.
     pub passing_on: Vec<Answer>,

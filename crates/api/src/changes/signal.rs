@@ -35,6 +35,9 @@ pub struct Signal {
     /// Whether its meaning was guessed, because the catalog does not have its metric.
     #[serde(default)]
     pub is_guess: bool,
+    /// Whether a probe measured it from outside, as the blackbox exporter does.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_probe: bool,
     /// Set if it measures only this instance, which differs from its peers. With a callee, it is an
     /// instance of the callee.
     #[serde(default)]
@@ -96,6 +99,7 @@ impl Signal {
             text: String::new(),
             family: String::new(),
             is_guess: false,
+            is_probe: false,
             instance: None,
             peers: None,
             messages: None,

@@ -34,6 +34,8 @@ use std::collections::BTreeMap;
 pub(in crate::changes) struct Viewpoint<'a> {
     /// The labels of the alert; empty without one.
     pub labels: &'a BTreeMap<String, String>,
+    /// The names of the metrics in the alert's expression.
+    pub metrics: &'a [String],
     /// Whether the lead or row with this key is dismissed.
     pub is_dismissed: &'a dyn Fn(&str) -> bool,
     pub origin: Option<&'a Origin>,
@@ -68,7 +70,9 @@ pub(super) fn answer<'a>(
     let mut movements = Vec::new();
     if let Some(focus) = &focus {
         movements = moved::choose(&graph, focus, viewpoint);
-        order.failing = Vec::from_iter(failing::describe(focus, viewpoint));
+        let companion = failing::find_companion(&graph, focus, viewpoint);
+        let failures = [focus].into_iter().chain(&companion);
+        order.failing = failures.filter_map(|one| failing::describe(one, viewpoint)).collect();
         order.passing_on = failing::list_passing_on(&graph, focus, viewpoint);
         order.moved = movements.iter().map(moved::describe).collect();
         order.moved.extend(first_line::find(findings, rows, focus, &order, viewpoint));

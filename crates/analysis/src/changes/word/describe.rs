@@ -55,6 +55,7 @@ impl Describer<'_> {
         signal.family.clone_from(&entry.family);
         signal.is_total = key.is_total;
         signal.is_guess = entry.is_guess;
+        signal.is_probe = entry.probe;
         signal.is_left_over = scored.is_left_over;
         signal.new_operation.clone_from(&scored.new_operation);
         signal.is_share = find_unit(track) == "ratio";

@@ -39,6 +39,11 @@ pub(super) struct Focus<'a> {
 }
 
 impl Focus<'_> {
+    /// The service at which the path starts.
+    pub fn name_alerted(&self) -> &str {
+        &self.path.first().unwrap_or(&self.row).name
+    }
+
     /// What happened after this time did not start the incident.
     pub fn find_onset(&self) -> Micros {
         let start = self.row.times.start();
@@ -57,6 +62,35 @@ pub(super) fn find_focus<'a>(graph: &Graph<'a>, viewpoint: Viewpoint<'_>) -> Opt
         path.push(row);
         row = next;
     }
+    Some(focus_on(row, path, viewpoint))
+}
+
+/// Where no calls of the failing service are measured, the path cannot leave it. This finds the
+/// loudest other service whose requests began to fail at the same time, and not because of its calls.
+pub(super) fn find_companion<'a>(
+    graph: &Graph<'a>,
+    focus: &Focus<'a>,
+    viewpoint: Viewpoint<'_>,
+) -> Option<Focus<'a>> {
+    if !graph.is_unmapped(&focus.row.name) || !focus.path.is_empty() {
+        return None;
+    }
+    let is_near = |at: Micros| (at.secs() - focus.find_onset().secs()).abs() <= SAME_TIME_SECS;
+    let fails_too = |signal: &&Signal| {
+        signal.kind == SignalKind::Errors
+            && signal.is_total
+            && signal.shift.began.is_some_and(is_near)
+    };
+    let row = find_loudest(graph.rows.iter().filter(|row| {
+        row.name != focus.row.name
+            && viewpoint.shows_row(row)
+            && list_failures(row).first().is_some_and(fails_too)
+            && list_troubled_calls(row).is_empty()
+    }))?;
+    Some(focus_on(row, Vec::new(), viewpoint))
+}
+
+fn focus_on<'a>(row: &'a Row<'a>, path: Vec<&'a Row<'a>>, viewpoint: Viewpoint<'_>) -> Focus<'a> {
     let mut failures = list_failures(row);
     failures.retain(|signal| viewpoint.shows(&signal.shift.key));
     let failure = failures.first().copied();
@@ -68,7 +102,7 @@ pub(super) fn find_focus<'a>(graph: &Graph<'a>, viewpoint: Viewpoint<'_>) -> Opt
         Some(measured) => Some(refine_start(measured, logged)),
         None => logged,
     };
-    Some(Focus { row, path, failure, began })
+    Focus { row, path, failure, began }
 }
 
 /// Returns the time of the error's first log line, which is more exact, if it is shortly before the

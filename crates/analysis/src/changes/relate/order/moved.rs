@@ -1,9 +1,9 @@
 //! Answers "What moved first?".
 //!
-//! A signal qualifies if it began before or with the onset, in the failing service or in something
-//! that it uses. Running out and being down come first, and a guessed metric only if nothing known
-//! qualifies. Where nothing says who uses a database or cache, it qualifies by its time alone, but only
-//! if it is under strain, and the answer says that no link was measured.
+//! A signal qualifies if it began before or with the failure, in the failing service or in something
+//! that it uses, and is no symptom. Running out and being down come first, and a guessed metric only if
+//! nothing known qualifies. Where nothing says who uses a database or a worker, it qualifies by its time
+//! alone, but only if it is under strain, and the answer says that no link was measured.
 //!
 //! For example, `cart` fails from 10:02. The memory of `cache` rose from 10:00 until it was full, and
 //! the CPU use of `cart` tripled at 10:01. Both are answers, and without the CPU there is only one.
@@ -23,8 +23,8 @@ const MAX_ANSWERS: usize = 2;
 const MAX_STEPS: usize = 2;
 /// Without a measured link, only a start this close to the onset is more than chance.
 const UNLINKED_SECS: i64 = 300;
-/// Limits are enforced a little below their value, and a scrape seldom sees the very peak.
-const FULL: f64 = 0.98;
+/// Targets are scraped at different moments, so what began together can show a step of the scan apart.
+const STEP_SECS: i64 = 20;
 
 /// The most telling first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -98,8 +98,9 @@ fn find_movement<'a>(
         return None;
     }
     let onset = focus.find_onset();
+    let latest = find_latest_start(focus);
     let is_timely = |signal: &Signal| match signal.shift.began {
-        Some(began) if began > onset.plus_secs(SAME_TIME_SECS) => false,
+        Some(began) if began > latest => false,
         Some(began) => is_linked || began >= onset.plus_secs(-UNLINKED_SECS),
         // Traces have no times, and show calls that no metric counts.
         None => is_troubled_call(signal) && signal.shift.points.is_empty(),
@@ -115,15 +116,22 @@ fn find_movement<'a>(
     for signal in row.own.iter().copied().chain(seen) {
         let is_seen = signal.service != row.name;
         let Some(class) = classify(signal, is_seen) else { continue };
-        let is_strain = matches!(signal.kind, SignalKind::Saturation | SignalKind::Down);
-        let is_failure = focus.failure.is_some_and(|failure| std::ptr::eq(failure, signal));
+        let is_strain = match signal.kind {
+            SignalKind::Saturation | SignalKind::Down => true,
+            // Retries keep the victims busy too, but only once the failure has begun.
+            SignalKind::Cpu => signal.shift.began < Some(onset.plus_secs(-STEP_SECS)),
+            _ => false,
+        };
+        // A probe repeats the failure from outside, unless it probes something that is known to be used.
+        let is_symptom =
+            is_failure(signal, focus, viewpoint) || signal.is_probe && (is_focus || !is_linked);
         // The calls that multiplied are told once, in the row of their caller.
         let is_repeated = is_seen && !is_focus && signal.kind == SignalKind::Traffic;
         // A restart or rollout that was over before the onset is no part of the incident.
         let is_over = signal.ended.is_some_and(|ended| ended < onset);
         if is_timely(signal)
             && (is_linked || is_strain && class < Class::Guessed)
-            && !(is_failure || is_repeated || is_over || signal.is_left_over)
+            && !(is_symptom || is_repeated || is_over || signal.is_left_over)
             && viewpoint.shows(&signal.shift.key)
         {
             movements.push(Movement { row, signal, class, unlinked_from });
@@ -133,6 +141,24 @@ fn find_movement<'a>(
         let began = signal.shift.began;
         (*class, has_recovered(signal), began.is_none(), began)
     })
+}
+
+/// What shows only after this time followed the failure.
+fn find_latest_start(focus: &Focus<'_>) -> Micros {
+    let onset = focus.find_onset();
+    let latest = onset.plus_secs(SAME_TIME_SECS);
+    // The failure's first sample is as late as any other metric's, so it needs less allowance.
+    let sampled = focus.failure.and_then(|failure| failure.shift.began);
+    sampled.map_or(latest, |began| latest.min(began.max(onset).plus_secs(STEP_SECS)))
+}
+
+/// Whether it is the measured failure or what the alert watches. An alert on errors or latency also
+/// reads the count of requests, whose rise is news.
+fn is_failure(signal: &Signal, focus: &Focus<'_>, viewpoint: Viewpoint<'_>) -> bool {
+    let is_watched = signal.service == focus.name_alerted()
+        && viewpoint.metrics.contains(&signal.shift.name)
+        && (signal.kind != SignalKind::Traffic || focus.failure.is_none());
+    is_watched || focus.failure.is_some_and(|failure| std::ptr::eq(failure, signal))
 }
 
 /// `None` if it did not move enough, or if it only describes a failure, as a service's own errors do.
@@ -156,24 +182,10 @@ fn classify(signal: &Signal, is_seen: bool) -> Option<Class> {
 pub(super) fn describe(movement: &Movement<'_>) -> Answer {
     let Movement { row, signal, .. } = movement;
     let mut answer = quote_signal(signal, &row.name);
-    if let Some(filled) = find_filling(signal)
-        && let Some(began) = signal.shift.began.filter(|began| *began < filled)
-        && let Some(sentence) = answer.sentences.first_mut()
-    {
-        answer.at = Some(filled);
-        sentence.detail = format!("rising since {}", signal.format_time(began));
-    }
     if movement.unlinked_from.is_some() {
         let mut sentence = Sentence::default();
         "Linked only by timing".clone_into(&mut sentence.text);
         answer.sentences.push(sentence);
     }
     answer
-}
-
-/// When it first reached its limit.
-fn find_filling(signal: &Signal) -> Option<Micros> {
-    let began = signal.shift.began.filter(|_| is_nearly_full(signal))?;
-    let mut points = signal.shift.points.iter();
-    points.find(|(at, share)| *at >= began && *share >= FULL).map(|(at, _)| *at)
 }

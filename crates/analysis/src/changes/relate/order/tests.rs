@@ -13,6 +13,8 @@ const RECORDED: &[u8] = include_bytes!(concat!(
     env!("CARGO_MANIFEST_DIR"),
     "/../../tests/samples/order/findings.json.gz"
 ));
+/// The metric of every alert.
+const WATCHED: &str = "queue_length";
 
 fn at(secs: i64) -> Micros {
     Micros::from_secs(100_000 + secs)
@@ -91,7 +93,12 @@ fn ask_since(
     let times = Times::new(windows, Some(at(0)), Some(at(120)));
     let mut labels = BTreeMap::from([("service".to_owned(), alerted.to_owned())]);
     labels.retain(|_, service| !service.is_empty());
-    let viewpoint = Viewpoint { labels: &labels, is_dismissed: &|key| key == dismissed, origin };
+    let viewpoint = Viewpoint {
+        labels: &labels,
+        metrics: &[WATCHED.to_owned()],
+        is_dismissed: &|key| key == dismissed,
+        origin,
+    };
     answer(findings, &Rows::gather(findings, times), times, viewpoint)
 }
 
@@ -111,7 +118,7 @@ fn a_release_that_fills_a_shared_cache_precedes_the_failing_services_own() {
     assert_eq!(order.changed[1].sentences, []);
     assert_eq!(order.other_changes, 0);
     assert_eq!(order.moved[0].title, "cache: Saturation 50% → 100%");
-    assert_eq!(order.moved[0].at, Some(at(-20)));
+    assert_eq!(order.moved[0].at, Some(at(-60)));
     assert_eq!(name(&order.failing), ["cart"]);
     assert_eq!(name(&order.passing_on), ["web"]);
 }
@@ -148,7 +155,7 @@ fn a_proxy_without_measured_backends_leads_to_what_failed_with_it() {
 fn what_is_late_left_over_or_unused_does_not_answer_what_moved() {
     let mut left_over = rise("cache", Saturation, -60);
     left_over.is_left_over = true;
-    for signal in [rise("cache", Saturation, 90), left_over, rise("mail", Saturation, -60)] {
+    for signal in [rise("cache", Saturation, 30), left_over, rise("mail", Saturation, -60)] {
         let mut findings = fill_cache();
         findings.signals.pop();
         findings.signals.push(signal);
@@ -167,6 +174,39 @@ fn calls_that_slow_down_after_their_caller_ran_out_did_not_move_first() {
     };
     assert_eq!(name(&list_moved(20)), ["cart"]);
     assert_eq!(name(&list_moved(-10)), ["cache", "cart"]);
+}
+
+#[test]
+fn a_probe_moved_first_only_if_the_failing_service_uses_its_target() {
+    for (target, expected) in [("shop.example", &[][..]), ("cart", &[]), ("cache", &["cache"])] {
+        let mut probe = rise(target, SignalKind::Down, -10);
+        probe.is_probe = true;
+        let mut findings = fill_cache();
+        findings.signals.pop();
+        findings.signals.push(probe);
+        assert_eq!(name(&ask(&findings, "web", "none").moved), expected, "{target}");
+    }
+}
+
+/// The queue of `broker` pages, and no calls are measured.
+fn ask_about_queue(other: Signal) -> OrderOfEvents {
+    let mut queue = rise("broker", Gauge, 0);
+    queue.shift.name = WATCHED.to_owned();
+    ask(&Findings { signals: vec![queue, other], ..fill_cache() }, "broker", "none")
+}
+
+#[test]
+fn a_worker_that_got_busy_earlier_moved_first_and_the_alerts_own_metric_did_not() {
+    let list_moved = |secs| ask_about_queue(rise("copier", SignalKind::Cpu, secs)).moved;
+    assert_eq!(name(&list_moved(-60)), ["copier"]);
+    assert_eq!(list_moved(0), []);
+}
+
+#[test]
+fn without_measured_calls_a_service_that_began_to_fail_at_the_same_time_is_named() {
+    let list_failing = |secs| ask_about_queue(rise("mail", Errors, secs)).failing;
+    assert_eq!(name(&list_failing(15)), ["mail"]);
+    assert_eq!(list_failing(120), []);
 }
 
 #[test]
@@ -268,7 +308,8 @@ fn replay(recorded: Recorded) -> OrderOfEvents {
     let findings =
         Findings { signals, events, patterns, new_lines: Vec::new(), instances, has_series: true };
     let times = Times::new(windows, None, Some(alert));
-    let viewpoint = Viewpoint { labels: &labels, is_dismissed: &|_| false, origin: None };
+    let viewpoint =
+        Viewpoint { labels: &labels, metrics: &[], is_dismissed: &|_| false, origin: None };
     answer(&findings, &Rows::gather(&findings, times), times, viewpoint)
 }
 
