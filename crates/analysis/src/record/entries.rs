@@ -117,7 +117,7 @@ impl<'a> EntryReader<'a> {
 
     /// Returns the line's own time, or the reason why the line belongs to no entry.
     pub fn read_line(&mut self, line: &Line<'_>) -> Result<Option<Micros>, &'static str> {
-        if let Some(rows) = self.rows.as_mut().filter(|_| !line.is_framing()) {
+        if let Some(rows) = &mut self.rows {
             let Some(record) = rows.read(line.number, line.text)? else { return Ok(None) };
             return self.read_row(&line.with_text(record.number, &record.text));
         }

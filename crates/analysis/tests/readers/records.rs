@@ -67,6 +67,7 @@ fn each_row_of_a_log_in_csv_is_one_entry() {
         export.replace(',', ";"),
         export.replace('\n', "\r\n"),
         export.replace("timestamp,message", "Letters\n\nDate,Content"),
+        format!("```csv\n{export}```\n"),
         export.clone(),
     ] {
         assert_eq!(list_lines(&text).len(), 4, "{text}");
