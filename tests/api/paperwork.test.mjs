@@ -39,7 +39,7 @@ test("an impact starts no hypothesis, and ends whichever explanation leads", asy
   assert.match(await readPage("/post-mortem?profile=customer"), new RegExp(`What happened.{0,200}${IMPACT}`, "s"));
 
   await record("cause", "The release is slow.");
-  await send("rule-out", { hypothesis: "H-1", refuted_by: "E-2", why: REASON });
+  await send("rule-out-hypothesis", { hypothesis: "H-1", refuted_by: "E-2", why: REASON });
   await record("cause", "The pool is empty.");
   assert.match(await readText("/hypotheses"), new RegExp(`The pool is empty.*Impact.*${IMPACT}.*The release is slow`, "s"));
   assert.match(await readReport(), /Explained in 2 steps/);
@@ -83,7 +83,7 @@ test("a retraction flags only what is still open, and a hypothesis again once it
   await record("cause", "The release is slow.", { "meaning[hypothesis]": "A bad release" });
   await send("add-action", { text: "Restart, because of F-1.", status: "done" });
   await call("/actions", { text: "Roll back, because of F-1." });
-  await send("rule-out", { hypothesis: "H-1", refuted_by: "E-2", why: REASON });
+  await send("rule-out-hypothesis", { hypothesis: "H-1", refuted_by: "E-2", why: REASON });
   const { dependents } = await call("/retractions", { claim: "F-1", reason: REASON });
   assert.deepEqual(dependents.map(({ id }) => id), ["A-2"]);
   await call("/retractions", { claim: "F-2", reason: "It was another release." });
@@ -93,7 +93,7 @@ test("a retraction flags only what is still open, and a hypothesis again once it
 test("a status is out of date once another hypothesis leads", async () => {
   const { call, record, readText } = await open("Overtaken");
   await record("cause", "The release is slow.");
-  await call("/note", { section: "status", text: "Leading hypothesis: The release is slow (H-1)." });
+  await call("/note", { section: "summary", text: "Leading hypothesis: The release is slow (H-1)." });
   assert.doesNotMatch(await readText(""), /Out of date/);
   for (const text of ["Requests wait.", "No connection is free."]) await record("supports", text, { "meaning[hypothesis]": "The pool is empty." });
   assert.match(await readText(""), /Out of date: H-2 was in the lead/);

@@ -318,7 +318,7 @@ const writes = [
   ["amend-finding", { finding: addFinding, text: "One disk is slow, see E-2.", why: "slip" }, CONTRIBUTORS],
   ["mend-finding", { finding: addFinding, by: "a commit" }, CONTRIBUTORS],
   ["check-mend", { finding: addFixedFinding, holds: "true", why }, CONTRIBUTORS],
-  ["rule-out", { hypothesis: addHypothesis, refuted_by: "E-2", why }, CONTRIBUTORS],
+  ["rule-out-hypothesis", { hypothesis: addHypothesis, refuted_by: "E-2", why }, CONTRIBUTORS],
   ["retract-and-rule-out", { claim: addFinding, killed_by: "E-1", why, "hypotheses[0]": addHypothesis }, CONTRIBUTORS],
   ["retract-claim", { claim: addFinding, killed_by: "E-1", why }, CONTRIBUTORS],
   ["save-trap", { retraction: "R-1", kind: "prometheus", pattern: run.text, warning: text }, CONTRIBUTORS],

@@ -15,7 +15,7 @@ use {
 
 /// Records `why` as a finding that cites `refuted_by` and rules out the hypothesis. If only findings
 /// refute it, `why` may be blank, and they rule it out themselves.
-#[server(prefix = "/rpc", endpoint = "rule-out")]
+#[server(prefix = "/rpc", endpoint = "rule-out-hypothesis")]
 pub async fn rule_out_hypothesis(
     slug: Slug,
     command_id: CommandId,
