@@ -166,7 +166,7 @@ test("the first citation is the proof, even if another has the claim's words", a
   const incident = await openCase(room, token, "logs");
   const rule = await incident.paste("summary: Certificate expires within 20 days");
   const proof = await incident.prove(`The certificate expires, and no rule notices (${rule}).`, await incident.paste("LIFETIME=90"));
-  assert.deepEqual(listFenced(proof), ["LIFETIME=90"]);
+  assert.deepEqual(listFenced(proof), ["1: LIFETIME=90"]);
   assert.doesNotMatch(proof, /20 days/);
 });
 
