@@ -54,7 +54,7 @@ test("a restart gets no credit for the rollback after it, and every surface agre
   assert.deepEqual((await agent.call("get_item", { id: "A-1" })).effect, restart);
   assert.equal((await agent.refuse("propose_action", { text: "Restart", done_at: iso(RESTART) })).status, 403);
   await agent.client.close();
-  assert.match(await postMortem(), /id="resolution".*Roll back.*Measured: recovered[^]*Timeline[^]*Restart.*Measured: no effect/);
+  assert.match(await postMortem(), /id="resolution".*Roll back[^]*Measured: recovered[^]*Timeline[^]*Restart.*Measured: no effect/);
   const appendix = await (await room.ada.get(`/i/${slug}/post-mortem.html?appendices=actions`)).text();
   for (const { summary, change } of [restart, rollback]) assert.ok(appendix.includes(summary) && appendix.includes(change), summary);
 });

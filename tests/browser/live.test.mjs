@@ -97,7 +97,7 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   const report = await call("/exports/post-mortem?format=markdown");
   assert.match(report, /in 2 periods/);
   assert.match(report, /## Fix\n\nRoll back again.*Not confirmed.*Measured: recovered.*The timeline has 2 other actions/s);
-  assert.match(report, /\| Roll back to 1\.0\.0.*Measured: recovered for a time/);
-  assert.match(report, /\| Clear the cache.*Measured: no effect/);
+  assert.match(report, /· Roll back to 1\.0\.0.*Measured: recovered for a time/);
+  assert.match(report, /· Clear the cache.*Measured: no effect/);
   assert.deepEqual(complaints, []);
 });

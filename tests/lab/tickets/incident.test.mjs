@@ -146,7 +146,7 @@ test("a responder gets from the alert to a short post-mortem in few actions", as
   for (const text of [CONCLUSION, STEPS.cause, STEPS.effect, "pbkdf2Sync"]) assert.equal(body.split(text).length - 1, 1, `${text} in ${body}`);
   for (const text of Object.values(STEPS)) assert.ok((await read("#proof")).includes(text), text);
   assert.ok((await read("#trigger")).includes(STEPS.trigger));
-  assert.doesNotMatch(body, /Not confirmed|No evidence/);
+  assert.doesNotMatch(body.replace(await read("#resolution"), ""), /Not confirmed|No evidence/);
   assert.match(await read("#root-cause"), /has not passed a test/);
   assert.equal(await file.locator("#proof .report-steps > li").count(), 4);
   for (const [hypothesis, reason] of ALTERNATIVES) assert.match(await read("#ruled-out"), new RegExp(`${hypothesis}[^]*${reason}`));
@@ -157,7 +157,7 @@ test("a responder gets from the alert to a short post-mortem in few actions", as
   assert.match(await read("#proof"), /like it[^]*aborted due to timeout/);
   assert.doesNotMatch(await read("#proof"), /All logs/);
   // The recording ends before the rule has been clear for long enough.
-  assert.match(await read("#resolution"), /pricing 3\.5\.1 deployed, replacing.*3\.5\.0.*Measured: improved so far/);
+  assert.match(await read("#resolution"), /pricing 3\.5\.1 deployed, replacing.*3\.5\.0[^]*Not confirmed[^]*Measured: improved so far/);
   assert.match(await read("#timeline"), /pricing 3\.5\.1 deployed[^]*[\d.]+% → [^]*Means/);
 });
 

@@ -41,7 +41,8 @@ fn choose_alert_chart(state: &State) -> Option<EvidenceId> {
     })
 }
 
-/// The results of the symptom that cover most of the impact. Empty if the effect of the fix does too.
+/// The results that cover most of the impact and show the symptom or an action's metric, the fullest
+/// first. Empty if the effect of the fix covers most of it too.
 fn list_spanning_results(state: &State) -> Vec<EvidenceId> {
     let Some(span) = find_impact_span(state) else { return Vec::new() };
     let covers_most = |id: &EvidenceId| 2 * measure_overlap(state, *id, span) > span.secs();
@@ -49,7 +50,16 @@ fn list_spanning_results(state: &State) -> Vec<EvidenceId> {
     if effect.is_some_and(|(_, before, _)| covers_most(&before.evidence)) {
         return Vec::new();
     }
-    symptom_results(state).into_iter().filter(covers_most).collect()
+    let is_measured = |id: &EvidenceId| {
+        let query = state.find_run(*id).map(|run| run.query.ask.text());
+        let mut metrics = measured_actions(state).filter_map(|action| action.expects.as_ref());
+        metrics.any(|(_, metric)| Some(metric.ask.text()) == query)
+    };
+    let mut results = symptom_results(state);
+    results.extend(state.evidence.keys().copied().filter(is_measured));
+    results.retain(covers_most);
+    results.sort_by_key(|id| -measure_overlap(state, *id, span));
+    results
 }
 
 /// In seconds. It is not positive if the query of `id` lies outside `time`.

@@ -1,0 +1,109 @@
+// A person names the fix and the periods of impact, and the report has one title.
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { fileURLToPath } from "node:url";
+import { FAULT, toTime } from "../support/alerts.mjs";
+import { openRecurring } from "../support/recurring.mjs";
+import { buildAlert, startRelatedSite } from "../support/related.mjs";
+import { succeed } from "../support/released.mjs";
+
+const HOUR = 3600;
+const site = await startRelatedSite({ after }, "", { firstLook: false });
+
+function connect(slug) {
+  const call = (path, body) => site.ada.call(`/incidents/${slug}${path}`, body);
+  const read = async (path) => (await site.room.ada.get(`/i/${slug}${path}`)).text();
+  const loadReport = () => call("/exports/post-mortem?format=markdown");
+  return {
+    call,
+    read,
+    loadReport,
+    send: (name, fields) => site.room.ada.send(name, { slug, ...fields }),
+    loadFix: async () => findFix(await loadReport()),
+    async listBoxes(name) {
+      const inputs = (await read("?dialog=resolve")).match(/<input [^>]*>/g).filter((input) => input.includes(`answers[${name}]`));
+      return inputs.map((input) => ({ value: input.match(/value="(.*?)"/)[1], isChecked: input.includes(" checked") }));
+    },
+  };
+}
+
+const findFix = (report) => report.match(/## Fix\n\n(.*?)\n#/s)?.[1] ?? "";
+const openIncident = async (name) => connect(await site.open(name, buildAlert(name)));
+
+test("the failed attempts of a three-day incident are on its timeline, and are not its fix", async () => {
+  succeed(["import", fileURLToPath(new URL("../samples/inputs/three-day-incident.json", import.meta.url)), "--data", site.room.data]);
+  const { loadReport, read } = connect("service-directory-is-slow");
+  const report = await loadReport();
+  assert.match(report, /^# Two faults in the service directory/);
+  assert.match(findFix(report), /^Kept dir-1 and dir-2 from staying leader.*Not confirmed/);
+  for (const attempt of ["Blocked all clients", "Slowed health checks", "Forced an election"]) {
+    assert.ok(!findFix(report).includes(attempt), attempt);
+    assert.match(report, new RegExp(`· ${attempt}.*helped for a time`));
+  }
+  assert.match(await read(""), /class="chain-role">.{0,200}>9 Dec /);
+  assert.match(report, /## Key chart\n\n.*Directory write/);
+});
+
+test("the named fix replaces the draft until the investigation resumes", async () => {
+  const { call, send, loadFix } = await openIncident("Named");
+  await call("/actions", { text: "Drain the queue", done_at: toTime(FAULT + 600) });
+  await call("/actions", { text: "Tell support", done_at: toTime(FAULT + 900) });
+  const resolve = () => send("resolve-with-fixes", { summary: "It ended.", "answers[fixes][]": "A-1" });
+  await resolve();
+  assert.match(await loadFix(), /^Drain the queue.*The timeline has 1 other action\./s);
+  assert.doesNotMatch(await loadFix(), /Not confirmed|Tell support/);
+
+  await send("change-state", { state: "investigating", why: "It is back." });
+  assert.equal(await loadFix(), "");
+  await resolve();
+  assert.match(await loadFix(), /^Drain the queue/);
+  await send("name-fixes", { "answers[lists_actions]": "true" });
+  assert.match(await loadFix(), /^No recorded action/);
+});
+
+test("the chosen episodes become the periods of impact", async () => {
+  const episodes = [0, 1, 2].map((hour) => [FAULT + hour * HOUR, FAULT + hour * HOUR + 600]);
+  const { send, listBoxes, loadReport } = connect(await openRecurring(site.ada, "Waves", episodes));
+  const [first, , last] = await listBoxes("periods");
+  await send("resolve-with-fixes", { summary: "It ended.", "answers[records_periods]": "true", "answers[periods][0]": first.value, "answers[periods][1]": last.value });
+  assert.match(await loadReport(), /about 20 min in 2 periods/);
+  assert.deepEqual((await listBoxes("periods")).map(({ isChecked }) => isChecked), [true, false, true]);
+});
+
+test("a wrong answer resolves nothing, and an episode that goes on is not offered", async () => {
+  const { call, send, listBoxes } = await openIncident("Refused");
+  await call("/actions", { text: "Add disks" });
+  const choose = (start, end) => ({ "answers[records_periods]": "true", "answers[periods][]": `${toTime(start)}/${toTime(end)}` });
+  for (const [answers, reason] of [
+    [{ "answers[fixes][]": "A-1" }, /not recorded as done/],
+    [{ "answers[fixes][]": "H-1" }, /only an action/],
+    [choose(FAULT, FAULT - HOUR), /not valid/],
+    [choose(FAULT, Date.now() / 1000 + HOUR), /in the future/],
+  ]) {
+    await assert.rejects(send("resolve-with-fixes", { summary: "It ended.", ...answers }), reason);
+  }
+  assert.equal((await call("")).status, "investigating");
+  assert.deepEqual(await listBoxes("periods"), []);
+});
+
+test("a second root cause is offered the report's title, which then names neither cause", async () => {
+  const { call, send, read, loadReport } = await openIncident("Twice");
+  const title = "Two faults stopped the mail";
+  const addCause = (text) => call("/findings", { stream: "metrics", text, evidence: ["E-1"], meaning: "cause", hypothesis: "new" });
+  await addCause("The queue is full.");
+  await addCause("The disk is slow.");
+  await send("mark-root-cause", { hypothesis: "H-1", conclusion: "The queue filled up.", title });
+  assert.ok((await read("?dialog=root-cause&item=H-2")).includes(`value="${title}"`));
+  await send("mark-root-cause", { hypothesis: "H-2", conclusion: "The disk slowed down.", title });
+  assert.ok((await loadReport()).startsWith(`# ${title}`));
+  assert.ok(!JSON.stringify([await call("/items/H-1"), await call("/items/H-2")]).includes(title));
+});
+
+test("a trigger that is dated after the impact is pointed out", async () => {
+  const { call, send, loadReport } = await openIncident("Late");
+  await send("edit-incident", { title: "Late", onset: toTime(FAULT) });
+  await call("/findings", { stream: "metrics", text: "The release went out.", evidence: ["E-1"], meaning: "trigger", hypothesis: "new" });
+  await send("mark-root-cause", { hypothesis: "H-1", conclusion: "The release broke it.", trigger_at: toTime(FAULT + 120) });
+  assert.match(await loadReport(), /The trigger is dated 2 min after the impact began/);
+});
