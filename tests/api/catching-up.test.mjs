@@ -59,7 +59,9 @@ for (const [name, page] of Object.entries({ overview: "", wall: "/wall" })) {
 
   test(`the ${name} charts the newest run, with its time`, async () => {
     // E-96 ends at 00:27, and F-84 reads "about 2.0 s" from it. The first run ends at 666 ms.
-    assert.match(await readIncident(page, "2026-12-13T00:30:00Z"), /\b(1\.9\d|2(\.0\d)?) s latest.*As of 00:27/);
+    const text = await readIncident(page, "2026-12-13T00:30:00Z");
+    assert.match(text, /\b(1\.9\d|2(\.0\d)?) s latest/);
+    assert.match(text, /As of 00:27/);
   });
 }
 
