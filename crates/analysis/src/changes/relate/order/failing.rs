@@ -276,7 +276,7 @@ pub(super) fn describe(focus: &Focus<'_>, viewpoint: Viewpoint<'_>) -> Option<An
     if !viewpoint.shows_row(row) {
         return None;
     }
-    let error = find_error(row).map(|error| quote_pattern(error, row));
+    let error = find_error(row).map(|error| quote_pattern(error.lead, error.began, row));
     let Some(signal) = failure else { return error };
     let mut answer = quote_signal(signal, &row.name);
     let logged = error.as_ref().and_then(|error| error.at);

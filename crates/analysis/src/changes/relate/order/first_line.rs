@@ -6,11 +6,11 @@
 
 use super::Viewpoint;
 use super::failing::Focus;
+use super::line::quote_pattern;
 use super::links::CLOCK_SECS;
 use crate::changes::find::logs::{find_service, is_new};
 use crate::changes::relate::services::Findings;
 use crate::changes::relate::services::row::{Row, Rows};
-use crate::changes::word::log_sentence;
 use api::changes::{Answer, OrderOfEvents, PatternLead, SignalKind};
 use api::explore::{PatternRow, Severity};
 use evidence::time::Micros;
@@ -83,13 +83,8 @@ pub(super) fn find(
     let Candidate { lead, service, first } = candidates
         .iter()
         .min_by_key(|candidate| (candidate.service != focus.row.name, candidate.first))?;
-    let mut answer = Answer::default();
-    answer.key.clone_from(&lead.key);
-    answer.service.clone_from(service);
-    answer.at = Some(*first);
+    let mut answer = quote_pattern(lead, Some(*first), rows.get(service)?);
     answer.is_sampled = lead.pattern.current.is_estimate;
-    answer.title = format!("{service} logs a new line");
-    answer.sentences.push(log_sentence::describe(lead, focus.row.times.windows.incident));
     Some(answer)
 }
 

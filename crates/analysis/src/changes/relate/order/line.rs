@@ -4,10 +4,11 @@
 //! nothing beyond what was measured.
 
 use super::failing::SAME_TIME_SECS;
-use crate::changes::relate::services::row::{Pattern, Row};
+use crate::changes::relate::services::row::Row;
 use crate::changes::relate::services::sentences::describe_signal;
 use crate::changes::word::log_sentence;
-use api::changes::{Answer, EventKind, OrderOfEvents, Signal, SignalKind};
+use api::changes::{Answer, EventKind, OrderOfEvents, PatternLead, Signal, SignalKind};
+use evidence::time::Micros;
 
 /// An answer that has the signal as its key, its time, its title, its sentence and its chart.
 pub(super) fn quote_signal(signal: &Signal, service: &str) -> Answer {
@@ -30,13 +31,13 @@ pub(super) fn quote_signal(signal: &Signal, service: &str) -> Answer {
 }
 
 /// Only the sentence quotes the log, because a title is also posted to the chat.
-pub(super) fn quote_pattern(pattern: &Pattern<'_>, row: &Row<'_>) -> Answer {
+pub(super) fn quote_pattern(lead: &PatternLead, began: Option<Micros>, row: &Row<'_>) -> Answer {
     let mut answer = Answer::default();
-    answer.key.clone_from(&pattern.lead.key);
+    answer.key.clone_from(&lead.key);
     answer.service.clone_from(&row.name);
-    answer.at = pattern.began;
+    answer.at = began;
     answer.title = format!("{}: Logs", row.name);
-    answer.sentences.push(log_sentence::describe(pattern.lead, row.times.windows.incident));
+    answer.sentences.push(log_sentence::describe(lead, row.times.windows.incident));
     answer
 }
 
@@ -105,7 +106,6 @@ fn is_same_outage(change: &Answer, measured: &Answer) -> bool {
 mod tests {
     use super::*;
     use api::changes::{Event, MetricShift};
-    use evidence::time::Micros;
 
     fn measure(kind: SignalKind, title: &str) -> Signal {
         let shift = MetricShift {
