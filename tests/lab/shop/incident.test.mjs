@@ -77,7 +77,7 @@ test("an alert leads to the cause, a measured rollback and a post-mortem", { tim
     await commander.call("/status", { status: "resolved" });
     const document = await commander.call("/exports/post-mortem");
     assert.match(document, /· Restart the gateway.*Measured: no effect/);
-    assert.match(document, /## Fix\n\nRoll checkout back to 1\.2\.0.*Measured: recovered/);
+    assert.match(document, /## Fix\n\nRoll checkout back to 1\.2\.0.*Not confirmed.*\n\nMeasured: recovered/);
     for (const text of ["GatewayErrorRateHigh", "All 16 checkout connections", "rejected 16 coupons", "checkout-1 logged"]) assert.ok(document.includes(text), text);
   });
 });

@@ -19,6 +19,8 @@ use ledger::state::{LifecycleChange, Stamp, State};
 
 /// An alert can fire on its first failing sample, and the start of an outage shows only after several.
 const RELAPSE_SECS: i64 = 30;
+/// On a chart of days of earlier periods, some minutes of normal time at each end would not show.
+const MARGIN_PERCENT: i64 = 10;
 const FURTHER_ONSET_TEXT: &str =
     "The alert's metric began to fail again, as estimated from its chart";
 
@@ -123,7 +125,8 @@ fn find_recovery(outages: &[Episode], resolved: Micros) -> Option<Micros> {
 fn choose_window(state: &State, now: Micros) -> Window {
     let began = incident_start(state);
     let first = state.list_chosen_periods().first().map_or(began, |first| first.start.min(began));
-    let start = first.plus_secs(-BASELINE_SECS);
+    let margin_secs = (began.secs() - first.secs()) * MARGIN_PERCENT / 100;
+    let start = first.plus_secs(-BASELINE_SECS - margin_secs);
     if now < began.plus_secs(MAX_ONGOING_SECS) && !state.is_about_past_alert() {
         return Window { start, end: now };
     }
@@ -131,7 +134,7 @@ fn choose_window(state: &State, now: Micros) -> Window {
     let ends = list_impact_periods(state).into_iter().filter_map(|period| period.ended);
     let actions = state.actions.values().filter_map(|action| Some(action.done.as_ref()?.at));
     let last = changes.chain(ends).chain(actions).fold(began, Micros::max);
-    Window { start, end: last.plus_secs(AFTERMATH_SECS).min(now) }
+    Window { start, end: last.plus_secs(AFTERMATH_SECS + margin_secs).min(now) }
 }
 
 /// The outage behind an alert that fired again.
