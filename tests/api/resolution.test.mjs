@@ -90,7 +90,7 @@ test("a wrong answer resolves nothing, and an episode that goes on is not offere
 test("a second root cause is offered the report's title, which then names neither cause", async () => {
   const { call, send, read, loadReport } = await openIncident("Twice");
   const title = "Two faults stopped the mail";
-  const addCause = (text) => call("/findings", { stream: "metrics", text, evidence: ["E-1"], meaning: "cause", hypothesis: "new" });
+  const addCause = (text) => call("/findings", { stream: "metrics", text, evidence: ["E-1"], meaning: "cause", hypothesis: text });
   await addCause("The queue is full.");
   await addCause("The disk is slow.");
   await send("mark-root-cause", { hypothesis: "H-1", conclusion: "The queue filled up.", title });
@@ -103,7 +103,7 @@ test("a second root cause is offered the report's title, which then names neithe
 test("a trigger that is dated after the impact is pointed out", async () => {
   const { call, send, loadReport } = await openIncident("Late");
   await send("edit-incident", { title: "Late", onset: toTime(FAULT) });
-  await call("/findings", { stream: "metrics", text: "The release went out.", evidence: ["E-1"], meaning: "trigger", hypothesis: "new" });
+  await call("/findings", { stream: "metrics", text: "The release went out.", evidence: ["E-1"], meaning: "trigger" });
   await send("mark-root-cause", { hypothesis: "H-1", conclusion: "The release broke it.", trigger_at: toTime(FAULT + 120) });
   assert.match(await loadReport(), /The trigger is dated 2 min after the impact began/);
 });
