@@ -71,6 +71,7 @@ test("after a conclusion, the draft has the Impact step, and says only that the 
   await send("add-paste", { stream: "prometheus", title: "Queue", text: "no consumer" });
   await api.call("/hypotheses", { text: "A certificate expired.", tests: [{ stream: "prometheus", refuted_if: "It is valid." }] });
   await api.call("/findings", { stream: "prometheus", text: "Confirmations were not sent.", evidence: ["E-1"], meaning: "impact", hypothesis: "H-1" });
+  await api.call("/findings", { stream: "prometheus", text: "The broker refuses it.", evidence: ["E-1"], meaning: "supports", hypothesis: "H-1" });
   await send("mark-root-cause", { hypothesis: "H-1", conclusion: "A certificate expired." });
   const { text } = (await preview("profile=customer")).customer_draft;
   assert.match(text, /^## What happened\nConfirmations were not sent[^]*we have identified the cause\./);
