@@ -34,6 +34,10 @@ export async function renderRichText(source) {
  */
 function spellOutLayout(copy) {
   for (const line of copy.querySelectorAll(LINES)) if (line.previousSibling) line.before(create("br"));
+  for (const quote of copy.querySelectorAll("blockquote")) {
+    // Setting `innerText` turns each line break into an element.
+    if (quote.matches(".proof-reported > *")) quote.innerText = quote.textContent ?? "";
+  }
   for (const tag of copy.querySelectorAll(".tag")) tag.replaceChildren("(", ...tag.childNodes, ")");
   for (const code of copy.querySelectorAll(".proof-code")) code.replaceWith(create("pre", ...[...code.children].map(renderCodeLine)));
   for (const steps of copy.querySelectorAll(".report-steps")) steps.replaceWith(...[...steps.children].map(renderStep));
