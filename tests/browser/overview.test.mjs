@@ -21,7 +21,7 @@ const RECORDS = {
   "connection-leak": {
     shown: ["705 requests to place or list orders failed", "checkout 1.3.0 leaks a database connection", "checkout 1.3.0 deployed", "release a fix", "Have PostgreSQL end"],
     charts: ["E-8", "E-4"],
-    proof: ["+ 46:   await conn.query('BEGIN');", "16 checkout backends idle in transaction", "coupon rejected host.name=checkout-1"],
+    proof: ["+ 46:   await conn.query('BEGIN');", "16 checkout backends idle in transaction", "| **checkout-2** | **1.3.0** | **8** |"],
   },
   "slow-tenant": {
     shown: ["166 searches of one tenant", "A tenant switched to live stock", "Tenant outdoor saves its settings", "Fetch stock levels in one batch", "deploy gateway 1.3.0 again"],

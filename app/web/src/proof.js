@@ -44,6 +44,8 @@ function follow(form, preview, signal) {
   if (card) form.addEventListener("formdata", ({ formData }) => formData.set(VIEW_FIELD, JSON.stringify(readView(card, String(formData.get("evidence"))))), { signal });
   // Citing a line and opening another tab of a result change fields without an input event.
   for (const type of ["input", "click", "focusin", "reset", VIEW_EVENT]) (card ?? form).addEventListener(type, schedule, { signal });
+  // Scrolling only while somebody types moves no button from under the pointer.
+  if (card) form.addEventListener("input", (event) => event instanceof InputEvent && preview.scrollIntoView({ block: "nearest" }), { signal });
   schedule();
 }
 

@@ -30,7 +30,10 @@ pub(super) fn change_proof(request: &DialogRequest<'_>) -> Option<Dialog> {
         let hint =
             "As in a citation, such as 4-9, 12. Leave it empty for the cited or matching lines.";
         let value = format_ranges(&saved.lines);
-        view! { <TextField name="proof[lines]" label="Lines" value hint/> }
+        let shown = claim.apply_view().evidence;
+        let placeholder =
+            shown.first().map(|cited| format_ranges(&cited.lines)).unwrap_or_default();
+        view! { <TextField name="proof[lines]" label="Lines" value placeholder hint/> }
     });
     let ProofView { title, is_alone, is_hidden, .. } = saved;
     let has_picked_lines = claim.evidence.iter().any(|cited| !cited.lines.is_empty());

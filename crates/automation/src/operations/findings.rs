@@ -52,7 +52,7 @@ struct RecordFinding {
     text: String,
     /// The fact in up to ten words.
     title: Option<String>,
-    /// Evidence IDs, such as E-3.
+    /// IDs such as E-3. Reports show the first.
     #[serde(deserialize_with = "deserialize_evidence")]
     #[schema(value_type = Vec<String>)]
     evidence: Vec<EvidenceId>,

@@ -66,7 +66,8 @@ impl Engine {
         };
         let query = strip_zero_fill(run.query.ask.text());
         let name = match self.look_up_title(query) {
-            Some(name) => Some(name),
+            // The query's filters follow in brackets, and an axis has no room for them.
+            Some(name) => name.split(" (").next().map(str::to_owned),
             None if !options.hides_queries => find_card_title(record),
             None if state.list_alert_charts().contains(&record.id) => name_lone_metric(query),
             None => None,
