@@ -4,7 +4,9 @@ use super::fetch::report::Report;
 use crate::proofs::{Shift, Wording, build_proof_table, report_no_match, tabulate_shifts};
 use api::changes::Event;
 use evidence::display::format_count;
-use ledger::proof::{CitedEvidence, Proof, ProofContent, TableRow};
+use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent, TableRow};
+use ledger::state::State;
+use ledger::text::cited_lines;
 
 const TITLE: &str = "What changed";
 
@@ -54,6 +56,32 @@ pub(super) fn prove(report: &Report, wording: &Wording, cited: &CitedEvidence) -
         None if report.is_empty() => None,
         None => Some(report_no_match(cited.id, TITLE, format_count(report.checked, "metric"))),
     }
+}
+
+/// The sentence offered for a service cites its measurements and its last change. An author who wrote
+/// their own without that change does not blame it, so only the measurements are left.
+pub(super) fn drop_offered_changes(
+    report: &Report,
+    state: &State,
+    claim: &Claim,
+    cited: &CitedEvidence,
+) -> CitedEvidence {
+    let finding = claim.finding.and_then(|id| state.findings.get(&id));
+    let view = claim.find_view_of(cited.id).filter(|view| view.lines.is_empty());
+    let Some((finding, view)) = finding.zip(view) else { return cited.clone() };
+    let [offered, own] =
+        [&view.draft, &finding.text].map(|text| cited_lines(text, cited.id.into()));
+    let (events, _) = report.number_rows();
+    let first_event = report.list_leads().count() + 1;
+    let is_dropped = |line: &u32| {
+        let event = (*line as usize).checked_sub(first_event).and_then(|index| events.get(index));
+        offered.contains(line)
+            && !own.contains(line)
+            && event
+                .is_some_and(|event| event.after.is_empty() || !finding.text.contains(&event.after))
+    };
+    let kept: Vec<u32> = cited.lines.iter().copied().filter(|line| !is_dropped(line)).collect();
+    if kept.is_empty() { cited.clone() } else { CitedEvidence::new(cited.id, kept) }
 }
 
 impl Row<'_> {

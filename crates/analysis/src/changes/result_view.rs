@@ -32,7 +32,7 @@ impl ResultView for Report {
     ) -> Option<Proof> {
         let wording = Wording::of(store.state(), claim);
         let request = ScanRequest::from_query(&store.state().find_run(cited.id)?.query);
-        let cited = cited.clone();
+        let cited = super::proof::drop_offered_changes(&self, store.state(), claim, cited);
         let proof =
             store.compute(move || super::proof::prove(&self, &wording, &cited)).await.ok()??;
         Some(match request {
