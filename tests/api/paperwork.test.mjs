@@ -36,7 +36,7 @@ test("an impact starts no hypothesis, and ends whichever explanation leads", asy
   const { record, send, readPage, readText, readReport } = await open("Impact first");
   assert.deepEqual((await record("impact", IMPACT)).ids, ["F-1"]);
   assert.match(await readReport(), new RegExp(`Impact\\W+${IMPACT}`));
-  assert.match(await readPage("/post-mortem?profile=customer"), new RegExp(`What happened.{0,200}${IMPACT}`, "s"));
+  assert.match(await readPage("/post-mortem?for=customer"), new RegExp(`What happened.{0,200}${IMPACT}`, "s"));
 
   await record("cause", "The release is slow.");
   await send("rule-out-hypothesis", { hypothesis: "H-1", refuted_by: "E-2", why: REASON });
