@@ -44,8 +44,8 @@ pub(super) fn render(
     let logs = Fields { text: search, ..Fields::of_window(window) };
     let source =
         find(&["code.file.path", "code.filepath"]).zip(find(&["code.line.number", "code.lineno"]));
-    let place = source.map(|(path, line)| format!("{path}:{line}"));
-    let source = place.map(|place| (frames.link_briefly(&place), frames.render_caveat(&place)));
+    let frame = source.map(|(path, line)| format!("{path}:{line}"));
+    let source = frame.map(|frame| (frames.link_briefly(&frame), frames.render_caveat(&frame)));
     let root_exception = render_root_exception("", &attributes);
     let attribute = |(key, value): &(String, String)| {
         view! { <div><dt>{key.clone()}</dt><dd>{frames.render_value(value)}</dd></div> }
