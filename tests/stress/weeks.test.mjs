@@ -44,6 +44,11 @@ for (const { name, notification, page, expr, onsets, normal, cause, recurs, fixe
       const pattern = cause.kind === "deploy" ? `${cause.service}.{1,40}${cause.version}` : cause.named;
       assert.match(screen, new RegExp(pattern));
     });
+    if (name === "episodes") {
+      await context.test("the mirror moved first, and the publisher fails", () => {
+        assert.match(screen, /What moved first((?!kafka).)*mirror((?!kafka).)*Where it fails.*publisher/);
+      });
+    }
     for (const [position, fix] of [...fixes.entries()].filter(([, { real }]) => !real)) {
       await context.test(`"${fix.text}" is no plain recovery`, async () => {
         await replay.playUntil(toSecs(fix.at) + VERDICT_DELAY_SECS);
