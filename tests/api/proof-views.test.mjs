@@ -75,6 +75,20 @@ test("an editor changes and hides a proof, but not that of a published version",
   assert.equal(await read(".html?version=1"), published);
 });
 
+test("a redaction reaches what a view copied from its evidence, and unhides no other series", async () => {
+  const { send, read, readSteps } = await start();
+  await send("record-finding-with-meaning", { ...fillForm({ draft: "Velvet otter waits.", hidden_series: ["web-2"] }), evidence: "E-1 E-2" });
+  await send("publish", { profile: "internal" });
+  const readView = async () => JSON.parse(await read(".json")).records.find((record) => record.body.includes("proof_view")).body;
+  assert.match(await readView(), /Velvet/);
+  assert.match(await readSteps("version=1"), /1 other series not shown/);
+  await send("redact", { evidence: "E-2", why: "A customer." });
+  assert.doesNotMatch(await readView(), /Velvet/);
+  assert.match(await readSteps(), /1 other series not shown/);
+  await send("redact", { evidence: "E-1", why: "A customer." });
+  assert.doesNotMatch(await readView(), /web-2/);
+});
+
 test("a choice that cannot be shown is refused", async () => {
   const { prove, change, paste } = await start();
   await prove("The queue grew.", "E-1", "E-2");
@@ -99,4 +113,15 @@ test("a version whose content was not stored keeps the result that matched its s
   await writeFile(file, JSON.stringify(bundle));
   succeed(["import", file, "--data", room.data]);
   assert.match(await (await room.ada.get("/i/unstored/post-mortem.md?version=1")).text(), /timeout: 0.25/);
+});
+
+test("a chart marks a fix as presumed until a person names it", async () => {
+  const { call, send, read } = await start();
+  await send("record-finding-with-meaning", fillForm({ hidden_series: ["web-2"] }));
+  await call("/actions", { text: "Drain the queue", done_at: "2026-09-10T13:25:00Z" });
+  await send("resolve-incident", { summary: "It ended." });
+  const listMarks = async () => [...new Set((await read(".html")).match(/[\w ]*fix(?=<\/tspan>)/gi))];
+  assert.deepEqual(await listMarks(), ["Presumed fix"]);
+  await send("name-fixes", { "answers[fixes][]": "A-1" });
+  assert.deepEqual(await listMarks(), ["Fix"]);
 });

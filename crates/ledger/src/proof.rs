@@ -54,6 +54,7 @@ pub struct Claim {
     pub quoted_lines: Option<usize>,
     /// What its author saw, or what an editor of the report chose.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(serialize_with = "view::serialize_without_copies")]
     pub view: Option<Box<ProofView>>,
 }
 

@@ -11,7 +11,7 @@ use crate::text::{citations, cited_lines};
 use crate::view::steps::{claim_of_finding, claim_of_text, list_steps};
 use evidence::secrets::mask_in_place;
 use evidence::time::{Micros, Window};
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, Serializer};
 use serde_json::json;
 use std::sync::Arc;
 
@@ -54,6 +54,20 @@ impl ProofView {
     pub fn to_command(&self, owner: AnyId) -> Command {
         Command::set_attribute(Some(owner), Attribute::ProofView, json!(self).to_string())
     }
+}
+
+/// Leaves out the texts that were copied from the evidence. A published version stores its finished
+/// proofs, and must not hold what their authors chose to omit.
+pub(super) fn serialize_without_copies<S: Serializer>(
+    view: &Option<Box<ProofView>>,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    let strip = |view: &ProofView| ProofView {
+        draft: String::new(),
+        hidden_series: Vec::new(),
+        ..view.clone()
+    };
+    view.as_deref().map(strip).serialize(serializer)
 }
 
 impl Claim {

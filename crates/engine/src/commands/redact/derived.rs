@@ -2,7 +2,7 @@
 
 use analysis::changes::ScanRequest;
 use analysis::explore::{counts_patterns, find_quoted_line};
-use ledger::id::EvidenceId;
+use ledger::id::{AnyId, EvidenceId};
 use ledger::linked_runs::RunLink;
 use ledger::record::Secret;
 use ledger::state::{Evidence, Run, State};
@@ -27,6 +27,8 @@ pub(super) struct Reach {
     /// Whether a scan, a list of patterns or an analysis of a first look is affected. A dismissed
     /// lead quotes one, and does not say which.
     pub has_leads: bool,
+    /// The findings that cite an affected result. The sentence that a page offered for one may quote it.
+    pub findings: BTreeSet<AnyId>,
 }
 
 impl Reach {
@@ -77,6 +79,12 @@ impl Reach {
             }
         }
         reach.has_leads = affected.iter().any(|id| gives_leads(state, *id));
+        let is_affected = |id: AnyId| matches!(id, AnyId::EvidenceId(id) if affected.contains(&id));
+        for finding in state.findings.values() {
+            if finding.cites.iter().any(|cite| is_affected(cite.id)) {
+                reach.findings.insert(finding.id.into());
+            }
+        }
         reach.affected = affected;
         reach
     }

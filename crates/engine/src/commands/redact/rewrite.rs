@@ -8,6 +8,7 @@ use ledger::apply::Content;
 use ledger::episodes::{AlertRule, ChartLevel};
 use ledger::event::{Attribute, CitationKind, Cite, Event, Measurement};
 use ledger::id::{AnyId, EvidenceId};
+use ledger::proof::ProofView;
 use ledger::record::{REDACTED, Record, RedactionError, Secret, decode};
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -140,8 +141,26 @@ impl<'a> Rewriter<'a> {
                     None
                 }
             }
+            Event::AttributeSet { attribute: Attribute::ProofView, item, value, .. } => {
+                self.erase_view((*item)?, &serde_json::from_str(value).ok()?, record)
+            }
             _ => None,
         }
+    }
+
+    /// Nobody sees these copies, so nobody would redact them separately. The series of a chart that
+    /// is kept stay hidden.
+    fn erase_view(&self, owner: AnyId, view: &ProofView, record: &Record) -> Option<Record> {
+        let Reach { deleted, affected, findings, .. } = self.reach;
+        let evidence = view.evidence?;
+        edit(record, |body| {
+            if affected.contains(&evidence) || findings.contains(&owner) {
+                replace(body, "/value/draft", "".into());
+            }
+            if deleted.contains(&evidence) {
+                erase(body, &["/value/hidden_series"]);
+            }
+        })
     }
 }
 
