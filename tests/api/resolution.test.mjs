@@ -79,6 +79,7 @@ test("a wrong answer resolves nothing, and an episode that goes on is not offere
     [{ "answers[fixes][]": "A-1" }, /not recorded as done/],
     [{ "answers[fixes][]": "H-1" }, /only an action/],
     [choose(FAULT, FAULT - HOUR), /not valid/],
+    [choose(HOUR, FAULT), /more than a year/],
     [choose(FAULT, Date.now() / 1000 + HOUR), /in the future/],
   ]) {
     await assert.rejects(send("resolve-with-fixes", { summary: "It ended.", ...answers }), reason);

@@ -50,8 +50,8 @@ pub use effect_windows::{
 };
 pub(crate) use effect_windows::{find_competing_change, requested_windows};
 pub use feed::{Feed, feeds};
-pub use fixes::list_fixes;
-pub(crate) use fixes::{are_fixes_drafted, has_lost_hypothesis, list_done_actions};
+pub use fixes::{are_fixes_drafted, list_fixes};
+pub(crate) use fixes::{has_lost_hypothesis, list_done_actions};
 pub use impact::{
     ImpactPeriod, find_impact_span, find_onset_of, list_further_onset_events, list_impact_periods,
 };

@@ -37,8 +37,8 @@ use ledger::episodes::Episode;
 use ledger::id::EvidenceId;
 use ledger::proof::{Proof, ProofContent, ProofView};
 use ledger::rules::{
-    ImpactPeriod, KeyTimes, find_impact_span, find_key_times, incident_start, list_fixes,
-    list_impact_periods,
+    ImpactPeriod, KeyTimes, are_fixes_drafted, find_impact_span, find_key_times, incident_start,
+    list_fixes, list_impact_periods,
 };
 use ledger::state::State;
 use metrics::MetricLines;
@@ -56,6 +56,8 @@ pub struct FigureOptions {
     pub periods: Vec<ImpactPeriod>,
     /// When the last fix of each period was done, if there are several periods.
     pub fixes: Vec<Micros>,
+    /// Whether nobody has named the fix yet, which its mark then says.
+    pub is_fix_presumed: bool,
     /// The episodes to shade. Empty for a single one, which the marks already place, and for the key
     /// chart, which shades the impact.
     pub episodes: Vec<Episode>,
@@ -83,6 +85,7 @@ impl FigureOptions {
         Self {
             claim: claim.to_owned(),
             fixes: list_last_fixes(state, &periods),
+            is_fix_presumed: are_fixes_drafted(state),
             periods,
             episodes: if episodes.len() > 1 { episodes } else { Vec::new() },
             times: find_key_times(state),

@@ -5,9 +5,12 @@ use super::check::MAX_PARAGRAPH_CHARS;
 use crate::event::{Attribute, Event};
 use crate::refusal::Refusal;
 use crate::resolution::{NO_FIX, encode_period, parse_fixes, parse_periods};
+use crate::rules::incident_start;
 
 /// Bounds the size of one event. More than a thousand periods fit.
 const MAX_PERIOD_LIST_CHARS: usize = 100_000;
+/// The key chart is queried from the first period on, and no episode is found a year before the onset.
+const MAX_LEAD_SECS: i64 = 366 * 86_400;
 
 pub(super) fn name_fixes(context: &Context<'_>, value: &str) -> Result<Vec<Event>, Refusal> {
     let value = context.optional_text("the list of fixes", value, MAX_PARAGRAPH_CHARS)?;
@@ -30,6 +33,11 @@ pub(super) fn choose_periods(context: &Context<'_>, value: &str) -> Result<Vec<E
     };
     if periods.iter().any(|period| context.now < period.end) {
         return Err(context.invalid("a period of impact ends in the future", "Leave it out."));
+    }
+    let earliest = incident_start(context.state).plus_secs(-MAX_LEAD_SECS);
+    if periods.iter().any(|period| period.start < earliest) {
+        let why = "a period of impact begins more than a year before the onset";
+        return Err(context.invalid(why, "Leave it out."));
     }
     let value = Vec::from_iter(periods.into_iter().map(encode_period)).join(" ");
     Ok(record(context, Attribute::ImpactPeriods, value))

@@ -33,7 +33,7 @@ pub fn list_fixes(state: &State) -> Vec<&Action> {
 }
 
 /// Whether [`list_fixes`] is only a draft. The first edition of the report did not make that distinction.
-pub(crate) fn are_fixes_drafted(state: &State) -> bool {
+pub fn are_fixes_drafted(state: &State) -> bool {
     state.find_named_fixes().is_none() && !state.is_first_edition()
 }
 

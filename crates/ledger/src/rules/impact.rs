@@ -84,7 +84,7 @@ pub(crate) fn list_recoveries(state: &State) -> Vec<Micros> {
     })
 }
 
-pub(super) fn is_alert(state: &State, entry: &Moment) -> bool {
+pub(crate) fn is_alert(state: &State, entry: &Moment) -> bool {
     entry.kind == MomentKind::Alert || state.entry_type(entry.id) == Some(EntryType::Alert)
 }
 
@@ -103,10 +103,16 @@ fn list_times(state: &State, is_wanted: impl Fn(&Moment) -> bool) -> Vec<Micros>
 /// was resumed after its recovery.
 pub fn list_impact_periods(state: &State) -> Vec<ImpactPeriod> {
     let recorded = list_timeline_periods(state);
-    let Some(choice) = state.find_current_answer(Attribute::ImpactPeriods) else { return recorded };
-    let chosen = state.list_chosen_periods().into_iter();
+    let chosen = state.list_chosen_periods();
+    // A redaction can make the choice unreadable.
+    let choice = state.find_current_answer(Attribute::ImpactPeriods).filter(|_| !chosen.is_empty());
+    let Some(choice) = choice else { return recorded };
     let later = recorded.into_iter().filter(|period| choice.stamp.at < period.began);
-    chosen.map(|period| ImpactPeriod::new(period.start, Some(period.end))).chain(later).collect()
+    chosen
+        .iter()
+        .map(|period| ImpactPeriod::new(period.start, Some(period.end)))
+        .chain(later)
+        .collect()
 }
 
 /// The time that the key chart should show: the periods of impact and, until a person has chosen

@@ -35,6 +35,14 @@ impl TimeMark {
         }
     }
 
+    fn of_fix(x: f64, options: &FigureOptions) -> Self {
+        if options.is_fix_presumed {
+            Self { name: "Presumed fix", ..Self::of_action(x, false) }
+        } else {
+            Self::of_action(x, true)
+        }
+    }
+
     pub fn draw_rule(&self, bottom: f64) -> String {
         let Self { x, ink, .. } = self;
         format!("<line x1=\"{x:.2}%\" x2=\"{x:.2}%\" y1=\"2\" y2=\"{bottom}\" stroke=\"{ink}\"/>")
@@ -62,7 +70,7 @@ pub(super) fn list_marks(options: &FigureOptions, axis: TimeAxis) -> Vec<TimeMar
         marks.extend(mark(times.alert, "Alert", "var(--text-secondary)"));
     }
     let fixes = options.list_fix_times().into_iter().filter_map(|at| locate(Some(at)));
-    marks.extend(fixes.map(|x| TimeMark::of_action(x, true)));
+    marks.extend(fixes.map(|x| TimeMark::of_fix(x, options)));
     marks.sort_by(|one, other| one.x.total_cmp(&other.x));
     marks
 }

@@ -19,7 +19,7 @@ use ledger::event::Measurement;
 use ledger::evidence_title::title_evidence;
 use ledger::id::{ActionId, EvidenceId, LedgerId};
 use ledger::proof::{Proof, ProofContent};
-use ledger::rules::{SeriesChange, compare_series, list_fixes};
+use ledger::rules::{SeriesChange, are_fixes_drafted, compare_series, list_fixes};
 use ledger::state::{Action, State};
 use ledger::view::action_list::{
     ActionStatus, action_status, find_current_assessment, is_better_but_failing, list_doubts,
@@ -67,7 +67,7 @@ pub(crate) async fn prove_effect(
     let (verdict, tone) = judge(state, action);
     let caveat = list_caveats(state, action).join("; ");
     let mut figure = EffectFigure::new([first.window, second.window], done.at, &verdict, tone);
-    figure.is_fix = list_fixes(state).iter().any(|fix| fix.id == id);
+    figure.is_fix = !are_fixes_drafted(state) && list_fixes(state).iter().any(|fix| fix.id == id);
     figure.step_secs = first.step_secs;
     figure.caveat = &caveat;
     figure.rows = match &assessment {

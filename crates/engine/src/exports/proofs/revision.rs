@@ -16,7 +16,9 @@ use evidence::time::Micros;
 use ledger::evidence_title::title_evidence;
 use ledger::id::{ActionId, AnyId, EvidenceId};
 use ledger::proof::{CitedEvidence, Claim, ProofRequest};
-use ledger::rules::{absence_of, find_key_times, incident_start, list_fixes, list_impact_periods};
+use ledger::rules::{
+    absence_of, are_fixes_drafted, find_key_times, incident_start, list_fixes, list_impact_periods,
+};
 use ledger::state::State;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
@@ -39,7 +41,8 @@ impl<'a> Revisions<'a> {
             (episode.began, episode.stopped, episode.cleared).hash(&mut shared);
         }
         for fix in list_fixes(state) {
-            fix.done.as_ref().map(|done| done.at).hash(&mut shared);
+            (fix.id, fix.done.as_ref().map(|done| done.at), are_fixes_drafted(state))
+                .hash(&mut shared);
         }
         (incident_start(state).millis(), state.redactions.len()).hash(&mut shared);
         state.alert().map(|alert| (alert.name, alert.chart, alert.threshold)).hash(&mut shared);

@@ -2,8 +2,9 @@
 //!
 //! These are open points too. The released [`Lint`](super::Lint) cannot grow, so they are sentences.
 
+use crate::event::Attribute;
 use crate::post_mortem::summary::{describe_late_trigger, format_minute, has_lost_summary};
-use crate::rules::impact::list_recoveries;
+use crate::rules::impact::{is_alert, list_recoveries};
 use crate::rules::{ImpactPeriod, list_impact_periods};
 use crate::state::State;
 use evidence::time::Micros;
@@ -22,6 +23,7 @@ pub(crate) fn list_gaps(state: &State) -> Vec<String> {
     }
     gaps.extend(describe_late_trigger(state));
     if !state.list_chosen_periods().is_empty() {
+        gaps.extend(describe_uncounted_alert(state));
         return gaps;
     }
     let (periods, recoveries) = (list_impact_periods(state), list_recoveries(state));
@@ -37,6 +39,20 @@ pub(crate) fn list_gaps(state: &State) -> Vec<String> {
         gaps.extend(describe_early_recovery(state, *period, &recoveries));
     }
     gaps
+}
+
+/// Whoever chose the periods could not know of a later alert.
+fn describe_uncounted_alert(state: &State) -> Option<String> {
+    let chosen_at = state.find_current_answer(Attribute::ImpactPeriods)?.stamp.at;
+    let counted_until = list_impact_periods(state).last()?.ended?.max(chosen_at);
+    let alerts = state
+        .timeline_entries()
+        .filter(|entry| is_alert(state, entry) && state.retraction_of(entry.id).is_none());
+    let fired = alerts.map(|entry| entry.occurred.at).filter(|at| counted_until < *at).min()?;
+    Some(format!(
+        "The alert at {} fired after the periods of impact were chosen, so it is not counted.",
+        format_minute(state, fired)
+    ))
 }
 
 fn describe_early_recovery(

@@ -14,7 +14,8 @@ use crate::post_mortem::format::capitalize;
 use crate::post_mortem::report::KeyFigure;
 use crate::rules::impact::list_onsets;
 use crate::rules::{
-    ImpactPeriod, MilestoneTime, find_key_times, list_fixes, list_impact_periods, milestone_times,
+    ImpactPeriod, MilestoneTime, are_fixes_drafted, find_key_times, list_fixes,
+    list_impact_periods, milestone_times,
 };
 use crate::state::{Moment, State};
 use crate::text::Prose;
@@ -44,7 +45,13 @@ pub(in crate::post_mortem) fn list_durations(state: &State) -> Vec<KeyFigure> {
     let end =
         if mitigated.at.is_some() && mitigated.at != resolved.at { mitigated } else { resolved };
     let start = if impact.at.is_some() { impact } else { detection };
-    let fix_name = if periods.len() > 1 { "first fix" } else { "fix" };
+    let fix_name = if are_fixes_drafted(state) {
+        "presumed fix"
+    } else if periods.len() > 1 {
+        "first fix"
+    } else {
+        "fix"
+    };
     let fix = Point::new(fix_name, find_fix(state, &periods, detection.at.or(impact.at)));
 
     let lasted = times.impact_began.and_then(|_| measure_impact(state, &periods));

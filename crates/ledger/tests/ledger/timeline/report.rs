@@ -10,7 +10,8 @@ use ledger::event::{
 use ledger::id::{HypothesisId, MomentId};
 use ledger::post_mortem::published::restore_edition;
 use ledger::post_mortem::report::Content;
-use ledger::post_mortem::{NumberPoints, build_report, draft_for_customers};
+use ledger::post_mortem::{Appendix, NumberPoints, build_report, draft_for_customers};
+use ledger::resolution::encode_period;
 use ledger::rules::{
     ImpactPeriod, find_key_times, find_onset_of, list_fixes, list_impact_periods, milestone_times,
 };
@@ -99,7 +100,7 @@ fn resolving_does_not_say_how_long_the_impact_lasted() {
             "Impact until marked resolved: 20 min",
             "Trigger to impact: 4 min 2 s",
             "Impact to alert: 2 min 8 s",
-            "Alert to fix: 1 min 5 s"
+            "Alert to presumed fix: 1 min 5 s"
         ]
     );
 
@@ -110,10 +111,35 @@ fn resolving_does_not_say_how_long_the_impact_lasted() {
 }
 
 #[test]
+fn a_named_fix_is_no_longer_presumed() {
+    let mut fixture = rolled_back(Precision::Second);
+    fixture.execute(&person("carla"), Command::set_attribute(None, Attribute::Fixes, "A-1"));
+    assert_eq!(list_durations(&fixture)[3], "Alert to fix: 1 min 5 s");
+}
+
+#[test]
+fn an_alert_after_the_choice_of_periods_is_an_open_point() {
+    let mut fixture = rolled_back(Precision::Second);
+    let period = encode_period(Window { start: after_trigger(242), end: after_trigger(455) });
+    fixture
+        .execute(&person("carla"), Command::set_attribute(None, Attribute::ImpactPeriods, period));
+    let has_point = |fixture: &Fixture| {
+        let (appendices, numbers) = ([Appendix::OpenPoints], NumberPoints::default());
+        let report =
+            build_report(&fixture.state, &names(), Profile::Internal, &appendices, &numbers);
+        report.expect("a report").open_points.concat().contains("is not counted")
+    };
+    assert!(!has_point(&fixture));
+    fixture.advance_secs(3_600);
+    add_alert(&mut fixture, 3_000);
+    assert!(has_point(&fixture));
+}
+
+#[test]
 fn a_duration_from_a_vague_time_is_rounded() {
     let durations = list_durations(&rolled_back(Precision::About));
     assert_eq!(durations[1..3], ["Trigger to impact: about 4 min", "Impact to alert: about 2 min"]);
-    assert_eq!(durations[3], "Alert to fix: 1 min 5 s");
+    assert_eq!(durations[3], "Alert to presumed fix: 1 min 5 s");
 }
 
 #[test]
@@ -311,7 +337,7 @@ fn only_the_first_edition_drafts_a_fix_for_each_period() {
 
 #[test]
 fn an_onset_of_which_only_the_day_is_known_starts_no_duration() {
-    assert_eq!(list_durations(&rolled_back(Precision::Day)), ["Alert to fix: 1 min 5 s"]);
+    assert_eq!(list_durations(&rolled_back(Precision::Day)), ["Alert to presumed fix: 1 min 5 s"]);
 }
 
 #[test]
