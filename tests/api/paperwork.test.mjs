@@ -35,6 +35,7 @@ async function open(title, onset = "2026-09-10 02:00") {
 test("an impact starts no hypothesis, and ends whichever explanation leads", async () => {
   const { record, send, readPage, readText, readReport } = await open("Impact first");
   assert.deepEqual((await record("impact", IMPACT)).ids, ["F-1"]);
+  assert.match(await readText(""), new RegExp(`Recorded\\s*${IMPACT}`));
   assert.match(await readReport(), new RegExp(`Impact\\W+${IMPACT}`));
   assert.match(await readPage("/post-mortem?for=customer"), new RegExp(`What happened.{0,200}${IMPACT}`, "s"));
 

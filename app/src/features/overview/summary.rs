@@ -33,6 +33,7 @@ const MAX_DECISION_CHARS: usize = 320;
 const MAX_REPORT_CHARS: usize = 200;
 /// About two lines. A text that is not shown whole ends after a sentence and links to the rest.
 const MAX_START_CHARS: usize = 130;
+const IMPACT: &str = "impact";
 
 /// The summary has a box for each field that has a text or a draft, and offers to add the others.
 #[derive(Clone, Copy)]
@@ -151,7 +152,7 @@ impl Summary {
                 </header>
                 {self.render_warning(|drafts| drafts.stale.impact)}
                 {move || render_field(self.written.get().impact, MAX_REPORT_CHARS, chips)}
-                {self.offer_draft("impact", Submission::to::<WriteImpact>(), |drafts| drafts.impact, |summary| summary.impact)}
+                {self.offer_draft(IMPACT, Submission::to::<WriteImpact>(), |drafts| drafts.impact, |summary| summary.impact)}
             </div>
         }
         .into_any()
@@ -302,10 +303,12 @@ fn render_draft(
     let news = shared.min_by_key(|(_, rest)| rest.len());
     let text = Text(news.map_or_else(|| draft.to_owned(), |(_, rest)| format!("…{rest}")));
     let (name, value) = (field.replace(' ', "-"), hidden("text", draft));
+    // The impact is quoted from a finding or a step, whereas Inquest words the other drafts.
+    let origin = if field == IMPACT { "Recorded" } else { "Draft" };
     view! {
         <CommandForm action name class="summary-draft">
             {value}
-            <p><span class="badge neutral">"Draft"</span> " " {checked_inline(text, &[], chips)}</p>
+            <p><span class="badge neutral">{origin}</span> " " {checked_inline(text, &[], chips)}</p>
             <button class="button" aria-label=format!("Accept {field}")>"Accept"</button>
         </CommandForm>
     }

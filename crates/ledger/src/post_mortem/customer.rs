@@ -35,7 +35,12 @@ impl CustomerStatus {
             return Self::NotAccepted;
         };
         let impact = state.parts.get(&Part::Impact).or(state.impact.last());
-        let has_new_impact = impact.is_some_and(|impact| impact.stamp.seq > accepted.stamp.seq);
+        let has_new_impact = match impact {
+            Some(impact) => impact.stamp.seq > accepted.stamp.seq,
+            None => state
+                .list_impact_findings()
+                .any(|finding| finding.recorded.seq > accepted.stamp.seq),
+        };
         let is_resolved = state
             .incident
             .as_ref()

@@ -7,7 +7,9 @@ use ledger::command::{ActionCommand, Command, DocumentCommand, NewRefuter};
 use ledger::event::{Attribute, IncidentState, Observed, Part, Profile};
 use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId, QuestionId};
 use ledger::post_mortem::report::{Content, Report, ReportStep, VerdictRow};
-use ledger::post_mortem::{Appendix, CustomerStatus, NumberPoints, build_report};
+use ledger::post_mortem::{
+    Appendix, CustomerStatus, NumberPoints, build_report, draft_for_customers,
+};
 use ledger::proof::ProofRequest;
 use ledger::steps::{Step, StepRole};
 use ledger::view::drafts::draft_resolution;
@@ -390,4 +392,19 @@ fn a_test_that_was_not_passed_is_counted_by_its_outcome() {
     let expected = "Passed 1 test; 1 test only fits earlier evidence; 1 test has no result.";
     let report = format!("{:?}", build_internal(&fixture));
     assert!(report.contains(expected), "{report}");
+}
+
+#[test]
+fn customers_are_offered_a_new_impact_finding_until_its_basis_is_retracted() {
+    let mut fixture = investigated();
+    coordinate(&mut fixture, Command::set_attribute(None, Attribute::CustomerText, "All is well."));
+    let impact = fixture.record_finding("Uploads failed (F-1).");
+    coordinate(
+        &mut fixture,
+        Command::set_attribute(Some(impact.into()), Attribute::DescribesImpact, "true"),
+    );
+    assert_eq!(CustomerStatus::of(&fixture.state), CustomerStatus::Outdated);
+    assert!(draft_for_customers(&fixture.state).contains("Uploads failed"));
+    retract(&mut fixture, F1, EvidenceId(2));
+    assert!(!draft_for_customers(&fixture.state).contains("Uploads failed"));
 }

@@ -16,6 +16,7 @@
 
 use super::{HEADING, find_title};
 use crate::event::{Attribute, IncidentState, Occurred, Part, Precision};
+use crate::retraction_impact::RetractionImpact;
 use crate::rules::impact::list_onsets;
 use crate::rules::{
     find_dispute, find_key_times, list_impact_periods, milestone_times, root_causes, state_since,
@@ -158,15 +159,15 @@ fn describe_impact(state: &State, end: Option<End>) -> String {
 }
 
 /// The incident's Impact findings, or else the Impact step of a hypothesis. Customers are told
-/// nothing that is disputed.
+/// nothing that is disputed or rests on a retracted claim.
 fn quote_impact(state: &State) -> String {
-    let is_undisputed =
-        |text: &String| citations(text).iter().all(|(id, _)| find_dispute(state, *id).is_none());
+    let retractions = RetractionImpact::of(state);
+    let is_sound = |id| find_dispute(state, id).is_none() && retractions.for_item(id).is_none();
     let mut quotes: Vec<String> = quote_impact_findings(state).collect();
     if quotes.is_empty() {
         quotes.extend(draft_impact_statement(state));
     }
-    quotes.retain(is_undisputed);
+    quotes.retain(|text| citations(text).into_iter().all(|(id, _)| is_sound(id)));
     quotes.join(" ")
 }
 
