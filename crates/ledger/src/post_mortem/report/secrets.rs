@@ -2,7 +2,7 @@
 //! so the preview warns of them instead.
 
 use super::Report;
-use evidence::secrets::Masker;
+use evidence::secrets::{Masker, mask};
 
 impl Report {
     /// One phrase for each place, such as `a password in a URL, under “Timeline”`. None of them
@@ -19,9 +19,10 @@ impl Report {
         };
         check(&self.title, "in the title");
         for section in &self.sections {
+            check(&section.heading, "in a heading");
             let place = match section.heading.as_str() {
                 "" => "in the summary".to_owned(),
-                heading => format!("under “{heading}”"),
+                heading => format!("under “{}”", mask(heading)),
             };
             section.texts().for_each(|text| check(&text.0, &place));
         }
