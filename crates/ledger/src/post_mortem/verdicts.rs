@@ -103,7 +103,8 @@ fn describe_test(
     let outcome = test_result(state, cause, result);
     let is_repeated = observation.finding.is_some_and(|id| !quoted.insert(id));
     // Beside a bare "Passed", the observation that would have refuted the cause reads as a fact.
-    if is_repeated && !matches!(outcome, TestResult::Passed | TestResult::Consistent) {
+    let has_survived = matches!(outcome, TestResult::Passed | TestResult::Consistent);
+    if is_repeated && (!has_survived || state.is_first_edition()) {
         observation.text.clear();
     }
     if let (TestResult::Disputed, Some(dispute)) = (outcome, state.dispute(test.question)) {
