@@ -14,13 +14,13 @@ use serde::{Deserialize, Serialize};
 const MAX_TICKET_TITLE_CHARS: usize = 100;
 /// Keeps the URL within the 8 kB that trackers accept.
 const MAX_TICKET_TEXT_CHARS: usize = 600;
+/// All but the unreserved characters of RFC 3986.
+const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 
 /// A due date is stored as the start of its day, and the owner has all of that day.
 pub fn is_overdue(due: Micros, now: Micros) -> bool {
     due.plus_secs(86_400) <= now
 }
-/// All but the unreserved characters of RFC 3986.
-const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FollowUpRow {
