@@ -63,3 +63,8 @@ test("a missing or overlong file stops the server, which names it beside the con
     assert.ok(stderr.includes(`template_file names ${join(folder, file)}, which ${cause}`), stderr);
   }
 });
+
+test("the preview warns of a secret in a heading", async () => {
+  await write("## Why DB_PASSWORD=Zq81xk4Tm2 expired\nNobody renewed it.");
+  assert.match(await read("post-mortem"), /may contain a password or key, in a heading/);
+});
