@@ -85,7 +85,9 @@ test("a finding in a drawer rules out a typed hypothesis, and is confirmed there
   await drawer.getByRole("textbox", { name: "Finding" }).fill("The network was idle.");
   const picked = drawer.getByRole("combobox", { name: "Hypothesis" }).locator(":checked");
   await drawer.getByLabel("Meaning").selectOption("effect");
-  assert.match(await picked.textContent(), /^A new hypothesis$/);
+  assert.equal(await picked.textContent(), "Choose a hypothesis");
+  await drawer.getByRole("combobox", { name: "Hypothesis" }).selectOption({ label: "A new hypothesis" });
+  await drawer.getByText("it starts a new one").waitFor();
   await drawer.getByLabel("Meaning").selectOption("supports");
   await drawer.getByText("not a passed test").waitFor();
   await drawer.getByLabel("Meaning").selectOption("rules_out");

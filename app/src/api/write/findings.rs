@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 #[cfg(feature = "ssr")]
 use crate::api::request::{
-    execute, non_blank, now, parse_any_ids, parse_evidence_ids, parse_id, parse_observed,
+    execute, invalid, non_blank, now, parse_any_ids, parse_evidence_ids, parse_id, parse_observed,
     parse_rank, time_context,
 };
 #[cfg(feature = "ssr")]
@@ -22,6 +22,9 @@ use {
     ledger::linked_runs::AnalysisRequest,
     ledger::steps::StepRole,
 };
+
+/// The value of the list of hypotheses while it waits for a choice.
+pub(crate) const UNCHOSEN_HYPOTHESIS: &str = "unchosen";
 
 /// What a finding means. A blank `kind` gives it no meaning.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -42,6 +45,21 @@ pub struct MeaningForm {
 
 #[cfg(feature = "ssr")]
 impl MeaningForm {
+    /// The hypothesis that was typed or chosen. It is empty for the default.
+    fn read_hypothesis(&self) -> Result<&str, ApiError> {
+        if !self.hypothesis.trim().is_empty() {
+            Ok(&self.hypothesis)
+        } else if self.existing != UNCHOSEN_HYPOTHESIS {
+            Ok(&self.existing)
+        } else if StepRole::parse(&self.kind).is_some_and(|role| role != StepRole::Impact) {
+            let why =
+                "no hypothesis is chosen. Choose the one that this step belongs to, or a new one";
+            Err(invalid("record the step", why))
+        } else {
+            Ok("")
+        }
+    }
+
     /// Adds the meaning to `batch`. It applies to `finding`, or else to the new finding with this
     /// `text` that `batch` records.
     async fn add_to(
@@ -62,8 +80,7 @@ impl MeaningForm {
         let times = state.anchor_times(time_context(now()?));
         let times =
             if self.kind == StepRole::Trigger.as_str() { times.near_onset() } else { times };
-        let hypothesis =
-            if self.hypothesis.trim().is_empty() { &self.existing } else { &self.hypothesis };
+        let hypothesis = self.read_hypothesis()?;
         // The form disables the other fields of an impact. A client that fills them asks for a step.
         if self.kind == StepRole::Impact.as_str() && hypothesis.is_empty() && self.at.is_empty() {
             return Ok(add_impact(batch, finding, &state));

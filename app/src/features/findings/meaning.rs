@@ -1,5 +1,6 @@
 //! The control that makes a finding a step, or a reason for or against a hypothesis.
 
+use crate::api::write::UNCHOSEN_HYPOTHESIS;
 use crate::layout::claims::PageClaims;
 use crate::live::live_view;
 use crate::ui::field::{options, render_options};
@@ -13,6 +14,7 @@ use ledger::view::finding_uses::list_uses;
 use leptos::prelude::*;
 
 pub(super) const OFFER: &str = "Link to a hypothesis";
+const NEW: &str = "A new hypothesis";
 const STEPS: [(&str, &str); 4] = [
     ("trigger", "Trigger: what set it off"),
     ("cause", "Cause: what is broken"),
@@ -45,10 +47,19 @@ pub(super) fn render_fields(required: bool, tested: Signal<Option<HypothesisId>>
         choices.read().iter().find(|choice| choice.default_for.contains(me)).map(|choice| choice.id)
     });
     let step_default = move || tested.get().or(own.get());
+    // Only its author knows whether a step continues a colleague's explanation or rivals it.
+    let needs_choice = Memo::new(move |_| {
+        VERDICTS.iter().all(|(verdict, _)| kind.get() != *verdict)
+            && step_default().is_none()
+            && choices.read().iter().any(|choice| choice.dismissal.is_none())
+    });
+    let empty_value = move || if needs_choice.get() { UNCHOSEN_HYPOTHESIS } else { "" };
+    let new_option = move || needs_choice.get().then(|| view! { <option value="">{NEW}</option> });
     let empty_label = move || match (kind.get().as_str(), tested.get(), step_default()) {
         ("rules_out", ..) | ("supports", None, _) => "Choose a hypothesis".to_owned(),
         (.., Some(id)) => format!("{id} (default)"),
-        (.., None) => "A new hypothesis".to_owned(),
+        (.., None) if needs_choice.get() => "Choose a hypothesis".to_owned(),
+        (.., None) => NEW.to_owned(),
     };
     // The first option stands for the default, so the list need not offer it again.
     let repeated = Signal::derive(move || match kind.get().as_str() {
@@ -94,8 +105,9 @@ pub(super) fn render_fields(required: bool, tested: Signal<Option<HypothesisId>>
                 aria-label="Hypothesis"
                 hidden=move || choices.read().is_empty()
             >
-                <option value="">{empty_label}</option>
+                <option value=empty_value>{empty_label}</option>
                 <For each=ids key=|id| *id children=option/>
+                {new_option}
             </select>
             <input
                 class="input grow"
