@@ -6,10 +6,10 @@ use super::report::{Content, Tag, TagTone, VerdictRow};
 use super::sections::prose;
 use super::summary::{is_still_open, state_hypothesis};
 use super::wording::{cite_remaining, join_sentences, to_sentence};
-use crate::id::{EvidenceId, FindingId};
+use crate::id::{EvidenceId, FindingId, HypothesisId};
 use crate::rules::{
     CausalRole, HypothesisState, TestResult, causal_role, evidence_behind, explanations,
-    find_dispute, ruling_findings, state_of, test_result,
+    find_dispute, ruling_findings, state_of, supporting_findings, test_result,
 };
 use crate::state::{Finding, Hypothesis, Refuter, RefuterTest, State};
 use crate::text::Prose;
@@ -185,6 +185,11 @@ pub(super) fn list_undecided(state: &State) -> Option<Content> {
     let items = hypothesis_summaries(state).into_iter().filter_map(|summary| {
         let hypothesis = state.hypotheses.get(&summary.id)?;
         let label = match (summary.status, causal_role(state, summary.id)) {
+            (_, Some(CausalRole::SupersededBy(successor)))
+                if !state.is_first_edition() && is_absorbed(state, hypothesis, successor) =>
+            {
+                return None;
+            }
             (_, Some(role @ CausalRole::SupersededBy(_))) => role.label(),
             (HypothesisStatus::TriggerOnly, _) => "A trigger, but not the cause",
             (HypothesisStatus::Hunch, _) if causes.is_empty() => "Not investigated",
@@ -202,4 +207,13 @@ pub(super) fn list_undecided(state: &State) -> Option<Content> {
     });
     let list = items.collect::<Vec<_>>().join("\n");
     if list.is_empty() { None } else { Some(Content::Block(prose(list))) }
+}
+
+/// Whether the hypothesis has findings, and all of them are steps of `successor`. It was then a part
+/// of that explanation rather than a rival.
+fn is_absorbed(state: &State, hypothesis: &Hypothesis, successor: HypothesisId) -> bool {
+    let in_steps = |id| state.steps(id).into_iter().filter_map(|step| step.finding);
+    let support = supporting_findings(state, hypothesis).into_iter().map(|finding| finding.id);
+    let own: BTreeSet<FindingId> = in_steps(hypothesis.id).chain(support).collect();
+    !own.is_empty() && own.is_subset(&in_steps(successor).collect())
 }

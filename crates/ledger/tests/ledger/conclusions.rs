@@ -195,3 +195,21 @@ fn the_wall_has_the_conclusion_once_and_the_next_step() {
     assert_eq!(format!("{wall:?}").matches(CONCLUSION).count(), 1, "{wall:?}");
     assert_eq!(wall.next_step.expect("a next step").text, "Roll back.");
 }
+
+#[test]
+fn a_superseded_hypothesis_is_no_rival_once_its_findings_are_steps_of_its_successor() {
+    let mut fixture = concluded();
+    let carla = person("carla");
+    fixture.execute(&carla, Command::NoteHunch { text: "Nothing deletes old files.".into() });
+    let part = *fixture.state.hypotheses.last_key_value().expect("a hypothesis").0;
+    let finding = fixture.record_finding("The cleaner is off");
+    let step = Step::new(StepRole::Cause, None, Some(finding), "");
+    fixture.execute(&carla, Command::add_step(part, step.clone()));
+    fixture.execute(&carla, Command::set_attribute(Some(part.into()), Attribute::SupersededBy, H1));
+    let is_listed = |fixture: &Fixture| {
+        format!("{:?}", build(fixture, Profile::Internal)).contains("- **Superseded:**")
+    };
+    assert!(is_listed(&fixture));
+    fixture.execute(&carla, Command::add_step(H1, step));
+    assert!(!is_listed(&fixture));
+}
