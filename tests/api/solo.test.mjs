@@ -136,3 +136,11 @@ test("a comparison starts solo mode like any query", async () => {
   await room.ada.send("find-changes", { slug });
   assert.equal((await room.loadState(slug)).incident.solo, true);
 });
+
+test("both sides learn how to free a stream that the coordinator took while alone", async () => {
+  const slug = await openAlone();
+  await room.ada.run(slug, query);
+  const guest = await joinAsGuest(slug, "investigator");
+  assert.match(await (await guest.get(`/i/${slug}/s/metrics`)).text(), /Ada coordinates and holds this stream\. Ask them to release it/);
+  assert.match(await (await room.ada.get(`/i/${slug}/people?dialog=inbox`)).text(), /Switch to a team to pass them on/);
+});

@@ -69,6 +69,12 @@ pub(super) fn render_access(page: PageContext, access: &QueryAccess, card: &Stre
     };
     let ownership = match &card.owner {
         Some(owner) if owner.is_me => None,
+        Some(owner) if reason.is_empty() && owner.id == page.header.read().coordinator.id => {
+            Some(format!(
+                "{} coordinates and holds this stream. Ask them to release it to you.",
+                owner.name
+            ))
+        }
         Some(owner) => QueryAccess::OwnedBy(owner.name.clone()).sentence(),
         None => QueryAccess::Free.sentence(),
     };

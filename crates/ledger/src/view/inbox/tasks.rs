@@ -226,5 +226,6 @@ fn find_arrival(inbox: &Inbox<'_>) -> Option<Message> {
         [others @ .., last] => format!("{} and {last} have joined", others.join(", ")),
     };
     let task = inbox.address(Kind::OthersJoined, None, &incident.opened, heading);
-    Some(Message { is_new: true, text: "You are still in solo mode.".to_owned(), ..task })
+    let text = "In solo mode, only you can query your streams. Switch to a team to pass them on.";
+    Some(Message { is_new: true, text: text.to_owned(), ..task })
 }
