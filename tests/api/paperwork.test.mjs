@@ -115,3 +115,21 @@ test("a trigger's time that is still to come is refused, and not moved to yester
   const inTwoHours = new Date(Date.now() + 7_200_000).toISOString().slice(11, 16);
   await assert.rejects(record("trigger", "A flag was set.", { "meaning[at]": inTwoHours }), /is in the future/);
 });
+
+test("a step waits for the choice of its hypothesis, which an impact does not need", async () => {
+  const { record } = await open("Unchosen");
+  const unchosen = { "meaning[existing]": "unchosen" };
+  await assert.rejects(record("cause", "The pool is empty.", unchosen), /no hypothesis is chosen/);
+  assert.deepEqual((await record("impact", IMPACT, unchosen)).ids, ["F-1"]);
+  assert.deepEqual((await record("cause", "The pool is empty.", { ...unchosen, "meaning[hypothesis]": "A leak" })).ids, ["F-2", "H-1"]);
+});
+
+test("the conclusion offers the time in the cause's text, and saves it beside a chosen trigger", async () => {
+  const { call, record, send, readPage, readReport } = await open("Dated cause");
+  await record("cause", "From 01:59:22 the broker rejects every client.");
+  assert.match(await readPage("/hypotheses?dialog=root-cause&item=H-1"), /value="10 Sep 2026 01:59:22"/);
+  await send("add-moment", { at: "2026-09-10 01:30", precision: "minute", text: "Deployed the broker.", kind: "change" });
+  await send("mark-root-cause", { hypothesis: "H-1", conclusion: "A certificate expired.", trigger: "M-1", cause_at: "10 Sep 2026 01:59:22" });
+  assert.deepEqual((await call("/items/H-1")).steps.map(({ at }) => at), ["2026-09-10T01:30:00Z", "2026-09-10T01:59:22Z"]);
+  assert.match(await readReport(), /01:59:22 · From 01:59:22 the broker rejects.*\(Cause\)/);
+});

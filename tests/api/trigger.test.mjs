@@ -78,3 +78,13 @@ test("a deploy that is chosen while marking the root cause becomes its trigger",
   const { timeline } = (await load("overview-page")).view.dashboard.overview;
   assertNearRelease(timeline.find(({ label }) => label.startsWith("Trigger: pricing 3.5.0")).occurred.at / 1000);
 });
+
+test("the conclusion is told when the commit of its cause was made", async () => {
+  const { data } = await call("/queries", { stream: "code", query: "log pricing@3.4.0...pricing@3.5.0" });
+  const [, { time, fields }] = data.lines;
+  const diff = await call("/queries", { stream: "code", query: `show ${fields.commit}` });
+  const finding = { stream: "code", text: "A commit added work.", evidence: [diff.id], meaning: "cause", hypothesis: "A commit is slow." };
+  const { new_hypothesis: id } = await call("/findings", finding);
+  const { committed } = await (await visitor.get(`/rpc/cause-times?slug=${slug}&id=${id}`)).json();
+  assert.equal(committed / 1000, Date.parse(time));
+});

@@ -402,6 +402,7 @@ const queries = [
   ["comparison", "evidence=E-2&baseline=E-2", MEMBERS],
   ...["overview-page", "overview-steps", "overview-alert", "overview-first-screen", "related-incidents", "incident-title", "wall", "wall-screen", "trigger-choices", "ticket-template", "own-sections"].map((name) => [name, "", MEMBERS]),
   ["steps", "id=H-1", MEMBERS],
+  ["cause-times", "id=H-1", MEMBERS],
   ["steps-of-explanation", "", MEMBERS],
   ["hypothesis-board", "", MEMBERS],
   ["hypothesis-reviews", "", MEMBERS],

@@ -4,16 +4,36 @@
 
 use super::codec::Text;
 use api::error::ApiError;
+use evidence::time::Micros;
 use ledger::command::CommandResult;
 use ledger::id::{CommandId, HypothesisId, Slug};
 use leptos::prelude::*;
+use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
 use ledger::{command::Command, event::Attribute, rules::root_causes, state::State};
 
 #[cfg(feature = "ssr")]
+mod times;
+#[cfg(feature = "ssr")]
 mod trigger;
+
+/// What the record says about the time of the first undated Cause step.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct CauseTimes {
+    /// The only time in its finding's text.
+    pub mentioned: Option<Micros>,
+    /// The time of the commit that its finding cites.
+    pub committed: Option<Micros>,
+}
+
+#[server(prefix = "/rpc", endpoint = "cause-times", input = GetUrl, output = Text)]
+pub async fn load_cause_times(slug: Slug, id: HypothesisId) -> Result<CauseTimes, ApiError> {
+    let state = super::load_snapshot(&slug, None).await?.state;
+    times::find_cause_times(&slug, &state, id).await
+}
 
 /// The value and the label of each change that can be chosen as the trigger, newest first.
 #[server(prefix = "/rpc", endpoint = "trigger-choices", input = GetUrl, output = Text)]
@@ -24,7 +44,7 @@ pub async fn list_trigger_choices(slug: Slug) -> Result<Vec<(String, String)>, A
 }
 
 /// A blank `title` leaves the report with the incident's. `trigger` is blank, or a value from
-/// `trigger-choices`, and `trigger_at` dates a Trigger step that has no time.
+/// `trigger-choices`. `trigger_at` and `cause_at` date a Trigger and a Cause step that have no time.
 ///
 /// With a `rival` and a `text` for the note, this does what `propose-cause` does, and needs no
 /// `conclusion`.
@@ -37,16 +57,17 @@ pub async fn mark_root_cause(
     #[server(default)] title: String,
     #[server(default)] trigger: String,
     #[server(default)] trigger_at: String,
+    #[server(default)] cause_at: String,
     #[server(default)] rival: String,
     #[server(default)] text: String,
 ) -> Result<CommandResult, ApiError> {
     use super::request::{execute, non_blank, parse_id};
 
     let rival: Option<HypothesisId> = parse_id(&rival)?;
-    let mut commands =
-        Vec::from_iter(self::trigger::date_trigger(&slug, hypothesis, &trigger_at).await?);
+    let state = super::load_snapshot(&slug, None).await?.state;
+    let dated = times::date_steps(&state, hypothesis, &trigger_at, &cause_at)?;
+    let mut commands = Vec::new();
     if rival.is_none() || !conclusion.is_empty() || !title.is_empty() {
-        let state = super::load_snapshot(&slug, None).await?.state;
         commands.extend(title_report(&state, hypothesis, &title));
         commands.push(Command::set_attribute(
             Some(hypothesis.into()),
@@ -58,7 +79,7 @@ pub async fn mark_root_cause(
         Some(rival) => Some(Command::ProposeCause { hypothesis, rival, text }),
         None => non_blank(text).map(|text| Command::WriteParagraph { text }),
     });
-    let batch = self::trigger::add_trigger(commands, &slug, hypothesis, &trigger).await?;
+    let batch = self::trigger::add_trigger(commands, &slug, hypothesis, dated, &trigger).await?;
     execute(slug, command_id, batch).await
 }
 

@@ -92,6 +92,11 @@ impl Step {
             && find_step_time(state, self).is_none()
     }
 
+    /// Whether the step is an unretracted cause that has no time.
+    pub fn is_undated_cause(&self, state: &State) -> bool {
+        self.role == StepRole::Cause && !self.is_retracted(state) && self.at.is_none()
+    }
+
     #[must_use]
     pub fn inferred(self, is_inferred: bool) -> Self {
         Self { is_inferred, ..self }

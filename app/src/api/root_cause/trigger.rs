@@ -97,33 +97,18 @@ async fn load_scanned_changes(slug: &Slug, state: &State) -> Result<Vec<Event>, 
     Ok(leads.map(|leads| leads.view.events).unwrap_or_default())
 }
 
-/// Returns the command that gives the `typed` time to the first undated Trigger step. `None` if
-/// `typed` is blank.
-pub(super) async fn date_trigger(
-    slug: &Slug,
-    hypothesis: HypothesisId,
-    typed: &str,
-) -> Result<Option<Command>, ApiError> {
-    let state = load_snapshot(slug, None).await?.state;
-    let times = state.anchor_times(time_context(now()?));
-    let Some(at) = times.near_onset().parse_optional("Time of the trigger", typed)? else {
-        return Ok(None);
-    };
-    let mut steps = state.steps(hypothesis);
-    let undated = steps.iter_mut().find(|step| step.is_undated_trigger(&state));
-    let missing = || invalid("could not date the trigger", "no Trigger step lacks a time");
-    undated.ok_or_else(missing)?.at = Some(at);
-    Ok(Some(Command::write_steps(hypothesis, &steps)))
-}
-
-/// Saves the choice with this `key` together with `mark`. A blank key adds nothing.
+/// Saves the choice with this `key` together with `mark`, and with the `dated` steps if there are
+/// any. A blank key adds no trigger.
 pub(super) async fn add_trigger(
     mut mark: Vec<Command>,
     slug: &Slug,
     hypothesis: HypothesisId,
+    dated: Option<Vec<Step>>,
     key: &str,
 ) -> Result<Batch, ApiError> {
+    let write_dated = dated.as_ref().map(|steps| Command::write_steps(hypothesis, steps));
     if key.is_empty() {
+        mark.splice(..0, write_dated);
         return Ok(mark.into());
     }
     let state = load_snapshot(slug, None).await?.state;
@@ -134,7 +119,7 @@ pub(super) async fn add_trigger(
     match choice.origin {
         Origin::Timeline(entry) => {
             let text = format!("{} ({entry})", escape_markdown(&choice.title));
-            let mut steps = state.steps(hypothesis);
+            let mut steps = dated.unwrap_or_else(|| state.steps(hypothesis));
             steps.insert(0, Step::new(StepRole::Trigger, Some(choice.at), None, &text));
             mark.insert(0, Command::write_steps(hypothesis, &steps));
             Ok(mark.into())
@@ -152,7 +137,7 @@ pub(super) async fn add_trigger(
             let at = choice.at.rfc3339();
             let times = state.anchor_times(time_context(now()?));
             let meaning = Meaning::new(StepRole::Trigger.as_str(), &name, &at);
-            mark.insert(0, record);
+            mark.splice(..0, std::iter::once(record).chain(write_dated));
             meaning.add_to(mark.into(), (None, &finding), &state, &times)
         }
     }

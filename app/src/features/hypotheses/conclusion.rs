@@ -2,11 +2,13 @@
 
 use super::dialogs::prerequisite;
 use super::trigger;
-use crate::api::root_cause::MarkRootCause;
+use crate::api::root_cause::{CauseTimes, MarkRootCause, load_cause_times};
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, dialog_button};
 use crate::ui::field::{TextAreaField, TextField, hidden};
+use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
+use evidence::time::Micros;
 use ledger::id::HypothesisId;
 use ledger::rules::{
     HypothesisState, find_dispute, has_tested_rival, passed_tests, root_causes, state_of,
@@ -63,6 +65,7 @@ fn render_form(
     };
     let cautions = render_cautions(state, hypothesis);
     let trigger = trigger::render_field(request, id);
+    let cause_time = render_cause_time(request, id);
     let action = Submission::to::<MarkRootCause>();
     view! {
         <DialogForm action name=format!("cause-{id}") submit>
@@ -76,10 +79,33 @@ fn render_form(
                 required=true
             />
             <TextField name="title" label="Title of the report" value=title/>
-            {trigger}
+            {trigger} {cause_time}
         </DialogForm>
     }
     .into_any()
+}
+
+/// Asks for the time of the first undated Cause step. The time of a commit is not filled in, because
+/// the commit may have taken effect much later.
+fn render_cause_time(request: &DialogRequest<'_>, id: HypothesisId) -> Option<AnyView> {
+    let state = request.state;
+    let number = state.steps(id).iter().position(|step| step.is_undated_cause(state))? + 1;
+    // A time that was cleared in the first conclusion must not return with the next edit.
+    let is_first = !is_concluded(state, id);
+    let render = move |times: CauseTimes| {
+        let value = times.mentioned.filter(|_| is_first).map(Micros::day_time).unwrap_or_default();
+        let basis = match times.committed {
+            _ if !value.is_empty() => "Check this time, which comes from its finding.".to_owned(),
+            Some(at) => format!("Its commit was made on {}.", at.day_time()),
+            None => "Leave it empty if the cause was always there.".to_owned(),
+        };
+        let hint = format!("When step {number} began, for the report's timeline. {basis}");
+        view! { <TextField name="cause_at" label="Time of the cause (UTC)" value hint/> }.into_any()
+    };
+    let slug = request.page.slug();
+    let times = resource(|| (), move |()| load_cause_times(slug.clone(), id));
+    let content = move || times.get().map(|loaded| render(loaded.unwrap_or_default()));
+    Some(view! { <Suspense fallback=|| "Loading…">{content}</Suspense> }.into_any())
 }
 
 /// None of these prevents the mark.

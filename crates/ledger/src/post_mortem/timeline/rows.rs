@@ -1,8 +1,8 @@
 //! The post-mortem's timeline: changes, alerts, milestones and actions.
 //!
-//! Every milestone, trigger, pinned entry, cited change and action has a row. Other entries fill what
-//! room is left: changes before alerts before the rest, and each nearest to the onset first. Findings
-//! have no row, because when one was recorded says nothing about the incident.
+//! Every milestone, trigger, dated cause, pinned entry, cited change and action has a row. Other entries
+//! fill what room is left: changes before alerts before the rest, and each nearest to the onset first.
+//! Other findings have no row, because when one was recorded says nothing about the incident.
 
 use super::times::TimeFormat;
 use crate::actor::Names;
@@ -63,6 +63,7 @@ pub(in crate::post_mortem) fn list_rows(
     rows.extend(list_actions(state));
     if !state.is_first_edition() {
         rows.extend(list_scanned_changes(state, &triggers));
+        add_causes(state, &mut rows);
         rows.extend(list_approvals(state));
         rows.extend(list_chosen_periods(state));
     }
@@ -222,6 +223,28 @@ fn describe_unlisted_trigger(state: &State, trigger: &Trigger) -> Option<Row> {
     })?;
     let text = single_line(&StepText::of(state, &step)?.text);
     Some(Row { tags: tag_trigger(state, step.finding), ..Row::new(trigger.at, text) })
+}
+
+/// Adds the Cause steps that have a time, unless a row already says the same.
+fn add_causes(state: &State, rows: &mut Vec<Row>) {
+    for cause in explanations(state) {
+        for (step, shown) in state.steps(cause.id).iter().zip(list_steps(state, cause)) {
+            let Some(at) = step.at else { continue };
+            let text = quote_step(state, step, &shown);
+            let is_same =
+                |row: &Row| row.occurred.at.secs() == at.secs() && are_alike(&row.text, &text);
+            if step.role != StepRole::Cause || shown.is_flagged || rows.iter().any(is_same) {
+                continue;
+            }
+            let role = if root_causes(state).is_empty() || step.is_inferred {
+                Tag::new("Suspected cause", TagTone::Doubtful)
+            } else {
+                Tag::new("Cause", TagTone::Bad)
+            };
+            let tags = std::iter::once(role).chain(tag_dispute(state, step.finding)).collect();
+            rows.push(Row { tags, ..Row::new(at, text) });
+        }
+    }
 }
 
 fn list_actions(state: &State) -> Vec<Row> {
