@@ -16,6 +16,7 @@ const BASELINE: f64 = 11.0;
 const OVERHANG: f64 = 14.0;
 /// More labels never fit in a row, and each one doubles the placements to try.
 const MAX_LABELS: usize = 10;
+const IMPACT_BEGAN: &str = "Impact began";
 
 /// Its words are fixed, so any audience may see them.
 #[derive(Clone, Copy)]
@@ -63,7 +64,7 @@ pub(super) fn list_marks(options: &FigureOptions, axis: TimeAxis) -> Vec<TimeMar
     if options.is_key_chart {
         for (position, period) in options.list_periods().into_iter().enumerate() {
             if find_band(period, axis).is_none() {
-                let name = if position == 0 { "Impact began" } else { "Began again" };
+                let name = if position == 0 { IMPACT_BEGAN } else { "Began again" };
                 marks.extend(mark(Some(period.began), name, "var(--warning)"));
             }
         }
@@ -94,28 +95,35 @@ pub(super) fn name_marks(marks: &[TimeMark], width: f64) -> String {
         merge_closest(&mut groups);
     }
     loop {
-        // Each bit of a choice puts one name on the left.
-        let is_left = |choice: u32, position: usize| choice >> position & 1 == 1;
-        let fits = |choice: &u32| {
-            let mut free_from = -OVERHANG;
-            for (position, group) in groups.iter().enumerate() {
-                let (left, right) = group.measure_extent(is_left(*choice, position), width);
-                if left < free_from {
-                    return false;
-                }
-                free_from = right + PADDING;
-            }
-            free_from - PADDING <= width + OVERHANG
-        };
-        if let Some(choice) = (0..1 << groups.len()).find(fits) {
-            let draw = |(position, group): (usize, &Group)| group.draw(is_left(choice, position));
-            return groups.iter().enumerate().map(draw).collect();
+        let abridged: Vec<Group> = groups.iter().map(Group::abridge).collect();
+        if let Some(names) = place_names(&groups, width).or_else(|| place_names(&abridged, width)) {
+            return names;
         }
         if let [only] = groups.as_slice() {
             return only.draw_at(50.0, 0.0, "middle");
         }
         merge_closest(&mut groups);
     }
+}
+
+/// `None` if they do not all fit.
+fn place_names(groups: &[Group], width: f64) -> Option<String> {
+    // Each bit of a choice puts one name on the left.
+    let is_left = |choice: u32, position: usize| choice >> position & 1 == 1;
+    let fits = |choice: &u32| {
+        let mut free_from = -OVERHANG;
+        for (position, group) in groups.iter().enumerate() {
+            let (left, right) = group.measure_extent(is_left(*choice, position), width);
+            if left < free_from {
+                return false;
+            }
+            free_from = right + PADDING;
+        }
+        free_from - PADDING <= width + OVERHANG
+    };
+    let choice = (0..1 << groups.len()).find(fits)?;
+    let draw = |(position, group): (usize, &Group)| group.draw(is_left(choice, position));
+    Some(groups.iter().enumerate().map(draw).collect())
 }
 
 fn merge_closest(groups: &mut Vec<Group>) {
@@ -136,6 +144,15 @@ struct Group {
 }
 
 impl Group {
+    /// A short name beside its own line is clearer than a long one beside another's.
+    fn abridge(&self) -> Self {
+        let abridge = |mark: &TimeMark| match mark.name {
+            IMPACT_BEGAN => TimeMark { name: "Impact", ..*mark },
+            _ => *mark,
+        };
+        Self { marks: self.marks.iter().map(abridge).collect() }
+    }
+
     fn first_x(&self) -> f64 {
         self.marks.first().map_or(0.0, |mark| mark.x)
     }

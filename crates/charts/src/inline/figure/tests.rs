@@ -181,6 +181,17 @@ fn marks_without_room_between_them_share_a_label() {
 }
 
 #[test]
+fn a_name_is_shortened_before_it_leaves_its_line() {
+    let mut options = FigureOptions { is_key_chart: true, ..claim("") };
+    options.times.trigger = Some(at(50));
+    options.times.impact_began = Some(at(58));
+    options.times.alert = Some(at(116));
+    let axis = TimeAxis { start: at(0).millis(), end: at(310).millis() };
+    let names = marks::name_marks(&marks::list_marks(&options, axis), 480.0);
+    assert_eq!(list_texts(&names), ["Trigger", "Impact", "Alert"]);
+}
+
+#[test]
 fn the_names_of_marks_stay_inside_a_narrow_plot() {
     let mut options = FigureOptions { is_key_chart: true, ..claim("") };
     options.times.trigger = Some(at(15));
