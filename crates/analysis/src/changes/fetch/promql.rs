@@ -39,6 +39,19 @@ pub(in crate::changes) fn match_any(label: &str, values: &BTreeSet<&str>, suffix
     format!("{}=~{}", write_label(label), quote(&format!("({}){suffix}", escaped.join("|"))))
 }
 
+/// Matches the value, and series without the label.
+pub(super) fn match_if_present(label: &str, value: &str) -> String {
+    let pattern = format!("{}|", regex::escape(value).replace("\\-", "-"));
+    format!("{label}=~{}", quote(&pattern))
+}
+
+/// Leaves out the matchers of a suggested `filter` that every series with these `labels` passes.
+pub(in crate::changes) fn remove_implied(filter: &str, labels: &Labels) -> String {
+    let is_implied =
+        |matcher: &str| labels.iter().any(|(name, value)| matcher == match_if_present(name, value));
+    filter.split(", ").filter(|matcher| !is_implied(matcher)).collect::<Vec<_>>().join(", ")
+}
+
 /// Matches none of the values.
 pub(in crate::changes) fn match_none(label: &str, values: &BTreeSet<&str>) -> String {
     let matchers = values.iter().map(|value| format!("{}!={}", write_label(label), quote(value)));
@@ -108,6 +121,14 @@ pub(in crate::changes) fn join_first(parts: &[String]) -> (String, usize) {
 mod tests {
     use super::*;
     use evidence::promql::check;
+
+    #[test]
+    fn a_filter_does_not_repeat_a_label() {
+        let labels = Labels::from([("env".to_owned(), "prod".to_owned())]);
+        assert_eq!(remove_implied(r#"cluster=~"eu|", env=~"prod|""#, &labels), r#"cluster=~"eu|""#);
+        let other = r#"env=~"test|", team="a, b""#;
+        assert_eq!(remove_implied(other, &labels), other);
+    }
 
     #[test]
     fn names_and_values_stay_text() {

@@ -1,6 +1,6 @@
 //! What a scan compares, its defaults, and how it is recorded.
 
-use super::promql::is_identifier;
+use super::promql::{is_identifier, match_if_present};
 use crate::explore::choose_windows;
 use crate::registry::{Source, refuse};
 use api::analyses::QueryRequest;
@@ -169,8 +169,7 @@ pub fn suggest_matchers(state: &State) -> (String, Vec<String>) {
             component.push(format!("{name}={}", quote(value)));
         } else if LabelRole::AlertPlace.includes(name) {
             // An alert also has external labels, which the series at its source lack.
-            let pattern = format!("{}|", regex::escape(value).replace("\\-", "-"));
-            place.push(format!("{name}=~{}", quote(&pattern)));
+            place.push(match_if_present(name, value));
         }
     }
     (place.join(", "), component)

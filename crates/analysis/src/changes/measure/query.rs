@@ -12,7 +12,7 @@ use super::describer::Describer;
 use crate::changes::fetch::client::Range;
 use crate::changes::fetch::labels::{find_first, is_named};
 use crate::changes::fetch::promql::{
-    join_matchers, match_any, match_labels, match_none, select, write_label,
+    join_matchers, match_any, match_labels, match_none, remove_implied, select, write_label,
 };
 use crate::changes::interpret::catalog::{Limit, Meaning, health};
 use crate::changes::interpret::member::{Measure, Member};
@@ -232,7 +232,7 @@ fn write_matchers(describer: &Describer<'_>, part: &Part<'_>) -> String {
     for label in separating.into_iter().filter(|label| !shared.contains_key(*label)) {
         matchers.push(match_any(label, &part.list_values(label), ""));
     }
-    matchers.push(describer.matchers.to_owned());
+    matchers.push(remove_implied(describer.matchers, &shared));
     matchers.retain(|matcher| !matcher.is_empty());
     matchers.join(",")
 }
