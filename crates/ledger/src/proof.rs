@@ -4,6 +4,7 @@
 //! Responses are stored outside the ledger. So a page or report holds a [`ProofRequest`], the engine
 //! answers it with a [`Proof`], and this module renders that as HTML or Markdown.
 
+mod cited_changes;
 mod html;
 mod markdown;
 mod masking;
@@ -52,6 +53,9 @@ pub struct Claim {
     /// lines: the cited ones, or else the start of a text.
     #[serde(default)]
     pub quoted_lines: Option<usize>,
+    /// Whether a cited line of a diff comes with all the changes of its hunk, as in earlier releases.
+    #[serde(default)]
+    pub keeps_hunks: bool,
     /// What its author saw, or what an editor of the report chose.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[serde(serialize_with = "view::serialize_without_copies")]

@@ -19,7 +19,7 @@ const GRAPHIC_HEIGHT: usize = 170;
 /// A longer line wraps.
 const CHARS_PER_LINE: usize = 84;
 /// A cited line is hard to read without this many lines on each side.
-const NEIGHBOURS: usize = 2;
+pub(super) const NEIGHBOURS: usize = 2;
 
 /// What is shown beneath a claim, and what has to be printed elsewhere.
 #[derive(Default)]
@@ -132,7 +132,7 @@ impl ProofContent {
     }
 }
 
-fn list_positions<T>(rows: &[T], is_wanted: impl Fn(&T) -> bool) -> BTreeSet<usize> {
+pub(super) fn list_positions<T>(rows: &[T], is_wanted: impl Fn(&T) -> bool) -> BTreeSet<usize> {
     let wanted = rows.iter().enumerate().filter(|(_, row)| is_wanted(row));
     wanted.map(|(position, _)| position).collect()
 }
@@ -159,7 +159,7 @@ fn rank_code(lines: &[CodeLine]) -> Vec<usize> {
 }
 
 /// Marks what is missing between the kept lines, and keeps the names of their files.
-fn keep_code(lines: &[CodeLine], kept: &BTreeSet<usize>) -> Vec<CodeLine> {
+pub(super) fn keep_code(lines: &[CodeLine], kept: &BTreeSet<usize>) -> Vec<CodeLine> {
     let mut shown = Vec::new();
     let mut divider: Option<CodeLine> = None;
     for (position, line) in lines.iter().enumerate() {

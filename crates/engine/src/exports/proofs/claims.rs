@@ -7,7 +7,9 @@ use super::excerpts::{prove_with_lines, prove_with_outcome};
 use super::{ProofContext, analyses, charts};
 use crate::parsing::hold_memory;
 use analysis::excerpts::{ClaimTerms, Selection};
+use analysis::proofs::add_detail;
 use api::error::ApiError;
+use evidence::display::format_count;
 use evidence::reading::Outcome;
 use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent};
 use ledger::rules::incident_start;
@@ -98,7 +100,18 @@ async fn prove_with(
     if lines.is_over_time && cited.lines.is_empty() {
         return Some(draw_chart(context, claim, cited).await.unwrap_or(lines.proof));
     }
-    Some(lines.proof)
+    let mut proof = lines.proof;
+    let has_exact_lines = claim.find_view_of(cited.id).is_some_and(|view| !view.lines.is_empty());
+    if !(cited.lines.is_empty() || claim.keeps_hunks || has_exact_lines) {
+        let removed = proof.remove_other_changes(&claim.text);
+        if removed > 0 {
+            add_detail(
+                &mut proof,
+                &format!("{} not shown", format_count(removed, "nearby changed line")),
+            );
+        }
+    }
+    Some(proof)
 }
 
 async fn draw_chart(

@@ -16,10 +16,10 @@ pub fn restore_proofs(report: &mut Report, state: &State) {
     let mut others = Vec::new();
     for content in report.sections.iter_mut().flat_map(|section| &mut section.content) {
         match content {
-            Content::Proof(placed) => placed.max_height = None,
+            Content::Proof(placed) => restore_length(placed),
             Content::Steps(steps) => {
                 for placed in steps.iter_mut().filter_map(|step| step.proof.as_mut()) {
-                    placed.max_height = None;
+                    restore_length(placed);
                     if let ProofRequest::Claim(claim) = &mut placed.request {
                         claim.evidence.sort_by_key(|cited| cited.lines.is_empty());
                     }
@@ -38,6 +38,13 @@ pub fn restore_proofs(report: &mut Report, state: &State) {
             Placement::Appendix,
             others,
         ));
+    }
+}
+
+fn restore_length(placed: &mut PlacedProof) {
+    placed.max_height = None;
+    if let ProofRequest::Claim(claim) = &mut placed.request {
+        claim.keeps_hunks = true;
     }
 }
 
