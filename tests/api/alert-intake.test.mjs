@@ -192,3 +192,20 @@ test("marking an incident as mitigated is not offered while its own or a merged 
   await resolve("Unfixed");
   assert.equal(await isOffered(), true);
 });
+
+test("the report says that the alerts resolved, and asks for the status and the impact", async () => {
+  const notify = (ended) => site.open("Quiet", { ...buildAlert("Quiet", { started: AHEAD - 3660, ended, labels: { team: "mail" } }), annotations: { summary: "Mail waits" }, generatorURL: undefined });
+  const slug = await notify();
+  const readReport = () => read(`/i/${slug}/post-mortem.md?appendices=open-points`);
+  const GAPS = /last alert resolved|still says|no statement of the impact/g;
+  assert.equal((await readReport()).match(GAPS), null);
+  await site.ada.call(`/incidents/${slug}/findings`, { stream: "metrics", text: "The queue is full.", evidence: ["E-1"], meaning: "cause" });
+  await site.room.ada.send("mark-root-cause", { slug, hypothesis: "H-1", conclusion: "The queue filled up." });
+  await notify(AHEAD - 3610);
+  const report = await readReport();
+  assert.deepEqual(report.match(GAPS), ["last alert resolved", "still says", "no statement of the impact"]);
+  assert.match(report, /· Alert Quiet: Mail waits(?! \(team)/);
+  await site.room.ada.send("write-impact", { slug, text: "Mail was late." });
+  await site.ada.call(`/incidents/${slug}/status`, { status: "resolved" });
+  assert.equal((await readReport()).match(GAPS), null);
+});

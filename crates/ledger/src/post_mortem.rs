@@ -53,7 +53,7 @@ pub use findings::{findings_file, findings_file_with_names};
 pub(crate) use format::status_label;
 pub use html::{Article, html, html_with_attachments};
 pub(crate) use lint::list_gaps;
-pub use lint::{Lint, Place, lint};
+pub use lint::{IMPACT_GAP, Lint, Place, UNRESOLVED_GAP, lint};
 pub use markdown::{chart_file, markdown, markdown_with_attachments};
 pub use note::{running_note, running_note_with_names};
 pub use output::{ImageUrls, ReportExport, ReportMedia};

@@ -5,8 +5,9 @@ use crate::ui::dialog::dialog_url;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::page::PageContext;
 use crate::ui::reactive::For;
+use ledger::event::Part;
 use ledger::id::AnyId;
-use ledger::post_mortem::{Lint, NumberPoints, Place};
+use ledger::post_mortem::{IMPACT_GAP, Lint, NumberPoints, Place, UNRESOLVED_GAP};
 use ledger::view::post_mortem::PostMortemPage;
 use leptos::prelude::*;
 use std::collections::BTreeSet;
@@ -44,9 +45,13 @@ pub(super) fn OpenPoints(
     };
     let of_gap = move |message: String| Point {
         group: "Gaps on page one",
+        url: match message.as_str() {
+            UNRESOLVED_GAP if context.can_decide() => dialog_url("resolve", &[]),
+            IMPACT_GAP => find_text_url(context, Place::Part(Part::Impact)),
+            _ => context.path("timeline"),
+        },
         message,
         item: None,
-        url: context.path("timeline"),
     };
     let points = Memo::new(move |_| {
         let mut points: Vec<Point> = page.read().document.lint.iter().map(of_lint).collect();

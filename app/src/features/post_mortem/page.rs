@@ -79,7 +79,7 @@ fn render(context: PageContext, initial: PostMortemPreview) -> AnyView {
             <div class="with-rail">
                 {render_sheet(preview, writes)}
                 <div class="stack screen-only">
-                    {render_missing_decision(context)}
+                    {render_missing_decision(context, gaps)}
                     {render_detected_changes(context)}
                     <OpenPoints context page numbers gaps/>
                     {options}

@@ -1,4 +1,4 @@
-//! Asks for what the report still lacks: the conclusion, the status, the fix, and the team's own sections.
+//! Asks for what the report still lacks: the conclusion, status, fix and impact, and the team's own sections.
 
 use crate::features::hypotheses::conclusion::is_concluded;
 use crate::live::live_view;
@@ -7,7 +7,7 @@ use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, notice};
 use ledger::event::{IncidentState, Part};
 use ledger::id::HypothesisId;
-use ledger::post_mortem::section_text;
+use ledger::post_mortem::{IMPACT_GAP, UNRESOLVED_GAP, section_text};
 use ledger::rules::{explanations, may_be_mitigated};
 use ledger::state::State;
 use leptos::prelude::*;
@@ -16,7 +16,9 @@ use leptos::prelude::*;
 enum Missing {
     Conclusion(HypothesisId),
     Status,
+    Resolution,
     Fix,
+    Impact,
     OwnSections,
 }
 
@@ -45,8 +47,14 @@ fn lacks_own_sections(state: &State) -> bool {
         && section_text(state, Part::WhatHappened).is_none()
 }
 
-pub(super) fn render_missing_decision(page: PageContext) -> AnyView {
+pub(super) fn render_missing_decision(page: PageContext, gaps: Memo<Vec<String>>) -> AnyView {
     let missing = live_view(None, |live| Some(find_missing(&live.state)));
+    let has_gap = move |wanted: &str| gaps.read().iter().any(|gap| gap == wanted);
+    let missing = Memo::new(move |_| match missing.get() {
+        None if has_gap(UNRESOLVED_GAP) && page.can_decide() => Some(Missing::Resolution),
+        None | Some(Missing::OwnSections) if has_gap(IMPACT_GAP) => Some(Missing::Impact),
+        other => other,
+    });
     let render = move || {
         let (text, button) = match missing.get()? {
             Missing::Conclusion(id) if page.can_write() => (
@@ -65,6 +73,19 @@ pub(super) fn render_missing_decision(page: PageContext) -> AnyView {
                     "link",
                     "change-status",
                     &[("state", "mitigated")],
+                ),
+            ),
+            Missing::Resolution => (
+                "The alerts have resolved. Is the incident over?",
+                dialog_button("Resolve it", "link", "resolve", &[]),
+            ),
+            Missing::Impact if page.can_write() => (
+                "Who was affected, and how?",
+                dialog_button(
+                    "Write the impact",
+                    "link",
+                    "edit-section",
+                    &[("section", Part::Impact.anchor())],
                 ),
             ),
             Missing::OwnSections if page.can_write() => (

@@ -4,6 +4,7 @@ mod gaps;
 mod summary;
 
 pub(crate) use gaps::list_gaps;
+pub use gaps::{IMPACT_GAP, UNRESOLVED_GAP};
 pub(super) use summary::list_open_points;
 
 use crate::event::{Attribute, CitationKind, Cite, Milestone, Part};

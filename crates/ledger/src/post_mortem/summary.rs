@@ -16,8 +16,10 @@ use super::timeline::TimeFormat;
 use super::{KEY_FIGURES, LEAD_CHART, closing, figures, references, timeline};
 use crate::actor::Names;
 use crate::event::{Attribute, IncidentState, Milestone, Occurred, Part, Precision, Profile};
+use crate::rules::impact::has_held;
 use crate::rules::{
-    find_past_end, find_relapse, list_fixes, list_impact_periods, milestone_times, state_since,
+    find_past_end, find_relapse, list_fixes, list_impact_periods, milestone_times, root_cause,
+    state_since,
 };
 use crate::stale::check_summary;
 use crate::state::{AuthoredText, Incident, State};
@@ -114,6 +116,7 @@ fn summarize(state: &State, incident: &Incident, profile: Profile) -> Vec<Conten
     rows.extend(describe_history(state));
     rows.extend(causes::list_rows(state, profile));
     rows.extend(actions::list_rows(state, profile));
+    rows.extend(describe_resolved_alerts(state));
     let mut content = Vec::new();
     if let Some(summary) = find_written_summary(state, incident) {
         if !is_unedited_draft(state, &summary.text) {
@@ -137,6 +140,30 @@ fn describe_history(state: &State) -> Option<SummaryRow> {
     let text = escape_markdown(&background.summarize()?) + "." + &cite(background.list_evidence());
     let statement = Statement { remark: background.caveats.join(" "), ..Statement::new(text) };
     Some(SummaryRow::new("history", "History", vec![statement]))
+}
+
+/// When the last alert resolved, if the status has said "Investigating" ever since.
+pub(super) fn find_unanswered_resolution(state: &State) -> Option<Micros> {
+    let resolved = state.find_all_resolved()?;
+    let is_open = !is_finished(state.incident.as_ref()?) && state.past_onset().is_none();
+    let is_quiet = has_held(state, resolved) && !state.may_alerts_fire();
+    (is_open && is_quiet && !state.is_first_edition()).then_some(resolved)
+}
+
+fn describe_resolved_alerts(state: &State) -> Option<SummaryRow> {
+    let time = format_minute(state, find_unanswered_resolution(state)?);
+    let text =
+        format!("The last alert resolved at {time}. The incident is not marked as resolved.");
+    Some(SummaryRow::new("alerts", "Alerts", vec![Statement::new(text)]))
+}
+
+/// Whether page one names a root cause, but not what it did to anybody.
+pub(super) fn lacks_impact(state: &State) -> bool {
+    root_cause(state).is_some()
+        && state
+            .incident
+            .as_ref()
+            .is_some_and(|incident| describe_impact(state, incident).is_empty())
 }
 
 fn is_finished(incident: &Incident) -> bool {

@@ -191,7 +191,7 @@ fn find_renewed_alert(alerts: &[Micros], began: Micros, recovered: Micros) -> Op
 }
 
 /// Whether the investigation was not resumed after the `recovery`.
-pub(super) fn has_held(state: &State, recovery: Micros) -> bool {
+pub(crate) fn has_held(state: &State, recovery: Micros) -> bool {
     find_relapse(state).is_none_or(|relapse| relapse.resumed.at <= recovery)
 }
 

@@ -3,11 +3,20 @@
 //! These are open points too. The released [`Lint`](super::Lint) cannot grow, so they are sentences.
 
 use crate::event::Attribute;
-use crate::post_mortem::summary::{describe_late_trigger, format_minute, has_lost_summary};
+use crate::post_mortem::summary::{
+    describe_late_trigger, find_unanswered_resolution, format_minute, has_lost_summary,
+    lacks_impact,
+};
 use crate::rules::impact::{is_alert, list_recoveries};
 use crate::rules::{ImpactPeriod, list_impact_periods};
 use crate::state::State;
 use evidence::time::Micros;
+
+/// The open point that resolving the incident answers.
+pub const UNRESOLVED_GAP: &str =
+    "The alerts have resolved, but the report still says “Investigating”.";
+/// The open point that writing the impact answers.
+pub const IMPACT_GAP: &str = "The report has no statement of the impact.";
 
 /// Two entries for the same recovery differ by this much if one is given to the minute.
 const MAX_SAME_RECOVERY_SECS: i64 = 60;
@@ -18,6 +27,8 @@ pub(crate) fn list_gaps(state: &State) -> Vec<String> {
     if state.is_first_edition() {
         return gaps;
     }
+    gaps.extend(find_unanswered_resolution(state).map(|_| UNRESOLVED_GAP.to_owned()));
+    gaps.extend(lacks_impact(state).then(|| IMPACT_GAP.to_owned()));
     if has_lost_summary(state) {
         gaps.push("The report has no summary, because the last status is out of date.".to_owned());
     }

@@ -182,7 +182,10 @@ fn word_entry(state: &State, entry: &Moment) -> String {
         .cites
         .iter()
         .any(|cite| matches!(cite.id, AnyId::EvidenceId(id) if is_notification(state, id)));
-    if !is_from_webhook || entry.corrected.is_some() {
+    // The webhook corrects an entry too, when it adds the alert's end.
+    let is_edited =
+        entry.earlier.iter().any(|(.., text)| *text != entry.text || state.is_first_edition());
+    if !is_from_webhook || is_edited {
         return with_citations(&entry.text, &entry.cites);
     }
     match entry.text.rsplit_once(" (") {
