@@ -138,6 +138,15 @@ test("a long hunk keeps its changes and is whole in the appendix, whether one of
   }
 });
 
+test("a cited change comes with its old value and what the claim names, but not with its neighbours", async () => {
+  const incident = await openCase(room, token, "logs");
+  const changes = ["-timeout: 3", "-retries: 1", "-referrer: all", "+timeout: 1", "+retries: 6", "+referrer: none"];
+  const id = await incident.paste(["--- a/web.yml", "+++ b/web.yml", "@@ -1,3 +1,3 @@", ...changes].join("\n"));
+  const proof = await incident.prove(`It gives up sooner, and retries more (${id}:7).`, id);
+  assert.match(proof, /2 nearby changed lines not shown[^]*timeout: 3[^]*retries: 1[^]*timeout: 1[^]*retries: 6/);
+  assert.doesNotMatch(proof, /referrer/);
+});
+
 test("a hunk of several pages says where it is cut", async () => {
   const incident = await openCase(room, token, "logs");
   const id = await incident.paste(moveCommit(500));
@@ -284,4 +293,12 @@ test("a key that is an amount is grouped like the values, and a year is not", as
     const { id } = await incident.call("/queries", { stream: "logs", index: "logs", from: "2026-09-10 13:00", to: "2026-09-10 13:01", language: "dsl", query });
     assert.equal(listRows(await incident.prove("In all, 1850 batches failed.", id))[1][0], expected);
   }
+});
+
+test("the appendix does not repeat a query that its title has", async () => {
+  const incident = await openCase(room, token, "logs");
+  await incident.prove("The pool timed out.", await search(incident, RECORDS));
+  const [row] = (await incident.call("/exports/post-mortem?format=html")).match(/<tr id="E-1">.*/);
+  assert.match(row, /<b>Logs matching /);
+  assert.doesNotMatch(row, /<code>/);
 });

@@ -29,6 +29,7 @@ async function pinChart(query) {
 test("a ratio is titled like its card, but only in a report that lists its evidence", async () => {
   const { title, send, read } = await pinChart(RATIO);
   assert.ok((await read(".html")).includes(`<span><b>${title}</b>`), title);
+  assert.ok((await read(".html")).includes(`<td><b>${title}</b>`), "the appendix has the same title");
   await send("publish", { profile: "management" });
   for (const ending of [".html?appendices=", ".html?profile=management", ".md?profile=management", ".tar?profile=management", ".html?version=1", ".tar?version=1"]) {
     const text = await read(ending);

@@ -55,6 +55,23 @@ test("the preview and the report have the zoomed range, and count a hidden serie
   }
 });
 
+test("a cause that is ruled out has a proof only if its author saw one", async () => {
+  const { call, send, read } = await start();
+  await call("/findings", { stream, text: "The timeout is 0.25.", evidence: ["E-2"], meaning: "rules_out", hypothesis: "Calls hang." });
+  await send("record-finding-with-meaning", { ...fillForm({}), "meaning[kind]": "rules_out", "meaning[at]": "", "meaning[hypothesis]": "Nothing arrives." });
+  const section = (await read(".md")).split(/^## /m).find((text) => text.startsWith("Ruled out"));
+  assert.match(section, /Nothing arrives[^]*web-1 was 3 at 13:00:00/);
+  assert.doesNotMatch(section, /retries/);
+  assert.match(await read(""), /Change proof of F-2/);
+  assert.doesNotMatch(await read(".md?profile=management"), /## Ruled out[^]*web-1 was 3/);
+});
+
+test("citations on both sides of a full stop share their brackets", async () => {
+  const { send, read } = await start();
+  await send("write-impact", { text: "Orders waited (E-1). (E-2)" });
+  assert.match(await read(".md"), /Orders waited\s\[1, 2\]/);
+});
+
 test("a reworded finding keeps the line that its page offered", async () => {
   const { send, read } = await start();
   await send("record-drafted-finding", { ...fillForm({ draft: "It is short (E-2:2)." }), evidence: "E-2" });

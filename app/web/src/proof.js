@@ -63,7 +63,7 @@ async function load(url, body, signal) {
     if (!answer) return [createNote("The report will show no proof.")];
     // The server has escaped all text in it.
     const template = Object.assign(document.createElement("template"), { innerHTML: answer });
-    return [createNote("Proof in the report"), template.content];
+    return [createNote("Proof in the report, if this is a step or rules out a cause"), template.content];
   } catch {
     return [createNote("The preview of the proof could not be loaded.")];
   }

@@ -89,9 +89,13 @@ impl Engine {
         for reference in &mut report.references {
             if let Some(proof) = proofs.get(&request_whole(reference.evidence)) {
                 reference.title.clone_from(&proof.title);
-            } else if let Some(title) = self.title_from_catalog(state, reference.evidence) {
-                reference.title = title;
+            } else if let Some(record) = state.evidence.get(&reference.evidence)
+                && record.run().is_some_and(|run| run.query.ask.is_promql())
+            {
+                reference.title = self.title_proof(state, record, ProofOptions::default());
             }
+            reference.is_query_in_title = find_given_title(state, reference.evidence).is_none()
+                && reference.title.ends_with(&format!(" {}", reference.query));
         }
     }
 }

@@ -41,6 +41,7 @@ pub(super) fn build_internal(state: &State, names: &Names) -> Account {
     let mut writer = StepWriter::new(state, names, Retractions::of(state, names));
     let mut reasons = BTreeSet::new();
     let mut ruled_out = Vec::from_iter(verdicts::list_ruled_out(state, &mut reasons));
+    ruled_out.extend(writer.list_seen_proofs(&reasons));
     let explanation = if causes.is_empty() {
         writer.list_known_facts(&reasons)
     } else {

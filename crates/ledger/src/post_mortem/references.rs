@@ -220,6 +220,8 @@ impl Rewriter<'_> {
         }
         let cautions = self.list_cautions_beside(&ids, &list_ids(&kept), false, scope).join("; ");
         let has_caution = !cautions.is_empty();
+        let follows_aside =
+            start.ends_with(").") && !earlier.is_empty() && !self.state.is_first_edition();
         let mut asides = vec![join_ids(kept), cautions];
         asides.retain(|aside| !aside.is_empty());
         // Citations get parentheses of their own, which are printed as the brackets of numbers.
@@ -228,8 +230,11 @@ impl Rewriter<'_> {
             format!("{start}{end}")
         } else if start.ends_with(['(', '[']) {
             format!("{start}{}; {end}", asides.join("; "))
-        } else if has_caution && let Some(sentence) = start.strip_suffix('.') {
-            // After the full stop, a caution could be read as the start of the next sentence.
+        } else if (has_caution || follows_aside)
+            && let Some(sentence) = start.strip_suffix('.')
+        {
+            // After the full stop, a caution could be read as the start of the next sentence,
+            // and two asides could not share their brackets.
             format!("{sentence} ({separate}).{end}")
         } else {
             format!("{start} ({separate}){end}")

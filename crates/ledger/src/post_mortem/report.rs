@@ -259,6 +259,9 @@ pub struct Reference {
     /// The source and the window, or who supplied it.
     pub origin: String,
     pub query: String,
+    /// If set, the query is not printed again beneath the title.
+    #[serde(default)]
+    pub is_query_in_title: bool,
     /// Such as "203 hits". Only a version from an earlier release has it.
     #[serde(default)]
     pub result: String,

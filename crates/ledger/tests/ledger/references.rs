@@ -46,7 +46,7 @@ fn an_aside_cites_only_evidence() {
     for (typed, expected) in [
         ("It stalled (E-2, F-1).", "It stalled (E-2, E-1)."),
         ("It stalled (E-1) (F-1).", "It stalled (E-1, E-2)."),
-        ("It stalled (E-1). (F-1)", "It stalled (E-1). (E-2)"),
+        ("It stalled (E-1). (F-1)", "It stalled (E-1) (E-2)."),
         ("It stalled (H-1).", "It stalled."),
         ("It stalled (54 s, F-1).", "It stalled (54 s (E-1, E-2))."),
         ("It lost 500 (F-1, an estimate).", "It lost 500 (E-1, E-2; an estimate)."),

@@ -103,6 +103,14 @@ impl<'a> StepWriter<'a> {
         self.list_findings(findings, "on record")
     }
 
+    /// The proofs of those `findings` whose authors saw one as they recorded them.
+    pub fn list_seen_proofs(&self, findings: &BTreeSet<FindingId>) -> Vec<Content> {
+        let findings = findings.iter().filter_map(|id| self.state.findings.get(id));
+        let claims = findings.map(|finding| claim_of_finding(self.state, finding));
+        let seen = claims.filter(|claim| claim.view.is_some());
+        seen.filter_map(|claim| self.place(claim)).map(Content::Proof).collect()
+    }
+
     fn list_written_steps(&mut self, cause: &Hypothesis) -> Vec<ReportStep> {
         let state = self.state;
         let written = list_shown_steps(state, cause.id);

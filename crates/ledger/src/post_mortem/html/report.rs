@@ -176,8 +176,8 @@ impl<'a> ReportWriter<'a> {
                 .render_key_figures(figures.iter().map(|figure| (&figure.label, &figure.value))),
             Content::Proof(placed) => {
                 let shown = self.proofs.take(Some(placed));
-                let link =
-                    self.render_proof_link(Some(placed).filter(|placed| placed.is_of_hypothesis));
+                let is_editable = section.placement == Placement::Account;
+                let link = self.render_proof_link(is_editable.then_some(placed));
                 self.render_proof(shown) + &link.unwrap_or_default()
             }
             Content::Steps(steps) => {
@@ -319,6 +319,7 @@ impl<'a> ReportWriter<'a> {
 
     fn render_reference(&self, number: usize, reference: &Reference) -> String {
         let id = reference.evidence;
+        let is_repeated = reference.is_query_in_title || reference.query == reference.title;
         let tags: String =
             reference.tags.iter().map(|tag| format!(" {}", render_tag(tag))).collect();
         let item = match self.writer.incident_url {
@@ -337,7 +338,7 @@ impl<'a> ReportWriter<'a> {
             "<tr id=\"{id}\"><td>[{number}]</td><td><b>{}</b>{}{tags}{}{result}</td><td>{item}</td></tr>\n",
             escape_html(&reference.title),
             render_meta(&reference.origin),
-            render_code(if reference.query == reference.title { "" } else { &reference.query })
+            render_code(if is_repeated { "" } else { &reference.query })
         )
     }
 }

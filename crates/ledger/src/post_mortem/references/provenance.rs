@@ -67,6 +67,7 @@ pub(in crate::post_mortem) fn build_reference(
         title,
         origin,
         query: shorten(&query, MAX_QUERY_CHARS),
+        is_query_in_title: false,
         result: String::new(),
         hash: digest.unwrap_or_default().to_owned(),
         tags: supply.into_iter().chain(tag_result(state, record)).collect(),
