@@ -24,6 +24,7 @@ test("a clinic's logs", async (context) => {
     const webhook = JSON.parse(await sample(`clinic/alert-${number}.json`));
     const room = await openFromAlert({ blind_cutoff: CUTOFFS[number - 1], webhook }, sources);
     context.after(() => room.stop());
+    await room.ada.send("start-solo", { slug: room.slug });
     const { leads: html } = await (await room.ada.get(`/rpc/overview-first-screen?slug=${room.slug}`)).json();
     return { rest: room.rest, html, text: html.replaceAll(/<[^>]+>/g, ""), chat: JSON.stringify(room.alert) };
   }

@@ -12,7 +12,7 @@ import { callSearch } from "./diagnosis-cases.mjs";
 const BATCH_LINES = 4000;
 /** The counts are those of the raw lines between the onset and the cutoff. */
 const LOGGED = {
-  crash: ["audit-trail logs refused writes: 502 lines"],
+  crash: ["New warning “Connection to node … (/kafka-2.mq.example:9092) could not be established. Node may not be available.”: 22 lines", "audit-trail logs refused writes: 502 lines"],
   storm: ["fraud-scorer logs poll timeouts: 33 lines", "fraud-scorer logs failed commits: 28 lines"],
   stall: [],
 };
@@ -33,7 +33,8 @@ test("a cluster with three faults, and its logs", async (context) => {
   for (const [name, expected] of Object.entries(LOGGED)) {
     await context.test(`the ${name}`, async (context) => {
       const room = await openIncident(context, INCIDENTS[name], describeMetrics(metrics) + logs);
-      const { lines } = await checkFirstScreen(room, INCIDENTS[name]);
+      const { lines, text } = await checkFirstScreen(room, INCIDENTS[name]);
+      if (name === "crash") assert.match(text, /code=killed, status=9\/KILL” on kafka-2/);
       const logged = lines.flatMap(({ facts }) => facts).filter(({ detail }) => detail);
       assert.deepEqual(logged.map(({ text, detail }) => `${text}: ${detail.split(",")[0]}`), expected);
     });

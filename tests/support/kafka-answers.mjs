@@ -6,7 +6,7 @@ import { sample } from "../browser/stub.mjs";
 
 export const at = (clock) => `2027-01-01T${clock}Z`;
 
-/** `titles` are all the lines that say what moved and where it fails, apart from the `playbook`. */
+/** `titles` are all the lines that say what moved and where it fails, apart from the `playbook` and a quoted log line. */
 export const INCIDENTS = {
   crash: {
     alert: "kafka-live/alert-1.json",
@@ -35,7 +35,8 @@ export async function checkFirstScreen(room, { titles, playbook }) {
   const { leads } = await room.rest.call("/briefing");
   const { changed = [], moved = [], failing = [] } = leads.order;
   const lines = [...moved, ...failing];
-  const shown = lines.map(({ title }) => title);
+  const own = lines.filter(({ title }) => !title.endsWith(": Logs"));
+  const shown = own.map(({ title }) => title);
   if (playbook) assert.equal(shown.pop(), `The playbook ${playbook} matches`);
   assert.equal(shown.length, titles.length, shown.join("\n"));
   for (const [index, title] of titles.entries()) assert.match(shown[index], title);
@@ -43,7 +44,7 @@ export async function checkFirstScreen(room, { titles, playbook }) {
   assert.doesNotMatch(JSON.stringify(changed), /Setting /);
 
   const { leads: html } = await (await room.ada.get(`/rpc/overview-first-screen?slug=${room.slug}`)).json();
-  for (const { page } of lines) assert.ok(html.includes(`href="/i/${room.slug}/${page.replaceAll("&", "&amp;")}"`), page);
+  for (const { page } of own) assert.ok(html.includes(`href="/i/${room.slug}/${page.replaceAll("&", "&amp;")}"`), page);
   assert.doesNotMatch(html + leads.caution, /within noise|before the last outage|analyses are incomplete/);
   return { lines, text: html.replaceAll(/<[^>]+>/g, "") };
 }

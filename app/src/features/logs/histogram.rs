@@ -175,7 +175,7 @@ fn follow_markers(window: Window) -> Memo<Vec<Marker>> {
     Memo::new(move |_| {
         let mut markers = events.get();
         if let Some(at) = page.header.read().onset {
-            markers.push(Marker { at, label: "Onset".to_owned() });
+            markers.push(Marker { at, label: "Impact began".to_owned() });
         }
         markers.retain(|marker| window.start < marker.at && marker.at < window.end);
         markers.sort_by_key(|marker| marker.at);

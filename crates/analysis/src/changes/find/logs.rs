@@ -188,7 +188,7 @@ fn doubt_baseline(view: &PatternsView) -> Option<String> {
     errors.peek()?;
     let services: BTreeSet<&str> =
         errors.flat_map(|row| &row.services).map(String::as_str).collect();
-    let names = Vec::from_iter(services).join(", ");
+    let names = Vec::from_iter(services).join(" and ");
     let origin = if names.is_empty() { names } else { format!(" They come from {names}.") };
     Some(format!("{UNHEALTHY_BASELINE}{origin} Choose a baseline without them."))
 }

@@ -11,7 +11,7 @@ use super::links::CLOCK_SECS;
 use crate::changes::find::logs::{find_service, is_new};
 use crate::changes::relate::services::Findings;
 use crate::changes::relate::services::row::{Row, Rows};
-use api::changes::{Answer, OrderOfEvents, PatternLead, SignalKind};
+use api::changes::{Answer, EventKind, OrderOfEvents, PatternLead, SignalKind};
 use api::explore::{PatternRow, Severity};
 use evidence::time::Micros;
 
@@ -24,6 +24,8 @@ const SAME_FAILURE_SECS: i64 = 15;
 /// Fewer lines, or lines within a shorter time, may be those of instances that start.
 const MIN_RECURRING_LINES: u64 = 3;
 const MIN_RECURRING_SECS: i64 = 30;
+/// A rollout or a crash loop repeats the lines of a start, but seldom this often within a scan.
+const MIN_LINES_AFTER_START: u64 = 50;
 
 struct Candidate<'a> {
     lead: &'a PatternLead,
@@ -66,9 +68,11 @@ pub(super) fn find(
     for lead in findings.patterns.iter().chain(&findings.new_lines) {
         if let Some((service, first)) = find_service(lead).zip(lead.pattern.current.first)
             && is_new(&lead.pattern)
-            && leads_up_to(&lead.pattern, began)
             && viewpoint.shows(&lead.key)
-            && rows.get(&service).is_some_and(|row| is_involved(row) && viewpoint.shows_row(row))
+            && let Some(row) = rows.get(&service)
+            && is_involved(row)
+            && viewpoint.shows_row(row)
+            && leads_up_to(&lead.pattern, row, began)
         {
             candidates.push(Candidate { lead, service, first });
         }
@@ -100,10 +104,19 @@ fn has_stopped_at(row: &Row<'_>, at: Micros) -> bool {
 
 /// Whether the line came first and went on during the failure. A warning or error needs only to have
 /// come just before it.
-fn leads_up_to(PatternRow { current, severity, .. }: &PatternRow, failure: Micros) -> bool {
+fn leads_up_to(
+    PatternRow { current, severity, .. }: &PatternRow,
+    row: &Row<'_>,
+    failure: Micros,
+) -> bool {
     let Some((first, last)) = current.first.zip(current.last) else { return false };
-    let recurs = current.count >= MIN_RECURRING_LINES
-        && last >= failure.max(first.plus_secs(MIN_RECURRING_SECS));
+    let is_at_start = row.events.iter().any(|event| {
+        (event.is_release() || matches!(event.kind, EventKind::Restart | EventKind::OomKill))
+            && (event.at.secs() - first.secs()).abs() <= TOGETHER_SECS
+    });
+    let min_lines = if is_at_start { MIN_LINES_AFTER_START } else { MIN_RECURRING_LINES };
+    let recurs =
+        current.count >= min_lines && last >= failure.max(first.plus_secs(MIN_RECURRING_SECS));
     let is_warning = matches!(severity, Severity::Error | Severity::Warn)
         && last >= failure.plus_secs(-TOGETHER_SECS);
     first <= failure.plus_secs(CLOCK_SECS) && (recurs || is_warning)
