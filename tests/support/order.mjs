@@ -5,6 +5,7 @@
 
 import { openFromAlert } from "../browser/recordings.mjs";
 import { openPage } from "../browser/support.mjs";
+import { measureScreen } from "./calm-screen.mjs";
 
 const VIEWPORT = { width: 1440, height: 900 };
 const QUESTIONS = ["changed", "moved", "failing"];
@@ -105,9 +106,10 @@ export async function lookAtOverview(browser, incident, sources) {
     await room.enter(context, room.ada);
     await page.goto(`${room.address}/i/${room.slug}`);
     const texts = await page.evaluate(readVisible);
+    const screen = await measureScreen(page);
     await context.close();
     const shown = listEvents(changes.services.order).filter((event) => texts[event.key] && !event.page?.includes("playbook"));
-    return { events: shown.map((event) => ({ ...event, text: texts[event.key] })), baseline: listBaseline(changes), seconds: room.seconds };
+    return { events: shown.map((event) => ({ ...event, text: texts[event.key] })), baseline: listBaseline(changes), screen, seconds: room.seconds };
   } finally {
     await room.stop();
   }

@@ -278,7 +278,8 @@ fn render_range(
 
 fn render_filter(leads: Leads, matchers: RwSignal<String>) -> AnyView {
     let summary = Signal::derive(move || {
-        Some(matchers.get())
+        // The empty alternative in `env=~"prod|"` would look like a typing error.
+        Some(matchers.read().replace("|\"", "\" or unset"))
             .filter(|text| !text.trim().is_empty())
             .unwrap_or_else(|| "All".to_owned())
     });

@@ -122,7 +122,13 @@ impl Scene<'_> {
 
     /// The axis of the leads' small charts.
     fn find_scanned_axis(&self) -> Option<Axis> {
-        let windows = self.leads.as_ref()?.windows?;
+        let mut windows = self.leads.as_ref()?.windows?;
+        // They start with the alert's chart, which leaves out a part of the baseline that has no data.
+        if let Some(start) = self.choose_axis().map(|above| above.windows.baseline.start)
+            && (windows.baseline.start..windows.baseline.end).contains(&start)
+        {
+            windows.baseline.start = start;
+        }
         Some(Axis { windows, onset: find_onset_of(self.state, windows.incident) })
     }
 
@@ -168,15 +174,15 @@ impl Scene<'_> {
         )
     }
 
-    /// How the onset is known, with its time unless the chart reaches back to it.
+    /// Says that no person set the onset, with its time unless the chart reaches back to it.
     fn draw_onset_origin(&self) -> Option<String> {
-        let (onset, mut text) =
-            (timeline::onset(self.state)?, self.state.qualify_onset()?.to_owned());
+        let (onset, origin) = (timeline::onset(self.state)?, self.state.qualify_onset()?);
+        let mut text = "estimated".to_owned();
         if !self.choose_axis().is_some_and(|axis| axis.shows(onset)) {
             let now = self.present.as_ref().map_or(self.state.at, |present| present.read_at);
             text = format!("{}, {text}", Present::format_time(onset, now));
         }
-        Some(format!("<span class=\"meta push\">Start of impact: {text}</span>"))
+        Some(format!("<span class=\"meta push\" title=\"{origin}\">Start of impact: {text}</span>"))
     }
 
     fn draw_name(&self) -> String {

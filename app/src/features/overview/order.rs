@@ -3,7 +3,7 @@
 use crate::features::changes::answers::{draw_answer, draw_passing_on, name_question};
 use crate::features::changes::axis::Axis;
 use api::alerts::FirstLeads;
-use api::changes::{Answer, Question, ServiceState, ServicesView};
+use api::changes::{Answer, OrderOfEvents, Question, ServiceState, ServicesView};
 use evidence::display::format_count;
 use ledger::id::Slug;
 use ledger::text::escape_html;
@@ -20,7 +20,7 @@ pub(super) fn draw_order(slug: &Slug, axis: Axis, leads: &FirstLeads, notes: &st
     for question in Question::ALL {
         let mut items = String::new();
         for answer in order.answers_to(question) {
-            let content = draw_answer(slug, axis, order, question, &abridge(answer));
+            let content = draw_answer(slug, axis, order, question, &abridge(order, answer));
             let key = escape_html(&answer.key);
             items += &format!("<li class=\"answer\" data-key=\"{key}\">{content}</li>");
         }
@@ -51,11 +51,17 @@ pub(super) fn draw_order(slug: &Slug, axis: Axis, leads: &FirstLeads, notes: &st
     )
 }
 
-/// A change keeps only a phrase that points something out, such as a new operation. The times of the
-/// other lines already show what followed it, and "What changed" has all phrases.
-fn abridge(answer: &Answer) -> Answer {
+/// Leaves out what the times on the screen already show, and what an answer's own page explains.
+/// "What changed" has all of it.
+fn abridge(order: &OrderOfEvents, answer: &Answer) -> Answer {
     let mut abridged = answer.clone();
-    abridged.sentences.retain(|phrase| answer.change.is_none() || !phrase.emphasis.is_empty());
+    abridged.precedes = answer.precedes.filter(|_| order.reaches_origin());
+    if answer.change.is_some() {
+        // Only a phrase that points something out, such as a new operation, has an emphasis.
+        abridged.sentences.retain(|phrase| !phrase.emphasis.is_empty());
+    } else if answer.page.as_ref().is_some_and(|page| page.starts_with("playbooks")) {
+        abridged.sentences.clear();
+    }
     abridged
 }
 
