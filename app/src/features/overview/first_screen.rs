@@ -32,6 +32,8 @@ const CHART_HEIGHT: f64 = 184.0;
 const CHART_HEIGHT_ABOVE_ORDER: f64 = 132.0;
 /// The chart always shows this much before the onset, where the trigger usually is.
 const LEAD_IN_SECS: i64 = 900;
+/// A scan's first point can be this much later than its baseline starts, although no data is missing.
+const MAX_STEP_SECS: i64 = 60;
 /// About one line beneath the chart.
 const MAX_ACTION_CHARS: usize = 60;
 
@@ -122,10 +124,14 @@ impl Scene<'_> {
 
     /// The axis of the leads' small charts.
     fn find_scanned_axis(&self) -> Option<Axis> {
-        let mut windows = self.leads.as_ref()?.windows?;
-        // They start with the alert's chart, which leaves out a part of the baseline that has no data.
-        if let Some(start) = self.choose_axis().map(|above| above.windows.baseline.start)
-            && (windows.baseline.start..windows.baseline.end).contains(&start)
+        let leads = self.leads.as_ref()?;
+        let mut windows = leads.windows?;
+        // Like the alert's chart, they leave out a part of the baseline that has no data.
+        let charts = leads.view.order.list_answers().filter_map(|answer| answer.chart.as_ref());
+        let starts = charts.filter_map(|chart| chart.shift.points.first()).map(|(at, _)| *at);
+        if let Some(start) = starts.min()
+            && (windows.baseline.start.plus_secs(MAX_STEP_SECS)..windows.baseline.end)
+                .contains(&start)
         {
             windows.baseline.start = start;
         }
