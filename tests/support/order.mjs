@@ -46,7 +46,7 @@ export const CHAINS = {
   rides: [
     { mechanism: /(\b|_)lock/i, through: ["mariadb"], kinds: ["job_start", "job_unfinished", "first_log"] },
     { mechanism: /memory|evict/i, through: ["redis", "api.maps.example"] },
-    { mechanism: /share of the requests/i, through: [], kinds: ["drain"] },
+    { mechanism: /share of (the )?requests/i, through: [], kinds: ["drain"] },
   ],
   clinic: [
     { trigger: /booking-web.*config|config.*booking-web/i, at: "2026-12-30T20:21:54Z", mechanism: /calendar|retr(y|ie)|timed? ?out|connections/i, through: [] },
