@@ -73,22 +73,32 @@ pub(crate) fn draw_answer(
 }
 
 /// Draws how long before its start a change came. A bracket joins the changes before one start, which
-/// is named once beside it, and on each line for a screen reader.
+/// is named once beside it, and on each line for a screen reader. Changes that may have followed
+/// the start get a bracket of their own.
 fn draw_timing(order: &OrderOfEvents, answer: &Answer) -> Option<String> {
     let (start, change) = answer.precedes.zip(answer.change.as_ref())?;
-    let group = || order.changed.iter().filter(|other| other.precedes == answer.precedes);
+    let relate = |change| if start.format_lead(change).is_some() { "before" } else { "around" };
+    let relation = relate(change);
+    let group = || {
+        order.changed.iter().filter(|other| {
+            other.precedes == answer.precedes && other.change.as_ref().map(relate) == Some(relation)
+        })
+    };
     let position = group().position(|other| other.key == answer.key)?;
     let last = group().count() - 1;
     let opens = if position == 0 { " opens" } else { "" };
     let closes = if position == last { " closes" } else { "" };
-    let name =
-        if position == last / 2 { format!("before {}", start.kind.name()) } else { String::new() };
+    let name = if position == last / 2 {
+        format!("{relation} {}", start.kind.name())
+    } else {
+        String::new()
+    };
     Some(format!(
         "<p class=\"answer-timing{opens}{closes}\"><span class=\"timing-sentence\">{}</span>\
          <span class=\"lead-time\" aria-hidden=\"true\">{}</span>\
          <span class=\"start-name\" aria-hidden=\"true\">{name}</span></p>",
         start.describe(change),
-        start.format_lead(change).as_deref().unwrap_or("near start"),
+        start.format_lead(change).unwrap_or_default(),
     ))
 }
 
