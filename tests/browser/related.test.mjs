@@ -26,7 +26,7 @@ test("a responder merges a related incident, its member follows, and one alert m
   await lane.waitFor();
 
   // The link keeps the focus while the lanes are drawn again.
-  const link = ben.page.getByRole("link", { name: "Set aside or restore" });
+  const link = ben.page.getByRole("link", { name: "Mark what is unrelated" });
   await link.focus();
   await site.notify("errors", buildAlert("Errors"), buildAlert("Timeouts", { started: 400 }));
   await lanes.filter({ hasText: "Timeouts" }).waitFor();

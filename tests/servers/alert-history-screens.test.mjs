@@ -73,7 +73,7 @@ test("a slow fall is charted, with its start beside the onset", async () => {
 });
 
 test("a fault that is older than the history is given no start", async () => {
-  await assertSaidEverywhere(incidents.Chronic, /No healthy period was found, so the fault may be older/);
+  await assertSaidEverywhere(incidents.Chronic, /The fault may be older/);
   await assertSaidEverywhere(incidents.Chronic, /Already failing on 6 Sep/);
 });
 
@@ -86,5 +86,5 @@ test("a first episode without a drift adds nothing to the screen or the report",
 test("the caption gives the onset once the chart has moved past it", async () => {
   await replay.playUntil(GRID.end);
   await incidents.Once.read();
-  assert.match((await loadScreen(incidents.Once)).caption, /Start of impact: (12:59|13:00):\d\d, estimated/);
+  assert.match((await loadScreen(incidents.Once)).caption, /Impact began about (12:59|13:00):\d\d/);
 });

@@ -110,7 +110,7 @@ pub(super) fn render_alert(
     let may_set_aside = Memo::new(move |_| has_lanes.get() && page.can_write());
     let has_history = has(|alert| !alert.history.is_empty());
     let set_aside = move || {
-        let (label, dialog) = ("Set aside or restore", "set-aside");
+        let (label, dialog) = ("Mark what is unrelated", "set-aside");
         may_set_aside.get().then(|| {
             if has_history.get() {
                 dialog_icon_button(Icon::Edit, label, dialog, &[])

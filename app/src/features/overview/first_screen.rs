@@ -180,15 +180,14 @@ impl Scene<'_> {
         )
     }
 
-    /// Says that no person set the onset, with its time unless the chart reaches back to it.
+    /// Gives the onset as an estimate, unless a person set it.
     fn draw_onset_origin(&self) -> Option<String> {
         let (onset, origin) = (timeline::onset(self.state)?, self.state.qualify_onset()?);
-        let mut text = "estimated".to_owned();
-        if !self.choose_axis().is_some_and(|axis| axis.shows(onset)) {
-            let now = self.present.as_ref().map_or(self.state.at, |present| present.read_at);
-            text = format!("{}, {text}", Present::format_time(onset, now));
-        }
-        Some(format!("<span class=\"meta push\" title=\"{origin}\">Start of impact: {text}</span>"))
+        let now = self.present.as_ref().map_or(self.state.at, |present| present.read_at);
+        let time = Present::format_time(onset, now);
+        Some(format!(
+            "<span class=\"meta push\" title=\"{origin}\">Impact began about {time}</span>"
+        ))
     }
 
     fn draw_name(&self) -> String {

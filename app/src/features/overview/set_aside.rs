@@ -29,7 +29,7 @@ pub(super) fn build_dialog(state: &State) -> Dialog {
             {rules}
         </DialogForm>
     };
-    Dialog::new("Set aside or restore", form)
+    Dialog::new("Mark what is unrelated", form)
 }
 
 fn render_rule(lane: &Lane) -> AnyView {

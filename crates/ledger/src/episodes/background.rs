@@ -144,7 +144,7 @@ fn list_caveats(lookback: &Lookback) -> Vec<String> {
     let mut caveats =
         Vec::from_iter(reason.map(|reason| format!("The history covers only {length}{reason}.")));
     if lookback.healthy.is_none() {
-        caveats.push("No healthy period was found, so the fault may be older.".to_owned());
+        caveats.push("The fault may be older.".to_owned());
     }
     caveats
 }

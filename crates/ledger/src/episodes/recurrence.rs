@@ -29,7 +29,7 @@ pub struct Quiet {
 }
 
 impl Recurrence {
-    /// Such as `9th time since 22 Dec`.
+    /// Such as `9th time since 22 Dec`, or `3rd time in 28 min` if all began on one day.
     pub fn describe(&self) -> String {
         let count = self.episodes.len();
         let ending = match (count % 100, count % 10) {
@@ -39,6 +39,11 @@ impl Recurrence {
             (_, 3) => "rd",
             _ => "th",
         };
+        if let Some(last) = self.episodes.last().filter(|last| last.began.day() == self.since.day())
+        {
+            let span = format_duration(last.began.0 - self.since.0);
+            return format!("{count}{ending} time in {span}");
+        }
         let time = self.since.short();
         let day = time.rsplit_once(' ').map_or(time.as_str(), |(day, _)| day);
         format!("{count}{ending} time since {day}")
@@ -116,9 +121,11 @@ mod tests {
     fn the_count_is_an_english_ordinal() {
         for ordinal in ["2nd", "3rd", "4th", "11th", "12th", "13th", "21st", "102nd", "111th"] {
             let count = ordinal.trim_end_matches(char::is_alphabetic).parse().unwrap();
-            let episodes = vec![Episode::default(); count];
-            let recurrence = Recurrence { episodes, since: Micros(0) };
-            assert_eq!(recurrence.describe(), format!("{ordinal} time since 1 Jan"));
+            for (secs, period) in [(28 * 60, "in 28 min"), (86_400, "since 1 Jan")] {
+                let episode = Episode { began: Micros::from_secs(secs), ..Episode::default() };
+                let recurrence = Recurrence { episodes: vec![episode; count], since: Micros(0) };
+                assert_eq!(recurrence.describe(), format!("{ordinal} time {period}"));
+            }
         }
     }
 }
