@@ -52,7 +52,7 @@ test("each lead has one line, and there is little to read", async () => {
 test("the services that pass the failure on unfold by keyboard", async () => {
   const fold = region("Leads").getByRole("group");
   assert.equal(await fold.getByRole("listitem").count(), 0);
-  await fold.getByText(/pass(es)? the failure on/).press("Enter");
+  await fold.getByText("Also affected:").press("Enter");
   await fold.getByRole("listitem").first().waitFor();
   assert.deepEqual(await findBarriers(page), []);
 });

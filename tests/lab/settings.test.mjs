@@ -10,7 +10,7 @@ for (const type of ["text", "keyword"]) {
     const { rest, result } = await scan(t, [line(540, message, { host: "mail-02" }), line(547, message)], { properties: { message: { type } } });
     assert.deepEqual(result.warnings, []);
     const [{ cite, ...change }, ...others] = result.changes;
-    assert.deepEqual([change, others], [{ kind: "setting", at: "2026-09-10T13:09:00Z", title: "Flag mail.short-links 5 → 50 (logged)", detail: "mail-01, mail-02" }, []]);
+    assert.deepEqual([change, others], [{ kind: "setting", at: "2026-09-10T13:09:00Z", title: "Flag mail.short-links 5 → 50", detail: "mail-01, mail-02" }, []]);
     const [id, number] = cite.split(":");
     const cited = (await rest.call(`/evidence/${id}`)).data.lines[number - 1];
     assert.match(JSON.stringify(cited), /short-links updated.*mail-02/);
@@ -24,7 +24,7 @@ test("settings are found behind thousands of other changes, and in fields", asyn
     line(101, "Raised the pool size from 10 to 50"),
     ...repeat(3000, (n) => line(n / 3, `order ${n} changed from paid to shipped`)),
   ]);
-  assert.deepEqual(titles, ["Flag beta off → on (logged)", "Setting cache.ttl 60 → 1 (logged)", "Setting pool size 10 → 50 (logged)"]);
+  assert.deepEqual(titles, ["Flag beta off → on", "Setting cache.ttl 60 → 1", "Setting pool size 10 → 50"]);
   assert.deepEqual(result.warnings, []);
 });
 
@@ -36,7 +36,7 @@ test("periodic lines, a controller's steps and the settings listed at a start ar
     ...["a", "b", "c"].map((name) => line(450, `Property ${name}.size set to 1`)),
     ...[5, 20, 50].map((share, n) => line(200 * n + 30, `Flag ramp changed to ${share}`)),
   ]);
-  assert.deepEqual(titles, ["Flag ramp set to 20 (logged)", "Flag ramp set to 5 (logged)", "Flag ramp set to 50 (logged)"]);
+  assert.deepEqual(titles, ["Flag ramp set to 20", "Flag ramp set to 5", "Flag ramp set to 50"]);
 });
 
 test("a starting Kafka broker replays its settings, but what follows is a change", async (t) => {
@@ -48,7 +48,7 @@ test("a starting Kafka broker replays its settings, but what follows is a change
     line(171, update("__consumer_offsets", "compression.type -> producer,cleanup.policy -> compact,segment.bytes -> 104857600")),
     line(200, update("receipts", "min.insync.replicas -> 3")),
   ]);
-  assert.deepEqual(titles, ["Setting min.insync.replicas set to 3 (logged)", "Setting retention.ms set to 1000 (logged)"]);
+  assert.deepEqual(titles, ["Setting min.insync.replicas set to 3", "Setting retention.ms set to 1000"]);
 });
 
 test("a flag that is ramped up and rolled back keeps every step, and a setting that a program tunes is counted", async (t) => {
@@ -56,7 +56,7 @@ test("a flag that is ramped up and rolled back keeps every step, and a setting t
     ...[1, 5, 25, 50, 100, 0].map((share, n) => line(100 * n, `Flag ramp changed to ${share}`)),
     ...repeat(9, (n) => line(11 * n * n, `Concurrency limit changed from ${n} to ${n + 1}`)),
   ]);
-  assert.deepEqual(titles, [1, 5, 25, 50, 100, 0].map((share) => `Flag ramp set to ${share} (logged)`).sort());
+  assert.deepEqual(titles, [1, 5, 25, 50, 100, 0].map((share) => `Flag ramp set to ${share}`).sort());
   assert.deepEqual(result.warnings, ["Left out 1 setting whose values are logged often or on a schedule."]);
 });
 
@@ -84,7 +84,7 @@ test("a workload that logs for the first time is a change", async (t) => {
 
 test("the value of a secret is neither in the result nor on the page", async (t) => {
   const { titles, result, read } = await scan(t, [line(540, "Setting smtp.password changed from swordfish to haddock")]);
-  assert.deepEqual(titles, ["Setting smtp.password changed (logged)"]);
+  assert.deepEqual(titles, ["Setting smtp.password changed"]);
   assert.doesNotMatch(JSON.stringify(result) + (await read("changes")), /swordfish|haddock/);
 });
 

@@ -48,7 +48,7 @@ impl OrderOfEvents {
         answered.any(|own| own.at == change.at && own.title == change.title)
     }
 
-    /// Such as `web and api pass the failure on`. `None` if no service does.
+    /// Such as `Also affected: web and api`. `None` if no service passes the failure on.
     pub fn name_passing_on(&self) -> Option<String> {
         let mut names: Vec<&str> = self.passing_on.iter().map(|answer| &*answer.service).collect();
         if names.len() > MAX_NAMED_SERVICES {
@@ -57,9 +57,9 @@ impl OrderOfEvents {
         }
         let last = names.pop()?;
         if names.is_empty() {
-            return Some(format!("{last} passes the failure on"));
+            return Some(format!("Also affected: {last}"));
         }
-        Some(format!("{} and {last} pass the failure on", names.join(", ")))
+        Some(format!("Also affected: {} and {last}", names.join(", ")))
     }
 
     fn list_mut(&mut self) -> [&mut Vec<Answer>; 4] {
@@ -146,10 +146,10 @@ mod tests {
             OrderOfEvents { passing_on, ..OrderOfEvents::default() }.name_passing_on()
         };
         assert_eq!(name(&[]), None);
-        assert_eq!(name(&["a"]).unwrap(), "a passes the failure on");
-        assert_eq!(name(&["a", "b", "c"]).unwrap(), "a, b and c pass the failure on");
+        assert_eq!(name(&["a"]).unwrap(), "Also affected: a");
+        assert_eq!(name(&["a", "b", "c"]).unwrap(), "Also affected: a, b and c");
         let many = name(&["a", "b", "c", "d", "e"]).unwrap();
-        assert_eq!(many, "a, b, c and others pass the failure on");
+        assert_eq!(many, "Also affected: a, b, c and others");
     }
 
     #[test]

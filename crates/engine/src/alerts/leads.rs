@@ -349,7 +349,7 @@ mod tests {
             "• by 00:01:00 api 2.0 deployed.",
             "Where it fails:",
             "• 00:01:30 api began to fail. 9% of requests fail. Its logs differ from the baseline.",
-            "web passes the failure on.",
+            "Also affected: web.",
         ];
         assert_eq!(posted.order, expected);
     }

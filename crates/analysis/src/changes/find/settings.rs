@@ -90,12 +90,12 @@ fn read_lines(
         for assignment in read_assignments(&line.message, &line.fields) {
             // Without the name of a setting, only the service says what the line is about.
             let origin = if assignment.has_name() || service.is_empty() {
-                "logged".to_owned()
+                String::new()
             } else {
-                format!("logged by {service}")
+                format!(" (logged by {service})")
             };
             logged.push(Logged {
-                title: format!("{} ({origin})", assignment.describe(&line.message)),
+                title: assignment.describe(&line.message) + &origin,
                 assignment,
                 line: line.id,
                 at,

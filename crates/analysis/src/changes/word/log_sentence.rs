@@ -33,7 +33,7 @@ pub(crate) fn describe(lead: &PatternLead, scanned: Window) -> Sentence {
         (Some(Change::Shrunk), _) => (format!("Less frequent {noun}"), compared),
         (Some(Change::PossiblyNew), _) => (format!("Possibly new {noun}"), lines),
         _ if pattern.baseline.count == 0 => (format!("New {noun}"), lines),
-        _ => (format!("More frequent {noun}"), compared),
+        _ => (format!("Spike in {noun}s:"), compared),
     };
     let name = name_pattern(pattern);
     let place = if pattern.frame.is_empty() {
@@ -169,6 +169,6 @@ mod tests {
             change: Some(Change::Grown),
             ..PatternRow::default()
         }));
-        assert_eq!(sentence.text, "More frequent warning “Call failed: … pool is empty”");
+        assert_eq!(sentence.text, "Spike in warnings: “Call failed: … pool is empty”");
     }
 }
