@@ -15,7 +15,7 @@ export const INCIDENTS = {
     playbook: "Broker loss and leadership skew",
   },
   storm: { alert: "kafka-live/alert-2.json", cutoff: "07:19:12", titles: [/^Consumer group fraud-scorer stopped committing/], playbook: "Rebalance storm" },
-  stall: { alert: "kafka-live/alert-3.json", cutoff: "07:33:42", titles: [/^All brokers but kafka-3 wait for replication/] },
+  stall: { alert: "kafka-live/alert-3.json", cutoff: "07:33:42", titles: [/^kafka-3 may be a slow follower/] },
   timeouts: {
     alert: "missed-completion/alert-1.json",
     cutoff: "06:58:30",

@@ -44,7 +44,7 @@ fn describe(playbook: PlaybookMatch) -> Option<Line> {
         fault: Fault::Playbook,
         title: format!("The playbook {} matches", playbook.title),
         subject: playbook.title,
-        fact: format!("To test: {}", playbook.description.trim().trim_end_matches('.')),
+        fact: format!("Hypothesis: {}", playbook.description.trim().trim_end_matches('.')),
         began: None,
         evidence: playbook.evidence?,
         page: playbook.page,

@@ -61,7 +61,7 @@ pub async fn find_answer(store: &dyn EvidenceStore, of: EvidenceId) -> Option<An
     let broker = shorten_name(broker, &page.brokers);
     Some(Answer {
         title: write_title(&broker, mechanism, &slow.request),
-        figures: write_figures(&broker, mechanism, slow),
+        figures: write_figures(mechanism, slow),
         broker,
         mechanism,
         request: slow.request.clone(),
@@ -87,14 +87,14 @@ fn is_clear(map: &QueueMap, slow: &SlowStage, alerted_request: Option<&str>) -> 
     has_risen && !is_disputed && !slower_peers.any(is_alike)
 }
 
-fn write_figures(broker: &str, mechanism: Mechanism, slow: &SlowStage) -> String {
+fn write_figures(mechanism: Mechanism, slow: &SlowStage) -> String {
     let request = &slow.request;
     let percentile = f64::from(slow.permille) / 10.0;
     let [before, during] = [slow.healthy_ms, slow.incident_ms].map(format_latency);
     let figures = format!("p{percentile} rose from {before} to {during}");
     match mechanism {
         Mechanism::SlowFollower => {
-            format!("So {broker} is the suspect. {request} purgatory time {figures}")
+            format!("Other brokers wait for replication. {request} purgatory time {figures}")
         }
         Mechanism::SlowStage(_) => format!("That stage's {figures}"),
     }
@@ -102,7 +102,7 @@ fn write_figures(broker: &str, mechanism: Mechanism, slow: &SlowStage) -> String
 
 fn write_title(broker: &str, mechanism: Mechanism, request: &str) -> String {
     let Mechanism::SlowStage(stage) = mechanism else {
-        return format!("All brokers but {broker} wait for replication");
+        return format!("{broker} may be a slow follower");
     };
     let symptom = match stage {
         Stage::RequestQueue => "requests wait for a handler",
