@@ -84,6 +84,10 @@ impl ShownLanes {
         self.lanes.rules.iter().any(|lane| lane.is_opening && Group::of(lane) == Group::SetAside)
     }
 
+    pub fn is_opening_clearing(&self) -> bool {
+        self.lanes.rules.iter().any(|lane| lane.is_opening && Group::of(lane) == Group::Clearing)
+    }
+
     /// Empty for a closed incident, whose rules are no longer followed.
     pub fn draw(&self, state: &State) -> String {
         if is_closed(state) {

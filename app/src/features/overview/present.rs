@@ -33,9 +33,10 @@ pub(super) fn draw_now(state: &State, present: Option<&Present>, lanes: &ShownLa
     let recovery = present.and_then(Present::find_recovery).filter(|_| lanes.obstacle.is_none());
     // "Resolved" must not head an incident in which another rule finds a failure.
     let is_failing = present.is_some_and(|present| present.has_rules() && present.is_failing);
-    if let Some(mut firing) =
-        Firing::find(state, present).filter(|own| own.is_firing || !is_failing)
-    {
+    // Nor must a notification's "Firing" head a lane that is already clearing.
+    let fits =
+        |own: &Firing| if own.is_firing { !lanes.is_opening_clearing() } else { !is_failing };
+    if let Some(mut firing) = Firing::find(state, present).filter(fits) {
         // No later notification is awaited for a past alert.
         firing.is_reported &= !state.is_about_past_alert();
         let is_set_aside = lanes.is_opening_set_aside();
