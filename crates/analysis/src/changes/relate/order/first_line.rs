@@ -26,6 +26,9 @@ const MIN_RECURRING_LINES: u64 = 3;
 const MIN_RECURRING_SECS: i64 = 30;
 /// A rollout or a crash loop repeats the lines of a start, but seldom this often within a scan.
 const MIN_LINES_AFTER_START: u64 = 50;
+/// Routine lines, such as those of a periodic save, can be too rare for a baseline. So a line that
+/// began longer than this before the failure must be as frequent as one after a start.
+const RECENT_SECS: i64 = 300;
 
 struct Candidate<'a> {
     lead: &'a PatternLead,
@@ -114,7 +117,8 @@ fn leads_up_to(
         (event.is_release() || matches!(event.kind, EventKind::Restart | EventKind::OomKill))
             && (event.at.secs() - first.secs()).abs() <= TOGETHER_SECS
     });
-    let min_lines = if is_at_start { MIN_LINES_AFTER_START } else { MIN_RECURRING_LINES };
+    let is_old = first < failure.plus_secs(-RECENT_SECS);
+    let min_lines = if is_at_start || is_old { MIN_LINES_AFTER_START } else { MIN_RECURRING_LINES };
     let recurs =
         current.count >= min_lines && last >= failure.max(first.plus_secs(MIN_RECURRING_SECS));
     let is_warning = matches!(severity, Severity::Error | Severity::Warn)
