@@ -45,7 +45,8 @@ test("a clinic's logs", async (context) => {
       assert.ok(text.includes(`${count.toLocaleString("en")} lines`), text);
       const [, link] = html.match(/href="[^"?]*\?([^"]*)"(?:(?!<\/a>).)*availability lookup failed/);
       const { text: query, from, to } = Object.fromEntries(new URLSearchParams(link.replaceAll("&amp;", "&")));
-      assert.match(JSON.stringify(await rest.call("/queries", { stream: "logs", language: "kql", query, from, to })), new RegExp(`\\b${count} hits`));
+      const { data } = await rest.call("/queries", { stream: "logs", language: "kql", query, from, to });
+      assert.equal(data.hits, count);
     });
   });
 
