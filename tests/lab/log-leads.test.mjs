@@ -45,7 +45,7 @@ test("the earliest new line is a lead if the failing service goes on logging it"
       line(530, "Deployed mail 2.0.0"),
       ...repeat(5, (n) => line(535 + 70 * n, "worker is ready")),
       ...repeat(50, (n) => line(602 + 10 * n, "thumbnail cache is cold", { service: "photos" })),
-      ...repeat(4, (n) => line(610 + 60 * n, "relay quota is used up")),
+      ...repeat(6, (n) => line(610 + 60 * n, "relay quota is used up")),
       ...repeat(60, (n) => line(630 + 9 * n, "sending failed", { level: "error" })),
     ]),
   );

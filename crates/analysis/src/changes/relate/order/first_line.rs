@@ -21,8 +21,8 @@ const TOGETHER_SECS: i64 = 60;
 const SAME_EVENT_SECS: i64 = 1;
 /// The errors of one failure begin within this time, as one timeout after another expires.
 const SAME_FAILURE_SECS: i64 = 15;
-/// Fewer lines, or lines within a shorter time, may be those of instances that start.
-const MIN_RECURRING_LINES: u64 = 3;
+/// Fewer lines, or lines within a shorter time, may be those of a periodic job or a start.
+const MIN_RECURRING_LINES: u64 = 5;
 const MIN_RECURRING_SECS: i64 = 30;
 /// A rollout or a crash loop repeats the lines of a start, but seldom this often within a scan.
 const MIN_LINES_AFTER_START: u64 = 50;
@@ -113,6 +113,11 @@ fn leads_up_to(
     failure: Micros,
 ) -> bool {
     let Some((first, last)) = current.first.zip(current.last) else { return false };
+    // Such a line is listed as a change.
+    let is_setting = row
+        .events
+        .iter()
+        .any(|event| event.kind == EventKind::Setting && event.at.secs() == first.secs());
     let is_at_start = row.events.iter().any(|event| {
         (event.is_release() || matches!(event.kind, EventKind::Restart | EventKind::OomKill))
             && (event.at.secs() - first.secs()).abs() <= TOGETHER_SECS
@@ -123,5 +128,5 @@ fn leads_up_to(
         current.count >= min_lines && last >= failure.max(first.plus_secs(MIN_RECURRING_SECS));
     let is_warning = matches!(severity, Severity::Error | Severity::Warn)
         && last >= failure.plus_secs(-TOGETHER_SECS);
-    first <= failure.plus_secs(CLOCK_SECS) && (recurs || is_warning)
+    first <= failure.plus_secs(CLOCK_SECS) && (recurs && !is_setting || is_warning)
 }
