@@ -269,7 +269,7 @@ test("the attachments have the start of a pasted text, unless a step shows that 
   const { call, paste, prove } = await openCase(room, token, "prometheus");
   const pools = await paste(range(1, 30).map((number) => `pool_${number}=${number === 25 ? "exhausted" : "idle"}`).join("\n"));
   const settings = await paste(range(1, 30).map((number) => (number % 3 === 0 ? "" : `setting_${number}=on`)).join("\n"));
-  assert.match(await prove("Only pool_25 is exhausted.", settings, pools), /pool_25=exhausted/);
+  assert.match(await prove("Only pool_25 is exhausted.", pools, settings), /pool_25=exhausted/);
 
   const report = await call("/exports/post-mortem");
   const attachments = report.split(/^## /m).find((section) => section.startsWith("Appendix: attachments"));

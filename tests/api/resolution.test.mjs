@@ -42,7 +42,7 @@ test("the failed attempts of a three-day incident are on its timeline, and are n
     assert.match(report, new RegExp(`· ${attempt}.*helped for a time`));
   }
   assert.match(await read(""), /class="chain-role">.{0,200}>9 Dec /);
-  assert.match(report, /## Key chart\n\n.*Directory write/);
+  assert.match(report, /## Key chart\n\n.*directory\\_write\\_seconds/);
 });
 
 test("the named fix replaces the draft until the investigation resumes", async () => {
