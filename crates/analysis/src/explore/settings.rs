@@ -18,7 +18,7 @@ mod startup;
 mod tokens;
 mod words;
 
-pub(crate) use line::{Assignment, hide_secret_values, read_assignments};
+pub(crate) use line::{Assignment, mask_message, read_assignments};
 pub(crate) use startup::find_startup_secs;
 
 use super::annotation::{Annotation, Part};

@@ -12,13 +12,12 @@ use super::cluster::cite_line;
 use super::events::sort_events;
 use crate::changes::interpret::directory::address::name_instance;
 use crate::explore::cluster::ClusterLines;
-use crate::explore::settings::{hide_secret_values, read_assignments};
+use crate::explore::settings::{mask_message, read_assignments};
 use crate::record;
 use crate::text::{before, shorten_quotation};
 use api::changes::{Event, EventKind, Instance};
 use api::explore::{LogLine, Severity};
 use evidence::display::format_count;
-use evidence::secrets::mask;
 use evidence::telemetry::{FieldRole, normalize_service};
 use evidence::time::Micros;
 use std::collections::{BTreeMap, BTreeSet};
@@ -108,8 +107,8 @@ impl<'a> Reader<'a> {
 
     /// `None` for a line without a time.
     fn read(&self, line: &LogLine) -> Option<Quoted> {
-        let message = hide_secret_values(&line.message, &line.fields);
-        let text = before(mask(&message).trim(), "\n").to_owned();
+        let message = mask_message(&line.message, &line.fields);
+        let text = before(message.trim(), "\n").to_owned();
         let words = Words::new(&text);
         let subject =
             self.find_named(&words, line).unwrap_or_else(|| normalize_service(&line.service));

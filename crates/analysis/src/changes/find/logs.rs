@@ -10,7 +10,7 @@ use super::key::to_key;
 use super::settings;
 use super::trend::clear_cut_trend;
 use crate::changes::interpret::directory::address::find_instance;
-use crate::explore::settings::{hide_secret_values, load_setting_lines};
+use crate::explore::settings::{load_setting_lines, mask_message};
 use crate::explore::{describe_members, find_comparison, load_gap_counts, read};
 use crate::patterns::is_method;
 use crate::registry::Context;
@@ -25,7 +25,7 @@ use api::explore::{
 };
 use evidence::display::format_grouped;
 use evidence::query::Query;
-use evidence::secrets::{is_secret_name, mask, mask_in_place};
+use evidence::secrets::{is_secret_name, mask};
 use evidence::telemetry::{FieldRole, normalize_service};
 use ledger::id::EvidenceId;
 use ledger::state::State;
@@ -258,8 +258,7 @@ async fn to_leads(
 fn mask_pattern(pattern: &mut PatternRow) {
     let original = format!("{} {}", pattern.template, pattern.example);
     for text in [&mut pattern.template, &mut pattern.example] {
-        *text = hide_secret_values(text, &[]);
-        mask_in_place(text);
+        *text = mask_message(text, &[]);
     }
     // The filters that find the pattern's lines repeat its words.
     let masked = format!("{} {}", pattern.template, pattern.example);

@@ -9,6 +9,7 @@ use super::words::{FLAG_NOUNS, SETTING_NOUNS, is_in, split_words};
 use super::{pairs, secrets, sentence};
 use crate::text::{before, truncate};
 use evidence::display::shorten;
+use evidence::secrets::mask;
 
 /// A line that announces a change is short. This bounds the work on others.
 const MAX_MESSAGE_BYTES: usize = 1_000;
@@ -101,26 +102,64 @@ pub(crate) fn read_assignments(message: &str, fields: &[(String, String)]) -> Ve
     assignments
 }
 
-/// Masks the values that a message gives to a secret in prose, as in `password changed from a to b`.
-pub(crate) fn hide_secret_values(message: &str, fields: &[(String, String)]) -> String {
-    let mut text = message.to_owned();
-    for Assignment { name, old, new, .. } in read_assignments(message, fields) {
+/// Masks the recognized secrets, and then those in prose, as in `password changed from a to b`. In the
+/// other order, a word such as `Bearer` could be gone before its token is found.
+pub(crate) fn mask_message(message: &str, fields: &[(String, String)]) -> String {
+    let mut text = mask(message).into_owned();
+    for Assignment { name, old, new, .. } in read_assignments(message.trim_start(), fields) {
         let mut values = Vec::from_iter(old.into_iter().chain(new));
         values.retain(|value| {
             secrets::mentions_secret(&name, message) && !secrets::may_show(value, &name, message)
         });
         values.extend(secrets::may_be_secret(&name, message).then_some(name));
+        // A pattern's `<*>` and an earlier `[masked]` are read as quoted values.
+        values.retain(|value| !matches!(value.as_str(), "*" | "masked"));
         // One value may contain the other.
         values.sort_by_key(String::len);
-        for value in values.iter().rev().filter(|value| !value.is_empty()) {
-            text = text.replace(value, "[masked]");
+        for value in values.iter().rev() {
+            text = mask_word(&text, &mask(value));
         }
     }
     text
+}
+
+/// Leaves longer words whole, since a value such as `1` is also part of many commits.
+fn mask_word(text: &str, word: &str) -> String {
+    let is_in_word = |letter: char| letter.is_ascii_alphanumeric();
+    let mut masked = String::new();
+    let mut rest = text;
+    while let Some((start, end)) = rest.split_once(word).filter(|_| !word.is_empty()) {
+        masked.push_str(start);
+        let is_part = masked.ends_with(is_in_word) || end.starts_with(is_in_word);
+        masked.push_str(if is_part { word } else { "[masked]" });
+        rest = end;
+    }
+    masked + rest
 }
 
 /// The noun in the last part of a logger's name. Its packages say little: `config` holds all sorts.
 fn find_logger_noun(fields: &[(String, String)]) -> Option<Noun> {
     let (_, logger) = fields.iter().find(|(name, _)| name.to_lowercase().contains("logger"))?;
     split_words(logger.rsplit('.').next()?).iter().filter_map(|word| Noun::of(word)).min()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::mask_message;
+
+    #[test]
+    fn a_short_secret_is_masked_once_and_breaks_no_other_word() {
+        let message =
+            "Setting smtp.password changed from 1 to 2 (4f2a91c7, ghp_a1bcdefghijklmnopqrst)";
+        let masked = mask_message(message, &[]);
+        assert!(masked.contains("from [masked] to [masked] (4f2a91c7, "), "{masked}");
+        assert!(!masked.contains("klmnop"), "{masked}");
+        assert_eq!(mask_message(&masked, &[]), masked);
+    }
+
+    #[test]
+    fn a_pattern_keeps_its_wildcards() {
+        let template = "Setting smtp.password changed from <*> to <*>";
+        assert_eq!(mask_message(template, &[]), template);
+    }
 }
