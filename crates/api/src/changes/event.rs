@@ -121,7 +121,14 @@ impl Event {
 
     /// The key that dismisses it.
     pub fn to_key(&self) -> String {
-        format!("{} at {}", self.title, self.at.rfc3339())
+        format!("{} at {}", self.write_stable_title(), self.at.rfc3339())
+    }
+
+    /// The title that stored keys and the findings of earlier releases have. A setting is titled anew
+    /// whenever its scan is read, and those releases always said that it was logged.
+    pub fn write_stable_title(&self) -> String {
+        let lacks_origin = self.kind == EventKind::Setting && !self.title.contains(" (logged");
+        if lacks_origin { format!("{} (logged)", self.title) } else { self.title.clone() }
     }
 
     /// The revisions before and after a deploy, if its labels give them. An announcement names only
@@ -201,6 +208,14 @@ impl From<Change> for Event {
 #[cfg(test)]
 mod tests {
     use super::{Change, ChangeKind, Event, EventKind, EvidenceId, Micros};
+
+    #[test]
+    fn a_setting_keeps_the_key_by_which_earlier_releases_dismissed_it() {
+        for title in ["Flag beta 5 → 50", "Flag beta 5 → 50 (logged)"] {
+            let event = Event { kind: EventKind::Setting, title: title.into(), ..Event::default() };
+            assert!(event.to_key().starts_with("Flag beta 5 → 50 (logged) at "), "{title}");
+        }
+    }
 
     #[test]
     fn a_change_survives_conversion_to_an_event() {

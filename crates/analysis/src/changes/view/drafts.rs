@@ -4,7 +4,7 @@
 use super::Details;
 use crate::changes::relate::services::draft_clause;
 use api::analyses::Draft;
-use api::changes::{ScanKind, Service, quote_text};
+use api::changes::{Event, ScanKind, Service, quote_text};
 use ledger::id::EvidenceId;
 
 #[derive(Default)]
@@ -14,6 +14,14 @@ impl Drafts {
     fn add(&mut self, text: String, evidence: Option<EvidenceId>, row: Option<usize>) {
         let row = row.and_then(|row| u32::try_from(row).ok());
         self.0.extend(evidence.map(|evidence| Draft::new(text, evidence, row)));
+    }
+
+    fn add_event(&mut self, event: &Event) {
+        self.add(event.draft_clause(), event.evidence, event.row);
+        let title = event.write_stable_title();
+        if title != event.title {
+            self.add(Event { title, ..event.clone() }.draft_clause(), event.evidence, event.row);
+        }
     }
 
     fn add_service(&mut self, service: &Service) {
@@ -32,7 +40,7 @@ impl Drafts {
             self.add(signal.shift.draft_clause(), signal.evidence, signal.row);
         }
         for event in &service.events {
-            self.add(event.draft_clause(), event.evidence, event.row);
+            self.add_event(event);
         }
     }
 }
@@ -46,7 +54,7 @@ impl Details {
             drafts.add_service(service);
         }
         for event in &services.events {
-            drafts.add(event.draft_clause(), event.evidence, event.row);
+            drafts.add_event(event);
         }
         for lead in &leads.metrics {
             for shift in std::iter::once(&lead.shift).chain(&lead.similar) {
