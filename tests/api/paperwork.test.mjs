@@ -121,7 +121,8 @@ test("a step waits for the choice of its hypothesis, which an impact does not ne
   const unchosen = { "meaning[existing]": "unchosen" };
   await assert.rejects(record("cause", "The pool is empty.", unchosen), /no hypothesis is chosen/);
   assert.deepEqual((await record("impact", IMPACT, unchosen)).ids, ["F-1"]);
-  assert.deepEqual((await record("cause", "The pool is empty.", { ...unchosen, "meaning[hypothesis]": "A leak" })).ids, ["F-2", "H-1"]);
+  const { ids } = await record("cause", "The pool is empty.", { ...unchosen, "meaning[hypothesis]": "A leak" });
+  assert.deepEqual(ids, ["F-2", "H-1", "H-1"], "one hypothesis is noted and then proposed");
 });
 
 test("the conclusion offers the time in the cause's text, and saves it beside a chosen trigger", async () => {
