@@ -1,7 +1,8 @@
 use super::*;
 use api::changes::SignalKind::{Errors, Gauge, Latency, Saturation, Traffic};
 use api::changes::{
-    Call, Event, EventKind, Instance, MetricShift, PatternLead, SignalKind, StartKind, Windows,
+    Answer, Call, Event, EventKind, Instance, MetricShift, PatternLead, SignalKind, StartKind,
+    Windows,
 };
 use evidence::time::{Micros, Window};
 use flate2::read::GzDecoder;
