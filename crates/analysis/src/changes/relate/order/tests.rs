@@ -174,12 +174,12 @@ fn calls_that_slow_down_after_their_caller_ran_out_did_not_move_first() {
         ask(&findings, "web", "none").moved
     };
     assert_eq!(name(&list_moved(20)), ["cart"]);
-    assert_eq!(name(&list_moved(-10)), ["cache", "cart"]);
+    assert_eq!(name(&list_moved(-10)), ["cart", "cache"]);
 }
 
 #[test]
 fn a_probe_moved_first_only_if_the_failing_service_uses_its_target() {
-    for (target, expected) in [("shop.example", &[][..]), ("cart", &[]), ("cache", &["cache"])] {
+    for (target, expected) in [("site.example", &[][..]), ("cart", &[]), ("cache", &["cache"])] {
         let mut probe = rise(target, SignalKind::Down, -10);
         probe.is_probe = true;
         let mut findings = fill_cache();
@@ -189,11 +189,11 @@ fn a_probe_moved_first_only_if_the_failing_service_uses_its_target() {
     }
 }
 
-/// The queue of `broker` pages, and no calls are measured.
+/// The queue of `relay` pages, and no calls are measured.
 fn ask_about_queue(other: Signal) -> OrderOfEvents {
-    let mut queue = rise("broker", Gauge, 0);
+    let mut queue = rise("relay", Gauge, 0);
     queue.shift.name = WATCHED.to_owned();
-    ask(&Findings { signals: vec![queue, other], ..fill_cache() }, "broker", "none")
+    ask(&Findings { signals: vec![queue, other], ..fill_cache() }, "relay", "none")
 }
 
 #[test]
