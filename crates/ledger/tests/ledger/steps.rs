@@ -190,8 +190,10 @@ fn each_audience_gets_its_part_of_the_steps() {
     let [internal, management, customer] =
         [Profile::Internal, Profile::Management, Profile::Customer].map(|to| export(&fixture, to));
     assert!(internal.contains("### Step 1: Cause, 12:59:11\n"), "{internal}");
+    let (account, timeline) = internal.split_once("## Timeline").expect("a timeline");
+    assert!(timeline.contains("| 12:59:11 | The disk is full. **Suspected cause.**"), "{timeline}");
     for said in ["The disk is full", "saturates the network. | We looked.", "No evidence"] {
-        assert_eq!(internal.matches(said).count(), 1, "{said}: {internal}");
+        assert_eq!(account.matches(said).count(), 1, "{said}: {internal}");
     }
     assert!(
         management.contains("Uploads fail") && !management.contains("The disk is full"),
