@@ -97,7 +97,7 @@ async function answerFirstQuestion({ ada, ben }) {
   await openItems.waitFor({ state: "detached" });
   await recordFinding(card, "The errors look like database timeouts.");
   await card.getByRole("button", { name: /^Pin/ }).first().click();
-  await ada.getByRole("heading", { name: /^Checkout errors/ }).waitFor();
+  await ada.getByRole("heading", { name: /^checkout_errors_total/ }).waitFor();
 }
 
 async function ruleOutDatabase({ ada, ben }) {
