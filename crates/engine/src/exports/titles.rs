@@ -6,6 +6,7 @@ use super::proofs::ProofOptions;
 use crate::Engine;
 use analysis::changes::find_catalog_title;
 use evidence::display::query_title;
+use evidence::promql::metric_names;
 use evidence::query::QueryKind;
 use evidence::secrets::mask;
 use evidence::zero_fill::strip_zero_fill;
@@ -66,8 +67,7 @@ impl Engine {
         };
         let query = strip_zero_fill(run.query.ask.text());
         let name = match self.look_up_title(query) {
-            // The query's filters follow in brackets, and an axis has no room for them.
-            Some(name) => name.split(" (").next().map(str::to_owned),
+            Some(title) => Some(title),
             None if !options.hides_queries => find_card_title(record),
             None if state.list_alert_charts().contains(&record.id) => name_lone_metric(query),
             None => None,
@@ -109,12 +109,11 @@ fn find_card_title(record: &Evidence) -> Option<String> {
     (is_reworded && mask(&text) == text).then(|| query_title(ask))
 }
 
-/// The words of the metric's name, if the query does nothing but select it.
+/// The metric's name, if the query does nothing but select it.
 fn name_lone_metric(query: &str) -> Option<String> {
-    let (name, matchers) = query.split_once('{').unwrap_or((query, "}"));
-    let is_name = name.chars().all(|letter| letter.is_ascii_alphanumeric() || letter == '_');
-    let is_all = matchers.split_once('}').is_some_and(|(_, rest)| rest.is_empty());
-    (is_name && is_all).then(|| name.replace('_', " "))
+    let (start, matchers) = query.split_once('{').unwrap_or((query, "}"));
+    let (_, rest) = matchers.split_once('}')?;
+    metric_names(query).into_iter().find(|name| name == start && rest.is_empty())
 }
 
 fn request_whole(id: EvidenceId) -> ProofRequest {
