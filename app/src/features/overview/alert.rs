@@ -12,6 +12,7 @@ use crate::ui::menu::render_command;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
 use crate::ui::time::use_clock;
+use futures::future::OptionFuture;
 use leptos::prelude::*;
 use server_fn::ServerFn;
 use std::time::Duration;
@@ -37,8 +38,15 @@ pub(crate) fn follow_alert(
 }
 
 fn keep_alert_current(page: PageContext, loaded: RwSignal<Option<AlertScreen>>, seq: u64) {
-    let is_stale = keep_current(loaded, seq, move |at| load_alert_screen(page.slug(), at));
     let live = use_context::<Live>().unwrap_or_default();
+    let is_stale = keep_current(loaded, seq, move |at| {
+        // A time before the first alert or level has no card, and so needs no request.
+        let has_card = live.shown(|incident| {
+            incident.is_none_or(|incident| (incident.views.has_alert_card)(&incident.state))
+        });
+        let request = (at.is_none() || has_card).then(|| load_alert_screen(page.slug(), at));
+        async move { OptionFuture::from(request).await.unwrap_or(Ok(None)) }
+    });
     // The leads, their dismissals and the status of the first look are attributes of the incident.
     let inputs = Memo::new(move |_| {
         let attribute_seq = live.shown(|incident| {
@@ -108,16 +116,9 @@ pub(super) fn render_alert(
     // The link is outside the drawn lanes, so that a reading leaves the focus on it.
     let has_lanes = has(|alert| !alert.other_alerts.is_empty() || !alert.history.is_empty());
     let may_set_aside = Memo::new(move |_| has_lanes.get() && page.can_write());
-    let has_history = has(|alert| !alert.history.is_empty());
     let set_aside = move || {
-        let (label, dialog) = ("Mark what is unrelated", "set-aside");
-        may_set_aside.get().then(|| {
-            if has_history.get() {
-                dialog_icon_button(Icon::Edit, label, dialog, &[])
-            } else {
-                dialog_button(label, "link", dialog, &[])
-            }
-        })
+        let label = "Mark what is unrelated";
+        may_set_aside.get().then(|| dialog_icon_button(Icon::Edit, label, "set-aside", &[]))
     };
     let is_live = has(|alert| alert.current_until.is_some());
     let class = move || match (plot.read().is_empty(), is_live.get()) {

@@ -15,7 +15,17 @@ pub(super) fn follow_leaders(
     seq: u64,
 ) -> RwSignal<LeadersCard> {
     let card = RwSignal::new(initial);
-    let is_stale = keep_current(card, seq, move |at| load_leaders_card(page.slug(), at));
+    let is_stale = keep_current(card, seq, move |at| {
+        let slug = page.slug();
+        async move {
+            // The card shows only live readings, so an earlier time needs no request.
+            if at.is_some() {
+                Ok(LeadersCard::default())
+            } else {
+                load_leaders_card(slug, None).await
+            }
+        }
+    });
     reload_with_status(page, is_stale);
     poll(is_stale, Memo::new(move |_| card.read().is_followed.then_some(PRESENT_INTERVAL)));
     card
