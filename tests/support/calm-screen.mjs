@@ -10,8 +10,7 @@ function measureCards() {
   const select = (selector) => cards.flatMap((card) => [...card.querySelectorAll(selector)]).filter((element) => element.checkVisibility());
   const read = (element) => element.innerText ?? element.textContent;
   const count = (elements) => elements.flatMap((element) => read(element).match(/\S*[\p{L}\d]\S*/gu) ?? []).length;
-  const allWords = count(cards) - count(select(".sr-only, .timing-sentence"));
-  const words = allWords - count(select(".button, svg text:not(.halo), .episode-strip > p"));
+  const words = count(cards) - count(select(".sr-only, .timing-sentence"));
 
   const labels = select("svg text, .episode-strip > p > span").map((label) => ({ text: read(label), box: label.getBoundingClientRect() }));
   const intersect = (one, other) => one.left < other.right && other.left < one.right && one.top < other.bottom && other.top < one.bottom;
@@ -20,11 +19,11 @@ function measureCards() {
 
   // The same change can happen twice, so its line includes its time.
   const lines = select('[data-question="changed"] .answer-text, .order-part:not([data-question="changed"]) :is(h4, code)').map(read);
-  return { words, allWords, overlaps, repeats: lines.filter((line, index) => lines.indexOf(line) < index) };
+  return { words, overlaps, repeats: lines.filter((line, index) => lines.indexOf(line) < index) };
 }
 
 /**
- * Returns the `words` and numbers on the screen, `allWords` with those of buttons and of the ticks of axes, the pairs of labels that cover
+ * Returns the `words` and numbers on the screen, including those of buttons and of the ticks of axes, the pairs of labels that cover
  * each other as `overlaps`, and the leads that are shown twice as `repeats`.
  */
 export function measureScreen(page) {

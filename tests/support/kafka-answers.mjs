@@ -37,7 +37,7 @@ export async function checkFirstScreen(room, { titles, playbook }) {
   const lines = [...moved, ...failing];
   const own = lines.filter(({ title }) => !title.endsWith(": Logs"));
   const shown = own.map(({ title }) => title);
-  if (playbook) assert.equal(shown.pop(), `The playbook ${playbook} matches`);
+  if (playbook) assert.equal(shown.pop(), `Suggested playbook: ${playbook}`);
   assert.equal(shown.length, titles.length, shown.join("\n"));
   for (const [index, title] of titles.entries()) assert.match(shown[index], title);
   assert.match(leads.summary, titles[0]);

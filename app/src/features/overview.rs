@@ -28,4 +28,6 @@ pub(crate) mod related_list;
 mod same_metric;
 mod set_aside;
 pub(crate) mod summary;
+#[cfg(feature = "ssr")]
+mod word_count;
 mod work;

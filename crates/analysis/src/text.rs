@@ -28,7 +28,8 @@ pub(crate) fn truncate(text: &str, max_bytes: usize) -> &str {
     text.get(..text.floor_char_boundary(max_bytes)).unwrap_or(text)
 }
 
-/// Leaves out the middle of a long message. It cuts between words where each part has several.
+/// Leaves out the middle of a long message. It cuts between words where each part has several, or
+/// else between the segments of a path.
 pub(crate) fn shorten_quotation(text: &str) -> String {
     if text.chars().count() <= QUOTED_START_BYTES + QUOTED_END_BYTES {
         return text.to_owned();
@@ -36,7 +37,7 @@ pub(crate) fn shorten_quotation(text: &str) -> String {
     let start = truncate(text, QUOTED_START_BYTES);
     let (_, end) = text.split_at(text.ceil_char_boundary(text.len() - QUOTED_END_BYTES));
     let start = start.rsplit_once(' ').map_or(start, |(words, _)| words);
-    let end = end.split_once(' ').map_or(end, |(_, words)| words);
+    let end = end.split_once(' ').or_else(|| end.split_once('/')).map_or(end, |(_, words)| words);
     format!("{} … {}", start.trim_end_matches([' ', '…']), end.trim_start_matches([' ', '…']))
 }
 

@@ -49,7 +49,7 @@ pub(crate) fn draw_answer(
         None => answer.is_sampled.then(|| "The first sample that shows it".to_owned()),
     };
     // Beside the date of an origin, a time alone would be read as one of that day.
-    let needs_date = change.is_some() && order.reaches_origin();
+    let needs_date = answer.precedes.is_some() && order.reaches_origin();
     let write = |at: Micros| if needs_date { at.short() } else { axis.format_time(at) };
     let time = answer.at.map(|at| draw_time(&write(at), at, doubt)).unwrap_or_default();
     let dated = if answer.at.is_some_and(|at| write(at) != at.clock()) { " dated" } else { "" };
@@ -77,21 +77,22 @@ pub(crate) fn draw_answer(
 /// the start get a bracket of their own.
 fn draw_timing(order: &OrderOfEvents, answer: &Answer) -> Option<String> {
     let (start, change) = answer.precedes.zip(answer.change.as_ref())?;
-    let relate = |change| if start.format_lead(change).is_some() { "before" } else { "around" };
-    let relation = relate(change);
+    let has_lead = |change| start.format_lead(change).is_some();
+    let is_before = has_lead(change);
     let group = || {
         order.changed.iter().filter(|other| {
-            other.precedes == answer.precedes && other.change.as_ref().map(relate) == Some(relation)
+            other.precedes == answer.precedes
+                && other.change.as_ref().map(has_lead) == Some(is_before)
         })
     };
     let position = group().position(|other| other.key == answer.key)?;
     let last = group().count() - 1;
     let opens = if position == 0 { " opens" } else { "" };
     let closes = if position == last { " closes" } else { "" };
-    let name = if position == last / 2 {
-        format!("{relation} {}", start.kind.name())
-    } else {
-        String::new()
+    let name = match start.kind.name() {
+        _ if position != last / 2 => String::new(),
+        name if is_before => format!("before {name}"),
+        name => format!("as {name} began"),
     };
     Some(format!(
         "<p class=\"answer-timing{opens}{closes}\"><span class=\"timing-sentence\">{}</span>\

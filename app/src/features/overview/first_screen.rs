@@ -5,9 +5,10 @@ use super::lanes::ShownLanes;
 use super::offers::{
     list_offers, offer_known_fix, offer_origin_scan, offer_past_recovery, offer_status,
 };
-use super::order::{align_charts, count_others, draw_order};
+use super::order::{ShownOrder, align_charts, count_others, draw_skipped};
 use super::present::draw_now;
 use super::same_metric::defer_to_alert;
+use super::word_count::{MAX_WORDS, count_screen_words};
 use crate::api::alerts::AlertScreen;
 use crate::features::changes::alert_chart::draw_alert_chart;
 use crate::features::changes::axis::Axis;
@@ -77,7 +78,7 @@ impl Scene<'_> {
             caption: self.draw_caption(),
             has_onset: self.view.onset.is_some(),
             title: self.chart.as_ref().map(|chart| chart.title.clone()).unwrap_or_default(),
-            now: draw_now(self.state, self.present.as_ref(), &lanes),
+            now: draw_now(self.state, self.present.as_ref(), &lanes, self.name_figure()),
             other_alerts: lanes.draw(self.state),
             scan: self.name_scan().to_owned(),
             origin_scan: offer_origin_scan(self.state, self.leads.as_ref()).unwrap_or_default(),
@@ -90,25 +91,30 @@ impl Scene<'_> {
         screen.offers.extend(self.fix.as_ref().and_then(|fix| offer_known_fix(self.state, fix)));
         screen.offers.extend(offer_status(self.state, self.present.as_ref(), &lanes));
         screen.offers.extend(offer_past_recovery(self.state));
+        if screen.is_first_screen || self.find_live().is_some() {
+            screen.chart = self.chart.as_ref().and(self.state.find_alert_chart());
+            screen.plot = self.draw_plot().unwrap_or_default();
+        }
         if let Some((leads, axis)) = self.find_ordered().zip(self.find_scanned_axis()) {
             let doubt = self.draw_doubt(leads).unwrap_or_default();
             let notes = doubt + &self.draw_date(axis.windows.incident.end);
-            screen.leads = draw_order(self.slug, axis, leads, &notes);
             screen.others = count_others(&leads.view);
+            let mut order = ShownOrder::new(leads, axis);
+            screen.leads = order.draw(self.slug, &notes, &self.skipped);
+            while screen.is_first_screen
+                && count_screen_words(&screen) > MAX_WORDS
+                && order.shorten()
+            {
+                screen.leads = order.draw(self.slug, &notes, &self.skipped);
+            }
             let above = self.choose_axis().filter(|_| screen.is_first_screen);
             screen.leads_style =
                 above.and_then(|above| align_charts(above, axis)).unwrap_or_default();
         } else if let Some(leads) = &self.leads {
-            screen.leads = self.draw_leads(leads);
+            screen.leads = self.draw_leads(leads) + &draw_skipped(&self.skipped);
             screen.others = describe_others(leads);
-        }
-        if !self.skipped.is_empty() {
-            let skipped = escape_html(&self.skipped.join(" "));
-            screen.leads += &format!("<p class=\"scene meta\">{skipped}</p>");
-        }
-        if screen.is_first_screen || self.find_live().is_some() {
-            screen.chart = self.chart.as_ref().and(self.state.find_alert_chart());
-            screen.plot = self.draw_plot().unwrap_or_default();
+        } else {
+            screen.leads = draw_skipped(&self.skipped);
         }
         let has_map = screen.is_first_screen && self.find_ordered().is_none();
         if let Some(leads) = self.leads.as_ref().filter(|_| has_map) {
@@ -143,6 +149,12 @@ impl Scene<'_> {
         self.present.as_ref().filter(|present| !present.points.is_empty())
     }
 
+    /// A number without a unit means nothing by itself, so the chart's title goes above it instead.
+    fn name_figure(&self) -> Option<&str> {
+        self.find_live().filter(|present| present.unit.is_empty())?.format_figure()?;
+        self.chart.as_ref().map(|chart| chart.title.as_str())
+    }
+
     fn name_scan(&self) -> &'static str {
         // After a scan of the fault's origin, even a past incident needs the way back to its own time.
         let scanned = self.leads.as_ref().and_then(|leads| leads.windows);
@@ -173,10 +185,14 @@ impl Scene<'_> {
         if self.find_live().is_some() {
             return heading + &onset;
         }
+        let as_of =
+            chart.points.last().map(|(at, _)| format!("As of {}", at.clock_on(chart.fired)));
         format!(
-            "{heading}<p><span class=\"figure\">{}</span> <span class=\"dim\">{}</span></p>{onset}",
+            "{heading}<p class=\"now-value\">Reached <span class=\"figure\">{}</span> \
+             <span class=\"dim\">{}</span> <span class=\"meta\">{}</span></p>{onset}",
             escape_html(&chart.figure),
-            escape_html(&chart.qualify_figure()),
+            escape_html(&chart.comparison),
+            as_of.unwrap_or_default(),
         )
     }
 
@@ -218,10 +234,10 @@ impl Scene<'_> {
         if let Some(chart) = &self.chart {
             let height = if is_above_order { CHART_HEIGHT_ABOVE_ORDER } else { CHART_HEIGHT };
             let drawing = draw_alert_chart(axis, chart, &changes, height);
-            let title = escape_html(&chart.title);
-            plot = format!(
-                "<p class=\"meta axis-title\">{title}</p><div class=\"chart alert-plot\">{drawing}</div>"
-            );
+            if self.name_figure().is_none() {
+                plot = format!("<p class=\"meta axis-title\">{}</p>", escape_html(&chart.title));
+            }
+            plot += &format!("<div class=\"chart alert-plot\">{drawing}</div>");
         }
         // A link would lose the focus with every reading.
         let page = self.find_live().is_none().then(|| self.link_changes());

@@ -3,6 +3,7 @@
 //! Only the heading has links, because the rest is replaced with every reading.
 
 use super::lanes::{ShownLanes, draw_track};
+use super::present::draw_fold;
 use crate::api::alerts::AlertScreen;
 use crate::features::changes::alert_chart::draw_drift_chart;
 use crate::features::changes::axis::Axis;
@@ -50,9 +51,6 @@ pub(super) fn draw_history(
         Some(strip) if has_one_rule => strip + &lanes.draw_doubts(state),
         strip => strip.unwrap_or_default() + &other_lanes,
     };
-    if !background.caveats.is_empty() {
-        plot += &format!("<p class=\"meta\">{}</p>", escape_html(&background.caveats.join(" ")));
-    }
     let is_named_above = has_one_rule && state.alert().is_some() && background.lane.is_opening;
     let history = draw_heading(slug, &background, is_named_above);
     Some(AlertScreen { history, history_plot: plot, ..AlertScreen::default() })
@@ -72,7 +70,7 @@ fn draw_heading(slug: &Slug, background: &Background, is_named_above: bool) -> S
     if !is_named_above {
         html += &format!("<span class=\"meta\">{name}</span>");
     }
-    html
+    html + &draw_fold("meta", "History is incomplete", &background.caveats)
 }
 
 /// Above a strip, the chart shares its axis.

@@ -63,7 +63,7 @@ impl Group {
             Self::Firing => "Firing",
             Self::Unknown => "Unknown",
             Self::Pending => "Pending",
-            Self::Clearing => "Clearing",
+            Self::Clearing => "May be recovering",
             Self::Cleared => "Cleared",
             Self::SetAside => "Set aside",
         }
@@ -214,7 +214,7 @@ impl ShownLanes {
             && !matches!(lane.status, RuleStatus::NotRead | RuleStatus::ResultEnded)
         {
             match lane.as_of {
-                None => text += ", as last reported",
+                None => text += " (may be outdated)",
                 Some(at) if !self.is_current => text += &format!(", as of {}", time(at)),
                 Some(_) => {}
             }

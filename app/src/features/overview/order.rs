@@ -1,9 +1,10 @@
 //! Draws the order of events that the first look recorded, as markup in which all text is escaped.
 
+use super::present::draw_fold;
 use crate::features::changes::answers::{draw_answer, draw_passing_on, name_question};
 use crate::features::changes::axis::Axis;
 use api::alerts::FirstLeads;
-use api::changes::{Answer, OrderOfEvents, Question, ServiceState, ServicesView};
+use api::changes::{Answer, OrderOfEvents, Question, ScanKind, ServiceState, ServicesView, Target};
 use evidence::display::format_count;
 use ledger::id::Slug;
 use ledger::text::escape_html;
@@ -12,57 +13,146 @@ use ledger::text::escape_html;
 const MIN_SCANNED_WIDTH: f64 = 50.0;
 /// In percent of the alert's chart: about two pixels.
 const MAX_MISALIGNMENT: f64 = 0.5;
+/// The trigger is often not the latest change, so this many stay however full the screen is.
+const MIN_CHANGES: usize = 3;
+/// For a change within this time before the scanned window, its time says enough.
+const RECENT_SECS: i64 = 3_600;
 
-/// `notes` is markup that says as of when the answers hold, and what puts them in doubt.
-pub(super) fn draw_order(slug: &Slug, axis: Axis, leads: &FirstLeads, notes: &str) -> String {
-    let order = &leads.view.order;
-    let mut parts = String::new();
-    for question in Question::ALL {
+/// The part of the order of events that the overview shows. "What changed" has all of it.
+pub(super) struct ShownOrder<'a> {
+    leads: &'a FirstLeads,
+    axis: Axis,
+    order: OrderOfEvents,
+    /// Whether counts of log lines are left out, and the skipped checks are folded.
+    is_brief: bool,
+}
+
+impl<'a> ShownOrder<'a> {
+    pub fn new(leads: &'a FirstLeads, axis: Axis) -> Self {
+        Self { leads, axis, order: leads.view.order.clone(), is_brief: false }
+    }
+
+    /// Leaves out the least telling part. Returns `false` once only what must stay is left: a few
+    /// changes, and the first answer to each other question.
+    pub fn shorten(&mut self) -> bool {
+        if !self.is_brief {
+            self.is_brief = true;
+        } else if let Some(position) = self.find_spare_change() {
+            self.order.changed.remove(position);
+        } else if self.order.failing.len() > 1 {
+            self.order.failing.pop();
+        } else if self.order.moved.len() > 1 {
+            self.order.moved.pop();
+        } else {
+            return false;
+        }
+        true
+    }
+
+    /// A change that did not clearly precede the fault's origin, or else the oldest that nothing
+    /// followed. The latest change stays, as do those that may have begun an old fault.
+    fn find_spare_change(&self) -> Option<usize> {
+        let changed = &self.order.changed;
+        let (_, earlier) = changed.split_last().filter(|_| changed.len() > MIN_CHANGES)?;
+        let follows_origin = |answer: &Answer| {
+            let origin = answer.precedes.filter(|start| start.kind.is_origin());
+            let pair = origin.zip(answer.change.as_ref());
+            pair.is_some_and(|(origin, change)| origin.format_lead(change).is_none())
+        };
+        let spare = earlier.iter().enumerate().filter(|(_, answer)| !self.is_old(answer));
+        let least =
+            spare.min_by_key(|(_, answer)| (!follows_origin(answer), answer.sentences.len()));
+        least.map(|(position, _)| position)
+    }
+
+    fn is_old(&self, answer: &Answer) -> bool {
+        let recent = self.axis.windows.incident.start.plus_secs(-RECENT_SECS);
+        answer.precedes_origin() && answer.at.is_some_and(|at| at < recent)
+    }
+
+    /// `notes` is markup that says as of when the answers hold, and what puts them in doubt.
+    pub fn draw(&self, slug: &Slug, notes: &str, skipped: &[String]) -> String {
+        let mut parts = Question::ALL.map(|question| self.draw_part(slug, question)).concat();
+        if self.order.has_only_changes() {
+            let headline = escape_html(&self.leads.headline);
+            parts += &format!("<p class=\"order-summary\">{headline}</p>");
+        }
+        format!(
+            "<header class=\"order-header\"><h2>Order of events</h2> \
+             <p class=\"meta\">Leads, not causes</p> {notes}</header>\
+             <div class=\"order\">{parts}{}</div>{}",
+            draw_passing_on(slug, &self.order),
+            if self.is_brief {
+                draw_fold("scene meta", "Leads may be missing", skipped)
+            } else {
+                draw_skipped(skipped)
+            },
+        )
+    }
+
+    fn draw_part(&self, slug: &Slug, question: Question) -> String {
+        let answers = self.order.answers_to(question);
         let mut items = String::new();
-        for answer in order.answers_to(question) {
-            let content = draw_answer(slug, axis, order, question, &abridge(order, answer));
+        for answer in answers {
+            let content =
+                draw_answer(slug, self.axis, &self.order, question, &self.abridge(answer));
             let key = escape_html(&answer.key);
             items += &format!("<li class=\"answer\" data-key=\"{key}\">{content}</li>");
         }
-        if !items.is_empty() {
-            let (name, title) = (name_question(question), question.title());
-            let more = match (question, order.other_changes) {
-                (Question::Changed, count @ 1..) => format!(
-                    "<a class=\"link order-more\" href=\"/i/{slug}/changes?all_changes=true\" \
-                     aria-label=\"{}\">{count} more</a>",
-                    format_count(count, "more change")
-                ),
-                _ => String::new(),
-            };
-            parts += &format!(
-                "<section class=\"order-part\" data-question=\"{name}\"><h3>{title}</h3>{more}\
-                 <ol aria-label=\"{title}\">{items}</ol></section>"
-            );
+        if items.is_empty() {
+            return items;
         }
+        let (others, noun, query) = match question {
+            Question::Changed => (self.order.other_changes, "more change", "?all_changes=true"),
+            _ => (0, "more lead", ""),
+        };
+        let more = match others + self.leads.view.order.answers_to(question).len() - answers.len() {
+            0 => String::new(),
+            count => format!(
+                "<a class=\"link order-more\" href=\"/i/{slug}/changes{query}\" \
+                 aria-label=\"{}\">{count} more</a>",
+                format_count(count, noun)
+            ),
+        };
+        let (name, title) = (name_question(question), question.title());
+        format!(
+            "<section class=\"order-part\" data-question=\"{name}\"><h3>{title}</h3>{more}\
+             <ol aria-label=\"{title}\">{items}</ol></section>"
+        )
     }
-    if order.has_only_changes() {
-        parts += &format!("<p class=\"order-summary\">{}</p>", escape_html(&leads.headline));
+
+    /// Leaves out what the times on the screen already show, and what an answer's own page explains.
+    fn abridge(&self, answer: &Answer) -> Answer {
+        let mut abridged = answer.clone();
+        let has_old_change = self.order.changed.iter().any(|other| self.is_old(other));
+        abridged.precedes = answer.precedes.filter(|_| has_old_change);
+        let is_playbook = answer.page.as_ref().is_some_and(|page| page.starts_with("playbooks"));
+        if answer.change.is_some() || is_playbook {
+            abridged.sentences.clear();
+        }
+        for sentence in &mut abridged.sentences {
+            if !matches!(sentence.target, Some(Target::Query { kind: ScanKind::Logs, .. })) {
+                continue;
+            }
+            // The stack frame after a quotation reads like a part of it.
+            let quotation = &sentence.emphasis;
+            if let Some(start) = sentence.text.rfind(quotation.as_str()) {
+                sentence.text.truncate(start + quotation.len());
+            }
+            if self.is_brief {
+                sentence.detail.clear();
+            }
+        }
+        abridged
     }
-    format!(
-        "<header class=\"order-header\"><h2>Order of events</h2> \
-         <p class=\"meta\">Leads, not causes</p> {notes}</header>\
-         <div class=\"order\">{parts}{}</div>",
-        draw_passing_on(slug, order)
-    )
 }
 
-/// Leaves out what the times on the screen already show, and what an answer's own page explains.
-/// "What changed" has all of it.
-fn abridge(order: &OrderOfEvents, answer: &Answer) -> Answer {
-    let mut abridged = answer.clone();
-    abridged.precedes = answer.precedes.filter(|_| order.reaches_origin());
-    if answer.change.is_some() {
-        // Only a phrase that points something out, such as a new operation, has an emphasis.
-        abridged.sentences.retain(|phrase| !phrase.emphasis.is_empty());
-    } else if answer.page.as_ref().is_some_and(|page| page.starts_with("playbooks")) {
-        abridged.sentences.clear();
+/// The sentences about the sources that have no complete result.
+pub(super) fn draw_skipped(skipped: &[String]) -> String {
+    if skipped.is_empty() {
+        return String::new();
     }
-    abridged
+    format!("<p class=\"scene meta\">{}</p>", escape_html(&skipped.join(" ")))
 }
 
 /// The style that narrows the answers' charts to the part of the alert's chart which the scan covers,

@@ -26,7 +26,12 @@ pub(crate) struct Verdict {
 }
 
 /// The state of the alert that the incident began with, and what the reading shows.
-pub(super) fn draw_now(state: &State, present: Option<&Present>, lanes: &ShownLanes) -> String {
+pub(super) fn draw_now(
+    state: &State,
+    present: Option<&Present>,
+    lanes: &ShownLanes,
+    quantity: Option<&str>,
+) -> String {
     let now = present.map_or(state.at, |present| present.read_at);
     let mut html = String::new();
     let past_recovery = state.find_past_recovery();
@@ -55,6 +60,7 @@ pub(super) fn draw_now(state: &State, present: Option<&Present>, lanes: &ShownLa
         html += &format!("<p>The metric recovered at about {}.</p>", Present::format_time(at, now));
     }
     let Some(present) = present else { return html };
+    html.extend(quantity.map(|name| format!("<p class=\"axis-title\">{}</p>", escape_html(name))));
     html += &match present.format_figure() {
         Some(figure) => format!(
             "<p class=\"now-value\"><span class=\"figure\">{}</span> {} \
@@ -190,6 +196,15 @@ fn measure_known_share(assessment: &Assessment, present: &Present) -> f64 {
     let Some((after, known_end)) = assessment.after.zip(present.known_end) else { return 1.0 };
     let known_secs = known_end.secs() - after.window.start.secs();
     (known_secs as f64 / after.window.secs().max(1) as f64).clamp(0.0, 1.0)
+}
+
+/// A short warning that unfolds to its reasons. Empty without any.
+pub(super) fn draw_fold(class: &str, warning: &str, reasons: &[String]) -> String {
+    if reasons.is_empty() {
+        return String::new();
+    }
+    let reasons = escape_html(&reasons.join(" "));
+    format!("<details class=\"caveat {class}\"><summary>{warning}</summary>{reasons}</details>")
 }
 
 pub(crate) fn draw_label(class: &str, tone: Tone, symbol: Icon, text: &str) -> String {

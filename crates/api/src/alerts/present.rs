@@ -178,7 +178,7 @@ impl Firing {
             (false, true) => " about",
             (false, false) => "",
         };
-        let origin = if self.is_reported { ", as last reported" } else { "" };
+        let origin = if self.is_reported { " (may be outdated)" } else { "" };
         format!("{state}{hedge} {}{origin}", Present::format_time(self.since, now))
     }
 }

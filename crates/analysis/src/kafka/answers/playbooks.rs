@@ -42,7 +42,7 @@ fn fits(playbook: &str, faults: &[Fault]) -> bool {
 fn describe(playbook: PlaybookMatch) -> Option<Line> {
     Some(Line {
         fault: Fault::Playbook,
-        title: format!("The playbook {} matches", playbook.title),
+        title: format!("Suggested playbook: {}", playbook.title),
         subject: playbook.title,
         fact: format!("Hypothesis: {}", playbook.description.trim().trim_end_matches('.')),
         began: None,

@@ -59,16 +59,13 @@ impl History<'_> {
         let began = losses.iter().map(|loss| loss.at).min()?;
         let subject = self.name(losses.iter().map(|loss| loss.broker));
         let led = losses.iter().map(|loss| loss.led).fold(0, u64::saturating_add);
-        let mut fact = format!("Led {} before", format_count(led, "partition"));
+        let mut fact = format!("Previously led {}", format_count(led, "partition"));
         if !is_gone {
             fact += ", and none now despite being up";
         }
         let lacking = self.count_under_replicated();
         if lacking > 0 {
-            fact += &format!(
-                "; the cluster has {}",
-                format_count(lacking, "under-replicated partition")
-            );
+            fact += &format!(". Under-replicated partitions: {lacking}");
         }
         let fault = if is_gone || lacking > 0 { Fault::LostBroker } else { Fault::Skew };
         let event =

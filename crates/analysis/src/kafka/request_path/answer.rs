@@ -91,13 +91,11 @@ fn write_figures(mechanism: Mechanism, slow: &SlowStage) -> String {
     let request = &slow.request;
     let percentile = f64::from(slow.permille) / 10.0;
     let [before, during] = [slow.healthy_ms, slow.incident_ms].map(format_latency);
-    let figures = format!("p{percentile} rose from {before} to {during}");
-    match mechanism {
-        Mechanism::SlowFollower => {
-            format!("Other brokers wait for replication. {request} purgatory time {figures}")
-        }
-        Mechanism::SlowStage(_) => format!("That stage's {figures}"),
-    }
+    let quantity = match mechanism {
+        Mechanism::SlowFollower => "Other brokers wait longer for replication",
+        Mechanism::SlowStage(_) => "Time spent",
+    };
+    format!("{quantity}: {before} → {during} ({request} p{percentile})")
 }
 
 fn write_title(broker: &str, mechanism: Mechanism, request: &str) -> String {

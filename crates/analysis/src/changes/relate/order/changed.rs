@@ -171,10 +171,12 @@ fn rank<'a>(mut group: Vec<Candidate<'a>>, failing: &BTreeSet<String>) -> Vec<Ca
 
 /// Whether `other` describes the same step better.
 fn is_part_of(event: &Event, other: &Event) -> bool {
-    use EventKind::{Deploy, FirstLog, JobStart, JobUnfinished, Limit, Rollout};
+    use EventKind::{
+        Deploy, Drain, FirstLog, JobStart, JobUnfinished, Limit, Rollout, TargetVanished,
+    };
     matches!(
         (event.kind, other.kind),
-        (FirstLog, JobStart | JobUnfinished) | (Rollout, Deploy | Limit)
+        (FirstLog, JobStart | JobUnfinished) | (Rollout, Deploy | Limit) | (TargetVanished, Drain)
     ) && event.subject == other.subject
         && (event.at.secs() - other.at.secs()).abs() <= SAME_STEP_SECS + event.uncertainty_secs
 }

@@ -184,7 +184,7 @@ pub(super) fn describe(movement: &Movement<'_>) -> Answer {
     let mut answer = quote_signal(signal, &row.name);
     if movement.unlinked_from.is_some() {
         let mut sentence = Sentence::default();
-        "May be unrelated".clone_into(&mut sentence.text);
+        "Possibly a coincidence".clone_into(&mut sentence.text);
         answer.sentences.push(sentence);
     }
     answer
