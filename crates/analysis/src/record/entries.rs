@@ -15,6 +15,7 @@ use crate::input::{Input, Line};
 use crate::patterns::PatternFields;
 use crate::readers::log::Level;
 use api::explore::LogLine;
+use evidence::entries::LogRecord;
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
 use std::io;
@@ -167,19 +168,27 @@ impl<'a> EntryReader<'a> {
         self.first_unclosed = self.first_unclosed.or(Some(number));
     }
 
-    fn read_row(&mut self, record: &Line<'_>) -> Result<Option<Micros>, &'static str> {
-        if record.parse_json().is_empty() {
+    fn read_row(&mut self, row: &Line<'_>) -> Result<Option<Micros>, &'static str> {
+        let records = row.parse_json();
+        if records.is_empty() {
             return Err("without a readable time");
         }
-        self.read_whole_line(record)
+        self.read_parsed_line(row, &records)
     }
 
     fn read_whole_line(&mut self, line: &Line<'_>) -> Result<Option<Micros>, &'static str> {
+        self.read_parsed_line(line, &line.parse_json())
+    }
+
+    fn read_parsed_line(
+        &mut self,
+        line: &Line<'_>,
+        records: &[LogRecord<'_>],
+    ) -> Result<Option<Micros>, &'static str> {
         self.batch_bytes += line.text.len();
-        let records = line.parse_json();
         let keeps_line =
             records.len() == 1 && matches!(self.expected_reads, ExpectedReads::Nothing);
-        for record in &records {
+        for record in records {
             let part = self.splitter.read_record(line, record);
             let entry = if keeps_line {
                 Entry::of_record_line(line, part, &self.splitter)
