@@ -60,3 +60,9 @@ test("an error is counted from its first line, in all the messages that have it"
   const [{ at, sentences }] = order.failing;
   assert.deepEqual([new Date(at / 1000).toISOString(), sentences[0].detail], ["2026-09-10T13:09:40.000Z", "90 lines"]);
 });
+
+test("an error that began long before the onset is counted from the onset", async (t) => {
+  const fail = (secs) => line(secs, "Upload failed", { level: "error" });
+  const order = await loadOrder(await scan(t, [fail(500), ...repeat(60, (n) => fail(601 + 9 * n))]));
+  assert.equal(order.failing[0].sentences[0].detail, "60 lines");
+});

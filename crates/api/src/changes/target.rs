@@ -17,8 +17,9 @@ const MARGIN_SECS: i64 = 300;
 /// The query of a change that is older than this shows only the time around it.
 const MAX_AGE_SECS: i64 = 86_400;
 const AROUND_SECS: i64 = 1_800;
-/// An onset is estimated at most this late. A message that began earlier is counted within the window.
-const MAX_LEAD_IN_SECS: i64 = 600;
+/// A window starts where the metrics show the onset, which is up to this much later than the logs do.
+/// Lines from longer before it are no part of the impact.
+const MAX_LEAD_IN_SECS: i64 = 60;
 
 /// It is stored with the leads of a first look, so its JSON must stay readable.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -72,7 +73,7 @@ impl Target {
         Self::of_query(scan, &Filter::join_as_kql(&lead.pattern.filters), window)
     }
 
-    /// The lines that a sentence counts: those of every pattern with its error, from the first one on.
+    /// The lines that a sentence counts: those of every pattern with its error, from the onset on.
     fn of_message(view: &ChangesView, lead: &PatternLead) -> Option<Self> {
         let mut target = Self::of_pattern(view, lead)?;
         if let Self::Query { text, window, .. } = &mut target {
@@ -122,7 +123,7 @@ impl Target {
 }
 
 impl PatternLead {
-    /// From when its sentence counts its lines. A new message often begins just before the window.
+    /// From when its sentence counts its lines: the onset, which its first line may date more exactly.
     pub fn find_start(&self, scanned: Window) -> Micros {
         let lead_in = scanned.start.plus_secs(-MAX_LEAD_IN_SECS)..scanned.start;
         let first = self.pattern.current.first.filter(|first| lead_in.contains(first));
