@@ -74,7 +74,8 @@ pub(super) fn answer<'a>(
         let failures = [focus].into_iter().chain(&companion);
         order.failing = failures.filter_map(|one| failing::describe(one, viewpoint)).collect();
         order.passing_on = failing::list_passing_on(&graph, focus, viewpoint);
-        order.moved = movements.iter().map(moved::describe).collect();
+        let failed = order.failing.first().and_then(|failure| failure.at);
+        order.moved = movements.iter().map(|one| moved::describe(one, failed)).collect();
         order.moved.extend(first_line::find(findings, rows, focus, &order, viewpoint));
         order.moved.sort_by_key(|answer| (answer.at.is_none(), answer.at));
     } else if viewpoint.labels.is_empty() && viewpoint.origin.is_none() {

@@ -1,14 +1,14 @@
 //! Answers "What changed?" with a list of up to five changes, and counts the rest.
 //!
-//! The list has the changes that may have preceded the onset. If the fault recurs or creeps, three of its
-//! places go to those before its origin. Where there are too many, the failing service's own and those
-//! with a measured link are kept, and then the nearest.
+//! The list has the latest changes that may have preceded the onset. If the fault recurs or creeps, three
+//! of its places go to those nearest to its origin. The failing service's own last release or setting
+//! always has a place, because it may do harm only hours later, at the next peak of load.
 //!
 //! For example, `cart` has failed each evening since Monday. The list has its deploy of Monday morning,
 //! the last two other changes before Monday evening, and the last two before this evening.
 
 use super::Viewpoint;
-use super::links::{CLOCK_SECS, Connection, Link, Scene, find_earliest};
+use super::links::{CLOCK_SECS, Scene, find_earliest};
 use crate::changes::relate::services::Times;
 use crate::changes::relate::services::row::Rows;
 use api::changes::{Answer, Event, EventKind, Start, StartKind};
@@ -20,10 +20,6 @@ use std::collections::BTreeSet;
 const MAX_LISTED: usize = 5;
 /// What began a fault is more often before its first episode than before a later one.
 const PLACES_OF_ORIGIN: usize = 3;
-/// A change in a service with measured calls to the trouble counts as this many times nearer.
-const RELATED_FACTOR: i64 = 4;
-/// A change after an estimated start counts as this many times further away.
-const LATE_FACTOR: i64 = 2;
 /// The events of one step, such as the start of a job and its first log line, are within this time.
 const SAME_STEP_SECS: i64 = 120;
 
@@ -33,22 +29,9 @@ pub(super) struct Changes {
     pub others: usize,
 }
 
-/// Which changes keep their place in a full list, the first foremost.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Preference {
-    /// Something that it is related to moved soon after it.
-    Linked,
-    /// The failing service's nearest deliberate change of its kind.
-    Own,
-    /// A deliberate change, a job that still runs, or a routine change that something followed.
-    Notable,
-    Routine,
-}
-
 struct Candidate<'a> {
     event: &'a Event,
     start: Start,
-    connection: Connection,
 }
 
 /// `scene` is `None` if nothing stands out.
@@ -69,20 +52,16 @@ pub(super) fn list(
     let starts = Starts::new(times, scene, viewpoint.origin.map(|origin| origin.start));
     let candidates = shown.iter().copied().filter_map(|event| {
         let start = starts.find_next(event)?;
-        let connection = scene.and_then(|scene| scene.connect(event)).unwrap_or_default();
         let is_repeat = shown.iter().any(|other| is_part_of(event, other));
-        (event.kind != EventKind::TargetAppeared && !is_repeat).then_some(Candidate {
-            event,
-            start,
-            connection,
-        })
+        (event.kind != EventKind::TargetAppeared && !is_repeat)
+            .then_some(Candidate { event, start })
     });
     let (first, last) = candidates.partition(|candidate| candidate.start.kind.is_origin());
     let failing = name_failing(scene, viewpoint);
-    let [mut first, mut last] = [first, last].map(|group| rank(group, &failing));
+    let [mut first, mut last] = [first, last].map(|group| sort_nearest_first(group, &failing));
     first.truncate(PLACES_OF_ORIGIN.max(MAX_LISTED.saturating_sub(last.len())));
     last.truncate(MAX_LISTED - first.len());
-    let answers: Vec<Answer> = first.into_iter().chain(last).map(Candidate::into_answer).collect();
+    let answers = Vec::from_iter(first.iter().chain(&last).map(|listed| listed.to_answer(scene)));
     Changes { others: shown.len() - answers.len(), answers }
 }
 
@@ -139,29 +118,25 @@ fn name_failing(scene: Option<&Scene<'_, '_>>, viewpoint: Viewpoint<'_>) -> BTre
     named.chain(scene.map(|scene| scene.focus.row.name.clone())).collect()
 }
 
-/// Puts first the changes that a full list keeps, and leaves out those that repeat another.
-fn rank<'a>(mut group: Vec<Candidate<'a>>, failing: &BTreeSet<String>) -> Vec<Candidate<'a>> {
-    group.sort_by_key(Candidate::weigh_distance);
+/// Also moves the failing service's own to the front, and leaves out those that repeat another.
+fn sort_nearest_first<'a>(
+    mut group: Vec<Candidate<'a>>,
+    failing: &BTreeSet<String>,
+) -> Vec<Candidate<'a>> {
+    group.sort_by_key(|Candidate { event, start }| start.at.0.abs_diff(event.at.0));
     let mut seen = BTreeSet::new();
-    let mut ranked = Vec::new();
+    let (mut own, mut others) = (Vec::new(), Vec::new());
     for candidate in group {
-        let Event { kind, subject, .. } = candidate.event;
-        let Connection { is_related, link, .. } = candidate.connection;
-        let is_nearest = seen.insert((subject, *kind));
-        let preference = match candidate.is_deliberate() {
-            false if !is_nearest => continue,
-            _ if is_related && link < Link::Failure => Preference::Linked,
-            true if is_nearest && failing.contains(subject) => Preference::Own,
-            false if link == Link::Nothing && *kind != EventKind::JobUnfinished => {
-                Preference::Routine
-            }
-            _ => Preference::Notable,
-        };
-        ranked.push((preference, candidate));
+        let event = candidate.event;
+        let is_nearest = seen.insert((&event.subject, event.kind));
+        if is_nearest && is_deliberate(event) && failing.contains(&event.subject) {
+            own.push(candidate);
+        } else if is_nearest || is_deliberate(event) {
+            others.push(candidate);
+        }
     }
-    ranked.sort_by_key(|(preference, candidate)| (*preference, candidate.connection.link));
     let mut kept: Vec<Candidate<'a>> = Vec::new();
-    for (_, candidate) in ranked {
+    for candidate in own.into_iter().chain(others) {
         if !kept.iter().any(|other| is_same_node_event(candidate.event, other.event)) {
             kept.push(candidate);
         }
@@ -188,31 +163,20 @@ fn is_same_node_event(one: &Event, other: &Event) -> bool {
         && one.cite() == other.cite()
 }
 
+/// Whether somebody decided on it, unlike a crash, automatic scaling or a job's run.
+fn is_deliberate(event: &Event) -> bool {
+    use EventKind::{Drain, Limit, Reload, Setting, Timeline};
+    event.is_release() || matches!(event.kind, Drain | Limit | Reload | Setting | Timeline)
+}
+
 impl Candidate<'_> {
-    /// Whether somebody decided on it, unlike a crash, automatic scaling or a job's regular run.
-    fn is_deliberate(&self) -> bool {
-        use EventKind::{Drain, JobStart, Limit, Reload, Setting, Timeline};
-        match self.event.kind {
-            // The search before an origin finds only the first run of a job.
-            JobStart => self.start.kind.is_origin(),
-            Drain | Limit | Reload | Setting | Timeline => true,
-            _ => self.event.is_release(),
-        }
-    }
-
-    fn weigh_distance(&self) -> i64 {
-        let lead_secs = self.start.at.secs() - self.event.at.secs();
-        let secs = if lead_secs < 0 { -lead_secs * LATE_FACTOR } else { lead_secs };
-        if self.connection.is_related { secs / RELATED_FACTOR } else { secs }
-    }
-
-    fn into_answer(self) -> Answer {
+    fn to_answer(&self, scene: Option<&Scene<'_, '_>>) -> Answer {
         let mut answer = Answer::default();
         answer.key = self.event.to_key();
         answer.service.clone_from(&self.event.subject);
         answer.at = Some(self.event.at);
         answer.title.clone_from(&self.event.title);
-        answer.sentences.extend(self.connection.phrase);
+        answer.sentences.extend(scene.and_then(|scene| scene.describe_link(self.event)));
         answer.change = Some(self.event.clone());
         answer.precedes = Some(self.start);
         answer

@@ -19,16 +19,6 @@ pub(super) const CLOCK_SECS: i64 = 5;
 /// Traces do not say when an operation appeared, so it is linked only to a deploy as recent as this.
 const RECENT_SECS: i64 = 600;
 
-/// How a change is connected with the incident.
-#[derive(Default)]
-pub(super) struct Connection {
-    /// Whether measured calls lead from its subject to what fails or moved.
-    pub is_related: bool,
-    /// What was measured soon after it.
-    pub link: Link,
-    pub phrase: Option<Sentence>,
-}
-
 /// How the subject of a change stands to the failing service.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Relation<'a> {
@@ -42,15 +32,12 @@ enum Relation<'a> {
 }
 
 /// What was measured after a change, the most telling first.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Link {
+#[derive(Clone, Copy)]
+enum Link {
     /// Only the instance that got the release has the trouble.
     OnlyInstance,
     NewOperation,
     Movement,
-    Failure,
-    #[default]
-    Nothing,
 }
 
 #[derive(Clone, Copy)]
@@ -58,8 +45,7 @@ struct Sequel<'a> {
     link: Link,
     /// The service in which it was measured.
     place: &'a str,
-    signal: Option<&'a Signal>,
-    began: Option<Micros>,
+    signal: &'a Signal,
 }
 
 /// What the other two questions have found.
@@ -74,16 +60,13 @@ pub(super) fn find_earliest(event: &Event) -> Micros {
 }
 
 impl<'a> Scene<'a, '_> {
-    /// `None` if the calls of its subject are measured and show no relation.
-    pub fn connect(&self, event: &Event) -> Option<Connection> {
+    /// `None` if nothing that was measured links the change to the incident.
+    pub fn describe_link(&self, event: &Event) -> Option<Sentence> {
         let relation = self.relate(&event.subject)?;
-        let sequel = self.find_sequel(event, relation);
-        Some(Connection {
-            is_related: relation != Relation::Unmeasured,
-            link: sequel.link,
-            phrase: describe_sequel(event, &sequel)
-                .or_else(|| self.describe_relation(event, relation)),
-        })
+        match self.find_sequel(event) {
+            Some(sequel) => Some(describe_sequel(event, sequel)),
+            None => self.describe_relation(event, relation),
+        }
     }
 
     /// How `subject` is related to the failing service. `None` if its calls are measured and show
@@ -109,7 +92,7 @@ impl<'a> Scene<'a, '_> {
         }
     }
 
-    fn find_sequel(&self, event: &Event, relation: Relation<'a>) -> Sequel<'a> {
+    fn find_sequel(&self, event: &Event) -> Option<Sequel<'a>> {
         let soon = find_earliest(event).plus_secs(-CLOCK_SECS)..=event.at.plus_secs(FOLLOW_SECS);
         let follows = |began: Option<Micros>| began.is_some_and(|began| soon.contains(&began));
         let subject = event.subject.as_str();
@@ -123,19 +106,13 @@ impl<'a> Scene<'a, '_> {
                 || self.graph.is_unmapped(subject)
         };
         let reached = || self.movements.iter().filter(can_reach);
-        let of_signal = |link: Link, row: &'a Row<'a>, signal: &'a Signal| Sequel {
-            link,
-            place: &row.name,
-            signal: Some(signal),
-            began: signal.shift.began,
-        };
 
         let mut troubles =
             self.movements.iter().map(|movement| movement.signal).chain(self.focus.failure);
         if let Some(row) = self.graph.rows.get(subject)
             && let Some(signal) = troubles.find(|signal| is_only_on(event, row, signal))
         {
-            return of_signal(Link::OnlyInstance, row, signal);
+            return Some(Sequel { link: Link::OnlyInstance, place: &row.name, signal });
         }
         let called = reached().map(|movement| movement.row).chain([failing]);
         for row in called.filter(|row| row.name != subject) {
@@ -154,17 +131,12 @@ impl<'a> Scene<'a, '_> {
                 signal.new_operation.is_some() && is_received && is_possible(signal) && is_after
             });
             if let Some(signal) = new.min_by_key(|signal| signal.shift.began.is_none()) {
-                return of_signal(Link::NewOperation, row, signal);
+                return Some(Sequel { link: Link::NewOperation, place: &row.name, signal });
             }
         }
         let followers = reached().filter(|movement| follows(movement.signal.shift.began));
-        if let Some(first) = followers.min_by_key(|movement| movement.signal.shift.began) {
-            return of_signal(Link::Movement, first.row, first.signal);
-        }
-        let is_elsewhere = relation == Relation::Unmeasured && !self.graph.is_unmapped(subject);
-        let began = self.focus.began.filter(|began| follows(Some(*began)) && !is_elsewhere);
-        let link = if began.is_some() { Link::Failure } else { Link::Nothing };
-        Sequel { link, place: &failing.name, signal: None, began }
+        let first = followers.min_by_key(|movement| movement.signal.shift.began)?;
+        Some(Sequel { link: Link::Movement, place: &first.row.name, signal: first.signal })
     }
 
     fn describe_relation(&self, event: &Event, relation: Relation<'_>) -> Option<Sentence> {
@@ -201,12 +173,10 @@ fn is_only_on(deploy: &Event, row: &Row<'_>, signal: &Signal) -> bool {
         && is_alone
 }
 
-/// `None` if only the failure followed, which the change's time shows already.
-fn describe_sequel(event: &Event, sequel: &Sequel<'_>) -> Option<Sentence> {
-    let (signal, place) = (sequel.signal?, sequel.place);
-    let delay = sequel.began.map(|began| describe_delay(event, began)).unwrap_or_default();
+fn describe_sequel(event: &Event, Sequel { link, place, signal }: Sequel<'_>) -> Sentence {
+    let delay = signal.shift.began.map(|began| describe_delay(event, began)).unwrap_or_default();
     let mut phrase = Sentence::default();
-    phrase.text = match sequel.link {
+    phrase.text = match link {
         Link::OnlyInstance => {
             signal.instance.as_deref().unwrap_or(place).clone_into(&mut phrase.emphasis);
             format!("Only {} differs", phrase.emphasis)
@@ -216,10 +186,9 @@ fn describe_sequel(event: &Event, sequel: &Sequel<'_>) -> Option<Sentence> {
             format!("{} appeared on {place}{delay}", phrase.emphasis)
         }
         Link::Movement => format!("{place} moved{delay}"),
-        Link::Failure | Link::Nothing => return None,
     };
     phrase.citation = signal.cite();
-    Some(phrase)
+    phrase
 }
 
 /// Such as ` within 17 s`. Both the event and what followed it may be earlier than they were seen, so

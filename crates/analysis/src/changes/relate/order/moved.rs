@@ -25,6 +25,8 @@ const MAX_STEPS: usize = 2;
 const UNLINKED_SECS: i64 = 300;
 /// Targets are scraped at different moments, so what began together can show a step of the scan apart.
 const STEP_SECS: i64 = 20;
+/// A smaller share of a signal's whole change may be a drift that has nothing to do with it.
+const MIN_EARLY_PROGRESS: f64 = 0.1;
 
 /// The most telling first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -179,9 +181,23 @@ fn classify(signal: &Signal, is_seen: bool) -> Option<Class> {
     Some(if signal.is_guess { Class::Guessed } else { class })
 }
 
-pub(super) fn describe(movement: &Movement<'_>) -> Answer {
+/// A signal is dated by its steepest part, which can follow the failure. This finds its last sample
+/// before the failure, if it had left the range of its baseline by then.
+fn find_early_sample(movement: &Movement<'_>, failed: Micros) -> Option<Micros> {
+    let shift = &movement.signal.shift;
+    let (before, after) = shift.before.zip(shift.after)?;
+    let to_progress = |value: f64| (value - before) / (after - before);
+    let baseline_end = movement.row.times.windows.baseline.end;
+    let usual = shift.points.iter().filter(|(at, _)| *at <= baseline_end);
+    let noise = usual.map(|(_, value)| to_progress(*value)).fold(MIN_EARLY_PROGRESS, f64::max);
+    let &(at, value) = shift.points.iter().rfind(|(at, _)| *at <= failed)?;
+    (shift.began? > failed && to_progress(value) > noise).then_some(at)
+}
+
+pub(super) fn describe(movement: &Movement<'_>, failed: Option<Micros>) -> Answer {
     let Movement { row, signal, .. } = movement;
     let mut answer = quote_signal(signal, &row.name);
+    answer.at = failed.and_then(|failed| find_early_sample(movement, failed)).or(answer.at);
     if movement.unlinked_from.is_some() {
         let mut sentence = Sentence::default();
         "Possibly a coincidence".clone_into(&mut sentence.text);

@@ -165,6 +165,21 @@ fn what_is_late_left_over_or_unused_does_not_answer_what_moved() {
 }
 
 #[test]
+fn a_climb_that_steepens_after_the_failure_is_dated_by_the_sample_before_it() {
+    let date = |usual_peak: f64, before_failure: f64| {
+        let mut climb = rise("cache", Saturation, 10);
+        climb.shift.points.splice(..0, [(at(-200), usual_peak), (at(-10), before_failure)]);
+        let mut findings = fill_cache();
+        findings.signals.pop();
+        findings.signals.push(climb);
+        ask(&findings, "web", "none").moved[0].at
+    };
+    assert_eq!(date(0.5, 0.58), Some(at(-10)));
+    assert_eq!(date(0.5, 0.51), Some(at(10)));
+    assert_eq!(date(0.59, 0.58), Some(at(10)));
+}
+
+#[test]
 fn calls_that_slow_down_after_their_caller_ran_out_did_not_move_first() {
     let list_moved = |secs| {
         let mut findings = fill_cache();
@@ -232,12 +247,12 @@ fn a_job_before_the_onset_is_listed_with_what_followed_it() {
 }
 
 #[test]
-fn a_full_list_keeps_the_failing_service_and_measured_links_and_counts_the_rest() {
+fn a_full_list_keeps_the_failing_service_and_the_latest_and_counts_the_rest() {
     let deploys =
         [("cart", -9_000), ("search", -70), ("a", -50), ("b", -40), ("c", -30), ("d", -20)];
     let events = deploys.map(|(name, secs)| change(EventKind::Deploy, name, secs)).to_vec();
     let order = ask(&Findings { events, ..fill_cache() }, "web", "none");
-    assert_eq!(name(&order.changed), ["cart", "search", "b", "c", "d"]);
+    assert_eq!(name(&order.changed), ["cart", "a", "b", "c", "d"]);
     assert_eq!(order.other_changes, 1);
 }
 
@@ -247,7 +262,7 @@ fn three_places_go_to_the_changes_around_the_estimated_start_of_a_climb() {
     let events = deploys.map(|(name, secs)| change(EventKind::Deploy, name, secs)).to_vec();
     let origin = Origin { start: Start::new(StartKind::Climb, at(-50_000)), events };
     let order = ask_since(Some(&origin), &fill_cache(), "web", "none");
-    assert_eq!(name(&order.changed), ["cart", "b", "c", "search", "cart"]);
+    assert_eq!(name(&order.changed), ["cart", "b", "c", "mail", "cart"]);
     let timings = [0, 2, 3].map(|index| order.describe_timing(&order.changed[index]).unwrap());
     assert_eq!(
         timings,
