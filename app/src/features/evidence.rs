@@ -6,6 +6,7 @@ pub(crate) mod comparison;
 pub(crate) mod details;
 pub(crate) mod diagnosis;
 pub(crate) mod dialogs;
+mod extreme;
 pub(crate) mod figures;
 pub(crate) mod lines;
 pub(crate) mod menu;

@@ -3,6 +3,7 @@
 use super::comparison::Comparison;
 use super::details::{find_run, list_material, render_query};
 use super::diagnosis::EmptyResult;
+use super::extreme;
 use super::menu::{list_actions, render_pin};
 use super::notices::{render_link, render_notices};
 use super::result::{LoadedResult, has_result, load_result, render_result, render_result_with};
@@ -135,6 +136,7 @@ pub(crate) fn ResultCard(
         }
         .into_any();
     }
+    let headline = move || render_headline(&record.read().shown, &result.read());
     view! {
         <article class="card result-card" aria-label=format!("Evidence {id}")>
             <header class="card-header">
@@ -145,7 +147,7 @@ pub(crate) fn ResultCard(
             </header>
             <div class="card-body stack">
                 {notices} {comparison}
-                <div class="result">{move || render_headline(&record.read().shown)} {content}</div>
+                <div class="result">{headline} {content}</div>
                 {finding}
                 {origin}
             </div>
@@ -162,12 +164,15 @@ fn render_pending(record: &EvidencePage, context: StreamContext) -> Option<AnyVi
     Some(view! { <Pending evidence source since may_cancel/> }.into_any())
 }
 
-fn render_headline(shown: &ResultDisplay) -> Option<AnyView> {
+fn render_headline(shown: &ResultDisplay, result: &LoadedResult) -> Option<AnyView> {
     use ResultKind::{NoData, TrueZero, UnprovenZero, Value};
+    let loaded = result.as_ref().and_then(|result| result.as_ref().ok());
+    let extreme = loaded.and_then(|view| extreme::describe(&shown.headline, &view.holds));
+    let aside = extreme.map(|text| format!(" ({text})"));
     // Missing parts have their own notice.
     let shown = ResultDisplay { missing: Vec::new(), ..shown.clone() };
     matches!(shown.sign, Value | TrueZero | UnprovenZero | NoData)
-        .then(|| view! { <p class="headline"><OutcomeBadge shown/></p> }.into_any())
+        .then(|| view! { <p class="headline"><OutcomeBadge shown/>{aside}</p> }.into_any())
 }
 
 fn render_content(
