@@ -72,7 +72,7 @@ export const TUTORIAL = {
     await you.choose("Tested by", "Metrics", you.dialog);
     await you.submit("Add test");
     await you.click("Metrics", you.sidebar);
-    await you.click("Nodejs eventloop delay max");
+    await you.click("nodejs_eventloop_delay_max");
     await you.main.getByRole("article").getByText("nodejs_eventloop_delay_max").first().waitFor({ state: "attached" });
     await you.fill(FINDING, "The event loop of pricing stalls for seconds.");
     await you.choose("Question it answers", "Answers Q-1", you.main);
