@@ -190,7 +190,7 @@ pub(super) fn count_others(view: &ServicesView) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{Axis, align_charts};
+    use super::{Answer, Axis, FirstLeads, ShownOrder, Slug, align_charts};
     use api::changes::Windows;
     use evidence::time::{Micros, Window};
 
@@ -199,6 +199,27 @@ mod tests {
         let [start, onset, end] = [start, 600, end].map(Micros::from_secs);
         let (baseline, incident) = (Window { start, end: onset }, Window { start: onset, end });
         Axis { windows: Windows { baseline, incident }, onset: None }
+    }
+
+    #[test]
+    fn the_shortest_order_answers_each_question_and_counts_the_rest() {
+        let answer = |key: &str| {
+            let mut answer = Answer::default();
+            key.clone_into(&mut answer.key);
+            answer
+        };
+        let mut leads = FirstLeads::default();
+        leads.view.order.changed = ["v1", "v2", "v3", "v4", "v5"].map(answer).into();
+        leads.view.order.moved = ["disk", "queue"].map(answer).into();
+        leads.view.order.failing = vec![answer("errors")];
+        let mut shown = ShownOrder::new(&leads, axis(0, 900));
+        while shown.shorten() {}
+        let keys = Vec::from_iter(shown.order.list_answers().map(|answer| answer.key.as_str()));
+        assert_eq!(keys, ["v3", "v4", "v5", "disk", "errors"]);
+        let html = shown.draw(&Slug("outage".to_owned()), "", &["No logs were read.".to_owned()]);
+        for expected in ["2 more changes", "1 more lead", "No logs were read."] {
+            assert!(html.contains(expected), "{html}");
+        }
     }
 
     #[test]
