@@ -89,7 +89,7 @@ fn has_table(state: &State, record: &Evidence) -> bool {
             matches!(material, Material::File { .. } | Material::Paste)
         }
     };
-    has_data && state.is_listed(record.id) && state.retraction_of(record.id).is_none()
+    has_data && state.is_listed(record.id) && !state.is_retracted(record.id)
 }
 
 /// Runs `sql`, or else repeats the calculation `rerun_of`, and opens the result.

@@ -98,7 +98,7 @@ pub async fn look_for(
     for id in cited {
         match id {
             AnyId::EvidenceId(id) => evidence.push(id),
-            AnyId::FindingId(finding) if state.has(id) && state.retraction_of(id).is_none() => {
+            AnyId::FindingId(finding) if state.has(id) && !state.is_retracted(id) => {
                 evidence.extend(ledger::rules::underlying_evidence(&state, finding, None));
                 if let Some(found) = state.findings.get(&finding).filter(|_| text.trim().is_empty())
                 {

@@ -330,7 +330,7 @@ async fn list_choices(context: &dyn Context) -> Vec<Choice> {
     let state = context.evidence().state();
     let is_usable = |record: &Evidence| {
         let is_redacted = record.body().is_some() && state.find_body(record.id).is_none();
-        !is_redacted && state.retraction_of(record.id).is_none()
+        !is_redacted && !state.is_retracted(record.id)
     };
     (state.evidence.values().rev())
         .filter(|record| files.contains(&record.id) || (is_search(record) && is_usable(record)))

@@ -221,8 +221,7 @@ pub fn find_hypothesis(state: &State, name: &str) -> Option<HypothesisId> {
     let simplify = |text: &str| text.trim_end_matches('.').to_lowercase();
     // The form suggests `H-1: its title`.
     let id = name.split_once(": ").map_or(name, |(id, _)| id).parse().ok();
-    let mut current =
-        state.hypotheses.values().filter(|found| state.retraction_of(found.id).is_none());
+    let mut current = state.hypotheses.values().filter(|found| !state.is_retracted(found.id));
     id.or_else(|| Some(current.find(|found| simplify(&found.text) == simplify(name))?.id))
 }
 

@@ -120,7 +120,7 @@ impl Engine {
     ) -> Vec<(EvidenceId, Arc<Analysis>)> {
         let mut analyses = Vec::new();
         for &id in state.evidence.keys() {
-            if !state.fallen.contains_key(&id.into())
+            if !state.is_retracted(id)
                 && let Ok(analysis) = self.analyze_file(ledger, state, id).await
             {
                 analyses.push((id, analysis));

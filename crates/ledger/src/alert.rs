@@ -151,7 +151,7 @@ impl State {
         let firing: Vec<String> = (self.timeline_entries())
             .filter(|entry| transfers.find_departure(entry).is_none())
             .filter(|entry| entry.kind == MomentKind::Alert && entry.occurred.open)
-            .filter(|entry| self.retraction_of(entry.id).is_none())
+            .filter(|entry| !self.is_retracted(entry.id))
             .map(|entry| entry.id.to_string())
             .collect();
         let subject = match firing.len() {
@@ -224,7 +224,7 @@ impl State {
     pub fn find_alert_chart(&self) -> Option<EvidenceId> {
         let alert =
             self.alert().filter(|alert| alert.level.is_none() || self.find_level().is_some())?;
-        alert.chart.filter(|chart| !self.fallen.contains_key(&(*chart).into()))
+        alert.chart.filter(|chart| !self.is_retracted(*chart))
     }
 
     /// Where the incident's onset comes from, until a person has corrected it.

@@ -110,6 +110,6 @@ pub fn redaction_count(state: &State) -> usize {
 
 /// Lists the claims that were active in `then` and are retracted in `now`.
 pub fn retracted_since(then: &State, now: &State) -> Vec<AnyId> {
-    let retracted = now.fallen.keys().filter(|claim| !then.fallen.contains_key(claim));
+    let retracted = now.fallen.keys().filter(|claim| !then.is_retracted(**claim));
     retracted.filter(|claim| then.claimed_at(**claim).is_some()).copied().collect()
 }

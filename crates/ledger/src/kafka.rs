@@ -57,8 +57,7 @@ pub fn find_first_look_windows(state: &State) -> Option<FirstLookWindows> {
 /// PromQL matchers without braces: those last entered on the page, or else the cluster last entered
 /// on another page, or else the alert's cluster. May be empty.
 pub fn choose_filter(state: &State, page: KafkaPage) -> String {
-    let active =
-        state.evidence.keys().rev().filter(|id| !state.fallen.contains_key(&(**id).into()));
+    let active = state.evidence.keys().rev().filter(|id| !state.is_retracted(**id));
     let mut shared = None;
     for entered in active.filter_map(|id| EnteredFilter::find(state, *id)) {
         if entered.page == page {

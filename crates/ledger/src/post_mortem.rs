@@ -93,7 +93,7 @@ impl Document {
     ) -> Self {
         sections.retain(|section| !section.blocks.is_empty());
         let retracted =
-            ids_in(&sections).into_iter().filter(|id| state.fallen.contains_key(id)).collect();
+            ids_in(&sections).into_iter().filter(|id| state.is_retracted(*id)).collect();
         Self { title, facts, lint: Vec::new(), sections, fallen: retracted, seq: state.seq }
     }
 

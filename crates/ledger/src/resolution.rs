@@ -42,7 +42,7 @@ impl State {
     /// `None` until a person answers, and again once every action that they named is retracted.
     pub fn find_named_fixes(&self) -> Option<Vec<ActionId>> {
         let named = parse_fixes(&self.find_current_answer(Attribute::Fixes)?.text)?;
-        let stands = named.is_empty() || named.iter().any(|id| self.retraction_of(*id).is_none());
+        let stands = named.is_empty() || named.iter().any(|id| !self.is_retracted(*id));
         stands.then_some(named)
     }
 

@@ -54,7 +54,7 @@ impl RetractionImpact {
             let supports = supports(state, id);
             let lost = supports
                 .iter()
-                .filter(|support| state.fallen.contains_key(support) || affected.contains(support))
+                .filter(|support| state.is_retracted(**support) || affected.contains(support))
                 .count();
             (
                 id,
@@ -202,7 +202,7 @@ fn is_independent(state: &State, citing: AnyId, cited: AnyId, retraction: &Retra
 
 /// Whether `citing` is unretracted and cites `cited` as support.
 fn depends_on(state: &State, citing: AnyId, cited: AnyId) -> bool {
-    !state.fallen.contains_key(&citing)
+    !state.is_retracted(citing)
         && cites(state, citing)
             .iter()
             .any(|cite| cite.id == cited && cite.how == CitationKind::RestsOn)
@@ -222,7 +222,7 @@ fn supports(state: &State, id: AnyId) -> BTreeSet<AnyId> {
 fn index_supported_hypotheses(state: &State) -> BTreeMap<AnyId, BTreeSet<AnyId>> {
     let mut index: BTreeMap<AnyId, BTreeSet<AnyId>> = BTreeMap::new();
     for hypothesis in state.hypotheses.values() {
-        if state.retraction_of(hypothesis.id).is_none() {
+        if !state.is_retracted(hypothesis.id) {
             for support in list_linked_support(state, hypothesis) {
                 index.entry(support).or_default().insert(hypothesis.id.into());
             }

@@ -148,7 +148,7 @@ pub fn state_of(state: &State, hypothesis: &Hypothesis) -> HypothesisState {
         .map(|test| evaluate_test(state, test))
         .collect();
     let survived = outcomes.iter().filter(|outcome| **outcome == TestOutcome::NotSeen).count();
-    if state.fallen.contains_key(&AnyId::from(hypothesis.id)) {
+    if state.is_retracted(hypothesis.id) {
         HypothesisState::Retracted
     } else if hypothesis.proposed.is_none() {
         HypothesisState::Hunch
@@ -263,10 +263,7 @@ pub fn underlying_evidence(
     let mut visited = BTreeSet::from_iter(excluded);
     while let Some(id) = pending.pop() {
         for cite in state.findings.get(&id).into_iter().flat_map(|found| &found.cites) {
-            if !cite.is_evidential()
-                || state.fallen.contains_key(&cite.id)
-                || !visited.insert(cite.id)
-            {
+            if !cite.is_evidential() || state.is_retracted(cite.id) || !visited.insert(cite.id) {
                 continue;
             }
             match cite.id {

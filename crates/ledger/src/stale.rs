@@ -273,7 +273,7 @@ fn check_relapse<'a>(state: &'a State, action: &Action) -> Option<Lapse<'a>> {
     let done = action.done.as_ref()?.at;
     let later = state.timeline_entries().filter(|entry| entry.occurred.at > done);
     let mut onsets = later.filter(|entry| state.is_further_onset(entry.id));
-    let onset = onsets.find(|entry| state.retraction_of(entry.id).is_none())?;
+    let onset = onsets.find(|entry| !state.is_retracted(entry.id))?;
     Some(Lapse {
         item: action.id.into(),
         verb: "followed by another outage, as recorded",

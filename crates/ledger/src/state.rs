@@ -379,6 +379,10 @@ impl State {
         }
     }
 
+    pub fn is_retracted(&self, claim: impl Into<AnyId>) -> bool {
+        self.fallen.contains_key(&claim.into())
+    }
+
     pub fn retraction_of(&self, claim: impl Into<AnyId>) -> Option<&Arc<Retraction>> {
         self.retractions.get(self.fallen.get(&claim.into())?)
     }

@@ -81,7 +81,7 @@ impl Step {
     }
 
     pub fn is_retracted(&self, state: &State) -> bool {
-        self.finding.is_some_and(|id| state.retraction_of(id).is_some())
+        self.finding.is_some_and(|id| state.is_retracted(id))
     }
 
     /// Whether the step is an unretracted trigger that has no time, either of its own or from a
@@ -124,7 +124,7 @@ impl State {
     /// The unretracted findings about the incident's impact, oldest first.
     pub(crate) fn list_impact_findings(&self) -> impl Iterator<Item = &Finding> {
         self.findings.values().map(AsRef::as_ref).filter(|finding: &&Finding| {
-            self.describes_impact(finding.id) && self.retraction_of(finding.id).is_none()
+            self.describes_impact(finding.id) && !self.is_retracted(finding.id)
         })
     }
 

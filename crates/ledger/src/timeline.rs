@@ -173,7 +173,7 @@ pub(crate) fn format_occurred(state: &State, occurred: Occurred) -> String {
 /// corrected entry.
 pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item> {
     let lane = |of: &LaneInput<'_>| lane_of(state, names, lanes, of);
-    let is_retracted = |id: AnyId| state.fallen.contains_key(&id);
+    let is_retracted = |id: AnyId| state.is_retracted(id);
     let mut items =
         Vec::with_capacity(state.moments.len() + state.actions.len() + state.retractions.len());
     for moment in state.timeline_entries() {

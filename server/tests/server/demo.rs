@@ -395,7 +395,7 @@ fn no_active_finding_uses_the_queue_metric_of_a_combined_pod() {
         let dependents: Vec<AnyId> = state()
             .findings
             .values()
-            .filter(|finding| !state().fallen.contains_key(&finding.id.into()))
+            .filter(|finding| !state().is_retracted(finding.id))
             .filter(|finding| {
                 finding.cites.iter().any(|cite| cite.id == AnyId::EvidenceId(evidence.id))
             })

@@ -49,7 +49,7 @@ impl Choice {
             );
         let key = change.to_key();
         let evidence = change.evidence?;
-        let is_retracted = state.retraction_of(evidence).is_some();
+        let is_retracted = state.is_retracted(evidence);
         if !is_deliberate || is_retracted || state.is_lead_dismissed(&key) {
             return None;
         }
@@ -73,7 +73,7 @@ pub(super) async fn list_choices(slug: &Slug, state: &State) -> Result<Vec<Choic
         }
     }
     for entry in state.timeline_entries() {
-        let is_current = state.retraction_of(entry.id).is_none();
+        let is_current = !state.is_retracted(entry.id);
         if is_current && is_change(state, entry) && !listed_entries.contains(&entry.id) {
             choices.push(Choice {
                 key: entry.id.to_string(),

@@ -127,7 +127,7 @@ fn describe_chart(state: &State, id: EvidenceId) -> Option<Chart<'_>> {
     let record = state.evidence.get(&id)?;
     let ask = &record.run()?.query.ask;
     let has_data = matches!(record.summary()?.outcome, Outcome::Value | Outcome::Zero);
-    if !ask.is_promql() || !has_data || state.retraction_of(id).is_some() {
+    if !ask.is_promql() || !has_data || state.is_retracted(id) {
         return None;
     }
     let title = state.title(id).map_or_else(|| query_title(ask), str::to_owned);

@@ -53,7 +53,7 @@ pub(crate) fn find_code_run(
         Progress::Answered(answered) => answered.summary.reason.is_none(),
         Progress::Ended { .. } => false,
     };
-    Some((id, is_usable && state.retraction_of(id).is_none()))
+    Some((id, is_usable && !state.is_retracted(id)))
 }
 
 /// The links of the results on a stream's page, which provides them as context.

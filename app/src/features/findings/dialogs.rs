@@ -153,7 +153,7 @@ fn list_refuting_items(state: &State, reason: &str, claim: AnyId) -> String {
     for (id, _) in citations(reason) {
         let can_refute = matches!(id, AnyId::EvidenceId(_) | AnyId::FindingId(_))
             && id != claim
-            && state.retraction_of(id).is_none();
+            && !state.is_retracted(id);
         if can_refute && !items.contains(&id.to_string()) {
             items.push(id.to_string());
         }

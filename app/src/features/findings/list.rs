@@ -54,7 +54,7 @@ fn render_row(finding: FindingView, chips: Signal<Chips>) -> AnyView {
         None => (text, render_flags(&finding)),
     };
     let title = live_view(None, move |live| {
-        let is_current = live.state.retraction_of(id).is_none();
+        let is_current = !live.state.is_retracted(id);
         Some(live.state.title(id).filter(|_| is_current).map(str::to_owned))
     });
     let title = move || title.get().map(|title| view! { <p><b>{title}</b></p> });

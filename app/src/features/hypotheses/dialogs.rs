@@ -314,7 +314,7 @@ fn score(request: &DialogRequest<'_>, id: PredictionId) -> Option<Dialog> {
 /// Select options for hypotheses, excluding hunches and retracted ones.
 fn list_choices(state: &State, include: impl Fn(&Hypothesis) -> bool) -> Vec<(String, String)> {
     let is_offered = |id: HypothesisId| {
-        state.retraction_of(id).is_none()
+        !state.is_retracted(id)
             && state
                 .hypotheses
                 .get(&id)

@@ -37,7 +37,7 @@ fn lacks_fix(state: &State) -> bool {
         && state
             .actions
             .values()
-            .any(|action| action.done.is_some() && state.retraction_of(action.id).is_none())
+            .any(|action| action.done.is_some() && !state.is_retracted(action.id))
         && state.find_named_fixes().is_none()
 }
 

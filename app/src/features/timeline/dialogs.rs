@@ -250,7 +250,7 @@ fn merge(state: &State, entry: &Moment) -> Dialog {
     let likely = likely_duplicate(state, entry.id).map(|original| original.id);
     let mut others: Vec<_> = state
         .timeline_entries()
-        .filter(|other| other.id != entry.id && state.retraction_of(other.id).is_none())
+        .filter(|other| other.id != entry.id && !state.is_retracted(other.id))
         .collect();
     if others.is_empty() {
         return Dialog::new(title, view! { <p class="card-body">"There is no other entry."</p> });

@@ -91,7 +91,7 @@ pub(crate) async fn load_cluster_lines(
         else {
             continue;
         };
-        if state.fallen.contains_key(&(*id).into()) {
+        if state.is_retracted(*id) {
             continue;
         }
         if topic == Topic::Declared && !unknown_fields.is_empty() {

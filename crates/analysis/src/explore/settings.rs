@@ -107,7 +107,7 @@ pub(crate) async fn load_setting_lines(
         else {
             continue;
         };
-        if state.fallen.contains_key(&(*id).into()) {
+        if state.is_retracted(*id) {
             continue;
         }
         match load_page(store, *id).await {

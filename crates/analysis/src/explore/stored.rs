@@ -23,7 +23,7 @@ pub fn list_supporting(
     parent: EvidenceId,
 ) -> impl Iterator<Item = (EvidenceId, &Run)> {
     let probes = state.run_links.iter().filter(move |(_, link)| *link == RunLink::ProbeOf(parent));
-    let unretracted = probes.filter(|(id, _)| !state.fallen.contains_key(&(*id).into()));
+    let unretracted = probes.filter(|(id, _)| !state.is_retracted(*id));
     let runs = unretracted.filter_map(|(id, _)| Some((*id, state.find_run(*id)?)));
     runs.filter(|(_, run)| !matches!(find_status(run), Status::Failed(_)))
 }

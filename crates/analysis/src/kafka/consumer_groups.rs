@@ -247,5 +247,5 @@ fn explain_absence(record: &Evidence) -> String {
 }
 
 fn is_active(state: &State, id: EvidenceId) -> bool {
-    !state.fallen.contains_key(&id.into())
+    !state.is_retracted(id)
 }

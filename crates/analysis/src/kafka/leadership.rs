@@ -552,7 +552,7 @@ impl<'a> Loader<'a> {
 
 /// Whether the evidence has not been retracted.
 fn is_active(state: &State, id: EvidenceId) -> bool {
-    !state.fallen.contains_key(&id.into())
+    !state.is_retracted(id)
 }
 
 fn is_close(one: Micros, other: Micros) -> bool {

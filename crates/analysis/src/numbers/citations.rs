@@ -132,7 +132,7 @@ pub fn list_claims(state: &State) -> Vec<(Place, Claim)> {
         .chain(state.questions.keys().copied().map(AnyId::from))
         .chain(state.paragraphs.keys().copied().map(AnyId::from))
         .chain(state.actions.keys().copied().map(AnyId::from));
-    let is_retracted = |id: &AnyId| state.fallen.contains_key(id);
+    let is_retracted = |id: &AnyId| state.is_retracted(*id);
     for id in items.filter(|id| !is_retracted(id)) {
         claims.extend(list_claims_of(state, id).into_iter().map(|claim| (Place::Thing(id), claim)));
     }

@@ -40,10 +40,7 @@ pub(crate) async fn list_scans(context: &dyn Context) -> Result<TraceScans, ApiE
     for record in state.evidence.values().rev() {
         let Some(run) = record.run() else { continue };
         let is_replaced = scans.comparisons.iter().any(|newer| newer.source == run.source);
-        if is_replaced
-            || run.query.ask.text() != SCAN_TEXT
-            || state.retraction_of(record.id).is_some()
-        {
+        if is_replaced || run.query.ask.text() != SCAN_TEXT || state.is_retracted(record.id) {
             continue;
         }
         let (windows, outcome) = match find_windows(&run.query) {

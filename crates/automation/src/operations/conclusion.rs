@@ -197,7 +197,7 @@ fn check_explanation(state: &State, id: HypothesisId, steps: &[Step]) -> Result<
         return Err(Problem::invalid("`steps` is empty"));
     }
     let mut findings = steps.iter().filter_map(|step| step.finding);
-    if let Some(finding) = findings.find(|finding| state.retraction_of(*finding).is_some()) {
+    if let Some(finding) = findings.find(|finding| state.is_retracted(*finding)) {
         return Err(refuse(format!("{finding} was retracted"), "Give its step another finding."));
     }
     Ok(())

@@ -207,7 +207,7 @@ async fn retract_claim(
     let Receipt { id, warnings } = context.execute(command).await?.into();
     context.refresh().await?;
     // An agent's retraction of a marked root cause is recorded as a contradiction instead.
-    let is_retracted = context.state.retraction_of(input.claim).is_some();
+    let is_retracted = context.state.is_retracted(input.claim);
     let dependents = list_dependents(&context.state, input.claim).into_iter();
     let dependents = dependents
         .filter(|_| is_retracted)

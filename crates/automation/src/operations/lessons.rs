@@ -81,7 +81,7 @@ pub(crate) fn describe_lessons(state: &State) -> Option<Lessons> {
         causes.push(describe_written_cause(state, written));
     }
     let mut actions: Vec<&Action> = state.actions.values().map(AsRef::as_ref).collect();
-    actions.retain(|action| state.retraction_of(action.id).is_none());
+    actions.retain(|action| !state.is_retracted(action.id));
     actions.sort_by_key(|action| action.done.is_none());
     if causes.is_empty() && actions.is_empty() {
         return None;
@@ -110,7 +110,7 @@ fn describe_cause(state: &State, cause: &Hypothesis) -> LessonCause {
 
 fn describe_written_cause(state: &State, written: &str) -> LessonCause {
     let mut cited = ledger::text::citations(written).into_iter().map(|(id, _)| id);
-    let status = if cited.any(|id| state.retraction_of(id).is_some() || is_undermined(state, id)) {
+    let status = if cited.any(|id| state.is_retracted(id) || is_undermined(state, id)) {
         CauseStatus::DependsOnRetractedClaim
     } else {
         CauseStatus::NotConfirmed

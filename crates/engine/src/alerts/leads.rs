@@ -169,7 +169,7 @@ impl Leads {
     fn is_outdated(&self, state: &State) -> bool {
         let later = state.evidence.values().rev().take_while(|later| later.recorded.seq > self.seq);
         let is_scan = |id| state.find_analysis_run(id).is_some_and(|run| run.analysis == NAME);
-        self.scans.iter().any(|scan| state.fallen.contains_key(&(*scan).into()))
+        self.scans.iter().any(|scan| state.is_retracted(*scan))
             || later.map(|record| record.id).any(|id| !state.is_from_first_pass(id) && is_scan(id))
     }
 
@@ -255,7 +255,7 @@ fn update_answer(state: &State, mut answer: Answer) -> Option<Answer> {
 fn add_entry(state: &State, mut change: Change) -> Option<Change> {
     if change.kind == EventKind::Timeline {
         let entry = state.moments.get(&change.entry?)?;
-        if state.fallen.contains_key(&entry.id.into()) {
+        if state.is_retracted(entry.id) {
             return None;
         }
         change.title = one_line(&entry.text, MAX_ENTRY_CHARS);

@@ -131,9 +131,9 @@ impl FirstPass {
         let outages = self.engine.read_lanes(&self.ledger, &self.opener).await.ok()?.list_outages();
         let [previous, last] = outages.last_chunk()?;
         let recovered = previous.find_recovery()?;
-        let onsets = state.timeline_entries().filter(|entry| {
-            state.is_further_onset(entry.id) && state.retraction_of(entry.id).is_none()
-        });
+        let onsets = state
+            .timeline_entries()
+            .filter(|entry| state.is_further_onset(entry.id) && !state.is_retracted(entry.id));
         let recorded = onsets.map(|entry| entry.occurred.at).filter(|at| *at >= recovered).max();
         Some(recorded.unwrap_or(last.began))
     }

@@ -27,7 +27,7 @@ const RESPONSE_PERCENT: u64 = 80;
 pub(super) fn check_usable(state: &State, id: EvidenceId) -> Result<&Evidence, ApiError> {
     let record =
         state.evidence.get(&id).ok_or_else(|| refuse_input(id, "is not in this incident"))?;
-    if state.retraction_of(id).is_some() {
+    if state.is_retracted(id) {
         Err(refuse_input(id, "was retracted"))
     } else if state.is_pending(id) {
         Err(refuse(FAILED, format!("{id} is still running"), "Wait for its result."))

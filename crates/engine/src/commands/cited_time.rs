@@ -149,8 +149,7 @@ async fn list_deploy_times(
 async fn list_deploys(stored: &StoredEvidence<'_>) -> Result<Vec<Event>, ApiError> {
     let state = stored.state;
     let is_scan = |id: &EvidenceId| {
-        View::find(state, *id).is_some_and(|view| view.name == SCAN)
-            && state.retraction_of(*id).is_none()
+        View::find(state, *id).is_some_and(|view| view.name == SCAN) && !state.is_retracted(*id)
     };
     let scans: Vec<EvidenceId> =
         state.evidence.keys().rev().copied().filter(is_scan).take(MAX_SCANS).collect();

@@ -199,7 +199,7 @@ impl Engine {
             let Some(moment) = existing.find(form.evidence, &entry, may_continue) else {
                 if let Some(moment) = messages.find_original(&entry, &found) {
                     known += 1;
-                    if is_newer(&entry, moment) && !state.fallen.contains_key(&moment.id.into()) {
+                    if is_newer(&entry, moment) && !state.is_retracted(moment.id) {
                         let text = quote_unknown_ids(&entry.text, |id| state.has(id));
                         let revised = NewMoment {
                             text,
@@ -241,9 +241,7 @@ impl Engine {
                 Some(notification) => notification.update(&state, moment, &entry),
                 None => update_span(moment, occurred),
             };
-            if let Some(occurred) =
-                updated.filter(|_| !state.fallen.contains_key(&moment.id.into()))
-            {
+            if let Some(occurred) = updated.filter(|_| !state.is_retracted(moment.id)) {
                 let revised = NewMoment {
                     occurred,
                     ..with_line(&state, moment, (form.evidence, entry.index))
@@ -466,7 +464,7 @@ impl<'a> TimelineIndex<'a> {
             .values()
             .map(AsRef::as_ref)
             .filter(is_here)
-            .partition(|moment| state.fallen.contains_key(&moment.id.into()));
+            .partition(|moment| state.is_retracted(moment.id));
         // Active entries are inserted last, so they win over retracted duplicates.
         for moment in retracted.into_iter().filter(|_| include_retracted).chain(active) {
             for cite in &moment.cites {
@@ -528,7 +526,7 @@ fn with_line(state: &State, moment: &Moment, (evidence, line): (EvidenceId, u32)
     let supporting = moment
         .cites
         .iter()
-        .filter(|cite| cite.how == CitationKind::RestsOn && !state.fallen.contains_key(&cite.id));
+        .filter(|cite| cite.how == CitationKind::RestsOn && !state.is_retracted(cite.id));
     let cited = supporting.filter_map(|cite| {
         if let AnyId::EvidenceId(id) = cite.id { Some((id, cite.line)) } else { None }
     });

@@ -105,7 +105,7 @@ impl Engine {
             (setup.after.start..setup.after.end).contains(&now)
                 && name_reading(ledger, &setup.effect) == name_reading(ledger, effect)
         };
-        let mut active = state.actions.keys().filter(|id| state.retraction_of(**id).is_none());
+        let mut active = state.actions.keys().filter(|id| !state.is_retracted(**id));
         let open =
             active.find_map(|id| Some((*id, Setup::find(state, *id).filter(is_measured_now)?)));
         let needed_start = open.as_ref().map_or(now, |(_, setup)| setup.before.start);

@@ -179,7 +179,7 @@ impl Checker<'_> {
 /// The newest other evidence that is not retracted, as much as fits [`MAX_OTHER_BYTES`].
 fn list_uncited(state: &State, cited: &[EvidenceId]) -> Vec<EvidenceId> {
     let is_candidate = |id: &EvidenceId| {
-        let is_retracted = state.fallen.contains_key(&(*id).into());
+        let is_retracted = state.is_retracted(*id);
         !cited.contains(id) && !is_retracted && state.is_listed(*id)
     };
     let mut uncited = Vec::new();

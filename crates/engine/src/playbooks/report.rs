@@ -208,9 +208,7 @@ impl Evaluator<'_> {
     ) -> Result<Measurement, ApiError> {
         let Self { engine, ledger, state, .. } = *self;
         let obstacle = match query.progress {
-            _ if state.retraction_of(query.id).is_some() => {
-                Some("The result was retracted".to_owned())
-            }
+            _ if state.is_retracted(query.id) => Some("The result was retracted".to_owned()),
             Progress::Pending => Some("Waiting for the source".to_owned()),
             Progress::Ended { why, .. } => Some(format!("The query did not finish: {why}")),
             Progress::Answered(answer) => answer

@@ -165,8 +165,7 @@ impl State {
         let mut groups: BTreeMap<&str, Vec<Span<'_>>> = BTreeMap::new();
         for entry in self.timeline_entries().filter(|entry| is_selected(entry)) {
             let is_span = entry.occurred.open || entry.occurred.until.is_some();
-            if entry.kind == MomentKind::Alert && is_span && self.retraction_of(entry.id).is_none()
-            {
+            if entry.kind == MomentKind::Alert && is_span && !self.is_retracted(entry.id) {
                 let key = if entry.told.id.is_empty() { &entry.text } else { &entry.told.id };
                 groups.entry(key).or_default().push(Span { entry, end: entry.occurred.until });
             }

@@ -90,7 +90,7 @@ impl State {
         let is_chart = |record: &Evidence| {
             let has_points = record.summary().is_some_and(|summary| summary.items > summary.series);
             has_points
-                && self.retraction_of(record.id).is_none()
+                && !self.is_retracted(record.id)
                 && record.run().is_some_and(|run| {
                     run.source == own.source && measure_the_same(&run.query.ask, &own.query.ask)
                 })
@@ -157,7 +157,7 @@ impl State {
     /// choice. Otherwise a coordinator could query through Inquest.
     fn find_lender(&self, action: &Action) -> Option<&ActorId> {
         let incident = self.incident.as_ref().filter(|incident| incident.closed.is_none())?;
-        let done = action.done.as_ref().filter(|_| self.retraction_of(action.id).is_none())?;
+        let done = action.done.as_ref().filter(|_| !self.is_retracted(action.id))?;
         let effect =
             self.choose_metric(action).filter(|effect| !self.has_redacted(&effect.source))?;
         if self.is_alert_metric(&effect) {

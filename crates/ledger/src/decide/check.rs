@@ -207,7 +207,7 @@ impl Context<'_> {
         for (id, line) in citations(text) {
             let how = match id {
                 _ if is_ambiguous(id) && !self.state.has(id) => continue,
-                _ if self.state.fallen.contains_key(&id) => CitationKind::Mentions,
+                _ if self.state.is_retracted(id) => CitationKind::Mentions,
                 AnyId::EvidenceId(evidence) => self
                     .evidence(evidence)?
                     .executed_at()

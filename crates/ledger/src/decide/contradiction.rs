@@ -115,6 +115,6 @@ pub(super) fn keep_dispute_open(context: &Context<'_>, finding: FindingId) -> Op
 
 fn is_dismissed(context: &Context<'_>, side: AnyId) -> bool {
     let state = context.state;
-    let AnyId::HypothesisId(id) = side else { return state.fallen.contains_key(&side) };
+    let AnyId::HypothesisId(id) = side else { return state.is_retracted(side) };
     state.hypotheses.get(&id).is_some_and(|hypothesis| find_dismissal(state, hypothesis).is_some())
 }

@@ -162,7 +162,7 @@ impl State {
             let own = rule.alerts.iter().filter_map(|alert| unassigned.remove(alert));
             let spans = Vec::from_iter(own.flatten());
             // A pasted alert has no span. Notified ones lose theirs when they move out.
-            let is_pasted = rule.notifications.is_empty() && self.retraction_of(id).is_none();
+            let is_pasted = rule.notifications.is_empty() && !self.is_retracted(id);
             if is_pasted || !spans.is_empty() {
                 let history = readings.get(&id).cloned().or_else(|| self.find_history(id));
                 let mut lane = self.build_lane(id, rule, history, &spans);

@@ -99,6 +99,6 @@ impl State {
         let lookback: Lookback =
             serde_json::from_str(self.attribute(None, Attribute::Lookback)?).ok()?;
         let mut runs = lookback.chart.into_iter().chain(lookback.firings);
-        runs.all(|id| !self.fallen.contains_key(&id.into())).then_some(lookback)
+        runs.all(|id| !self.is_retracted(id)).then_some(lookback)
     }
 }

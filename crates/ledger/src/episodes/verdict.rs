@@ -173,8 +173,7 @@ impl State {
     /// The events that bring the recorded verdicts into line with the recorded episodes.
     pub fn list_verdict_revisions(&self) -> Vec<Event> {
         let (mut events, mut lanes) = (Vec::new(), None);
-        for action in self.actions.values().filter(|action| self.retraction_of(action.id).is_none())
-        {
+        for action in self.actions.values().filter(|action| !self.is_retracted(action.id)) {
             let Some(recorded) = find_current_assessment(self, action) else { continue };
             let mut revised = recorded.clone();
             let next_action = find_next_action(self, recorded.window_before.end);

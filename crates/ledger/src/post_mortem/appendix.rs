@@ -235,7 +235,7 @@ fn show_evidence(
             ProofRequest::Claim(_) | ProofRequest::Effect(_) => {}
         }
     }
-    let new = ids.into_iter().filter(|id| state.retraction_of(*id).is_none() && shown.insert(*id));
+    let new = ids.into_iter().filter(|id| !state.is_retracted(*id) && shown.insert(*id));
     let show = |id| {
         let mut claim = Claim::of_evidence(id);
         if matches!(material_of(state, id), Some(Material::Paste)) {

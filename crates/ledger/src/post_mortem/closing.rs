@@ -27,7 +27,7 @@ pub(super) fn list_follow_ups(state: &State) -> Vec<Block> {
     });
     let rows = tasks.into_iter().map(|task| {
         // The claim that it addresses matters to a reader only once it is retracted.
-        let retracted = task.answers.filter(|id| state.fallen.contains_key(id));
+        let retracted = task.answers.filter(|id| state.is_retracted(*id));
         let mut text = format!("{}{}", single_line(&task.text), cite(retracted));
         if !task.ticket.is_empty() {
             text.push_str(&format!(" · [Ticket](<{}>)", task.ticket));

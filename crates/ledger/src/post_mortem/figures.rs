@@ -71,7 +71,7 @@ fn measure_overlap(state: &State, id: EvidenceId, time: Window) -> i64 {
 
 fn is_over_time(state: &State, id: EvidenceId) -> bool {
     let summary = state.evidence.get(&id).and_then(|record| record.summary());
-    state.retraction_of(id).is_none()
+    !state.is_retracted(id)
         && summary.is_some_and(|summary| summary.series > 0 && summary.items > summary.series)
 }
 
@@ -92,7 +92,7 @@ fn find_measured_fix(state: &State) -> Option<&Action> {
 
 pub(super) fn first_chart(state: &State, ids: Vec<EvidenceId>) -> Option<Block> {
     ids.into_iter().find_map(|id| {
-        let record = state.evidence.get(&id).filter(|_| state.retraction_of(id).is_none())?;
+        let record = state.evidence.get(&id).filter(|_| !state.is_retracted(id))?;
         let summary = record.summary()?;
         (summary.series > 0 && has_several_values(summary)).then(|| plot_evidence(state, record))
     })
@@ -120,7 +120,7 @@ pub(super) fn is_quoted(state: &State, id: EvidenceId) -> bool {
 
 fn measured_actions(state: &State) -> impl DoubleEndedIterator<Item = &Action> {
     let actions = state.actions.values().map(|action| &**action);
-    actions.filter(|action| action.measured.is_some() && state.retraction_of(action.id).is_none())
+    actions.filter(|action| action.measured.is_some() && !state.is_retracted(action.id))
 }
 
 fn has_several_values(summary: &Summary) -> bool {

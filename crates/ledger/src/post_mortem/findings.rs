@@ -101,7 +101,7 @@ pub(super) fn active_findings(state: &State) -> impl Iterator<Item = &Finding> {
         .findings
         .values()
         .map(|finding| &**finding)
-        .filter(|finding| state.retraction_of(finding.id).is_none())
+        .filter(|finding| !state.is_retracted(finding.id))
 }
 
 /// The unretracted findings that the report has not `quoted`, most severe first. One with a recorded

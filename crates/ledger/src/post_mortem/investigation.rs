@@ -74,7 +74,7 @@ fn list_answers(state: &State, test: &Refuter) -> String {
     let lines = answers.filter_map(|answer| {
         let text =
             answer.finding.map_or_else(|| single_line(&answer.text), |id| format!("see {id}"));
-        let is_retracted = answer.evidence.iter().any(|id| state.retraction_of(*id).is_some());
+        let is_retracted = answer.evidence.iter().any(|id| state.is_retracted(*id));
         let label = if is_retracted { "Answer, from retracted evidence" } else { "Answer" };
         (!text.is_empty()).then(|| format!("\n{label}: {text}"))
     });

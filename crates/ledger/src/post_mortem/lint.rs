@@ -242,8 +242,7 @@ fn check_section(state: &State, place: Place, text: &str, cites: &[Cite], lints:
 }
 
 fn check_note(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint>) {
-    for paragraph in
-        state.paragraphs.values().filter(|paragraph| state.retraction_of(paragraph.id).is_none())
+    for paragraph in state.paragraphs.values().filter(|paragraph| !state.is_retracted(paragraph.id))
     {
         for version in
             paragraph.versions.iter().filter(|version| paragraph.heads.contains(&version.stamp.seq))
@@ -262,9 +261,7 @@ fn check_note(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint>) {
 }
 
 fn check_timeline(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint>) {
-    for moment in
-        state.timeline_entries().filter(|moment| !state.fallen.contains_key(&moment.id.into()))
-    {
+    for moment in state.timeline_entries().filter(|moment| !state.is_retracted(moment.id)) {
         // An entry's citations cover its whole text.
         if !moment.cites.iter().any(|cite| cite.how == CitationKind::RestsOn) {
             check_text(Place::Thing(moment.id.into()), &moment.text, lints);
@@ -275,9 +272,7 @@ fn check_timeline(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint
 }
 
 fn check_findings(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint>) {
-    for finding in
-        state.findings.values().filter(|finding| !state.fallen.contains_key(&finding.id.into()))
-    {
+    for finding in state.findings.values().filter(|finding| !state.is_retracted(finding.id)) {
         let unproven = absence_of_finding(state, finding).filter(|absence| !absence.holds());
         lints
             .extend(unproven.map(|absence| Lint::AbsenceUnproven { finding: finding.id, absence }));

@@ -52,7 +52,7 @@ pub(super) fn add_cautions(mut document: Document, state: &State, names: &Names)
     }
     // A caution can name a retracted claim that the document did not mention before.
     let mentioned = ids_in(&document.sections).into_iter();
-    document.fallen = mentioned.filter(|id| state.fallen.contains_key(id)).collect();
+    document.fallen = mentioned.filter(|id| state.is_retracted(*id)).collect();
     document
 }
 

@@ -32,7 +32,7 @@ const NEAR_ONSET_SECS: u64 = 600;
 const MIN_ZOOM: i64 = 3;
 
 pub(super) fn active_entries(state: &State) -> impl Iterator<Item = &Moment> {
-    state.timeline_entries().filter(|entry| state.retraction_of(entry.id).is_none())
+    state.timeline_entries().filter(|entry| !state.is_retracted(entry.id))
 }
 
 pub(super) fn is_pinned(state: &State, entry: &Moment) -> bool {

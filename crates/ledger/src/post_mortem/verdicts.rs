@@ -44,7 +44,7 @@ impl Observation {
         let mut observation = Self::default();
         if let Some(answer) = answers.rfind(|answer| answer.stamp.seq < result.stamp.seq) {
             match answer.finding.and_then(|id| state.findings.get(&id)) {
-                Some(finding) if state.retraction_of(finding.id).is_some() => {}
+                Some(finding) if state.is_retracted(finding.id) => {}
                 Some(finding) => observation = Self::of_finding(state, finding),
                 None => observation.text = single_line(&answer.text),
             }

@@ -85,7 +85,7 @@ fn latest_control(state: &State, id: EvidenceId, run: &Run) -> Option<(EvidenceI
         let (other, answered) = find_answer(&state.evidence.get(peer)?.what)?;
         let found = answered.summary.outcome == Outcome::Value;
         let succeeded = answered.summary.outcome != Outcome::CouldNotAsk;
-        let is_active = !state.fallen.contains_key(&AnyId::from(*peer));
+        let is_active = !state.is_retracted(*peer);
         let is_control = found || other.control_of.is_some() && succeeded;
         (is_control && is_active && other.query.window != run.query.window).then_some((
             answered.executed_at,

@@ -77,7 +77,7 @@ fn collect_support(state: &State, claim: AnyId, found: &mut BTreeSet<EvidenceId>
     let mut pending = vec![claim];
     while let Some(id) = pending.pop() {
         match id {
-            _ if state.fallen.contains_key(&id) => {}
+            _ if state.is_retracted(id) => {}
             AnyId::EvidenceId(id) => {
                 found.insert(id);
             }

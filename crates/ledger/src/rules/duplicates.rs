@@ -37,7 +37,7 @@ pub(crate) fn find_similar<'a>(
     state
         .timeline_entries()
         .filter(|other| Some(other.id) != except && is_simultaneous(occurred, other.occurred))
-        .filter(|other| state.retraction_of(other.id).is_none())
+        .filter(|other| !state.is_retracted(other.id))
         .filter_map(rate)
         .max_by_key(|(percent, other)| (*percent, Reverse(other.id)))
         .map(|(_, other)| other)

@@ -99,9 +99,10 @@ pub fn measurement_stage(state: &State, action: &Action) -> Option<MeasurementSt
 pub(crate) fn find_competing_change(state: &State, action: &Action) -> Option<Micros> {
     let (_, after) = measured_windows(state, action)?;
     let start = latest_possible_time(action.done.as_ref()?.at).plus_secs(OWN_CHANGE_SECS);
-    let changes = state.moments.values().filter(|entry| {
-        entry.kind == MomentKind::Change && state.retraction_of(entry.id).is_none()
-    });
+    let changes = state
+        .moments
+        .values()
+        .filter(|entry| entry.kind == MomentKind::Change && !state.is_retracted(entry.id));
     let recovered = state.find_assessment(action).and_then(|found| found.recovered_at);
     let end = recovered.unwrap_or(after.end);
     changes.map(|entry| entry.occurred.at).filter(|at| start < *at && *at < end).min()
@@ -129,6 +130,6 @@ fn onset(state: &State) -> Option<Micros> {
 }
 
 fn action_times(state: &State) -> impl Iterator<Item = (ActionId, Micros)> {
-    let active = state.actions.values().filter(|action| state.retraction_of(action.id).is_none());
+    let active = state.actions.values().filter(|action| !state.is_retracted(action.id));
     active.filter_map(|action| Some((action.id, action.done.as_ref()?.at)))
 }

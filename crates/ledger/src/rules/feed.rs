@@ -95,7 +95,7 @@ pub fn feeds(state: &State) -> Vec<Feed> {
             kind: None,
         });
         imports.newest = imports.newest.max(at);
-        if !state.fallen.contains_key(&moment.id.into()) {
+        if !state.is_retracted(moment.id) {
             imports.kind = Some(moment.kind);
         }
     }

@@ -52,7 +52,7 @@ pub(crate) fn has_lost_hypothesis(state: &State, action: &Action) -> bool {
 /// The actions that are done and not retracted, oldest first.
 pub(crate) fn list_done_actions(state: &State) -> Vec<&Action> {
     let mut done: Vec<&Action> = state.actions.values().map(AsRef::as_ref).collect();
-    done.retain(|action| action.done.is_some() && state.retraction_of(action.id).is_none());
+    done.retain(|action| action.done.is_some() && !state.is_retracted(action.id));
     done.sort_by_key(|action| done_at(action));
     done
 }

@@ -89,7 +89,7 @@ pub(crate) fn is_alert(state: &State, entry: &Moment) -> bool {
 }
 
 fn list_active_entries(state: &State) -> impl Iterator<Item = &Moment> {
-    state.timeline_entries().filter(|entry| state.retraction_of(entry.id).is_none())
+    state.timeline_entries().filter(|entry| !state.is_retracted(entry.id))
 }
 
 fn list_times(state: &State, is_wanted: impl Fn(&Moment) -> bool) -> Vec<Micros> {

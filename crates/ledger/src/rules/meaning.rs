@@ -36,9 +36,9 @@ pub fn linked_findings(state: &State, id: HypothesisId) -> impl Iterator<Item = 
 /// Why a linked finding does not count, if it does not.
 pub fn find_flaw(state: &State, finding: &Finding) -> Option<&'static str> {
     let mut cited = finding.cites.iter().filter(|cite| cite.is_evidential());
-    if state.retraction_of(finding.id).is_some() {
+    if state.is_retracted(finding.id) {
         Some("The finding was retracted.")
-    } else if cited.any(|cite| state.fallen.contains_key(&cite.id))
+    } else if cited.any(|cite| state.is_retracted(cite.id))
         || underlying_evidence(state, finding.id, None).is_empty()
     {
         Some("Its evidence was retracted.")
@@ -78,7 +78,7 @@ pub(super) fn repeats_retracted_finding(state: &State, hypothesis: &Hypothesis) 
     let mut is_repeated = false;
     for step in state.steps(hypothesis.id) {
         match step.finding.and_then(|id| state.findings.get(&id)) {
-            Some(finding) if state.retraction_of(finding.id).is_some() => {
+            Some(finding) if state.is_retracted(finding.id) => {
                 is_repeated |= skip_cited_lines(&finding.text) == hypothesis.text;
             }
             _ => return false,
@@ -98,7 +98,7 @@ pub fn explain_ruling_out(state: &State, hypothesis: &Hypothesis) -> Option<Stri
             test.looks.iter().rfind(|result| evaluate_test(state, result) == TestOutcome::Seen)?;
         let question = state.questions.get(&test.question)?;
         let answer = question.answers.iter().rfind(|answer| answer.stamp.seq < result.stamp.seq)?;
-        let finding = answer.finding.filter(|id| state.retraction_of(*id).is_none());
+        let finding = answer.finding.filter(|id| !state.is_retracted(*id));
         Some(match finding.and_then(|id| state.findings.get(&id)) {
             Some(finding) => quote(finding),
             None if answer.text.is_empty() => {

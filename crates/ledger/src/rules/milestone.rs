@@ -43,10 +43,7 @@ pub fn state_since(state: &State) -> Option<Micros> {
 pub fn milestone_times(state: &State) -> [MilestoneTime; 5] {
     let incident_onset = state.incident.as_ref().and_then(|incident| incident.onset);
     let assigned = |milestone: Milestone| {
-        let id = state
-            .milestones
-            .get(&milestone)
-            .filter(|id| !state.fallen.contains_key(&(**id).into()))?;
+        let id = state.milestones.get(&milestone).filter(|id| !state.is_retracted(**id))?;
         state.moments.get(id)
     };
     let onset = assigned(Milestone::Onset).map(|moment| moment.occurred.at).or(incident_onset);
@@ -91,7 +88,7 @@ fn find_early_warning(state: &State, onset: Option<Micros>) -> Option<Micros> {
     }
     let alerts = state
         .timeline_entries()
-        .filter(|entry| entry.kind == MomentKind::Alert && state.retraction_of(entry.id).is_none());
+        .filter(|entry| entry.kind == MomentKind::Alert && !state.is_retracted(entry.id));
     alerts.map(|entry| entry.occurred.at).filter(|at| *at <= opened).max()
 }
 
@@ -99,9 +96,10 @@ fn find_early_warning(state: &State, onset: Option<Micros>) -> Option<Micros> {
 /// its first alert since the onset.
 fn automatic_time(state: &State, milestone: Milestone, onset: Option<Micros>) -> Option<Micros> {
     if milestone == Milestone::Detected {
-        let alerts = state.moments.values().filter(|entry| {
-            entry.kind == MomentKind::Alert && !state.fallen.contains_key(&entry.id.into())
-        });
+        let alerts = state
+            .moments
+            .values()
+            .filter(|entry| entry.kind == MomentKind::Alert && !state.is_retracted(entry.id));
         let times = alerts
             .map(|entry| entry.occurred.at)
             .chain(state.find_fired_alert().map(|alert| alert.started));

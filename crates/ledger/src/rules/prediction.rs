@@ -1,7 +1,7 @@
 //! Evaluates predictions. Only those sealed before the result was available count.
 
 use crate::event::Score;
-use crate::id::{AnyId, EvidenceId, HypothesisId};
+use crate::id::{EvidenceId, HypothesisId};
 use crate::state::{Prediction, PredictionScore, Progress, State};
 
 /// Finds a run that revealed the result before sealing: same source and shape, overlapping window.
@@ -24,9 +24,8 @@ pub fn already_seen(state: &State, prediction: &Prediction) -> Option<EvidenceId
 
 /// The latest score whose evidence is not retracted.
 pub fn score_of<'a>(state: &State, prediction: &'a Prediction) -> Option<&'a PredictionScore> {
-    let is_active = |scored: &&PredictionScore| {
-        !scored.evidence.iter().any(|id| state.fallen.contains_key(&AnyId::from(*id)))
-    };
+    let is_active =
+        |scored: &&PredictionScore| !scored.evidence.iter().any(|id| state.is_retracted(*id));
     prediction.scores.iter().rev().find(is_active)
 }
 

@@ -50,10 +50,8 @@ pub(crate) fn related_entries<'a>(
     hypothesis: &Hypothesis,
 ) -> Vec<RelatedEntry<'a>> {
     let start = incident_start(state);
-    let mut entries: Vec<&Moment> = state
-        .timeline_entries()
-        .filter(|entry| !state.fallen.contains_key(&entry.id.into()))
-        .collect();
+    let mut entries: Vec<&Moment> =
+        state.timeline_entries().filter(|entry| !state.is_retracted(entry.id)).collect();
     entries.sort_unstable_by_key(|entry| (entry.occurred.at.0.abs_diff(start.0), entry.id));
     entries.truncate(MAX_ENTRIES);
     let terms: Vec<Vec<String>> =

@@ -25,7 +25,7 @@ pub(crate) fn evidence_behind(state: &State, cites: &[Cite]) -> Vec<EvidenceId> 
     for index in 0..MAX_CITATIONS {
         let Some(&Cite { id, how, .. }) = queue.get(index) else { break };
         match id {
-            _ if how != CitationKind::RestsOn || state.fallen.contains_key(&id) => {}
+            _ if how != CitationKind::RestsOn || state.is_retracted(id) => {}
             AnyId::EvidenceId(id) if !found.contains(&id) => found.push(id),
             AnyId::FindingId(id) => {
                 queue.extend(state.findings.get(&id).into_iter().flat_map(|found| &found.cites));
@@ -95,7 +95,7 @@ pub(crate) fn supporting_findings<'a>(
     let mut found: Vec<&Finding> = Vec::new();
     for id in cited.chain(list_linked_support(state, hypothesis)) {
         if let AnyId::FindingId(id) = id
-            && state.retraction_of(id).is_none()
+            && !state.is_retracted(id)
             && found.iter().all(|other| other.id != id)
         {
             found.extend(state.findings.get(&id).map(AsRef::as_ref));
@@ -107,7 +107,7 @@ pub(crate) fn supporting_findings<'a>(
 /// The unretracted findings that cite the evidence, oldest first.
 pub(crate) fn findings_of(state: &State, id: EvidenceId) -> impl Iterator<Item = &Finding> {
     let citing = state.cited_by.get(&id.into()).into_iter().flatten();
-    citing.filter(|id| !state.fallen.contains_key(id)).filter_map(|id| match id {
+    citing.filter(|id| !state.is_retracted(**id)).filter_map(|id| match id {
         AnyId::FindingId(id) => state.findings.get(id).map(AsRef::as_ref),
         _ => None,
     })
@@ -125,7 +125,7 @@ pub fn symptom_results(state: &State) -> Vec<EvidenceId> {
     for entry in state.moments.values().filter(|entry| !entry.cites.is_empty()) {
         let is_impact =
             onset == Some(&entry.id) || state.entry_type(entry.id) == Some(EntryType::Impact);
-        if is_impact && !state.fallen.contains_key(&entry.id.into()) {
+        if is_impact && !state.is_retracted(entry.id) {
             found.extend(evidence_behind(state, &entry.cites));
         }
     }
@@ -197,7 +197,7 @@ fn keep_chartable(state: &State, ids: Vec<EvidenceId>) -> Vec<EvidenceId> {
         if let Some(summary) = state.evidence.get(&id).and_then(|record| record.summary())
             && matches!(summary.outcome, Outcome::Value | Outcome::Zero)
             && summary.items > 1
-            && !state.fallen.contains_key(&id.into())
+            && !state.is_retracted(id)
         {
             let is_over_time = summary.series > 0 && summary.items > summary.series;
             let group = if is_over_time { &mut over_time } else { &mut snapshots };

@@ -2,7 +2,7 @@
 
 use super::{Stamp, State};
 use crate::event::{Cite, Observed, Relation};
-use crate::id::{ActorId, AnyId, EvidenceId, HypothesisId, QuestionId};
+use crate::id::{ActorId, EvidenceId, HypothesisId, QuestionId};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -54,6 +54,6 @@ pub struct RefuterTest {
 impl RefuterTest {
     /// Whether none of its evidence is retracted.
     pub fn is_active(&self, state: &State) -> bool {
-        !self.evidence.iter().any(|id| state.fallen.contains_key(&AnyId::from(*id)))
+        !self.evidence.iter().any(|id| state.is_retracted(*id))
     }
 }

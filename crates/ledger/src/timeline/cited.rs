@@ -53,7 +53,7 @@ pub(crate) fn list_cited_changes(state: &State) -> Vec<CitedChange> {
 
 /// Whether a finding or a hypothesis cites this row, and neither it nor the evidence is retracted.
 pub fn is_row_cited(state: &State, evidence: EvidenceId, row: u32) -> bool {
-    state.retraction_of(evidence).is_none()
+    !state.is_retracted(evidence)
         && list_citations(state).any(|cite| cite.id == evidence.into() && cite.line == Some(row))
 }
 
@@ -66,6 +66,6 @@ pub(crate) fn is_entry_cited(state: &State, entry: &Moment) -> bool {
 fn list_citations(state: &State) -> impl Iterator<Item = &Cite> {
     let findings = state.findings.values().map(|finding| (AnyId::from(finding.id), &finding.cites));
     let hypotheses = state.hypotheses.values().map(|found| (AnyId::from(found.id), &found.cites));
-    let current = findings.chain(hypotheses).filter(|(id, _)| state.retraction_of(*id).is_none());
+    let current = findings.chain(hypotheses).filter(|(id, _)| !state.is_retracted(*id));
     current.flat_map(|(_, cites)| cites)
 }

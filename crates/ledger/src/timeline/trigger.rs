@@ -129,5 +129,5 @@ fn find_same_event<'a>(state: &'a State, at: Micros, text: &str) -> Option<&'a M
 }
 
 fn list_current_entries(state: &State) -> impl Iterator<Item = &Moment> {
-    state.timeline_entries().filter(|entry| state.retraction_of(entry.id).is_none())
+    state.timeline_entries().filter(|entry| !state.is_retracted(entry.id))
 }

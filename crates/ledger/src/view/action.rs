@@ -160,9 +160,7 @@ fn find_related_results(
         [before, after].into_iter().all(|window| points_in(&run.query, window) >= MIN_POINTS)
     };
     let mut related: Vec<(EvidenceId, &Run)> = Vec::new();
-    for evidence in
-        state.primary_evidence().filter(|record| !state.fallen.contains_key(&record.id.into()))
-    {
+    for evidence in state.primary_evidence().filter(|record| !state.is_retracted(record.id)) {
         if let EvidenceKind::Run(run) = &evidence.what
             && let Progress::Answered(answered) = &run.progress
             && matches!(answered.summary.outcome, Outcome::Value | Outcome::Zero)
@@ -277,9 +275,12 @@ fn latest_run(context: &ViewContext<'_>, effect: &Effect, window: Window) -> Opt
         }
         EvidenceKind::Material { .. } => false,
     };
-    let record = context.state.evidence.values().rev().find(|record| {
-        matches(&record.what) && !context.state.fallen.contains_key(&record.id.into())
-    })?;
+    let record = context
+        .state
+        .evidence
+        .values()
+        .rev()
+        .find(|record| matches(&record.what) && !context.state.is_retracted(record.id))?;
     context.evidence_line(record.id, None)
 }
 

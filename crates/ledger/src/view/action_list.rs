@@ -119,7 +119,7 @@ pub fn pending_actions(state: &State) -> impl Iterator<Item = &Action> {
     state.actions.values().map(AsRef::as_ref).filter(|action: &&Action| {
         action.done.is_none()
             && !matches!(action.decided, Some((_, false, _)))
-            && state.retraction_of(action.id).is_none()
+            && !state.is_retracted(action.id)
     })
 }
 

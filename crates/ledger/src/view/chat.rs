@@ -130,8 +130,7 @@ fn list_findings(
     impact: &RetractionImpact,
     url: &str,
 ) -> impl Iterator<Item = String> {
-    let active =
-        state.findings.iter().rev().filter(move |(id, _)| state.retraction_of(**id).is_none());
+    let active = state.findings.iter().rev().filter(move |(id, _)| !state.is_retracted(**id));
     active.map(move |(&id, finding)| {
         let warning = impact.for_item(id.into()).map_or("", |_| RETRACTION_WARNING);
         let dispute = mark_dispute(state, id.into()).map_or("", |_| " (disputed)");

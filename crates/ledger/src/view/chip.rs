@@ -220,7 +220,7 @@ pub(super) fn chip_of(state: &State, impact: &RetractionImpact, id: AnyId) -> Op
 
 /// Whether the item is retracted, depends on a retracted claim, or neither.
 pub(super) fn item_status(state: &State, impact: &RetractionImpact, id: AnyId) -> ItemStatus {
-    if state.fallen.contains_key(&id) {
+    if state.is_retracted(id) {
         ItemStatus::Fallen
     } else if impact.for_item(id).is_some() {
         ItemStatus::CitesFallen

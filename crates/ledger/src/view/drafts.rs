@@ -154,9 +154,9 @@ pub fn draft_conclusion(state: &State, hypothesis: &Hypothesis) -> ConclusionDra
             );
         }
     }
-    let suggested = state.attribute(Some(id.into()), Attribute::DraftConclusion).filter(|text| {
-        citations(text).into_iter().all(|(cited, _)| state.retraction_of(cited).is_none())
-    });
+    let suggested = state
+        .attribute(Some(id.into()), Attribute::DraftConclusion)
+        .filter(|text| citations(text).into_iter().all(|(cited, _)| !state.is_retracted(cited)));
     let claim = quote(&Statement::of(state, hypothesis).cause);
     ConclusionDraft {
         text: suggested.map_or_else(|| sentences.join(" "), str::to_owned),
@@ -193,10 +193,9 @@ pub(crate) fn quote_impact_findings(state: &State) -> impl Iterator<Item = Strin
 /// whichever hypothesis is right.
 fn draft_impact(state: &State, retractions: &RetractionImpact) -> Option<Draft> {
     let others = state.hypotheses.values().map(AsRef::as_ref);
-    let others = others.filter(|other: &&Hypothesis| state.retraction_of(other.id).is_none());
+    let others = others.filter(|other: &&Hypothesis| !state.is_retracted(other.id));
     let hypotheses = explanations(state).into_iter().chain(others);
-    let is_sound =
-        |id: AnyId| state.retraction_of(id).is_none() && retractions.for_item(id).is_none();
+    let is_sound = |id: AnyId| !state.is_retracted(id) && retractions.for_item(id).is_none();
     let written = hypotheses.flat_map(|hypothesis| state.steps(hypothesis.id));
     let step = state.list_impact_steps().chain(written).find(|step| {
         step.role == StepRole::Impact
@@ -224,7 +223,7 @@ fn draft_status(
     // Once there is an explanation, name only the eliminated hypotheses that the written status
     // relied on.
     let mut eliminated = if best.is_empty() {
-        let all = state.hypotheses.values().filter(|found| state.retraction_of(found.id).is_none());
+        let all = state.hypotheses.values().filter(|found| !state.is_retracted(found.id));
         all.filter_map(|hypothesis| find_elimination(state, hypothesis)).collect()
     } else {
         written.map(|written| list_lapses(state, written, Purpose::Report)).unwrap_or_default()
@@ -345,7 +344,7 @@ fn describe_verdict(state: &State, action: &Action) -> String {
 }
 
 fn find_latest_done(state: &State) -> Option<(&Action, &Done)> {
-    let active = state.actions.values().filter(|action| state.retraction_of(action.id).is_none());
+    let active = state.actions.values().filter(|action| !state.is_retracted(action.id));
     let done = active.filter_map(|action| Some((action.as_ref(), action.done.as_ref()?)));
     done.max_by_key(|(_, done)| done.at)
 }

@@ -86,7 +86,7 @@ pub fn list_other_findings(state: &State) -> Vec<OtherFinding> {
         .map(|finding| OtherFinding {
             id: finding.id,
             text: headline(skip_cited_lines(&finding.text), MAX_TEXT_CHARS),
-            is_retracted: state.retraction_of(finding.id).is_some(),
+            is_retracted: state.is_retracted(finding.id),
             uses: list_uses(state, finding.id),
         })
         .collect()

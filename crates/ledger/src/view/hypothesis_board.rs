@@ -207,7 +207,7 @@ fn collect_answers(state: &State, row: &HypothesisRow) -> Vec<(QuestionId, Micro
     for question in row.refuters.iter().filter_map(|test| state.questions.get(&test.question)) {
         for answer in &question.answers {
             let text = match answer.finding.and_then(|id| state.findings.get(&id)) {
-                Some(finding) if state.retraction_of(finding.id).is_some() => {
+                Some(finding) if state.is_retracted(finding.id) => {
                     format!("Reported in {}, which was retracted.", finding.id)
                 }
                 Some(finding) => finding.text.clone(),

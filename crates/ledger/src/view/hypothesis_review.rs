@@ -100,7 +100,7 @@ fn describe_link(state: &State, link: FindingLink<'_>) -> LinkedFinding {
         text: Prose(finding.text.clone()),
         rules_out,
         flaw: rules::find_flaw(state, finding).map(str::to_owned).or(dispute),
-        is_retracted: state.retraction_of(finding.id).is_some(),
+        is_retracted: state.is_retracted(finding.id),
     }
 }
 
@@ -113,6 +113,6 @@ fn describe_step(state: &State, step: &Step) -> StepLine {
         label: step.role.label().to_owned(),
         text: Prose(text.to_owned()),
         finding: step.finding,
-        is_retracted: step.finding.is_some_and(|id| state.retraction_of(id).is_some()),
+        is_retracted: step.finding.is_some_and(|id| state.is_retracted(id)),
     }
 }

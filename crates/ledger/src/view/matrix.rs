@@ -155,7 +155,7 @@ fn build_column(
     let found = state.evidence.get(&id)?;
     let means: Vec<f64> =
         hypotheses.iter().filter_map(|hypothesis| mean(ratings, hypothesis.id, id)).collect();
-    let is_retracted = state.fallen.contains_key(&AnyId::from(id));
+    let is_retracted = state.is_retracted(id);
     let title = state
         .title(id)
         .or_else(|| supported_finding_text(state, id))
@@ -171,8 +171,7 @@ fn build_column(
 /// The text of the oldest unretracted finding that the evidence supports.
 fn supported_finding_text(state: &State, id: EvidenceId) -> Option<&str> {
     let is_support = |cite: &Cite| cite.id == AnyId::from(id) && cite.how == CitationKind::RestsOn;
-    let mut findings =
-        state.findings.values().filter(|finding| !state.fallen.contains_key(&finding.id.into()));
+    let mut findings = state.findings.values().filter(|finding| !state.is_retracted(finding.id));
     findings
         .find(|finding| finding.cites.iter().any(is_support))
         .map(|finding| finding.text.as_str())

@@ -106,7 +106,7 @@ pub fn folded_text(entry: &NoteEntry) -> Option<Prose> {
 /// a use, and retracted ones, are left out.
 pub fn list_verdicts(state: &State, limit: usize) -> Vec<(FindingId, String)> {
     let newest = state.findings.keys().rev().take(limit);
-    let active = newest.filter(|id| state.retraction_of(**id).is_none());
+    let active = newest.filter(|id| !state.is_retracted(**id));
     let verdicts = active.map(|id| (*id, list_uses(state, *id).join(" · ")));
     verdicts.filter(|(_, verdict)| !verdict.is_empty()).collect()
 }

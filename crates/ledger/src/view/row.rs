@@ -40,7 +40,7 @@ pub fn incident_row(slug: &Slug, state: &State) -> Option<IncidentRow> {
     let incident = state.incident.as_ref()?;
     let open = state.questions.values().filter(|question| state.is_open(question));
     let (retracted, live): (Vec<_>, Vec<_>) =
-        state.findings.values().partition(|finding| state.fallen.contains_key(&finding.id.into()));
+        state.findings.values().partition(|finding| state.is_retracted(finding.id));
     let surviving = state
         .hypotheses
         .values()

@@ -261,7 +261,7 @@ fn describe_step(
         )),
         None => step.text,
     };
-    let is_retracted = step.finding.is_some_and(|id| state.retraction_of(id).is_some());
+    let is_retracted = step.finding.is_some_and(|id| state.is_retracted(id));
     StepRow {
         label: step.role.label().to_owned(),
         occurred: step.at.map(|at| Occurred::point(at, Precision::Minute)),

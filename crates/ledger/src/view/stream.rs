@@ -206,9 +206,10 @@ pub(super) fn stream_card(context: &ViewContext<'_>, stream: &Stream) -> StreamC
                 question: record.question,
             })
         });
-    let active = state.findings.values().filter(|finding| {
-        finding.stream == stream.key && !state.fallen.contains_key(&finding.id.into())
-    });
+    let active = state
+        .findings
+        .values()
+        .filter(|finding| finding.stream == stream.key && !state.is_retracted(finding.id));
     StreamCard {
         key: stream.key.clone(),
         name: stream.name.clone(),

@@ -308,7 +308,7 @@ pub(crate) fn step_entries(state: &State) -> Vec<EntryRow> {
             };
             let is_on_timeline = state.timeline_entries().any(|entry| {
                 entry.occurred.at.secs() == at.secs()
-                    && state.retraction_of(entry.id).is_none()
+                    && !state.is_retracted(entry.id)
                     && are_alike(&entry.text, &row.text.0)
             });
             let note = if step.is_inferred { " (inferred)" } else { "" };

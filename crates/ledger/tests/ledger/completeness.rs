@@ -92,7 +92,7 @@ proptest! {
         let (state, numbers) = (&fixture.state, NumberPoints::default());
         let report = build_report(state, &names(), Profile::Internal, &Appendix::defaults(), &numbers)
             .expect("the incident is open");
-        for finding in state.findings.values().filter(|found| state.retraction_of(found.id).is_none()) {
+        for finding in state.findings.values().filter(|found| !state.is_retracted(found.id)) {
             let words = finding.text.trim_end_matches(')');
             let is_shown = report.texts().any(|text| {
                 text.0.split(words).skip(1).any(|rest| !rest.starts_with('?'))

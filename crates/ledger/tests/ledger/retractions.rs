@@ -314,7 +314,7 @@ fn reference_flags(state: &State) -> BTreeSet<(AnyId, RetractionId)> {
     let mut flags = BTreeSet::new();
     loop {
         let before = flags.len();
-        for (id, cited) in depends.iter().filter(|(id, _)| !state.fallen.contains_key(id)) {
+        for (id, cited) in depends.iter().filter(|(id, _)| !state.is_retracted(**id)) {
             for (claim, retraction) in &state.fallen {
                 let reached =
                     cited.iter().any(|item| item == claim || flags.contains(&(*item, *retraction)));

@@ -103,8 +103,7 @@ impl TimeAxis {
 
 /// Newest first.
 fn list_markers(state: &State) -> Vec<Marker> {
-    let active =
-        state.actions.values().rev().filter(|action| state.retraction_of(action.id).is_none());
+    let active = state.actions.values().rev().filter(|action| !state.is_retracted(action.id));
     let actions = active.filter_map(|action| {
         let at = action.done.as_ref()?.at;
         let label = one_line(state.title(action.id).unwrap_or(&action.text), MAX_LABEL_CHARS);

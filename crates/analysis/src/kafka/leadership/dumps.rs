@@ -27,7 +27,7 @@ pub(crate) async fn dumps_near(
         let is_near = record.recorded.at.0.abs_diff(at.0) <= NEAR_SECS * 1_000_000;
         is_near
             && is_text(record)
-            && !state.fallen.contains_key(&record.id.into())
+            && !state.is_retracted(record.id)
             && broker.is_none_or(|broker| mentions_broker(record, broker))
     };
     let mut found = Vec::new();
@@ -63,6 +63,6 @@ fn mentions_broker(record: &Evidence, broker: &str) -> bool {
 pub(super) fn find_dependent_findings(state: &State, evidence: &[EvidenceId]) -> Vec<AnyId> {
     let citing = evidence.iter().filter_map(|id| state.cited_by.get(&(*id).into())).flatten();
     let findings =
-        citing.filter(|id| matches!(id, AnyId::FindingId(_)) && !state.fallen.contains_key(*id));
+        citing.filter(|id| matches!(id, AnyId::FindingId(_)) && !state.is_retracted(**id));
     findings.copied().collect::<BTreeSet<_>>().into_iter().collect()
 }

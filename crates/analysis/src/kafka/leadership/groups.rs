@@ -30,7 +30,7 @@ impl Loader<'_> {
         let is_candidate = |record: &&Arc<Evidence>| {
             // A playbook's check may keep only the topics that lag, so it is passed over.
             may_list_groups(record)
-                && !self.state.fallen.contains_key(&record.id.into())
+                && !self.state.is_retracted(record.id)
                 && !self.state.is_playbook_check(record.id)
         };
         for record in self.state.evidence.values().rev().filter(is_candidate).take(MAX_PASTES) {

@@ -231,7 +231,7 @@ pub(super) fn find_changes_at_recovery(state: &State, stalls: &[Stall]) -> Vec<A
         .actions
         .values()
         .filter_map(|action| Some((action.id.into(), action.done.as_ref()?.at)));
-    let is_active = |id: &AnyId| !state.fallen.contains_key(id);
+    let is_active = |id: &AnyId| !state.is_retracted(*id);
     changes
         .chain(actions)
         .filter(|(id, at)| is_active(id) && is_at_recovery(*at))

@@ -148,7 +148,7 @@ fn draw_lanes(state: &State, leaders: &Leaders, periods: &[Period]) -> Option<Dr
 }
 
 fn mark_actions(state: &State, window: Window) -> Vec<Marker> {
-    let active = state.actions.values().filter(|action| state.retraction_of(action.id).is_none());
+    let active = state.actions.values().filter(|action| !state.is_retracted(action.id));
     let markers = active.filter_map(|action| {
         let at = action.done.as_ref()?.at;
         let is_shown = (window.start..=window.end).contains(&at);

@@ -34,10 +34,8 @@ impl Loader<'_> {
         let completed = self.state.actions.values().filter_map(|action| {
             Some((AnyId::from(action.id), action.done.as_ref()?.at, String::new()))
         });
-        let moments = self
-            .state
-            .timeline_entries()
-            .filter(|moment| !self.state.fallen.contains_key(&moment.id.into()));
+        let moments =
+            self.state.timeline_entries().filter(|moment| !self.state.is_retracted(moment.id));
         let (important, others): (Vec<_>, Vec<_>) =
             moments.filter(|moment| within(moment.occurred.at)).partition(|moment| {
                 moment.kind != MomentKind::Moment || self.state.pinned.contains(&moment.id.into())

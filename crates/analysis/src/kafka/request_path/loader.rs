@@ -75,7 +75,7 @@ impl Loader<'_> {
         let active = self
             .state
             .primary_evidence_except_checks()
-            .filter(|record| !self.state.fallen.contains_key(&record.id.into()));
+            .filter(|record| !self.state.is_retracted(record.id));
         let mut candidates: Vec<Candidate> =
             active.filter_map(|record| Candidate::new(record)).collect();
         candidates.sort_by_key(|one| Reverse((one.is_complete, one.id)));

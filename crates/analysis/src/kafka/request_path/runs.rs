@@ -39,7 +39,7 @@ pub(super) fn list_runs(state: &State) -> Vec<AnalysisRun> {
     });
     let mut sent: Vec<Sent<'_>> = sent.collect();
     sent.sort_by(|one, other| one.record.stream.0.cmp(&other.record.stream.0));
-    let is_active = |id: &EvidenceId| !state.fallen.contains_key(&(*id).into());
+    let is_active = |id: &EvidenceId| !state.is_retracted(*id);
     let mut runs = Vec::new();
     for stream in sent.chunk_by(|one, other| one.record.stream == other.record.stream) {
         let mut queries = stream.iter();

@@ -96,7 +96,7 @@ pub(super) async fn load_changes(context: &Context, scans: &LatestScans) -> Vec<
 }
 
 fn find_commit_list(state: &State, deploy: &Event) -> Option<EvidenceId> {
-    deploy.find_commit_list(state).filter(|id| state.retraction_of(*id).is_none())
+    deploy.find_commit_list(state).filter(|id| !state.is_retracted(*id))
 }
 
 /// `None` also if the list cannot be read, in which case the briefing offers its query.

@@ -283,7 +283,7 @@ fn describe_answer(context: &Context, answer: &state::Answer) -> Answer {
         author: context.display_name(&answer.stamp.by),
         finding: answer.finding.map(String::from),
         evidence: to_strings(&answer.evidence),
-        retracted: support.any(|id| context.state.retraction_of(id).is_some()),
+        retracted: support.any(|id| context.state.is_retracted(id)),
         provenance: non_empty(&context.warn_of_supplied(&answer.evidence).join(" ")),
     }
 }

@@ -17,7 +17,7 @@ impl<'a> Messages<'a> {
         for moment in state
             .moments
             .values()
-            .filter(|moment| include_retracted || !state.fallen.contains_key(&moment.id.into()))
+            .filter(|moment| include_retracted || !state.is_retracted(moment.id))
         {
             let sent = moment.earlier.first().map_or(moment.occurred, |(_, occurred, _)| *occurred);
             messages

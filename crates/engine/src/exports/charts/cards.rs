@@ -163,7 +163,7 @@ impl CardBuilder<'_> {
         if let Some(title) = self.state.title(record.id) {
             title.clone_into(&mut card.title);
         }
-        if self.state.fallen.contains_key(&record.id.into()) {
+        if self.state.is_retracted(record.id) {
             card.warning = Some("Retracted".to_owned());
         }
         Some(card)

@@ -93,7 +93,7 @@ impl Engine {
         let own_page = watch.evidence.to_string();
         let card =
             cards.iter_mut().find(|card| card.links.page == own_page && !card.html.is_empty());
-        let is_active = !state.fallen.contains_key(&watch.evidence.into());
+        let is_active = !state.is_retracted(watch.evidence);
         let (Some(card), Some(reading), true) = (card, watch.readings.last(), is_active) else {
             return;
         };

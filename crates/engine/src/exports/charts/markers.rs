@@ -22,7 +22,7 @@ pub(super) fn list_markers(
 ) -> (Vec<Marker>, usize) {
     let window = window.or_else(|| Some(state.find_run(id)?.query.window));
     let inside = |at: Micros| window.is_some_and(|window| window.start < at && at < window.end);
-    let is_active = |id: AnyId| !state.fallen.contains_key(&id);
+    let is_active = |id: AnyId| !state.is_retracted(id);
     let cited_by = state.cited_by.get(&id.into());
     let cites = |id: AnyId| cited_by.is_some_and(|by| by.contains(&id));
     let changes = state

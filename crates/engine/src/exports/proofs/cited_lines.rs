@@ -71,7 +71,7 @@ pub(in crate::exports) fn write_cited_lines(cited: &CitedLines) -> String {
 }
 
 fn list_picked(state: &State) -> BTreeMap<EvidenceId, BTreeSet<u32>> {
-    let findings = state.findings.values().filter(|found| state.retraction_of(found.id).is_none());
+    let findings = state.findings.values().filter(|found| !state.is_retracted(found.id));
     let mut claims: Vec<_> = findings.map(|finding| claim_of_finding(state, finding)).collect();
     for view in explanations(state).into_iter().filter_map(|cause| steps_view(state, cause.id)) {
         claims.extend(view.steps.iter().filter_map(StepRow::claim));

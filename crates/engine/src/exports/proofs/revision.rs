@@ -121,7 +121,7 @@ fn add_events(state: &State, hasher: &mut DefaultHasher) {
 
 /// Adds an item's retraction, and its attributes such as a title, a unit or a time zone.
 fn add_item(state: &State, id: AnyId, hasher: &mut DefaultHasher) {
-    state.retraction_of(id).is_some().hash(hasher);
+    state.is_retracted(id).hash(hasher);
     for (_, value) in state.item_attributes.get(&id).into_iter().flatten() {
         value.stamp.seq.hash(hasher);
     }

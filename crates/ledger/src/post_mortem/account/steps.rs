@@ -271,7 +271,7 @@ fn list_support<'a>(state: &'a State, cause: &Hypothesis) -> Vec<&'a Finding> {
         let Some(answer) = answer.filter(|_| is_survived) else { continue };
         for (id, _) in citations(&answer.text) {
             if let AnyId::FindingId(id) = id
-                && state.retraction_of(id).is_none()
+                && !state.is_retracted(id)
                 && findings.iter().all(|other| other.id != id)
             {
                 findings.extend(state.findings.get(&id).map(AsRef::as_ref));
@@ -289,7 +289,7 @@ fn find_occurrence(state: &State, finding: &Finding) -> Option<Occurred> {
             cite.id == AnyId::from(finding.id)
                 || (cite.line.is_some() && finding.cites.contains(cite))
         });
-        is_about_finding && state.retraction_of(entry.id).is_none()
+        is_about_finding && !state.is_retracted(entry.id)
     });
     let first = entries.next()?;
     if entries.next().is_some() { None } else { Some(Occurred { open: false, ..first.occurred }) }

@@ -173,7 +173,7 @@ fn describe_action(state: &State, action: &Action) -> Item {
 fn list_hypotheses(state: &State) -> Vec<Item> {
     let items = hypothesis_summaries(state).into_iter().filter_map(|summary| {
         let id = summary.id;
-        let hypothesis = state.hypotheses.get(&id).filter(|_| state.retraction_of(id).is_none())?;
+        let hypothesis = state.hypotheses.get(&id).filter(|_| !state.is_retracted(id))?;
         let results = hypothesis.refuters.iter().flat_map(|test| &test.looks);
         let changed = results
             .map(|result| &result.stamp)
@@ -213,9 +213,10 @@ fn list_questions(state: &State) -> Vec<Item> {
 /// Leaves out the paragraph with which the brief starts.
 fn list_paragraphs(state: &State) -> Vec<Item> {
     let quoted = find_latest_note(state).map(|paragraph| paragraph.id);
-    let others = state.paragraphs.values().filter(|paragraph| {
-        Some(paragraph.id) != quoted && state.retraction_of(paragraph.id).is_none()
-    });
+    let others = state
+        .paragraphs
+        .values()
+        .filter(|paragraph| Some(paragraph.id) != quoted && !state.is_retracted(paragraph.id));
     let items = others.filter_map(|paragraph| {
         let version = newest_head(paragraph)?;
         Some(Item::new(paragraph.id, &version.stamp, format!("**Note:** {}", quote(&version.text))))

@@ -36,7 +36,7 @@ pub(super) fn list_sections(state: &State, now: Micros) -> Vec<Section> {
 /// The newest paragraph, unless the status is newer.
 pub(super) fn find_latest_note(state: &State) -> Option<&Paragraph> {
     let paragraph =
-        state.paragraphs.values().rfind(|paragraph| state.retraction_of(paragraph.id).is_none())?;
+        state.paragraphs.values().rfind(|paragraph| !state.is_retracted(paragraph.id))?;
     let is_newer = state.stand.last().is_none_or(|status| status.stamp.seq < paragraph.written.seq);
     is_newer.then_some(paragraph.as_ref())
 }

@@ -58,7 +58,7 @@ fn describe_uncounted_alert(state: &State) -> Option<String> {
     let counted_until = list_impact_periods(state).last()?.ended?.max(chosen_at);
     let alerts = state
         .timeline_entries()
-        .filter(|entry| is_alert(state, entry) && state.retraction_of(entry.id).is_none());
+        .filter(|entry| is_alert(state, entry) && !state.is_retracted(entry.id));
     let fired = alerts.map(|entry| entry.occurred.at).filter(|at| counted_until < *at).min()?;
     Some(format!(
         "The alert at {} fired after the periods of impact were chosen, so it is not counted.",

@@ -118,7 +118,7 @@ impl Rewriter<'_> {
     }
 
     pub(super) fn is_retracted(&self, id: AnyId) -> bool {
-        self.state.fallen.contains_key(&id)
+        self.state.is_retracted(id)
     }
 
     pub(super) fn is_affected(&self, id: AnyId) -> bool {

@@ -26,7 +26,7 @@ pub(in crate::post_mortem) fn resolve(
     // A number would present retracted evidence like any other, so an aside gets a caution instead.
     let evidence = state.evidence.keys().map(|id| AnyId::from(*id));
     let numbered: BTreeSet<AnyId> =
-        evidence.filter(|id| lists_evidence && !state.fallen.contains_key(id)).collect();
+        evidence.filter(|id| lists_evidence && !state.is_retracted(*id)).collect();
     let appendices =
         report.sections.iter().filter(|section| section.placement == Placement::Appendix);
     let mut listed_in_appendices = numbered.clone();
@@ -52,7 +52,7 @@ pub(in crate::post_mortem) fn resolve(
         });
         report.references = records.map(|record| build_reference(state, names, record)).collect();
     }
-    report.retracted = mentioned.into_iter().filter(|id| state.fallen.contains_key(id)).collect();
+    report.retracted = mentioned.into_iter().filter(|id| state.is_retracted(*id)).collect();
 }
 
 /// The evidence that the proof for `request` might show.

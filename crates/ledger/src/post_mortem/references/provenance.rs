@@ -93,7 +93,7 @@ fn tag_supply(state: &State, names: &Names, record: &Evidence) -> Option<Tag> {
 
 fn tag_result(state: &State, record: &Evidence) -> Vec<Tag> {
     let result = describe_result(state, record);
-    let is_retracted = |record: &Evidence| state.retraction_of(record.id).is_some();
+    let is_retracted = |record: &Evidence| state.is_retracted(record.id);
     let mut tags = Vec::new();
     if is_retracted(record) {
         tags.push(Tag::new("Retracted", TagTone::Bad));

@@ -116,7 +116,7 @@ fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
             || state.entry_type(entry.id) == Some(EntryType::Recovery)
             || !state.is_first_edition() && is_change(state, entry) && is_entry_cited(state, entry)
     };
-    let current = state.timeline_entries().filter(|entry| state.retraction_of(entry.id).is_none());
+    let current = state.timeline_entries().filter(|entry| !state.is_retracted(entry.id));
     let actions = list_done_actions(state);
     let distinct = current.filter(|entry| !repeats_an_action(state, &actions, entry));
     let (mut entries, mut others): (Vec<&Moment>, Vec<&Moment>) = distinct.partition(is_required);

@@ -14,12 +14,12 @@ pub(super) fn list(inbox: &Inbox<'_>) -> Vec<Message> {
     let state = inbox.state;
     let mut news = Vec::new();
     for hypothesis in state.hypotheses.values() {
-        if state.retraction_of(hypothesis.id).is_none() {
+        if !state.is_retracted(hypothesis.id) {
             news.extend(announce_hypothesis(inbox, hypothesis));
         }
     }
     for action in state.actions.values() {
-        if state.retraction_of(action.id).is_none() {
+        if !state.is_retracted(action.id) {
             news.extend(announce_action(inbox, action));
         }
     }
@@ -150,7 +150,7 @@ fn announce_dispute_end(inbox: &Inbox<'_>, dispute: &Contradiction) -> Option<Me
     let finding = inbox.state.findings.get(&dispute.disputed_finding()?)?;
     let item = AnyId::from(finding.id);
     let end = dispute.explained.as_ref()?;
-    if inbox.state.retraction_of(item).is_some() || find_dispute(inbox.state, item).is_some() {
+    if inbox.state.is_retracted(item) || find_dispute(inbox.state, item).is_some() {
         return None;
     }
     let is_amended = finding.amended.iter().any(|(stamp, ..)| stamp.seq == end.stamp.seq);

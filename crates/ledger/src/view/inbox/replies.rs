@@ -51,7 +51,7 @@ fn find_reply(inbox: &Inbox<'_>, question: &Question) -> Option<Message> {
 fn announce_answer(inbox: &Inbox<'_>, question: &Question) -> Option<Message> {
     let state = inbox.state;
     let answer = question.answers.last()?;
-    if answer.finding.is_some_and(|id| state.retraction_of(id).is_some()) {
+    if answer.finding.is_some_and(|id| state.is_retracted(id)) {
         return None;
     }
     let item = Some(question.id.into());
@@ -91,7 +91,7 @@ fn list_mentions(inbox: &Inbox<'_>) -> Vec<Message> {
     let Some(viewer) = inbox.context.names.0.get(inbox.me) else { return Vec::new() };
     let mut news = Vec::new();
     for (id, stamp, text) in list_texts(state) {
-        let is_current = stamp.by != *inbox.me && state.retraction_of(id).is_none();
+        let is_current = stamp.by != *inbox.me && !state.is_retracted(id);
         if is_current && mentions(text, &viewer.name) {
             let heading = format!("{} mentioned you", inbox.name(&stamp.by));
             let message = inbox.address(Kind::Mention, Some(id), stamp, heading);
