@@ -14,6 +14,7 @@ pub mod format;
 pub mod glue;
 mod layout;
 pub mod live;
+mod markup;
 pub mod routes;
 #[cfg(feature = "ssr")]
 pub mod shell;

@@ -1,6 +1,8 @@
 //! The component set. It imports no feature.
 
 pub(crate) mod absence;
+pub(crate) mod analysis_links;
+pub(crate) mod appearance;
 pub mod asof;
 pub(crate) mod cautions;
 pub mod chip;
@@ -25,6 +27,7 @@ pub(crate) mod pager;
 pub(crate) mod picker;
 pub(crate) mod proof_preview;
 pub mod prose;
+pub(crate) mod query_fields;
 pub(crate) mod query_string;
 pub(crate) mod raw_text;
 pub(crate) mod reactive;

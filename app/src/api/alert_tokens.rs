@@ -4,25 +4,12 @@ use super::codec::Text;
 #[cfg(feature = "ssr")]
 use super::request::request_context;
 #[cfg(feature = "ssr")]
-use crate::features::accounts::receiver::{describe_token, draw_steps};
+use crate::markup::alert_tokens::{describe_token, draw_steps};
+use crate::markup::fragments::ListedAlertToken;
 use api::error::ApiError;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
-
-/// A token in a list. The server formats its texts, which keeps that code out of the browser's
-/// download.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ListedAlertToken {
-    pub(crate) id: String,
-    pub(crate) name: String,
-    /// How long it lasts, and whether it starts a first look.
-    pub(crate) terms: String,
-    /// What became of the last notification.
-    pub(crate) last_use: String,
-    /// Whether the last notification was accepted.
-    pub(crate) is_delivering: bool,
-}
 
 #[derive(Clone, Serialize, Deserialize)]
 pub struct ReceiverSetup {

@@ -7,6 +7,7 @@ use super::codec::Text;
 use super::people::create_incident;
 #[cfg(feature = "ssr")]
 use super::request::{execute, invalid, request_context, stream_name};
+use crate::markup::fragments::{AlertList, AlertScreen};
 use api::alerts::AlertView;
 use api::error::ApiError;
 use evidence::time::Micros;
@@ -14,90 +15,15 @@ use ledger::command::CommandResult;
 use ledger::episodes::Side;
 use ledger::id::{ActorId, CommandId, EvidenceId, Slug};
 use leptos::prelude::*;
-use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 #[cfg(feature = "ssr")]
 use {ledger::id::MomentId, std::collections::BTreeMap};
-
-/// What the overview shows of the incident's alert. The server draws its parts, which keeps their
-/// code out of the overview's download. Each is markup in which all user text is escaped, or empty.
-#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct AlertScreen {
-    /// Whether the alert and its leads fill the page. Otherwise the alert takes one line.
-    pub(crate) is_first_screen: bool,
-    pub(crate) is_running: bool,
-    pub(crate) has_onset: bool,
-    /// The chart that `plot` draws.
-    pub(crate) chart: Option<EvidenceId>,
-    /// The alert's name, its runbook, its figure and the onset.
-    pub(crate) caption: String,
-    /// The chart and the changes beneath it.
-    pub(crate) plot: String,
-    /// The order of events, or else the headline and the ranked leads, and what was left out.
-    pub(crate) leads: String,
-    /// The style that aligns the charts in `leads` with `plot`.
-    #[serde(default)]
-    pub(crate) leads_style: String,
-    /// Plain text.
-    pub(crate) others: String,
-    pub(crate) map: String,
-    /// What the chart measures, as plain text.
-    #[serde(default)]
-    pub(crate) title: String,
-    /// The state of the alert, and its value now.
-    #[serde(default)]
-    pub(crate) now: String,
-    /// The lanes of the alert rules.
-    #[serde(default)]
-    pub(crate) other_alerts: String,
-    /// The heading for a fault that has recurred or drifted.
-    #[serde(default)]
-    pub(crate) history: String,
-    /// What follows that heading. On the overview, it takes the place of `other_alerts`.
-    #[serde(default)]
-    pub(crate) history_plot: String,
-    /// Set while the source is read. After this time, `now` no longer describes the present.
-    #[serde(default)]
-    pub(crate) current_until: Option<Micros>,
-    #[serde(default)]
-    pub(crate) offers: Vec<Offer>,
-    /// The label of the button that starts a first look. Empty if none can be started.
-    #[serde(default)]
-    pub(crate) scan: String,
-    /// The label of the button that scans the first episode or the start of a climb. May be empty.
-    #[serde(default)]
-    pub(crate) origin_scan: String,
-}
-
-/// Something that Inquest has noticed, and that is recorded only if a person chooses.
-#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Offer {
-    pub label: String,
-    /// The address of its dialog. Empty if it adds a timeline entry at once.
-    pub dialog: String,
-    /// The form fields of the timeline entry that is added if there is no dialog.
-    pub fields: Vec<(String, String)>,
-    pub needs_coordinator: bool,
-}
-
-/// The alerts of the last two weeks, drawn by the server. The markup has all user text escaped.
-#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct AlertList {
-    /// Whether more is to come.
-    pub(crate) is_reading: bool,
-    /// Plain text.
-    pub(crate) status: String,
-    pub(crate) progress: String,
-    /// What failed, or is left out.
-    pub(crate) notes: String,
-    pub(crate) rows: String,
-}
 
 #[server(prefix = "/rpc", endpoint = "past-alerts", input = GetUrl, output = Text)]
 pub async fn load_past_alerts() -> Result<AlertList, ApiError> {
     let (backend, session) = request_context().await?;
     let list = backend.alerts()?.list_past_alerts(&session).await?;
-    Ok(crate::features::incidents::alert_rows::draw_alert_list(&list))
+    Ok(crate::markup::past_alerts::draw_alert_list(&list))
 }
 
 /// Redirects to the incident of an alert from that list, and opens one if there is none.
@@ -250,7 +176,7 @@ pub async fn load_alert_screen(
     }
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let Some(report) = alerts.report_alert(&session, &slug, &snapshot.state).await? else {
-        return Ok(crate::features::overview::history::draw_without_alert(&slug, &snapshot.state));
+        return Ok(crate::markup::overview::history::draw_without_alert(&slug, &snapshot.state));
     };
     Ok(Some(draw_alert_screen(alerts, &session, &slug, &snapshot.state, at, report).await))
 }
@@ -263,7 +189,7 @@ fn draw_shared(
     chart: Option<api::alerts::AlertChart>,
     present: api::alerts::Present,
 ) -> api::alerts::AlertDrawing {
-    use crate::features::overview::first_screen::Scene;
+    use crate::markup::overview::first_screen::Scene;
     let api::alerts::AlertReport { view, leads, skipped, fix, drift, .. } = report;
     let scene =
         Scene { slug, state, view, chart, drift, leads, skipped, fix, present: Some(present) };
@@ -279,7 +205,7 @@ pub(super) async fn draw_alert_screen(
     at: Option<Micros>,
     report: api::alerts::AlertReport,
 ) -> AlertScreen {
-    use crate::features::overview::first_screen::{Scene, is_first_screen};
+    use crate::markup::overview::first_screen::{Scene, is_first_screen};
     let present = read_present(alerts, session, slug, state, at).await;
     let mut chart = None;
     if is_first_screen(state) || present.is_some() {

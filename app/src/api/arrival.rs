@@ -1,7 +1,7 @@
 //! The data of a newcomer's brief.
 
 use super::codec::Text;
-use crate::features::changes::lead_link::LeadLink;
+use crate::markup::changes::lead_link::LeadLink;
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::id::{Slug, StreamKey};

@@ -3,7 +3,6 @@
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
 use super::codec::Text;
-use crate::features::code::links::list_code_streams;
 use api::alerts::AlertChart;
 use api::changes::{ChangesView, NAME, ServicesView};
 use api::error::ApiError;
@@ -296,4 +295,13 @@ async fn ask_for_scans(
     let questions = streams.into_iter().map(ask).collect();
     let batch = Batch::with_attribute_on_each(questions, request.to_attribute());
     execute(slug.clone(), command_id, batch).await.map(drop)
+}
+
+/// The streams whose source has code, with its name.
+pub(crate) fn list_code_streams(state: &State, sources: &[SourceCard]) -> Vec<(StreamKey, String)> {
+    let streams = state.streams.iter().filter_map(|stream| {
+        let source = sources.iter().find(|card| stream.source.as_ref() == Some(&card.name))?;
+        source.descriptor().has_code().then(|| (stream.key.clone(), source.name.clone()))
+    });
+    streams.collect()
 }

@@ -1,7 +1,7 @@
 //! Lists the deploys that the scans found inside the incident, and that the timeline lacks.
 
 use super::codec::Text;
-use crate::features::changes::change_lines::name_event;
+use crate::markup::changes::change_lines::name_event;
 use api::changes::{Event, Scan};
 use api::error::ApiError;
 use evidence::time::Micros;

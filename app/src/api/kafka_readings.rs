@@ -1,32 +1,20 @@
 //! The readings with which pages follow an ongoing Kafka incident.
 
 use super::codec::Text;
+use crate::markup::fragments::LeadersCard;
 use api::error::ApiError;
 use api::kafka_readings::{FollowedPage, Moment};
 use evidence::time::Micros;
 use ledger::id::{CommandId, Slug, StreamKey};
 use leptos::prelude::*;
-use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 #[cfg(feature = "ssr")]
 use {
     super::request::{redirect_locally, request_context},
-    crate::features::analyses::followed::link_stored_reading,
-    crate::features::overview::leader_bars::draw_leaders_card,
+    crate::markup::overview::leader_bars::draw_leaders_card,
+    crate::ui::analysis_links::link_stored_reading,
     api::kafka_readings::ShownReading,
 };
-
-/// The overview's card "Partitions led".
-#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
-pub struct LeadersCard {
-    /// Markup in which all user text is escaped. Empty if there is no card.
-    pub(crate) html: String,
-    /// The time of the counts, while they are live.
-    pub(crate) live_at: Option<Micros>,
-    pub(crate) is_followed: bool,
-    /// Whether it takes the place of a card of stored leadership, which nobody has pinned.
-    pub(crate) replaces_stored: bool,
-}
 
 #[server(prefix = "/rpc", endpoint = "overview-leaders", input = GetUrl, output = Text)]
 pub async fn load_leaders_card(

@@ -1,12 +1,10 @@
 //! Loads the dashboard of an incident.
 
-use super::alerts::AlertScreen;
 use super::charts::ChartStatus;
 use super::codec::Text;
-use super::kafka_readings::LeadersCard;
-use super::related::RelatedScreen;
+use crate::markup::fragments::{AlertScreen, LeadersCard, RelatedScreen};
 #[cfg(feature = "ssr")]
-use crate::features::overview::leader_bars::draw_leaders_card;
+use crate::markup::overview::leader_bars::draw_leaders_card;
 use api::alerts::AlertView;
 use api::charts::ChartCards;
 use api::error::ApiError;
@@ -77,7 +75,7 @@ pub async fn load_overview_page(
         let screen = super::alerts::draw_alert_screen(alerts, &session, &slug, state, at, report);
         Some(screen.await)
     } else {
-        crate::features::overview::history::draw_without_alert(&slug, state)
+        crate::markup::overview::history::draw_without_alert(&slug, state)
     };
     let related = super::related::draw_related(backend.as_ref(), &session, &slug, at).await;
     let view = OverviewData {

@@ -3,28 +3,13 @@
 use super::codec::Text;
 #[cfg(feature = "ssr")]
 use super::request::request_context;
+use crate::markup::fragments::RelatedScreen;
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::command::CommandResult;
 use ledger::id::{MomentId, Slug};
 use leptos::prelude::*;
-use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
-
-/// What the overview shows of other incidents. The server draws it, which keeps that code out of the
-/// overview's download. The texts are markup in which all user text is escaped, or empty.
-#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RelatedScreen {
-    /// Where this incident went, if it was merged.
-    pub(crate) notice: String,
-    pub(crate) list: String,
-    /// The previous incident of the alert. It depends on the viewer, so it is no part of the alert's
-    /// shared drawing.
-    #[serde(default)]
-    pub(crate) previous: String,
-    /// Whether the list may change without an event in this incident.
-    pub(crate) may_change: bool,
-}
 
 #[server(prefix = "/rpc", endpoint = "related-incidents", input = GetUrl, output = Text)]
 pub async fn load_related(
@@ -75,5 +60,5 @@ pub(super) async fn draw_related(
         return Ok(RelatedScreen::default());
     }
     let relatives = backend.related()?.list_related(session, slug).await?;
-    Ok(crate::features::overview::related_list::draw(&relatives))
+    Ok(crate::markup::overview::related_list::draw(&relatives))
 }

@@ -11,7 +11,7 @@ use server_fn::codec::GetUrl;
 use {
     super::request::{redirect_locally, request_context},
     super::streams::choose_title,
-    crate::features::evidence::tally::markup,
+    crate::markup,
     api::tally::NewTally,
     ledger::refusal::{Refusal, RefusalKind},
 };
@@ -68,5 +68,5 @@ pub async fn draw_tally(
     let state = backend.load_snapshot(&session, &slug, None).await?.state;
     let input = state.evidence.get(&evidence).and_then(|record| record.inputs().pop());
     let input_title = choose_title(&state, input.ok_or(ApiError::Missing)?.into());
-    Ok(markup::draw(&tally, &input_title, editable))
+    Ok(markup::tally::draw(&tally, &input_title, editable))
 }

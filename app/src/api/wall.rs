@@ -10,9 +10,9 @@ use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 #[cfg(feature = "ssr")]
 use {
-    super::alerts::AlertScreen,
-    crate::features::overview::first_screen::Scene,
-    crate::features::wall::screen::Screen,
+    crate::markup::fragments::AlertScreen,
+    crate::markup::overview::first_screen::Scene,
+    crate::markup::wall::Screen,
     api::alerts::{AlertReport, Alerts},
     api::backend::Session,
     api::charts::ChartCards,

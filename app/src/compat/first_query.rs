@@ -1,10 +1,10 @@
 //! Offers the query of the alert that an incident was created from. It is stored in the browser.
 
 use crate::api::codec::from_json;
-use crate::features::query::fields::Fields;
 use crate::glue::storage;
 use crate::live::Live;
 use crate::ui::page::PageContext;
+use crate::ui::query_fields::Fields;
 use crate::ui::reactive::effect;
 use crate::ui::status::{Tone, notice};
 use evidence::query::Query;

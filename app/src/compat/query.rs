@@ -1,6 +1,6 @@
 //! Released paths of the `query` module.
 
-use crate::features::query::fields::Fields;
+use crate::ui::query_fields::Fields;
 
 #[doc(hidden)]
 impl Fields {
@@ -22,9 +22,9 @@ pub mod panels {
     pub mod runner {
         pub use crate::features::query::editor::NamedWindows;
         use crate::features::query::editor::QueryEditor;
-        use crate::features::query::fields::{Draft, Fields};
         use crate::features::query::purpose::Purpose;
         pub use crate::features::streams::access::QueryAccess as Door;
+        use crate::ui::query_fields::{Draft, Fields};
         use api::records::SourceCard;
         use ledger::id::QuestionId;
         use leptos::prelude::*;
@@ -43,7 +43,7 @@ pub mod panels {
         }
     }
     pub mod fields {
-        pub use crate::features::query::fields::{Draft, Fields, format_field_time as moment_text};
+        pub use crate::ui::query_fields::{Draft, Fields, format_field_time as moment_text};
         use evidence::query::SourceKind;
 
         pub fn languages(kind: SourceKind) -> &'static [(&'static str, &'static str)] {
@@ -59,9 +59,9 @@ pub mod panels {
         }
     }
     pub mod paste {
-        use crate::features::query::fields::Draft;
         pub use crate::features::query::paste::{Pasted, extract_query as query_in};
         use crate::features::query::paste::{QueryImport, fits_source};
+        use crate::ui::query_fields::Draft;
         use api::records::SourceCard;
         use evidence::query::Query;
         use leptos::prelude::*;

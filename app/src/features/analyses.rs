@@ -4,7 +4,7 @@ mod consumer_groups;
 pub mod controls;
 mod default_ranges;
 pub mod dialogs;
-pub(crate) mod followed;
+mod followed;
 mod generic;
 mod leadership;
 pub mod page;

@@ -4,7 +4,6 @@ mod builder;
 mod correction;
 pub(crate) mod editor;
 pub(crate) mod examples;
-pub(crate) mod fields;
 pub(crate) mod form;
 pub(crate) mod history;
 mod metric_browser;

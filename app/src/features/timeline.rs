@@ -1,7 +1,7 @@
 //! The incident timeline.
 
 mod bulk_entry;
-pub(crate) mod category;
+mod category;
 mod chart;
 pub(crate) mod detected;
 pub(crate) mod dialogs;

@@ -2,7 +2,7 @@
 
 use super::dialogs::form;
 use crate::api::resolution::{NameFixes, ResolveWithFixes};
-use crate::features::actions::summary::appearance;
+use crate::ui::appearance;
 use crate::ui::dialog::Dialog;
 use crate::ui::field::{TextAreaField, TextField, hidden};
 use crate::ui::list::CollectView;
@@ -72,7 +72,7 @@ fn render_fixes(state: &State) -> Option<AnyView> {
 
 fn render_fix(choice: FixChoice) -> AnyView {
     let FixChoice { id, text, done, is_selected, .. } = choice;
-    let (tone, symbol) = appearance(choice.status);
+    let (tone, symbol) = appearance::of_action(choice.status);
     let outcome = status(tone, symbol, &choice.outcome);
     view! {
         <label class="choice">

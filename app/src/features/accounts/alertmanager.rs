@@ -1,10 +1,9 @@
 //! The page that connects Alertmanager, and the card that lists a user's alert tokens.
 
-use crate::api::alert_tokens::{
-    CreateAlertToken, ListedAlertToken, ReceiverSetup, list_alert_tokens,
-};
+use crate::api::alert_tokens::{CreateAlertToken, ReceiverSetup, list_alert_tokens};
 use crate::features::people::tokens::{revocable_row, revoke_form};
 use crate::layout::site_page::{in_site_frame, load_site_page};
+use crate::markup::fragments::ListedAlertToken;
 use crate::ui::dialog::Modal;
 use crate::ui::field::{Checkbox, TextField};
 use crate::ui::form::{CommandForm, FormResponse};

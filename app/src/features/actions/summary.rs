@@ -1,6 +1,7 @@
 //! Action rows and their menus.
 
 use super::controls::{render_action_controls, render_assignee};
+use crate::ui::appearance;
 use crate::ui::cautions::{PageCautions, render_retraction_flag};
 use crate::ui::chip::id_chip;
 use crate::ui::dialog::dialog_button;
@@ -8,7 +9,7 @@ use crate::ui::icon::Icon;
 use crate::ui::markdown::render_one_line;
 use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::PageContext;
-use crate::ui::status::{self, Tone, empty_state};
+use crate::ui::status::{self, empty_state};
 use crate::ui::time::short_time;
 use ledger::view::action_list::{ActionStatus, ActionSummary, OutcomeCaveat};
 use leptos::prelude::*;
@@ -57,21 +58,8 @@ pub(crate) fn ActionButtons() -> impl IntoView {
 }
 
 fn render_badge(status: ActionStatus, text: &str) -> AnyView {
-    let (tone, symbol) = appearance(status);
+    let (tone, symbol) = appearance::of_action(status);
     status::status(tone, symbol, text)
-}
-
-pub(crate) fn appearance(status: ActionStatus) -> (Tone, Icon) {
-    match status {
-        ActionStatus::Proposed => (Tone::Warning, Icon::Clock),
-        ActionStatus::Approved => (Tone::Info, Icon::Check),
-        ActionStatus::Declined => (Tone::Neutral, Icon::No),
-        ActionStatus::NotMeasured | ActionStatus::Inconclusive => (Tone::Unknown, Icon::Ask),
-        ActionStatus::Improved => (Tone::Success, Icon::Ok),
-        ActionStatus::NoEffect => (Tone::Neutral, Icon::Equal),
-        ActionStatus::Worse => (Tone::Danger, Icon::Stop),
-        ActionStatus::Mixed => (Tone::Warning, Icon::Warn),
-    }
 }
 
 pub(super) fn render_outcome(action: &ActionSummary) -> AnyView {

@@ -10,6 +10,7 @@ use crate::features::charts::run_status::{RunStatus, prepare_run, run_status};
 use crate::features::charts::time_range::{Range, TimeRangePicker};
 use crate::features::findings::answer::render_answer_and_meaning;
 use crate::live::Live;
+use crate::ui::analysis_links::SETTING_PREFIX;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, Overlays};
 use crate::ui::field::{
     Checkbox, SelectField, TextAreaField, TextField, hidden, options, stream_choices,
@@ -169,9 +170,6 @@ fn import_output(request: &DialogRequest<'_>) -> Option<Dialog> {
     };
     Some(Dialog::new("Import CLI output", form).wide())
 }
-
-/// Marks the parameters of the finding's dialog that are those of the analysis.
-pub(super) const SETTING_PREFIX: &str = "setting.";
 
 fn record_finding(request: &DialogRequest<'_>) -> Option<Dialog> {
     let action = Submission::to::<SaveDraftedFinding>();

@@ -5,9 +5,9 @@ use super::page::Loaded;
 use super::panels::{banner, card, table_card};
 use crate::api::kafka_readings::{StoreReading, load_followed_page};
 use crate::features::charts::inline::create_hover_target;
-use crate::features::charts::refresh::{
-    CURRENT_SECS, PRESENT_INTERVAL, keep_current, poll, reload_with_status,
-};
+use crate::features::charts::refresh::{PRESENT_INTERVAL, keep_current, poll, reload_with_status};
+use crate::markup::fragments::CURRENT_SECS;
+use crate::ui::analysis_links::name_page;
 use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
 use crate::ui::icon::Icon;
@@ -18,12 +18,6 @@ use crate::ui::submission::Submission;
 use crate::ui::time::use_clock;
 use api::kafka_readings::{FollowedPage, Moment, PageReading};
 use leptos::prelude::*;
-#[cfg(feature = "ssr")]
-use {
-    super::{dialogs::SETTING_PREFIX, panels::join_ids},
-    crate::ui::dialog::dialog_url,
-    api::kafka_readings::{ShownReading, StoredReading},
-};
 
 #[derive(Clone, Copy)]
 pub(super) struct Followed {
@@ -162,25 +156,4 @@ impl Followed {
         let body = view! { <div class="card-body" node_ref=element inner_html=html></div> };
         card(&heading, "", ().into_any(), body.into_any())
     }
-}
-
-fn name_page(analysis: &str) -> String {
-    analysis.replace('_', "-")
-}
-
-/// The page of the new evidence, within the incident, with the dialog of its finding open.
-#[cfg(feature = "ssr")]
-pub(crate) fn link_stored_reading(shown: &ShownReading, stored: &StoredReading) -> String {
-    let main = stored.main.to_string();
-    let path = format!("{}?of={main}", name_page(&shown.analysis));
-    let Some(text) = &stored.draft else { return path };
-    let (cites, setting) = (join_ids(&stored.cites), format!("{SETTING_PREFIX}of"));
-    let params = [
-        ("stream", shown.stream.0.as_str()),
-        ("text", text),
-        ("evidence", &cites),
-        ("analysis", &shown.analysis),
-        (&setting, &main),
-    ];
-    path + &dialog_url("kafka-finding", &params).replacen('?', "&", 1)
 }

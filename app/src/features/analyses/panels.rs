@@ -1,9 +1,9 @@
 //! The building blocks of the analyses' views.
 
 use super::controls::write_button;
-use super::dialogs::SETTING_PREFIX;
 use super::page::ShownAnalysis;
 use crate::features::charts::menu::chart_menu;
+use crate::ui::analysis_links::{SETTING_PREFIX, join_ids};
 use crate::ui::chip::chip_list;
 use crate::ui::count::grouped_len;
 use crate::ui::icon::Icon;
@@ -95,10 +95,6 @@ pub(super) fn finding_button(stream: &StreamKey, text: &str, cites: &[EvidenceId
     }
     params.extend(settings.iter().map(|(name, value)| (name.as_str(), value.as_str())));
     write_button("Record finding", "kafka-finding", &params)
-}
-
-pub(super) fn join_ids(ids: &[EvidenceId]) -> String {
-    ids.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ")
 }
 
 pub(super) fn table_card(ResultTable { title, table, total_rows }: ResultTable) -> AnyView {

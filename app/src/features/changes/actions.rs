@@ -1,9 +1,9 @@
 //! What can be done with a lead: open it, record it as a finding, or dismiss it.
 
-use super::lead_link::LeadLink;
 use super::page::Leads;
 use crate::api::changes::DismissLead;
 use crate::features::query::requested::request_linked_run;
+use crate::markup::changes::lead_link::LeadLink;
 use crate::ui::dialog::dialog_url;
 use crate::ui::field::hidden;
 use crate::ui::form::{CommandForm, name_form};

@@ -2,14 +2,16 @@
 //! events is listed there instead.
 
 use super::actions::{Link, render_dismiss, render_record, render_undo};
-use super::axis::Axis;
-use super::change_lines::{ChangeLines, Placement, draw_change, name_event, place_change};
 use super::commits::CommitQuery;
 use super::page::Leads;
 use super::toggle::Toggle;
 use crate::api::detected_changes::DetectedChange;
 use crate::features::code::links::CodeLinks;
 use crate::features::timeline::detected::render_entry_form;
+use crate::markup::changes::axis::Axis;
+use crate::markup::changes::change_lines::{
+    ChangeLines, Placement, draw_change, name_event, place_change,
+};
 use crate::ui::chip::id_chip;
 use crate::ui::dialog::dialog_url;
 use crate::ui::reactive::{For, Show};

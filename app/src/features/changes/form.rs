@@ -3,11 +3,11 @@
 use super::page::Leads;
 use crate::api::changes::{FindChanges, ScanStream};
 use crate::features::charts::time_range::time_field;
-use crate::features::query::fields::Fields;
 use crate::ui::field::Checkbox;
 use crate::ui::form::CommandForm;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
+use crate::ui::query_fields::Fields;
 use crate::ui::reactive::{Show, effect};
 use crate::ui::submission::Submission;
 use api::changes::{ScanKind, Windows};

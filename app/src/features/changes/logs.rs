@@ -1,12 +1,12 @@
 //! The log patterns and field values that differ from the baseline, and are in no service's row.
 
 use super::actions::{Link, render_menu, render_record, render_text};
-use super::axis::Axis;
-use super::facts::{Cell, draw_delta};
 use super::metrics::render_single;
 use super::page::Leads;
 use super::toggle::Toggle;
 use crate::features::logs::render_change;
+use crate::markup::changes::axis::Axis;
+use crate::markup::changes::facts::{Cell, draw_delta};
 use crate::ui::reactive::For;
 use api::changes::{FieldLead, PatternLead, ScanKind, ServiceState};
 use evidence::display::{format_count, format_share};

@@ -1,11 +1,11 @@
 //! The strongest single series, each with the other label sets of its metric that moved.
 
 use super::actions::{Link, render_menu, render_record, render_text};
-use super::axis::Axis;
-use super::facts::Cell;
 use super::page::Leads;
 use super::service_row::render_cell;
 use super::toggle::Toggle;
+use crate::markup::changes::axis::Axis;
+use crate::markup::changes::facts::Cell;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::For;
 use api::changes::{MetricLead, MetricShift, ScanKind};

@@ -1,12 +1,12 @@
 //! The order of events above the ranked rows. Each answer has a menu of what can be done with it.
 
 use super::actions::render_menu;
-use super::answers::{draw_answer, draw_passing_on, name_question};
-use super::axis::Axis;
 use super::events::{render_chip, render_items};
 use super::page::Leads;
 use super::scene::open_linked_row;
 use crate::features::query::requested::request_linked_run;
+use crate::markup::changes::answers::{draw_answer, draw_passing_on, name_question};
+use crate::markup::changes::axis::Axis;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::For;
 use api::changes::{Answer, Question};

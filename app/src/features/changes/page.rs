@@ -1,6 +1,5 @@
 //! Loads the page, keeps it current, and lays out its sections.
 
-use super::axis::Axis;
 use super::cursor::Cursor;
 use super::form::{Settings, render_form};
 use super::scene::render_scene;
@@ -12,6 +11,7 @@ use crate::api::changes::{ChangesPage, SharedState, read_changes};
 use crate::features::charts::refresh::keep_current;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::live_view;
+use crate::markup::changes::axis::Axis;
 use crate::ui::asof::fetched_time;
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{Show, effect, resource};

@@ -1,13 +1,13 @@
 //! What is above the rows: the headline, the large chart with its changes, and the map.
 
-use super::alert_chart::{draw_alert_chart, draw_lead_chart};
-use super::axis::Axis;
 use super::events::render_changes;
-use super::facts::emphasize;
-use super::map::draw_map;
 use super::page::Leads;
-use super::shapes::keep_visible;
 use super::status::render_gaps;
+use crate::markup::changes::alert_chart::{draw_alert_chart, draw_lead_chart};
+use crate::markup::changes::axis::Axis;
+use crate::markup::changes::facts::emphasize;
+use crate::markup::changes::map::draw_map;
+use crate::markup::changes::shapes::keep_visible;
 use crate::ui::dom::closest;
 use api::alerts::AlertChart;
 use api::changes::MetricShift;

@@ -1,14 +1,14 @@
 //! What expanding a service's row shows: its raw metrics and log lines, its changes, and its actions.
 
 use super::actions::{Link, link_finding, render_dismiss, render_text};
-use super::axis::Axis;
-use super::change_lines::draw_change;
 use super::commits::{CommitQuery, render_commits};
-use super::facts::emphasize;
 use super::logs::{render_pattern_menu, render_pattern_text};
 use super::page::Leads;
 use super::review::review_url;
 use super::services::is_to_check;
+use crate::markup::changes::axis::Axis;
+use crate::markup::changes::change_lines::draw_change;
+use crate::markup::changes::facts::emphasize;
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;

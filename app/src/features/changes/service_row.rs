@@ -1,13 +1,15 @@
 //! The row of a service: at most three sentences, and three charts.
 
 use super::actions::{Link, render_text};
-use super::axis::Axis;
-use super::facts::{Cell, GUESS_HINT, draw_log_line, emphasize, link_row, name_row};
-use super::lead_link::find_deploy;
 use super::page::Leads;
 use super::service_details::{choose_commits, render_details};
 use super::services::is_to_check;
 use crate::features::query::requested::request_run;
+use crate::markup::changes::axis::Axis;
+use crate::markup::changes::facts::{
+    Cell, GUESS_HINT, draw_log_line, emphasize, link_row, name_row,
+};
+use crate::markup::changes::lead_link::find_deploy;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
 use api::changes::{Instance, Sentence, Service, Signal as Measured, Target};

@@ -1,10 +1,10 @@
 //! The lists of services: those to check, and those with no clear change.
 
-use super::facts::name_row;
 use super::page::Leads;
 use super::review::render_review;
 use super::service_row::render_service;
 use super::toggle::Toggle;
+use crate::markup::changes::facts::name_row;
 use crate::ui::dom::find;
 use crate::ui::icon::Icon;
 use crate::ui::query_string::find_param;

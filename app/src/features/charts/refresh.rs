@@ -11,8 +11,6 @@ use std::time::Duration;
 
 /// The server shares its readings, so more polls cause no more queries.
 pub(crate) const PRESENT_INTERVAL: Duration = Duration::from_secs(5);
-/// A page that has had no new reading for this long has lost its server.
-pub(crate) const CURRENT_SECS: i64 = 60;
 
 /// Reloads `data`, which shows sequence number `seq`, when the displayed evidence changes.
 /// Setting the returned signal forces a reload.

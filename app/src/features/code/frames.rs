@@ -1,6 +1,7 @@
 //! Text whose stack frames open their line at the deployed revision.
 
-use super::links::{CodeLinks, choose_code_stream, list_code_streams};
+use super::links::{CodeLinks, choose_code_stream};
+use crate::api::changes::list_code_streams;
 use crate::live::Live;
 use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;

@@ -10,22 +10,13 @@ use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
 use crate::ui::submission::Submission;
 use crate::ui::toast::Toasts;
-use api::records::{RunStarted, SourceCard};
+use api::records::RunStarted;
 use evidence::time::Window;
 use ledger::id::{EvidenceId, StreamKey};
 use ledger::state::{Progress, State};
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 use leptos_router::location::Url;
-
-/// The streams whose source has code, with its name.
-pub(crate) fn list_code_streams(state: &State, sources: &[SourceCard]) -> Vec<(StreamKey, String)> {
-    let streams = state.streams.iter().filter_map(|stream| {
-        let source = sources.iter().find(|card| stream.source.as_ref() == Some(&card.name))?;
-        source.descriptor().has_code().then(|| (stream.key.clone(), source.name.clone()))
-    });
-    streams.collect()
-}
 
 /// Prefers a source that is named after the service, and then a stream that the user may query.
 pub(crate) fn choose_code_stream(

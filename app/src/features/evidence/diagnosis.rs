@@ -2,7 +2,6 @@
 
 use super::details::{find_run, render_query};
 use crate::api::results::DiagnoseEmpty;
-use crate::features::query::fields::Fields;
 use crate::features::query::prepared::PreparedQuery;
 use crate::features::query::refusal::describe_range;
 use crate::ui::chip::id_chip;
@@ -11,6 +10,7 @@ use crate::ui::form::CommandForm;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::item::context::{can_write, scope_form_name};
 use crate::ui::list::CollectView;
+use crate::ui::query_fields::Fields;
 use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, notice};
 use crate::ui::stream_context::StreamContext;

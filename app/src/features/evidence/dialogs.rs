@@ -3,11 +3,11 @@
 use super::{attachments, comparison, redaction};
 use crate::api::proofs::ExcuseAbsence;
 use crate::api::write::RunQuery;
-use crate::features::query::fields::Fields;
 use crate::features::query::prepared::render_hidden_fields;
 use crate::features::query::refusal::render_reason;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest, Overlays, dialog_button};
 use crate::ui::field::{TextField, hidden};
+use crate::ui::query_fields::Fields;
 use crate::ui::reactive::effect;
 use crate::ui::submission::Submission;
 use crate::ui::toast::Toasts;

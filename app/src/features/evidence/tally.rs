@@ -1,8 +1,5 @@
 //! **Compare with episodes**: its button, and the comparison, which the server draws.
 
-#[cfg(feature = "ssr")]
-pub(crate) mod markup;
-
 use super::figures::load_in_browser;
 use super::views::ViewProps;
 use crate::api::tally::{CompareWithEpisodes, draw_tally};

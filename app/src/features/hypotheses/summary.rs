@@ -1,5 +1,6 @@
 //! Status labels, and the compact list on the overview.
 
+use crate::ui::appearance;
 use crate::ui::cautions::render_retraction_flag;
 use crate::ui::chip::id_chip;
 use crate::ui::icon::Icon;
@@ -84,27 +85,13 @@ fn cut_title(title: &str) -> String {
 }
 
 pub(crate) fn status_label(value: HypothesisStatus) -> AnyView {
-    let (tone, symbol) = appearance(value);
+    let (tone, symbol) = appearance::of_hypothesis(value);
     status(tone, symbol, value.label())
 }
 
 pub(crate) fn status_badge(value: HypothesisStatus) -> AnyView {
-    let (tone, symbol) = appearance(value);
+    let (tone, symbol) = appearance::of_hypothesis(value);
     badge(tone, symbol, value.label())
-}
-
-pub(crate) fn appearance(value: HypothesisStatus) -> (Tone, Icon) {
-    match value {
-        HypothesisStatus::RootCause | HypothesisStatus::Leading => (Tone::Info, Icon::Target),
-        HypothesisStatus::Active => (Tone::Success, Icon::Dot),
-        HypothesisStatus::Contradicted => (Tone::Danger, Icon::Warn),
-        HypothesisStatus::Inconclusive => (Tone::Warning, Icon::Ask),
-        HypothesisStatus::Untested => (Tone::Unknown, Icon::Ask),
-        HypothesisStatus::TriggerOnly => (Tone::Warning, Icon::Bolt),
-        HypothesisStatus::RuledOut => (Tone::Neutral, Icon::No),
-        HypothesisStatus::Retracted => (Tone::Danger, Icon::Undo),
-        HypothesisStatus::Hunch => (Tone::Neutral, Icon::Ring),
-    }
 }
 
 #[cfg(test)]

@@ -2,9 +2,10 @@
 
 use super::alert::{alert_import, find_input};
 use super::past_alerts::{load_alert_list, past_alerts};
-use crate::api::alerts::{AlertList, StartIncident};
+use crate::api::alerts::StartIncident;
 use crate::api::people::list_colleagues;
 use crate::layout::site_page::{in_site_frame, load_site_page};
+use crate::markup::fragments::AlertList;
 use crate::ui::error::FormError;
 use crate::ui::field::{Checkbox, SelectField, TextAreaField, TextField, options};
 use crate::ui::form::{command_id, form_error};

@@ -1,6 +1,7 @@
 //! The alerts of the last two weeks, each with a button that opens its incident.
 
-use crate::api::alerts::{AlertList, OpenPastAlert, load_past_alerts};
+use crate::api::alerts::{OpenPastAlert, load_past_alerts};
+use crate::markup::fragments::AlertList;
 use crate::ui::error::{FormError, describe};
 use crate::ui::form::form_error;
 use crate::ui::reactive::{effect, spawn_local};

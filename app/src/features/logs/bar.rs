@@ -5,7 +5,6 @@ use super::filters::FilterRow;
 use super::search::{LANGUAGES, Search, find_language};
 use super::task::to_json;
 use crate::features::query::editor::{NamedWindows, follow_question};
-use crate::features::query::fields::{Draft, Fields};
 use crate::features::query::form::{
     OptionField, OptionsMenu, QueryControls, QueryText, Syntax, render_language_choice,
 };
@@ -15,6 +14,7 @@ use crate::ui::field::hidden;
 use crate::ui::form::{CommandSeed, command_id, form_error};
 use crate::ui::list::CollectView;
 use crate::ui::menu::MenuItem;
+use crate::ui::query_fields::{Draft, Fields};
 use api::explore::{LogQuery, Task};
 use api::records::{RunStarted, SourceDescription};
 use leptos::ev::SubmitEvent;

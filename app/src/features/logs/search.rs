@@ -3,9 +3,9 @@
 use super::task::{Subject, next_command_id, to_json};
 use crate::api::codec::from_json;
 use crate::api::explore::Explore;
-use crate::features::query::fields::{Draft, Fields};
 use crate::features::query::purpose::Purpose;
 use crate::ui::menu::MenuItem;
+use crate::ui::query_fields::{Draft, Fields};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use api::explore::{

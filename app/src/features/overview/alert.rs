@@ -1,10 +1,11 @@
 //! The alert that the incident began with, its present, and the leads of its first look.
 
-use crate::api::alerts::{AlertScreen, Offer, ScanAgain, ScanOrigin, load_alert_screen};
+use crate::api::alerts::{ScanAgain, ScanOrigin, load_alert_screen};
 use crate::api::timeline::SaveEntry;
 use crate::features::charts::refresh::{PRESENT_INTERVAL, keep_current, poll};
 use crate::features::query::requested::request_linked_run;
 use crate::live::Live;
+use crate::markup::fragments::{AlertScreen, Offer};
 use crate::ui::dialog::{dialog_button, dialog_icon_button, dialog_url};
 use crate::ui::icon::Icon;
 use crate::ui::list::CollectView;

@@ -1,9 +1,8 @@
 //! Keeps the card "Partitions led" current. The server draws it.
 
-use crate::api::kafka_readings::{LeadersCard, load_leaders_card};
-use crate::features::charts::refresh::{
-    CURRENT_SECS, PRESENT_INTERVAL, keep_current, poll, reload_with_status,
-};
+use crate::api::kafka_readings::load_leaders_card;
+use crate::features::charts::refresh::{PRESENT_INTERVAL, keep_current, poll, reload_with_status};
+use crate::markup::fragments::{CURRENT_SECS, LeadersCard};
 use crate::ui::page::PageContext;
 use crate::ui::time::use_clock;
 use leptos::prelude::*;

@@ -1,8 +1,9 @@
 //! The other incidents that may be the same outage, and those that alerts have moved to or from.
 
-use crate::api::related::{RelatedScreen, load_related};
+use crate::api::related::load_related;
 use crate::features::charts::refresh::keep_current;
 use crate::live::Live;
+use crate::markup::fragments::RelatedScreen;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
 use crate::ui::status::{Tone, notice};

@@ -1,9 +1,9 @@
 //! Inputs that write a query from a language's templates. `code.js` fills in their suggestions.
 
-use super::fields::Draft;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, button_menu};
+use crate::ui::query_fields::Draft;
 use crate::ui::reactive::{Show, effect};
 use evidence::connector::{Input, Language, Suggestions};
 use leptos::prelude::*;

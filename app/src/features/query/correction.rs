@@ -1,7 +1,7 @@
 //! Opens a corrected query in the form that the query came from.
 
-use super::fields::Fields;
 use crate::api::codec::from_json;
+use crate::ui::query_fields::Fields;
 use evidence::query::Query;
 use ledger::id::QuestionId;
 use leptos_router::location::Url;

@@ -1,7 +1,6 @@
 //! The form that runs a query.
 
 use super::builder::render_builder;
-use super::fields::{Draft, Fields, format_field_time};
 use super::form::{QueryControls, QueryText, Syntax};
 use super::metric_browser::MetricBrowser;
 use super::options::EditorOptions;
@@ -17,6 +16,7 @@ use crate::ui::error::FormError;
 use crate::ui::field::hidden;
 use crate::ui::form::{CommandSeed, command_id, count_successes, form_error};
 use crate::ui::outcome::OutcomeBadge;
+use crate::ui::query_fields::{Draft, Fields, format_field_time};
 use crate::ui::reactive::{Show, effect};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;

@@ -1,9 +1,9 @@
 //! The queries that a recorded source can answer. One click fills the form and runs the query.
 
 use super::editor::FORM_ID;
-use super::fields::{Draft, Fields};
 use crate::ui::icon::{Icon, icon};
 use crate::ui::menu::{MenuItem, button_menu};
+use crate::ui::query_fields::{Draft, Fields};
 use evidence::display::query_title;
 use evidence::query::Query;
 use leptos::ev::MouseEvent;

@@ -3,10 +3,10 @@
 //! The query comes first, with Run beside it. The row below has the time range, the menu of options,
 //! the form's own tools and the keys.
 
-use super::fields::Draft;
 use crate::features::charts::time_range::TimeRangePicker;
 use crate::glue;
 use crate::ui::icon::{Icon, icon};
+use crate::ui::query_fields::Draft;
 use crate::ui::raw_text::TextArea;
 use crate::ui::reactive::effect;
 use leptos::ev::KeyboardEvent;

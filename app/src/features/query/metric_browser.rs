@@ -1,10 +1,10 @@
 //! Searches the metrics that have data in the editor's time range, and starts a query from one.
 
-use super::fields::Draft;
 use crate::api::results::browse_metrics;
 use crate::ui::count::grouped_len;
 use crate::ui::error::ErrorPanel;
 use crate::ui::list::CollectView;
+use crate::ui::query_fields::Draft;
 use crate::ui::reactive::{Show, effect, spawn_local};
 use crate::ui::stream_context::StreamContext;
 use api::error::ApiError;

@@ -1,9 +1,9 @@
 //! The secondary fields of the query editor.
 
-use super::fields::Draft;
 use super::form::{OptionField, OptionsMenu, render_language_choice};
 use crate::live::Live;
 use crate::ui::field::hidden;
+use crate::ui::query_fields::Draft;
 use api::plan::INSTANT;
 use api::records::SourceDescription;
 use evidence::connector::{Field, FieldName, Language};

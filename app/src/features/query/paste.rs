@@ -1,11 +1,11 @@
 //! Translates a pasted URL or curl command into the editor without running it.
 
-use super::fields::{Draft, Fields};
 use crate::api::read::ReadPaste;
 use crate::api::write::AddMaterial;
 use crate::ui::error::FormError;
 use crate::ui::field::hidden;
 use crate::ui::form::{CommandForm, form_error};
+use crate::ui::query_fields::{Draft, Fields};
 use crate::ui::reactive::effect;
 use crate::ui::status::{Tone, notice};
 use crate::ui::stream_context::StreamContext;

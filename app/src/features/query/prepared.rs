@@ -1,9 +1,9 @@
 //! A form that runs a fixed query.
 
-use super::fields::Fields;
 use crate::api::write::RunQuery;
 use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
+use crate::ui::query_fields::Fields;
 use crate::ui::submission::Submission;
 use ledger::id::{QuestionId, StreamKey};
 use leptos::prelude::*;

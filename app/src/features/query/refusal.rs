@@ -1,8 +1,8 @@
 //! A query that was refused before sending, with alternatives within the source's limits.
 
-use super::fields::{Draft, Fields};
 use super::prepared::PreparedQuery;
 use crate::format::capitalize;
+use crate::ui::query_fields::{Draft, Fields};
 use crate::ui::status::{Tone, notice};
 use crate::ui::stream_context::StreamContext;
 use api::records::Offer;

@@ -6,7 +6,6 @@
 use super::editor::{
     FORM_ID, NamedWindows, QueryEditor, RunStatus, save_unsent_input, use_command_id,
 };
-use super::fields::{Draft, Fields};
 use super::form::QueryControls;
 use super::options::EditorOptions;
 use super::purpose::Purpose;
@@ -16,6 +15,7 @@ use crate::ui::error::FormError;
 use crate::ui::field::hidden;
 use crate::ui::form::{count_successes, form_error};
 use crate::ui::list::CollectView;
+use crate::ui::query_fields::{Draft, Fields};
 use crate::ui::query_string::{find_param, with_param};
 use crate::ui::reactive::{For, Show, effect, spawn_local};
 use crate::ui::status::{Tone, notice};

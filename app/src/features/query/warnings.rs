@@ -1,13 +1,13 @@
 //! The "Known trap" notices in the query editor and on evidence.
 
 use super::correction::Correction;
-use super::fields::{Draft, Fields};
 use super::requested::request_run;
 use crate::api::traps::{check_draft, read_trap_warnings};
 use crate::live::live_view;
 use crate::ui::error::describe;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::item::context::can_write;
+use crate::ui::query_fields::{Draft, Fields};
 use crate::ui::query_string::with_param;
 use crate::ui::reactive::{effect, spawn_local};
 use crate::ui::stream_context::StreamContext;

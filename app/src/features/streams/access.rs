@@ -1,11 +1,11 @@
 //! Who may query a stream, and what everyone else sees instead of the editor.
 
 use crate::api::account::BecomePerson;
-use crate::features::query::fields::Fields;
 use crate::ui::dialog::dialog_button;
 use crate::ui::field::hidden;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::page::PageContext;
+use crate::ui::query_fields::Fields;
 use crate::ui::query_string::find_param;
 use crate::ui::status::{Tone, notice};
 use ledger::event::Role;

@@ -1,5 +1,6 @@
 //! Labels of entry types and milestones.
 
+use crate::ui::appearance;
 use crate::ui::field::options;
 use crate::ui::icon::Icon;
 use crate::ui::status::{Tone, badge, status};
@@ -7,21 +8,8 @@ use ledger::event::{EntryType, Milestone};
 use ledger::timeline::Category;
 use leptos::prelude::*;
 
-pub(crate) fn appearance(category: Category) -> (Tone, Icon) {
-    match category {
-        Category::Typed(EntryType::Impact) => (Tone::Danger, Icon::Warn),
-        Category::Typed(EntryType::Change) => (Tone::Unknown, Icon::Change),
-        Category::Typed(EntryType::Alert) => (Tone::Warning, Icon::Bell),
-        Category::Typed(EntryType::Investigation) => (Tone::Neutral, Icon::Search),
-        Category::Typed(EntryType::Mitigation) => (Tone::Info, Icon::Shield),
-        Category::Typed(EntryType::Recovery) => (Tone::Success, Icon::Ok),
-        Category::Event => (Tone::Neutral, Icon::Dot),
-        Category::Retraction => (Tone::Neutral, Icon::Undo),
-    }
-}
-
 pub(super) fn render_category(category: Category) -> AnyView {
-    let (tone, symbol) = appearance(category);
+    let (tone, symbol) = appearance::of_category(category);
     status(tone, symbol, category.label())
 }
 

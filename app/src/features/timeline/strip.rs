@@ -1,7 +1,7 @@
 //! The key entries on the overview. Equal spacing keeps labels apart however close the times are.
 
-use super::category::appearance;
 use crate::format::hour_and_minute;
+use crate::ui::appearance;
 use crate::ui::icon::icon;
 use crate::ui::time::use_clock;
 use evidence::time::Micros;
@@ -18,7 +18,7 @@ pub(crate) fn TimelineStrip(entries: Vec<StripEntry>) -> impl IntoView {
         let at = entry.occurred.at;
         let is_new_day = std::mem::replace(&mut previous, at).day() != at.day();
         let day = is_new_day.then(|| format!("{} ", format_day(at)));
-        let (tone, symbol) = appearance(entry.category);
+        let (tone, symbol) = appearance::of_category(entry.category);
         let item = entry.id.map(|id| id.to_string());
         let url = format!("/i/{slug}/{}", item.as_deref().unwrap_or("timeline"));
         view! {

@@ -3,6 +3,7 @@
 //! A row that may go has a `data-priority`. The lowest priority goes first, from the bottom up, and
 //! each section counts the rows that it has lost.
 
+use crate::format::describe_omitted;
 use leptos::web_sys::Element;
 use std::iter::successors;
 use wasm_bindgen::JsCast;
@@ -40,10 +41,6 @@ fn count_omitted(column: &Element) {
         let text = describe_omitted(read_number(&counter, "data-omitted") + hidden);
         counter.set_text_content(Some(&text));
     }
-}
-
-pub(super) fn describe_omitted(count: usize) -> String {
-    if count == 0 { String::new() } else { format!("{count} more") }
 }
 
 /// A chart card is laid out in pixels, so it is enlarged as a whole.

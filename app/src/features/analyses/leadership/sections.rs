@@ -4,12 +4,13 @@ use super::Data;
 use super::slider::time_slider;
 use crate::features::analyses::controls::{select_part, write_button};
 use crate::features::analyses::panels::{
-    card, chart_columns, disclosure, finding_button, join_ids, note_list,
+    card, chart_columns, disclosure, finding_button, note_list,
 };
 use crate::features::charts::chart::Chart;
 use crate::features::charts::inline::create_hover_target;
 use crate::features::charts::menu::chart_menu;
 use crate::features::charts::refresh::memoize_cards;
+use crate::ui::analysis_links::join_ids;
 use crate::ui::chip::chip_list;
 use crate::ui::count::grouped_len;
 use crate::ui::page::PageContext;

@@ -2,8 +2,8 @@
 
 use super::{Place, render_facts, render_query_link};
 use crate::features::code::frames::{FrameLinks, render_root_exception};
-use crate::features::query::fields::Fields;
 use crate::ui::list::CollectView;
+use crate::ui::query_fields::Fields;
 use crate::ui::status::{Tone, notice};
 use api::traces::{SpanRow, TraceNotes, Waterfall};
 use evidence::display::format_latency;

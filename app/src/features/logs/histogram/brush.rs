@@ -5,7 +5,7 @@
 
 use super::chart::{BarRange, Chart};
 use crate::features::logs::context::LogContext;
-use crate::features::query::fields::format_field_time;
+use crate::ui::query_fields::format_field_time;
 use evidence::time::Window;
 use leptos::ev::{KeyboardEvent, PointerEvent};
 use leptos::html;

@@ -1,6 +1,6 @@
 //! Draws the other incidents that the overview lists.
 
-use crate::api::related::RelatedScreen;
+use crate::markup::fragments::RelatedScreen;
 use crate::ui::dialog::dialog_url;
 use api::related::{Link, LinkKind, Nearby, PreviousIncident, Relatives};
 use evidence::display::format_duration;

@@ -1,8 +1,7 @@
 //! The pieces of markup that the sections of the wall share.
 
-use crate::features::overview::present::draw_label;
-use crate::features::wall::fit::describe_omitted;
-use crate::format::{age, hour_and_minute};
+use crate::format::{age, describe_omitted, hour_and_minute};
+use crate::markup::overview::present::draw_label;
 use crate::ui::icon::Icon;
 use crate::ui::status::Tone;
 use evidence::time::Micros;

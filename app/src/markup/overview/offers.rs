@@ -2,8 +2,8 @@
 //! and the status that follows.
 
 use super::lanes::ShownLanes;
-use crate::api::alerts::Offer;
-use crate::features::changes::change_lines::name_event;
+use crate::markup::changes::change_lines::name_event;
+use crate::markup::fragments::Offer;
 use crate::ui::dialog::dialog_url;
 use api::alerts::{FirstLeads, KnownFix, Present};
 use api::changes::{Event, EventKind, Start, StartKind};

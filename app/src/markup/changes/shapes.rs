@@ -126,7 +126,7 @@ impl Plot {
     }
 }
 
-pub(super) fn keep_visible(axis: Axis, points: &[(Micros, f64)]) -> Vec<(Micros, f64)> {
+pub(crate) fn keep_visible(axis: Axis, points: &[(Micros, f64)]) -> Vec<(Micros, f64)> {
     points.iter().copied().filter(|(at, value)| value.is_finite() && axis.shows(*at)).collect()
 }
 

@@ -18,7 +18,7 @@ const STEADY_HEADROOM: f64 = 1.4;
 /// the same factor would stand out.
 const FALL_FACTOR: f64 = 3.0;
 
-pub(super) const GUESS_HINT: &str = "Not in the catalog: read from the metric’s name and labels";
+pub(crate) const GUESS_HINT: &str = "Not in the catalog: read from the metric’s name and labels";
 
 /// The address that opens the row of a service on `page`.
 pub(crate) fn link_row(page: &str, service: &str) -> String {
@@ -26,7 +26,7 @@ pub(crate) fn link_row(page: &str, service: &str) -> String {
 }
 
 /// The ID of a row's element. Any name gives a valid one, and different names give different ones.
-pub(super) fn name_row(service: &str) -> String {
+pub(crate) fn name_row(service: &str) -> String {
     let mut id = "service-".to_owned();
     for byte in service.bytes() {
         if byte.is_ascii_alphanumeric() || byte == b'-' {
@@ -39,7 +39,7 @@ pub(super) fn name_row(service: &str) -> String {
 }
 
 /// Makes the first occurrence of `emphasis` bold that is not inside a longer word or number.
-pub(super) fn emphasize(text: &str, emphasis: &str) -> String {
+pub(crate) fn emphasize(text: &str, emphasis: &str) -> String {
     for (start, _) in text.match_indices(emphasis).filter(|_| !emphasis.is_empty()) {
         let (before, rest) = text.split_at(start);
         let (_, after) = rest.split_at(emphasis.len());
@@ -104,7 +104,7 @@ pub(crate) fn draw_cell(axis: Axis, signal: &Signal) -> String {
 }
 
 /// A small chart, and the label and figures above it.
-pub(super) struct Cell {
+pub(crate) struct Cell {
     pub heading: String,
     pub chart: String,
 }
@@ -168,7 +168,7 @@ impl Cell {
     }
 }
 
-pub(super) fn draw_delta(before: &str, after: &str) -> String {
+pub(crate) fn draw_delta(before: &str, after: &str) -> String {
     format!("{} → <b>{}</b>", escape_html(before), escape_html(after))
 }
 

@@ -1,6 +1,6 @@
 //! Counts what there is to read in the alert's card and its leads.
 
-use crate::api::alerts::AlertScreen;
+use crate::markup::fragments::AlertScreen;
 
 /// Someone who has just been paged reads about this many in half a minute.
 pub(super) const MAX_WORDS: usize = 150;

@@ -92,7 +92,7 @@ fn draw_values(plot: Plot, chart: &AlertChart) -> String {
 
 /// For an incident without an alert. A lead's values come without their unit, so only its figure is
 /// labelled.
-pub(super) fn draw_lead_chart(
+pub(crate) fn draw_lead_chart(
     axis: Axis,
     shift: &MetricShift,
     events: &[Event],

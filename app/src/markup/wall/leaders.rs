@@ -3,7 +3,7 @@
 use super::axis::{TimeAxis, measure_text};
 use super::curve::{Plot, Run};
 use super::parts::{draw_meta, draw_warning, format_time};
-use crate::features::overview::present::draw_label;
+use crate::markup::overview::present::draw_label;
 use crate::ui::icon::Icon;
 use crate::ui::status::Tone;
 use api::leaders::{Balance, BrokerLeaders, BrokerState, Leaders, Span};

@@ -11,8 +11,8 @@ mod parts;
 mod rail;
 mod summary;
 
-use crate::features::overview::first_screen::Scene;
-use crate::features::overview::lanes::ShownLanes;
+use crate::markup::overview::first_screen::Scene;
+use crate::markup::overview::lanes::ShownLanes;
 use api::alerts::Present;
 use api::charts::ChartCards;
 use api::leaders::Leaders;

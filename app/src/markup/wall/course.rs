@@ -9,7 +9,7 @@ use super::axis::TimeAxis;
 use super::leaders::{draw_leaders, find_extent};
 use super::metric::{MAX_TITLE_CHARS, Metric};
 use super::parts::{draw_counter, draw_meta, draw_warning, format_time, shorten};
-use crate::features::overview::lanes::{ShownLanes, list_episodes};
+use crate::markup::overview::lanes::{ShownLanes, list_episodes};
 use api::alerts::Present;
 use api::charts::ChartCard;
 use evidence::time::{Micros, Window};

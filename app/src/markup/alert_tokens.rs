@@ -1,6 +1,6 @@
 //! Writes Alertmanager's configuration for a new alert token, and describes the existing tokens.
 
-use crate::api::alert_tokens::ListedAlertToken;
+use crate::markup::fragments::ListedAlertToken;
 use api::records::{AlertTokenInfo, IssuedAlertToken};
 use evidence::time::Micros;
 use ledger::text::escape_html;

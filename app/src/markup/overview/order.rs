@@ -1,8 +1,8 @@
 //! Draws the order of events that the first look recorded, as markup in which all text is escaped.
 
 use super::present::draw_fold;
-use crate::features::changes::answers::{draw_answer, draw_passing_on, name_question};
-use crate::features::changes::axis::Axis;
+use crate::markup::changes::answers::{draw_answer, draw_passing_on, name_question};
+use crate::markup::changes::axis::Axis;
 use api::alerts::FirstLeads;
 use api::changes::{Answer, OrderOfEvents, Question, ScanKind, ServiceState, ServicesView, Target};
 use evidence::display::format_count;

@@ -2,7 +2,7 @@
 
 use super::axis::{TimeAxis, measure_text};
 use super::parts::{Priority, draw_counter, draw_icon, draw_meta, draw_row, format_time};
-use crate::features::overview::lanes::{
+use crate::markup::overview::lanes::{
     Group, LaneStatus, MAX_LANES, ShownLanes, count_groups, draw_track, find_clearing,
 };
 use evidence::display::format_count;

@@ -1,7 +1,7 @@
 //! Draws the list of past alerts on the server, which keeps its code out of the browser's download.
 
-use crate::api::alerts::AlertList;
 use crate::format::{hour_and_minute, span};
+use crate::markup::fragments::AlertList;
 use api::alerts::{AlertEpisode, AlertPattern, AlertRow, AlertSource, PastAlerts};
 use evidence::display::format_count;
 use evidence::time::Micros;

@@ -1,8 +1,8 @@
 //! What the first look found, which fills the rail until somebody writes.
 
 use super::parts::{List, Priority, draw_meta, draw_row, draw_warning, format_time};
-use crate::features::changes::facts::draw_sentence;
-use crate::features::overview::first_screen::Scene;
+use crate::markup::changes::facts::draw_sentence;
+use crate::markup::overview::first_screen::Scene;
 use api::alerts::FirstLeads;
 use api::changes::{OrderOfEvents, Question, Sentence, ServiceState};
 use evidence::time::Micros;

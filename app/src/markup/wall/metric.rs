@@ -3,7 +3,7 @@
 use super::axis::TimeAxis;
 use super::curve::{Plot, Point, Run};
 use super::parts::{draw_counter, draw_meta, draw_warning, shorten};
-use crate::features::overview::first_screen::Scene;
+use crate::markup::overview::first_screen::Scene;
 use api::alerts::{AlertChart, Present};
 use evidence::display::format_value;
 use evidence::time::Window;

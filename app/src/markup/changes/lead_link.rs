@@ -1,6 +1,6 @@
 //! The address that opens a lead's result, and the query that a click on it runs.
 
-use crate::features::query::fields::Fields;
+use crate::ui::query_fields::Fields;
 use api::changes::{Event, ScanKind, Sentence, Service, Target};
 use ledger::id::Slug;
 use ledger::text::escape_html;
@@ -57,7 +57,7 @@ impl LeadLink {
 }
 
 /// The deploy that a sentence is about, if its commits can be listed.
-pub(super) fn find_deploy<'a>(service: &'a Service, sentence: &Sentence) -> Option<&'a Event> {
+pub(crate) fn find_deploy<'a>(service: &'a Service, sentence: &Sentence) -> Option<&'a Event> {
     service.events.iter().find(|event| {
         sentence.key.is_empty()
             && event.cite() == sentence.citation

@@ -4,9 +4,9 @@
 
 use super::lanes::{ShownLanes, draw_track};
 use super::present::draw_fold;
-use crate::api::alerts::AlertScreen;
-use crate::features::changes::alert_chart::draw_drift_chart;
-use crate::features::changes::axis::Axis;
+use crate::markup::changes::alert_chart::draw_drift_chart;
+use crate::markup::changes::axis::Axis;
+use crate::markup::fragments::AlertScreen;
 use api::alerts::AlertChart;
 use api::changes::Windows;
 use evidence::time::Window;

@@ -17,7 +17,7 @@ const FIXED_CHARS: usize = 14;
 
 /// Both lists are in the order of time.
 #[derive(Clone, Default, PartialEq)]
-pub(super) struct ChangeLines {
+pub(crate) struct ChangeLines {
     pub shown: Vec<Event>,
     /// The collapsed events: changes outside the axis, alerts, and the least relevant changes if
     /// there are too many.
@@ -70,13 +70,13 @@ fn is_often_an_effect(kind: EventKind) -> bool {
 }
 
 /// The attributes of the list item that puts a change at its time.
-pub(super) struct Placement {
+pub(crate) struct Placement {
     pub class: &'static str,
     pub style: String,
 }
 
 /// The text goes left of the icon if it does not fit on the right, and has more room there.
-pub(super) fn place_change(axis: Axis, event: &Event) -> Placement {
+pub(crate) fn place_change(axis: Axis, event: &Event) -> Placement {
     let x = axis.locate(event.at);
     let width = 100.0 * (event.title.chars().count() + FIXED_CHARS) as f64 / CHARS_PER_AXIS;
     Placement {
@@ -86,7 +86,7 @@ pub(super) fn place_change(axis: Axis, event: &Event) -> Placement {
 }
 
 /// Draws a change's icon, title and time.
-pub(super) fn draw_change(axis: Axis, event: &Event) -> String {
+pub(crate) fn draw_change(axis: Axis, event: &Event) -> String {
     format!(
         "<span class=\"change-icon\"><span class=\"{}\"></span></span>\
          <span class=\"what\" title=\"{}\">{}</span> {}",

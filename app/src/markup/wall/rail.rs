@@ -5,10 +5,9 @@ use super::leads::draw_leads;
 use super::parts::{
     List, Priority, draw_icon, draw_prose, draw_row, draw_time, draw_warning, shorten,
 };
-use crate::features::hypotheses::summary;
-use crate::features::overview::lanes::ShownLanes;
-use crate::features::overview::present::draw_label;
-use crate::features::timeline::category;
+use crate::markup::overview::lanes::ShownLanes;
+use crate::markup::overview::present::draw_label;
+use crate::ui::appearance;
 use crate::ui::icon::Icon;
 use crate::ui::status::Tone;
 use ledger::event::EntryType;
@@ -58,7 +57,7 @@ fn draw_hypotheses(state: &State, cautions: &Cautions, conflicts: &[String]) -> 
             HypothesisStatus::Untested | HypothesisStatus::Hunch => Priority::UntestedHypothesis,
             _ => Priority::Normal,
         };
-        let (tone, symbol) = summary::appearance(status);
+        let (tone, symbol) = appearance::of_hypothesis(status);
         let mut content = String::new();
         if status != HypothesisStatus::Retracted {
             content = draw_label("status", tone, symbol, hypothesis.label(state));
@@ -144,7 +143,7 @@ fn draw_timeline(screen: &Screen<'_>, lanes: &ShownLanes) -> String {
         };
         let (tone, symbol) = match entry.id {
             Some(AnyId::ActionId(_)) => (Tone::Unknown, Icon::Bolt),
-            _ => category::appearance(entry.category),
+            _ => appearance::of_category(entry.category),
         };
         let title = entry.id.and_then(|id| state.timeline_title(id));
         let text = draw_prose(title.as_deref().unwrap_or(&entry.text.0), MAX_LINE_CHARS);

@@ -1,6 +1,6 @@
 //! Draws the overview's card "Partitions led".
 
-use crate::api::kafka_readings::LeadersCard;
+use crate::markup::fragments::LeadersCard;
 use api::backend::Session;
 use api::leaders::{Balance, BrokerLeaders, BrokerState, Leaders};
 use api::services::Services;

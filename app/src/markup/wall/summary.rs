@@ -5,10 +5,10 @@ use super::parts::{
     Priority, draw_age, draw_counter, draw_icon, draw_prose, draw_row, draw_time, draw_warning,
     shorten,
 };
-use crate::features::actions::summary::appearance;
-use crate::features::overview::lanes::ShownLanes;
-use crate::features::overview::present::{Verdict, draw_label, find_last_action, find_verdict};
 use crate::format::capitalize;
+use crate::markup::overview::lanes::ShownLanes;
+use crate::markup::overview::present::{Verdict, draw_label, find_last_action, find_verdict};
+use crate::ui::appearance;
 use crate::ui::icon::Icon;
 use evidence::time::Micros;
 use ledger::state::{Action, State};
@@ -88,8 +88,11 @@ pub(super) fn draw_last_action(
 /// The verdict as the list of actions gives it.
 fn recall_verdict(state: &State, action: &Action) -> Verdict {
     let (status, _) = action_status(state, action);
-    let (tone, symbol) =
-        appearance(if is_better_but_failing(state, action) { ActionStatus::Mixed } else { status });
+    let (tone, symbol) = appearance::of_action(if is_better_but_failing(state, action) {
+        ActionStatus::Mixed
+    } else {
+        status
+    });
     Verdict {
         label: draw_label("status", tone, symbol, &name_outcome(state, action)),
         values: describe_measurement(state, action).unwrap_or_default().replace('`', ""),

@@ -1,0 +1,123 @@
+//! The drawn parts of pages, as the server sends them to the browser.
+
+use evidence::time::Micros;
+use ledger::id::EvidenceId;
+use serde::{Deserialize, Serialize};
+
+/// A page that has had no new reading for this long has lost its server.
+pub(crate) const CURRENT_SECS: i64 = 60;
+
+/// What the overview shows of the incident's alert. The server draws its parts, which keeps their
+/// code out of the overview's download. Each is markup in which all user text is escaped, or empty.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AlertScreen {
+    /// Whether the alert and its leads fill the page. Otherwise the alert takes one line.
+    pub(crate) is_first_screen: bool,
+    pub(crate) is_running: bool,
+    pub(crate) has_onset: bool,
+    /// The chart that `plot` draws.
+    pub(crate) chart: Option<EvidenceId>,
+    /// The alert's name, its runbook, its figure and the onset.
+    pub(crate) caption: String,
+    /// The chart and the changes beneath it.
+    pub(crate) plot: String,
+    /// The order of events, or else the headline and the ranked leads, and what was left out.
+    pub(crate) leads: String,
+    /// The style that aligns the charts in `leads` with `plot`.
+    #[serde(default)]
+    pub(crate) leads_style: String,
+    /// Plain text.
+    pub(crate) others: String,
+    pub(crate) map: String,
+    /// What the chart measures, as plain text.
+    #[serde(default)]
+    pub(crate) title: String,
+    /// The state of the alert, and its value now.
+    #[serde(default)]
+    pub(crate) now: String,
+    /// The lanes of the alert rules.
+    #[serde(default)]
+    pub(crate) other_alerts: String,
+    /// The heading for a fault that has recurred or drifted.
+    #[serde(default)]
+    pub(crate) history: String,
+    /// What follows that heading. On the overview, it takes the place of `other_alerts`.
+    #[serde(default)]
+    pub(crate) history_plot: String,
+    /// Set while the source is read. After this time, `now` no longer describes the present.
+    #[serde(default)]
+    pub(crate) current_until: Option<Micros>,
+    #[serde(default)]
+    pub(crate) offers: Vec<Offer>,
+    /// The label of the button that starts a first look. Empty if none can be started.
+    #[serde(default)]
+    pub(crate) scan: String,
+    /// The label of the button that scans the first episode or the start of a climb. May be empty.
+    #[serde(default)]
+    pub(crate) origin_scan: String,
+}
+
+/// Something that Inquest has noticed, and that is recorded only if a person chooses.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Offer {
+    pub label: String,
+    /// The address of its dialog. Empty if it adds a timeline entry at once.
+    pub dialog: String,
+    /// The form fields of the timeline entry that is added if there is no dialog.
+    pub fields: Vec<(String, String)>,
+    pub needs_coordinator: bool,
+}
+
+/// The alerts of the last two weeks, drawn by the server. The markup has all user text escaped.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AlertList {
+    /// Whether more is to come.
+    pub(crate) is_reading: bool,
+    /// Plain text.
+    pub(crate) status: String,
+    pub(crate) progress: String,
+    /// What failed, or is left out.
+    pub(crate) notes: String,
+    pub(crate) rows: String,
+}
+
+/// What the overview shows of other incidents. The server draws it, which keeps that code out of the
+/// overview's download. The texts are markup in which all user text is escaped, or empty.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RelatedScreen {
+    /// Where this incident went, if it was merged.
+    pub(crate) notice: String,
+    pub(crate) list: String,
+    /// The previous incident of the alert. It depends on the viewer, so it is no part of the alert's
+    /// shared drawing.
+    #[serde(default)]
+    pub(crate) previous: String,
+    /// Whether the list may change without an event in this incident.
+    pub(crate) may_change: bool,
+}
+
+/// The overview's card "Partitions led".
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct LeadersCard {
+    /// Markup in which all user text is escaped. Empty if there is no card.
+    pub(crate) html: String,
+    /// The time of the counts, while they are live.
+    pub(crate) live_at: Option<Micros>,
+    pub(crate) is_followed: bool,
+    /// Whether it takes the place of a card of stored leadership, which nobody has pinned.
+    pub(crate) replaces_stored: bool,
+}
+
+/// A token in a list. The server formats its texts, which keeps that code out of the browser's
+/// download.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListedAlertToken {
+    pub(crate) id: String,
+    pub(crate) name: String,
+    /// How long it lasts, and whether it starts a first look.
+    pub(crate) terms: String,
+    /// What became of the last notification.
+    pub(crate) last_use: String,
+    /// Whether the last notification was accepted.
+    pub(crate) is_delivering: bool,
+}

@@ -1,0 +1,12 @@
+//! The parts of the overview that the server draws. Start at `first_screen`.
+
+pub(crate) mod first_screen;
+pub(crate) mod history;
+pub(crate) mod lanes;
+pub(crate) mod leader_bars;
+mod offers;
+mod order;
+pub(crate) mod present;
+pub(crate) mod related_list;
+mod same_metric;
+mod word_count;

@@ -1,0 +1,36 @@
+//! The addresses of the page of an analysis, and of the dialog that records its finding.
+
+use ledger::id::EvidenceId;
+#[cfg(feature = "ssr")]
+use {
+    super::dialog::dialog_url,
+    api::kafka_readings::{ShownReading, StoredReading},
+};
+
+/// Marks the parameters of the finding's dialog that are those of the analysis.
+pub(crate) const SETTING_PREFIX: &str = "setting.";
+
+pub(crate) fn name_page(analysis: &str) -> String {
+    analysis.replace('_', "-")
+}
+
+pub(crate) fn join_ids(ids: &[EvidenceId]) -> String {
+    ids.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ")
+}
+
+/// The page of the new evidence, within the incident, with the dialog of its finding open.
+#[cfg(feature = "ssr")]
+pub(crate) fn link_stored_reading(shown: &ShownReading, stored: &StoredReading) -> String {
+    let main = stored.main.to_string();
+    let path = format!("{}?of={main}", name_page(&shown.analysis));
+    let Some(text) = &stored.draft else { return path };
+    let (cites, setting) = (join_ids(&stored.cites), format!("{SETTING_PREFIX}of"));
+    let params = [
+        ("stream", shown.stream.0.as_str()),
+        ("text", text),
+        ("evidence", &cites),
+        ("analysis", &shown.analysis),
+        (&setting, &main),
+    ];
+    path + &dialog_url("kafka-finding", &params).replacen('?', "&", 1)
+}
