@@ -2,10 +2,9 @@
 
 use crate::registry::{Body, refuse};
 use api::error::ApiError;
-use evidence::display::query_title;
 use evidence::dsl::bucket_secs;
 use evidence::kafka::{has_context, reduce_to_measurement};
-use evidence::query::{Ask, Query, QueryKind};
+use evidence::query::{Ask, Query, QueryKind, query_title};
 use evidence::reading::{Data, Outcome, Reading, Series};
 use evidence::time::{Micros, Window};
 use evidence::{capture_time, reduce};

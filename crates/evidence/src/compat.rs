@@ -6,6 +6,10 @@ pub(crate) mod telemetry;
 use crate::reading::{Data, Headline, Outcome, Reading};
 use crate::time::{LocalError, Micros, Zone};
 
+pub(crate) mod display {
+    pub use crate::query::{query_title, title_line};
+}
+
 #[cfg(feature = "readers")]
 pub(crate) mod entries {
     pub use crate::entries::EntriesError as Unread;

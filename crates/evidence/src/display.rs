@@ -1,4 +1,4 @@
-//! Formats numbers, counts, sizes, durations, axes and titles for people. Tables and downloads keep
+//! Formats numbers, counts, sizes, durations and axes for people. Tables and downloads keep
 //! the exact numbers.
 
 mod duration;
@@ -6,7 +6,7 @@ mod number;
 mod share;
 mod text;
 mod ticks;
-mod title;
+pub(crate) mod title;
 mod value;
 
 pub use duration::{format_duration, format_duration_with, format_latency};
@@ -16,5 +16,7 @@ pub(crate) use share::format_percent_with_digits;
 pub use share::{format_percent, format_relative_change, format_share};
 pub use text::shorten;
 pub use ticks::{Tick, list_ticks};
-pub use title::{query_title, title_line, title_line_with};
 pub use value::{format_size, format_tick, format_value};
+
+#[doc(hidden)]
+pub use crate::compat::display::*;

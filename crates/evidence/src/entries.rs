@@ -19,6 +19,7 @@ mod timestamp;
 
 #[doc(hidden)]
 pub use crate::compat::entries::*;
+pub(crate) use document::message_of;
 pub use document::{compose_message, find_message, is_json_object, list_request_fields};
 pub use flatten::list_fields;
 pub use links::slack_channel;
@@ -30,7 +31,6 @@ pub use timestamp::Timestamp;
 
 use crate::number::Number;
 use crate::reading::{Cell, Line, Series, Table};
-use crate::search::message_of;
 use crate::telemetry::fields::ORIGINS;
 use crate::time::Micros;
 use overview::Collector;

@@ -53,6 +53,8 @@ mod topics;
 #[doc(hidden)]
 pub use crate::compat::kafka::*;
 #[cfg(feature = "readers")]
+pub use crate::promql::context::has_context;
+#[cfg(feature = "readers")]
 pub use brokers::{KnownBrokers, called};
 #[cfg(feature = "readers")]
 pub use conditions::{Condition, Conditions};
@@ -92,8 +94,6 @@ pub use replicas::{Missing, largest};
 pub use request_log::{
     LoggedRequest, REQUEST_MARKER, StageTimes, describe_requests, logged_requests, stages_table,
 };
-#[cfg(feature = "readers")]
-pub use roles::has_context;
 #[cfg(feature = "readers")]
 pub use rpk::rpk_leadership;
 #[cfg(feature = "readers")]

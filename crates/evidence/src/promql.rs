@@ -1,5 +1,6 @@
 //! Checks and inspects PromQL, and builds the HTTP request for it.
 
+pub(crate) mod context;
 mod counters;
 mod literals;
 mod lookback;

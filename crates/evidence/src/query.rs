@@ -7,6 +7,7 @@
 mod kind;
 mod statement;
 
+pub use crate::display::title::{query_title, title_line, title_line_with};
 pub use kind::{DslOrigin, DslQuery, QueryKind, StatementRef};
 pub use statement::{SCAN, SettingError, Statement};
 

@@ -23,7 +23,7 @@ use crate::body::{self, Api};
 use crate::json::{self, Json};
 use crate::reading::{Data, Headline, Outcome, Reading, Table, Total};
 use completeness::Completeness;
-pub(crate) use hits::{message_of, read_hits};
+pub(crate) use hits::read_hits;
 pub(crate) use table::TableBuilder;
 
 #[doc(hidden)]

@@ -6,7 +6,7 @@
 use crate::api::actions::forms::{ALERT_CHART, TYPED_QUERY};
 use crate::ui::dialog::DialogRequest;
 use crate::ui::field::{SelectField, TextField, hidden, options};
-use evidence::display::query_title;
+use evidence::query::query_title;
 use evidence::reading::Outcome;
 use ledger::event::{Direction, Effect};
 use ledger::id::{EvidenceId, StreamKey};

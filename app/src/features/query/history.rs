@@ -9,7 +9,7 @@ use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, badge, empty_state};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;
-use evidence::display::query_title;
+use evidence::query::query_title;
 use ledger::id::EvidenceId;
 use ledger::view::chip::Chips;
 use ledger::view::paging::Paging;

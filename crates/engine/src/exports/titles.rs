@@ -5,9 +5,8 @@ use super::charts::title_of;
 use super::proofs::ProofOptions;
 use crate::Engine;
 use analysis::changes::find_catalog_title;
-use evidence::display::query_title;
 use evidence::promql::metric_names;
-use evidence::query::QueryKind;
+use evidence::query::{QueryKind, query_title};
 use evidence::secrets::mask;
 use evidence::zero_fill::strip_zero_fill;
 use ledger::evidence_title::{

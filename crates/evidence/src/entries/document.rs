@@ -99,3 +99,13 @@ fn list_members(object: &str) -> Option<Vec<(String, String)>> {
     });
     is_valid.then_some(fields)
 }
+
+/// Removes and returns the message field, or else composes a message.
+pub(crate) fn message_of(fields: &mut Vec<(String, String)>) -> String {
+    // Outside logs, these are the kind of an event and any short name.
+    let is_vague = |(name, _): &(String, String)| matches!(name.as_str(), "event" | "m");
+    match find_message(fields, &Roles::default()) {
+        Some(position) if !fields.get(position).is_some_and(is_vague) => fields.remove(position).1,
+        _ => compose_message(fields),
+    }
+}

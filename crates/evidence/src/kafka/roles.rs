@@ -2,9 +2,8 @@
 //! judge it.
 
 use super::queries::add_label;
+use crate::promql::context::LABEL;
 use crate::reading::Series;
-
-const LABEL: &str = "inquest_role";
 
 /// What a context series holds. The label values are stored in evidence and must not change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -79,10 +78,4 @@ impl Role {
 
 pub(super) fn is_context(series: &Series) -> bool {
     series.label(LABEL).is_some()
-}
-
-/// Whether a query fetches context series beside its measurement, as those of the Leadership page
-/// do.
-pub fn has_context(query: &str) -> bool {
-    query.contains(LABEL)
 }

@@ -1,7 +1,7 @@
 //! Infers the unit of a query's values, and whether an empty result is expected.
 
+use super::context::has_context;
 use super::{SyntaxError, name_of, parse, selectors};
-use crate::kafka::has_context;
 use crate::reading::Series;
 use crate::telemetry::unit_of_name;
 use crate::zero_fill::strip_zero_fill;

@@ -11,10 +11,9 @@
 use super::Reader;
 use super::document::parse_json;
 use super::rows::{Lines, list_fields};
-use crate::entries::is_json_object;
+use crate::entries::{is_json_object, message_of};
 use crate::json::Json;
 use crate::reading::Reading;
-use crate::search::message_of;
 use crate::telemetry::{FieldRole, Roles};
 use std::collections::HashMap;
 

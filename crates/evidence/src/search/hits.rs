@@ -3,7 +3,7 @@
 use super::timestamp;
 use crate::display::format_count;
 use crate::entries::flatten::flatten;
-use crate::entries::{compose_message, find_message};
+use crate::entries::{compose_message, find_message, message_of};
 use crate::json::{self, Json};
 use crate::reading::{Line, Remark, Total};
 use crate::telemetry::{Roles, TIME_FIELDS};
@@ -98,16 +98,6 @@ fn read_hit(index: u32, hit: &Json, time_field: &str) -> Line {
         message: String::new(),
         fields,
         origin: (text("_index"), text("_id")),
-    }
-}
-
-/// Removes and returns the message field, or else composes a message.
-pub(crate) fn message_of(fields: &mut Vec<(String, String)>) -> String {
-    // Outside logs, these are the kind of an event and any short name.
-    let is_vague = |(name, _): &(String, String)| matches!(name.as_str(), "event" | "m");
-    match find_message(fields, &Roles::default()) {
-        Some(position) if !fields.get(position).is_some_and(is_vague) => fields.remove(position).1,
-        _ => compose_message(fields),
     }
 }
 

@@ -4,7 +4,7 @@ use super::Stamp;
 use crate::event::{Cite, PredictedQuery, Score};
 use crate::id::{AnyId, ContradictionId, EvidenceId, HypothesisId, PredictionId, StreamKey};
 use crate::text::escape_markdown;
-use evidence::display::query_title;
+use evidence::query::query_title;
 use serde::{Deserialize, Serialize};
 
 const MAX_TERSE_WORDS: usize = 4;

@@ -6,7 +6,7 @@ use crate::operations::actions::ActionEffect;
 use crate::operations::numbers::Measurement;
 use crate::operations::results::{Evidence, Outcome, TimeRange};
 use crate::operations::steps::{WrittenStep, describe_steps};
-use evidence::display::query_title;
+use evidence::query::query_title;
 use ledger::event::{Attribute, Cite, QuestionEnd, Score};
 use ledger::id::AnyId;
 use ledger::rules;

@@ -2,9 +2,8 @@
 //! exporters give, and the annotations have the forms of common collections of rules.
 
 use super::{NOW, sources};
-use evidence::display::{query_title, title_line};
 use evidence::paste::{Context, FiringAlert, read_alert, remove_raw_values, title_alerts};
-use evidence::query::Ask;
+use evidence::query::{Ask, query_title, title_line};
 use evidence::telemetry::POD_SUFFIX;
 use evidence::time::Micros;
 use serde_json::{Value, json};
