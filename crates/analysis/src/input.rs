@@ -10,13 +10,13 @@ pub use framing::find_json;
 pub(crate) use framing::{Prefix, is_docker_log, strip_framing, strip_runtime_prefix};
 
 use crate::Options;
-use crate::record::Layout;
 use crate::time::TimeReader;
 use evidence::entries::{LogRecord, Timestamp};
 use evidence::skipped::Skipped;
 use evidence::time::Micros;
 use framing::{is_framing, unwrap_docker};
 use serde::Serialize;
+use std::any::Any;
 use std::borrow::Cow;
 use std::cell::OnceCell;
 use std::io::{self, Read};
@@ -197,8 +197,9 @@ pub(crate) struct Input<'a> {
     is_mid_line: bool,
     lines: u32,
     pub prefix: Prefix,
-    /// What [`Layout::decide`] has found, so that a second reader needs no survey.
-    pub layout: Option<Layout>,
+    /// The log parser keeps its [`Layout`](crate::record::Layout) here, so that a second reader
+    /// needs no survey. Decoding does not depend on it.
+    pub layout: Option<Box<dyn Any>>,
     pause_marker: Option<&'static str>,
     observer: Option<&'a mut dyn FnMut(&Line<'_>)>,
     pub options: &'a Options,

@@ -73,7 +73,7 @@ impl FileLayout {
         if input.is_at_start() {
             input.prefix = self.prefix;
             input.times.parser = self.parser;
-            input.layout = Some(self.layout.clone());
+            self.layout.keep_in(&mut input);
         }
         Ok(input)
     }

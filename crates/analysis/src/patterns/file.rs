@@ -17,17 +17,27 @@ pub fn analyze_with_patterns(
     options: &Options,
     miner: Miner,
 ) -> io::Result<(Analysis, Patterns)> {
+    mine_while_reading(source, options, miner, |input| crate::readers::analyze_input(reader, input))
+}
+
+/// Opens a file for `read`, and gives `miner` the entries in the lines that it reads.
+pub(crate) fn mine_while_reading<T>(
+    source: &mut dyn Read,
+    options: &Options,
+    miner: Miner,
+    read: impl FnOnce(Input<'_>) -> io::Result<T>,
+) -> io::Result<(T, Patterns)> {
     let mut file = FileMiner::new(miner);
-    let analysis = visit_in_parallel(&mut |entry| _ = file.add(entry), |visit| {
+    let result = visit_in_parallel(&mut |entry| _ = file.add(entry), |visit| {
         let mut input = Input::open(source, options)?;
         let mut entries = start_reader(&mut input, visit)?;
-        // The analysis reports the skipped lines and the warnings.
+        // `read` reports the skipped lines and the warnings.
         let mut observer = |line: &Line<'_>| _ = entries.read_line(line);
-        let analysis = crate::readers::analyze_input(reader, input.with_observer(&mut observer))?;
+        let result = read(input.with_observer(&mut observer))?;
         entries.finish();
-        Ok(analysis)
+        Ok(result)
     })?;
-    Ok((analysis, file.miner.finish()))
+    Ok((result, file.miner.finish()))
 }
 
 /// Finds the pattern of each line of any text file.

@@ -60,11 +60,17 @@ impl Layout {
     /// Surveys the unread text, and sets `input` to read prefixes and dates accordingly. A later call
     /// returns the same layout.
     pub fn decide(input: &mut Input<'_>) -> io::Result<Self> {
-        let layout = match input.layout.take() {
-            Some(layout) => layout,
-            None => Self::survey(input)?,
-        };
-        Ok(input.layout.insert(layout).clone())
+        if let Some(layout) = input.layout.as_deref().and_then(|kept| kept.downcast_ref::<Self>()) {
+            return Ok(layout.clone());
+        }
+        let layout = Self::survey(input)?;
+        layout.keep_in(input);
+        Ok(layout)
+    }
+
+    /// Makes this the layout that [`decide`](Self::decide) returns for `input`.
+    pub fn keep_in(&self, input: &mut Input<'_>) {
+        input.layout = Some(Box::new(self.clone()));
     }
 
     fn survey(input: &mut Input<'_>) -> io::Result<Self> {
