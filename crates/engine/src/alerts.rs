@@ -24,7 +24,6 @@ pub(crate) use figure::FigureKey;
 pub(crate) use first_pass::FirstPasses;
 pub(crate) use leads::Leads;
 pub(crate) use scans::Target;
-pub(crate) use shared_drawing::SharedDrawing;
 
 use crate::backend::signed_in;
 use crate::refusal::refuse;

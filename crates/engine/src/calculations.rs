@@ -7,11 +7,11 @@ mod tally;
 
 pub(crate) use lane::Turn;
 
-use crate::analyses::StoredEvidence;
 use crate::backend::signed_in;
-use crate::exports::charts::title_of;
-use crate::parsing::{hold_memory, require_reads};
+use crate::parsing::{StoredEvidence, hold_memory, require_reads};
+use crate::queries::results::title_of;
 use crate::queries::runs::find_evidence;
+use crate::queries::views::to_answer;
 use crate::refusal::refuse;
 use crate::{Engine, failed};
 use analysis::calculation::{
@@ -34,7 +34,7 @@ use lane::Lane;
 use ledger::actor::Actor;
 use ledger::command::Command;
 use ledger::decide::decide;
-use ledger::event::{BodyRef, Event};
+use ledger::event::Event;
 use ledger::id::{CommandId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::may::{Act, may};
 use ledger::state::State;
@@ -302,20 +302,6 @@ impl Engine {
         let executed = self.execute_all(actor, &incident, command_id, &command, &add_answer).await;
         self.remove_if_unused(ledger, &raw, &executed).await;
         find_evidence(&executed?.made.ids)
-    }
-}
-
-/// The answer to a query that Inquest computed itself.
-pub(crate) fn to_answer(id: EvidenceId, reading: &Reading, raw: &BodyRef, ran: Window) -> Event {
-    Event::QueryAnswered {
-        evidence: id,
-        summary: Box::new(reading.summary()),
-        raw: Some(raw.clone()),
-        executed_at: ran.start,
-        took_us: ran.end.0 - ran.start.0,
-        status: None,
-        source_build: None,
-        replayed: None,
     }
 }
 

@@ -1,9 +1,8 @@
 //! Exports results as CSV, with every value exactly as the source wrote it.
 
-use crate::exports::charts::parse_evidence;
 use crate::files::StoredFile;
 use crate::files::preview::{exports_entries, find_table};
-use crate::queries::results::parse_response;
+use crate::parsing::{parse_evidence, parse_response};
 use crate::{Engine, failed};
 use analysis::readers::log::visit_entries;
 use analysis::{Options, Report};

@@ -2,6 +2,7 @@
 
 pub(crate) mod charts;
 pub(crate) mod downloads;
+mod leadership;
 mod post_mortem;
 pub(crate) mod proofs;
 pub(crate) mod render;
@@ -14,9 +15,8 @@ pub use post_mortem::{ExportRequest, ExportedFile};
 pub use render::{ExportContent, ExportFormat};
 
 use crate::Engine;
-use crate::analyses::StoredEvidence;
 use crate::numbers::MAX_EXPORT_WAIT;
-use crate::parsing::require_reads;
+use crate::parsing::{StoredEvidence, require_reads};
 use api::backend::Session;
 use api::charts::{ChartCards, ProofSize};
 use api::error::ApiError;

@@ -20,10 +20,14 @@ use analysis::{Analysis, Options};
 use api::error::ApiError;
 use evidence::entries::Entries;
 use evidence::time::{Micros, read_zone};
+use futures::stream::BoxStream;
 use ledger::event::{Attribute, Material};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::{Evidence, EvidenceKind, State};
+use std::io;
 use std::sync::Arc;
+
+pub(crate) type ByteStream = BoxStream<'static, io::Result<Vec<u8>>>;
 
 /// What a user has set for a file. Each part may be empty.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -51,7 +55,7 @@ pub(crate) struct StoredFile<'a> {
     title: &'a str,
     /// Empty for pasted text.
     name: &'a str,
-    body: LimitedBody<'a>,
+    pub body: LimitedBody<'a>,
 }
 
 impl<'a> StoredFile<'a> {

@@ -1,5 +1,7 @@
 //! Keeps incidents in memory, lists and searches them, and follows their changes.
 
+pub(crate) mod alert_drawing;
+pub(crate) mod alert_facts;
 pub(crate) mod changes;
 pub(crate) mod coordination;
 pub(crate) mod incident_cache;

@@ -6,7 +6,9 @@ mod large;
 mod outage;
 mod queue;
 pub(crate) mod replies;
+mod responses;
 mod search;
+mod stored;
 mod stream;
 
 pub(crate) use cache::ParseCache;
@@ -16,7 +18,10 @@ pub(crate) use outage::{
     check_reads, has_read_all, note_incomplete, read_failed, require_reads, track_reads,
 };
 pub(crate) use queue::FairQueue;
+pub(crate) use responses::{apply_roles, parse_hidden_hits, parse_measurement, parse_response};
 pub(crate) use search::SEARCHES;
+pub(crate) use stored::{StoredEvidence, parse_evidence};
+pub use stored::{is_redacted, raw_of};
 
 use crate::failed;
 use crate::refusal::refuse;

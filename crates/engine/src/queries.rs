@@ -18,5 +18,5 @@ mod scan;
 mod services;
 mod tool_form;
 pub(crate) mod traps;
-mod views;
+pub(crate) mod views;
 pub(crate) mod watch;

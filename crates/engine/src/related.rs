@@ -12,28 +12,23 @@ pub(crate) mod payload;
 mod previous;
 mod routing;
 
-pub use routing::{AlertRoute, Episode, SENDER_LABEL};
+pub use routing::{AlertRoute, Episode};
 
 use crate::backend::signed_in;
+use crate::incidents::alert_facts::SENDER_LABEL;
 use crate::incidents::listing::Summary;
-use crate::{Engine, failed, ids};
+use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use api::related::{Link, LinkKind, Nearby, Related, Relatives};
 use async_trait::async_trait;
 use evidence::telemetry::LabelRole;
 use evidence::time::Micros;
-use ledger::alert::KnownFirings;
 use ledger::event::IncidentState;
 use ledger::id::{LedgerId, MomentId, Slug};
-use ledger::solo::is_unattended;
-use ledger::state::State;
 use ledger::transfers::{Transfers, check_merge};
 use ledger::view::timeline;
-use payload::Identity;
-use previous::OpeningAlert;
-use serde::{Deserialize, Serialize};
-use std::collections::{BTreeSet, HashSet};
+use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -45,53 +40,6 @@ const MAX_NOTIFICATION_DELAY_SECS: i64 = 600;
 const MAX_NEARBY: usize = 5;
 /// How often to look for unfinished moves and for incidents to close.
 const TIDY_INTERVAL: Duration = Duration::from_secs(2);
-
-/// What the summary of an incident keeps about its alerts. A saved summary that lacks a field is
-/// computed again.
-#[derive(Default, Serialize, Deserialize)]
-pub(crate) struct AlertFacts {
-    /// When its first alert began to fire.
-    first_fired: Option<Micros>,
-    opening: Option<OpeningAlert>,
-    groups: Vec<String>,
-    incomplete_groups: BTreeSet<String>,
-    firings: KnownFirings,
-    transfers: Transfers,
-    /// When its last alert resolved, if none is firing and nobody has taken charge.
-    unattended_since: Option<Micros>,
-    is_closed_by_inquest: bool,
-    /// When the newest of its firing alerts began, if it has had a first look.
-    firing_since: Option<Micros>,
-}
-
-impl AlertFacts {
-    pub(crate) fn of(state: &State) -> Self {
-        let closed = state.incident.as_ref().and_then(|incident| incident.closed.as_ref());
-        Self {
-            first_fired: state.find_first_firing(),
-            opening: OpeningAlert::of(state),
-            groups: state.list_alert_groups(),
-            incomplete_groups: state.list_incomplete_groups(),
-            firings: KnownFirings::of(state),
-            transfers: state.transfers(),
-            unattended_since: is_unattended(state).then(|| state.find_all_resolved()).flatten(),
-            firing_since: state.first_pass().and_then(|_| {
-                let firing =
-                    state.list_reported_alerts().into_iter().filter(|alert| alert.is_firing);
-                firing.map(|alert| alert.since).max()
-            }),
-            is_closed_by_inquest: closed.is_some_and(|(stamp, _)| stamp.by.0 == ids::SYSTEM),
-        }
-    }
-
-    fn has_group(&self, group: &str) -> bool {
-        self.groups.iter().any(|own| own == group)
-    }
-
-    fn has_firing(&self, alert: &Identity) -> bool {
-        self.firings.contains(&alert.fingerprint, alert.reported_start())
-    }
-}
 
 impl Summary {
     /// Whether the incident goes on, has had a first look, and has a firing alert newer than `oldest`.

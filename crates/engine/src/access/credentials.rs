@@ -1,9 +1,10 @@
 //! Creates, lists and revokes agent credentials.
 
-use super::roster::display_name;
+use crate::access::command_line_session;
 use crate::audit::{AuditAction, Entry};
+use crate::backend::display_name;
 use crate::refusal::{forbid, refuse};
-use crate::{Engine, command_line_session, failed};
+use crate::{Engine, failed};
 use api::backend::Session;
 use api::credentials::{CredentialInfo, Credentials, IssuedCredential, MemberAgent, NewCredential};
 use api::error::ApiError;

@@ -1,9 +1,8 @@
 //! Join links: creating, listing, revoking and following them.
 
-use crate::access::roster::display_name;
 use crate::audit::{AuditAction, Entry};
 use crate::auth::AuthError;
-use crate::backend::signed_in;
+use crate::backend::{display_name, signed_in};
 use crate::refusal::refuse;
 use crate::{Engine, failed};
 use api::backend::Session;

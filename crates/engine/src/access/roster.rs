@@ -1,6 +1,6 @@
 //! Lists and changes an incident's members, together with their credentials.
 
-use crate::backend::signed_in;
+use crate::backend::{display_name, signed_in};
 use crate::refusal::refuse;
 use crate::{Engine, failed, ids};
 use api::administration::Administration;
@@ -148,11 +148,6 @@ impl Engine {
         }
         Ok(())
     }
-}
-
-/// Falls back on the ID of an actor who has no name on this server.
-pub(crate) fn display_name(names: &Names, actor: &ActorId) -> String {
-    names.0.get(actor).map_or(&actor.0, |name| &name.name).clone()
 }
 
 fn list_members(state: &State, names: &Names, tokens: &[TokenInfo]) -> Vec<RosterMember> {

@@ -1,9 +1,8 @@
 //! Decides who may reach a source: the owner of its stream, or whoever a query would make the
 //! owner, and only from the permitted groups at the identity provider.
 
-use super::roster::display_name;
 use crate::auth::shares_group;
-use crate::backend::signed_in;
+use crate::backend::{display_name, signed_in};
 use crate::refusal::{forbid, refuse};
 use crate::{Engine, failed, ids};
 use api::backend::Session;

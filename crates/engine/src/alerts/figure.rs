@@ -9,8 +9,9 @@
 //! goes on until 14:04, and is cut at 14:03. With a median of 0.1 before the onset and a peak of 9
 //! after it, the figure is `9/s`, `up from 0.1/s`.
 
-use crate::analyses::StoredEvidence;
-use crate::{Engine, series_of};
+use crate::Engine;
+use crate::commands::effects::series_of;
+use crate::parsing::StoredEvidence;
 use analysis::changes::find_metric_title;
 use analysis::registry::EvidenceStore;
 use api::alerts::AlertChart;

@@ -6,7 +6,8 @@
 //! three failures in a row, the others send nothing, until a minute has passed.
 
 use super::first_pass::{FirstPass, Skip};
-use crate::{Engine, failed, is_queue_busy};
+use crate::queries::admission::is_queue_busy;
+use crate::{Engine, failed};
 use api::error::ApiError;
 use api::records::RunStarted;
 use evidence::reading::Reason;

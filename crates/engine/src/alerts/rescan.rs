@@ -3,7 +3,7 @@
 use super::first_pass::{FirstPass, name_lease};
 use crate::access::source_access::authorize_contributor;
 use crate::backend::signed_in;
-use crate::exports::charts::parse_evidence;
+use crate::parsing::parse_evidence;
 use crate::refusal::refuse;
 use crate::{Engine, failed, ids};
 use api::backend::Session;

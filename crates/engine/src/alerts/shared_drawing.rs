@@ -6,28 +6,11 @@
 
 use crate::Engine;
 use crate::backend::signed_in;
+use crate::incidents::alert_drawing::{Inputs, SharedDrawing};
 use api::alerts::{AlertDrawing, Alerts, DrawAlert};
 use api::backend::Session;
 use api::error::ApiError;
-use evidence::time::Micros;
-use ledger::episodes::Lanes;
 use ledger::id::Slug;
-
-#[derive(Clone)]
-pub(crate) struct SharedDrawing {
-    inputs: Inputs,
-    drawing: AlertDrawing,
-}
-
-#[derive(Clone, PartialEq)]
-struct Inputs {
-    slug: Slug,
-    seq: u64,
-    read_at: Micros,
-    /// It is set whenever a reading is withheld from the viewer, or is too old.
-    problem: Option<String>,
-    lanes: Lanes,
-}
 
 impl Engine {
     pub(super) async fn draw_alert_once(

@@ -1,12 +1,10 @@
 //! Gives analyses the evidence of an incident.
 
 use crate::Engine;
-use crate::exports::charts::parse_evidence;
 use crate::parsing::{
-    LargeShare, LimitedBody, ParseCache, compute, has_read_all, hold_memory, require_reads,
-    scan_body,
+    LargeShare, ParseCache, StoredEvidence, has_read_all, hold_memory, parse_evidence,
+    parse_response, require_reads,
 };
-use crate::queries::results::parse_response;
 use analysis::kafka::answers::PlaybookMatch;
 use analysis::registry::{
     Body, Builder, Context, Erased, EvidenceStore, FileTest, Parser, Scanner, Shared, SharedParser,
@@ -20,7 +18,6 @@ use ledger::id::{EvidenceId, LedgerId, StreamKey};
 use ledger::state::State;
 use sources::memory::MAX_ORDINARY_BODY_BYTES;
 use std::sync::Arc;
-use store::blobs::BlobStore;
 
 /// Fits the three samples of lines that one search for patterns reads again and again.
 const PARSED_BODIES_BYTES: u64 = 32 * 1024 * 1024;
@@ -32,36 +29,6 @@ pub(crate) fn create_parsed_bodies() -> ParsedBodies {
     ParsedBodies::with_weigher(PARSED_BODIES_BYTES, |(_, bytes)| {
         u32::try_from(*bytes).unwrap_or(u32::MAX)
     })
-}
-
-#[derive(Clone, Copy)]
-pub(crate) struct StoredEvidence<'a> {
-    pub bodies: &'a dyn BlobStore,
-    pub ledger: &'a LedgerId,
-    pub state: &'a State,
-}
-
-#[async_trait]
-impl EvidenceStore for StoredEvidence<'_> {
-    fn state(&self) -> &State {
-        self.state
-    }
-
-    async fn parse_erased(&self, id: EvidenceId, parse: Parser) -> Result<Erased, ApiError> {
-        parse_evidence(self.bodies, self.ledger, self.state, id, move |record, bytes| {
-            parse(Body::new(record, bytes, parse_response))
-        })
-        .await
-    }
-
-    async fn scan_erased(&self, id: EvidenceId, scan: Scanner) -> Result<Erased, ApiError> {
-        let body = LimitedBody::find(self.state, id).ok_or(ApiError::Missing)?;
-        scan_body(self.bodies, self.ledger, body, scan).await
-    }
-
-    async fn compute_erased(&self, work: Work) -> Result<Erased, ApiError> {
-        compute(self.ledger, work).await
-    }
 }
 
 pub(crate) struct IncidentContext<'a> {

@@ -1,15 +1,11 @@
 //! The typed operations of the Kafka analyses, which have their own endpoints and tools.
 
-use crate::analyses::StoredEvidence;
 use crate::backend::signed_in;
-use crate::csv::{format_table, write_rows};
-use crate::drawing::{Size, add_title_and_caption};
-use crate::exports::charts::{Caption, to_window};
-use crate::parsing::{hold_memory, require_reads};
+use crate::parsing::{StoredEvidence, hold_memory, require_reads};
 use crate::{Engine, ids};
 use analysis::kafka::{consumer_groups, leadership, request_path};
 use api::backend::Session;
-use api::charts::{LeadershipChartRequest, LeadershipDashboard};
+use api::charts::LeadershipDashboard;
 use api::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery};
 use api::error::ApiError;
 use api::kafka_readings::{FollowedPage, Moment, ShownReading, StoredReading};
@@ -20,13 +16,11 @@ use api::records::{
 };
 use api::services::Kafka;
 use async_trait::async_trait;
-use charts::Chart;
 use evidence::kafka::Episode;
 use evidence::time::Micros;
 use ledger::actor::Actor;
 use ledger::id::{CommandId, LedgerId, Slug, StreamKey};
 use ledger::state::State;
-use std::sync::Arc;
 
 #[async_trait]
 impl Kafka for Engine {
@@ -170,25 +164,6 @@ impl Kafka for Engine {
     }
 }
 
-/// The data behind the charts and tables of the Leadership page.
-pub struct View(Arc<leadership::View>);
-
-impl std::ops::Deref for View {
-    type Target = leadership::View;
-
-    fn deref(&self) -> &leadership::View {
-        &self.0
-    }
-}
-
-impl View {
-    /// A section's untruncated table as CSV.
-    pub fn table(&self, section: usize) -> Result<Vec<u8>, ApiError> {
-        let table = self.sections().get(section).and_then(|section| section.table.as_ref());
-        write_rows(format_table(table.ok_or(ApiError::Missing)?))
-    }
-}
-
 impl Engine {
     /// Queues the queries for a reading and returns the preferred one. Only the stream's owner may.
     pub async fn take_leadership(
@@ -226,84 +201,4 @@ impl Engine {
         let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state };
         require_reads(hold_memory(request_path::analyze(&stored, params))).await
     }
-
-    /// The Leadership page's data at `seq`, by default the latest. `Missing` if `seq` is in the
-    /// future.
-    pub async fn leadership_view(
-        &self,
-        ledger: &LedgerId,
-        latest: &Arc<State>,
-        seq: Option<u64>,
-        params: LeadershipParams,
-    ) -> Result<Arc<View>, ApiError> {
-        let context = self.open_context(ledger, latest);
-        let view = leadership::load_view(&context, seq.unwrap_or(latest.seq), params).await?;
-        Ok(Arc::new(View(view)))
-    }
-
-    /// The ECharts option of a chart of the Leadership page.
-    pub async fn leadership_option(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        request: &LeadershipChartRequest,
-    ) -> Result<String, ApiError> {
-        let view = self.load_requested_view(session, slug, request).await?;
-        Ok(select_chart(&view, request)?.to_json())
-    }
-
-    /// A chart of the Leadership page as SVG, with CSS variables for colours.
-    pub async fn leadership_svg(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        request: &LeadershipChartRequest,
-    ) -> Result<String, ApiError> {
-        let view = self.load_requested_view(session, slug, request).await?;
-        let caption = request.file.then(|| {
-            let (title, source) = view.caption(&request.part, &request.broker);
-            Caption { title, source: format!("{source} of {slug}, Inquest") }
-        });
-        let size = if request.part == "broker" { Size::SMALL } else { Size::WIDE };
-        if request.file {
-            self.audit_export(session, slug, "Leadership chart").await?;
-        }
-        if request.part == "history" && to_window(request.from, request.to).is_none() {
-            let lanes = view.draw_lanes()?;
-            return Ok(match caption {
-                Some(Caption { title, source }) => {
-                    add_title_and_caption(&lanes, &title, "", &source)
-                }
-                None => lanes,
-            });
-        }
-        self.render_with_caption(&select_chart(&view, request)?, size, caption).await
-    }
-
-    /// A complete table of the Leadership page.
-    pub async fn leadership_csv(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        request: &LeadershipChartRequest,
-    ) -> Result<Vec<u8>, ApiError> {
-        let file = self.load_requested_view(session, slug, request).await?.table(request.sheet)?;
-        self.audit_export(session, slug, "Leadership table").await?;
-        Ok(file)
-    }
-
-    async fn load_requested_view(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        request: &LeadershipChartRequest,
-    ) -> Result<Arc<View>, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        self.leadership_view(&ledger, &state, request.seq, request.params.clone()).await
-    }
-}
-
-fn select_chart(view: &View, request: &LeadershipChartRequest) -> Result<Chart, ApiError> {
-    let chart = view.build_chart(&request.part, &request.broker)?;
-    Ok(chart.with_time_range(to_window(request.from, request.to)))
 }

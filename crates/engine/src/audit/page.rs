@@ -1,8 +1,7 @@
 //! Reads the audit log, without the entries of incidents that the reader cannot see.
 
 use super::AuditAction;
-use crate::access::roster::display_name;
-use crate::backend::signed_in;
+use crate::backend::{display_name, signed_in};
 use crate::refusal::refuse;
 use crate::{Engine, failed, ids};
 use api::audit::{AuditEntry, AuditFilter, AuditPage};

@@ -2,13 +2,12 @@
 
 use super::lane::{Lane, Turn};
 use super::{FAILED, explain};
+use crate::Engine;
 use crate::files::StoredFile;
-use crate::parsing::parse_body;
 use crate::parsing::replies::Parsable;
-use crate::queries::results::{apply_roles, parse_measurement};
+use crate::parsing::{apply_roles, is_redacted, parse_body, parse_measurement, raw_of};
 use crate::queries::runs::RunRequest;
 use crate::refusal::refuse;
-use crate::{Engine, is_redacted, raw_of};
 use analysis::calculation::{CalculationError, InputTable, read_response};
 use api::error::ApiError;
 use evidence::calculation::MAX_PAGE_SIZE;

@@ -3,10 +3,8 @@
 use super::inputs::check_usable;
 use super::{Calculated, MAX_QUERY_WAIT, build_command, instant};
 use crate::backend::signed_in;
-use crate::exports::charts::parse_evidence;
-use crate::parsing::hold_memory;
+use crate::parsing::{hold_memory, parse_evidence, parse_measurement};
 use crate::queries::comparison::has_own_times;
-use crate::queries::results::parse_measurement;
 use crate::queries::runs::RunRequest;
 use crate::refusal::refuse;
 use crate::{Engine, failed};

@@ -8,10 +8,9 @@
 //! 10:02, and the result of `log 1.0...1.1` has that commit. The trigger is at 10:02.
 
 use crate::Engine;
-use crate::analyses::StoredEvidence;
-use crate::exports::charts::parse_evidence;
-use crate::parsing::{hold_memory, track_reads};
-use crate::queries::results::{parse_hidden_hits, parse_response};
+use crate::parsing::{
+    StoredEvidence, hold_memory, parse_evidence, parse_hidden_hits, parse_response, track_reads,
+};
 use analysis::changes::Report;
 use analysis::views::{self, ResultView, Rows, View};
 use api::batch::CitedEvidence;

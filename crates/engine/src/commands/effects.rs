@@ -1,9 +1,7 @@
 //! Measures the effect of an action by comparing a metric before and after it.
 
 use crate::backend::signed_in;
-use crate::exports::charts::parse_evidence;
-use crate::parsing::{compute, hold_memory};
-use crate::queries::results::parse_measurement;
+use crate::parsing::{compute, hold_memory, parse_evidence, parse_measurement};
 use crate::queries::runs::source_of;
 use crate::refusal::refuse;
 use crate::{Engine, failed};

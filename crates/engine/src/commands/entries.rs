@@ -6,10 +6,10 @@ mod service;
 pub(crate) mod spans;
 
 use crate::Engine;
-use crate::exports::charts::parse_evidence;
+use crate::files::preview::MAX_IMPORTED_ALERTS;
 use crate::files::{Corrections, StoredFile};
 use crate::ids;
-use crate::queries::results::parse_measurement;
+use crate::parsing::{parse_evidence, parse_measurement};
 use crate::refusal::refuse;
 use crate::zones::zone;
 use analysis::selection::step_of;
@@ -32,9 +32,6 @@ use ledger::text::quote_unknown_ids;
 use notification::{Notification, collect_alerts};
 use spans::{is_manually_corrected, update_span};
 use std::collections::{BTreeMap, BTreeSet};
-
-/// Nobody can select among the alerts of a webhook, so more of them are imported at once.
-pub(crate) const MAX_IMPORTED_ALERTS: usize = 10 * MAX_MOMENTS;
 
 impl Engine {
     /// Lists the timestamped entries that contain `filter`, ignoring case.

@@ -18,9 +18,9 @@ pub(crate) use purge::PurgeStatus;
 use crate::backend::signed_in;
 use crate::commands::execute::{MAX_ATTEMPTS, check_command_id, write_conflict};
 use crate::exports::versions::find_content;
-use crate::parsing::{read_failed, scan_for_redaction, track_reads};
+use crate::parsing::{is_redacted, raw_of, read_failed, scan_for_redaction, track_reads};
 use crate::refusal::refuse;
-use crate::{Engine, failed, raw_of};
+use crate::{Engine, failed};
 use analysis::input::Decoder;
 use api::backend::Session;
 use api::error::ApiError;
@@ -420,10 +420,6 @@ fn check_form(form: &RedactForm) -> Result<(), ApiError> {
         return Err(refuse(REDACTION_FAILED, &why, "Enter the whole secret and nothing else."));
     }
     Ok(())
-}
-
-pub fn is_redacted(state: &State, body: &BodyId) -> bool {
-    state.redactions.iter().any(|redaction| redaction.bodies.contains(body))
 }
 
 fn summarize(plan: &RedactionPlan) -> RedactionScope {

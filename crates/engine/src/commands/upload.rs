@@ -2,10 +2,12 @@
 
 use crate::audit::{AuditAction, Entry};
 use crate::backend::signed_in;
-use crate::exports::downloads::ByteStream;
+use crate::commands::execute::Executed;
+use crate::files::ByteStream;
 use crate::images::{SIGNATURE_BYTES, detect_image_type};
+use crate::parsing::{is_redacted, raw_of};
 use crate::refusal::{forbid, refuse};
-use crate::{Engine, Executed, failed, ids, is_redacted, raw_of};
+use crate::{Engine, failed, ids};
 use analysis::readers::find_view;
 use api::backend::Session;
 use api::error::ApiError;

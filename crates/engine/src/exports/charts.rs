@@ -19,20 +19,18 @@ pub(crate) use figures::load_figure;
 
 use crate::commands::effects::series_namer;
 use crate::drawing::Size;
-use crate::files::{StoredFile, preview};
-use crate::parsing::replies::Parsable;
-use crate::parsing::{hold_memory, parse_body, parse_text};
-use crate::queries::results::{parse_measurement, parse_response};
+use crate::files::preview;
+use crate::parsing::{hold_memory, parse_evidence, parse_measurement, parse_response};
 use crate::{Engine, failed};
 use analysis::selection::{reduce_for_chart, step_of};
 use api::error::ApiError;
 use charts::{Chart, ChartParams, EffectChart, Side};
 use evidence::promql;
-use evidence::query::{Query, query_title};
+use evidence::query::Query;
 use evidence::reading::{Data, Reading, Series};
 use evidence::reply::fit_query;
 use evidence::time::{Micros, Window};
-use ledger::id::{ActionId, AnyId, EvidenceId, LedgerId};
+use ledger::id::{ActionId, AnyId, LedgerId};
 use ledger::rules::{Verdict, current_verdict, describe_change};
 use ledger::state::{Evidence, EvidenceKind, State};
 use ledger::view::action_list::describe_measurement;
@@ -79,15 +77,6 @@ impl Engine {
 
     pub async fn render_svg(&self, option: String, size: Size) -> Result<Arc<str>, ApiError> {
         self.0.renderer.draw(option, size).await.map_err(failed)
-    }
-}
-
-/// The user's short title, or else one derived from the query.
-pub(crate) fn title_of(state: &State, record: &Evidence) -> String {
-    match (state.title(record.id), &record.what) {
-        (Some(title), _) => title.to_owned(),
-        (None, EvidenceKind::Material { title, .. }) => title.clone(),
-        (None, EvidenceKind::Run(run)) => query_title(&run.query.ask),
     }
 }
 
@@ -241,22 +230,4 @@ fn parse_series_result(record: &Evidence, bytes: &[u8]) -> Option<SeriesResult> 
         unit: reading.headline.unit,
         step_secs: step_of(query),
     })
-}
-
-/// Loads the body of a piece of evidence and parses it on a blocking thread. `Missing` if the body
-/// is absent or redacted, or if `parse` returns `None`. A file is decoded to UTF-8 first.
-pub(crate) async fn parse_evidence<T: Send + 'static>(
-    bodies: &dyn BlobStore,
-    ledger: &LedgerId,
-    state: &State,
-    id: EvidenceId,
-    parse: impl FnOnce(&Evidence, &[u8]) -> Option<T> + Send + 'static,
-) -> Result<T, ApiError> {
-    let Parsable { record, body } = Parsable::find(state, id).ok_or(ApiError::Missing)?;
-    let parse = move |bytes: &[u8]| parse(&record, bytes);
-    let parsed = match StoredFile::find(state, id) {
-        Ok(_) => parse_text(bodies, ledger, body, parse).await?,
-        Err(_) => parse_body(bodies, ledger, body, parse).await?,
-    };
-    parsed.ok_or(ApiError::Missing)
 }

@@ -1,5 +1,6 @@
 //! Authorized access to stored events and bodies, without redacted content or withheld ratings.
 
+use crate::files::ByteStream;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
@@ -11,8 +12,6 @@ use ledger::ratings::without_rating;
 use ledger::record::decode;
 use std::io;
 use store::bundle::{load_outline, stream_bundle};
-
-pub(crate) type ByteStream = BoxStream<'static, io::Result<Vec<u8>>>;
 
 impl Engine {
     /// Returns a body's declared, unverified media type and its content; `Missing` if redacted.

@@ -12,8 +12,7 @@ pub(super) use cited_lines::{quote_cited_lines, write_cited_lines};
 pub(super) use documents::load_excerpts;
 
 use crate::Engine;
-use crate::analyses::StoredEvidence;
-use crate::parsing::{hold_memory, track_reads};
+use crate::parsing::{StoredEvidence, hold_memory, track_reads};
 use analysis::proofs::{add_detail, format_window};
 use analysis::views::View;
 use evidence::secrets::mask;

@@ -1,10 +1,12 @@
 //! Combines a report with its proofs and images into one file.
 
 use super::proofs::{ProofOptions, load_excerpts};
-use crate::analyses::StoredEvidence;
 use crate::drawing::{ChartRenderer, add_caption, to_standalone_svg};
-use crate::parsing::{LargeShare, check_reads, hold_memory, read_failed, require_reads};
-use crate::{Engine, draw_all, failed};
+use crate::exports::charts::draw_all;
+use crate::parsing::{
+    LargeShare, StoredEvidence, check_reads, hold_memory, read_failed, require_reads,
+};
+use crate::{Engine, failed};
 use api::error::ApiError;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use futures::FutureExt;

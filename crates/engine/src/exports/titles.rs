@@ -1,9 +1,9 @@
 //! Titles evidence with what the ledger does not hold: the catalog of instrumentation, the subject of
 //! a commit, and the operation of a trace.
 
-use super::charts::title_of;
 use super::proofs::ProofOptions;
 use crate::Engine;
+use crate::queries::results::title_of;
 use analysis::changes::find_catalog_title;
 use evidence::promql::metric_names;
 use evidence::query::{QueryKind, query_title};

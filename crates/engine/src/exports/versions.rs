@@ -4,8 +4,7 @@
 //! stay in their evidence. The event that refers to the blob is part of the write that publishes.
 
 use super::proofs::ProofOptions;
-use crate::commands::redact::is_redacted;
-use crate::parsing::require_reads;
+use crate::parsing::{is_redacted, require_reads};
 use crate::{Engine, failed};
 use api::error::ApiError;
 use ledger::event::BodyRef;

@@ -1,12 +1,16 @@
 //! Presents a file like a query result: as a preview, a table to download and a chart.
 
-use crate::commands::entries::MAX_IMPORTED_ALERTS;
-use crate::queries::results::MAX_PREVIEW_ROWS;
 use analysis::{Analysis, Options, Report, SectionContent, analyze};
 use api::records::ResultContent;
 use charts::Chart;
 use evidence::entries::Entry;
 use evidence::reading::{Table, Total};
+use ledger::command::MAX_MOMENTS;
+
+/// Rows in a preview. Downloads are complete.
+pub(crate) const MAX_PREVIEW_ROWS: usize = 200;
+/// Nobody can select among the alerts of a webhook, so more of them are imported at once.
+pub(crate) const MAX_IMPORTED_ALERTS: usize = 10 * MAX_MOMENTS;
 
 /// The summary, followed by the warnings.
 pub(crate) fn describe(analysis: &Analysis) -> String {

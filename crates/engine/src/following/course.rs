@@ -3,9 +3,8 @@
 
 use super::peek::Reader;
 use crate::commands::effects::parse_series;
-use crate::exports::charts::parse_evidence;
 use crate::ids::derive_command;
-use crate::parsing::{compute, hold_memory};
+use crate::parsing::{compute, hold_memory, parse_evidence};
 use crate::queries::runs::RunRequest;
 use crate::refusal::refuse;
 use crate::{Engine, failed};

@@ -1,8 +1,9 @@
 //! Sends a query whose response is used once and not stored, for a watch or a reading of the present.
 
 use super::course::find_flaw;
+use crate::Engine;
+use crate::commands::effects::series_of;
 use crate::parsing::parse_body;
-use crate::{Engine, series_of};
 use evidence::kafka::reduce_to_measurement;
 use evidence::query::Query;
 use evidence::reading::{Reading, Series};

@@ -5,7 +5,7 @@
 
 use super::peek::Reader;
 use crate::alerts::Target;
-use crate::exports::charts::parse_evidence;
+use crate::parsing::parse_evidence;
 use crate::related::payload::Payload;
 use crate::{Engine, ids};
 use analysis::episodes::{RuleMetric, Survey, add_labels, identify_rule};

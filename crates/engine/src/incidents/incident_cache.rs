@@ -3,20 +3,19 @@
 //! The store is the source of truth. Every access first applies new events from it, so writes by
 //! other processes are seen.
 
-use crate::alerts::SharedDrawing;
+use crate::incidents::alert_drawing::SharedDrawing;
 use crate::incidents::spare_state::SpareState;
 use crate::incidents::subscription::SharedReads;
-use crate::queries::runs::PendingRuns;
 use crate::{Engine, failed};
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::apply::{Content, Entry, apply};
 use ledger::event::Event;
-use ledger::id::{ActorId, CommandId, LedgerId};
+use ledger::id::{ActorId, CommandId, EvidenceId, LedgerId};
 use ledger::ratings::{Ratings, without_rating};
 use ledger::record::{Record, decode};
 use ledger::state::{EvidenceKind, Progress, State};
-use std::collections::{HashMap, HashSet, VecDeque};
+use std::collections::{BTreeMap, HashMap, HashSet, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 use tokio::sync::{Mutex as AsyncMutex, watch};
@@ -69,6 +68,9 @@ pub struct CachedIncident {
     /// The total size of the applied events, used as the cache weight.
     bytes: std::sync::atomic::AtomicUsize,
 }
+
+/// The queries without an outcome, and the commands that started them.
+pub(crate) type PendingRuns = BTreeMap<EvidenceId, CommandId>;
 
 /// The result of applying all events so far.
 #[derive(Clone, Default)]

@@ -3,7 +3,7 @@
 mod stored;
 
 use crate::backend::signed_in;
-use crate::related::AlertFacts;
+use crate::incidents::alert_facts::AlertFacts;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;

@@ -2,11 +2,11 @@
 
 use super::Checker;
 use super::analyses::Settings;
-use crate::analyses::StoredEvidence;
 use crate::files::{Corrections, StoredFile};
 use crate::parsing::replies::Parsable;
-use crate::parsing::{LimitedBody, ParseCache, parse_body, scan_body};
-use crate::queries::results::parse_measurement;
+use crate::parsing::{
+    LimitedBody, ParseCache, StoredEvidence, parse_body, parse_measurement, scan_body,
+};
 use analysis::explore;
 use analysis::numbers::{Index, Typed};
 use analysis::views::{self, View};

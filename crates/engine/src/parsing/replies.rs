@@ -4,11 +4,8 @@
 //! lines or its table are stored as the JSON of a [`Reading`], in the record of stored rows that views
 //! use too. Whatever shows, cites or calculates on the reply reads that instead of the raw response.
 
-use super::LimitedBody;
-use crate::analyses::StoredEvidence;
-use crate::exports::charts::parse_evidence;
+use super::{LimitedBody, StoredEvidence, parse_evidence, parse_response};
 use crate::failed;
-use crate::queries::results::parse_response;
 use api::error::ApiError;
 use evidence::mcp;
 use evidence::reading::{Data, Reading};

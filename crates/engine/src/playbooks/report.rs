@@ -3,9 +3,7 @@
 use super::history::{self, RecordedQuery, RecordedRun};
 use crate::Engine;
 use crate::backend::signed_in;
-use crate::exports::charts::parse_evidence;
-use crate::parsing::require_reads;
-use crate::queries::results::parse_response;
+use crate::parsing::{parse_evidence, parse_response, require_reads};
 use analysis::kafka::answers::PlaybookMatch;
 use analysis::playbooks::{
     Check, Evaluation, Measurement, Playbook, Status, UploadedFile, assess, measure_query,

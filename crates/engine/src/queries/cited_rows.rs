@@ -1,9 +1,8 @@
 //! The part of a stored response that citations count in.
 
 use crate::Engine;
-use crate::parsing::parse_body;
 use crate::parsing::replies::Parsable;
-use crate::queries::results::{apply_roles, parse_hidden_hits, parse_measurement};
+use crate::parsing::{apply_roles, parse_body, parse_hidden_hits, parse_measurement};
 use api::error::ApiError;
 use evidence::reading::Data;
 use ledger::id::{EvidenceId, LedgerId};

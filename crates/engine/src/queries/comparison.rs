@@ -2,13 +2,11 @@
 
 mod present;
 
+use crate::Engine;
 use crate::backend::signed_in;
-use crate::exports::charts::parse_evidence;
-use crate::parsing::{compute, hold_memory};
-use crate::queries::results::parse_measurement;
+use crate::parsing::{compute, hold_memory, is_redacted, parse_evidence, parse_measurement};
 use crate::queries::runs::RunRequest;
 use crate::refusal::refuse;
-use crate::{Engine, is_redacted};
 use analysis::comparison::{Coverage, Row, Side, compare, has_fixed_time};
 use api::backend::Session;
 use api::error::ApiError;

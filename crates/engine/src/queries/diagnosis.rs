@@ -1,8 +1,7 @@
 //! Runs the probes that explain an empty result, and records the verdict.
 
 use crate::backend::signed_in;
-use crate::exports::charts::parse_evidence;
-use crate::queries::results::parse_response;
+use crate::parsing::{parse_evidence, parse_response};
 use crate::queries::runs::RunRequest;
 use crate::refusal::refuse;
 use crate::{Engine, failed, ids};

@@ -4,9 +4,8 @@
 mod job;
 mod scan;
 
-use crate::analyses::StoredEvidence;
 use crate::backend::signed_in;
-use crate::parsing::{hold_memory, require_reads};
+use crate::parsing::{StoredEvidence, hold_memory, require_reads};
 use crate::queries::runs::source_of;
 use crate::refusal::refuse;
 use crate::{Engine, failed};

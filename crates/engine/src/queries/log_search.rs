@@ -1,8 +1,7 @@
 //! The histogram above a search's hits.
 
 use crate::Engine;
-use crate::exports::charts::parse_evidence;
-use crate::queries::results::parse_response;
+use crate::parsing::{parse_evidence, parse_response};
 use api::error::ApiError;
 use api::results::{Figure, HistogramView};
 use charts::inline::draw_histogram;

@@ -1,9 +1,8 @@
 //! The complete data of a stored query response.
 
 use crate::Engine;
-use crate::parsing::parse_body;
 use crate::parsing::replies::Parsable;
-use crate::queries::results::{apply_roles, parse_measurement};
+use crate::parsing::{apply_roles, parse_body, parse_measurement};
 use api::error::ApiError;
 use evidence::reading::Data;
 use ledger::id::{EvidenceId, LedgerId};

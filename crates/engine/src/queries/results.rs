@@ -3,31 +3,29 @@
 mod shortening;
 
 use crate::Engine;
-use crate::commands::redact::is_redacted;
+use crate::files::preview::MAX_PREVIEW_ROWS;
 use crate::files::{Corrections, StoredFile, preview};
-use crate::parsing::replies::{self, Parsable};
-use crate::parsing::{parse_body, read_failed, skim_body};
+use crate::parsing::replies::Parsable;
+use crate::parsing::{
+    apply_roles, is_redacted, parse_body, parse_response, raw_of, read_failed, skim_body,
+};
 use analysis::input::Decoder;
-use analysis::selection::{drop_context_series, reduce_for_chart, step_of};
+use analysis::selection::{reduce_for_chart, step_of};
 use analysis::views::{Rows, View};
 use api::error::ApiError;
 use api::records::{ResultContent, ResultView, SeriesRow};
 use charts::{distinguishing_names, has_chart};
-use evidence::entries::find_message;
 use evidence::number::Number;
-use evidence::query::{Query, SCAN};
-use evidence::reading::{Cell, Column, ColumnRole, Data, Line, Reading, Series, Table, Total};
+use evidence::query::{Query, SCAN, query_title};
+use evidence::reading::{Cell, Column, ColumnRole, Data, Series, Table, Total};
 use evidence::reply::fit_query;
-use evidence::search::read_documents;
 use evidence::telemetry::Roles;
 use evidence::time::Micros;
-use ledger::event::{BodyRef, Material};
+use ledger::event::Material;
 use ledger::id::{EvidenceId, LedgerId, Slug};
 use ledger::state::{Evidence, EvidenceKind, State};
 use std::collections::BTreeSet;
 
-/// Rows in a preview. Downloads are complete.
-pub(crate) const MAX_PREVIEW_ROWS: usize = 200;
 /// A document in a reply gets more lines, because its status often comes last.
 const MAX_DOCUMENT_LINES: usize = 2_000;
 /// Results with more series get no table of values by time.
@@ -161,63 +159,6 @@ fn without_body(evidence: EvidenceId, holds: ResultContent) -> ResultView {
     }
 }
 
-/// The reference to the evidence's stored body, if it has one.
-pub fn raw_of(evidence: &Evidence) -> Option<&BodyRef> {
-    evidence.body()
-}
-
-/// Parses a stored response; `None` unless the evidence is an answered query.
-pub(crate) fn parse_response<'a>(
-    record: &'a Evidence,
-    bytes: &[u8],
-) -> Option<(&'a Query, Reading)> {
-    let run = record.run()?;
-    let answered = run.answer()?;
-    if let Some(reading) = analysis::changes::read_response(&run.query, bytes) {
-        return Some((&run.query, reading));
-    }
-    if let Some(reading) = replies::read_rows(record, bytes) {
-        return Some((&run.query, reading));
-    }
-    let media_type = answered.raw.as_ref().map_or("", |raw| raw.media_type.as_str());
-    let status = answered.status.unwrap_or(200);
-    Some((&run.query, sources::parse_response(&run.query, status, media_type, bytes, usize::MAX)))
-}
-
-/// The hits of a search whose `data` is the table of its aggregations.
-pub(crate) fn parse_hidden_hits(record: &Evidence, bytes: &[u8], data: &Data) -> Option<Reading> {
-    /// A larger response is not parsed a second time.
-    const MAX_REPARSED_BYTES: usize = 1024 * 1024;
-    if !matches!(data, Data::Table(_)) || record.is_tool_reply() || bytes.len() > MAX_REPARSED_BYTES
-    {
-        return None;
-    }
-    let mut response: serde_json::Value = serde_json::from_slice(bytes).ok()?;
-    response.as_object_mut()?.remove("aggregations")?;
-    let (_, hits) = parse_response(record, response.to_string().as_bytes())?;
-    Some(hits)
-}
-
-/// Reads the lines of a search again if its source names the field of the message.
-pub(crate) fn apply_roles(lines: &mut Vec<Line>, record: &Evidence, bytes: &[u8], roles: &Roles) {
-    let search = record.run().map(|run| &run.query.ask).filter(|ask| ask.index().is_some());
-    let (Some(ask), Some(_)) = (search, &roles.message) else { return };
-    *lines = read_documents(bytes, ask.time_field().unwrap_or_default());
-    for line in lines {
-        if let Some(position) = find_message(&mut line.fields, roles) {
-            line.message = line.fields.remove(position).1;
-        }
-    }
-}
-
-/// The response after [`drop_context_series`].
-pub(crate) fn parse_measurement<'a>(
-    record: &'a Evidence,
-    bytes: &[u8],
-) -> Option<(&'a Query, Reading)> {
-    parse_response(record, bytes).map(drop_context_series)
-}
-
 fn preview_response(record: &Evidence, bytes: &[u8]) -> ResultContent {
     let Some((query, mut reading)) = parse_response(record, bytes) else {
         return ResultContent::Nothing;
@@ -314,6 +255,15 @@ fn text_head(bytes: &[u8], limit: usize) -> String {
     let text = String::from_utf8_lossy(head);
     let whole = if bytes.len() > limit { text.trim_end_matches('\u{fffd}') } else { &text };
     whole.to_owned()
+}
+
+/// The user's short title, or else one derived from the query.
+pub(crate) fn title_of(state: &State, record: &Evidence) -> String {
+    match (state.title(record.id), &record.what) {
+        (Some(title), _) => title.to_owned(),
+        (None, EvidenceKind::Material { title, .. }) => title.clone(),
+        (None, EvidenceKind::Run(run)) => query_title(&run.query.ask),
+    }
 }
 
 #[cfg(test)]

@@ -5,12 +5,11 @@ mod long_ranges;
 mod orphans;
 mod shared;
 
-pub(crate) use orphans::PendingRuns;
-
 use super::backoff::Backoff;
 use super::traps::Candidates;
 use crate::commands::execute::Executed;
 use crate::commands::feeds::PendingImport;
+use crate::incidents::incident_cache::PendingRuns;
 use crate::refusal::refuse;
 use crate::{Engine, failed, ids};
 use analysis::changes::ScanRequest;

@@ -1,12 +1,10 @@
 //! Loads the payloads of result views, and stores those whose rows Inquest computes.
 
 use super::backoff::Backoff;
-use crate::analyses::StoredEvidence;
-use crate::calculations::to_answer;
 use crate::commands::execute::system_actor;
-use crate::parsing::replies;
+use crate::parsing::{StoredEvidence, raw_of, replies};
 use crate::parsing::{hold_memory, require_reads};
-use crate::{Engine, failed, raw_of};
+use crate::{Engine, failed};
 use analysis::views::{self, Payload, Rows, View};
 use api::error::ApiError;
 use evidence::calculation::SOURCE;
@@ -17,7 +15,7 @@ use evidence::time::Window;
 use ledger::apply::{Content, Entry, apply};
 use ledger::command::SystemCommand;
 use ledger::decide::decide_system;
-use ledger::event::Event;
+use ledger::event::{BodyRef, Event};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::linked_runs::RunLink;
 use ledger::result_views::STORED_ROWS;
@@ -146,5 +144,19 @@ impl Engine {
             self.bodies.remove(ledger, &raw.body).await.map_err(failed)?;
         }
         Ok(())
+    }
+}
+
+/// The answer to a query that Inquest computed itself.
+pub(crate) fn to_answer(id: EvidenceId, reading: &Reading, raw: &BodyRef, ran: Window) -> Event {
+    Event::QueryAnswered {
+        evidence: id,
+        summary: Box::new(reading.summary()),
+        raw: Some(raw.clone()),
+        executed_at: ran.start,
+        took_us: ran.end.0 - ran.start.0,
+        status: None,
+        source_build: None,
+        replayed: None,
     }
 }

@@ -4,9 +4,10 @@
 //! finds a departure incomplete finishes it: a retry, the next notification, or the server's own loop.
 
 use super::payload::Payload;
-use crate::exports::charts::parse_evidence;
+use crate::commands::upload::UploadError;
+use crate::parsing::parse_evidence;
 use crate::refusal::refuse;
-use crate::{Engine, UploadError, failed, ids};
+use crate::{Engine, failed, ids};
 use api::alerts::Alerts;
 use api::backend::Session;
 use api::error::ApiError;

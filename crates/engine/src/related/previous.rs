@@ -1,12 +1,10 @@
 //! Finds the previous incident of an alert, with its cause and fix.
 
-use super::{SENDER_LABEL, measure_offset};
+use super::measure_offset;
 use crate::Engine;
 use crate::incidents::listing::Summary;
 use api::alerts::KnownFix;
 use api::related::PreviousIncident;
-use evidence::telemetry::LabelRole;
-use evidence::time::Micros;
 use ledger::may::Audience;
 use ledger::rules::{HypothesisState, list_fixes, root_cause, state_of};
 use ledger::state::State;
@@ -14,40 +12,10 @@ use ledger::text::one_line;
 use ledger::view::action_list::describe_status;
 use ledger::view::chip::{ItemStatus, chip};
 use ledger::view::titles::derive_title;
-use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// About one line of the overview. The link leads to the rest.
 const MAX_TEXT_CHARS: usize = 140;
-
-/// The alert that an incident began with.
-#[derive(Serialize, Deserialize)]
-pub(super) struct OpeningAlert {
-    name: String,
-    fired: Micros,
-    /// The labels that name its environment and its service, since one rule may watch many.
-    scope: BTreeMap<String, String>,
-}
-
-impl OpeningAlert {
-    pub fn of(state: &State) -> Option<Self> {
-        let alert = state.find_fired_alert()?;
-        let mut scope = state.incident.as_ref()?.labels.clone();
-        scope.extend(alert.labels.unwrap_or_default());
-        let roles = [LabelRole::AlertPlace, LabelRole::Service, LabelRole::Workload];
-        scope
-            .retain(|name, _| name == SENDER_LABEL || roles.iter().any(|role| role.includes(name)));
-        Some(Self { name: alert.name, fired: alert.started, scope })
-    }
-
-    fn repeats(&self, earlier: &Self) -> bool {
-        let agrees = |(name, value): (&String, &String)| {
-            earlier.scope.get(name).is_none_or(|theirs| theirs == value)
-        };
-        self.name == earlier.name && earlier.fired < self.fired && self.scope.iter().all(agrees)
-    }
-}
 
 impl Engine {
     /// `visible` are the incidents that the viewer may see. One that closed itself has nothing to

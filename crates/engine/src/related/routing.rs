@@ -7,8 +7,9 @@
 
 use super::payload::{Identity, Payload};
 use crate::backend::signed_in;
+use crate::commands::upload::{NewUpload, UploadError, UploadReceipt};
 use crate::incidents::listing::Summary;
-use crate::{Engine, NewUpload, UploadError, UploadReceipt, failed, ids};
+use crate::{Engine, failed, ids};
 use api::backend::Session;
 use api::error::ApiError;
 use evidence::time::Micros;
@@ -24,8 +25,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use store::coordination::Lease;
 
-/// The incident label that names the Alertmanager cluster.
-pub const SENDER_LABEL: &str = "alertmanager_sender";
 /// Far more moves than people make of one alert. The limit breaks a cycle, which only a crash can
 /// leave.
 const MAX_HOPS: usize = 64;

@@ -8,9 +8,8 @@ mod streams;
 pub use streams::StreamOffer;
 
 use super::{CREATE, check_can_connect, identify_agent};
-use crate::access::roster::display_name;
 use crate::audit::{AuditAction, Entry};
-use crate::backend::signed_in;
+use crate::backend::{display_name, signed_in};
 use crate::refusal::{forbid, refuse};
 use crate::{Engine, failed, ids};
 use api::backend::Session;

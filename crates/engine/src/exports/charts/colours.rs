@@ -1,9 +1,7 @@
 //! Builds an incident's palette from its results, oldest first, so that new ones change no colour.
 
-use super::parse_evidence;
-use crate::parsing::ParseCache;
-use crate::queries::results::parse_measurement;
-use crate::{Engine, raw_of};
+use crate::Engine;
+use crate::parsing::{ParseCache, parse_evidence, parse_measurement, raw_of};
 use charts::{Palette, distinguishing_names};
 use evidence::reading::Data;
 use ledger::id::LedgerId;

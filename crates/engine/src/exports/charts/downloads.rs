@@ -1,11 +1,12 @@
 //! Authorized access to charts and tables.
 
+use super::effect_chart;
 use super::figures::draw_mixed_result;
-use super::{effect_chart, title_of};
 use crate::Engine;
-use crate::analyses::StoredEvidence;
 use crate::drawing::{Size, add_title_and_caption};
-use crate::exports::downloads::ByteStream;
+use crate::files::ByteStream;
+use crate::parsing::StoredEvidence;
+use crate::queries::results::title_of;
 use api::backend::Session;
 use api::charts::ChartRequest;
 use api::error::ApiError;

@@ -3,9 +3,9 @@
 //! Of several series, it shows the one whose median moved most in the direction of the verdict, and
 //! for a mixed verdict one of each direction.
 
-use super::{SeriesResult, parse_evidence, parse_series_result};
-use crate::analyses::StoredEvidence;
+use super::{SeriesResult, parse_series_result};
 use crate::commands::effects::series_namer;
+use crate::parsing::{StoredEvidence, parse_evidence};
 use analysis::selection::within;
 use api::error::ApiError;
 use charts::distinguishing_names;

@@ -1,9 +1,8 @@
 //! Draws stored results as static figures.
 
-use super::{parse_evidence, read_for_chart};
-use crate::analyses::StoredEvidence;
+use super::read_for_chart;
 use crate::files::preview;
-use crate::queries::results::parse_response;
+use crate::parsing::{StoredEvidence, parse_evidence, parse_response};
 use analysis::selection::within;
 use api::error::ApiError;
 use charts::inline::{Figure, FigureOptions};

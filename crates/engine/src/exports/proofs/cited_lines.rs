@@ -4,10 +4,9 @@
 //! and still do for compatibility.
 
 use super::excerpts::prove_with_lines;
-use crate::analyses::StoredEvidence;
-use crate::exports::charts::parse_evidence;
-use crate::parsing::hold_memory;
-use crate::queries::results::{parse_hidden_hits, parse_response};
+use crate::parsing::{
+    StoredEvidence, hold_memory, parse_evidence, parse_hidden_hits, parse_response,
+};
 use analysis::excerpts::{ClaimTerms, Selection, repeats_field};
 use analysis::views::{self, View};
 use evidence::display::{format_count, shorten};

@@ -1,8 +1,7 @@
 //! Proofs as the text excerpts of a [`Document`].
 
 use super::excerpts::prove_with_lines;
-use crate::analyses::StoredEvidence;
-use crate::parsing::hold_memory;
+use crate::parsing::{StoredEvidence, hold_memory};
 use analysis::excerpts::{ClaimTerms, Selection};
 use ledger::id::{AnyId, LedgerId};
 use ledger::post_mortem::Document;

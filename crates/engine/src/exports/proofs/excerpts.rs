@@ -1,10 +1,10 @@
 //! Proofs that are lines or rows of stored evidence, or only its outcome.
 
-use crate::analyses::StoredEvidence;
-use crate::exports::charts::parse_evidence;
 use crate::files::StoredFile;
-use crate::parsing::{LimitedBody, compute, scan_body};
-use crate::queries::results::{apply_roles, parse_hidden_hits, parse_response};
+use crate::parsing::{
+    LimitedBody, StoredEvidence, apply_roles, compute, parse_evidence, parse_hidden_hits,
+    parse_response, scan_body,
+};
 use analysis::excerpts::{
     Excerpt, Selection, excerpt_git, excerpt_hits, excerpt_list, excerpt_log_file, excerpt_rows,
     excerpt_table, excerpt_text_file,

@@ -1,6 +1,6 @@
 //! Lets many subscribers share one read of the store.
 
-use crate::Tail;
+use crate::incidents::incident_cache::Tail;
 use api::error::ApiError;
 use std::sync::Arc;
 use std::time::{Duration, Instant};

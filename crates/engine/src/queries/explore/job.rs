@@ -9,9 +9,7 @@
 //! Each request's command ID is derived from the task's, so repeating a command sends nothing twice.
 
 use crate::analyses::IncidentContext;
-use crate::commands::redact::is_redacted;
-use crate::parsing::{hold_memory, require_reads};
-use crate::queries::results::raw_of;
+use crate::parsing::{hold_memory, is_redacted, raw_of, require_reads};
 use crate::queries::runs::RunRequest;
 use crate::{Engine, ids};
 use analysis::explore::{self, Plan, Planner, Schema};

@@ -2,16 +2,13 @@
 //!
 //! A server holds a lease from before it records a query until it has recorded the outcome.
 
+use crate::incidents::incident_cache::PendingRuns;
 use crate::{Engine, failed};
 use api::error::ApiError;
 use ledger::command::SystemCommand;
 use ledger::event::QueryEnd;
-use ledger::id::{CommandId, EvidenceId, LedgerId};
-use std::collections::BTreeMap;
+use ledger::id::{CommandId, LedgerId};
 use store::coordination::Lease;
-
-/// The queries without an outcome, and the commands that started them.
-pub(crate) type PendingRuns = BTreeMap<EvidenceId, CommandId>;
 
 impl Engine {
     pub(super) async fn claim_run(

@@ -3,8 +3,7 @@
 
 use super::known::KnownTrap;
 use crate::Engine;
-use crate::exports::charts::parse_evidence;
-use crate::queries::results::parse_response;
+use crate::parsing::{parse_evidence, parse_response};
 use api::traps::TrapWarning;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::{Evidence, EvidenceKind, Progress, State};

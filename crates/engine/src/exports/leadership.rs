@@ -1,0 +1,116 @@
+//! The charts and tables of Kafka's Leadership page.
+
+use super::charts::{Caption, to_window};
+use crate::Engine;
+use crate::csv::{format_table, write_rows};
+use crate::drawing::{Size, add_title_and_caption};
+use analysis::kafka::leadership;
+use api::backend::Session;
+use api::charts::LeadershipChartRequest;
+use api::error::ApiError;
+use api::records::LeadershipParams;
+use charts::Chart;
+use ledger::id::{LedgerId, Slug};
+use ledger::state::State;
+use std::sync::Arc;
+
+/// The data behind the charts and tables of the Leadership page.
+pub struct View(Arc<leadership::View>);
+
+impl std::ops::Deref for View {
+    type Target = leadership::View;
+
+    fn deref(&self) -> &leadership::View {
+        &self.0
+    }
+}
+
+impl View {
+    /// A section's untruncated table as CSV.
+    pub fn table(&self, section: usize) -> Result<Vec<u8>, ApiError> {
+        let table = self.sections().get(section).and_then(|section| section.table.as_ref());
+        write_rows(format_table(table.ok_or(ApiError::Missing)?))
+    }
+}
+
+impl Engine {
+    /// The Leadership page's data at `seq`, by default the latest. `Missing` if `seq` is in the
+    /// future.
+    pub async fn leadership_view(
+        &self,
+        ledger: &LedgerId,
+        latest: &Arc<State>,
+        seq: Option<u64>,
+        params: LeadershipParams,
+    ) -> Result<Arc<View>, ApiError> {
+        let context = self.open_context(ledger, latest);
+        let view = leadership::load_view(&context, seq.unwrap_or(latest.seq), params).await?;
+        Ok(Arc::new(View(view)))
+    }
+
+    /// The ECharts option of a chart of the Leadership page.
+    pub async fn leadership_option(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        request: &LeadershipChartRequest,
+    ) -> Result<String, ApiError> {
+        let view = self.load_requested_view(session, slug, request).await?;
+        Ok(select_chart(&view, request)?.to_json())
+    }
+
+    /// A chart of the Leadership page as SVG, with CSS variables for colours.
+    pub async fn leadership_svg(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        request: &LeadershipChartRequest,
+    ) -> Result<String, ApiError> {
+        let view = self.load_requested_view(session, slug, request).await?;
+        let caption = request.file.then(|| {
+            let (title, source) = view.caption(&request.part, &request.broker);
+            Caption { title, source: format!("{source} of {slug}, Inquest") }
+        });
+        let size = if request.part == "broker" { Size::SMALL } else { Size::WIDE };
+        if request.file {
+            self.audit_export(session, slug, "Leadership chart").await?;
+        }
+        if request.part == "history" && to_window(request.from, request.to).is_none() {
+            let lanes = view.draw_lanes()?;
+            return Ok(match caption {
+                Some(Caption { title, source }) => {
+                    add_title_and_caption(&lanes, &title, "", &source)
+                }
+                None => lanes,
+            });
+        }
+        self.render_with_caption(&select_chart(&view, request)?, size, caption).await
+    }
+
+    /// A complete table of the Leadership page.
+    pub async fn leadership_csv(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        request: &LeadershipChartRequest,
+    ) -> Result<Vec<u8>, ApiError> {
+        let file = self.load_requested_view(session, slug, request).await?.table(request.sheet)?;
+        self.audit_export(session, slug, "Leadership table").await?;
+        Ok(file)
+    }
+
+    async fn load_requested_view(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        request: &LeadershipChartRequest,
+    ) -> Result<Arc<View>, ApiError> {
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        self.leadership_view(&ledger, &state, request.seq, request.params.clone()).await
+    }
+}
+
+fn select_chart(view: &View, request: &LeadershipChartRequest) -> Result<Chart, ApiError> {
+    let chart = view.build_chart(&request.part, &request.broker)?;
+    Ok(chart.with_time_range(to_window(request.from, request.to)))
+}

@@ -1,0 +1,22 @@
+//! The last drawing of an alert, which is cached with its incident.
+
+use api::alerts::AlertDrawing;
+use evidence::time::Micros;
+use ledger::episodes::Lanes;
+use ledger::id::Slug;
+
+#[derive(Clone)]
+pub(crate) struct SharedDrawing {
+    pub inputs: Inputs,
+    pub drawing: AlertDrawing,
+}
+
+#[derive(Clone, PartialEq)]
+pub(crate) struct Inputs {
+    pub slug: Slug,
+    pub seq: u64,
+    pub read_at: Micros,
+    /// It is set whenever a reading is withheld from the viewer, or is too old.
+    pub problem: Option<String>,
+    pub lanes: Lanes,
+}

@@ -1,0 +1,90 @@
+//! The facts by which alerts and incidents are matched without loading any state.
+
+use crate::ids;
+use crate::related::payload::Identity;
+use evidence::telemetry::LabelRole;
+use evidence::time::Micros;
+use ledger::alert::KnownFirings;
+use ledger::solo::is_unattended;
+use ledger::state::State;
+use ledger::transfers::Transfers;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The incident label that names the Alertmanager cluster.
+pub const SENDER_LABEL: &str = "alertmanager_sender";
+
+/// What the summary of an incident keeps about its alerts. A saved summary that lacks a field is
+/// computed again.
+#[derive(Default, Serialize, Deserialize)]
+pub(crate) struct AlertFacts {
+    /// When its first alert began to fire.
+    pub first_fired: Option<Micros>,
+    pub opening: Option<OpeningAlert>,
+    pub groups: Vec<String>,
+    pub incomplete_groups: BTreeSet<String>,
+    pub firings: KnownFirings,
+    pub transfers: Transfers,
+    /// When its last alert resolved, if none is firing and nobody has taken charge.
+    pub unattended_since: Option<Micros>,
+    pub is_closed_by_inquest: bool,
+    /// When the newest of its firing alerts began, if it has had a first look.
+    pub firing_since: Option<Micros>,
+}
+
+impl AlertFacts {
+    pub fn of(state: &State) -> Self {
+        let closed = state.incident.as_ref().and_then(|incident| incident.closed.as_ref());
+        Self {
+            first_fired: state.find_first_firing(),
+            opening: OpeningAlert::of(state),
+            groups: state.list_alert_groups(),
+            incomplete_groups: state.list_incomplete_groups(),
+            firings: KnownFirings::of(state),
+            transfers: state.transfers(),
+            unattended_since: is_unattended(state).then(|| state.find_all_resolved()).flatten(),
+            firing_since: state.first_pass().and_then(|_| {
+                let firing =
+                    state.list_reported_alerts().into_iter().filter(|alert| alert.is_firing);
+                firing.map(|alert| alert.since).max()
+            }),
+            is_closed_by_inquest: closed.is_some_and(|(stamp, _)| stamp.by.0 == ids::SYSTEM),
+        }
+    }
+
+    pub fn has_group(&self, group: &str) -> bool {
+        self.groups.iter().any(|own| own == group)
+    }
+
+    pub fn has_firing(&self, alert: &Identity) -> bool {
+        self.firings.contains(&alert.fingerprint, alert.reported_start())
+    }
+}
+
+/// The alert that an incident began with.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct OpeningAlert {
+    name: String,
+    pub fired: Micros,
+    /// The labels that name its environment and its service, since one rule may watch many.
+    scope: BTreeMap<String, String>,
+}
+
+impl OpeningAlert {
+    fn of(state: &State) -> Option<Self> {
+        let alert = state.find_fired_alert()?;
+        let mut scope = state.incident.as_ref()?.labels.clone();
+        scope.extend(alert.labels.unwrap_or_default());
+        let roles = [LabelRole::AlertPlace, LabelRole::Service, LabelRole::Workload];
+        scope
+            .retain(|name, _| name == SENDER_LABEL || roles.iter().any(|role| role.includes(name)));
+        Some(Self { name: alert.name, fired: alert.started, scope })
+    }
+
+    pub fn repeats(&self, earlier: &Self) -> bool {
+        let agrees = |(name, value): (&String, &String)| {
+            earlier.scope.get(name).is_none_or(|theirs| theirs == value)
+        };
+        self.name == earlier.name && earlier.fired < self.fired && self.scope.iter().all(agrees)
+    }
+}
