@@ -25,12 +25,18 @@ fn features_import_each_other_without_a_cycle() {
 
 #[test]
 fn the_component_set_imports_no_feature() {
-    let files = tracked_files().into_iter().filter(|path| path.starts_with("app/src/ui"));
-    let violations = files.filter(|path| read_text(path).contains("features::"));
-    assert_no_violations(
-        "files in `ui` that import a feature",
-        violations.map(|path| path.display().to_string()).collect(),
-    );
+    assert_no_imports("ui", "features");
+}
+
+#[test]
+fn server_functions_import_no_feature() {
+    assert_no_imports("api", "features");
+}
+
+#[test]
+fn markup_imports_no_feature_or_server_function() {
+    assert_no_imports("markup", "features");
+    assert_no_imports("markup", "crate::api");
 }
 
 #[test]
@@ -38,6 +44,17 @@ fn a_cycle_is_named_without_the_features_that_lead_to_it() {
     let edges = [("a", "b"), ("b", "c"), ("c", "d"), ("d", "b")];
     let imports = edges.map(|(from, to)| (from.to_owned(), BTreeSet::from([to.to_owned()])));
     assert_eq!(find_cycle(&imports.into()).as_deref(), Some("b -> c -> d -> b"));
+}
+
+fn assert_no_imports(module: &str, forbidden: &str) {
+    let mut files = tracked_files();
+    files.retain(|path| path.with_extension("").starts_with(format!("app/src/{module}")));
+    assert!(!files.is_empty(), "found no files in `{module}`");
+    files.retain(|path| read_text(path).contains(&format!("{forbidden}::")));
+    assert_no_violations(
+        &format!("files in `{module}` that import `{forbidden}`"),
+        files.iter().map(|path| path.display().to_string()).collect(),
+    );
 }
 
 fn find_features(source: &str) -> impl Iterator<Item = &str> {

@@ -11,7 +11,7 @@ use {super::facts::link_row, api::alerts::FirstLeads};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct LeadLink {
     pub url: String,
-    /// For [`request_run`](crate::features::query::requested::request_run).
+    /// The query that a click runs, through `request_run`.
     pub query: Option<String>,
 }
 
@@ -38,8 +38,7 @@ impl LeadLink {
         }
     }
 
-    /// The attributes of a link whose clicks are passed to
-    /// [`request_linked_run`](crate::features::query::requested::request_linked_run).
+    /// The attributes of a link whose clicks are passed to `request_linked_run`.
     pub fn write_attributes(&self) -> String {
         let run = self.query.as_ref().map(|text| format!(" data-run=\"{}\"", escape_html(text)));
         format!("href=\"{}\"{}", escape_html(&self.url), run.unwrap_or_default())
