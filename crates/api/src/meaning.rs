@@ -15,10 +15,62 @@ use ledger::view::steps::{find_own_hypothesis, main_hypothesis};
 /// A meaning as a client enters it. Every part may be blank.
 #[derive(Clone, Copy, Debug)]
 pub struct Meaning<'a> {
-    kind: &'a str,
-    hypothesis: &'a str,
+    kind: EnteredKind<'a>,
+    /// Its ID or text.
+    hypothesis: Option<&'a str>,
     at: &'a str,
     author: Option<&'a ActorId>,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum EnteredKind<'a> {
+    Blank,
+    Known(Relation),
+    Unknown(&'a str),
+}
+
+impl<'a> EnteredKind<'a> {
+    fn parse(name: &'a str) -> Self {
+        match name {
+            "" => Self::Blank,
+            "supports" => Self::Known(Relation::Supports),
+            "rules_out" => Self::Known(Relation::RulesOut),
+            "none" => Self::Known(Relation::Unlinked),
+            _ => StepRole::parse(name).map(Relation::Step).map_or(Self::Unknown(name), Self::Known),
+        }
+    }
+}
+
+/// How a finding relates to a hypothesis.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Relation {
+    Step(StepRole),
+    Supports,
+    RulesOut,
+    /// Removes an earlier relation.
+    Unlinked,
+}
+
+impl Relation {
+    /// Only a step has a time.
+    fn to_command(
+        self,
+        finding: FindingId,
+        hypothesis: HypothesisId,
+        at: Option<Micros>,
+    ) -> Command {
+        let set = |attribute: Attribute| {
+            Command::set_attribute(Some(hypothesis.into()), attribute, finding)
+        };
+        match self {
+            Self::Step(role) => {
+                Command::add_step(hypothesis, Step::new(role, at, Some(finding), ""))
+            }
+            Self::Supports => set(Attribute::SupportedBy),
+            Self::RulesOut => set(Attribute::RuledOutBy),
+            Self::Unlinked => set(Attribute::UnlinkedFinding),
+        }
+    }
 }
 
 /// What release 0.4.0 chose for the blank parts of a step. A part is `None` if the outcome is the
@@ -36,7 +88,8 @@ impl<'a> Meaning<'a> {
     /// `kind` is a [`StepRole`], `supports`, `rules_out` or `none`. `hypothesis` is the ID or text
     /// of an existing one, or the text of a new one. `at` is the time of a step.
     pub fn new(kind: &'a str, hypothesis: &'a str, at: &'a str) -> Self {
-        Self { kind, hypothesis: hypothesis.trim(), at, author: None }
+        let hypothesis = Some(hypothesis.trim()).filter(|name| !name.is_empty());
+        Self { kind: EnteredKind::parse(kind), hypothesis, at, author: None }
     }
 
     /// Sets the author. A step that names no hypothesis can then join only a hypothesis of this
@@ -54,10 +107,12 @@ impl<'a> Meaning<'a> {
         state: &State,
         times: &TimeContext,
     ) -> LegacyDefaults {
-        let Some(role) = StepRole::parse(self.kind) else { return LegacyDefaults::default() };
+        let EnteredKind::Known(Relation::Step(role)) = self.kind else {
+            return LegacyDefaults::default();
+        };
         let choose = |author| match self.hypothesis {
-            "" => choose_for_step(find_test(batch, state), state, author),
-            name => find_hypothesis(state, name),
+            None => choose_for_step(find_test(batch, state), state, author),
+            Some(name) => find_hypothesis(state, name),
         };
         let joined = choose(None);
         let steps = joined.map(|id| state.steps(id)).unwrap_or_default();
@@ -80,44 +135,37 @@ impl<'a> Meaning<'a> {
         state: &State,
         times: &TimeContext,
     ) -> Result<Batch, ApiError> {
-        let role = StepRole::parse(self.kind);
-        let attribute = match self.kind {
-            "" if self.hypothesis.is_empty() => return Ok(batch),
-            "" => return Err(refuse("only a hypothesis is given", "Also give the meaning.")),
-            "supports" => Attribute::SupportedBy,
-            "rules_out" => Attribute::RuledOutBy,
-            "none" => Attribute::UnlinkedFinding,
-            _ if role.is_some() => Attribute::AddedStep,
-            other => {
+        let relation = match self.kind {
+            EnteredKind::Known(relation) => relation,
+            EnteredKind::Blank if self.hypothesis.is_none() => return Ok(batch),
+            EnteredKind::Blank => {
+                return Err(refuse("only a hypothesis is given", "Also give the meaning."));
+            }
+            EnteredKind::Unknown(other) => {
                 let next_step = "Use trigger, cause, effect, impact, supports, rules_out or none.";
                 return Err(refuse(&format!("\"{other}\" is not a meaning"), next_step));
             }
         };
-        let is_in_favour = attribute == Attribute::SupportedBy;
-        let test = find_test(&batch, state);
-        let existing = match self.hypothesis {
-            "" if role.is_some() => choose_for_step(test, state, self.author),
-            "" if test.is_some_and(|test| test.is_refuted != is_in_favour) => {
-                test.map(|test| test.hypothesis)
+        let is_step = matches!(relation, Relation::Step(_));
+        let existing = match (self.hypothesis, find_test(&batch, state)) {
+            (Some(name), _) => find_hypothesis(state, name),
+            (None, test) if is_step => choose_for_step(test, state, self.author),
+            (None, Some(test)) if test.agrees_with(relation) => Some(test.hypothesis),
+            (None, _) => {
+                return Err(refuse("no hypothesis is named", "Choose one, or type a new one."));
             }
-            "" => return Err(refuse("no hypothesis is named", "Choose one, or type a new one.")),
-            name => find_hypothesis(state, name),
         };
-        if existing.is_none() && attribute == Attribute::UnlinkedFinding {
+        if existing.is_none() && relation == Relation::Unlinked {
             return Err(refuse("there is no such hypothesis", "Give its ID, such as H-1."));
         }
-        let entered = if role.is_some() { times.parse_optional("at", self.at)? } else { None };
+        let entered = if is_step { times.parse_optional("at", self.at)? } else { None };
         // A trigger is an event. The time in any other finding may be that of a reading, not of its start.
-        let is_trigger = role == Some(StepRole::Trigger);
+        let is_trigger = relation == Relation::Step(StepRole::Trigger);
         let at = entered.or_else(|| find_time(text, state, times).filter(|_| is_trigger));
-        let name = if self.hypothesis.is_empty() {
-            skip_cited_lines(text.trim())
-        } else {
-            self.hypothesis
-        };
+        let name = self.hypothesis.unwrap_or_else(|| skip_cited_lines(text.trim()));
         let propose = existing.is_none().then(|| Command::NoteHunch { text: name.to_owned() });
         // A finding has one role, so a step replaces its impact mark.
-        let marked = finding.filter(|id| role.is_some() && state.describes_impact(*id));
+        let marked = finding.filter(|id| is_step && state.describes_impact(*id));
         let unmark = marked
             .map(|id| Command::set_attribute(Some(id.into()), Attribute::DescribesImpact, ""));
         let batch = batch.and(unmark, Vec::new(), |_, _| None);
@@ -135,11 +183,7 @@ impl<'a> Meaning<'a> {
                     _ => {}
                 }
             }
-            let (finding, hypothesis) = finding.zip(hypothesis)?;
-            Some(match role {
-                Some(role) => Command::add_step(hypothesis, Step::new(role, at, Some(finding), "")),
-                None => Command::set_attribute(Some(hypothesis.into()), attribute, finding),
-            })
+            Some(relation.to_command(finding?, hypothesis?, at))
         }))
     }
 }
@@ -181,6 +225,15 @@ fn choose_for_step(
 struct AnsweredTest {
     hypothesis: HypothesisId,
     is_refuted: bool,
+}
+
+impl AnsweredTest {
+    fn agrees_with(self, relation: Relation) -> bool {
+        match relation {
+            Relation::Step(_) | Relation::Supports => !self.is_refuted,
+            Relation::RulesOut | Relation::Unlinked => self.is_refuted,
+        }
+    }
 }
 
 /// Finds the test that a finding in `batch` answers. A meaning that names no hypothesis applies to
