@@ -4,9 +4,10 @@
 //! One lazily started thread renders charts in order. Recent results are cached.
 
 use ledger::text::escape_html;
+use moka::policy::EvictionPolicy;
+use moka::sync::Cache;
 use rquickjs::{CatchResultExt, Context, Function, Runtime};
 use sha2::{Digest, Sha256};
-use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex, PoisonError, mpsc};
 use std::time::{Duration, Instant};
 use tokio::sync::oneshot;
@@ -52,6 +53,7 @@ pub struct ChartRenderer(Arc<Shared>);
 #[derive(Default)]
 struct Shared {
     jobs: Mutex<Option<mpsc::SyncSender<Job>>>,
+    /// A redaction replaces it whole.
     cache: Mutex<SvgCache>,
 }
 
@@ -64,27 +66,18 @@ struct Job {
 /// A digest of the option and the size.
 type Key = [u8; 32];
 
-/// Evicts in insertion order.
-#[derive(Default)]
 struct SvgCache {
-    drawings: BTreeMap<Key, Arc<str>>,
-    order: VecDeque<Key>,
-    bytes: usize,
+    drawings: Cache<Key, Arc<str>>,
 }
 
-impl SvgCache {
-    fn insert(&mut self, key: Key, drawing: Arc<str>) {
-        self.bytes += drawing.len();
-        // Concurrent requests may have rendered the same chart.
-        match self.drawings.insert(key, drawing) {
-            Some(before) => self.bytes -= before.len(),
-            None => self.order.push_back(key),
-        }
-        while self.bytes > CACHE_BYTES
-            && let Some(oldest) = self.order.pop_front()
-        {
-            self.bytes -= self.drawings.remove(&oldest).map_or(0, |evicted| evicted.len());
-        }
+impl Default for SvgCache {
+    fn default() -> Self {
+        let drawings = Cache::builder()
+            .max_capacity(CACHE_BYTES as u64)
+            .eviction_policy(EvictionPolicy::lru())
+            .weigher(|_: &Key, svg: &Arc<str>| u32::try_from(svg.len()).unwrap_or(u32::MAX))
+            .build();
+        Self { drawings }
     }
 }
 
@@ -97,15 +90,16 @@ impl ChartRenderer {
             .chain_update(&option)
             .finalize()
             .into();
-        if let Some(svg) = self.cache().drawings.get(&key) {
-            return Ok(svg.clone());
+        let drawings = self.cache().drawings.clone();
+        if let Some(svg) = drawings.get(&key) {
+            return Ok(svg);
         }
         let (done, drawn) = oneshot::channel();
         self.send(Job { option, size, done })?;
         let drawing = drawn
             .await
             .map_err(|_| RenderError::Failed("the drawing thread ended".to_owned()))??;
-        self.cache().insert(key, drawing.clone());
+        drawings.insert(key, drawing.clone());
         Ok(drawing)
     }
 
@@ -408,20 +402,13 @@ mod tests {
     }
 
     #[test]
-    fn a_duplicate_insert_counts_once() {
-        let mut cache = SvgCache::default();
-        cache.insert([0; 32], "twelve bytes".into());
-        cache.insert([0; 32], "twelve bytes".into());
-        assert_eq!((cache.bytes, cache.order.len()), (12, 1));
-    }
-
-    #[test]
     fn the_oldest_chart_is_evicted_first() {
-        let mut cache = SvgCache::default();
+        let SvgCache { drawings } = SvgCache::default();
         let large: Arc<str> = "x".repeat(CACHE_BYTES / 2).into();
         for key in 0..3 {
-            cache.insert([key; 32], large.clone());
+            drawings.insert([key; 32], large.clone());
         }
-        assert_eq!(cache.drawings.keys().copied().collect::<Vec<_>>(), [[1; 32], [2; 32]]);
+        drawings.run_pending_tasks();
+        assert_eq!([0, 1, 2].map(|key| drawings.contains_key(&[key; 32])), [false, true, true]);
     }
 }
