@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { loadState, queryFields, readCookie, readUntil } from "../browser/cluster.mjs";
+import { loadState, queryFields, readCookie, readUntil } from "../support/cluster.mjs";
 import { desk, post } from "../browser/desk.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 import { openIncident } from "../support/operator.mjs";

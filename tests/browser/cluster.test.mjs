@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { restClient } from "../support/agents.mjs";
-import { describeSource, loadState, openSoloIncident, queryFields, readUntil, retry, startCluster, startCountingSource, uploadText } from "./cluster.mjs";
+import { describeSource, loadState, openSoloIncident, queryFields, readUntil, retry, startCluster, startCountingSource, uploadText } from "../support/cluster.mjs";
 import { hydrated } from "./demo.mjs";
 import { signIn } from "./desk.mjs";
 import { inquest } from "../support/operator.mjs";

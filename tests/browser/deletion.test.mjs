@@ -7,7 +7,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { createToken, restClient } from "../support/agents.mjs";
-import { queryFields, readCookie, retry } from "./cluster.mjs";
+import { queryFields, readCookie, retry } from "../support/cluster.mjs";
 import { onPostgres } from "../support/database.mjs";
 import { desk, post } from "./desk.mjs";
 import { databaseContains, inquest, openIncident, runSql, upload } from "../support/operator.mjs";

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
-import { PASSWORD } from "./cluster.mjs";
+import { PASSWORD } from "../support/cluster.mjs";
 import { signIn } from "./desk.mjs";
 import { openIncident } from "../support/operator.mjs";
 import { startServer } from "./support.mjs";

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { createToken, restClient } from "../support/agents.mjs";
-import { retry } from "../browser/cluster.mjs";
+import { retry } from "../support/cluster.mjs";
 import { hydrated, readState as readDemoState, startDemo } from "../browser/demo.mjs";
 import { desk } from "../browser/desk.mjs";
 import { serveSamples } from "../browser/prometheus.mjs";

@@ -5,7 +5,7 @@ import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { after, test } from "node:test";
 import { promisify } from "node:util";
-import { PASSWORD, retry } from "../browser/cluster.mjs";
+import { PASSWORD, retry } from "../support/cluster.mjs";
 import { psql, startPostgres } from "../support/postgres.mjs";
 import { assertReleasedHeads, succeed, unpackFixture } from "../support/released.mjs";
 import { runCommand, startInstallation, startRelay } from "../browser/storage.mjs";

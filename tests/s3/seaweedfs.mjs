@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { retry } from "../browser/cluster.mjs";
+import { retry } from "../support/cluster.mjs";
 import { findFreePort } from "../support/postgres.mjs";
 
 const CREDENTIALS = { accessKey: "inquest", secretKey: "a-secret-for-tests" };

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FAULT, answerAsQueue, buildGroup, createGate, describeSource, hang, startAlertRoom, startChat, startWatchedSource } from "../support/alerts.mjs";
-import { startCluster } from "../browser/cluster.mjs";
+import { startCluster } from "../support/cluster.mjs";
 import { until } from "../browser/desk.mjs";
 
 const ALERTS = 200;

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { after, before, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
-import { describeSource, loadState, openSoloIncident, queryFields, retry, startCluster, startCountingSource } from "../browser/cluster.mjs";
+import { describeSource, loadState, openSoloIncident, queryFields, retry, startCluster, startCountingSource } from "../support/cluster.mjs";
 import { inquest } from "../support/operator.mjs";
 
 const ROUNDS = Number(process.env.INQUEST_CRASH_ROUNDS ?? 5);

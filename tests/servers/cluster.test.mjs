@@ -5,7 +5,7 @@ import { randomUUID } from "node:crypto";
 import { after, before, test } from "node:test";
 import {
   PASSWORD, describeSource, loadState, openSoloIncident, queryFields, readCookie, readUntil, retry, startCluster, startCountingSource, uploadText,
-} from "../browser/cluster.mjs";
+} from "../support/cluster.mjs";
 import { desk, post, signIn } from "../browser/desk.mjs";
 import { succeed } from "../support/released.mjs";
 

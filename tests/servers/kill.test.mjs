@@ -6,7 +6,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
 import { createToken, restClient } from "../support/agents.mjs";
-import { PASSWORD, describeSource, loadState, openSoloIncident } from "../browser/cluster.mjs";
+import { PASSWORD, describeSource, loadState, openSoloIncident } from "../support/cluster.mjs";
 import { desk, signIn } from "../browser/desk.mjs";
 import { inquest, scratchFolder } from "../support/operator.mjs";
 import { startSource } from "../browser/stub.mjs";

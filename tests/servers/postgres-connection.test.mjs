@@ -6,7 +6,7 @@ import { randomUUID } from "node:crypto";
 import { chownSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { retry } from "../browser/cluster.mjs";
+import { retry } from "../support/cluster.mjs";
 import { openIncident } from "../support/operator.mjs";
 import { psql, startPostgres } from "../support/postgres.mjs";
 import { runCommand, startInstallation, startRelay } from "../browser/storage.mjs";

@@ -7,7 +7,7 @@ import { chownSync, copyFileSync, readdirSync, statSync, writeFileSync } from "n
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { after, test } from "node:test";
-import { retry } from "../browser/cluster.mjs";
+import { retry } from "../support/cluster.mjs";
 import { openIncident, scratchFolder } from "../support/operator.mjs";
 import { findFreePort, findProgram, psql, startPostgres } from "../support/postgres.mjs";
 import { runCommand, startInstallation } from "../browser/storage.mjs";

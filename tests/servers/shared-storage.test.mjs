@@ -8,7 +8,7 @@ import { createServer } from "node:http";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { after, test } from "node:test";
-import { describeSource, openSoloIncident, queryFields, retry, startCluster, startCountingSource } from "../browser/cluster.mjs";
+import { describeSource, openSoloIncident, queryFields, retry, startCluster, startCountingSource } from "../support/cluster.mjs";
 import { scratchFolder } from "../support/operator.mjs";
 import { psql, startPostgres } from "../support/postgres.mjs";
 import { runCommand, startInstallation } from "../browser/storage.mjs";

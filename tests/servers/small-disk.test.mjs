@@ -7,7 +7,7 @@ import { readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { PASSWORD, retry } from "../browser/cluster.mjs";
+import { PASSWORD, retry } from "../support/cluster.mjs";
 import { signIn } from "../browser/desk.mjs";
 import { databaseContains, inquest, openIncident, runSql, scratchFolder } from "../support/operator.mjs";
 import { runCommand } from "../browser/storage.mjs";

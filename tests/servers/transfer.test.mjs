@@ -8,7 +8,7 @@ import { cp, mkdir, readFile, readdir, rm, symlink, writeFile } from "node:fs/pr
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { promisify } from "node:util";
-import { queryFields } from "../browser/cluster.mjs";
+import { queryFields } from "../support/cluster.mjs";
 import { signIn, until } from "../browser/desk.mjs";
 import { inquest, openIncident, runSql, scratchFolder } from "../support/operator.mjs";
 import { findProgram, psql, startPostgres } from "../support/postgres.mjs";

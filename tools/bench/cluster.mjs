@@ -11,7 +11,7 @@ import process from "node:process";
 import { text } from "node:stream/consumers";
 import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { loadState, startCluster } from "../../tests/browser/cluster.mjs";
+import { loadState, startCluster } from "../../tests/support/cluster.mjs";
 import { readPeakMemory } from "../../tests/support/load.mjs";
 import { openIncident } from "../../tests/support/operator.mjs";
 import { findProgram, psql } from "../../tests/support/postgres.mjs";

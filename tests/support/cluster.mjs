@@ -8,10 +8,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout } from "node:timers/promises";
-import { desk, post } from "./desk.mjs";
-import { openIncident } from "../support/operator.mjs";
-import { findFreePort, startPostgres } from "../support/postgres.mjs";
-import { sample, startSource } from "./stub.mjs";
+import { desk, post } from "../browser/desk.mjs";
+import { openIncident } from "./operator.mjs";
+import { findFreePort, startPostgres } from "./postgres.mjs";
+import { sample, startSource } from "../browser/stub.mjs";
 
 export const PASSWORD = "a password for tests";
 const POLL_MS = 25;
