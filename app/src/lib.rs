@@ -3,6 +3,18 @@
 //! Every page is complete and its forms work before hydration; controls that need wasm appear only
 //! afterwards. Both sides render the same views, so rendering must not read the clock, randomness
 //! or the local time zone.
+//!
+//! | Modules | Purpose |
+//! |---|---|
+//! | `format`, `glue` | Formatting, and the browser's APIs |
+//! | `ui` | The components that all features share |
+//! | `markup` | Parts of pages as HTML strings, most of which the server draws |
+//! | `api` | Server functions: the endpoints that pages and forms call |
+//! | `live`, `views` | The browser's copy of an incident, and the views that are computed from it |
+//! | `features` | The pages and dialogs, with one module per feature |
+//! | `layout`, `dialogs` | The frame around every page, and the choice of the open dialog |
+//! | `routes`, `shell` | The list of pages, and the HTML document around them |
+//! | `compat` | Released names that have moved or changed |
 
 #![recursion_limit = "512"] // A page is one nested type; so are the futures that render it.
 

@@ -1,5 +1,21 @@
 //! The contract between the engine and its clients: request and response types, errors and the
 //! service traits.
+//!
+//! | Modules | Purpose |
+//! |---|---|
+//! | `services`, `backend` | The service traits, and their caller |
+//! | `error`, `records` | The error type, and general requests and responses |
+//! | `batch`, `meaning`, `actions` | Building the commands of a request |
+//! | `plan`, `metrics`, `tools`, `restrictions` | Preparing a query, and restricted sources |
+//! | `results`, `charts`, `traps` | Showing a result and its warnings |
+//! | `calculations`, `numbers`, `tally` | Calculating with evidence, and checking against it |
+//! | `analyses`, `changes`, `playbooks` | Analyses, What changed and playbooks |
+//! | `explore`, `traces`, `files`, `thread_dumps` | Logs, traces and files |
+//! | `consumer_groups`, `leaders`, `kafka_readings` | Kafka |
+//! | `alerts`, `related` | Alerts and related incidents |
+//! | `sign_in`, `credentials` | The access of people and their agents |
+//! | `administration`, `audit`, `storage` | Administration |
+//! | `compat` | Released names that have moved or changed |
 
 #[cfg(feature = "backend")]
 pub mod actions;

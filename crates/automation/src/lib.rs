@@ -3,6 +3,16 @@
 //! Everything an investigator can do is an operation: a function from a typed input to a typed
 //! output, listed once in `operations`. REST routes, the OpenAPI document and MCP tools are all
 //! derived from that list. The engine authorizes every call.
+//!
+//! | Modules | Purpose |
+//! |---|---|
+//! | `auth`, `client`, `rate_limit` | Who is calling, and how often they may |
+//! | `problem`, `schema`, `json_text`, `share` | The format of errors, inputs and results |
+//! | `paging`, `shorten` | Keeping results within the size limit |
+//! | `operation`, `context`, `streams` | What an operation is, and what it works on |
+//! | `operations`, `incident_list` | What REST and MCP both offer |
+//! | `rest`, `mcp` | The two transports |
+//! | `notifications` | Outgoing webhooks |
 
 mod auth;
 mod client;

@@ -2,6 +2,17 @@
 //!
 //! Charts never invent data: gaps are not interpolated, and the caption counts non-finite values
 //! and omitted series. Colours are CSS variables, so one chart works in both themes and in print.
+//!
+//! | Modules | Purpose |
+//! |---|---|
+//! | `model` | What a chart shows, whichever renderer draws it |
+//! | `names`, `palette`, `gaps` | The names, colours and missing samples of series |
+//! | `lines`, `bars`, `binary`, `effect` | Charts of series, tables, on/off states and actions |
+//! | `leadership`, `history`, `ranking` | Charts of Kafka brokers |
+//! | `crop`, `markers`, `shading` | A chart's time range, markers and episodes |
+//! | `echarts` | Rendering as an ECharts option |
+//! | `inline` | Rendering as static HTML |
+//! | `compat` | Released names that have moved or changed |
 
 mod bars;
 mod binary;

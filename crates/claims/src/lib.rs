@@ -2,6 +2,14 @@
 //! on what it says. Start at [`measurement::extract`].
 //!
 //! This crate is internal to `analysis` and `charts`. Its items may change in any release.
+//!
+//! | Modules | Purpose |
+//! |---|---|
+//! | `words`, `names` | Comparable words, and the names of series in a claim |
+//! | `unit`, `tokens` | Units, quantities and times of day |
+//! | `place` | Telling measurements from names, dates and status codes |
+//! | `wording` | What a sentence says about a number |
+//! | `measurement` | The measurements of a text, with their precision and time |
 #![doc(hidden)]
 
 pub mod measurement;

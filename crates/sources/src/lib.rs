@@ -3,6 +3,20 @@
 //! Only configured sources are contacted; users never supply a URL. Queries wait in a per-source
 //! queue. Autocompletion and health checks run only when a permit is free, and never on a stressed
 //! source. Failures become results with an explanation and are not retried.
+//!
+//! | Modules | Purpose |
+//! |---|---|
+//! | `config`, `description` | The configuration, and its public part |
+//! | `connectors`, `fetch`, `recording` | Kinds of source, the HTTP client and replays |
+//! | `policy`, `restriction`, `stressed` | Which queries may be sent |
+//! | `queue`, `admission`, `initiator` | When they are sent |
+//! | `execute`, `pieces`, `scan`, `lookup` | Running queries |
+//! | `reading`, `offload`, `memory` | Parsing responses within limits |
+//! | `completion`, `browse`, `tools`, `alert_history` | A source's names, tools and past alerts |
+//! | `health`, `progress`, `outcomes` | A source's health and activity |
+//! | `request` | A query as a curl command or a link |
+//! | `clock` | The system time |
+//! | `compat` | Released names that have moved or changed |
 
 mod admission;
 pub mod alert_history;

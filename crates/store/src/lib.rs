@@ -3,6 +3,20 @@
 //!
 //! Each append is one durable transaction. The expected sequence number detects concurrent writes,
 //! and the command ID makes retries idempotent. All SQL lives in this crate.
+//!
+//! | Modules | Purpose |
+//! |---|---|
+//! | `storage`, `folder`, `reserve` | Opening the storage, and the data folder |
+//! | `sql`, `migrations`, `tls`, `error` | Database access |
+//! | `events`, `rows`, `sqlite`, `postgres` | The event store |
+//! | `blobs`, `chunks` | Responses, files and images, and streaming them |
+//! | `search`, `summaries`, `sizes` | What is derived from the ledgers |
+//! | `people`, `identities`, `sessions`, `active_sessions` | Accounts and sessions |
+//! | `tokens`, `child_tokens`, `alert_tokens`, `credentials` | Secrets of programs |
+//! | `links`, `revocation`, `audit` | Join links, taking access away, and the audit log |
+//! | `coordination` | State that several servers share |
+//! | `bundle`, `transfer`, `integrity`, `deletion` | Copying, verifying and deleting incidents |
+//! | `compat` | Released names that have moved or changed |
 
 mod active_sessions;
 pub mod alert_tokens;

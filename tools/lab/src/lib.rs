@@ -3,6 +3,12 @@
 //!
 //! [`data`] generates the convoy's content. The servers keep their data in a folder chosen by the caller,
 //! and stop when their handle is dropped or this process is killed.
+//!
+//! | Modules | Purpose |
+//! |---|---|
+//! | `error`, `http`, `process` | Errors, requests and child processes |
+//! | `data`, `recording` | Generated and recorded content |
+//! | `prometheus`, `search`, `jaeger` | The servers |
 
 pub mod data;
 mod error;
