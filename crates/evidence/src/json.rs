@@ -1,6 +1,8 @@
 //! A JSON tree that preserves number literals: 64-bit integers keep all digits and `99.0` stays
 //! `99.0`. Strings and validation are left to `serde_json`.
 
+mod deserializer;
+
 use crate::limits::SizeLimits;
 use crate::number::Number;
 use serde::de::{Deserialize, Deserializer, Error, MapAccess, Visitor};

@@ -3,7 +3,7 @@
 //! The status code alone is unreliable (timeouts can be 400, failures 200), `errorType` is free
 //! text, an empty result is not a zero, and `warnings` may mean that some stores did not respond.
 
-mod data;
+pub(crate) mod data;
 mod error;
 mod lists;
 mod pieces;

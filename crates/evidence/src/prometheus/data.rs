@@ -22,27 +22,39 @@ pub(super) fn read(data: &RawValue) -> Option<Reading> {
     }
     let Result { kind, result } = serde_json::from_str(data.get()).ok()?;
     match kind.as_ref() {
-        "matrix" | "vector" => {
-            // Some proxies send `null` for an empty list.
-            let rows: Option<Vec<ParsedRow>> = serde_json::from_str(result.get()).ok()?;
-            Some(build_reading(rows.unwrap_or_default().into_iter().map(|row| row.0).collect()))
-        }
         // Old versions of Cortex omit the type of an empty result.
         "" if matches!(result.get(), "null" | "[]") => Some(build_reading(Vec::new())),
-        "scalar" => {
-            let Sample(point) = serde_json::from_str(result.get()).ok()?;
-            Some(build_reading(vec![Series::new(Vec::new(), vec![point], 0)]))
-        }
         "string" => {
             let (_, text): (f64, String) = serde_json::from_str(result.get()).ok()?;
             let headline = Headline::new(text.chars().take(MAX_HEADLINE).collect::<String>(), "");
             Some(Reading::succeeded(Outcome::Value, headline, Data::Text { text }))
         }
+        kind => read_result(kind, &mut serde_json::Deserializer::from_str(result.get())),
+    }
+}
+
+/// Reads the `result` of a matrix, a vector or a scalar.
+pub(crate) fn read_result<'de>(kind: &str, result: impl Deserializer<'de>) -> Option<Reading> {
+    match kind {
+        "matrix" | "vector" => {
+            // Some proxies send `null` for an empty list.
+            let rows = Option::<Vec<ParsedRow>>::deserialize(result).ok()?;
+            Some(build_reading(rows.unwrap_or_default().into_iter().map(|row| row.0).collect()))
+        }
+        "scalar" => {
+            let Sample(point) = Sample::deserialize(result).ok()?;
+            Some(build_reading(vec![Series::new(Vec::new(), vec![point], 0)]))
+        }
         _ => None,
     }
 }
 
-pub(super) fn build_reading(series: Vec<Series>) -> Reading {
+/// Reads one series of a matrix or a vector.
+pub(crate) fn read_row<'de>(row: impl Deserializer<'de>) -> Option<Series> {
+    Some(ParsedRow::deserialize(row).ok()?.0)
+}
+
+pub(crate) fn build_reading(series: Vec<Series>) -> Reading {
     Reading::succeeded(
         Outcome::of_series(&series),
         Headline::of_series(&series),

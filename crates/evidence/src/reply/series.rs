@@ -1,4 +1,4 @@
-//! Reads time series, and passes them to the reader of Prometheus's responses.
+//! Reads time series in these forms.
 //!
 //! | Form | Example |
 //! |---|---|
@@ -10,9 +10,8 @@
 use super::{Reader, status};
 use crate::json::Json;
 use crate::number::Number;
-use crate::prometheus::{self, Endpoint};
-use crate::reading::{Data, Reading};
-use std::fmt::Display;
+use crate::prometheus::data::{self, build_reading, read_row};
+use crate::reading::{Point, Reading, Series};
 
 struct Sample<'a> {
     time: &'a Json,
@@ -24,13 +23,12 @@ impl Reader {
     pub(super) fn read_series(self, items: &[&Json]) -> Option<Reading> {
         // Single samples at different times are rows of a table.
         let instant = items.first()?.get("timestamp");
-        let write = |item: &&Json| match item {
-            _ if is_native(item) => Some(item.to_string()),
+        let read = |item: &&Json| match item {
+            _ if is_native(item) => read_row(*item),
             _ if item.get("timestamp") != instant => None,
-            _ => self.write_series(item),
+            _ => self.build_series(item),
         };
-        let series: Vec<String> = items.iter().map(write).collect::<Option<_>>()?;
-        let mut reading = read_result("\"matrix\"", format!("[{}]", series.join(",")))?;
+        let mut reading = build_reading(items.iter().map(read).collect::<Option<_>>()?);
         let members = items.iter().flat_map(|item| item.entries());
         status::mark_partial(&mut reading, members.filter(|(key, _)| key == "statusCode"));
         Some(reading)
@@ -40,23 +38,19 @@ impl Reader {
     pub(super) fn read_scalar(self, items: &[&Json]) -> Option<Reading> {
         let [time @ Json::Number(_), value @ Json::Text(_)] = items else { return None };
         self.parse_time(time)?;
-        read_result("\"scalar\"", format!("[{time},{value}]"))
+        data::read_result("scalar", &Json::List(vec![Json::clone(time), Json::clone(value)]))
     }
 
-    /// Writes a series as Prometheus does. The plain values beside its samples are labels too.
-    fn write_series(self, item: &Json) -> Option<String> {
+    /// The plain values beside the samples are labels too.
+    fn build_series(self, item: &Json) -> Option<Series> {
         let mut points = Vec::new();
         for Sample { time, value } in list_samples(item)? {
             // A sample without a value is a gap.
             if *value != Json::Null {
-                let number = Number::parse(&value.plain())?;
-                points.push((self.parse_time(time)?.at, number.text().to_owned()));
+                let value = Number::parse(&value.plain())?;
+                points.push(Point { at: self.parse_time(time)?.at, value });
             }
         }
-        points.sort_by_key(|(at, _)| *at);
-        let points =
-            points.iter().map(|(at, value)| format!("[{},\"{value}\"]", at.0 as f64 / 1e6));
-        let points: Vec<String> = points.collect();
         let own = item.entries().iter().filter(|(key, value)| {
             matches!(value, Json::Text(_) | Json::Number(_) | Json::Bool(_))
                 && !matches!(key.as_str(), "timestamp" | "value" | "statusCode")
@@ -64,10 +58,10 @@ impl Reader {
         let groups =
             ["labels", "metric", "dimensions", "tags"].into_iter().filter_map(|key| item.get(key));
         let labels = own.chain(groups.flat_map(Json::entries));
-        let labels = Json::Object(
-            labels.map(|(name, value)| (name.clone(), Json::Text(value.plain()))).collect(),
-        );
-        Some(format!(r#"{{"metric":{labels},"values":[{}]}}"#, points.join(",")))
+        let mut labels: Vec<_> =
+            labels.map(|(name, value)| (name.clone(), value.plain())).collect();
+        labels.sort_by_key(|(name, _)| name != "__name__");
+        Some(Series::new(labels, points, 0))
     }
 }
 
@@ -102,10 +96,10 @@ fn to_sample(object: &Json, size: usize) -> Option<Sample<'_>> {
     (object.entries().len() == size).then_some(sample)
 }
 
-/// Both arguments write JSON.
-pub(super) fn read_result(kind: impl Display, result: impl Display) -> Option<Reading> {
-    let body =
-        format!(r#"{{"status":"success","data":{{"resultType":{kind},"result":{result}}}}}"#);
-    let reading = prometheus::read(Endpoint::QueryRange, 200, None, body.as_bytes());
-    matches!(reading.data, Data::Series { .. }).then_some(reading)
+/// Reads the `resultType` and the `result` of a Prometheus response. An empty result needs no type.
+pub(super) fn read_result(kind: &Json, result: &Json) -> Option<Reading> {
+    match kind.text()? {
+        "" if result.items().is_empty() => data::read_result("vector", result),
+        kind => data::read_result(kind, result),
+    }
 }
