@@ -40,15 +40,22 @@ impl LogOptions {
     }
 }
 
-/// Log targets of release 0.1.0 and the targets that replace them.
-const MOVED_TARGETS: [(&str, &str); 10] = [
+/// Log targets of earlier releases and the targets that replace them.
+const MOVED_TARGETS: [(&str, &str); 17] = [
+    ("engine::auth", "engine::access::auth"),
+    ("engine::calculations", "engine::analyses::calculations"),
+    ("engine::commands::feeds", "engine::queries::feeds"),
+    ("engine::commands::redact", "engine::redaction"),
+    ("engine::drawing", "engine::exports::drawing"),
+    ("engine::following", "engine::alerts::following"),
+    ("engine::related", "engine::alerts::related"),
     ("server=", "engine="),
     ("server=", "sources="),
     ("server=", "store="),
-    ("server::auth", "engine::auth"),
+    ("server::auth", "engine::access::auth"),
     ("server::bodies", "store"),
     ("server::bundle", "store::bundle"),
-    ("server::drawing", "engine::drawing"),
+    ("server::drawing", "engine::exports::drawing"),
     ("server::engine", "engine"),
     ("server::sources", "sources"),
     ("server::store", "store"),
