@@ -5,9 +5,12 @@ mod axis;
 mod bars;
 mod binary;
 mod figure;
+mod lane_frame;
 mod lanes;
 mod level_lanes;
 mod over_time;
+mod plot_area;
+mod shapes;
 mod spark;
 mod summary;
 #[cfg(test)]
@@ -54,11 +57,4 @@ fn draw_svg(shapes: &str, height: f64, description: &str) -> String {
 fn wrap_legend(items: impl Iterator<Item = String>) -> String {
     let items: String = items.map(|item| format!("<li>{item}</li>")).collect();
     if items.is_empty() { items } else { format!("<ul class=\"legend\">{items}</ul>") }
-}
-
-/// The smallest range that includes zero and all values. It is never empty.
-fn range_with_zero(values: impl Iterator<Item = f64>) -> (f64, f64) {
-    let (low, high) =
-        values.fold((0.0_f64, 0.0_f64), |(low, high), value| (low.min(value), high.max(value)));
-    if low < high { (low, high) } else { (0.0, 1.0) }
 }

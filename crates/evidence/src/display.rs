@@ -2,6 +2,7 @@
 //! the exact numbers.
 
 mod duration;
+pub mod geometry;
 mod number;
 mod share;
 mod text;

@@ -2,6 +2,7 @@
 //! chart fills any width.
 
 use super::axis::Axis;
+use evidence::display::geometry::{Position, ValueRange, find_usual_step, trace_area, trace_line};
 use evidence::time::{Micros, Window};
 use ledger::text::escape_html;
 
@@ -45,7 +46,7 @@ impl Plot {
 
     /// In percent of the plot's height, from its top.
     fn measure_depth(self, value: f64) -> f64 {
-        100.0 - 100.0 * (value - self.low) / (self.high - self.low).max(f64::MIN_POSITIVE)
+        ValueRange { low: self.low, high: self.high }.depth(value)
     }
 
     pub fn draw_baseline(self) -> String {
@@ -74,25 +75,17 @@ impl Plot {
     /// `tone` is the class that colours it. Only a neutral line has no area beneath it.
     pub fn draw_line(self, points: &[(Micros, f64)], tone: &str) -> String {
         let points = keep_visible(self.axis, points);
-        let pairs = points.iter().zip(points.iter().skip(1));
-        let mut steps: Vec<i64> = pairs.map(|((from, _), (to, _))| to.0 - from.0).collect();
-        steps.sort_unstable();
-        let longest_step = GAP_STEPS * steps.get(steps.len() / 2).copied().unwrap_or(0);
-        let zero = self.measure_depth(0.0);
-        let mut line = String::new();
-        let mut area = String::new();
-        for run in points.chunk_by(|(from, _), (to, _)| to.0 - from.0 <= longest_step) {
-            let Some((start, _)) = run.first() else { continue };
-            let locate = |(at, value): &(Micros, f64)| {
-                format!("{:.1} {:.1}", self.axis.locate(*at), self.measure_depth(*value))
-            };
-            let path = run.iter().map(locate).collect::<Vec<_>>().join("L");
-            // `h0` makes a dot of a single sample.
-            line += &format!("M{path}h0");
-            area += &format!("M{path}V{zero:.1}H{:.1}z", self.axis.locate(*start));
-        }
+        let longest_step = GAP_STEPS * find_usual_step(&points);
+        let locate = |(at, value): &(Micros, f64)| Position {
+            x: self.axis.locate(*at),
+            y: self.measure_depth(*value),
+        };
+        let runs = points.chunk_by(|(from, _), (to, _)| to.0 - from.0 <= longest_step);
+        let runs: Vec<Vec<Position>> = runs.map(|run| run.iter().map(locate).collect()).collect();
+        let line = trace_line(&runs);
         let mut shapes = format!("<path class=\"line {tone}\" d=\"{line}\"/>");
         if tone != "neutral" {
+            let area = trace_area(&runs, self.measure_depth(0.0));
             shapes += &format!("<path class=\"area {tone}\" d=\"{area}\"/>");
         }
         self.stretch(&shapes)

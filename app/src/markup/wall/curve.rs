@@ -1,6 +1,7 @@
 //! Draws the history of a value in a lane. Missing data is hatched, and never drawn as zero.
 
 use super::axis::TimeAxis;
+use evidence::display::geometry::{Position, ValueRange, trace_area, trace_line};
 use evidence::time::{Micros, Window};
 
 /// In percent of the axis. A narrower gap has no room for its label.
@@ -14,36 +15,28 @@ pub(super) type Run = Vec<Point>;
 #[derive(Clone, Copy)]
 pub(super) struct Plot {
     pub axis: TimeAxis,
-    low: f64,
-    high: f64,
+    range: ValueRange,
 }
 
 impl Plot {
     /// The scale includes zero and all `values`.
     pub fn new(axis: TimeAxis, values: impl Iterator<Item = f64>) -> Self {
-        let (low, high) =
-            values.fold((0.0, 0.0), |(low, high), value| (value.min(low), value.max(high)));
-        Self { axis, low, high: if high > low { high } else { 1.0 } }
+        Self { axis, range: ValueRange::with_zero(values) }
     }
 
     /// In percent of the lane's height, from its top.
     pub fn locate_value(self, value: f64) -> f64 {
-        100.0 * (self.high - value) / (self.high - self.low)
+        self.range.depth(value)
     }
 
     pub fn draw_runs(self, runs: &[Run]) -> String {
-        let (mut line, mut area) = (String::new(), String::new());
-        let zero = self.locate_value(0.0);
-        let place = |(at, value): &Point| {
-            format!("{:.1} {:.1}", self.axis.locate(*at), self.locate_value(*value))
+        let locate = |(at, value): &Point| Position {
+            x: self.axis.locate(*at),
+            y: self.locate_value(*value),
         };
-        for run in runs {
-            let Some((start, _)) = run.first() else { continue };
-            let path = Vec::from_iter(run.iter().map(place)).join("L");
-            // The empty stroke makes a single sample visible.
-            line += &format!("M{path}h0");
-            area += &format!("M{path}V{zero:.1}H{:.1}z", self.axis.locate(*start));
-        }
+        let runs: Vec<Vec<Position>> =
+            runs.iter().map(|run| run.iter().map(locate).collect()).collect();
+        let (line, area) = (trace_line(&runs), trace_area(&runs, self.locate_value(0.0)));
         format!(
             "<svg viewBox=\"0 0 100 100\" preserveAspectRatio=\"none\" aria-hidden=\"true\">\
              <path class=\"wall-area\" d=\"{area}\"/><path class=\"wall-line\" d=\"{line}\"/></svg>"

@@ -6,6 +6,7 @@ use super::parts::{draw_counter, draw_meta, draw_warning, shorten};
 use crate::markup::overview::first_screen::Scene;
 use api::alerts::{AlertChart, Present};
 use evidence::display::format_value;
+use evidence::display::geometry::find_usual_step;
 use evidence::time::Window;
 use ledger::text::escape_html;
 
@@ -122,12 +123,7 @@ impl<'a> Metric<'a> {
 
     fn split_at_gaps(self, points: &[Point]) -> Vec<Run> {
         let distance = |(at, _): &Point, (next, _): &Point| next.0 - at.0;
-        let all = self.list_points();
-        let mut steps = Vec::from_iter(
-            all.iter().zip(all.iter().skip(1)).map(|(point, next)| distance(point, next)),
-        );
-        steps.sort_unstable();
-        let longest = steps.get(steps.len() / 2).map_or(0, |usual| usual * MAX_JOINED_STEPS);
+        let longest = MAX_JOINED_STEPS * find_usual_step(self.list_points());
         points
             .chunk_by(|point, next| distance(point, next) <= longest)
             .map(<[Point]>::to_vec)

@@ -1,8 +1,10 @@
 //! Bars with direct labels.
 
 use super::axis::{NAME_WIDTH, measure, strip_shared_words};
-use super::{escape, range_with_zero, wrap_legend, wrap_svg};
+use super::shapes::draw_horizontal_line;
+use super::{escape, wrap_legend, wrap_svg};
 use evidence::display::format_value;
+use evidence::display::geometry::ValueRange;
 use std::collections::BTreeSet;
 
 const MAX_COLUMNS: usize = 12;
@@ -75,8 +77,8 @@ pub struct BarChart {
 impl BarChart {
     /// Draws the first `limit` bars as rows, and counts the rest.
     pub fn to_rows(&self, limit: usize) -> String {
-        let (low, high) = self.range();
-        let percent = |value: f64| (value - low) / (high - low) * 100.0;
+        let range = self.range();
+        let percent = |value: f64| range.share(value) * 100.0;
         let row = |bar: &Bar| {
             let value = bar.value.unwrap_or(0.0);
             let (start, end) = (percent(value.min(0.0)), percent(value.max(0.0)));
@@ -113,7 +115,7 @@ impl BarChart {
         let value_fits = |bar: &Bar| bar.value.is_none() || measure(&self.format(bar)) <= width;
         let fit = labels.iter().all(|label| measure(label) <= name_width)
             && self.bars.iter().all(value_fits);
-        if fit && labels.len() <= MAX_COLUMNS && self.range().0 >= 0.0 {
+        if fit && labels.len() <= MAX_COLUMNS && self.range().low >= 0.0 {
             return self.to_columns(&labels);
         }
         let rename = |(bar, name): (&Bar, &str)| Bar { name: name.to_owned(), ..*bar };
@@ -131,13 +133,12 @@ impl BarChart {
     }
 
     fn to_columns(&self, names: &[&str]) -> String {
-        let high = self.range().1;
-        let top = |value: f64| BASELINE - value / high * COLUMN_HEIGHT;
-        let line = |class: &str, y: f64| {
-            format!("<line class=\"{class}\" x2=\"100%\" y1=\"{y:.1}\" y2=\"{y:.1}\"/>")
-        };
-        let mut shapes = line("grid", BASELINE);
-        shapes.extend(self.reference.iter().map(|(_, at)| line("reference", top(*at))));
+        let range = self.range();
+        let top = |value: f64| BASELINE - range.share(value) * COLUMN_HEIGHT;
+        let mut shapes = draw_horizontal_line("grid", BASELINE);
+        shapes.extend(
+            self.reference.iter().map(|(_, at)| draw_horizontal_line("reference", top(*at))),
+        );
         let slot = 100.0 / names.len() as f64;
         let width = (slot * 0.62).min(14.0);
         for (index, (bar, name)) in self.bars.iter().zip(names).enumerate() {
@@ -199,8 +200,8 @@ impl BarChart {
         bar.value.map_or_else(|| "No data".to_owned(), |value| format_value(value, &self.unit))
     }
 
-    fn range(&self) -> (f64, f64) {
+    fn range(&self) -> ValueRange {
         let reference = self.reference.iter().map(|(_, at)| *at);
-        range_with_zero(self.bars.iter().filter_map(|bar| bar.value).chain(reference))
+        ValueRange::with_zero(self.bars.iter().filter_map(|bar| bar.value).chain(reference))
     }
 }

@@ -1,7 +1,9 @@
 //! Series of 0 and 1 as lanes, with the markup and styles of the leadership lanes.
 
 use super::axis::{NAME_WIDTH, TimeAxis, measure, strip_shared_words};
-use super::{escape, wrap_legend};
+use super::lane_frame::LaneFrame;
+use super::shapes::{stretch_paths, trace_rectangle};
+use super::{draw_svg, escape, wrap_legend};
 use crate::binary::{KEY, is_set};
 use crate::model::{Line, TimeMarker};
 use ledger::episodes::Episode;
@@ -33,18 +35,16 @@ pub(super) fn draw_lanes(
     let rules: String = markers.iter().map(|marker| marker.draw_rule(axis, -3.0, HEIGHT)).collect();
     let shades = axis.draw_episodes(episodes, -3.0, HEIGHT);
     let draw = |(line, name): (&Line, &str)| draw_lane(axis, line, name, &shades, &rules);
-    format!(
-        "<div class=\"lanes binary\" data-range=\"{} {}\" style=\"--name:min({name_width:.0}px,40cqw)\">\
-         <div class=\"lane lane-head\"><div class=\"lane-markers\">{}</div></div><ul>{}</ul>\
-         <div class=\"lane lane-axis\" aria-hidden=\"true\"><div class=\"chart\">\
-         <svg width=\"100%\" height=\"20\">{}</svg></div></div>{}</div>",
-        axis.start,
-        axis.end,
-        axis.draw_marker_labels(markers),
-        lines.iter().zip(names).map(draw).collect::<String>(),
-        axis.draw_ticks(-3.0),
-        wrap_legend(std::iter::once(KEY.to_owned())),
-    )
+    let frame = LaneFrame {
+        axis,
+        class: "lanes binary",
+        style: format!("--name:min({name_width:.0}px,40cqw)"),
+        markers: axis.draw_marker_labels(markers),
+        heading: String::new(),
+        lanes: format!("<ul>{}</ul>", lines.iter().zip(names).map(draw).collect::<String>()),
+        legend: wrap_legend(std::iter::once(KEY.to_owned())),
+    };
+    frame.to_html()
 }
 
 fn draw_lane(axis: TimeAxis, line: &Line, name: &str, shades: &str, rules: &str) -> String {
@@ -56,22 +56,22 @@ fn draw_lane(axis: TimeAxis, line: &Line, name: &str, shades: &str, rules: &str)
         let y = if *is_set { BAR_TOP } else { HEIGHT - 1.0 };
         strokes.push_str(&format!("M{from:.2} {y}H{to:.2}"));
         if *is_set {
-            bars.push_str(&format!("M{from:.2} {y}H{to:.2}V{HEIGHT}H{from:.2}Z"));
+            bars.push_str(&trace_rectangle(*from, *to, y, HEIGHT));
         }
         steps.push(format!("{from:.2}|{to:.2}|{}", u8::from(*is_set)));
     }
+    let paths =
+        format!("<path class=\"area\" d=\"{bars}\"/><path class=\"line\" d=\"{strokes}\"/>");
+    let shapes = format!("{shades}{}{rules}", stretch_paths(&paths, HEIGHT));
     format!(
         "<li class=\"lane\" style=\"--height:{HEIGHT}px;--fill:{}\">\
          <span class=\"lane-name truncate\" title=\"{}\">{}</span>\
-         <div class=\"lane-plot chart\" data-counts=\"{}\">\
-         <svg width=\"100%\" height=\"{HEIGHT}\" role=\"img\" aria-label=\"{}\">{shades}\
-         <svg width=\"100%\" height=\"{HEIGHT}\" viewBox=\"0 0 100 {HEIGHT}\" preserveAspectRatio=\"none\">\
-         <path class=\"area\" d=\"{bars}\"/><path class=\"line\" d=\"{strokes}\"/></svg>{rules}</svg></div></li>",
+         <div class=\"lane-plot chart\" data-counts=\"{}\">{}</div></li>",
         escape(&line.colour),
         escape(&line.name),
         escape(name),
         steps.join(";"),
-        describe(&stretches),
+        draw_svg(&shapes, HEIGHT, &describe(&stretches)),
     )
 }
 

@@ -1,8 +1,10 @@
 //! A lane for each series, with its own scale and its level, across the numbered episodes.
 
 use super::axis::{TimeAxis, for_each_width, measure, shorten, strip_shared_words};
-use super::{escape, range_with_zero, wrap_svg};
+use super::shapes::{draw_horizontal_line, stretch_paths};
+use super::{escape, wrap_svg};
 use crate::colour;
+use evidence::display::geometry::{Position, ValueRange, trace_line};
 use evidence::display::{format_tick, format_value};
 use evidence::time::{Micros, Window};
 
@@ -82,26 +84,22 @@ impl LevelLane<'_> {
     fn draw(&self, axis: TimeAxis, unit: &str) -> String {
         let values = self.curve.iter().flatten().map(|(_, value)| *value);
         let peak = values.clone().fold(f64::NEG_INFINITY, f64::max);
-        let (low, high) = range_with_zero(values.chain([self.level]));
-        let y = |value: f64| LANE_HEIGHT - (value - low) / (high - low) * CURVE_HEIGHT;
-        let mut path = String::new();
-        for stretch in self.curve {
-            let points = stretch
-                .iter()
-                .map(|(at, value)| format!("{:.2} {:.1} ", axis.x(at.millis()), y(*value)));
-            // With round caps, `h0` makes an isolated sample visible.
-            path.push_str(&format!("M{}h0", String::from_iter(points)));
-        }
+        let range = ValueRange::with_zero(values.chain([self.level]));
+        let y = |value: f64| LANE_HEIGHT - range.share(value) * CURVE_HEIGHT;
+        let locate =
+            |(at, value): &(Micros, f64)| Position { x: axis.x(at.millis()), y: y(*value) };
+        let runs: Vec<Vec<Position>> =
+            self.curve.iter().map(|run| run.iter().map(locate).collect()).collect();
+        let path = format!("<path class=\"line\" d=\"{}\"/>", trace_line(&runs));
         let level = y(self.level);
         format!(
-            "<text x=\"-{NAME_WIDTH}\" y=\"43\">{}</text>\
-             <line class=\"grid\" x2=\"100%\" y1=\"{LANE_HEIGHT}\" y2=\"{LANE_HEIGHT}\"/>\
-             <line class=\"reference\" x2=\"100%\" y1=\"{level:.1}\" y2=\"{level:.1}\"/>\
-             <text x=\"100%\" dx=\"8\" y=\"{level:.1}\" dy=\"4\">{}</text>\
-             <svg width=\"100%\" height=\"{LANE_HEIGHT}\" viewBox=\"0 0 100 {LANE_HEIGHT}\" \
-             preserveAspectRatio=\"none\"><path class=\"line\" d=\"{path}\"/></svg>",
+            "<text x=\"-{NAME_WIDTH}\" y=\"43\">{}</text>{}{}\
+             <text x=\"100%\" dx=\"8\" y=\"{level:.1}\" dy=\"4\">{}</text>{}",
             escape(&describe_peak(peak, unit)),
-            escape(&format_tick(self.level, unit))
+            draw_horizontal_line("grid", LANE_HEIGHT),
+            draw_horizontal_line("reference", level),
+            escape(&format_tick(self.level, unit)),
+            stretch_paths(&path, LANE_HEIGHT),
         )
     }
 }

@@ -1,8 +1,9 @@
 //! A chart without axes, as high as a line of text.
 
 use super::axis::TimeAxis;
-use super::{escape, range_with_zero};
+use super::escape;
 use crate::model::{Chart, Line, Plot};
+use evidence::display::geometry::ValueRange;
 
 const MAX_LINES: usize = 8;
 const MAX_POINTS: usize = 200;
@@ -13,7 +14,8 @@ impl Chart {
         let Plot::Time(plot) = &self.plot else { return None };
         let axis = TimeAxis { start: plot.range.start.millis(), end: plot.range.end.millis() };
         let lines = plot.lines.iter().take(MAX_LINES);
-        let (low, high) = range_with_zero(lines.clone().flat_map(Line::samples).map(|it| it.1));
+        let values = lines.clone().flat_map(Line::samples).map(|(_, value)| value);
+        let range = ValueRange::with_zero(values);
         let mut paths = String::new();
         for line in lines {
             let (mut path, bucket) = (String::new(), line.points.len().div_ceil(MAX_POINTS).max(1));
@@ -22,7 +24,7 @@ impl Chart {
                 for chunk in segment.chunks(bucket) {
                     let peak = chunk.iter().max_by(|one, other| one.1.total_cmp(&other.1));
                     path.extend(peak.map(|(at, value)| {
-                        format!("{:.1} {:.0} ", axis.x(*at), (high - value) / (high - low) * 100.0)
+                        format!("{:.1} {:.0} ", axis.x(*at), range.depth(*value))
                     }));
                 }
                 path.push_str("h0");

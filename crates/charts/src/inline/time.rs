@@ -1,10 +1,12 @@
-//! Lines and bars over time.
+//! Lines and bars over time, for a card. Unlike a figure, it shows its values under the pointer.
 
 use super::axis::{LABEL_LINE_HEIGHT, NAME_WIDTH, TimeAxis, count_label_lines, strip_shared_words};
+use super::plot_area::PlotArea;
+use super::shapes::{stretch_paths, trace_bars};
 use super::values::list_values;
-use super::{draw_svg, escape, range_with_zero, wrap_legend};
-use crate::model::{Line, LineKind, Sample, TimeMarker};
-use evidence::display::format_tick;
+use super::{draw_svg, escape, wrap_legend};
+use crate::model::{Line, LineKind, TimeMarker};
+use evidence::display::geometry::{ValueRange, trace_area, trace_line};
 use ledger::episodes::Episode;
 
 /// The top of the plot leaves room for one line of marker labels.
@@ -13,6 +15,8 @@ const BOTTOM: f64 = 148.0;
 const MAX_LEGEND_ITEMS: usize = 10;
 /// Each line is reduced to its extremes in this many intervals.
 const BUCKETS: usize = 150;
+/// In percent of the plot.
+const MAX_BAR_WIDTH: f64 = 8.0;
 
 pub(super) struct TimeChart<'a> {
     pub axis: TimeAxis,
@@ -28,30 +32,17 @@ pub(super) struct TimeChart<'a> {
 impl TimeChart<'_> {
     pub fn to_html(&self) -> String {
         let values = self.lines.iter().copied().flat_map(Line::samples).map(|(_, value)| value);
-        let ticks = choose_ticks(range_with_zero(values));
-        let (low, high) = range_with_zero(ticks.iter().copied());
         let top = TOP + LABEL_LINE_HEIGHT * f64::from(count_label_lines(&self.markers) - 1);
-        let y = |value: f64| BOTTOM - (value - low) / (high - low) * (BOTTOM - top);
-        let mut shapes =
-            self.axis.draw_episodes(self.episodes, top, BOTTOM) + &self.axis.draw_ticks(BOTTOM);
-        let mut longest_label = 0;
-        for tick in ticks {
-            let (label, y) = (format_tick(tick, self.unit), y(tick));
-            longest_label = longest_label.max(label.chars().count());
-            shapes.push_str(&format!(
-                "<line class=\"grid\" x2=\"100%\" y1=\"{y:.1}\" y2=\"{y:.1}\"/>\
-                 <text x=\"-8\" y=\"{y:.1}\" dy=\"4\" text-anchor=\"end\">{label}</text>"
-            ));
-        }
-        let lines: String = self.lines.iter().map(|line| self.draw_line(line, y)).collect();
-        shapes.push_str(&format!(
-            "<svg width=\"100%\" height=\"{BOTTOM}\" viewBox=\"0 0 100 {BOTTOM}\" \
-             preserveAspectRatio=\"none\">{lines}</svg>{}",
-            self.draw_markers(top - 6.0)
-        ));
+        let area = PlotArea::new(self.axis, ValueRange::with_zero(values), self.unit, top, BOTTOM);
+        let lines: String = self.lines.iter().map(|line| self.draw_line(line, &area)).collect();
+        let shapes = self.axis.draw_episodes(self.episodes, top, BOTTOM)
+            + &self.axis.draw_ticks(BOTTOM)
+            + &area.draw_grid()
+            + &stretch_paths(&lines, BOTTOM)
+            + &self.draw_markers(top - 6.0);
         format!(
-            "<div class=\"chart\" style=\"--axis:{}px\" data-range=\"{} {}\" data-values=\"{}\">{}{}</div>{}",
-            8 + 7 * longest_label,
+            "<div class=\"chart\" style=\"--axis:{:.0}px\" data-range=\"{} {}\" data-values=\"{}\">{}{}</div>{}",
+            area.measure_margin(),
             self.axis.start,
             self.axis.end,
             escape(&list_values(self)),
@@ -61,27 +52,13 @@ impl TimeChart<'_> {
         )
     }
 
-    fn draw_line(&self, line: &Line, y: impl Fn(f64) -> f64) -> String {
-        let bucket = line.samples().count().div_ceil(BUCKETS).max(1);
-        let half_bar = self.bar_width(line) / 2.0;
-        let (mut stroke, mut fill, zero) = (String::new(), String::new(), y(0.0));
-        for segment in line.segments() {
-            let samples = segment.chunks(bucket).flat_map(find_extremes);
-            let points: Vec<(f64, f64)> =
-                samples.map(|(at, value)| (self.axis.x(at), y(value))).collect();
-            if line.kind == LineKind::Bars {
-                fill.extend(points.iter().map(|(x, y)| {
-                    format!("M{:.2} {zero:.1}V{y:.1}H{:.2}V{zero:.1}Z", x - half_bar, x + half_bar)
-                }));
-            } else if let Some((first, _)) = points.first() {
-                let path: String = points.iter().map(|(x, y)| format!("{x:.2} {y:.1} ")).collect();
-                // With round caps, `h0` makes an isolated sample visible.
-                stroke.push_str(&format!("M{path}h0"));
-                if self.lines.len() == 1 {
-                    fill.push_str(&format!("M{path}V{zero:.1}H{first:.2}Z"));
-                }
-            }
-        }
+    fn draw_line(&self, line: &Line, area: &PlotArea<'_>) -> String {
+        let (runs, zero) = (area.locate_runs(line, BUCKETS), area.y(0.0));
+        let (stroke, fill) = match line.kind {
+            LineKind::Bars => (String::new(), trace_bars(&runs, zero, MAX_BAR_WIDTH)),
+            _ if self.lines.len() == 1 => (trace_line(&runs), trace_area(&runs, zero)),
+            _ => (trace_line(&runs), String::new()),
+        };
         format!(
             "<g style=\"--fill:{}\" data-name=\"{}\"><path class=\"{}\" d=\"{fill}\"/>\
              <path class=\"line{}\" d=\"{stroke}\"/></g>",
@@ -90,12 +67,6 @@ impl TimeChart<'_> {
             if line.kind == LineKind::Bars { "mark" } else { "area" },
             if line.kind == LineKind::Reference { " dashed neutral" } else { "" },
         )
-    }
-
-    fn bar_width(&self, line: &Line) -> f64 {
-        let pairs = line.samples().zip(line.samples().skip(1));
-        let closest = pairs.map(|(one, next)| (next.0 - one.0).abs()).min().unwrap_or(0);
-        (0.8 * self.axis.x(self.axis.start + closest)).clamp(0.4, 8.0)
     }
 
     fn draw_markers(&self, top: f64) -> String {
@@ -122,25 +93,4 @@ impl TimeChart<'_> {
         }
         wrap_legend(items.into_iter())
     }
-}
-
-/// The lowest and the highest sample, in time order.
-pub(super) fn find_extremes(samples: &[Sample]) -> Vec<Sample> {
-    let by_value = |one: &&Sample, other: &&Sample| one.1.total_cmp(&other.1);
-    let extremes = [samples.iter().min_by(by_value), samples.iter().max_by(by_value)];
-    let mut extremes: Vec<Sample> = extremes.into_iter().flatten().copied().collect();
-    extremes.sort_by_key(|(at, _)| *at);
-    extremes.dedup();
-    extremes
-}
-
-/// A few round values that enclose the range.
-pub(super) fn choose_ticks((low, high): (f64, f64)) -> Vec<f64> {
-    let shortest = high / 3.0 - low / 3.0;
-    let magnitude = 10_f64.powf(shortest.log10().floor());
-    let factor = [1.0, 2.0, 5.0].into_iter().find(|factor| factor * magnitude >= shortest);
-    let step = factor.unwrap_or(10.0) * magnitude;
-    let (first, last) = ((low / step).floor(), (high / step).ceil());
-    let counts = (0..6).map(|offset| first + f64::from(offset));
-    counts.take_while(|count| *count <= last).map(|count| count * step).collect()
 }

@@ -2,13 +2,14 @@
 
 use super::claim::ClaimText;
 use super::description::capitalize;
-use super::drawing::{Drawing, escape_text};
+use super::drawing::Drawing;
 use super::rows::{ChosenRow, Entry, keep_first_and_named, rank_entries};
 use super::{Figure, FigureOptions, Omitted};
 use crate::inline::axis::{LAYOUT_WIDTHS, measure, shorten, strip_shared_words};
-use crate::inline::range_with_zero;
+use crate::inline::shapes::escape_text;
 use crate::model::{BarPlot, Chart, Panel};
 use evidence::display::format_value;
+use evidence::display::geometry::ValueRange;
 use ledger::proof::ProofContent;
 
 const MAX_KEY_BARS: usize = 12;
@@ -107,8 +108,8 @@ impl Bars<'_> {
     /// `left` and `width` are in percent.
     fn draw_panel(&self, panel: &Panel, left: f64, width: f64) -> String {
         let values = self.rows.iter().filter_map(|row| find_value(panel, row.position));
-        let (low, high) = range_with_zero(values.chain(panel.reference.iter().map(|(_, at)| *at)));
-        let locate = |value: f64| left + (value - low) / (high - low) * width;
+        let range = ValueRange::with_zero(values.chain(panel.reference.iter().map(|(_, at)| *at)));
+        let locate = |value: f64| left + range.share(value) * width;
         let mut shapes = String::new();
         if let Some((label, at)) = &panel.reference {
             let bottom = ROW_HEIGHT * (self.rows.len() + 1) as f64;

@@ -1,7 +1,8 @@
 //! Wraps the shapes of a figure for a page and for a file.
 
 use crate::inline::axis::{LAYOUT_WIDTHS, shorten};
-use crate::inline::{draw_svg, escape};
+use crate::inline::draw_svg;
+use crate::inline::shapes::escape_text;
 use ledger::proof::ChartProof;
 
 /// In pixels.
@@ -90,20 +91,6 @@ impl Drawing {
     }
 }
 
-/// Also keeps the text from being taken for a colour when a file's variables are replaced.
-pub(super) fn escape_text(text: &str) -> String {
-    escape(text).replace("var(", "var&#40;")
-}
-
-/// Stretches paths whose horizontal positions run from 0 to 100 over the plot.
-pub(super) fn stretch_paths(paths: &str, height: f64) -> String {
-    format!(
-        "<svg width=\"100%\" height=\"{height}\" viewBox=\"0 0 100 {height}\" \
-         preserveAspectRatio=\"none\" overflow=\"visible\">{paths}</svg>"
-    )
-}
-
-/// With round caps, a path that ends in `h0` shows even an isolated sample.
 pub(super) fn draw_stroke(path: &str, colour: &str, width: f64, dashes: &str) -> String {
     format!(
         "<path d=\"{path}\" fill=\"none\" stroke=\"{colour}\" stroke-width=\"{width}\" \

@@ -6,8 +6,9 @@
 //! For example, a value is best above its dot. If the line of the fix passes there, that spot costs 4
 //! more, and the one to the upper left wins at 0.5.
 
-use super::drawing::escape_text;
 use crate::inline::axis::{CHAR_WIDTH, measure};
+use crate::inline::shapes::escape_text;
+use evidence::display::geometry::Position;
 
 /// In pixels.
 const LINE_HEIGHT: f64 = 12.0;
@@ -23,13 +24,6 @@ const MARK_COST: f64 = 4.0;
 const AMBIGUITY_COST: f64 = 2.0;
 /// A name is tried at this many places along its line.
 const PLACES: u8 = 24;
-
-/// `x` is in percent of the width, and `y` in pixels from the top.
-#[derive(Clone, Copy)]
-pub(super) struct Position {
-    pub x: f64,
-    pub y: f64,
-}
 
 /// The course of a line, as straight pieces from left to right.
 #[derive(Default)]

@@ -2,13 +2,14 @@
 
 use super::claim::ClaimText;
 use super::description::{TimeFormat, describe_gaps};
-use super::drawing::{Drawing, escape_text, stretch_paths};
+use super::drawing::Drawing;
 use super::marks::{TimeMark, name_marks};
 use super::plot::{TIMES_HEIGHT, TOP};
 use super::selection::{ShownLine, find_named};
 use crate::binary::{Lanes, arrange_lanes, is_set};
 use crate::inline::axis::{LAYOUT_WIDTHS, TimeAxis, measure, shorten, strip_shared_words};
 use crate::inline::binary::{Stretch, list_stretches};
+use crate::inline::shapes::{escape_text, stretch_paths, trace_rectangle};
 use crate::model::Line;
 use evidence::display::format_count;
 
@@ -60,7 +61,7 @@ fn draw_lane(line: &Line, name: &str, gaps: &[TimeAxis], axis: TimeAxis) -> Draw
     let stretches = list_stretches(axis, line);
     let draw_stretch = |Stretch { from, to, is_set }: &Stretch| {
         let top = if *is_set { 0.0 } else { BAR_HEIGHT - 1.0 };
-        format!("M{from:.2} {top}H{to:.2}V{BAR_HEIGHT}H{from:.2}Z")
+        trace_rectangle(*from, *to, top, BAR_HEIGHT)
     };
     let draw_all = |is_set: bool, fill: &str| {
         let own = stretches.iter().filter(|stretch| stretch.is_set == is_set);

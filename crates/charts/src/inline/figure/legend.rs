@@ -1,8 +1,9 @@
 //! Names the lines of a plot beneath it, each after a sample of its stroke.
 
-use super::drawing::{Drawing, escape_text};
+use super::drawing::Drawing;
 use super::selection::ShownLine;
 use crate::inline::axis::{LAYOUT_WIDTHS, measure, shorten, strip_shared_words};
+use crate::inline::shapes::escape_text;
 
 /// In pixels.
 const ROW_HEIGHT: f64 = 14.0;

@@ -1,22 +1,22 @@
 //! Draws lines over time, with their shades, levels, marks and labels.
 
 use super::description::format_on_axis;
-use super::drawing::{Drawing, draw_stroke, escape_text, stretch_paths};
-use super::labels::{Label, Layout, Outline, Position};
+use super::drawing::{Drawing, draw_stroke};
+use super::labels::{Label, Layout, Outline};
 use super::marks::{TimeMark, name_marks};
 use super::selection::ShownLine;
-use crate::inline::axis::{LAYOUT_WIDTHS, TimeAxis, measure, shorten};
-use crate::inline::range_with_zero;
-use crate::inline::time::{choose_ticks, find_extremes};
-use crate::model::{LineKind, Sample};
-use evidence::display::{format_rounded, format_tick};
-use evidence::units::Unit;
+use crate::inline::axis::{LAYOUT_WIDTHS, TimeAxis, shorten};
+use crate::inline::plot_area::PlotArea;
+use crate::inline::shapes::{stretch_paths, trace_bars};
+use crate::model::LineKind;
+use evidence::display::geometry::{Position, ValueRange, trace_line};
 use std::collections::BTreeSet;
 
 /// The room above the plot for the names of marks, and below it for times, in pixels.
 pub(super) const TOP: f64 = 17.0;
 pub(super) const TIMES_HEIGHT: f64 = 18.0;
-const TICK_PADDING: f64 = 6.0;
+/// In percent of the plot.
+const MAX_BAR_WIDTH: f64 = 4.0;
 /// A line is reduced to its extremes in this many intervals, about one for every two pixels.
 const BUCKETS: usize = 300;
 /// From zero, a change would be invisible if all values are above this share of the highest.
@@ -67,6 +67,10 @@ impl Level {
     pub fn of_median(value: f64, span: TimeAxis) -> Self {
         Self { span, value, is_threshold: false }
     }
+
+    fn locate(&self, area: &PlotArea<'_>) -> [Position; 2] {
+        [self.span.start, self.span.end].map(|at| area.locate((at, self.value)))
+    }
 }
 
 pub(super) struct LinePlot<'a> {
@@ -81,40 +85,17 @@ pub(super) struct LinePlot<'a> {
     pub levels: Vec<Level>,
 }
 
-/// Maps values to heights.
-struct Scale {
-    ticks: Vec<f64>,
-    bottom: f64,
-}
-
-impl Scale {
-    fn y(&self, value: f64) -> f64 {
-        let (Some(low), Some(high)) = (self.ticks.first(), self.ticks.last()) else {
-            return self.bottom;
-        };
-        self.bottom - (value - low) / (high - low).max(f64::MIN_POSITIVE) * (self.bottom - TOP)
-    }
-}
-
 impl LinePlot<'_> {
     pub fn draw(&self) -> Drawing {
-        let scale = Scale { ticks: self.choose_ticks(), bottom: self.height - TIMES_HEIGHT };
-        let runs: Vec<_> = self.lines.iter().map(|shown| self.reduce(shown, &scale)).collect();
-        let levels: Vec<_> =
-            self.levels.iter().map(|level| self.locate_level(level, &scale)).collect();
+        let area = self.choose_area();
+        let runs: Vec<_> =
+            self.lines.iter().map(|shown| area.locate_runs(&shown.line, BUCKETS)).collect();
+        let levels: Vec<_> = self.levels.iter().map(|level| level.locate(&area)).collect();
 
         let mut shapes: String =
-            self.shades.iter().map(|shade| self.draw_shade(shade, &scale)).collect();
-        let tick_labels = self.label_ticks(&scale.ticks);
-        shapes.extend(scale.ticks.iter().zip(&tick_labels).map(|(tick, label)| {
-            format!(
-                "<line x2=\"100%\" y1=\"{y:.1}\" y2=\"{y:.1}\" stroke=\"var(--border)\"/>\
-                 <text x=\"-{TICK_PADDING}\" y=\"{y:.1}\" dy=\"4\" text-anchor=\"end\">{}</text>",
-                escape_text(label),
-                y = scale.y(*tick),
-            )
-        }));
-        shapes.extend(self.marks.iter().map(|mark| mark.draw_rule(scale.bottom)));
+            self.shades.iter().map(|shade| self.draw_shade(shade, &area)).collect();
+        shapes.push_str(&area.draw_grid());
+        shapes.extend(self.marks.iter().map(|mark| mark.draw_rule(area.bottom)));
         // The first line is solid, so it is drawn beneath the dashed lines. Bars are drawn in
         // reverse order, or the others would hide those of the first series.
         let mut lines: Vec<_> = self.lines.iter().zip(&runs).collect();
@@ -122,12 +103,12 @@ impl LinePlot<'_> {
             lines.reverse();
         }
         let mut paths: String =
-            lines.into_iter().map(|(shown, runs)| draw_line(shown, runs, scale.y(0.0))).collect();
+            lines.into_iter().map(|(shown, runs)| draw_line(shown, runs, area.y(0.0))).collect();
         paths.extend(self.levels.iter().zip(&levels).map(|(level, ends)| draw_level(level, ends)));
         shapes.push_str(&stretch_paths(&paths, self.height));
         for shown in self.lines {
             shapes.extend(shown.dots.iter().map(|dot| {
-                let Position { x, y } = self.locate(*dot, &scale);
+                let Position { x, y } = area.locate(*dot);
                 format!(
                     "<circle cx=\"{x:.2}%\" cy=\"{y:.1}\" r=\"3.5\" fill=\"{}\"/>",
                     shown.line.colour
@@ -139,15 +120,16 @@ impl LinePlot<'_> {
         let outlines: Vec<Outline> = runs.into_iter().chain(level_runs).map(to_outline).collect();
         Drawing {
             height: self.height,
-            margin: tick_labels.iter().map(|label| measure(label)).fold(0.0, f64::max)
-                + TICK_PADDING,
+            margin: area.measure_margin(),
             shapes,
-            labels: LAYOUT_WIDTHS.map(|width| self.draw_labels(width, &scale, &outlines)),
+            labels: LAYOUT_WIDTHS.map(|width| self.draw_labels(width, &area, &outlines)),
         }
     }
 
-    /// They start at zero, unless that would hide a change.
-    fn choose_ticks(&self) -> Vec<f64> {
+    /// Its values start at zero, unless that would hide a change.
+    fn choose_area(&self) -> PlotArea<'_> {
+        let fit =
+            |range| PlotArea::new(self.axis, range, self.unit, TOP, self.height - TIMES_HEIGHT);
         let samples = || self.lines.iter().flat_map(|shown| shown.line.samples());
         let levels = || self.levels.iter().map(|level| level.value);
         let values = || samples().map(|(_, value)| value).chain(levels());
@@ -156,78 +138,36 @@ impl LinePlot<'_> {
         let has_changed = self.lines.iter().any(|shown| shown.change.is_some());
         let has_bars = self.lines.iter().any(|shown| shown.line.kind == LineKind::Bars);
         if has_changed && !has_bars && NEARLY_FLAT * high < low && low < high {
-            let ticks = choose_ticks((low, high));
-            let labels: BTreeSet<String> = self.label_ticks(&ticks).into_iter().collect();
-            if labels.len() == ticks.len() {
-                return ticks;
+            let area = fit(ValueRange { low, high });
+            let labels = area.label_ticks();
+            if BTreeSet::from_iter(&labels).len() == labels.len() {
+                return area;
             }
         }
-        choose_ticks(range_with_zero(values()))
+        fit(ValueRange::with_zero(values()))
     }
 
-    /// Formats the ticks. If `format_tick` omits the unit, the highest tick gets the unit's symbol.
-    fn label_ticks(&self, ticks: &[f64]) -> Vec<String> {
-        let mut labels: Vec<String> =
-            ticks.iter().map(|tick| format_tick(*tick, self.unit)).collect();
-        // Beside `10k`, a tick reads `5k` and not `5,000`.
-        if labels.iter().any(|label| label.ends_with('k')) {
-            for (tick, label) in ticks.iter().zip(&mut labels) {
-                if label.contains(',') && *label == format_rounded(*tick) {
-                    *label = format!("{}k", format_rounded(tick / 1_000.0));
-                }
-            }
-        }
-        if let (Some(tick), Some(label)) = (ticks.last(), labels.last_mut())
-            && *label == format_tick(*tick, "")
-            && let Some(unit) = Unit::parse(self.unit)
-        {
-            label.push_str(unit.suffix);
-        }
-        labels
-    }
-
-    fn locate(&self, (at, value): Sample, scale: &Scale) -> Position {
-        Position { x: self.axis.x(at), y: scale.y(value) }
-    }
-
-    fn locate_level(&self, level: &Level, scale: &Scale) -> [Position; 2] {
-        [level.span.start, level.span.end].map(|at| self.locate((at, level.value), scale))
-    }
-
-    /// The runs of a line between its gaps. Each keeps its ends and its peaks.
-    fn reduce(&self, shown: &ShownLine, scale: &Scale) -> Vec<Vec<Position>> {
-        let bucket = shown.line.points.len().div_ceil(BUCKETS).max(1);
-        let reduce_run = |run: Vec<Sample>| {
-            let mut kept = Vec::from_iter(run.first().copied());
-            kept.extend(run.chunks(bucket).flat_map(find_extremes));
-            kept.extend(run.last());
-            kept.dedup();
-            kept.into_iter().map(|sample| self.locate(sample, scale)).collect()
-        };
-        shown.line.segments().map(reduce_run).collect()
-    }
-
-    fn draw_shade(&self, shade: &Shade, scale: &Scale) -> String {
+    fn draw_shade(&self, shade: &Shade, area: &PlotArea<'_>) -> String {
         let left = self.axis.x(shade.span.start);
         format!(
             "<rect x=\"{left:.2}%\" width=\"{:.2}%\" y=\"{TOP}\" height=\"{}\" fill=\"{}\"/>",
             self.axis.x(shade.span.end) - left,
-            scale.bottom - TOP,
+            area.bottom - TOP,
             shade.fill
         )
     }
 
     /// In the order of their importance. `outlines` are those of the lines, then of the levels.
-    fn draw_labels(&self, width: u16, scale: &Scale, outlines: &[Outline]) -> String {
-        let times = self.axis.draw_ticks_for(width, scale.bottom - 3.0);
+    fn draw_labels(&self, width: u16, area: &PlotArea<'_>, outlines: &[Outline]) -> String {
+        let times = self.axis.draw_ticks_for(width, area.bottom - 3.0);
         let width = f64::from(width);
         let rules: Vec<f64> = self.marks.iter().map(|mark| mark.x).collect();
-        let mut layout = Layout::new(width, TOP, scale.bottom, outlines, &rules);
+        let mut layout = Layout::new(width, TOP, area.bottom, outlines, &rules);
         for shown in self.lines {
             for dot in &shown.dots {
                 let text = format_on_axis(dot.1, self.unit);
                 let label = Label { text: &text, ink: &shown.line.colour, is_bold: true };
-                layout.place_at_dot(&label, self.locate(*dot, scale));
+                layout.place_at_dot(&label, area.locate(*dot));
             }
         }
         for shade in &self.shades {
@@ -267,24 +207,10 @@ fn to_outline(runs: Vec<Vec<Position>>) -> Outline {
 fn draw_line(shown: &ShownLine, runs: &[Vec<Position>], zero: f64) -> String {
     let colour = &shown.line.colour;
     if shown.line.kind == LineKind::Bars {
-        let bars = || runs.iter().flatten();
-        let distances = bars().zip(bars().skip(1)).map(|(one, next)| next.x - one.x);
-        // A bar fills most of its interval, within sizes that can be seen and told apart.
-        let half = (0.4 * distances.fold(f64::MAX, f64::min)).clamp(0.15, 2.0);
-        let path: String = bars()
-            .map(|Position { x, y }| {
-                format!("M{:.2} {zero:.1}V{y:.1}H{:.2}V{zero:.1}Z", x - half, x + half)
-            })
-            .collect();
+        let path = trace_bars(runs, zero, MAX_BAR_WIDTH);
         return format!("<path d=\"{path}\" fill=\"{colour}\"/>");
     }
-    let draw_run = |run: &Vec<Position>| {
-        let points: String =
-            run.iter().map(|Position { x, y }| format!("{x:.2} {y:.1} ")).collect();
-        format!("M{points}h0")
-    };
-    let path: String = runs.iter().map(draw_run).collect();
-    shown.draw_stroke(&path)
+    shown.draw_stroke(&trace_line(runs))
 }
 
 fn draw_level(level: &Level, [from, to]: &[Position; 2]) -> String {

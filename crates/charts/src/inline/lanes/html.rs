@@ -3,7 +3,8 @@
 use super::plot::{STRIP_HEIGHT, draw_thin_lanes, style_state};
 use super::{Lane, LaneChart, Row, list_keys};
 use crate::inline::axis::{NAME_WIDTH, for_each_width, measure, strip_shared_words};
-use crate::inline::{Status, escape, wrap_legend};
+use crate::inline::lane_frame::LaneFrame;
+use crate::inline::{Status, draw_svg, escape, wrap_legend};
 use evidence::display::format_grouped;
 use std::collections::BTreeMap;
 
@@ -63,34 +64,27 @@ impl LaneChart<'_> {
         let ticks = markers
             .iter()
             .map(|marker| format!("<i style=\"left:{:.2}%\"></i>", axis.x(marker.at)));
-        format!(
-            "<div class=\"lanes\" data-range=\"{} {}\" style=\"--name:min({name_width:.0}px,30cqw){cursor}\">\
-             <div class=\"lane lane-head\"><div class=\"lane-markers\">{}{}</div>{heading}</div>\
-             <ul>{}</ul>{folded}\
-             <div class=\"lane lane-axis\" aria-hidden=\"true\"><div class=\"chart\">\
-             <svg width=\"100%\" height=\"20\">{}</svg></div></div>{}</div>",
-            axis.start,
-            axis.end,
-            axis.draw_marker_labels(&markers),
-            ticks.collect::<String>(),
-            draw_all(&rows),
-            axis.draw_ticks(-3.0),
-            draw_legend(rows.iter().chain(&rest))
-        )
+        let frame = LaneFrame {
+            axis,
+            class: "lanes",
+            style: format!("--name:min({name_width:.0}px,30cqw){cursor}"),
+            markers: axis.draw_marker_labels(&markers) + &ticks.collect::<String>(),
+            heading,
+            lanes: format!("<ul>{}</ul>{folded}", draw_all(&rows)),
+            legend: draw_legend(rows.iter().chain(&rest)),
+        };
+        frame.to_html()
     }
 
     fn draw_row(&self, row: &Row<'_>, height: f64) -> String {
         let counts = for_each_width(|width| row.draw_counts(f64::from(width), height));
+        let shapes = row.draw_shapes(self.axis(), height) + &counts;
         let (steps, states) = self.list_steps(row);
         format!(
             "<li class=\"lane\" style=\"--height:{height}px\">\
              <span class=\"lane-name truncate\" title=\"{name}\">{name}</span>\
-             <div class=\"lane-plot\" data-counts=\"{steps}\" data-states=\"{states}\">\
-             <svg width=\"100%\" height=\"{}\" role=\"img\" aria-label=\"{}\">{}{}</svg></div>{}</li>",
-            height + STRIP_HEIGHT,
-            describe(row),
-            row.draw_shapes(self.axis(), height),
-            counts,
+             <div class=\"lane-plot\" data-counts=\"{steps}\" data-states=\"{states}\">{}</div>{}</li>",
+            draw_svg(&shapes, height + STRIP_HEIGHT, &describe(row)),
             self.draw_current(row.lane).unwrap_or_default(),
             name = escape(row.lane.name),
         )

@@ -3,6 +3,7 @@
 use super::{Row, Share, Stretch};
 use crate::inline::Tone;
 use crate::inline::axis::{TimeAxis, measure};
+use crate::inline::shapes::trace_rectangle;
 use evidence::display::format_grouped;
 use std::collections::BTreeMap;
 
@@ -31,7 +32,7 @@ impl Row<'_> {
     pub(super) fn draw_shapes(&self, axis: TimeAxis, height: f64) -> String {
         let mut fills: BTreeMap<Share, String> = BTreeMap::new();
         for Stretch { from, to, share, .. } in &self.stretches {
-            fills.entry(*share).or_default().push_str(&outline(*from, *to, 0.0, height));
+            fills.entry(*share).or_default().push_str(&trace_rectangle(*from, *to, 0.0, height));
         }
         let draw_fill = |(share, path): (Share, String)| {
             format!(
@@ -44,7 +45,7 @@ impl Row<'_> {
         for (period, status) in self.lane.states {
             let (colour, thickness) = style_state(status.tone);
             let [from, to] = [period.start, period.end].map(|at| axis.x(at.millis()));
-            let shape = outline(from, to, height + 1.0, height + 1.0 + thickness);
+            let shape = trace_rectangle(from, to, height + 1.0, height + 1.0 + thickness);
             strips.entry(colour).or_default().push_str(&shape);
         }
         let paths: String = fills.into_iter().map(draw_fill).chain(draw_paths(strips)).collect();
@@ -104,15 +105,11 @@ pub(super) fn draw_thin_lanes(rows: &[Row<'_>]) -> (String, f64) {
             |one: &Stretch, next: &Stretch| one.share == next.share && one.to >= next.from;
         for run in row.stretches.chunk_by(is_same) {
             let (Some(first), Some(last)) = (run.first(), run.last()) else { continue };
-            let shape = outline(first.from, last.to, top, top + thickness);
+            let shape = trace_rectangle(first.from, last.to, top, top + thickness);
             fills.entry(first.share.fill()).or_default().push_str(&shape);
         }
     }
     (stretch_to_fit(&draw_paths(fills).collect::<String>(), count, height), height)
-}
-
-fn outline(from: f64, to: f64, top: f64, bottom: f64) -> String {
-    format!("M{from:.2} {top}H{to:.2}V{bottom}H{from:.2}Z")
 }
 
 fn draw_paths(by_colour: BTreeMap<&str, String>) -> impl Iterator<Item = String> {

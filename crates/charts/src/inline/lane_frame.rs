@@ -1,0 +1,30 @@
+//! The markup around the lanes on a page: the markers above them, and the times below.
+
+use super::axis::TimeAxis;
+
+/// All texts are markup.
+pub(super) struct LaneFrame<'a> {
+    pub axis: TimeAxis,
+    pub class: &'a str,
+    pub style: String,
+    pub markers: String,
+    /// Stands above the column of current values. May be empty.
+    pub heading: String,
+    pub lanes: String,
+    pub legend: String,
+}
+
+impl LaneFrame<'_> {
+    pub fn to_html(&self) -> String {
+        let Self { axis, class, style, markers, heading, lanes, legend } = self;
+        format!(
+            "<div class=\"{class}\" data-range=\"{} {}\" style=\"{style}\">\
+             <div class=\"lane lane-head\"><div class=\"lane-markers\">{markers}</div>{heading}</div>\
+             {lanes}<div class=\"lane lane-axis\" aria-hidden=\"true\"><div class=\"chart\">\
+             <svg width=\"100%\" height=\"20\">{}</svg></div></div>{legend}</div>",
+            axis.start,
+            axis.end,
+            axis.draw_ticks(-3.0),
+        )
+    }
+}
