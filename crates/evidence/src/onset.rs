@@ -35,6 +35,8 @@ pub const MIN_RECOVERY_SECS: i64 = 120;
 
 /// Normal noise stays within this many median absolute deviations, or three standard deviations.
 const NOISE_DEVIATIONS: f64 = 4.5;
+/// A series that has steadily gone more than this share of its way had no level to leave.
+const MAX_DRIFT_SHARE: f64 = 0.25;
 /// A smooth series may drift this far without having changed.
 const CHANGED_PROGRESS: f64 = 0.05;
 /// The usual end of a rise time, because the last tenth of the way is often slow.
@@ -107,12 +109,11 @@ impl Levels {
         if rise == 0.0 {
             return None;
         }
-        let deviation = find_median(values().map(|value| (value - normal).abs()))?;
         let differences = values().zip(values().skip(1)).map(|(one, next)| (next - one).abs());
         Some(Self {
             normal,
             changed,
-            noise: NOISE_DEVIATIONS * deviation / rise.abs(),
+            noise: measure_noise(values(), normal)? / rise.abs(),
             jitter: JITTER_DIFFERENCES * find_median(differences).unwrap_or(0.0) / rise.abs(),
             normal_peak: values().map(|value| (value - normal) / rise).fold(0.0, f64::max),
         })
@@ -220,6 +221,19 @@ impl Levels {
     }
 }
 
+/// How far the values of a healthy time stray from their `normal` level. `None` without values.
+pub fn measure_noise(values: impl Iterator<Item = f64>, normal: f64) -> Option<f64> {
+    Some(NOISE_DEVIATIONS * find_median(values.map(|value| (value - normal).abs()))?)
+}
+
+/// Whether the values moved towards a failure at every step, as an age does, so that they have no
+/// normal level. `way` is the whole change up to the failure, and is negative for a fall.
+pub fn is_drifting(values: &[f64], way: f64) -> bool {
+    let [first, .., last] = values else { return false };
+    values.is_sorted_by(|one, next| (next - one) * way > 0.0)
+        && (last - first).abs() > MAX_DRIFT_SHARE * way.abs()
+}
+
 fn find_median(values: impl Iterator<Item = f64>) -> Option<f64> {
     median(&mut values.collect::<Vec<_>>())
 }
@@ -241,6 +255,14 @@ mod tests {
         let levels = Levels::measure(&samples[..3], samples[last].value).unwrap();
         let Transition { start, shape } = levels.find_transition(&samples, last).unwrap();
         (start, shape)
+    }
+
+    #[test]
+    fn a_drift_is_steady_and_covers_over_a_quarter_of_the_way() {
+        assert!(is_drifting(&[1.0, 2.0, 3.0], 7.0));
+        assert!(is_drifting(&[3.0, 2.0, 1.0], -7.0));
+        assert!(!is_drifting(&[1.0, 2.0, 3.0], 8.0));
+        assert!(!is_drifting(&[1.0, 1.0, 3.0], 7.0));
     }
 
     #[test]

@@ -6,6 +6,7 @@
 use super::lines::{Course, Line, Sample};
 use super::trend::{list_levels, measure_level, select};
 use api::alerts::Outage;
+use evidence::onset::measure_noise;
 use evidence::statistics::median;
 use evidence::time::Micros;
 
@@ -17,8 +18,6 @@ const HEALTHY_SHARE_OF_THRESHOLD: f64 = 0.5;
 const FAILING_SAMPLE_SHARE: f64 = 0.25;
 /// Without a threshold, a level beyond this share of the way begins an outage.
 const ALARM_SHARE: f64 = 0.5;
-/// Normal noise stays within this many median absolute deviations, or three standard deviations.
-const NOISE_DEVIATIONS: f64 = 4.5;
 /// A smaller share of the normal level is no outage, however quiet the line is.
 const MIN_OUTAGE_SHARE: f64 = 0.02;
 /// With less than this share of the usual traffic, an absence of failures proves nothing.
@@ -137,8 +136,7 @@ impl<'a> Subject<'a> {
         let mut levels = list_levels(before, self.course.hold_secs);
         levels.retain(|level| self.find_threshold().is_none_or(|threshold| *level <= threshold));
         let level = median(&mut levels)?;
-        let mut deviations: Vec<f64> = levels.iter().map(|other| (other - level).abs()).collect();
-        Some(Baseline { level, noise: NOISE_DEVIATIONS * median(&mut deviations)? })
+        Some(Baseline { level, noise: measure_noise(levels.into_iter(), level)? })
     }
 
     pub fn is_switch(&self) -> bool {

@@ -13,6 +13,7 @@ mod plan;
 
 pub use plan::{LookbackPlan, LookbackRule};
 
+use evidence::onset::is_drifting;
 use evidence::reading::Series;
 use evidence::statistics::median;
 use evidence::time::{Micros, Window};
@@ -27,8 +28,6 @@ const FULL_SECS: i64 = 14 * DAY_SECS;
 const STEP_SECS: i64 = 300;
 /// A start that is nearer than this to an onset is only another estimate of that onset.
 const MIN_DRIFT_SECS: i64 = 1_800;
-/// A metric that has steadily gone more than this share of its way had no level to leave.
-const MAX_LEVEL_SHARE: f64 = 0.25;
 /// The history must fit in one event.
 const MAX_EPISODES: usize = 200;
 
@@ -117,10 +116,8 @@ impl LookbackPlan {
 
 /// Whether the metric was on its way to the alert at every step of `healthy`, as an age is.
 fn is_climbing(healthy: &[Sample], all: &[Sample]) -> bool {
-    let ([first, _, .., last], Some(failing)) = (healthy, all.last()) else { return false };
-    let way = failing.value - first.value;
-    healthy.is_sorted_by(|one, next| (next.value - one.value) * way > 0.0)
-        && (last.value - first.value) / way > MAX_LEVEL_SHARE
+    let ([first, _, _, ..], Some(failing)) = (healthy, all.last()) else { return false };
+    is_drifting(&list_values(healthy), failing.value - first.value)
 }
 
 /// The last day of data before a fault. A fault begins before it shows, so this leaves a margin, unless

@@ -18,6 +18,7 @@ use api::alerts::AlertChart;
 use api::error::ApiError;
 use evidence::data_end::Tail;
 use evidence::display::format_value;
+use evidence::onset::is_drifting;
 use evidence::promql::BRANCH_LABEL;
 use evidence::query::title_line_with;
 use evidence::reading::Series;
@@ -32,9 +33,6 @@ use ledger::state::State;
 use ledger::view::timeline;
 use serde_json::json;
 use std::collections::BTreeMap;
-
-/// A line that has steadily moved by this share of its way before the onset had no level to leave.
-const MAX_DRIFT_SHARE: f64 = 0.25;
 
 type Point = (Micros, f64);
 
@@ -156,12 +154,6 @@ fn join_worst(alert: &Alert, one: Vec<Point>, other: Vec<Point>) -> Vec<Point> {
     joined.into_iter().collect()
 }
 
-/// Whether the line was on its `way` to the worst value all along, as an age is.
-fn is_drifting(before: &[Point], way: f64) -> bool {
-    list_values(before).is_sorted_by(|one, next| (next - one) * way > 0.0)
-        && spread(before) > MAX_DRIFT_SHARE * way.abs()
-}
-
 fn summarize(
     alert: &Alert,
     points: Vec<Point>,
@@ -183,7 +175,8 @@ fn summarize(
     chart.figure = worst.map(|value| format_value(value, unit)).unwrap_or_default();
     if let (Some(normal), Some(worst)) = (normal, worst)
         && format_value(normal, unit) != chart.figure
-        && (lookback.is_some() || !is_drifting(before, worst - normal))
+        && (lookback.is_some()
+            || !is_drifting(&Vec::from_iter(list_values(before)), worst - normal))
     {
         let direction = if worst > normal { "up" } else { "down" };
         chart.comparison = format!("{direction} from {}", format_value(normal, unit));
