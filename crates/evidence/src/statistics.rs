@@ -1,8 +1,13 @@
-//! The product's definitions of median, percentile and standard deviation.
+//! The product's definitions of mean, median, percentile and standard deviation.
 //!
-//! They are those of a spreadsheet's `MEDIAN`, `PERCENTILE.INC` and `STDEV.S`.
+//! They are those of a spreadsheet's `AVERAGE`, `MEDIAN`, `PERCENTILE.INC` and `STDEV.S`.
 
 use crate::number::Number;
+
+/// `None` without values.
+pub fn mean(values: &[f64]) -> Option<f64> {
+    (!values.is_empty()).then(|| values.iter().sum::<f64>() / values.len() as f64)
+}
 
 /// The 50th [`percentile`]: the middle value, or the mean of the middle two. Reorders `values`.
 pub fn median(values: &mut [f64]) -> Option<f64> {
@@ -46,7 +51,7 @@ pub(crate) fn weighted_median(values: &mut [(f64, i64)]) -> Option<f64> {
 /// The standard deviation of a sample. `None` for fewer than two values.
 pub fn standard_deviation(values: &[f64]) -> Option<f64> {
     let count = values.len() as f64;
-    let mean = values.iter().sum::<f64>() / count;
+    let mean = mean(values)?;
     let squares: f64 = values.iter().map(|value| (value - mean).powi(2)).sum();
     (values.len() > 1).then(|| (squares / (count - 1.0)).sqrt())
 }

@@ -19,6 +19,7 @@ use super::calls::{Call, Calls, Measure, Outcome, Sides, Target};
 use super::compare::MIN_TRACES;
 use crate::significance::{compare_ranks, compare_shares};
 use api::traces::Change;
+use evidence::statistics::mean;
 
 /// As for metrics: healthy windows often differ by a factor of two.
 pub(super) const MIN_RATIO: f64 = 3.0;
@@ -128,7 +129,7 @@ impl Shift {
         Some(Self {
             measure,
             ratio: find_ratio(&logs)?,
-            means_ms: logs.map(|logs| find_mean(logs).unwrap_or(0.0).exp_m1()),
+            means_ms: logs.map(|logs| mean(logs).unwrap_or(0.0).exp_m1()),
             z: compare_ranks(&logs.window, &logs.baseline),
         })
     }
@@ -200,7 +201,7 @@ fn find_other_change(calls: &Calls<'_>, scope: Scope) -> Option<Change> {
     }
     let counts: Sides<Vec<f64>> =
         calls.map(|calls| group_by_trace(calls).map(|request| request.len() as f64).collect());
-    if let (Some(before), Some(after)) = (find_mean(&counts.baseline), find_mean(&counts.window)) {
+    if let (Some(before), Some(after)) = (mean(&counts.baseline), mean(&counts.window)) {
         let has_more = after >= MIN_CALLS_RATIO * before
             && compare_ranks(&counts.window, &counts.baseline) >= MIN_Z;
         return if has_more { Some(Change::CallsPerRequest) } else { None };
@@ -224,16 +225,12 @@ fn average_by_trace<'a>(calls: &[Call<'a>], read: impl Fn(&Call<'a>) -> Option<f
     let average = |request: &[Call<'a>]| {
         times.clear();
         times.extend(request.iter().filter_map(&read));
-        Some(find_mean(&times)?.ln_1p())
+        Some(mean(&times)?.ln_1p())
     };
     group_by_trace(calls).filter_map(average).collect()
 }
 
 /// The ratio of two geometric means, from the logarithms of their values.
 pub(super) fn find_ratio(logs: &Sides<Vec<f64>>) -> Option<f64> {
-    Some((find_mean(&logs.window)? - find_mean(&logs.baseline)?).exp())
-}
-
-pub(super) fn find_mean(values: &[f64]) -> Option<f64> {
-    if values.is_empty() { None } else { Some(values.iter().sum::<f64>() / values.len() as f64) }
+    Some((mean(&logs.window)? - mean(&logs.baseline)?).exp())
 }

@@ -7,8 +7,9 @@
 //! √36 = 6 times. If that from `web` to `ads` grew 8 times and `api` has no other link, it points
 //! to `web`.
 
-use super::assessment::{MIN_RATIO, find_mean, find_ratio};
+use super::assessment::{MIN_RATIO, find_ratio};
 use super::calls::{Calls, Measure, OperationKey, Side, Sides, Target};
+use evidence::statistics::mean;
 use std::collections::BTreeMap;
 
 /// The share of a caller's other links that must have slowed.
@@ -85,7 +86,7 @@ impl<'a> Links<'a> {
 fn average_by_trace(mut waits: Vec<Wait>) -> Vec<f64> {
     waits.sort_by_key(|wait| wait.trace);
     let average = |request: &[Wait]| {
-        Some(find_mean(&request.iter().map(|wait| wait.ms).collect::<Vec<_>>())?.ln_1p())
+        Some(mean(&request.iter().map(|wait| wait.ms).collect::<Vec<_>>())?.ln_1p())
     };
     waits.chunk_by(|one, next| one.trace == next.trace).filter_map(average).collect()
 }

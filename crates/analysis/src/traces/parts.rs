@@ -7,12 +7,13 @@
 //! For example, one of ten pods takes 999 ms instead of 9 ms. The geometric mean of the operation
 //! grows only 1.6 times, but that of the pod 100 times, so the pod differs.
 
-use super::assessment::{Assessment, Scope, Shift, find_mean, group_by_trace};
+use super::assessment::{Assessment, Scope, Shift, group_by_trace};
 use super::calls::{Call, Calls, Measure, OperationKey, Outcome, Sides, Target};
 use super::compare::{MIN_TRACES, summarize_calls};
 use super::hosts::Hosts;
 use crate::significance::{SIGNIFICANT, compare_shares};
 use api::traces::Timing;
+use evidence::statistics::mean;
 use evidence::time::Micros;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -201,7 +202,7 @@ pub(super) fn find_outlier(calls: &Calls<'_>, scope: Scope) -> Option<Outlier> {
     instances.retain(|_, calls| count_requests(&calls.window) >= MIN_INSTANCE_REQUESTS);
     let find_worst = |read: fn(&Call<'_>) -> Option<f64>| {
         let average = |calls: &Calls<'_>| {
-            find_mean(&calls.window.iter().filter_map(read).collect::<Vec<_>>()).unwrap_or(0.0)
+            mean(&calls.window.iter().filter_map(read).collect::<Vec<_>>()).unwrap_or(0.0)
         };
         instances.iter().max_by(|(_, one), (_, other)| average(one).total_cmp(&average(other)))
     };

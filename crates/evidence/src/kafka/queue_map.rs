@@ -88,6 +88,17 @@ impl Stage {
     pub const ALL: [Self; 5] =
         [Self::RequestQueue, Self::Local, Self::Remote, Self::ResponseQueue, Self::Send];
 
+    /// Its name in headings and tables.
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::RequestQueue => "Request queue",
+            Self::Local => "Request handlers",
+            Self::Remote => "Purgatory",
+            Self::ResponseQueue => "Response queue",
+            Self::Send => "Response send",
+        }
+    }
+
     /// The bottleneck when this is the first slow stage: a queue is slow because of the threads
     /// that drain it.
     pub fn mark(self) -> Self {

@@ -12,7 +12,7 @@ use crate::state::{Hypothesis, State};
 use crate::text::one_line;
 use crate::view::context::evidence_title;
 use crate::view::parts::count;
-use evidence::statistics::standard_deviation;
+use evidence::statistics::{self, standard_deviation};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -239,10 +239,5 @@ fn suggest_rating(state: &State, hypothesis: &Hypothesis, evidence: EvidenceId) 
 fn mean(ratings: &Ratings, hypothesis: HypothesisId, evidence: EvidenceId) -> Option<f64> {
     let values: Vec<f64> =
         ratings.cell(hypothesis, evidence)?.values().filter_map(|rating| value(*rating)).collect();
-    average(&values)
-}
-
-fn average(values: &[f64]) -> Option<f64> {
-    let count = u32::try_from(values.len()).ok().filter(|count| *count > 0)?;
-    Some(values.iter().sum::<f64>() / f64::from(count))
+    statistics::mean(&values)
 }

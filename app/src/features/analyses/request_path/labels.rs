@@ -2,22 +2,12 @@
 
 use crate::ui::icon::Icon;
 use crate::ui::status::{Tone, status};
-use evidence::kafka::{Qualifier, RequestRow, Stage, StageCell, State, Tag, Verdict};
+use evidence::kafka::{Qualifier, RequestRow, StageCell, State, Tag, Verdict};
 use leptos::prelude::*;
-
-pub(super) fn stage_name(stage: Stage) -> &'static str {
-    match stage {
-        Stage::RequestQueue => "Request queue",
-        Stage::Local => "Request handlers",
-        Stage::Remote => "Purgatory",
-        Stage::ResponseQueue => "Response queue",
-        Stage::Send => "Response send",
-    }
-}
 
 /// The stages in path order, then the total and the quota delay, each with its name.
 pub(super) fn list_timers(row: &RequestRow) -> impl Iterator<Item = (&'static str, &StageCell)> {
-    let stages = row.cells.iter().filter_map(|cell| Some((stage_name(cell.stage?), cell)));
+    let stages = row.cells.iter().filter_map(|cell| Some((cell.stage?.label(), cell)));
     stages.chain([("Total", &row.total), ("Quota delay", &row.throttle)])
 }
 

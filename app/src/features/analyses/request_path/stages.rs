@@ -1,6 +1,6 @@
 //! The stage tiles and the chart of time per stage, for one request type and percentile.
 
-use super::labels::{gauge_status, list_timers, stage_name, timer_status};
+use super::labels::{gauge_status, list_timers, timer_status};
 use super::{exporter_rules, find_deciding_stage, tables};
 use crate::features::analyses::panels::{card, disclosure, note_list};
 use crate::ui::chip::chip_list;
@@ -94,7 +94,7 @@ pub(super) fn describe_default(map: &QueueMap) -> Option<String> {
     let row = map.rows.get(selection.row)?;
     let cell = row.cells.iter().find(|cell| cell.stage == Some(stage))?;
     let [before, after] = selection.values(cell).map(format_time);
-    let (name, percentile) = (stage_name(stage), f64::from(selection.permille) / 10.0);
+    let (name, percentile) = (stage.label(), f64::from(selection.permille) / 10.0);
     Some(format!("{name}, {} p{percentile}: {before} → {after}.", row.request))
 }
 
@@ -154,7 +154,7 @@ fn tiles(map: &QueueMap, selection: Selection) -> Vec<AnyView> {
     for (cell, number) in cells.zip(3..) {
         let Some(stage) = cell.stage else { continue };
         let [baseline, incident] = selection.values(cell).map(format_time);
-        let title = format!("{number}. {}", stage_name(stage));
+        let title = format!("{number}. {}", stage.label());
         let state = (timer_status(cell), mark_bottleneck(map, stage)).into_any();
         let is_first = cell.verdict == Verdict::First && cell.qualifier.is_none();
         let detail = format!("Baseline {baseline}, p{}", f64::from(selection.permille) / 10.0);

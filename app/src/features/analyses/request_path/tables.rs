@@ -1,6 +1,6 @@
 //! The tables of the Request path page.
 
-use super::labels::{gauge_status, list_timers, stage_name, timer_status};
+use super::labels::{gauge_status, list_timers, timer_status};
 use crate::features::analyses::controls::write_button;
 use crate::features::analyses::panels::{card, disclosure, table};
 use crate::ui::chip::chip_list;
@@ -28,7 +28,7 @@ pub(super) fn timers(map: &QueueMap) -> AnyView {
 }
 
 pub(super) fn gauges(map: &QueueMap) -> AnyView {
-    let names = std::iter::once("Network threads").chain(Stage::ALL.map(stage_name));
+    let names = std::iter::once("Network threads").chain(Stage::ALL.map(Stage::label));
     let row = |(name, state): (&str, &State)| {
         let figures = state.figures.iter().map(|(value, label)| format!("{value} {label}"));
         let figures = figures.collect::<Vec<_>>().join("; ");

@@ -7,7 +7,7 @@ use crate::registry::EvidenceStore;
 use crate::selection::find_impact;
 use api::records::{NOTHING, QueueMapParams};
 use evidence::display::format_latency;
-use evidence::kafka::{QueueMap, RequestQueryKind, RequestRow, Spread, Stage, StageCell, Verdict};
+use evidence::kafka::{QueueMap, RequestQueryKind, RequestRow, Spread, StageCell, Verdict};
 use evidence::time::Window;
 use ledger::id::EvidenceId;
 use ledger::proof::{Claim, Proof, ProofContent, TableProof, TableRow};
@@ -115,7 +115,7 @@ fn tabulate_stages(map: &QueueMap, row: &RequestRow) -> Option<TableProof> {
         columns.push(if has_baseline { format!("During {name}") } else { name });
     }
     let to_row = |cell: &StageCell| {
-        let mut name = name_stage(cell.stage?).to_owned();
+        let mut name = cell.stage?.label().to_owned();
         if cell.verdict == Verdict::Stale {
             name += " (earlier requests)";
         }
@@ -136,14 +136,4 @@ fn tabulate_stages(map: &QueueMap, row: &RequestRow) -> Option<TableProof> {
 fn format_median(spreads: &[(u16, Spread)], permille: u16) -> String {
     let found = spreads.iter().find(|(own, _)| *own == permille);
     found.map(|(_, spread)| format_latency(spread.middle)).unwrap_or_default()
-}
-
-fn name_stage(stage: Stage) -> &'static str {
-    match stage {
-        Stage::RequestQueue => "Request queue",
-        Stage::Local => "Request handlers",
-        Stage::Remote => "Purgatory",
-        Stage::ResponseQueue => "Response queue",
-        Stage::Send => "Response send",
-    }
 }
