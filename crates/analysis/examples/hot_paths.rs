@@ -6,7 +6,8 @@ use analysis::changes::{
     Interruption, Limits, Reply, Report, Request, ScanRequest, Transport, scan,
 };
 use analysis::numbers::{Check, Cited, Index};
-use analysis::patterns::{Miner, analyze_with_patterns};
+use analysis::patterns::Miner;
+use analysis::readers::analyze_with_patterns;
 use analysis::registry::{Body, Erased, EvidenceStore, Parser, Work};
 use analysis::views::{self, View};
 use analysis::{Options, analyze};

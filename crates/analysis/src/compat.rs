@@ -36,6 +36,10 @@ impl View {
     }
 }
 
+pub(crate) mod released_patterns {
+    pub use crate::readers::analyze_with_patterns;
+}
+
 pub(crate) mod released_explore {
     use crate::explore::differences::{compare_groups, compare_slowest, split};
     use crate::explore::{Sample, passes};

@@ -43,6 +43,7 @@ mod stored;
 mod values;
 mod windows;
 
+pub use crate::baseline::choose_windows;
 pub(crate) use annotation::find_comparison;
 pub use annotation::{counts_patterns, find_quoted_line, find_search, mark_as_ad_hoc};
 pub(crate) use counts::load_gap_counts;
@@ -59,7 +60,7 @@ pub use read::read;
 pub use sample::Sample;
 pub use schema::Schema;
 pub use stored::list_supporting;
-pub use windows::{choose_windows, find_active_window};
+pub use windows::find_active_window;
 
 #[doc(hidden)]
 pub use crate::compat::released_explore::{compare_selection, to_log_line};

@@ -3,13 +3,14 @@
 mod decode;
 mod framing;
 mod loki;
+mod options;
 
 pub(crate) use decode::clean_text;
 pub use decode::{Decoder, gunzip};
 pub use framing::find_json;
 pub(crate) use framing::{Prefix, is_docker_log, strip_framing, strip_runtime_prefix};
+pub use options::{FileKind, Options};
 
-use crate::Options;
 use crate::time::TimeReader;
 use evidence::entries::{LogRecord, Timestamp};
 use evidence::skipped::Skipped;

@@ -1,27 +1,9 @@
-//! The kinds of file that have a [`Report`](crate::Report) variant.
+//! Converts between a [`FileKind`], its name and its reader.
 
+use crate::input::FileKind;
 use crate::readers::{self, Reader, UnknownFileKind};
 use crate::readers::{election, entries, gc_log, groups, log, request_log, thread_dump, topics};
-use serde::Serialize;
 use std::str::FromStr;
-
-/// This enum cannot grow: a file of any other [`Reader`] is `Text`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum FileKind {
-    ThreadDump,
-    Topics,
-    Groups,
-    LeaderElection,
-    RequestLog,
-    GcLog,
-    BrokerLog,
-    Log,
-    /// A chat export, a list of alerts or a table with a time column.
-    Entries,
-    Text,
-    Binary,
-}
 
 impl FileKind {
     /// The kinds that a user can choose instead of the detected one.

@@ -6,6 +6,7 @@
 //!
 //! The [`registry`] holds the analyses that query a source and interpret an incident's evidence.
 
+mod baseline;
 pub mod calculation;
 pub mod changes;
 pub mod comparison;
@@ -18,6 +19,7 @@ pub mod excerpts;
 pub mod explore;
 pub mod fields;
 mod histogram;
+mod http;
 pub mod input;
 pub mod kafka;
 mod kind;
@@ -30,8 +32,10 @@ pub mod readers;
 mod record;
 pub mod registry;
 mod report;
+mod scan_scope;
 pub mod selection;
 mod significance;
+mod spans;
 pub mod tally;
 mod text;
 mod time;
@@ -42,15 +46,15 @@ pub mod views;
 #[doc(hidden)]
 pub use compat::*;
 pub use histogram::Histogram;
-pub use input::InputReport;
+pub use input::{FileKind, InputReport, Options};
 pub use kafka::leadership::build_document_chart;
-pub use kind::FileKind;
-pub use readers::{Options, Reader, UnknownFileKind, analyze, analyze_as};
+pub use readers::{Reader, UnknownFileKind, analyze, analyze_as};
 pub use report::{Analysis, Report, Section, SectionContent};
 
 use api::changes::{PatternLead, ServicesView};
 use evidence::time::Window;
 use std::sync::Arc;
+use views::Entry;
 
 /// The analyses that every server has.
 fn list_built_in() -> Vec<Arc<dyn registry::Analysis>> {
@@ -61,6 +65,17 @@ fn list_built_in() -> Vec<Arc<dyn registry::Analysis>> {
         Arc::new(changes::ChangesAnalysis),
         Arc::new(traces::TracesAnalysis),
         Arc::new(traces::TraceAnalysis),
+    ]
+}
+
+/// The result views that every server has, each under the key of its query language.
+fn list_built_in_views() -> Vec<Entry> {
+    vec![
+        Entry::of::<views::code::Code>(ledger::result_views::CODE),
+        Entry::of::<api::explore::Exploration>(ledger::result_views::LOGS),
+        Entry::of::<changes::Report>(evidence::query::SCAN),
+        Entry::of::<api::tally::Tally>(evidence::calculation::TALLY),
+        Entry::of::<traces::TracesView>(api::traces::NAME),
     ]
 }
 

@@ -22,7 +22,7 @@ mod chance;
 mod citations;
 mod derive;
 mod index;
-mod pin;
+pub(crate) mod pin;
 mod quote;
 mod repeat;
 mod search;
@@ -33,11 +33,12 @@ mod testing;
 
 pub use citations::{Support, list_claims, list_claims_of};
 pub use index::{Index, Typed};
-pub use pin::Pin;
+pub use pin::{Pin, has_measurements};
 
 use api::numbers::{CheckedNumber, NumberStatus, Offer, Origin, Reason, TracedNumber};
-use claims::measurement::{self, Extracted, Measurement};
+use claims::measurement::{Extracted, Measurement};
 use ledger::id::EvidenceId;
+use pin::extract;
 use quote::Quotes;
 use search::Search;
 use std::collections::BTreeSet;
@@ -130,18 +131,6 @@ impl Entry {
         let status = NumberStatus::NotFound { nearest, elsewhere: Vec::new(), unsearched };
         TracedNumber::new(to_number(status), Some(reason), offers)
     }
-}
-
-/// Whether a text has anything to check.
-pub fn has_measurements(text: &str) -> bool {
-    !extract(text, &Pin::list(text)).measurements.is_empty()
-}
-
-/// Extracts the measurements, skipping the pins that are asides. Such a pin refers to one number,
-/// and its words and time must not be taken to describe the others.
-fn extract(text: &str, pins: &[Pin]) -> Extracted {
-    let asides = pins.iter().filter(|pin| pin.is_aside(text));
-    measurement::extract(text, &asides.map(|pin| pin.place.clone()).collect::<Vec<_>>())
 }
 
 /// A value in the unit of `wanted` that is not stored as such. `how` says how it follows from the

@@ -19,7 +19,7 @@ mod baseline;
 mod bytes;
 mod codes;
 mod file;
-mod header;
+pub(crate) mod header;
 mod lines;
 mod merge;
 mod miner;
@@ -32,11 +32,13 @@ mod words;
 
 pub use baseline::{Change, Comparison, SourceCount};
 pub(crate) use codes::{find_field_code, strip_code};
-pub use file::{PatternIds, analyze_with_patterns, list_pattern_ids};
-pub(crate) use header::{Header, Notation};
+pub(crate) use file::mine_while_reading;
+pub use file::{PatternIds, list_pattern_ids};
 pub(crate) use lines::PatternFields;
 pub(crate) use miner::Grouping;
 pub use miner::{Entry, Miner, Period, Slot};
 pub use pattern::{Pattern, PatternId, Patterns, Tally};
 pub(crate) use template::find_value;
-pub(crate) use words::is_method;
+
+#[doc(hidden)]
+pub use crate::compat::released_patterns::analyze_with_patterns;

@@ -19,8 +19,8 @@ pub(crate) use shifts::{Shift, add_windows, tabulate_shifts};
 pub(crate) use tables::{TitledTable, build_proof_table};
 pub(crate) use wording::Wording;
 
-use crate::kafka::leadership::is_broker_info;
 use crate::registry::{Analysis, Context};
+use crate::selection::is_broker_info;
 use api::analyses::Params;
 use evidence::time::Window;
 use ledger::event::{Occurred, Precision};

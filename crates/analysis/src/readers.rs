@@ -15,16 +15,17 @@ pub mod request_log;
 pub mod thread_dump;
 pub mod topics;
 mod traces;
-
-pub use kubectl::read_kubernetes_reply;
 mod unread_json;
 
+pub use crate::input::Options;
+pub use kubectl::read_kubernetes_reply;
+
 use crate::dumps::Dump;
-use crate::input::{Decoder, Input, Sample};
-use crate::report::Content;
-use crate::{Analysis, FileKind, Report};
+use crate::input::{Decoder, FileKind, Input, Sample};
+use crate::patterns::{Miner, Patterns, mine_while_reading};
+use crate::report::{Analysis, Content, Report};
 use evidence::entries::Entries;
-use evidence::time::{Micros, Zone};
+use evidence::time::Micros;
 use ledger::id::EvidenceId;
 use serde::{Serialize, Serializer};
 use std::io::{self, Read};
@@ -139,18 +140,6 @@ pub fn list_names() -> Vec<&'static str> {
     READERS.iter().map(|reader| reader.name).collect()
 }
 
-#[derive(Clone, Debug, Default)]
-pub struct Options {
-    /// `None` detects the kind.
-    pub kind: Option<FileKind>,
-    /// The file name or title, which identifies an empty file.
-    pub name: String,
-    /// A date without a year precedes this time.
-    pub recorded_at: Micros,
-    /// The zone of times that state none. The default is UTC.
-    pub zone: Option<Zone>,
-}
-
 /// Decodes a file, detects its kind unless `options` names one, and parses it.
 ///
 /// # Errors
@@ -185,6 +174,19 @@ pub fn analyze_capture(
     let mut input = Input::open(source, options)?;
     input.captured_at = captured_at;
     analyze_input(chosen, input)
+}
+
+/// Like [`analyze_as`], but also gives the entries to `miner`, in the same pass.
+///
+/// # Errors
+/// Fails only if `source` does.
+pub fn analyze_with_patterns(
+    reader: Option<Reader>,
+    source: &mut dyn Read,
+    options: &Options,
+    miner: Miner,
+) -> io::Result<(Analysis, Patterns)> {
+    mine_while_reading(source, options, miner, |input| analyze_input(reader, input))
 }
 
 /// The timeline entries that only the file's own reader finds, such as Kubernetes events.

@@ -39,8 +39,8 @@ pub(crate) use parallel::visit_in_parallel;
 pub(crate) use split::{Part, PartKind, Splitter, is_untimed_entry, strip_uptime};
 pub(crate) use traces::{identify_fragments, is_stream_field, is_trace_fragment, join_traces};
 
-use crate::patterns::Header;
-use crate::readers::log::Level;
+use crate::patterns::header::Header;
+use crate::readers::log::level::Level;
 use crate::text::{before, truncate};
 use api::explore::{Condition, Filter, LineRef, LogLine, Severity};
 use evidence::entries::{compose_message, find_message, is_json_object};

@@ -4,8 +4,8 @@ mod context;
 mod source;
 
 pub use context::{
-    Body, Builder, Context, Erased, EvidenceStore, FileTest, Parser, Scanner, Shared, SharedParser,
-    Work,
+    Body, Builder, Context, Erased, EvidenceStore, FileTest, Parser, PlaybookMatch, Scanner,
+    Shared, SharedParser, Work,
 };
 pub use source::{Lookup, Source};
 

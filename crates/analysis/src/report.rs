@@ -1,8 +1,9 @@
 //! The result of reading a file, and its presentation as tables and charts.
 
+use crate::histogram::Histogram;
+use crate::input::{FileKind, InputReport};
 use crate::readers::{BINARY, Reader, TEXT};
 use crate::readers::{election, entries, gc_log, groups, log, request_log, thread_dump, topics};
-use crate::{FileKind, Histogram, InputReport};
 use evidence::display::format_count;
 use evidence::entries::Entry;
 use evidence::number::Number;

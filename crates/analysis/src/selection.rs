@@ -7,7 +7,7 @@ use evidence::kafka::{has_context, reduce_to_measurement};
 use evidence::query::{Ask, Query, QueryKind, query_title};
 use evidence::reading::{Data, Outcome, Reading, Series};
 use evidence::time::{Micros, Window};
-use evidence::{capture_time, reduce};
+use evidence::{capture_time, promql, reduce};
 use ledger::event::Milestone;
 use ledger::id::EvidenceId;
 use ledger::rules::milestone_times;
@@ -22,6 +22,15 @@ pub fn query_of(record: &Evidence) -> Option<(&Query, u64)> {
     let has_data = matches!(answered.summary.outcome, Outcome::Value | Outcome::Zero)
         && answered.raw.is_some();
     (run.query.ask.is_promql() && has_data).then_some((&run.query, answered.summary.series))
+}
+
+/// Whether the evidence maps brokers to addresses.
+pub(crate) fn is_broker_info(record: &Evidence) -> bool {
+    const METRIC: &str = "kafka_broker_info";
+    query_of(record).map(|(query, _)| query.ask.text()).is_some_and(|text| {
+        text.contains(METRIC)
+            && promql::metric_names(text).iter().any(|name| name.ends_with(METRIC))
+    })
 }
 
 /// Parses all series without a limit: a large cluster has tens of thousands, one per partition.

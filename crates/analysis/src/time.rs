@@ -1,6 +1,6 @@
 //! Reads the times of a file in its zone.
 
-use crate::Options;
+use crate::input::Options;
 use evidence::entries::{LogTimeParser, Timestamp};
 use evidence::time::{Micros, Window, Zone};
 use serde::{Serialize, Serializer};

@@ -5,8 +5,9 @@
 //! gets its view when it is added, and only then is it cited by span instead of by line.
 //!
 //! A comparison goes from `overview`, which selects the traces, through `calls` and `assessment` to
-//! `compare`, which ranks the operations; `scan` and `signals` bring them to "What changed". One trace goes from `timeline` through `path` to
-//! `explanation` and `waterfall`. This file reads the parameters and assembles the results.
+//! `compare`, which ranks the operations; `scan` and `signals` bring them to "What changed". One trace
+//! goes from its [timeline](crate::traces::timeline) through `path` to `explanation` and `waterfall`.
+//! This file reads the parameters and assembles the results.
 
 mod assessment;
 mod calls;
@@ -23,27 +24,24 @@ mod parts;
 mod path;
 mod peers;
 mod proof;
-mod rows;
+pub(crate) mod rows;
 mod scan;
 mod scatter;
 mod signals;
 mod tables;
 #[cfg(test)]
 mod testing;
-mod timeline;
+pub(crate) mod timeline;
 mod timing;
 mod view;
 mod waterfall;
 
-pub(crate) use dataset::read_traces;
-pub(crate) use rows::{SPAN_COLUMNS, list_span_rows, list_span_times};
 pub(crate) use scan::list_scans;
-pub(crate) use timeline::is_unfinished;
 pub(crate) use view::TracesView;
 
-use crate::changes::ScanRequest;
 use crate::proofs::{Wording, find_settings};
 use crate::registry::{Analysis, Context, Source, refuse, with_details};
+use crate::scan_scope::{check_matchers, resolve_windows};
 use crate::selection::{format_label, invalid_parameter, parse_evidence_id};
 use api::analyses::{AnalysisResult, Descriptor, Draft, Params, QueryRequest};
 use api::changes::Windows;
@@ -111,7 +109,8 @@ impl Analysis for TracesAnalysis {
         source: &dyn Source,
         request: QueryRequest,
     ) -> Result<Vec<RunStarted>, ApiError> {
-        let windows = ScanRequest::resolve(source, &request)?.windows;
+        let windows = resolve_windows(source, &request)?;
+        check_matchers(&request.matchers)?;
         let query = build_query(source, &request.options.get("search"), windows, None)?;
         Ok(vec![source.submit("", query).await?])
     }

@@ -1,8 +1,7 @@
 //! Pages through the decoded text of a file.
 
-use crate::Options;
-use crate::input::{Input, Line, Prefix};
-use crate::readers::log::Level;
+use crate::input::{Input, Line, Options, Prefix};
+use crate::readers::log::level::Level;
 use crate::record::{Layout, Part, PartKind, Splitter, may_report_crash};
 use crate::text::truncate;
 use evidence::entries::LogTimeParser;

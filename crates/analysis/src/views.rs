@@ -3,22 +3,19 @@
 //! A query gets the view that is named after its language. The engine and REST use it only through
 //! [`ResultView`].
 
-mod code;
+pub(crate) mod code;
 pub mod exceptions;
+mod log_line;
 pub(crate) mod logs;
 
-pub use logs::summarize_line;
+pub use log_line::summarize_line;
 
-use crate::changes::Report;
 use crate::registry::{EvidenceStore, RegistrationError};
 use api::error::ApiError;
-use api::explore::Exploration;
 use async_trait::async_trait;
-use evidence::query::SCAN;
 use evidence::reading::{Line, Table};
 use ledger::id::EvidenceId;
 use ledger::proof::{CitedEvidence, Claim, Proof};
-use ledger::result_views::{CODE, LOGS};
 use ledger::state::{Evidence, State};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -27,17 +24,8 @@ use std::pin::Pin;
 use std::sync::{LazyLock, PoisonError, RwLock};
 
 /// Global like the list of connectors, whose results these are.
-static REGISTRY: LazyLock<RwLock<Vec<Entry>>> = LazyLock::new(|| RwLock::new(list_built_in()));
-
-fn list_built_in() -> Vec<Entry> {
-    vec![
-        Entry::of::<code::Code>(CODE),
-        Entry::of::<Exploration>(LOGS),
-        Entry::of::<Report>(SCAN),
-        Entry::of::<api::tally::Tally>(evidence::calculation::TALLY),
-        Entry::of::<crate::traces::TracesView>(api::traces::NAME),
-    ]
-}
+static REGISTRY: LazyLock<RwLock<Vec<Entry>>> =
+    LazyLock::new(|| RwLock::new(crate::list_built_in_views()));
 
 /// The payload of a view. Whatever it does not provide comes from the parsed response.
 #[async_trait]
@@ -128,7 +116,7 @@ impl<T: ResultView + Serialize> Payload for T {
 type Loading<'a> = Pin<Box<dyn Future<Output = Result<Box<dyn Payload>, ApiError>> + Send + 'a>>;
 type Loader = fn(&dyn EvidenceStore, EvidenceId) -> Loading<'_>;
 
-struct Entry {
+pub(crate) struct Entry {
     name: &'static str,
     is_stored: fn(&Evidence) -> bool,
     is_read_whole: bool,
@@ -136,7 +124,7 @@ struct Entry {
 }
 
 impl Entry {
-    fn of<T: ResultView + Serialize + DeserializeOwned>(name: &'static str) -> Self {
+    pub fn of<T: ResultView + Serialize + DeserializeOwned>(name: &'static str) -> Self {
         let load: Loader = |store, id| {
             Box::pin(async move {
                 let payload: T = match store.state().find_stored_rows(id) {

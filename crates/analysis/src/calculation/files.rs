@@ -3,14 +3,14 @@
 use super::responses::{add_line, copy_table, start_lines};
 use super::table::{InputTable, LINE, MAX_ROWS};
 use super::{CalculationError, delimited};
-use crate::input::{Input, MAX_DOCUMENT_BYTES, find_json};
+use crate::input::{Input, MAX_DOCUMENT_BYTES, Options, find_json};
 use crate::readers::groups::Groups;
 use crate::readers::kubectl::{self, PodTable};
 use crate::readers::{entries, gc_log, request_log, topics};
 use crate::record::visit_entries;
-use crate::report::row;
-use crate::traces::{SPAN_COLUMNS, list_span_rows, read_traces};
-use crate::{Analysis, Options, Report};
+use crate::report::{Analysis, Report, row};
+use crate::spans::read_traces;
+use crate::traces::rows::{SPAN_COLUMNS, list_span_rows};
 use evidence::entries::scan_entries;
 use evidence::kafka::KnownBrokers;
 use ledger::id::EvidenceId;

@@ -6,13 +6,14 @@ mod timeline;
 
 use super::EarlierSearch;
 use super::fetch::report::Report;
-use super::fetch::request::{ScanRequest, choose_default, suggest_matchers};
+use super::fetch::request::{ScanRequest, suggest_matchers};
 use super::find::events::sort_events;
 use super::find::{cluster, logs};
 use super::relate::services::{Findings, Hosts, Times};
 use super::relate::{self, Origin, Viewpoint};
 use crate::add_specialist_answers;
 use crate::registry::Context;
+use crate::scan_scope::choose_default;
 use api::changes::{
     ChangesView, Event, Instance, InterpretationSummary, MetricLead, Scan, ScanKind, ScanStatus,
     ServicesView, Signal, Target, Windows,

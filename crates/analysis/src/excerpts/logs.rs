@@ -7,8 +7,7 @@
 
 use super::chooser::Chooser;
 use super::{Excerpt, Selection, describe_count, describe_part, join_details};
-use crate::Options;
-use crate::input::Input;
+use crate::input::{Input, Options};
 use crate::numbers::terms::TermSet;
 use crate::patterns::{self, Miner, PatternId, Slot};
 use crate::record::{self, EntryReader, Layout};

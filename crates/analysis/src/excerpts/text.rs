@@ -2,8 +2,7 @@
 
 use super::code::{MAX_HUNK_REACH, Row, excerpt_all, excerpt_items, excerpt_passage};
 use super::{ClaimTerms, Excerpt, Selection, describe_count, describe_part};
-use crate::Options;
-use crate::input::Input;
+use crate::input::{Input, Options};
 use crate::text::{before, truncate};
 use evidence::display::shorten;
 use evidence::reading::Line;

@@ -17,9 +17,8 @@ pub use entries::{find_entry, find_span};
 
 use super::filter::passes;
 use super::values::WildcardValues;
-use super::windows::choose_windows;
-use crate::Options;
-use crate::input::Input;
+use crate::baseline::choose_windows;
+use crate::input::{Input, Options};
 use crate::patterns::PatternFields;
 use crate::record::{Entry, visit_in_parallel};
 use crate::viewer::FileLayout;

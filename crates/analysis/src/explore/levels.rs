@@ -12,7 +12,7 @@
 use super::filter::{all_of, any_of, exists, match_phrase, none_of};
 use super::schema::{FieldType, Schema};
 use super::values::{list_buckets, read_term};
-use crate::readers::log::Level;
+use crate::readers::log::level::Level;
 use crate::record::to_severity;
 use api::explore::{Bar, LevelHistogram, Severity};
 use evidence::query::Query;

@@ -10,7 +10,6 @@ pub mod refused_writes;
 
 pub use alert::AlertScope;
 pub(crate) use order::add_lines;
-pub use playbooks::PlaybookMatch;
 
 use super::request_path::{self, Mechanism};
 use super::{consumer_groups, leadership};

@@ -11,10 +11,10 @@ mod stalls;
 pub use live::LiveQueries;
 pub use queries::run_queries;
 
-use crate::Report;
 use crate::kafka::clusters::find_other_clusters;
 use crate::readers::groups::Group;
 use crate::registry::{Analysis, Body, Context, Source, with_details};
+use crate::report::Report;
 use crate::selection::{captured_at, find_impact, format_label, parse_evidence_id, query_of};
 use api::analyses::{AnalysisResult, Descriptor, Draft, Params, QueryRequest};
 use api::charts::ChartCard;

@@ -30,7 +30,6 @@ mod worst_time;
 pub use self::chart::build_document_chart;
 pub(super) use self::dumps::dumps_near;
 use self::dumps::find_dependent_findings;
-pub(crate) use self::kinds::is_broker_info;
 use self::kinds::{
     counts_leaderless, counts_missing_followers, is_scrape_health, is_signal, is_text, shows_stalls,
 };
@@ -45,7 +44,7 @@ pub use self::views::{View, build_screen, load_view};
 pub use crate::compat::document_chart;
 use crate::kafka::clusters::find_other_clusters;
 use crate::registry::{Analysis, Context, EvidenceStore, Source, with_details};
-use crate::selection::{captured_at, format_label, query_of, series_of, step_of};
+use crate::selection::{captured_at, format_label, is_broker_info, query_of, series_of, step_of};
 use api::analyses::{AnalysisResult, Descriptor, Draft, Params, QueryRequest};
 use api::charts::ChartCard;
 use api::error::ApiError;

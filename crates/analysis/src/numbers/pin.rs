@@ -1,5 +1,7 @@
-//! Citations of one series, row or sample, as in ``E-3 `pod="web-a"` at 12:01:00``.
+//! Citations of one series, row or sample, as in ``E-3 `pod="web-a"` at 12:01:00``, and the
+//! measurements in the text around them.
 
+use claims::measurement::{self, Extracted};
 use ledger::id::EvidenceId;
 use regex::{Captures, Regex};
 use std::ops::Range;
@@ -75,4 +77,16 @@ fn read_secs(citation: &Captures<'_>) -> Option<i64> {
 pub(super) fn split_name(name: &str) -> impl Iterator<Item = &str> {
     let parts = name.split(SEPARATOR).flat_map(|part| part.split(['{', '}', ',', '`', '\n']));
     parts.map(str::trim).filter(|part| !part.is_empty())
+}
+
+/// Whether a text has anything to check.
+pub fn has_measurements(text: &str) -> bool {
+    !extract(text, &Pin::list(text)).measurements.is_empty()
+}
+
+/// Extracts the measurements, skipping the pins that are asides. Such a pin refers to one number,
+/// and its words and time must not be taken to describe the others.
+pub(super) fn extract(text: &str, pins: &[Pin]) -> Extracted {
+    let asides = pins.iter().filter(|pin| pin.is_aside(text));
+    measurement::extract(text, &asides.map(|pin| pin.place.clone()).collect::<Vec<_>>())
 }

@@ -9,7 +9,7 @@
 //! of 6.8, and count as unchanged.
 
 use super::{Pattern, PatternId, Patterns, Period, Tally};
-use crate::readers::log::Level;
+use crate::readers::log::level::Level;
 use crate::significance::{SIGNIFICANT, compare_counts};
 use serde::Serialize;
 use std::cmp::Reverse;

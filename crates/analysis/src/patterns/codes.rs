@@ -3,7 +3,8 @@
 //! A code in the message stays a word of its pattern, as in `upstream answered 502`. One in the root
 //! exception or in a field divides the pattern, whose parts then end like `no route — code 429`.
 
-use super::words::{Kind, Words, is_status};
+use super::words::{Kind, Words};
+use crate::http::is_status;
 use crate::text::word_after;
 use evidence::headline::{DETAIL_MARK, ends_with_name};
 use evidence::telemetry::FieldRole;

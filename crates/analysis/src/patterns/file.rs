@@ -2,23 +2,9 @@
 
 use super::lines::{FileMiner, LineSlots, PatternFields};
 use super::{Miner, PatternId, Patterns, Slot};
-use crate::input::{Input, Line};
+use crate::input::{Input, Line, Options};
 use crate::record::{Entry, EntryReader, Layout, visit_in_parallel};
-use crate::{Analysis, Options, Reader};
 use std::io::{self, Read};
-
-/// Like [`analyze_as`](crate::analyze_as), but also gives the entries to `miner`, in the same pass.
-///
-/// # Errors
-/// Fails only if `source` does.
-pub fn analyze_with_patterns(
-    reader: Option<Reader>,
-    source: &mut dyn Read,
-    options: &Options,
-    miner: Miner,
-) -> io::Result<(Analysis, Patterns)> {
-    mine_while_reading(source, options, miner, |input| crate::readers::analyze_input(reader, input))
-}
 
 /// Opens a file for `read`, and gives `miner` the entries in the lines that it reads.
 pub(crate) fn mine_while_reading<T>(

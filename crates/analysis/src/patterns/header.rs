@@ -9,8 +9,8 @@
 use super::bytes::{
     self, BRACKET, COLON, DIGIT, DOT, EQUALS, LETTER, LOCATOR, LOWER, NON_ASCII, QUOTE, SEPARATOR,
 };
-use super::words::{has_method, is_method, is_status};
-use crate::readers::log::Level;
+use crate::http::{has_method, is_method, is_status};
+use crate::readers::log::level::Level;
 use evidence::stack_trace::find_exception;
 use evidence::time::is_zone_name;
 use std::ops::ControlFlow;

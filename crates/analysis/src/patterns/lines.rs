@@ -3,7 +3,7 @@
 use super::bytes;
 use super::codes::{find_field_code, is_code_field};
 use super::miner::{Entry, Grouping, Miner, Slot};
-use crate::readers::log::Level;
+use crate::readers::log::level::Level;
 use crate::record;
 use crate::text::before;
 use api::explore::LogLine;

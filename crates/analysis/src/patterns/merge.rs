@@ -2,7 +2,7 @@
 
 use super::shape::{self, Shape};
 use super::words::{Kind, Word};
-use crate::readers::log::Level;
+use crate::readers::log::level::Level;
 use std::collections::{HashMap, HashSet};
 
 /// A word that is quoted, assigned, named or in a long message is treated as a value once it has

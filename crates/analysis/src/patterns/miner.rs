@@ -7,7 +7,7 @@ use super::shape::{self, Family, Shape};
 use super::stats::{Buckets, Stats};
 use super::trace::Signature;
 use super::words::{Kind, Words};
-use crate::readers::log::Level;
+use crate::readers::log::level::Level;
 use crate::text::{before, truncate};
 use evidence::headline::{self, is_slow_query};
 use evidence::stack_trace::{RootCause, find_root_cause};

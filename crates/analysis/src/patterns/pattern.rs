@@ -5,7 +5,7 @@ use super::miner::Slot;
 use super::shape::Shape;
 use super::stats::Sample;
 use super::template::{WILDCARD, list_phrases, write_template};
-use crate::readers::log::Level;
+use crate::readers::log::level::Level;
 use evidence::time::Micros;
 use serde::{Serialize, Serializer};
 use std::cmp::Reverse;

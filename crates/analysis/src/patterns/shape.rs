@@ -3,7 +3,7 @@
 use super::stats::Stats;
 use super::trace::{self, Signature};
 use super::words::Words;
-use crate::readers::log::Level;
+use crate::readers::log::level::Level;
 use evidence::stack_trace::RootCause;
 
 /// Keys are polynomials in this base, so that leaving out any one word takes constant time.

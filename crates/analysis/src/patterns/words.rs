@@ -2,6 +2,7 @@
 
 use super::bytes::{self, DELIMITER, DIGIT, DOT, LETTER, LOCATOR, NON_ASCII, SEPARATOR};
 use super::codes::{KeptCodes, is_code, names_code};
+use crate::http::{is_method, is_status};
 
 /// The rest of a longer message counts as a value.
 const MAX_WORDS: usize = 32;
@@ -254,20 +255,6 @@ impl Words {
             _ => Previous::Other,
         }
     }
-}
-
-pub(crate) fn is_method(word: &[u8]) -> bool {
-    matches!(word, b"GET" | b"HEAD" | b"POST" | b"PUT" | b"PATCH" | b"DELETE" | b"OPTIONS")
-}
-
-pub(super) fn has_method(line: &str) -> bool {
-    line.split(' ').any(|word| is_method(word.as_bytes()))
-}
-
-/// Whether the token is an HTTP status code that is in use.
-pub(super) fn is_status(token: &[u8]) -> bool {
-    matches!(token, [b'2' | b'3' | b'5', b'0', b'0'..=b'8'] | [b'4', b'0'..=b'2', b'0'..=b'9'])
-        || matches!(token, b"101" | b"431" | b"444" | b"499")
 }
 
 /// Whether spaces or bars surround a number, and no unit follows it.

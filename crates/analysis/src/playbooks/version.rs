@@ -1,9 +1,10 @@
 //! Finds the brokers' Kafka version in their logs and thread dumps.
 
 use super::evaluate::{Measurement, Observation};
+use crate::input::FileKind;
 use crate::readers::log::LogDetails;
 use crate::readers::thread_dump::Dump;
-use crate::{Analysis, FileKind, Report};
+use crate::report::{Analysis, Report};
 use evidence::time::{Micros, Window};
 
 /// A version is assumed to have run for this long before it is first seen.

@@ -1,10 +1,10 @@
 //! The proof of a claim that cites dumps: the cards of the Thread dumps page, or its largest stacks.
 
 use super::{TitledTable, Wording, build_proof_table};
-use crate::Analysis;
 use crate::dumps::Dump;
 use crate::readers::list_dumps;
 use crate::registry::Context;
+use crate::report::Analysis;
 use api::thread_dumps::{Activity, DumpCard, LockSummary, MarkedStack, StackRow, name_frame};
 use evidence::display::{format_count, format_grouped};
 use ledger::evidence_title::title_evidence;

@@ -4,7 +4,7 @@ use super::dumps::prove_with_dumps;
 use super::{TitledTable, Wording};
 use crate::readers::{entries, list_dumps, log};
 use crate::registry::Context;
-use crate::{Analysis, SectionContent};
+use crate::report::{Analysis, SectionContent};
 use ledger::evidence_title::title_evidence;
 use ledger::id::EvidenceId;
 use ledger::proof::{Claim, Proof, ProofContent};

@@ -2,7 +2,7 @@
 
 use super::MAX_CITED_ROWS;
 use crate::excerpts::{ClaimTerms, crop_table};
-use crate::numbers::has_measurements;
+use crate::numbers::pin::has_measurements;
 use claims::names::find_name;
 use ledger::proof::{Claim, TableProof};
 use ledger::state::State;

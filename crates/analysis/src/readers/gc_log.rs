@@ -4,7 +4,7 @@ mod legacy;
 mod stops;
 
 use super::Reader;
-use crate::Histogram;
+use crate::histogram::Histogram;
 use crate::input::{Input, Line, LineResult, Sample};
 use crate::report::{Content, Present, Report, Section, row};
 use crate::text::{after, before, contains_any, copy_field, word_after};

@@ -4,8 +4,9 @@ mod parser;
 mod table;
 
 use super::Reader;
-use crate::report::{Present, Section, row};
-use crate::{FileKind, Options, Report, analyze};
+use crate::input::{FileKind, Options};
+use crate::readers::analyze;
+use crate::report::{Present, Report, Section, row};
 use evidence::display::format_count;
 use parser::{detect, read};
 use serde::{Serialize, Serializer};

@@ -2,7 +2,7 @@
 
 mod details;
 mod detect;
-mod level;
+pub(crate) mod level;
 mod quorum;
 mod rebalances;
 mod versions;
@@ -15,12 +15,12 @@ pub(crate) use rebalances::{START_PHRASES, find_rebalancing_group};
 
 use super::Reader;
 use super::entries::{self, MAX_PREVIEW_ENTRIES};
-use crate::input::{Input, Sample, find_json};
+use crate::histogram::Histogram;
+use crate::input::{Input, Options, Sample, find_json};
 use crate::record::{self, Entry, EntryReader, Layout};
 use crate::report::{Content, Present, Report, Section, row};
 use crate::text::{after, contains_any};
 use crate::time::{describe_span, extend_span};
-use crate::{Histogram, Options};
 use evidence::display::{format_count, shorten};
 use evidence::reading;
 use evidence::time::Micros;

@@ -1,7 +1,7 @@
 //! The slowest requests in a Kafka request log, and the stages in which they spent their time.
 
 use super::Reader;
-use crate::Histogram;
+use crate::histogram::Histogram;
 use crate::input::{Input, Line, LineResult, OVER_LIMIT, Sample};
 use crate::report::{Content, Present, Report, Section, ToCell, row};
 use crate::text::{after, copy_field};

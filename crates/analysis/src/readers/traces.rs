@@ -3,7 +3,8 @@
 use super::Reader;
 use crate::input::{Input, Sample};
 use crate::report::{Content, Present, Section, row};
-use crate::traces::{is_unfinished, read_traces};
+use crate::spans::read_traces;
+use crate::traces::timeline::is_unfinished;
 use api::traces::NAME;
 use evidence::display::{format_count, format_grouped};
 use evidence::time::{Micros, Window};

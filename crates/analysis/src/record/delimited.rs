@@ -2,7 +2,7 @@
 
 use super::MESSAGE_FIELD;
 use super::indented::{Assembled, MAX_RECORD_BYTES};
-use crate::readers::log::Level;
+use crate::readers::log::level::Level;
 use csv::{Position, Reader, ReaderBuilder, StringRecord};
 use evidence::entries::LogTimeParser;
 use evidence::text_table::{Format, Row, list_rows};

@@ -13,7 +13,7 @@ use super::split::{Part, PartKind, Splitter};
 use super::traces::join_file_traces;
 use crate::input::{Input, Line};
 use crate::patterns::PatternFields;
-use crate::readers::log::Level;
+use crate::readers::log::level::Level;
 use api::explore::LogLine;
 use evidence::entries::LogRecord;
 use evidence::time::Micros;

@@ -12,8 +12,8 @@ use super::{
     to_line, to_severity,
 };
 use crate::input::Line;
-use crate::patterns::Header;
-use crate::readers::log::Level;
+use crate::patterns::header::Header;
+use crate::readers::log::level::Level;
 use crate::text::{before, truncate};
 use api::explore::LogLine;
 use evidence::entries::{FieldFilter, LogRecord, LogTimeParser, is_json_object};

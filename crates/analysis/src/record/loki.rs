@@ -2,7 +2,7 @@
 
 use super::text::is_whole_line;
 use crate::input::{clean_text, strip_runtime_prefix};
-use crate::patterns::Header;
+use crate::patterns::header::Header;
 use crate::text::{before, copy_field};
 use evidence::entries::is_json_object;
 

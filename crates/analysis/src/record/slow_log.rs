@@ -3,7 +3,7 @@
 //! Times do not show where they start: `# Time:` is left out within the same second, and a statement
 //! may contain any time or level.
 
-use crate::patterns::Header;
+use crate::patterns::header::Header;
 use evidence::headline::{is_slow_query, precedes_statement};
 
 /// How much of an entry has been read.

@@ -5,8 +5,8 @@
 
 use super::MESSAGE_FIELD;
 use super::logfmt::{self, Pairs};
-use crate::patterns::Header;
-use crate::readers::log::Level;
+use crate::patterns::header::Header;
+use crate::readers::log::level::Level;
 use crate::text::before;
 use evidence::entries::FieldFilter;
 use evidence::headline::is_slow_query;

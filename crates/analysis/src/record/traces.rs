@@ -1,7 +1,7 @@
 //! Joins stack traces that were shipped as one record for each line.
 
-use crate::patterns::Header;
-use crate::readers::log::Level;
+use crate::patterns::header::Header;
+use crate::readers::log::level::Level;
 use crate::text::before;
 use api::explore::{LogLine, Severity};
 use evidence::stack_trace::{Progress, find_class, is_exception, is_trace_line, starts_traceback};

@@ -1,6 +1,6 @@
 //! How an analysis reads an incident. The engine implements these traits.
 
-use crate::kafka::answers::PlaybookMatch;
+use crate::report::Analysis;
 use crate::selection::drop_context_series;
 use api::error::ApiError;
 use async_trait::async_trait;
@@ -37,9 +37,9 @@ pub trait Context: Sync {
     /// Reads the times that the caller typed.
     fn times(&self) -> &TimeContext;
     /// The report on a file or pasted text; `Missing` for any other evidence.
-    async fn analyze_file(&self, id: EvidenceId) -> Result<Arc<crate::Analysis>, ApiError>;
+    async fn analyze_file(&self, id: EvidenceId) -> Result<Arc<Analysis>, ApiError>;
     /// The reports on all files and pasted texts that are not retracted, oldest first.
-    async fn analyze_files(&self) -> Vec<(EvidenceId, Arc<crate::Analysis>)>;
+    async fn analyze_files(&self) -> Vec<(EvidenceId, Arc<Analysis>)>;
     /// What a running scan last reported; `None` once it has ended.
     async fn read_progress(&self, scan: EvidenceId) -> Option<String>;
     /// The playbooks that the run of this check suggests.
@@ -55,6 +55,19 @@ pub trait Context: Sync {
     /// The value cached for the state at `seq`, which is built if necessary. `Missing` if `seq` is
     /// later than this state.
     async fn recall(&self, key: String, seq: u64, build: Builder) -> Result<Shared, ApiError>;
+}
+
+/// A playbook that its checks suggest.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct PlaybookMatch {
+    pub id: String,
+    pub title: String,
+    pub description: String,
+    /// The evidence of a key check that matched.
+    pub evidence: Option<EvidenceId>,
+    /// The page of its run, within the incident.
+    pub page: String,
 }
 
 /// An incident's state, and the stored bodies of its evidence.

@@ -1,14 +1,14 @@
 //! Loads the traces of a search or a file.
 
 use super::{find_windows, is_search};
-use crate::Options;
-use crate::input::Input;
+use crate::input::{Input, Options};
 use crate::registry::{EvidenceStore, refuse};
 use crate::selection::find_impact;
+use crate::spans::read_traces;
 use api::changes::Windows;
 use api::error::ApiError;
 use evidence::time::{Micros, Window};
-use evidence::traces::{Search, Trace, TraceReader, Traces};
+use evidence::traces::{Search, Trace, Traces};
 use ledger::id::EvidenceId;
 use std::io::{self, Read};
 
@@ -85,12 +85,6 @@ impl Dataset {
         let Window { start, end } = self.extent;
         split(self.extent, Micros(start.0.midpoint(end.0)), end)
     }
-}
-
-pub(crate) fn read_traces(input: &mut Input<'_>) -> io::Result<Traces> {
-    let mut reader = TraceReader::default();
-    input.read_text(|text| reader.push(text))?;
-    Ok(reader.finish())
 }
 
 /// The window from `start` to `end`, with all of `extent` before it as the baseline.

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 const MAX_UNCITED_LINES: usize = 20;
 
 #[derive(Serialize, Deserialize)]
-pub(super) struct Code(Vec<Line>);
+pub(crate) struct Code(Vec<Line>);
 
 #[async_trait]
 impl ResultView for Code {

@@ -1,7 +1,8 @@
 use crate::{NOW, load_text};
 use analysis::Options;
+use analysis::patterns::list_pattern_ids;
 use analysis::patterns::{Entry, Miner, Pattern, PatternId};
-use analysis::patterns::{analyze_with_patterns, list_pattern_ids};
+use analysis::readers::analyze_with_patterns;
 use evidence::time::Micros;
 use proptest::prelude::*;
 

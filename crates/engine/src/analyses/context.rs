@@ -5,10 +5,9 @@ use crate::parsing::{
     LargeShare, ParseCache, StoredEvidence, has_read_all, hold_memory, parse_evidence,
     parse_response, require_reads,
 };
-use analysis::kafka::answers::PlaybookMatch;
 use analysis::registry::{
-    Body, Builder, Context, Erased, EvidenceStore, FileTest, Parser, Scanner, Shared, SharedParser,
-    Work,
+    Body, Builder, Context, Erased, EvidenceStore, FileTest, Parser, PlaybookMatch, Scanner,
+    Shared, SharedParser, Work,
 };
 use api::backend::Session;
 use api::error::ApiError;

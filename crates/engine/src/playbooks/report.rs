@@ -4,10 +4,10 @@ use super::history::{self, RecordedQuery, RecordedRun};
 use crate::Engine;
 use crate::backend::signed_in;
 use crate::parsing::{parse_evidence, parse_response, require_reads};
-use analysis::kafka::answers::PlaybookMatch;
 use analysis::playbooks::{
     Check, Evaluation, Measurement, Playbook, Status, UploadedFile, assess, measure_query,
 };
+use analysis::registry::PlaybookMatch;
 use analysis::selection::captured_at;
 use api::backend::Session;
 use api::error::ApiError;

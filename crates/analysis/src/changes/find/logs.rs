@@ -12,7 +12,7 @@ use super::trend::clear_cut_trend;
 use crate::changes::interpret::directory::address::find_instance;
 use crate::explore::settings::{load_setting_lines, mask_message};
 use crate::explore::{describe_members, find_comparison, load_gap_counts, read};
-use crate::patterns::is_method;
+use crate::http::is_method;
 use crate::registry::Context;
 use api::changes::{
     ChangesView, Event, FieldLead, Instance, PatternLead, Scan, ScanStatus, UNHEALTHY_BASELINE,

@@ -1,7 +1,6 @@
 //! Gives the explorer the entries of a file, and bounds the memory of those that it keeps.
 
-use crate::Options;
-use crate::input::Input;
+use crate::input::{Input, Options};
 use crate::patterns::PatternFields;
 use crate::record::{Entry, EntryReader, Layout, visit_entries};
 use crate::text::{before, truncate};

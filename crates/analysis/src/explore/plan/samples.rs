@@ -3,13 +3,13 @@
 //! that rare ones are not missed.
 
 use super::{Plan, Planner};
+use crate::baseline::{choose_windows, start_at_onset};
 use crate::explore::annotation::Part;
 use crate::explore::differences::NO_DURATION;
 use crate::explore::filter::{all_of, any_of, exists, match_filters};
 use crate::explore::levels::match_severe;
 use crate::explore::schema::FieldType;
 use crate::explore::values::WildcardValues;
-use crate::explore::windows::{choose_windows, start_at_onset};
 use api::explore::{Baseline, Filter, Selection, Task};
 use evidence::query::{Ask, Query, QueryKind};
 use evidence::search::sample;

@@ -4,23 +4,10 @@
 //! or the rebalances that follow the loss of a broker. The other analyses tell those apart.
 
 use super::{Fault, Line};
-use ledger::id::EvidenceId;
+use crate::registry::PlaybookMatch;
 
 /// The page of the checks has the rest.
 const MAX_LINES: usize = 2;
-
-/// A playbook that its checks suggest.
-#[derive(Clone, Debug, Default)]
-#[non_exhaustive]
-pub struct PlaybookMatch {
-    pub id: String,
-    pub title: String,
-    pub description: String,
-    /// The evidence of a key check that matched.
-    pub evidence: Option<EvidenceId>,
-    /// The page of its run, within the incident.
-    pub page: String,
-}
 
 pub(super) fn choose_lines(matches: Vec<PlaybookMatch>, faults: &[Fault]) -> Vec<Line> {
     let fitting = matches.into_iter().filter(|playbook| fits(&playbook.id, faults));

@@ -3,13 +3,13 @@
 use super::disagreement::Disagreement;
 use super::dumps::find_dependent_findings;
 use super::history::History;
-use super::kinds::{is_broker_info, is_condition_signal, is_ranking_signal};
+use super::kinds::{is_condition_signal, is_ranking_signal};
 use super::marks::{Annotation, to_marker};
 use super::ranked::{RankedBrokers, SignalSnapshot};
 use super::reading::{LeadershipReading, Snapshot, Topics};
 use super::views::encode_query;
 use super::{Loader, MIN_HISTORY_SAMPLES, StallEvidence, is_active, is_close, stalls_in};
-use crate::selection::{self, query_of};
+use crate::selection::{self, is_broker_info, query_of};
 use api::error::ApiError;
 use api::records::{LeadershipParams, MissingMinute, NOTHING};
 use charts::Marker;

@@ -2,8 +2,9 @@
 
 use super::MAX_PASTES;
 use super::kinds::is_text;
+use crate::input::{FileKind, Options};
+use crate::readers::analyze;
 use crate::registry::EvidenceStore;
-use crate::{FileKind, Options, analyze};
 use evidence::kafka::called;
 use evidence::time::Micros;
 use ledger::event::Material;

@@ -1,6 +1,6 @@
 //! Classifies evidence by its use on the leadership page.
 
-use crate::selection::query_of;
+use crate::selection::{is_broker_info, query_of};
 use evidence::kafka::{
     Missing, Origin, RequestQueryKind, Signal, has_context, is_moves_query, is_scrapes_query,
     origin_of,
@@ -58,15 +58,6 @@ pub(super) fn find_unfiltered_source(record: &Evidence) -> Option<Provenance> {
 fn selects_consumer_metrics(query: &str) -> bool {
     query.contains("consumergroup")
         && promql::metric_names(query).iter().any(|name| name.contains("consumergroup"))
-}
-
-/// Whether the evidence maps brokers to addresses.
-pub(crate) fn is_broker_info(record: &Evidence) -> bool {
-    const METRIC: &str = "kafka_broker_info";
-    query_of(record).map(|(query, _)| query.ask.text()).is_some_and(|text| {
-        text.contains(METRIC)
-            && promql::metric_names(text).iter().any(|name| name.ends_with(METRIC))
-    })
 }
 
 /// Whether the evidence shows when the leadership exporter was scraped.

@@ -7,10 +7,11 @@
 use super::builder::{Builder, Field};
 use super::{Index, Kind, NameId, Value, join};
 use crate::calculation::Sheet;
-use crate::input::{Input, Line};
+use crate::input::{Input, Line, Options};
 use crate::numbers::subject::Subject;
-use crate::traces::{list_span_times, read_traces};
-use crate::{Analysis, Options, SectionContent};
+use crate::report::{Analysis, SectionContent};
+use crate::spans::read_traces;
+use crate::traces::rows::list_span_times;
 use claims::place::Place;
 use claims::tokens::{Quantity, Token, tokenize};
 use claims::unit::Unit;

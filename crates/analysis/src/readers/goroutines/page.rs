@@ -1,10 +1,9 @@
 //! Presents goroutine dumps with the types of the Thread dumps page.
 
 use super::{Dump, Dumps, Frame, Series, StackGroup};
-use crate::Analysis;
 use crate::dumps::{self, Changes, MAX_ROWS, downcast};
 use crate::readers::thread_dump::Activity;
-use crate::report::build_table;
+use crate::report::{Analysis, build_table};
 use api::thread_dumps::{DumpCard, DumpDetails, LockSummary, MarkedStack, PoolRow, StackRow};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;

@@ -1,6 +1,6 @@
 //! Consumer group rebalances, as the group coordinator logs them.
 
-use crate::Histogram;
+use crate::histogram::Histogram;
 use crate::input::{LineResult, OVER_LIMIT};
 use crate::text::{after, before, copy_field, word_after};
 use evidence::time::Micros;

@@ -3,8 +3,7 @@
 use super::thread::Thread;
 use super::{Activity, ContendedLock, Dump, Series, StackGroup, locate_frame, shorten_frame};
 use crate::dumps::{self, Changes, MAX_ROWS, downcast};
-use crate::report::Present;
-use crate::{Analysis, Report};
+use crate::report::{Analysis, Present, Report};
 use api::thread_dumps::{DumpCard, DumpDetails, LockSummary, MarkedStack, PoolRow, StackRow};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;

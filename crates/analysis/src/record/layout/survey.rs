@@ -2,8 +2,8 @@
 
 use super::Form;
 use crate::input::Line;
-use crate::patterns::{Header, Notation};
-use crate::readers::log::Level;
+use crate::patterns::header::{Header, Notation};
+use crate::readers::log::level::Level;
 use crate::record::loki::{clean_carried_text, may_be_from_logcli};
 use crate::record::split::{is_indented, is_untimed_entry};
 use crate::text::before;
