@@ -12,6 +12,7 @@ use ledger::id::EvidenceId;
 pub use crate::readers::{
     election, entries, gc_log, groups, log, request_log, thread_dump, topics,
 };
+pub use crate::report::FileAnalysis as Analysis;
 
 pub async fn document_chart(store: &dyn EvidenceStore, id: EvidenceId) -> Option<String> {
     Some(build_document_chart(store, id).await?.to_json())

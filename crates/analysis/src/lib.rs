@@ -2,7 +2,7 @@
 //! results.
 //!
 //! [`analyze`] reads a file once, in bounded memory: [`input`] turns its bytes into lines, the first
-//! lines choose one of the [`readers`], and that reader builds an [`Analysis`].
+//! lines choose one of the [`readers`], and that reader builds a [`FileAnalysis`].
 //!
 //! The [`registry`] holds the analyses that query a source and interpret an incident's evidence.
 
@@ -49,7 +49,7 @@ pub use histogram::Histogram;
 pub use input::{FileKind, InputReport, Options};
 pub use kafka::leadership::build_document_chart;
 pub use readers::{Reader, UnknownFileKind, analyze, analyze_as};
-pub use report::{Analysis, Report, Section, SectionContent};
+pub use report::{FileAnalysis, Report, Section, SectionContent};
 
 use api::changes::{PatternLead, ServicesView};
 use evidence::time::Window;

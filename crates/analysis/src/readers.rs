@@ -23,7 +23,7 @@ pub use kubectl::read_kubernetes_reply;
 use crate::dumps::Dump;
 use crate::input::{Decoder, FileKind, Input, Sample};
 use crate::patterns::{Miner, Patterns, mine_while_reading};
-use crate::report::{Analysis, Content, Report};
+use crate::report::{Content, FileAnalysis, Report};
 use evidence::entries::Entries;
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
@@ -63,7 +63,7 @@ pub(crate) const BINARY: Reader = Reader { name: "binary", label: "Binary file",
 type Detect = fn(&Sample<'_>) -> bool;
 /// Returns `None` if the file has nothing in the format.
 type Parse = fn(&mut Input<'_>) -> io::Result<Option<Content>>;
-type ListDumps = fn(&Analysis) -> Vec<Box<dyn Dump + '_>>;
+type ListDumps = fn(&FileAnalysis) -> Vec<Box<dyn Dump + '_>>;
 
 /// A file format. It is compared, parsed and serialized by its name.
 #[derive(Clone, Copy, Debug)]
@@ -144,7 +144,7 @@ pub fn list_names() -> Vec<&'static str> {
 ///
 /// # Errors
 /// Fails only if `source` does. Problems with the content are part of the result.
-pub fn analyze(mut source: impl Read, options: &Options) -> io::Result<Analysis> {
+pub fn analyze(mut source: impl Read, options: &Options) -> io::Result<FileAnalysis> {
     analyze_as(options.kind.map(FileKind::reader), &mut source, options)
 }
 
@@ -156,7 +156,7 @@ pub fn analyze_as(
     chosen: Option<Reader>,
     source: &mut dyn Read,
     options: &Options,
-) -> io::Result<Analysis> {
+) -> io::Result<FileAnalysis> {
     analyze_input(chosen, Input::open(source, options)?)
 }
 
@@ -170,7 +170,7 @@ pub fn analyze_capture(
     source: &mut dyn Read,
     options: &Options,
     captured_at: Micros,
-) -> io::Result<Analysis> {
+) -> io::Result<FileAnalysis> {
     let mut input = Input::open(source, options)?;
     input.captured_at = captured_at;
     analyze_input(chosen, input)
@@ -185,7 +185,7 @@ pub fn analyze_with_patterns(
     source: &mut dyn Read,
     options: &Options,
     miner: Miner,
-) -> io::Result<(Analysis, Patterns)> {
+) -> io::Result<(FileAnalysis, Patterns)> {
     mine_while_reading(source, options, miner, |input| analyze_input(reader, input))
 }
 
@@ -213,11 +213,14 @@ pub fn find_view(mut head: &[u8]) -> Option<&'static str> {
 }
 
 /// The dumps of a file, in its order.
-pub fn list_dumps(analysis: &Analysis) -> Vec<Box<dyn Dump + '_>> {
+pub fn list_dumps(analysis: &FileAnalysis) -> Vec<Box<dyn Dump + '_>> {
     analysis.reader.list_dumps.map(|list| list(analysis)).unwrap_or_default()
 }
 
-pub(crate) fn analyze_input(chosen: Option<Reader>, mut input: Input<'_>) -> io::Result<Analysis> {
+pub(crate) fn analyze_input(
+    chosen: Option<Reader>,
+    mut input: Input<'_>,
+) -> io::Result<FileAnalysis> {
     let mut reader = chosen.unwrap_or_else(|| detect(&input.sample()));
     let is_general = [log::READER, log::BROKER_READER, TEXT].contains(&reader);
     // A user who says that the file is a log or text is believed.
@@ -256,7 +259,7 @@ pub(crate) fn analyze_input(chosen: Option<Reader>, mut input: Input<'_>) -> io:
         match &content {
             None => {
                 warnings.insert(0, "The command failed, so the file shows no result.".to_owned());
-                let mut analysis = Analysis::new(TEXT, None, input, warnings);
+                let mut analysis = FileAnalysis::new(TEXT, None, input, warnings);
                 analysis.summary = format!("The command failed: {cause}");
                 return Ok(analysis);
             }
@@ -278,7 +281,7 @@ pub(crate) fn analyze_input(chosen: Option<Reader>, mut input: Input<'_>) -> io:
     if reader != traces::READER {
         warnings.extend(other_traces);
     }
-    Ok(Analysis::new(reader, content, input, warnings))
+    Ok(FileAnalysis::new(reader, content, input, warnings))
 }
 
 fn detect(sample: &Sample<'_>) -> Reader {

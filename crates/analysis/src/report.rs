@@ -17,9 +17,10 @@ use std::fmt::Debug;
 use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
+/// What a reader found in one file.
 #[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
-pub struct Analysis {
+pub struct FileAnalysis {
     #[serde(rename = "kind")]
     pub reader: Reader,
     /// `Text` if `reader` has no variant.
@@ -52,7 +53,7 @@ pub enum Report {
     Text {},
 }
 
-/// A reader's result. Its fields become part of the JSON of the [`Analysis`].
+/// A reader's result. Its fields become part of the JSON of the [`FileAnalysis`].
 pub(crate) trait Present: ToJson + Any + Debug + Send + Sync + RefUnwindSafe {
     fn summarize(&self) -> String;
 
@@ -138,7 +139,7 @@ impl Report {
     }
 }
 
-impl Analysis {
+impl FileAnalysis {
     pub(crate) fn new(
         reader: Reader,
         content: Option<Content>,

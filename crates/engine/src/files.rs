@@ -16,7 +16,7 @@ use crate::parsing::{LimitedBody, scan_body};
 use crate::{Engine, zones};
 use analysis::readers::{analyze_capture, list_entries};
 use analysis::selection::captured_at;
-use analysis::{Analysis, Options};
+use analysis::{FileAnalysis, Options};
 use api::error::ApiError;
 use evidence::entries::Entries;
 use evidence::time::{Micros, read_zone};
@@ -101,7 +101,7 @@ impl Engine {
         ledger: &LedgerId,
         state: &State,
         id: EvidenceId,
-    ) -> Result<Arc<Analysis>, ApiError> {
+    ) -> Result<Arc<FileAnalysis>, ApiError> {
         let file = StoredFile::find(state, id)?;
         let corrections = Corrections::find(state, id);
         let reader = corrections.kind.parse().ok();
@@ -121,7 +121,7 @@ impl Engine {
         &self,
         ledger: &LedgerId,
         state: &State,
-    ) -> Vec<(EvidenceId, Arc<Analysis>)> {
+    ) -> Vec<(EvidenceId, Arc<FileAnalysis>)> {
         let mut analyses = Vec::new();
         for &id in state.evidence.keys() {
             if !state.is_retracted(id)

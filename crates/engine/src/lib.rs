@@ -125,7 +125,7 @@ struct Inner {
     renderer: ChartRenderer,
     demo_users: OnceLock<Vec<DemoPerson>>,
     max_file_mib: OnceLock<u32>,
-    files: parsing::ParseCache<files::Corrections, Arc<analysis::Analysis>>,
+    files: parsing::ParseCache<files::Corrections, Arc<analysis::FileAnalysis>>,
     file_layouts: parsing::ParseCache<files::Corrections, analysis::viewer::FileLayout>,
     file_tests: parsing::ParseCache<String, bool>,
     file_spans: parsing::ParseCache<files::Corrections, evidence::time::Window>,

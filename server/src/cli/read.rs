@@ -5,7 +5,7 @@ use super::{EXIT_CHECK_FAILED, EXIT_SUCCESS};
 use analysis::input::gunzip;
 use analysis::patterns::{Miner, Patterns, list_pattern_ids};
 use analysis::readers::{analyze_with_patterns, list_names, log};
-use analysis::{Analysis, Options, Reader, analyze_as};
+use analysis::{FileAnalysis, Options, Reader, analyze_as};
 use clap::Args;
 use evidence::kind::{Kind, read_any};
 use evidence::time::{Zone, read_zone};
@@ -70,7 +70,7 @@ pub(super) struct Arguments {
 #[derive(Serialize)]
 struct FileOutput {
     #[serde(flatten)]
-    analysis: Analysis,
+    analysis: FileAnalysis,
     #[serde(flatten)]
     patterns: Option<Patterns>,
 }

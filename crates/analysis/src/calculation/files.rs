@@ -8,7 +8,7 @@ use crate::readers::groups::Groups;
 use crate::readers::kubectl::{self, PodTable};
 use crate::readers::{entries, gc_log, request_log, topics};
 use crate::record::visit_entries;
-use crate::report::{Analysis, Report, row};
+use crate::report::{FileAnalysis, Report, row};
 use crate::spans::read_traces;
 use crate::traces::rows::{SPAN_COLUMNS, list_span_rows};
 use evidence::entries::scan_entries;
@@ -23,7 +23,7 @@ use std::io::{self, Read};
 /// The outer error is that of `source`. The inner one says that the file is not text or is too large.
 pub fn read_file(
     id: EvidenceId,
-    analysis: &Analysis,
+    analysis: &FileAnalysis,
     source: &mut dyn Read,
     options: &Options,
 ) -> io::Result<Result<InputTable, CalculationError>> {
@@ -77,7 +77,7 @@ pub fn read_file(
 /// If `source` cannot be read.
 pub fn read_legacy_file(
     id: EvidenceId,
-    analysis: &Analysis,
+    analysis: &FileAnalysis,
     source: &mut dyn Read,
     options: &Options,
 ) -> io::Result<Option<InputTable>> {

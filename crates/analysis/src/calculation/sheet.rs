@@ -4,7 +4,7 @@ use super::delimited::{self, Layout};
 use super::result::to_cell;
 use super::table::InputTable;
 use crate::input::Input;
-use crate::report::{Analysis, Report};
+use crate::report::{FileAnalysis, Report};
 use evidence::reading::{Cell, Column, ColumnRole};
 use ledger::id::EvidenceId;
 use std::io;
@@ -18,7 +18,7 @@ impl Sheet {
     /// Reads nothing and returns `None` unless the file is a table.
     pub fn read(
         id: EvidenceId,
-        analysis: &Analysis,
+        analysis: &FileAnalysis,
         input: &mut Input<'_>,
     ) -> io::Result<Option<Self>> {
         let may_be_table =

@@ -4,7 +4,7 @@ use super::evaluate::{Measurement, Observation};
 use super::files::{AnalyzedFile, list_files, measure_files};
 use super::version::measure_versions;
 use super::{Check, Evaluation, Playbook, Status};
-use crate::report::Analysis;
+use crate::report::FileAnalysis;
 use evidence::time::{Micros, Window};
 
 /// Matches that are further apart are unrelated. Rates and percentiles lag by about this much.
@@ -15,7 +15,7 @@ const MARGIN_SECS: i64 = 60;
 const MAX_MATCHES: usize = 300;
 
 /// An uploaded file: its ID, its analysis and the capture time given by a user.
-pub type UploadedFile<'a, Id> = (Id, &'a Analysis, Option<Micros>);
+pub type UploadedFile<'a, Id> = (Id, &'a FileAnalysis, Option<Micros>);
 
 #[derive(Clone, Debug)]
 #[non_exhaustive]

@@ -4,7 +4,7 @@ use super::evaluate::{Measurement, Observation};
 use crate::input::FileKind;
 use crate::readers::log::LogDetails;
 use crate::readers::thread_dump::Dump;
-use crate::report::{Analysis, Report};
+use crate::report::{FileAnalysis, Report};
 use evidence::time::{Micros, Window};
 
 /// A version is assumed to have run for this long before it is first seen.
@@ -44,7 +44,7 @@ pub(super) fn assume_period(at: Micros) -> Window {
 /// Observes 1 for each sign of `minimum` or a later version, and 0 for an earlier version.
 pub(super) fn measure_versions<'a>(
     minimum: Version,
-    files: impl Iterator<Item = &'a Analysis>,
+    files: impl Iterator<Item = &'a FileAnalysis>,
 ) -> Measurement {
     let mut observations = Vec::new();
     for (index, analysis) in files.enumerate() {
@@ -62,7 +62,7 @@ pub(super) fn measure_versions<'a>(
     Measurement::from_files(observations, None, "The brokers' version is unknown".to_owned())
 }
 
-fn observe_log(analysis: &Analysis, minimum: Version) -> Vec<Observation> {
+fn observe_log(analysis: &FileAnalysis, minimum: Version) -> Vec<Observation> {
     let Some(details) = analysis.details::<LogDetails>() else { return Vec::new() };
     let versions = &details.kafka_versions.changes;
     let observed = versions.iter().enumerate().filter_map(|(index, (at, text))| {

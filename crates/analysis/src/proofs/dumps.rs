@@ -4,7 +4,7 @@ use super::{TitledTable, Wording, build_proof_table};
 use crate::dumps::Dump;
 use crate::readers::list_dumps;
 use crate::registry::Context;
-use crate::report::Analysis;
+use crate::report::FileAnalysis;
 use api::thread_dumps::{Activity, DumpCard, LockSummary, MarkedStack, StackRow, name_frame};
 use evidence::display::{format_count, format_grouped};
 use ledger::evidence_title::title_evidence;
@@ -21,7 +21,7 @@ const LOCKS_TITLE: &str = "The lock that most threads wait for";
 struct CitedFile {
     id: EvidenceId,
     title: String,
-    analysis: Arc<Analysis>,
+    analysis: Arc<FileAnalysis>,
 }
 
 struct CitedDump<'a> {

@@ -4,7 +4,7 @@ use super::dumps::prove_with_dumps;
 use super::{TitledTable, Wording};
 use crate::readers::{entries, list_dumps, log};
 use crate::registry::Context;
-use crate::report::{Analysis, SectionContent};
+use crate::report::{FileAnalysis, SectionContent};
 use ledger::evidence_title::title_evidence;
 use ledger::id::EvidenceId;
 use ledger::proof::{Claim, Proof, ProofContent};
@@ -34,7 +34,7 @@ pub async fn prove_with_file(
 }
 
 /// The table is cropped to the rows that match.
-fn choose_table(analysis: &Analysis, wording: &Wording) -> Option<TitledTable> {
+fn choose_table(analysis: &FileAnalysis, wording: &Wording) -> Option<TitledTable> {
     let is_log = [log::READER, log::BROKER_READER].contains(&analysis.reader);
     let mut tables = Vec::new();
     for section in analysis.build_sections() {

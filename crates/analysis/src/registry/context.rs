@@ -1,6 +1,6 @@
 //! How an analysis reads an incident. The engine implements these traits.
 
-use crate::report::Analysis;
+use crate::report::FileAnalysis;
 use crate::selection::drop_context_series;
 use api::error::ApiError;
 use async_trait::async_trait;
@@ -37,9 +37,9 @@ pub trait Context: Sync {
     /// Reads the times that the caller typed.
     fn times(&self) -> &TimeContext;
     /// The report on a file or pasted text; `Missing` for any other evidence.
-    async fn analyze_file(&self, id: EvidenceId) -> Result<Arc<Analysis>, ApiError>;
+    async fn analyze_file(&self, id: EvidenceId) -> Result<Arc<FileAnalysis>, ApiError>;
     /// The reports on all files and pasted texts that are not retracted, oldest first.
-    async fn analyze_files(&self) -> Vec<(EvidenceId, Arc<Analysis>)>;
+    async fn analyze_files(&self) -> Vec<(EvidenceId, Arc<FileAnalysis>)>;
     /// What a running scan last reported; `None` once it has ended.
     async fn read_progress(&self, scan: EvidenceId) -> Option<String>;
     /// The playbooks that the run of this check suggests.

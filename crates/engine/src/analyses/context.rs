@@ -136,11 +136,11 @@ impl Context for IncidentContext<'_> {
         &self.times
     }
 
-    async fn analyze_file(&self, id: EvidenceId) -> Result<Arc<analysis::Analysis>, ApiError> {
+    async fn analyze_file(&self, id: EvidenceId) -> Result<Arc<analysis::FileAnalysis>, ApiError> {
         self.engine.analyze_file(self.stored.ledger, self.stored.state, id).await
     }
 
-    async fn analyze_files(&self) -> Vec<(EvidenceId, Arc<analysis::Analysis>)> {
+    async fn analyze_files(&self) -> Vec<(EvidenceId, Arc<analysis::FileAnalysis>)> {
         self.engine.analyze_files(self.stored.ledger, self.stored.state).await
     }
 

@@ -1,7 +1,7 @@
 //! Groups an incident's thread dumps into series, and compares the dumps of one.
 
 use super::StoredFile;
-use analysis::Analysis;
+use analysis::FileAnalysis;
 use analysis::dumps::{Changes, Dump};
 use analysis::selection::captured_at;
 use api::analyses::Draft;
@@ -71,7 +71,7 @@ impl StoredDump<'_> {
 
 pub(super) fn compare(
     state: &State,
-    files: &[(EvidenceId, Arc<Analysis>)],
+    files: &[(EvidenceId, Arc<FileAnalysis>)],
     selected: &str,
 ) -> Option<DumpComparison> {
     let mut dumps: Vec<_> = files
@@ -103,7 +103,10 @@ pub(super) fn compare(
 }
 
 /// The findings that the page offers for the first dumps of `files`, whichever of them is selected.
-pub(crate) fn list_dump_drafts(state: &State, files: &[(EvidenceId, Arc<Analysis>)]) -> Vec<Draft> {
+pub(crate) fn list_dump_drafts(
+    state: &State,
+    files: &[(EvidenceId, Arc<FileAnalysis>)],
+) -> Vec<Draft> {
     let dumps =
         files.iter().filter_map(|(id, analysis)| list_dumps(state, *id, analysis)).flatten();
     let draft = |dump: StoredDump<'_>| {
@@ -115,7 +118,7 @@ pub(crate) fn list_dump_drafts(state: &State, files: &[(EvidenceId, Arc<Analysis
 fn list_dumps<'a>(
     state: &'a State,
     id: EvidenceId,
-    analysis: &'a Analysis,
+    analysis: &'a FileAnalysis,
 ) -> Option<Vec<StoredDump<'a>>> {
     let dumps = analysis::readers::list_dumps(analysis);
     let StoredFile { record, title, name, .. } = StoredFile::find(state, id).ok()?;

@@ -5,7 +5,7 @@ use crate::Engine;
 use analysis::changes::find_deployment;
 use analysis::readers::list_dumps;
 use analysis::selection::captured_at;
-use analysis::{Analysis, SectionContent};
+use analysis::{FileAnalysis, SectionContent};
 use api::analyses::{Analyses, Params};
 use api::backend::Session;
 use api::changes::{self, ChangesView};
@@ -23,7 +23,7 @@ impl Engine {
         slug: &Slug,
         state: &State,
         file: &StoredFile<'_>,
-        analysis: &Analysis,
+        analysis: &FileAnalysis,
     ) -> FileLinks {
         let (record, mut links) = (file.record, FileLinks::default());
         links.page = analysis.reader.find_page(record.id).map(|(title, path)| (title.into(), path));
@@ -47,7 +47,7 @@ impl Engine {
     }
 }
 
-fn list_source_paths(analysis: &Analysis, id: EvidenceId) -> BTreeSet<String> {
+fn list_source_paths(analysis: &FileAnalysis, id: EvidenceId) -> BTreeSet<String> {
     let dump = list_dumps(analysis).first().map(|dump| dump.build_details(id));
     let mut frames: Vec<String> =
         dump.into_iter().flat_map(|dump| dump.stacks).flat_map(|stack| stack.frames).collect();

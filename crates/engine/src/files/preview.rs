@@ -1,6 +1,6 @@
 //! Presents a file like a query result: as a preview, a table to download and a chart.
 
-use analysis::{Analysis, Options, Report, SectionContent, analyze};
+use analysis::{FileAnalysis, Options, Report, SectionContent, analyze};
 use api::records::ResultContent;
 use charts::Chart;
 use evidence::entries::Entry;
@@ -13,7 +13,7 @@ pub(crate) const MAX_PREVIEW_ROWS: usize = 200;
 pub(crate) const MAX_IMPORTED_ALERTS: usize = 10 * MAX_MOMENTS;
 
 /// The summary, followed by the warnings.
-pub(crate) fn describe(analysis: &Analysis) -> String {
+pub(crate) fn describe(analysis: &FileAnalysis) -> String {
     let mut sentences = Vec::from_iter(analysis.is_recognized().then(|| analysis.summary.clone()));
     if let Some(layout) = analysis.describe_layout() {
         sentences.push(format!("Read as {layout}."));
@@ -30,7 +30,7 @@ pub(crate) fn describe(analysis: &Analysis) -> String {
     sentences.join(" ")
 }
 
-pub(crate) fn build_content(analysis: &Analysis) -> ResultContent {
+pub(crate) fn build_content(analysis: &FileAnalysis) -> ResultContent {
     let list = |lines, total| ResultContent::Lines {
         lines,
         total: Total::Exact(total),
@@ -54,7 +54,7 @@ pub(crate) fn build_content(analysis: &Analysis) -> ResultContent {
 }
 
 /// Whether the CSV download lists the file's timestamped entries instead of [`find_table`].
-pub(crate) fn exports_entries(analysis: &Analysis) -> bool {
+pub(crate) fn exports_entries(analysis: &FileAnalysis) -> bool {
     match &analysis.report {
         Report::Log(_) | Report::Entries(_) => true,
         Report::GcLog(log) => log.first.is_some() || log.pauses == 0,
@@ -62,7 +62,7 @@ pub(crate) fn exports_entries(analysis: &Analysis) -> bool {
     }
 }
 
-pub(crate) fn find_table(analysis: &Analysis) -> Option<Table> {
+pub(crate) fn find_table(analysis: &FileAnalysis) -> Option<Table> {
     if let Report::RequestLog(log) = &analysis.report {
         return Some(log.percentiles.clone());
     }

@@ -2,7 +2,7 @@
 
 use super::Corrections;
 use analysis::readers::READERS;
-use analysis::{Analysis, Histogram, Section};
+use analysis::{FileAnalysis, Histogram, Section};
 use api::files::{BarChart, FileReport, FileSection, FileSettings, SectionContent};
 use evidence::time::{Micros, duration_text};
 use ledger::state::{Evidence, State};
@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 const MAX_ROWS: usize = 500;
 
-pub(super) fn build(state: &State, record: &Evidence, analysis: &Analysis) -> FileReport {
+pub(super) fn build(state: &State, record: &Evidence, analysis: &FileAnalysis) -> FileReport {
     let Corrections { kind, zone, captured_at: taken_at } = Corrections::find(state, record.id);
     let input = &analysis.input;
     let facts = [

@@ -5,7 +5,7 @@ use crate::calculation::quantity::looks_like_quantity;
 use crate::calculation::times::looks_like_time;
 use crate::input::{Input, strip_framing};
 use crate::patterns::header::Header;
-use crate::report::{Analysis, Report};
+use crate::report::{FileAnalysis, Report};
 use crate::text::{starts_with_any, truncate};
 use evidence::text_table::{Alignment, Format, Row, list_rows};
 
@@ -27,7 +27,7 @@ pub(in crate::calculation) struct Layout {
 impl Layout {
     /// `None` unless the text has a row of names, and the rows below have as many fields. A file
     /// that is named as a table may have a single column, and uneven rows.
-    pub fn find(input: &Input<'_>, analysis: &Analysis) -> Option<Self> {
+    pub fn find(input: &Input<'_>, analysis: &FileAnalysis) -> Option<Self> {
         let (text, name) =
             (truncate(input.peek(), SAMPLE_BYTES), input.options.name.to_lowercase());
         let is_named = name.contains(".csv") || name.contains(".tsv");
@@ -81,7 +81,7 @@ impl Layout {
     }
 
     /// `None` unless the file is one table that is aligned with spaces, below at most one title.
-    pub fn find_aligned(input: &Input<'_>, analysis: &Analysis) -> Option<Self> {
+    pub fn find_aligned(input: &Input<'_>, analysis: &FileAnalysis) -> Option<Self> {
         if !matches!(analysis.report, Report::Text {}) {
             return None;
         }

@@ -32,7 +32,7 @@ fn is_other_set(one: u64, other: u64) -> bool {
 }
 
 /// The selected evidence, parsed.
-pub(super) struct Analysis {
+pub(super) struct ClusterAnalysis {
     pub params: LeadershipParams,
     /// The ledger sequence number at the time of selection.
     seq: u64,
@@ -70,7 +70,7 @@ pub(super) struct Analysis {
     pub disagreements: Vec<Disagreement>,
 }
 
-impl Analysis {
+impl ClusterAnalysis {
     pub fn stalls(&self) -> &[Stall] {
         self.stalled.as_ref().map_or(&[], |stalled| &stalled.stalls)
     }
@@ -91,7 +91,7 @@ impl Loader<'_> {
         mut params: LeadershipParams,
         readings: &[EvidenceId],
         now: Micros,
-    ) -> Result<(Analysis, Self), ApiError> {
+    ) -> Result<(ClusterAnalysis, Self), ApiError> {
         let (topics, group) = self.resolve_topics(&params.topics).await?;
         let reading = reading.filter_topics(&topics);
         let has_topics = reading.has_topics();
@@ -202,7 +202,7 @@ impl Loader<'_> {
             .as_ref()
             .map_or_else(Default::default, |other| (other.id.to_string(), other.at.rfc3339()));
         let seq = self.state.seq;
-        let analysis = Analysis {
+        let analysis = ClusterAnalysis {
             params,
             seq,
             snapshot,

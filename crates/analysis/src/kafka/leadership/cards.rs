@@ -1,6 +1,6 @@
 //! The bar charts of the Leadership page, and its cards on the overview.
 
-use super::analysis::Analysis;
+use super::analysis::ClusterAnalysis;
 use super::{Loader, is_close};
 use crate::registry::EvidenceStore;
 use api::charts::{ChartCard, ChartLinks};
@@ -48,7 +48,7 @@ pub(super) async fn build_card(
     (card.map(retitle), String::new())
 }
 
-impl Analysis {
+impl ClusterAnalysis {
     /// Partitions led, and the stall signal in the same broker order.
     pub(super) fn snapshot_cards(&self) -> Vec<ChartCard> {
         let html = self.leader_bars().to_rows(MAX_BARS);

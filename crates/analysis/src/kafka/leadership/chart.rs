@@ -1,6 +1,6 @@
 //! The charts of the leadership page. Each has its own URL.
 
-use super::analysis::Analysis;
+use super::analysis::ClusterAnalysis;
 use super::kinds::is_snapshot;
 use super::ranked::RankedRow;
 use super::scrapes::summarize_scrapes;
@@ -34,7 +34,7 @@ pub async fn build_document_chart(store: &dyn EvidenceStore, id: EvidenceId) -> 
     analysis.ranking_chart(Naming::WithEvidence)
 }
 
-impl Analysis {
+impl ClusterAnalysis {
     /// Builds the chart named `part`. `broker` selects a per-broker chart.
     pub fn chart(&self, part: &str, broker: &str) -> Option<Chart> {
         match part {

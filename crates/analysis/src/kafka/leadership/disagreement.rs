@@ -1,6 +1,6 @@
 //! Sources that give different leader counts for the same time.
 
-use super::analysis::Analysis;
+use super::analysis::ClusterAnalysis;
 use super::fallback::are_paired;
 use super::kinds::{Provenance, find_unfiltered_source};
 use super::reading::Snapshot;
@@ -63,7 +63,7 @@ impl Loader<'_> {
     /// topics are not compared.
     pub(super) async fn find_disagreements(
         &self,
-        analysis: &Analysis,
+        analysis: &ClusterAnalysis,
         readings: &[EvidenceId],
     ) -> Vec<Disagreement> {
         let provenance = |id: EvidenceId| {
@@ -90,7 +90,7 @@ impl Loader<'_> {
 
     async fn compare(
         &self,
-        analysis: &Analysis,
+        analysis: &ClusterAnalysis,
         other: EvidenceId,
         listing: Option<EvidenceId>,
     ) -> Option<Disagreement> {

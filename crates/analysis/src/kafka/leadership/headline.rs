@@ -1,6 +1,6 @@
 //! The top of the page: what the evidence shows at the selected time, and what to read next.
 
-use super::analysis::Analysis;
+use super::analysis::ClusterAnalysis;
 use super::cards::label_broker;
 use super::ranked::{RankedBrokers, RankedRow};
 use super::reading::Snapshot;
@@ -18,7 +18,7 @@ const NO_STALL: &str = "No stall shows at this minute.";
 const WIDEN_WINDOW: &str = "Query a longer window to find the nearest complete time.";
 
 /// Disagreement first, then coverage, then the measurement.
-pub(super) fn summarize(analysis: &Analysis) -> Vec<String> {
+pub(super) fn summarize(analysis: &ClusterAnalysis) -> Vec<String> {
     let disagreement = analysis.disagreements.iter().find(|one| one.is_direct());
     let mut sentences: Vec<String> =
         disagreement.map(|one| one.describe(&analysis.snapshot)).into_iter().collect();
@@ -32,7 +32,10 @@ pub(super) fn summarize(analysis: &Analysis) -> Vec<String> {
 }
 
 /// The main result in one sentence, and the lines below it. Brokers are named as in the charts.
-pub(super) fn write_banner(analysis: &Analysis, notices: &[String]) -> (String, Vec<String>) {
+pub(super) fn write_banner(
+    analysis: &ClusterAnalysis,
+    notices: &[String],
+) -> (String, Vec<String>) {
     let Snapshot { at, distribution, .. } = &analysis.snapshot;
     let (mut results, mut coverage) =
         (describe_brokers(analysis), distribution.describe_coverage());
@@ -68,7 +71,7 @@ pub(super) fn shorten_names(distribution: &Distribution, mut text: String) -> St
 }
 
 /// The order of the brokers if there are enough of them, and otherwise who leads how much.
-pub(super) fn draft_finding(analysis: &Analysis) -> Option<String> {
+pub(super) fn draft_finding(analysis: &ClusterAnalysis) -> Option<String> {
     let Snapshot { at, distribution, .. } = &analysis.snapshot;
     let is_telling = |ranked: &&RankedBrokers| ranked.has_telling_order() && !is_healthy(ranked);
     let text = if let Some(ranked) = analysis.ranking.as_ref().filter(is_telling) {
@@ -83,7 +86,7 @@ pub(super) fn draft_finding(analysis: &Analysis) -> Option<String> {
     (!text.is_empty()).then(|| format!("At {} UTC: {text}", at.short()))
 }
 
-fn describe_brokers(analysis: &Analysis) -> Vec<String> {
+fn describe_brokers(analysis: &ClusterAnalysis) -> Vec<String> {
     let rows = analysis.ranking.as_ref().map_or(&[][..], |ranked| &ranked.rows);
     describe_counts(&analysis.snapshot.distribution, rows, analysis.snapshot.at)
 }
@@ -180,7 +183,7 @@ fn is_healthy(ranked: &RankedBrokers) -> bool {
 }
 
 /// The state of the replicas, and the next step if data is missing.
-pub(super) fn advise(analysis: &Analysis) -> String {
+pub(super) fn advise(analysis: &ClusterAnalysis) -> String {
     let distribution = &analysis.snapshot.distribution;
     let next_step = match (distribution.coverage().shortfall, analysis.nearest_complete) {
         (Some(_), Some(at)) => format!("The nearest complete time is {} UTC.", at.day_time()),

@@ -1,7 +1,7 @@
 //! The history as one lane per broker, for the page, the overview, files and documents.
 
 use super::Loader;
-use super::analysis::Analysis;
+use super::analysis::ClusterAnalysis;
 use super::cards::to_status;
 use super::history::BrokerHistory;
 use crate::registry::EvidenceStore;
@@ -40,7 +40,7 @@ pub async fn draw_document_lanes(
     analysis.draw_lanes(markers, None, |chart| chart.to_svg(DOCUMENT_LANES))
 }
 
-impl Analysis {
+impl ClusterAnalysis {
     pub(super) fn draw_page_lanes(&self) -> Option<String> {
         let (window, at) = (self.history.as_ref()?.window, self.snapshot.at);
         let cursor = (window.start..=window.end).contains(&at).then_some(at);

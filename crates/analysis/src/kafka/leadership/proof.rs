@@ -1,6 +1,6 @@
 //! The chart of the Leadership page that proves a claim: the ranking at one time, or the lanes.
 
-use super::analysis::Analysis;
+use super::analysis::ClusterAnalysis;
 use super::chart::Naming;
 use super::kinds::is_ranking_signal;
 use super::{Loader, NAME, read_params};
@@ -50,7 +50,7 @@ pub(super) async fn prove(context: &dyn Context, claim: &Claim) -> Option<Proof>
     None
 }
 
-impl Analysis {
+impl ClusterAnalysis {
     /// The page drafts findings about its ranking, even if the reading also has a history.
     fn to_proof(&self, state: &State, wording: &Wording) -> Option<Proof> {
         let id = self.snapshot.id;

@@ -1,6 +1,6 @@
 //! The sections of the leadership page.
 
-use super::analysis::Analysis;
+use super::analysis::ClusterAnalysis;
 use super::disagreement::{self, DISAGREEMENT_TITLE};
 use super::headline::{draft_finding, qualify_remedy};
 use super::history::{History, has_inferred_zero};
@@ -23,7 +23,10 @@ use ledger::rules::absence_of;
 
 impl Loader<'_> {
     /// The page's sections in order, with untruncated tables.
-    pub(super) async fn build_sections(&self, analysis: &Analysis) -> Vec<LeadershipSection> {
+    pub(super) async fn build_sections(
+        &self,
+        analysis: &ClusterAnalysis,
+    ) -> Vec<LeadershipSection> {
         let leaderless = self.count_leaderless(analysis.snapshot.at).await;
         let absence = leaderless.as_ref().and_then(|(id, _)| absence_of(self.state, *id));
         let replicas = ReplicaProblems {
@@ -74,7 +77,7 @@ impl Loader<'_> {
 
     /// Describes how a document would show pinned evidence, if that differs from the page.
     /// Documents use all topics and the default signal.
-    fn describe_pin(&self, analysis: &Analysis, id: EvidenceId) -> String {
+    fn describe_pin(&self, analysis: &ClusterAnalysis, id: EvidenceId) -> String {
         let query_kind = self
             .state
             .evidence
@@ -107,7 +110,7 @@ impl Loader<'_> {
 }
 
 /// Leader counts over time.
-fn build_history_section(analysis: &Analysis, history: &History) -> LeadershipSection {
+fn build_history_section(analysis: &ClusterAnalysis, history: &History) -> LeadershipSection {
     let query = analysis.build_query_string(&[("part", "history")]);
     let chart = SectionChart { title: String::new(), query, said: history.describe() };
     let mut notes = vec!["A lane is hatched where its broker did not report. The table repeats the last count there if the total confirms it.".to_owned()];
@@ -189,7 +192,7 @@ fn explain_inferred_zeros(brokers: impl Iterator<Item = String>) -> Option<Strin
 }
 
 /// Leader counts per rack or node.
-fn build_group_section(analysis: &Analysis) -> Option<LeadershipSection> {
+fn build_group_section(analysis: &ClusterAnalysis) -> Option<LeadershipSection> {
     let totals = analysis.snapshot.distribution.totals()?;
     let (table, heaviest) = (totals.group_table()?, totals.heaviest_group());
     let about = format!(
@@ -212,7 +215,7 @@ fn build_group_section(analysis: &Analysis) -> Option<LeadershipSection> {
 }
 
 /// Scrape health during the history. Leadership is unknown where scrapes failed.
-fn build_scrapes_section(analysis: &Analysis) -> Option<LeadershipSection> {
+fn build_scrapes_section(analysis: &ClusterAnalysis) -> Option<LeadershipSection> {
     let (id, query, series) = analysis.scrapes.as_ref()?;
     let (summary, table) = summarize_scrapes(query, series);
     let charts = vec![SectionChart {
@@ -233,7 +236,10 @@ fn build_scrapes_section(analysis: &Analysis) -> Option<LeadershipSection> {
 }
 
 /// The leader counts at the selected time, beside the signals if there are any.
-fn build_ranking_section(analysis: &Analysis, replicas: &ReplicaProblems) -> LeadershipSection {
+fn build_ranking_section(
+    analysis: &ClusterAnalysis,
+    replicas: &ReplicaProblems,
+) -> LeadershipSection {
     let Snapshot { id, at, description, distribution, .. } = &analysis.snapshot;
     let mut section = LeadershipSection {
         title: "Leaders per broker".to_owned(),
@@ -302,7 +308,11 @@ fn add_total_notes(
     }
 }
 
-fn add_ranking(section: &mut LeadershipSection, analysis: &Analysis, ranked: &RankedBrokers) {
+fn add_ranking(
+    section: &mut LeadershipSection,
+    analysis: &ClusterAnalysis,
+    ranked: &RankedBrokers,
+) {
     let signals = || {
         std::iter::once((ranked.id, &ranked.signal))
             .chain(ranked.secondary.iter().map(|(id, signal)| (*id, signal)))

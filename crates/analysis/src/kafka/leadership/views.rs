@@ -1,6 +1,6 @@
 //! Caches recent pages, so that requests for their charts and tables do not repeat the analysis.
 
-use super::analysis::Analysis;
+use super::analysis::ClusterAnalysis;
 use super::headline::write_banner;
 use super::{Loader, page};
 use crate::registry::{Builder, Context, EvidenceStore, Shared};
@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 /// The data behind a page's charts and tables.
 pub struct View {
-    pub(super) analysis: Analysis,
+    pub(super) analysis: ClusterAnalysis,
     /// Their tables are not truncated.
     pub(super) sections: Vec<LeadershipSection>,
     /// Say that a newer reading failed, or that another one stands in for the selected one.
@@ -86,14 +86,14 @@ pub async fn build_screen(
         None => (page.said.clone(), Vec::new()),
     };
     caveats.extend(Some(page.advice.clone()).filter(|advice| !advice.is_empty()));
-    let lanes = analysis.and_then(Analysis::draw_page_lanes).unwrap_or_default();
+    let lanes = analysis.and_then(ClusterAnalysis::draw_page_lanes).unwrap_or_default();
     let dashboard = LeadershipDashboard {
         page,
-        snapshot: analysis.map(Analysis::snapshot_cards).unwrap_or_default(),
+        snapshot: analysis.map(ClusterAnalysis::snapshot_cards).unwrap_or_default(),
         has_warning: view
             .as_ref()
             .is_none_or(|view| !view.notices.is_empty() || view.analysis.has_warning()),
-        history: analysis.and_then(Analysis::history_links),
+        history: analysis.and_then(ClusterAnalysis::history_links),
         times: history.map(|history| history.times.clone()).unwrap_or_default(),
     };
     if let Some(view) = view {

@@ -9,7 +9,7 @@ use super::{Index, Kind, NameId, Value, join};
 use crate::calculation::Sheet;
 use crate::input::{Input, Line, Options};
 use crate::numbers::subject::Subject;
-use crate::report::{Analysis, SectionContent};
+use crate::report::{FileAnalysis, SectionContent};
 use crate::spans::read_traces;
 use crate::traces::rows::list_span_times;
 use claims::place::Place;
@@ -28,7 +28,7 @@ impl Index {
     /// Fails only if `source` does.
     pub fn of_file(
         evidence: EvidenceId,
-        analysis: &Analysis,
+        analysis: &FileAnalysis,
         source: &mut dyn Read,
         options: &Options,
     ) -> io::Result<Self> {
@@ -100,7 +100,7 @@ impl Builder {
     }
 
     /// Adds the summary, tables and charts that the file's reader made.
-    fn add_analysis(&mut self, analysis: &Analysis) {
+    fn add_analysis(&mut self, analysis: &FileAnalysis) {
         if analysis.is_recognized() {
             let row = self.names.add("Summary");
             self.add_text(&analysis.summary, Value { row, ..Value::default() });

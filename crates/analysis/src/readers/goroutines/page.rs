@@ -3,7 +3,7 @@
 use super::{Dump, Dumps, Frame, Series, StackGroup};
 use crate::dumps::{self, Changes, MAX_ROWS, downcast};
 use crate::readers::thread_dump::Activity;
-use crate::report::{Analysis, build_table};
+use crate::report::{FileAnalysis, build_table};
 use api::thread_dumps::{DumpCard, DumpDetails, LockSummary, MarkedStack, PoolRow, StackRow};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
@@ -12,7 +12,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::iter::empty;
 
-pub(super) fn list_dumps(analysis: &Analysis) -> Vec<Box<dyn dumps::Dump + '_>> {
+pub(super) fn list_dumps(analysis: &FileAnalysis) -> Vec<Box<dyn dumps::Dump + '_>> {
     let found = analysis.details::<Dumps>().into_iter().flat_map(|found| &found.dumps);
     found.map(|dump| Box::new(dump) as Box<dyn dumps::Dump>).collect()
 }

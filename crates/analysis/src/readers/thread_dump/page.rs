@@ -3,7 +3,7 @@
 use super::thread::Thread;
 use super::{Activity, ContendedLock, Dump, Series, StackGroup, locate_frame, shorten_frame};
 use crate::dumps::{self, Changes, MAX_ROWS, downcast};
-use crate::report::{Analysis, Present, Report};
+use crate::report::{FileAnalysis, Present, Report};
 use api::thread_dumps::{DumpCard, DumpDetails, LockSummary, MarkedStack, PoolRow, StackRow};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
@@ -59,7 +59,7 @@ struct LocatedDump<'a> {
     sources: &'a Sources,
 }
 
-pub(super) fn list_dumps(analysis: &Analysis) -> Vec<Box<dyn dumps::Dump + '_>> {
+pub(super) fn list_dumps(analysis: &FileAnalysis) -> Vec<Box<dyn dumps::Dump + '_>> {
     let (Report::ThreadDumps(report), Some(FileSources { sources })) =
         (&analysis.report, analysis.details::<FileSources>())
     else {

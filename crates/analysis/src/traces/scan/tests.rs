@@ -67,11 +67,11 @@ impl Context for Pending {
         &self.times
     }
 
-    async fn analyze_file(&self, _: EvidenceId) -> Result<Arc<crate::Analysis>, ApiError> {
+    async fn analyze_file(&self, _: EvidenceId) -> Result<Arc<crate::FileAnalysis>, ApiError> {
         Err(ApiError::Missing)
     }
 
-    async fn analyze_files(&self) -> Vec<(EvidenceId, Arc<crate::Analysis>)> {
+    async fn analyze_files(&self) -> Vec<(EvidenceId, Arc<crate::FileAnalysis>)> {
         Vec::new()
     }
 

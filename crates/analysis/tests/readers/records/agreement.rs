@@ -4,7 +4,7 @@ use super::{explore, options};
 use analysis::calculation::{Database, TIME_LIMIT, read_file};
 use analysis::input::Decoder;
 use analysis::log::{Level, Log};
-use analysis::{Analysis, Report, analyze};
+use analysis::{FileAnalysis, Report, analyze};
 use api::explore::{Content, LinesView, Severity, Task};
 use evidence::reading::{Cell, Data, Total};
 use evidence::time::Micros;
@@ -56,7 +56,7 @@ fn list_logs() -> Vec<(PathBuf, String)> {
     list_files(&samples).into_iter().filter_map(read_start).collect()
 }
 
-fn summarize(text: &str) -> Analysis {
+fn summarize(text: &str) -> FileAnalysis {
     analyze(text.as_bytes(), &options()).expect("no I/O")
 }
 
@@ -68,7 +68,7 @@ fn list_in_explorer(text: &str) -> Option<LinesView> {
 }
 
 /// `None` if the file is a table with columns of its own.
-fn list_in_sql(text: &str, analysis: &Analysis) -> Option<Vec<Row>> {
+fn list_in_sql(text: &str, analysis: &FileAnalysis) -> Option<Vec<Row>> {
     let table = read_file(EvidenceId(1), analysis, &mut text.as_bytes(), &options());
     let mut database = Database::open().expect("a database");
     database.load(table.expect("no I/O").expect("a table")).expect("a small table");
