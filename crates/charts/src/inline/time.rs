@@ -17,6 +17,8 @@ const MAX_LEGEND_ITEMS: usize = 10;
 const BUCKETS: usize = 150;
 /// In percent of the plot.
 const MAX_BAR_WIDTH: f64 = 8.0;
+/// The interval of a lone bar is unknown, and a wide bar would suggest a long one.
+const LONE_BAR_WIDTH: f64 = 0.4;
 
 pub(super) struct TimeChart<'a> {
     pub axis: TimeAxis,
@@ -54,8 +56,9 @@ impl TimeChart<'_> {
 
     fn draw_line(&self, line: &Line, area: &PlotArea<'_>) -> String {
         let (runs, zero) = (area.locate_runs(line, BUCKETS), area.y(0.0));
+        let bar_width = if line.samples().count() > 1 { MAX_BAR_WIDTH } else { LONE_BAR_WIDTH };
         let (stroke, fill) = match line.kind {
-            LineKind::Bars => (String::new(), trace_bars(&runs, zero, MAX_BAR_WIDTH)),
+            LineKind::Bars => (String::new(), trace_bars(&runs, zero, bar_width)),
             _ if self.lines.len() == 1 => (trace_line(&runs), trace_area(&runs, zero)),
             _ => (trace_line(&runs), String::new()),
         };
