@@ -435,7 +435,7 @@ impl Engine {
     }
 
     /// Hashes events that follow the folded state.
-    pub(super) fn seal_events(
+    pub(crate) fn seal_events(
         &self,
         ledger: &LedgerId,
         folded: &FoldedState,

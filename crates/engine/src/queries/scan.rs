@@ -80,7 +80,7 @@ impl Engine {
     }
 
     /// `None` says that the scan has ended. Progress is a courtesy, so a failure is only logged.
-    pub(super) async fn set_progress(
+    pub(crate) async fn set_progress(
         &self,
         ledger: &LedgerId,
         scan: EvidenceId,
