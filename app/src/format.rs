@@ -38,6 +38,7 @@ pub(crate) fn hour_and_minute(at: Micros) -> String {
     at.clock().chars().take("17:50".len()).collect()
 }
 
+/// Changes only an ASCII letter, so that a page does not download Unicode's case tables for it.
 pub(crate) fn capitalize(text: &str) -> String {
     let mut letters = text.chars();
     letters.next().map(|first| first.to_ascii_uppercase()).into_iter().chain(letters).collect()

@@ -7,6 +7,7 @@ use api::services::Services;
 use axum::http::HeaderValue;
 use axum::http::header::SET_COOKIE;
 use axum::http::request::Parts;
+use evidence::display::capitalize;
 use evidence::time::{Micros, TimeContext, Window, parse_timestamp, read_zone};
 use evidence::timeline::{PastedEntry, parse_paste};
 use ledger::command::{CommandResult, Expectation, NewMoment, NewRefuter};
@@ -265,9 +266,7 @@ pub(super) fn parse_labels(text: &str) -> BTreeMap<String, String> {
 
 /// Turns `prometheus-main` into "Prometheus main".
 pub(super) fn stream_name(source: &str) -> String {
-    let words = source.replace(['-', '_'], " ");
-    let mut letters = words.chars();
-    letters.next().map_or_else(String::new, |first| first.to_uppercase().chain(letters).collect())
+    capitalize(&source.replace(['-', '_'], " "))
 }
 
 /// Parses `HH:MM text` lines into timeline entries and returns them with the name of the zone used.

@@ -4,6 +4,7 @@ use super::card::render_meter;
 use super::stacks::{render_activity, render_stacks};
 use crate::features::code::frames::FrameLinks;
 use crate::features::files::sections::{limit_rows, line_url, render_table};
+use crate::format::capitalize;
 use crate::ui::chip::id_chip;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
@@ -31,8 +32,7 @@ impl Terms {
     /// Threads with a `name` of their own are grouped by their creator instead of a pool.
     pub fn new(name: Option<&str>) -> Self {
         let several = name.unwrap_or("threads");
-        let (first, rest) = several.split_at_checked(1).unwrap_or(("", several));
-        let title = first.to_uppercase() + rest;
+        let title = capitalize(several);
         let (by_pool, pool) = match name {
             Some(_) => (format!("{title} by creator"), "Created by"),
             None => ("Thread pools by state".to_owned(), "Pool"),

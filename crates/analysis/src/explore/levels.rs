@@ -15,6 +15,7 @@ use super::values::{list_buckets, read_term};
 use crate::readers::log::level::Level;
 use crate::record::to_severity;
 use api::explore::{Bar, LevelHistogram, Severity};
+use evidence::display::capitalize;
 use evidence::query::Query;
 use evidence::reading::Reading;
 use evidence::search::histogram::{self, MatchHistogram};
@@ -137,8 +138,7 @@ fn match_level_field(schema: &Schema, field: &str, wanted: &Severities) -> Value
 
 /// Such as `warn`, `WARN` and `Warn`.
 fn list_spellings(lower: &str) -> [String; 3] {
-    let (first, rest) = lower.split_at_checked(1).unwrap_or_default();
-    [lower.to_owned(), lower.to_uppercase(), first.to_uppercase() + rest]
+    [lower.to_owned(), lower.to_uppercase(), capitalize(lower)]
 }
 
 fn list_numeric_levels() -> impl Iterator<Item = String> {

@@ -1,4 +1,10 @@
-//! Shortens text.
+//! Capitalizes and shortens text.
+
+/// Puts the first character in upper case.
+pub fn capitalize(text: &str) -> String {
+    let mut letters = text.chars();
+    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
+}
 
 /// Keeps the first `max_chars` characters, and marks a cut with an ellipsis.
 pub fn shorten(text: &str, max_chars: usize) -> String {
@@ -11,6 +17,11 @@ pub fn shorten(text: &str, max_chars: usize) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_the_first_character_is_capitalized() {
+        assert_eq!(["", "état of gRPC", "5xx"].map(capitalize), ["", "État of gRPC", "5xx"]);
+    }
 
     #[test]
     fn only_longer_text_is_cut_and_marked() {

@@ -2,7 +2,7 @@
 
 use super::range::Range;
 use super::{Data, Line, Point, Reading, Series, Table, Total};
-use crate::display::{format_count, format_rounded};
+use crate::display::{capitalize, format_count, format_rounded};
 use crate::telemetry::LabelRole;
 use crate::time::Micros;
 use std::collections::BTreeSet;
@@ -22,7 +22,7 @@ impl Reading {
                 format!("{}: {}", self.headline.phrase(), join_names(names.iter()))
             }
             (None, Data::Text { text }) => format!("The text \"{text}\""),
-            (None, _) => capitalise(&self.headline.phrase()),
+            (None, _) => capitalize(&self.headline.phrase()),
         };
         if self.partial() {
             text.push_str("; partial: ");
@@ -156,9 +156,4 @@ fn join_names<'a>(names: impl ExactSizeIterator<Item = &'a String>) -> String {
         text.push_str(&format!(" and {} more", count - MAX_NAMES));
     }
     text
-}
-
-fn capitalise(text: &str) -> String {
-    let mut chars = text.chars();
-    chars.next().map_or_else(String::new, |first| first.to_uppercase().chain(chars).collect())
 }

@@ -16,11 +16,6 @@ pub(super) fn single_line(text: &str) -> String {
     if is_plain(text) { text.to_owned() } else { to_source(&tokenize_line(text)) }
 }
 
-pub(super) fn capitalize(text: &str) -> String {
-    let mut letters = text.chars();
-    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
-}
-
 pub(super) fn join_ids(ids: impl IntoIterator<Item = impl ToString>) -> String {
     ids.into_iter().map(|id| id.to_string()).collect::<Vec<_>>().join(", ")
 }

@@ -7,7 +7,7 @@
 use crate::changes::measure::figures::round_to_digits;
 use crate::changes::measure::score::{DETAIL_WEIGHT, MOVED};
 use api::changes::{Messages, MetricShift, Signal, SignalKind};
-use evidence::display::{format_count, format_value};
+use evidence::display::{capitalize, format_count, format_value};
 use evidence::time::{Micros, Window};
 
 /// Below this many requests, one failure moves a share by over five points, so the sentence also
@@ -238,11 +238,6 @@ fn word_requests(signal: &Signal, wording: &Wording<'_>, method: &str) -> String
         SignalKind::Waiting => format!("{} wait {after} outside it{change}", capitalize(&plural)),
         _ => format!("{taking} {after}{change}"),
     }
-}
-
-fn capitalize(text: &str) -> String {
-    let mut letters = text.chars();
-    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
 }
 
 /// A value with two digits and its unit, which is as `format_value` takes it.

@@ -1,15 +1,14 @@
 //! Horizontal bars with their values. Two measures stand side by side, each on its own scale.
 
 use super::claim::ClaimText;
-use super::description::capitalize;
 use super::drawing::Drawing;
 use super::rows::{ChosenRow, Entry, keep_first_and_named, rank_entries};
 use super::{Figure, FigureOptions, Omitted};
 use crate::inline::axis::{LAYOUT_WIDTHS, measure, shorten, strip_shared_words};
 use crate::inline::shapes::escape_text;
 use crate::model::{BarPlot, Chart, Panel};
-use evidence::display::format_value;
 use evidence::display::geometry::ValueRange;
+use evidence::display::{capitalize, format_value};
 use ledger::proof::ProofContent;
 
 const MAX_KEY_BARS: usize = 12;

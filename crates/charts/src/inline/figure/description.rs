@@ -30,11 +30,6 @@ impl TimeFormat {
     }
 }
 
-pub(super) fn capitalize(text: &str) -> String {
-    let mut letters = text.chars();
-    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
-}
-
 fn to_time(millis: i64) -> Micros {
     Micros::from_secs(millis.div_euclid(1_000))
 }

@@ -1,11 +1,11 @@
 //! The lines of one metric, and which metrics of a result a figure shows.
 
 use super::claim::ClaimText;
-use super::description::capitalize;
 use crate::binary::{are_states, shorten_host_names};
 use crate::lines::build_line;
 use crate::model::{Line, LineKind, TimePlot, normalize_unit};
 use crate::{ChartParams, distinguishing_names};
+use evidence::display::capitalize;
 use evidence::promql::{self, Metric};
 use evidence::reading::Series;
 use evidence::reduce::reduce;

@@ -1,12 +1,12 @@
 //! Values without a course: which of them a figure shows, and their table.
 
 use super::claim::ClaimText;
-use super::description::{TimeFormat, capitalize};
+use super::description::TimeFormat;
 use super::metrics::MetricLines;
 use super::selection::find_named;
 use super::{Figure, FigureOptions, Omitted};
 use crate::inline::axis::TimeAxis;
-use evidence::display::format_value;
+use evidence::display::{capitalize, format_value};
 use ledger::proof::{ProofContent, TableProof, TableRow};
 
 /// A table of this many rows is shown whole.

@@ -9,6 +9,7 @@ use crate::post_mortem::Doubt;
 use crate::post_mortem::report::Reference;
 use crate::text::escape_html;
 use crate::text::tokens::{Element, Token};
+use evidence::display::capitalize;
 use std::collections::VecDeque;
 
 /// The references of a report, which are numbered from 1.
@@ -186,8 +187,7 @@ fn render_doubt(remark: &str) -> Option<String> {
     let label = remark.strip_prefix('(')?.strip_suffix(')')?;
     let doubt =
         [Doubt::Absent, Doubt::Reported].into_iter().find(|doubt| doubt.label() == label)?;
-    let (first, rest) = doubt.label().split_at_checked(1)?;
-    Some(format!("<span class=\"tag tag-doubt\">{}{rest}</span>", first.to_uppercase()))
+    Some(format!("<span class=\"tag tag-doubt\">{}</span>", capitalize(doubt.label())))
 }
 
 /// A remark follows its number directly, or the number's unit.

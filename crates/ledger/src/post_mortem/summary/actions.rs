@@ -4,7 +4,7 @@ use super::causes::tag_unconfirmed;
 use super::section_text;
 use crate::event::{Attribute, Part, Profile};
 use crate::evidence_title::title_without_query;
-use crate::post_mortem::format::{capitalize, cite, single_line};
+use crate::post_mortem::format::{cite, single_line};
 use crate::post_mortem::report::{Statement, SummaryRow, Tag, TagTone};
 use crate::post_mortem::sections::heading;
 use crate::post_mortem::timeline::TimeFormat;
@@ -19,6 +19,7 @@ use crate::view::action_list::{
     is_better_but_failing, list_doubts, name_outcome, pending_actions,
 };
 use crate::view::context::describe_result;
+use evidence::display::capitalize;
 use evidence::reading::Headline;
 
 pub(super) fn list_rows(state: &State, profile: Profile) -> Vec<SummaryRow> {

@@ -10,7 +10,6 @@
 //! If the errors were entered as "about 10:04", it is "about 4 min".
 
 use crate::event::Precision;
-use crate::post_mortem::format::capitalize;
 use crate::post_mortem::report::KeyFigure;
 use crate::rules::impact::list_onsets;
 use crate::rules::{
@@ -19,7 +18,7 @@ use crate::rules::{
 };
 use crate::state::{Moment, State};
 use crate::text::Prose;
-use evidence::display::format_duration;
+use evidence::display::{capitalize, format_duration};
 use evidence::time::Micros;
 
 const SECS_PER_MINUTE: i64 = 60;
