@@ -8,13 +8,14 @@ use crate::layout::navigation::Navigation;
 use ledger::actor::Names;
 use ledger::id::{ActorId, AnyId, HypothesisId, Slug};
 use ledger::state::State;
+use ledger::steps::rows::explanation_with_steps;
 use ledger::view::chip::Chip;
 use ledger::view::drafts::Drafts;
 use ledger::view::header::Header;
 use ledger::view::inbox::{Message, list_current};
 use ledger::view::overview::Overview;
 use ledger::view::work::{Work, list_work};
-use ledger::view::{chat, chip, drafts, header, hypothesis_board, overview, steps};
+use ledger::view::{chat, chip, drafts, header, hypothesis_board, overview};
 
 pub(crate) struct Views {
     pub(crate) header: fn(&State, &Names, &ActorId) -> Option<Header>,
@@ -43,7 +44,7 @@ pub(crate) static VIEWS: Views = Views {
     finding_uses: ledger::view::finding_uses::list_uses,
     overview: overview::build_overview,
     hypothesis_remarks: hypothesis_board::hypothesis_remarks,
-    explanation_with_steps: steps::explanation_with_steps,
+    explanation_with_steps: explanation_with_steps,
     drafts: drafts::draft_summary,
     chat_copy: chat::chat_copy,
     chart_revision: api::charts::chart_revision,

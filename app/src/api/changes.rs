@@ -94,7 +94,7 @@ impl SharedState {
             streams: streams.collect(),
             code_streams: list_code_streams(state, sources),
             dismissed: dismissed.map(|(_, key)| key.text.clone()).collect(),
-            can_start_solo: ledger::rules::can_start_solo(state),
+            can_start_solo: ledger::rules::team::can_start_solo(state),
             pending_queries: pending.map(|record| record.id).collect(),
         }
     }

@@ -124,6 +124,6 @@ async fn draw_steps(
     slug: &Slug,
     state: &ledger::state::State,
 ) -> Option<StepsView> {
-    let id = ledger::view::steps::explanation_with_steps(state)?;
+    let id = ledger::steps::rows::explanation_with_steps(state)?;
     backend.draw_steps(session, slug, state, id, api::charts::ProofSize::Line).await.ok()
 }

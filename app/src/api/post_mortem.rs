@@ -19,9 +19,9 @@ use api::batch::Batch;
 #[cfg(feature = "ssr")]
 use ledger::command::{Command, DocumentCommand, FollowUpCommand};
 #[cfg(feature = "ssr")]
-use ledger::post_mortem::{
-    Appendix, SectionTemplate, attribute_for, published::encode_appendices, section_text,
-};
+use ledger::post_mortem::SectionTemplate;
+#[cfg(feature = "ssr")]
+use ledger::publication::{Appendix, attribute_for, encode_appendices, section_text};
 #[cfg(feature = "ssr")]
 use ledger::view::post_mortem::{PendingPreview, build_post_mortem_editor};
 #[cfg(feature = "ssr")]

@@ -10,7 +10,7 @@ use evidence::time::Micros;
 use ledger::actor::Names;
 use ledger::command::CommandResult;
 use ledger::id::{ActorId, AnyId, CommandId, ContradictionId, EvidenceId, Slug, StreamKey};
-use ledger::rules::can_start_solo;
+use ledger::rules::team::can_start_solo;
 use ledger::state::{EvidenceKind, State};
 use ledger::view::discussion::{Discussion, build_discussion};
 use ledger::view::evidence::{EvidencePage, evidence_card};

@@ -8,9 +8,9 @@ use ledger::event::{Attribute, Observed};
 use ledger::id::{ActorId, AnyId, FindingId, HypothesisId};
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::State;
+use ledger::steps::rows::{find_own_hypothesis, main_hypothesis};
 use ledger::steps::{Step, StepRole};
 use ledger::text::{citations, skip_cited_lines};
-use ledger::view::steps::{find_own_hypothesis, main_hypothesis};
 
 /// A meaning as a client enters it. Every part may be blank.
 #[derive(Clone, Copy, Debug)]

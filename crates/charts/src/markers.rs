@@ -5,8 +5,8 @@ use evidence::time::Micros;
 use ledger::event::MomentKind;
 use ledger::id::AnyId;
 use ledger::state::State;
+use ledger::steps::trigger::Trigger;
 use ledger::text::headline;
-use ledger::timeline::Trigger;
 
 const MAX_LABEL_CHARS: usize = 80;
 

@@ -11,9 +11,7 @@
 //! starts solo mode for her. Then Ben joins. Now the agent must take one stream, hers or a free one,
 //! and only a person can move it to another.
 
-mod joining;
-
-pub use joining::{Wanted, plan_joining};
+pub mod joining;
 
 use crate::event::{Attribute, Event, Role};
 use crate::id::{ActorId, StreamKey};
@@ -21,6 +19,9 @@ use crate::solo::works_alone;
 use crate::state::{State, Stream};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
+
+#[doc(hidden)]
+pub use crate::compat::agents::*;
 
 /// What a person's own agent may do in one incident.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

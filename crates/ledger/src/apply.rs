@@ -15,7 +15,7 @@ mod action;
 mod contradiction;
 mod document;
 mod edit;
-mod entry;
+pub mod entry;
 mod finding;
 mod hypothesis;
 mod incident;
@@ -33,7 +33,7 @@ mod timeline_entry;
 mod touched;
 mod trap;
 
-pub use entry::{Content, Entry};
+pub use crate::apply::entry::{Content, Entry};
 pub use touched::Touched;
 
 /// Folds `entries` into an empty state.

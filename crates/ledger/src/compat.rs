@@ -46,6 +46,7 @@ pub(crate) mod record {
 }
 
 pub(crate) mod rules {
+    pub use crate::rules::team::{can_start_solo, streams_to_release};
     pub use crate::rules::{
         MilestoneTime as Turn, SeriesChange as Move, TestOutcome as Look, compare_series as moves,
         could_detect as could_show, describe_change as moved, describe_effect as effect_words,
@@ -151,9 +152,13 @@ impl crate::state::State {
 pub(crate) mod post_mortem {
     pub use super::documents::{accept_published_draft, brief, build_with_open_points};
     pub use crate::post_mortem::{ExportOptions as Imprint, diff as since};
+    pub use crate::proof::CELL_SEPARATOR;
+    pub use crate::publication::{attribute_for, section_text};
+    pub use crate::view::pass_summary::{PassDraft, pass_draft};
 }
 
 pub(crate) mod timeline {
+    pub use crate::steps::trigger::{Trigger, list_triggers};
     pub use crate::timeline::{Revision as Said, extent as whole, lane_width as lanes_within};
 }
 
@@ -205,6 +210,43 @@ pub(crate) mod view_timeline {
     pub use crate::view::timeline::{
         TimelineParams as TimelineAsk, draw_standalone as drawn_alone, draw_window as drawn,
     };
+}
+
+pub(crate) mod view_action_list {
+    pub use crate::view::action_summary::{ActionSummary, action_summaries};
+}
+
+pub(crate) mod view_steps {
+    pub use crate::steps::claims::claim_of_finding;
+    pub use crate::steps::rows::{
+        draft_steps, explanation_with_steps, find_own_hypothesis, main_hypothesis,
+    };
+}
+
+pub(crate) mod proof {
+    pub use crate::steps::claims::{draft_claim, find_claim};
+}
+
+pub(crate) mod solo {
+    pub use crate::webhook::{
+        MOVED_NOTIFICATION_TITLE, NOTIFICATION_TITLE, WEBHOOK_LABEL, WEBHOOK_STREAM,
+        is_notification,
+    };
+}
+
+pub(crate) mod agents {
+    pub use crate::agents::joining::{Wanted, plan_joining};
+}
+
+pub(crate) mod transfers {
+    pub use crate::decide::transfers::{
+        check_merge, find_movable_alert, list_last_reports, plan_arrival, plan_completion,
+        plan_merge, plan_move,
+    };
+}
+
+pub(crate) mod post_mortem_published {
+    pub use crate::publication::{encode_appendices, restore_edition};
 }
 
 impl crate::post_mortem::Lint {

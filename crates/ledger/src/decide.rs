@@ -46,6 +46,7 @@ mod source;
 mod source_mode;
 mod steps;
 mod timeline_entry;
+pub mod transfers;
 mod trap;
 mod visibility;
 mod watch;

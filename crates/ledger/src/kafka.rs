@@ -2,8 +2,8 @@
 
 use crate::event::Attribute;
 use crate::id::EvidenceId;
+use crate::rules::onset;
 use crate::state::State;
-use crate::view::timeline::onset;
 use evidence::kafka::{MORE_REQUESTS, REQUESTS};
 use evidence::telemetry::LabelRole;
 use evidence::time::Window;

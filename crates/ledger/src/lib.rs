@@ -24,6 +24,7 @@ pub mod linked_runs;
 pub mod may;
 pub mod post_mortem;
 pub mod proof;
+pub mod publication;
 pub mod ratings;
 pub mod record;
 pub mod refusal;
@@ -43,6 +44,7 @@ pub mod timeline;
 pub mod transfers;
 pub mod trap;
 pub mod view;
+pub mod webhook;
 
 #[doc(hidden)]
 pub use crate::compat::root::*;

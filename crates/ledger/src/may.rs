@@ -11,9 +11,10 @@ use crate::command::{
 use crate::event::{Attribute, Material, MomentKind, Role};
 use crate::id::{ActionId, ActorId, AnyId, EvidenceId, MomentId, QuestionId, StreamKey};
 use crate::refusal::{Refusal, RefusalKind};
-use crate::solo::{WEBHOOK_STREAM, was_replaced};
+use crate::solo::was_replaced;
 use crate::state::{EvidenceKind, State};
 use crate::trap::TrapCommand;
+use crate::webhook::WEBHOOK_STREAM;
 use evidence::calculation::SOURCE;
 use seat::Seat;
 

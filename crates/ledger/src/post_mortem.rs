@@ -44,13 +44,12 @@ mod unmatched;
 mod verdicts;
 mod wording;
 
-pub use appendix::Appendix;
-pub use brief::{PassDraft, brief_as_of, brief_with_names, pass_draft};
+pub use crate::publication::Appendix;
+pub use brief::{brief_as_of, brief_with_names};
 pub use customer::{CustomerDraft, CustomerStatus, draft_for_customers};
 pub use diff::{Difference, diff};
-pub use excerpt::{CELL_SEPARATOR, render_excerpt};
+pub use excerpt::render_excerpt;
 pub use findings::{findings_file, findings_file_with_names};
-pub(crate) use format::status_label;
 pub use html::{Article, html, html_with_attachments};
 pub(crate) use lint::list_gaps;
 pub use lint::{IMPACT_GAP, Lint, Place, UNRESOLVED_GAP, lint};
@@ -61,7 +60,6 @@ pub use own_sections::SectionTemplate;
 pub use profile::{build, build_report, build_with_number_points, for_profile};
 pub use quotes::Quote;
 pub use sections::heading;
-pub use summary::{attribute_for, section_text};
 pub use unmatched::{Doubt, NumberMark, NumberPoints, UnmatchedNumbers};
 
 #[doc(hidden)]

@@ -14,12 +14,16 @@ mod view;
 
 pub(crate) use html::Frame;
 pub(crate) use shortening::MAX_STEP_HEIGHT;
-pub use view::{ProofView, draft_claim, find_claim};
+pub use text::CELL_SEPARATOR;
+pub use view::ProofView;
 
 use crate::id::{ActionId, EvidenceId, FindingId};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+
+#[doc(hidden)]
+pub use crate::compat::proof::*;
 
 /// The answered requests of a report. One that has nothing to show is missing.
 pub type Proofs = BTreeMap<ProofRequest, Proof>;

@@ -4,7 +4,7 @@
 //! Stored bytes are never re-encoded. Without an external anchor, the chain detects partial changes
 //! but not a full rewrite or truncation.
 
-use crate::apply::{Content, Entry};
+use crate::apply::entry::{Content, Entry};
 use crate::id::{ActorId, CommandId, LedgerId};
 use evidence::time::Micros;
 use serde::de::DeserializeOwned;

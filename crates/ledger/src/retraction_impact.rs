@@ -1,16 +1,54 @@
 //! Finds the claims that depend on retracted claims, directly or transitively.
 
 use crate::event::{CitationKind, Cite};
-use crate::id::{AnyId, EvidenceId};
+use crate::id::{AnyId, EvidenceId, RetractionId};
 use crate::rules::{
     HypothesisState, backing_findings, find_dismissal, list_linked_support, state_of,
 };
 use crate::stale::is_pending;
 use crate::state::{Retraction, State};
 use crate::view::action_list::pending_actions;
-use crate::view::parts::{RetractedDependency, RetractionWarning, count};
+use evidence::time::Micros;
+use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
+
+/// Flags a text that depends on retracted claims.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RetractionWarning {
+    /// Ordered by claim ID; never empty.
+    pub falls: Vec<RetractedDependency>,
+    /// Number of supporting items.
+    pub supports: u32,
+    /// How many of those are retracted or depend on a retracted claim.
+    pub lost: u32,
+}
+
+impl RetractionWarning {
+    fn new(falls: Vec<RetractedDependency>, supports: usize, lost: usize) -> Self {
+        let [supports, lost] = [supports, lost].map(|count| count.try_into().unwrap_or(u32::MAX));
+        Self { falls, supports, lost }
+    }
+
+    pub fn list_claims(&self) -> Vec<AnyId> {
+        self.falls.iter().map(|dependency| dependency.claim).collect()
+    }
+
+    /// Such as `Depends on a retracted claim: F-1`.
+    pub fn describe(&self) -> String {
+        let claims: Vec<String> = self.falls.iter().map(|fall| fall.claim.to_string()).collect();
+        format!("Depends on a retracted claim: {}", claims.join(", "))
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RetractedDependency {
+    pub claim: AnyId,
+    pub retraction: RetractionId,
+    pub at: Micros,
+    /// The intermediate item, if the dependency is indirect.
+    pub through: Option<AnyId>,
+}
 
 /// Maps each active claim to its unacknowledged retracted dependencies.
 #[derive(Default)]
@@ -56,14 +94,7 @@ impl RetractionImpact {
                 .iter()
                 .filter(|support| state.is_retracted(**support) || affected.contains(support))
                 .count();
-            (
-                id,
-                RetractionWarning {
-                    falls: dependencies,
-                    supports: count(supports.len()),
-                    lost: count(lost),
-                },
-            )
+            (id, RetractionWarning::new(dependencies, supports.len(), lost))
         };
         Self(dependencies.into_iter().map(to_warning).collect())
     }
@@ -109,11 +140,11 @@ impl RetractionImpact {
         }
         let mut visited = BTreeSet::new();
         dependencies.retain(|dependency| visited.insert(dependency.retraction));
-        (!dependencies.is_empty()).then_some(RetractionWarning {
-            falls: dependencies,
-            supports: count(supports.len()),
-            lost: count(lost),
-        })
+        (!dependencies.is_empty()).then_some(RetractionWarning::new(
+            dependencies,
+            supports.len(),
+            lost,
+        ))
     }
 
     /// Lists the claims affected by the retraction of `claim`.

@@ -5,9 +5,8 @@
 
 use crate::event::Observed;
 use crate::id::{AnyId, EvidenceId, FindingId, HypothesisId};
-use crate::retraction_impact::RetractionImpact;
+use crate::retraction_impact::{RetractionImpact, RetractionWarning};
 use crate::state::{Answered, Finding, Hypothesis, RefuterTest, State};
-use crate::view::parts::RetractionWarning;
 use evidence::reading::Outcome;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -30,7 +29,7 @@ mod prediction;
 mod relevance;
 mod ruling;
 mod support;
-mod team;
+pub mod team;
 mod test_result;
 
 pub use absence::{Absence, absence_of, absence_of_finding};
@@ -68,7 +67,7 @@ pub use meaning::{
     backing_findings, explain_ruling_out, find_flaw, linked_findings, ruling_findings,
 };
 pub use milestone::{
-    MilestoneTime, may_be_mitigated, milestone_times, missing_milestones, state_since,
+    MilestoneTime, may_be_mitigated, milestone_times, missing_milestones, onset, state_since,
 };
 pub use prediction::{HitRate, already_seen, hit_rate, score_of};
 pub(crate) use relevance::{RelatedEntry, are_alike, related_entries};
@@ -83,7 +82,6 @@ pub(crate) use support::{
 pub use support::{
     explanations, find_newest_run, other_results, supporting_results, symptom_results,
 };
-pub use team::{can_start_solo, streams_to_release};
 pub(crate) use test_result::predates;
 pub use test_result::{TestCount, TestResult, count_tests, passed_tests, test_result};
 

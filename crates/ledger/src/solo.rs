@@ -18,22 +18,17 @@ use crate::actor::{Actor, ActorKind, AuthMethod};
 use crate::agents::{SeatRole, find_agent_role, find_seat, is_open_to_solo_agent};
 use crate::command::Command;
 use crate::event::{Attribute, Event, MomentKind, Role};
-use crate::id::{ActorId, AnyId, EvidenceId, StreamKey};
+use crate::id::{ActorId, AnyId, StreamKey};
 use crate::may::{Act, may};
-use crate::rules::can_start_solo;
-use crate::state::{EvidenceKind, LifecycleChange, Moment, Stamp, State, Stream};
+use crate::rules::team::can_start_solo;
+use crate::state::{LifecycleChange, Moment, Stamp, State, Stream};
+use crate::webhook;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-/// The label of an incident that Alertmanager's webhook opened. Its value identifies the alerts.
-pub const WEBHOOK_LABEL: &str = "alertmanager_group";
-/// The key of the stream in which the webhook keeps each notification.
-pub const WEBHOOK_STREAM: &str = "alertmanager-alerts";
-/// The title that the webhook gives each notification.
-pub const NOTIFICATION_TITLE: &str = "Alertmanager notification";
-/// The title of a notification that came from another incident, with its alerts.
-pub const MOVED_NOTIFICATION_TITLE: &str = "Alertmanager notification, moved here";
+#[doc(hidden)]
+pub use crate::compat::solo::*;
 
 /// What a query changes besides the stream's owner.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -188,7 +183,7 @@ fn is_automatic(change: &LifecycleChange) -> bool {
 /// them do not count, since alerts add them. Nor does a new title, whose author the state lacks.
 pub fn is_idle_opener(state: &State, account: &ActorId) -> bool {
     let is_opener = state.incident.as_ref().is_some_and(|incident| {
-        incident.opened.by == *account && incident.labels.contains_key(WEBHOOK_LABEL)
+        incident.opened.by == *account && incident.labels.contains_key(webhook::WEBHOOK_LABEL)
     });
     is_opener
         && !state.assigned_roles.contains_key(account)
@@ -207,7 +202,7 @@ pub fn has_contributed(state: &State, actor: &ActorId) -> bool {
 pub(crate) fn find_first_manual_write(state: &State) -> Option<Micros> {
     let change = state.lifecycle.iter().find(|entry| !is_automatic(&entry.change));
     let evidence = state.evidence.values().find(|record| {
-        let is_from_webhook = record.run().is_none() && record.stream.0 == WEBHOOK_STREAM;
+        let is_from_webhook = record.run().is_none() && record.stream.0 == webhook::WEBHOOK_STREAM;
         !is_from_webhook && !state.is_from_first_pass(record.id)
     });
     let entry = (state.moments.values())
@@ -235,7 +230,7 @@ fn list_manual_writes(state: &State) -> impl Iterator<Item = &Stamp> {
     let changes = state.lifecycle.iter().filter(|entry| !is_automatic(&entry.change));
     let decisions = state.actions.values().filter_map(|action| action.decided.as_ref());
     let evidence = (state.evidence.values())
-        .filter(|record| record.run().is_some() || record.stream.0 != WEBHOOK_STREAM);
+        .filter(|record| record.run().is_some() || record.stream.0 != webhook::WEBHOOK_STREAM);
     let entries = state.moments.values().filter(move |entry| !cites_notification(state, entry));
     attributes
         .chain(changes.map(|entry| &entry.stamp))
@@ -252,19 +247,10 @@ fn list_manual_writes(state: &State) -> impl Iterator<Item = &Stamp> {
         .chain(entries.map(|entry| &entry.recorded))
 }
 
-/// Whether the webhook added this evidence. People can add files to its stream too.
-pub fn is_notification(state: &State, id: EvidenceId) -> bool {
-    let Some(record) = state.evidence.get(&id) else { return false };
-    let EvidenceKind::Material { title, .. } = &record.what else { return false };
-    [NOTIFICATION_TITLE, MOVED_NOTIFICATION_TITLE].contains(&title.as_str())
-        && record.stream.0 == WEBHOOK_STREAM
-        && !state.list_alert_groups().is_empty()
-}
-
 fn cites_notification(state: &State, entry: &Moment) -> bool {
     entry.cites.iter().any(|cite| {
         let AnyId::EvidenceId(id) = cite.id else { return false };
-        state.evidence.get(&id).is_some_and(|record| record.stream.0 == WEBHOOK_STREAM)
+        state.evidence.get(&id).is_some_and(|record| record.stream.0 == webhook::WEBHOOK_STREAM)
     })
 }
 

@@ -14,7 +14,7 @@ use crate::linked_runs::{Diagnosis, RunLink};
 use crate::trap::Traps;
 use evidence::query::Query;
 use evidence::reading::Reason;
-use evidence::time::{Micros, TimeContext, Window};
+use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -331,19 +331,6 @@ pub struct Problem {
 }
 
 impl State {
-    /// When the incident began, if it is resolved or closed.
-    pub fn past_onset(&self) -> Option<Micros> {
-        let incident = self.incident.as_ref()?;
-        let is_over = incident.state == IncidentState::Resolved || incident.closed.is_some();
-        is_over.then(|| crate::rules::incident_start(self))
-    }
-
-    /// Makes the times of day that are typed into any field refer to this incident.
-    pub fn anchor_times(&self, times: TimeContext) -> TimeContext {
-        let onset = crate::rules::incident_start(self);
-        times.with_incident_day(self.past_onset()).with_onset(Some(onset))
-    }
-
     /// The number of the current pass; 0 before the first.
     pub fn current_pass(&self) -> u32 {
         self.passes.last().map_or(0, |pass| pass.number)
@@ -409,6 +396,15 @@ impl State {
             | AnyId::PredictionId(_)
             | AnyId::FollowUpId(_) => None,
         }
+    }
+
+    pub(crate) fn list_open_questions(&self) -> impl Iterator<Item = &Question> {
+        let all = self.questions.values().map(|question| &**question);
+        all.filter(|question| self.is_open(question))
+    }
+
+    pub(crate) fn list_open_contradictions(&self) -> impl Iterator<Item = &Contradiction> {
+        self.contradictions.values().map(|item| &**item).filter(|item| item.explained.is_none())
     }
 
     pub fn stream(&self, key: &StreamKey) -> Option<&Arc<Stream>> {

@@ -1,12 +1,16 @@
 //! The ordered steps of a hypothesis.
 
+pub mod claims;
+pub mod rows;
+pub mod trigger;
+
 use crate::command::Command;
 use crate::event::Attribute;
 use crate::id::{FindingId, HypothesisId};
 use crate::state::{Finding, State};
-use crate::timeline::find_step_time;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
+use trigger::find_step_time;
 
 /// The most steps that are drafted from the timeline. People may write any number.
 pub const MAX_STEPS: usize = 7;

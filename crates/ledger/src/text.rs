@@ -213,3 +213,8 @@ fn truncate_words(text: &str, limit: usize) -> String {
     }
     words
 }
+
+/// Reduces Markdown to one line without blocks, so that it can be combined with other text.
+pub(crate) fn single_line(text: &str) -> String {
+    if tokens::is_plain(text) { text.to_owned() } else { to_source(&tokens::tokenize_line(text)) }
+}

@@ -16,8 +16,6 @@ pub(crate) use cited::{is_entry_cited, list_cited_changes};
 pub use draw::{LEGEND, Links, lane_width, svg, svg_for};
 pub use evidence::display::Tick;
 pub use layout::{Lane, Layout, Mark, layout};
-pub(crate) use trigger::find_step_time;
-pub use trigger::{Trigger, list_triggers};
 
 use crate::actor::Names;
 use crate::event::{IncidentState, MomentKind, Occurred, Precision};

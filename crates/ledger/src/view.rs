@@ -6,6 +6,7 @@
 
 pub mod action;
 pub mod action_list;
+pub mod action_summary;
 pub mod activity;
 pub mod arrival;
 pub mod cautions;
@@ -34,6 +35,7 @@ pub mod note_feed;
 pub mod overview;
 pub mod paging;
 pub mod parts;
+pub mod pass_summary;
 pub mod post_mortem;
 pub mod prediction;
 pub mod question;
@@ -47,6 +49,7 @@ pub mod timeline_list;
 pub mod titles;
 pub mod wall;
 pub mod war_room;
+pub(crate) mod wording;
 pub mod work;
 pub mod workspace;
 

@@ -7,7 +7,7 @@ use crate::ui::reactive::effect;
 use ledger::episodes::Episode;
 use ledger::event::{Attribute, MomentKind};
 use ledger::id::{AnyId, Slug};
-use ledger::timeline::list_triggers;
+use ledger::steps::trigger::list_triggers;
 use leptos::html;
 use leptos::prelude::*;
 
@@ -70,7 +70,7 @@ pub fn Chart(
 struct Inputs {
     /// The number of entries and actions.
     marked: usize,
-    triggers: Vec<ledger::timeline::Trigger>,
+    triggers: Vec<ledger::steps::trigger::Trigger>,
     episodes: Vec<Episode>,
     unit: Option<String>,
 }

@@ -14,11 +14,12 @@ use crate::ui::status::empty_state;
 use crate::ui::stream_context::StreamContext;
 use ledger::id::HypothesisId;
 use ledger::rules::TestResult;
+use ledger::steps::rows::main_hypothesis;
 use ledger::view::finding_uses::OtherFinding;
 use ledger::view::hypothesis::NextQuestion;
 use ledger::view::hypothesis_board::{HypothesisCard, HypothesisStatus};
 use ledger::view::hypothesis_review::HypothesisReviews;
-use ledger::view::steps::{StepsView, main_hypothesis};
+use ledger::view::steps::StepsView;
 use leptos::prelude::*;
 
 /// The hypothesis that the page features.

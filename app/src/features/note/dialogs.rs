@@ -7,8 +7,8 @@ use crate::live::live_view;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::field::{TextAreaField, TextField};
 use crate::ui::submission::Submission;
-use ledger::post_mortem::{PassDraft, pass_draft};
 use ledger::view::note::paragraph_page;
+use ledger::view::pass_summary::{PassDraft, pass_draft};
 use leptos::prelude::*;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {

@@ -12,7 +12,7 @@ use crate::ui::status::empty_state;
 use crate::ui::submission::Submission;
 use ledger::event::Role;
 use ledger::id::ActorId;
-use ledger::rules::streams_to_release;
+use ledger::rules::team::streams_to_release;
 use ledger::solo::is_idle_opener;
 use ledger::state::{Incident, Stream};
 use leptos::prelude::*;

@@ -8,8 +8,9 @@ use crate::ui::submission::Submission;
 use evidence::time::Micros;
 use ledger::evidence_title::title_evidence;
 use ledger::id::AnyId;
-use ledger::proof::{CitedEvidence, ProofView, find_claim};
+use ledger::proof::{CitedEvidence, ProofView};
 use ledger::state::State;
+use ledger::steps::claims::find_claim;
 use leptos::prelude::*;
 use server_fn::ServerFn;
 

@@ -8,9 +8,9 @@ use crate::ui::submission::Submission;
 use evidence::time::Micros;
 use ledger::id::HypothesisId;
 use ledger::state::State;
+use ledger::steps::rows::draft_steps;
 use ledger::steps::{Step, StepRole};
 use ledger::text::headline;
-use ledger::view::steps::draft_steps;
 use leptos::prelude::*;
 
 const MAX_CHOICE_CHARS: usize = 50;

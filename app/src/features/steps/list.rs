@@ -14,8 +14,9 @@ use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, status};
 use evidence::time::Micros;
 use ledger::steps::StepRole;
+use ledger::steps::rows::StepRow;
 use ledger::view::chip::Chips;
-use ledger::view::steps::{StepRow, StepsView};
+use ledger::view::steps::StepsView;
 use leptos::prelude::*;
 
 /// `button` follows the hypothesis.

@@ -4,7 +4,7 @@ use crate::context::Context;
 use crate::problem::Problem;
 use ledger::event::Part;
 use ledger::id::AnyId;
-use ledger::post_mortem::section_text;
+use ledger::publication::section_text;
 use ledger::rules::{HypothesisState, explanations, state_of};
 use ledger::stale::check_action;
 use ledger::state::{Action, Hypothesis, State};

@@ -22,7 +22,7 @@ use std::collections::BTreeSet;
 use utoipa::ToSchema;
 
 /// The incident label that holds a digest of the group key and the sender.
-const GROUP_LABEL: &str = ledger::solo::WEBHOOK_LABEL;
+const GROUP_LABEL: &str = ledger::webhook::WEBHOOK_LABEL;
 const MAX_LOGGED_CHARS: usize = 300;
 
 #[derive(Deserialize)]

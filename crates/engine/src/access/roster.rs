@@ -15,7 +15,7 @@ use ledger::command::{Command, CommandResult};
 use ledger::event::{Event, Role};
 use ledger::id::{ActorId, CommandId, LedgerId, Slug};
 use ledger::may::{Act, may};
-use ledger::rules::streams_to_release;
+use ledger::rules::team::streams_to_release;
 use ledger::state::{Member, State};
 use std::sync::Arc;
 

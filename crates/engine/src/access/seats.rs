@@ -9,9 +9,8 @@ use api::credentials::CredentialInfo;
 use api::error::ApiError;
 use api::records::Me;
 use ledger::actor::{Actor, ActorKind, AuthMethod, Name};
-use ledger::agents::{
-    SeatRole, Wanted, find_seat, list_queryable, list_takeable, may_open_stream, plan_joining,
-};
+use ledger::agents::joining::{Wanted, plan_joining};
+use ledger::agents::{SeatRole, find_seat, list_queryable, list_takeable, may_open_stream};
 use ledger::event::Role;
 use ledger::id::{Slug, StreamKey};
 use ledger::state::State;

@@ -13,8 +13,8 @@ use evidence::paste::{Context, FiringAlert, read_alert};
 use ledger::actor::Actor;
 use ledger::alert::{MAX_PASS_SECS, PassStatus};
 use ledger::id::{LedgerId, Slug};
-use ledger::solo::is_notification;
 use ledger::state::State;
+use ledger::webhook::is_notification;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 const OPERATION: &str = "could not scan";

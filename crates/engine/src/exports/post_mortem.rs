@@ -15,6 +15,7 @@ use ledger::id::{LedgerId, Slug};
 use ledger::post_mortem::report::Report;
 use ledger::post_mortem::{Appendix, NumberPoints, build_report, published};
 use ledger::proof::Proofs;
+use ledger::publication::{encode_appendices, restore_edition};
 use ledger::rules::milestone_times;
 use ledger::state::{Published, State};
 use std::sync::Arc;
@@ -106,7 +107,7 @@ impl Engine {
         let (state, report, proofs) = match version {
             Some(version) => {
                 let mut state = self.load_earlier_state(&ledger, &current, version.upto).await?;
-                published::restore_edition(&mut state);
+                restore_edition(&mut state);
                 published::restore_customer_text(&mut state);
                 let (report, proofs) =
                     self.load_version(&ledger, &current, &state, version, request).await?;
@@ -184,8 +185,7 @@ impl Engine {
         let own = published::list_appendices(state);
         let is_as_published = request.keeps_published_appendices()
             || version.profile != Profile::Internal
-            || published::encode_appendices(&request.appendices)
-                == published::encode_appendices(&own);
+            || encode_appendices(&request.appendices) == encode_appendices(&own);
         if is_as_published && let Some(stored) = find_content(current, version) {
             let mut content = self.read_version(ledger, &stored).await?;
             content.isolate_unknown_markup();

@@ -8,7 +8,8 @@ use ledger::evidence_title::title_evidence;
 use ledger::id::{HypothesisId, LedgerId, Slug};
 use ledger::proof::{Proof, ProofContent, ProofRequest};
 use ledger::state::State;
-use ledger::view::steps::{StepRow, StepsView, steps_view};
+use ledger::steps::rows::StepRow;
+use ledger::view::steps::{StepsView, steps_view};
 
 impl Engine {
     pub(crate) async fn load_steps(

@@ -10,9 +10,9 @@ use ledger::decide::list_closing_events;
 use ledger::event::{Attribute, Event, MomentKind};
 use ledger::id::{AnyId, LedgerId};
 use ledger::record::{Record, decode};
-use ledger::solo::is_notification;
 use ledger::state::State;
 use ledger::text::citations;
+use ledger::webhook::is_notification;
 use store::bundle::read_all;
 
 pub(super) enum Outcome {

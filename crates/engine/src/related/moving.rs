@@ -15,15 +15,16 @@ use evidence::paste::{parse_severity, title_alerts};
 use ledger::actor::Actor;
 use ledger::alert::plan_gap_start;
 use ledger::command::{Command, NewIncident, NewStream};
+use ledger::decide::transfers::{
+    check_merge, list_last_reports, plan_arrival, plan_completion, plan_merge, plan_move,
+    plan_return,
+};
 use ledger::event::{Event, Role};
 use ledger::id::{EvidenceId, LedgerId, MomentId};
 use ledger::refusal::Refusal;
-use ledger::solo::{MOVED_NOTIFICATION_TITLE, WEBHOOK_STREAM};
 use ledger::state::State;
-use ledger::transfers::{
-    Departure, check_merge, list_last_reports, plan_arrival, plan_completion, plan_merge,
-    plan_move, plan_return,
-};
+use ledger::transfers::Departure;
+use ledger::webhook::{MOVED_NOTIFICATION_TITLE, WEBHOOK_STREAM};
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 use store::coordination::Lease;

@@ -19,7 +19,7 @@ use ledger::command::{Command, NewStream};
 use ledger::event::MomentKind;
 use ledger::id::{LedgerId, Slug, StreamKey};
 use ledger::may::{Act, may};
-use ledger::solo::{NOTIFICATION_TITLE, WEBHOOK_LABEL, WEBHOOK_STREAM};
+use ledger::webhook::{NOTIFICATION_TITLE, WEBHOOK_LABEL, WEBHOOK_STREAM};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;

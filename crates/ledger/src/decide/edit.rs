@@ -165,7 +165,7 @@ fn check_format(context: &Context<'_>, attribute: Attribute, value: &str) -> Res
             "Give a JSON object with the fields of a view.".to_owned(),
         ),
         Attribute::Appendices => (
-            serde_json::from_str::<Vec<crate::post_mortem::Appendix>>(value).is_ok(),
+            serde_json::from_str::<Vec<crate::publication::Appendix>>(value).is_ok(),
             "Give a JSON array of the appendices' names.".to_owned(),
         ),
         Attribute::CaptureTime => (

@@ -18,11 +18,11 @@ use crate::actor::ActorKind;
 use crate::apply::{Content, Entry, apply};
 use crate::event::{Attribute, Event, Observed, Part};
 use crate::id::{AnyId, ContradictionId, EvidenceId, HypothesisId, QuestionId};
-use crate::post_mortem::section_text;
+use crate::publication::section_text;
 use crate::refusal::{Refusal, RefusalKind};
 use crate::rules::root_causes;
 use crate::state::{Hypothesis, State};
-use crate::view::steps::list_steps;
+use crate::steps::rows::list_steps;
 use crate::view::titles::{Statement, StepText};
 use std::collections::BTreeMap;
 

@@ -4,7 +4,7 @@ use super::{Context, Decision};
 use crate::event::{Event, Role};
 use crate::id::ActorId;
 use crate::refusal::Refusal;
-use crate::rules::{can_start_solo, streams_to_release};
+use crate::rules::team::{can_start_solo, streams_to_release};
 use crate::state::Stream;
 
 pub(super) fn set_member(

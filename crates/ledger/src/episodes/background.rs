@@ -4,8 +4,8 @@
 use super::{Lane, Lanes, Lookback, Recurrence};
 use crate::event::Direction;
 use crate::id::EvidenceId;
+use crate::rules;
 use crate::state::State;
-use crate::view::timeline;
 use evidence::display::format_duration;
 use evidence::time::{Micros, Window};
 
@@ -130,7 +130,7 @@ impl State {
             began: lookback.drift_began?,
             chart: lookback.chart?,
             is_falling: self.alert()?.recovery == Some(Direction::Up),
-            onset: timeline::onset(self),
+            onset: rules::onset(self),
         })
     }
 }

@@ -10,9 +10,9 @@ use crate::event::{
     Attribute, CitationKind, Cite, Event, MomentKind, Occurred, Pin, Precision, Provenance,
 };
 use crate::id::{ActorId, AnyId, EvidenceId, MomentId};
+use crate::rules;
 use crate::state::State;
 use crate::text::escape_markdown;
-use crate::view::timeline;
 use evidence::display::format_value;
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
@@ -119,7 +119,7 @@ impl ChartLevel {
         alert.level = Some(self.entry);
         alert.deadline = Some(now.plus_secs(MAX_PASS_SECS));
         let mut events = vec![alert.to_event(), PassStatus::Running.to_event()];
-        events.extend(timeline::onset(state).is_none().then(|| self.to_onset_event()));
+        events.extend(rules::onset(state).is_none().then(|| self.to_onset_event()));
         events
     }
 

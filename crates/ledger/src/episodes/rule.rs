@@ -2,8 +2,8 @@
 
 use crate::event::{Attribute, Effect, Event, MomentKind};
 use crate::id::{AnyId, EvidenceId, MomentId};
-use crate::solo::is_notification;
 use crate::state::{Moment, State};
+use crate::webhook::is_notification;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use serde_json::json;

@@ -1,4 +1,4 @@
-//! The handover brief for the next coordinator, and the summary that ends a pass.
+//! The handover brief for the next coordinator.
 //!
 //! The brief starts with the `present` state and the `news` of the last shift. The rest is for
 //! looking things up.
@@ -7,8 +7,7 @@ mod news;
 mod present;
 
 use super::format::{
-    DEPENDENCY_FLAG, cite, describe_question, describe_retraction, format_time, join_ids,
-    single_line, stream_name,
+    DEPENDENCY_FLAG, cite, describe_retraction, format_time, join_ids, stream_name,
 };
 use super::references::add_cautions;
 use super::sections::{prose, section, table, truncate};
@@ -18,20 +17,20 @@ use crate::event::{Occurred, Precision};
 use crate::id::{ActorId, AnyId, EvidenceId, FindingId};
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{
-    HypothesisState, explanations, find_newest_run, state_of, supporting_findings,
-    supporting_results, symptom_results,
+    explanations, find_newest_run, supporting_findings, supporting_results, symptom_results,
 };
-use crate::state::{Contradiction, Incident, Question, State};
-use crate::text::escape_markdown;
+use crate::state::{Incident, State};
+use crate::steps::rows::{StepRow, explanation_with_steps, list_steps};
+use crate::text::{escape_markdown, single_line};
 use crate::timeline::format_occurred;
-use crate::view::action_list::{action_summaries, describe_status};
+use crate::view::action_list::describe_status;
+use crate::view::action_summary::action_summaries;
 use crate::view::context::claim_text;
 use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries, short_title};
-use crate::view::steps::{StepRow, explanation_with_steps, list_steps};
 use crate::view::timeline_list::timeline_strip;
+use crate::view::wording::describe_question;
 use evidence::time::Micros;
 use news::News;
-use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
@@ -97,55 +96,8 @@ fn count_words(document: &Document) -> usize {
     texts.flat_map(|text| text.split_whitespace()).count()
 }
 
-/// Prefilled values for the form that ends a pass.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PassDraft {
-    /// Surviving and contradicted hypotheses.
-    pub believed: String,
-    /// Retractions since the pass began.
-    pub fell: String,
-    /// Unexplained contradictions and open questions.
-    pub next: String,
-}
-
-/// Drafts the summary of the current pass. Fields with nothing to report are empty.
-pub fn pass_draft(state: &State) -> PassDraft {
-    let began = state.passes.last().map_or(0, |pass| pass.started.seq);
-    let believed = state.hypotheses.values().filter_map(|hypothesis| {
-        let remark = match state_of(state, hypothesis) {
-            HypothesisState::Surviving(_) => "",
-            HypothesisState::Contradicted => " (contradicted)",
-            _ => return None,
-        };
-        Some(format!("- {} {}{remark}", hypothesis.id, single_line(&hypothesis.text)))
-    });
-    let recent = state.retractions.values().filter(|retraction| retraction.stamp.seq > began);
-    let retracted = recent.map(|retraction| {
-        format!("- {}: {} {}", retraction.id, retraction.claim, single_line(&retraction.why))
-    });
-    let disputed = open_contradictions(state)
-        .map(|open| format!("- {}: which is correct? {}", open.id, single_line(&open.text)));
-    let questions =
-        open_questions(state).map(|open| format!("- {} {}", open.id, describe_question(open)));
-    let lines = |lines: Vec<String>| lines.join("\n");
-    PassDraft {
-        believed: lines(believed.collect()),
-        fell: lines(retracted.collect()),
-        next: lines(disputed.chain(questions).collect()),
-    }
-}
-
 fn name_of<'a>(names: &'a Names, actor: &ActorId) -> Option<&'a str> {
     names.0.get(actor).map(|known| known.name.as_str())
-}
-
-fn open_questions(state: &State) -> impl Iterator<Item = &Question> {
-    let all = state.questions.values().map(|question| &**question);
-    all.filter(|question| state.is_open(question))
-}
-
-fn open_contradictions(state: &State) -> impl Iterator<Item = &Contradiction> {
-    state.contradictions.values().map(|item| &**item).filter(|item| item.explained.is_none())
 }
 
 fn describe_incident(state: &State, incident: &Incident) -> Vec<Block> {
@@ -275,7 +227,7 @@ fn list_key_entries(state: &State) -> Vec<Block> {
 }
 
 fn list_open_questions(state: &State) -> Vec<Block> {
-    let rows = open_questions(state).map(|question| {
+    let rows = state.list_open_questions().map(|question| {
         let status = if question.taken.is_some() { "In progress" } else { "Not answered yet" };
         [
             question.id.to_string(),
@@ -310,7 +262,7 @@ fn list_actions(state: &State, names: &Names) -> Vec<Block> {
 }
 
 fn list_contradictions(state: &State) -> Vec<Block> {
-    let rows = open_contradictions(state).map(|open| {
+    let rows = state.list_open_contradictions().map(|open| {
         [open.id.to_string(), format!("{}{}", single_line(&open.text), cite(&open.sides))]
     });
     table(["ID", "Contradiction"], rows.collect())

@@ -5,13 +5,14 @@ mod draft;
 
 pub use draft::{CustomerDraft, draft_for_customers};
 
-use super::format::{STATUS, status_label};
+use super::format::STATUS;
 use super::report::{Placement, ReportSection};
 use super::sections::{heading, prose, section};
 use crate::event::{Attribute, IncidentState, Part, Profile};
 use crate::state::{Incident, LifecycleChange, State};
 use crate::text::to_source;
 use crate::text::tokens::{Element, Token, tokenize};
+use crate::view::wording::status_label;
 use serde::{Deserialize, Serialize};
 
 /// The title until one is accepted. The incident's own title usually names a service or an alert.

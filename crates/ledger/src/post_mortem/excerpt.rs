@@ -1,9 +1,7 @@
 //! Renders quoted evidence as HTML.
 
+use crate::proof::CELL_SEPARATOR;
 use crate::text::escape_html;
-
-/// Stands between the cells of a quoted table, which is also readable as text.
-pub const CELL_SEPARATOR: &str = " │ ";
 
 /// Draws the tables of an excerpt, and marks the added and removed lines of its diffs.
 pub fn render_excerpt(text: &str) -> String {

@@ -2,8 +2,8 @@
 
 use super::evidence_list::{describe_origin, describe_outcome, title_of};
 use super::format::{
-    DEPENDENCY_FLAG, absence_label, describe_question, describe_retraction, format_time, join_ids,
-    single_line, stream_name, with_citations,
+    DEPENDENCY_FLAG, absence_label, describe_retraction, format_time, join_ids, stream_name,
+    with_citations,
 };
 use super::references::add_cautions;
 use super::sections::{prose, section, table};
@@ -14,7 +14,8 @@ use crate::id::{FindingId, StreamKey};
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{absence_of_finding, corroboration_of};
 use crate::state::{Evidence, EvidenceKind, Finding, Fix, Question, State};
-use crate::text::{code_block, escape_markdown};
+use crate::text::{code_block, escape_markdown, single_line};
+use crate::view::wording::describe_question;
 use std::collections::BTreeSet;
 
 /// A stream's findings, retracted ones included, with the exact queries behind them. `None` if

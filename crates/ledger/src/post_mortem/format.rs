@@ -1,20 +1,14 @@
 //! Phrases that several documents share.
 
 use crate::actor::Names;
-use crate::event::{Cite, IncidentState, Role};
+use crate::event::{Cite, Role};
 use crate::id::{ActorId, StreamKey};
 use crate::rules::Absence;
-use crate::state::{Incident, Question, Retraction, State};
-use crate::text::tokens::{is_plain, tokenize_line};
-use crate::text::{citations, to_source};
+use crate::state::{Retraction, State};
+use crate::text::{citations, single_line};
 use evidence::time::Micros;
 
 pub(super) const DEPENDENCY_FLAG: &str = "**Depends on a retracted claim.**";
-
-/// Reduces Markdown to one line without blocks, so that it can be combined with other text.
-pub(super) fn single_line(text: &str) -> String {
-    if is_plain(text) { text.to_owned() } else { to_source(&tokenize_line(text)) }
-}
 
 pub(super) fn join_ids(ids: impl IntoIterator<Item = impl ToString>) -> String {
     ids.into_iter().map(|id| id.to_string()).collect::<Vec<_>>().join(", ")
@@ -35,35 +29,17 @@ pub(super) fn with_citations(text: &str, cites: &[Cite]) -> String {
     format!("{}{}", single_line(text), cite(others))
 }
 
-/// The text of a test is a statement, which would read as a fact on its own.
-pub(super) fn describe_question(question: &Question) -> String {
-    let is_statement = question.refutes.is_some() && !question.text.ends_with('?');
-    let prefix = if is_statement { "Check whether: " } else { "" };
-    format!("{prefix}{}", single_line(&question.text))
-}
-
 pub(super) fn describe_retraction(claim: &str, retraction: &Retraction) -> String {
     let [claim, reason] = [claim, &retraction.why].map(single_line);
     format!("**Retracted:** ~~{claim}~~\nReason: {reason}{}", cite(&retraction.killed_by))
 }
 
-/// The names and values of the facts that are shown as badges.
+/// The names of the facts that are shown as badges.
 pub(super) const SEVERITY: &str = "Severity";
 pub(super) const STATUS: &str = "Status";
-pub(super) const RESOLVED: &str = "Resolved";
-pub(super) const MITIGATED: &str = "Mitigated";
 
 pub(super) fn format_severity(severity: u8) -> String {
     format!("SEV {severity}")
-}
-
-pub(crate) fn status_label(incident: &Incident) -> &'static str {
-    match incident.state {
-        IncidentState::Resolved => RESOLVED,
-        _ if incident.closed.is_some() => "Closed",
-        IncidentState::Investigating => "Investigating",
-        IncidentState::Mitigated => MITIGATED,
-    }
 }
 
 pub(super) fn stream_name(state: &State, key: &StreamKey) -> String {

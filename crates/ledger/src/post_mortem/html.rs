@@ -2,9 +2,8 @@
 
 mod report;
 
-use super::format::{MITIGATED, RESOLVED, SEVERITY, STATUS, format_severity};
-use super::output::POST_MORTEM;
-use super::output::{ImageUrls, Numbering, mark_doubts};
+use super::format::{SEVERITY, STATUS, format_severity};
+use super::output::{ImageUrls, Numbering, POST_MORTEM, mark_doubts};
 use super::report::Reference;
 use super::{
     APPENDIX, Attachments, Block, Charts, DRAFT, Document, ExportOptions, KEY_FIGURES, LEAD_CHART,
@@ -13,6 +12,7 @@ use super::{
 use crate::id::{AnyId, EvidenceId};
 use crate::text::tokens::{Token, flatten, tokenize};
 use crate::text::{Citation, Prose, Resolver, escape_html, is_ambiguous, printable, write_html};
+use crate::view::wording::{MITIGATED, RESOLVED};
 use evidence::display::shorten;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};

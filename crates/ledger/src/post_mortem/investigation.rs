@@ -1,7 +1,7 @@
 //! Tables of hypotheses, retractions, predictions, contradictions and actions.
 
 use super::Block;
-use super::format::{cite, format_time, join_ids, single_line, stream_name};
+use super::format::{cite, format_time, join_ids, stream_name};
 use super::sections::{prose, table};
 use crate::event::{Attribute, Score};
 use crate::rules::{
@@ -9,7 +9,7 @@ use crate::rules::{
     score_of, test_result,
 };
 use crate::state::{Action, Hypothesis, Refuter, State};
-use crate::text::{code_span, escape_markdown};
+use crate::text::{code_span, escape_markdown, single_line};
 use crate::view::action_list::{describe_measurement, describe_status};
 use crate::view::context::claim_text;
 use crate::view::hypothesis_board::hypothesis_summaries;

@@ -17,11 +17,11 @@ use crate::rules::{
     explanations, missing_milestones, state_of,
 };
 use crate::state::State;
+use crate::steps::rows::list_steps;
 use crate::text::tokens::{Element, Token, tokenize};
 use crate::text::{citations, code_span, one_line};
 use crate::view::action_list::pending_actions;
 use crate::view::drafts::list_quotes;
-use crate::view::steps::list_steps;
 use serde::{Deserialize, Serialize};
 
 /// An open point in the post-mortem.

@@ -3,9 +3,10 @@
 //! Marking the source lets a mark follow its number into every quote, step and caption.
 
 use super::report::Report;
-use super::{Doubt, NumberMark, NumberPoints, Place, attribute_for};
+use super::{Doubt, NumberMark, NumberPoints, Place};
 use crate::event::Attribute;
 use crate::id::AnyId;
+use crate::publication::attribute_for;
 use crate::state::{Attributes, AuthoredText, State};
 use crate::steps::Step;
 use crate::text::{Prose, skip_cited_lines};

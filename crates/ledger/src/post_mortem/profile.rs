@@ -1,7 +1,7 @@
 //! Assembles the post-mortem for an audience.
 
 use super::appendix::{EVIDENCE, to_appendix};
-use super::format::{SEVERITY, STATUS, format_severity, status_label};
+use super::format::{SEVERITY, STATUS, format_severity};
 use super::report::{Content, Report, ReportSection};
 use super::sections::section;
 use super::{
@@ -15,6 +15,7 @@ use crate::state::{Incident, State};
 use crate::text::tokens::{Token, tokenize};
 use crate::text::{Prose, images, to_source};
 use crate::view::titles::find_report_title;
+use crate::view::wording::status_label;
 
 /// Builds the post-mortem; `None` before the incident is opened. Only the internal version has
 /// appendices. `numbers` are marked in the text, and listed among the open points.

@@ -14,55 +14,17 @@ mod earlier_evidence;
 mod earlier_proofs;
 mod stored;
 
+pub use crate::publication::StoredVersion;
 pub use earlier_proofs::restore_proofs;
-pub use stored::StoredVersion;
 
 use super::report::Report;
 use super::{Appendix, CustomerDraft, NumberPoints, profile};
 use crate::actor::Names;
 use crate::event::{Attribute, Profile};
-use crate::state::{AuthoredText, Published, State};
-use std::sync::Arc;
+use crate::state::{Published, State};
 
-/// The value of [`Attribute::ReportEdition`] that publishing sets.
-pub(crate) const EDITION: &str = "2";
-/// This value is never stored.
-const FIRST_EDITION: &str = "1";
-
-impl State {
-    /// Whether this is the state of a version that was published in the first edition.
-    pub(crate) fn is_first_edition(&self) -> bool {
-        match self.attribute(None, Attribute::ReportEdition) {
-            Some(edition) => edition == FIRST_EDITION,
-            None => self.find_current_version().is_some(),
-        }
-    }
-
-    /// The last published version, if only its signatures were recorded since. `None` if another
-    /// release of Inquest stored that version.
-    pub(super) fn find_current_version(&self) -> Option<&Published> {
-        let last: &Published = self.published.last()?;
-        let is_latest = last.stamp.seq + last.signed.len() as u64 == self.seq;
-        let stored = self.find_stored_version(last.version);
-        (is_latest && stored.is_none_or(|stored| stored.is_from_this_release())).then_some(last)
-    }
-}
-
-/// Prepares the state from which a version was published, so that the rules of its edition apply.
-pub fn restore_edition(state: &mut State) {
-    let Some(incident) = &state.incident else { return };
-    if state.attribute(None, Attribute::ReportEdition).is_none() {
-        let (stamp, text) = (incident.opened.clone(), FIRST_EDITION.to_owned());
-        let edition = AuthoredText { stamp, text, cites: Vec::new() };
-        state.attributes.push((Attribute::ReportEdition, Arc::new(edition)));
-    }
-}
-
-/// The value of [`Attribute::Appendices`]: a JSON array of names, in document order.
-pub fn encode_appendices(appendices: &[Appendix]) -> String {
-    let chosen = Appendix::ALL.into_iter().filter(|appendix| appendices.contains(appendix));
-    serde_json::Value::from_iter(chosen.map(Appendix::as_str)).to_string()
-}
+#[doc(hidden)]
+pub use crate::compat::post_mortem_published::*;
 
 /// The appendices of the version that was published from `state`.
 pub fn list_appendices(state: &State) -> Vec<Appendix> {

@@ -5,8 +5,8 @@ use super::{Document, charts_of};
 use crate::id::{AnyId, EvidenceId};
 use crate::rules::{evidence_behind, explanations};
 use crate::state::{Finding, State};
+use crate::steps::rows::{StepRow, list_steps};
 use crate::text::cited_lines;
-use crate::view::steps::{StepRow, list_steps};
 use evidence::time::Micros;
 
 /// A part of a piece of evidence that a document shows as text.

@@ -9,13 +9,13 @@ mod causes;
 pub(super) use actions::{list_attempt_details, tag_action};
 pub(super) use causes::{describe_late_trigger, is_still_open, state_hypothesis};
 
-use super::format::{SEVERITY, STATUS, cite, format_severity, status_label};
+use super::format::{SEVERITY, STATUS, cite, format_severity};
 use super::report::{Content, KeyFigure, Placement, ReportSection, Statement, SummaryRow};
 use super::sections::{heading, prose, prose_blocks};
 use super::timeline::TimeFormat;
 use super::{KEY_FIGURES, LEAD_CHART, closing, figures, references, timeline};
 use crate::actor::Names;
-use crate::event::{Attribute, IncidentState, Milestone, Occurred, Part, Precision, Profile};
+use crate::event::{IncidentState, Milestone, Occurred, Part, Precision, Profile};
 use crate::rules::impact::has_held;
 use crate::rules::{
     find_past_end, find_relapse, list_fixes, list_impact_periods, milestone_times, root_cause,
@@ -26,6 +26,7 @@ use crate::state::{AuthoredText, Incident, State};
 use crate::steps::StepRole;
 use crate::text::{Prose, escape_markdown};
 use crate::view::drafts::{is_unedited_draft, quote_impact_findings, quote_root_causes};
+use crate::view::wording::status_label;
 use evidence::time::Micros;
 use std::collections::BTreeSet;
 
@@ -56,27 +57,6 @@ pub(super) fn build_page_one(
         section(LEAD_CHART, "", Vec::from_iter(key_chart)),
         section(Part::FollowUps.anchor(), heading(Part::FollowUps), follow_ups),
     ]
-}
-
-/// The attribute that holds the root cause or the resolution. Text written for the part itself
-/// stands in for it, except in the draft for customers.
-pub fn attribute_for(part: Part) -> Option<Attribute> {
-    match part {
-        Part::Hypotheses => Some(Attribute::RootCause),
-        Part::Actions => Some(Attribute::Resolution),
-        _ => None,
-    }
-}
-
-/// The text of a section, unless it is generated.
-pub fn section_text(state: &State, part: Part) -> Option<&str> {
-    let fallback = match part {
-        Part::Summary => state.stand.last(),
-        Part::Impact => state.impact.last(),
-        _ => None,
-    };
-    let attribute = attribute_for(part).and_then(|attribute| state.attribute(None, attribute));
-    attribute.or_else(|| Some(state.parts.get(&part).or(fallback)?.text.as_str()))
 }
 
 /// Severity, status and onset, for the handover brief.

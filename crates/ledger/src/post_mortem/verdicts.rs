@@ -1,7 +1,7 @@
 //! The tests of the root cause, and the causes that were ruled out or remain open. Each is a row
 //! with its reason as it was typed, and citations of all its evidence.
 
-use super::format::{cite, single_line};
+use super::format::cite;
 use super::report::{Content, Tag, TagTone, VerdictRow};
 use super::sections::prose;
 use super::summary::{is_still_open, state_hypothesis};
@@ -12,7 +12,7 @@ use crate::rules::{
     find_dispute, ruling_findings, state_of, supporting_findings, test_result,
 };
 use crate::state::{Finding, Hypothesis, Refuter, RefuterTest, State};
-use crate::text::Prose;
+use crate::text::{Prose, single_line};
 use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
 use std::collections::BTreeSet;
 

@@ -1,11 +1,11 @@
 //! Joins typed texts and their citations without changing them.
 
-use super::format::{cite, single_line};
+use super::format::cite;
 use crate::event::{CitationKind, Cite};
 use crate::id::EvidenceId;
 use crate::rules::evidence_behind;
 use crate::state::State;
-use crate::text::{citations, skip_cited_lines};
+use crate::text::{citations, single_line, skip_cited_lines};
 
 /// A typed text on one line, without the cited lines that it starts with.
 pub(super) fn to_sentence(text: &str) -> String {

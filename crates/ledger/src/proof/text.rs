@@ -1,10 +1,11 @@
 //! A proof as plain text, and the wording that its HTML and Markdown share with it.
 
 use super::{CodeLine, CodeLineKind, LogEntry, Proof, ProofContent, RootException, SpanRow};
-use crate::post_mortem::CELL_SEPARATOR;
 use evidence::display::format_latency;
 use evidence::time::Micros;
 
+/// Stands between the cells of a quoted table, which is also readable as text.
+pub const CELL_SEPARATOR: &str = " │ ";
 pub(super) const UNREADABLE: &str = "The stored response could not be read.";
 const MICROS_PER_MILLI: f64 = 1000.0;
 

@@ -2,18 +2,14 @@
 
 use super::{CitedEvidence, Claim};
 use crate::command::Command;
-use crate::event::{Attribute, CitationKind, Cite};
-use crate::id::{AnyId, EvidenceId, FindingId};
-use crate::linked_runs::AnalysisRequest;
-use crate::rules::explanations;
-use crate::state::{AuthoredText, Finding, Stamp, State};
-use crate::text::{citations, cited_lines};
-use crate::view::steps::{claim_of_finding, claim_of_text, list_steps};
+use crate::event::Attribute;
+use crate::id::{AnyId, EvidenceId};
+use crate::state::State;
+use crate::text::cited_lines;
 use evidence::secrets::mask_in_place;
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize, Serializer};
 use serde_json::json;
-use std::sync::Arc;
 
 /// The value of [`Attribute::ProofView`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -110,59 +106,4 @@ impl Claim {
             stored.filter(|view| self.evidence.iter().any(|cited| Some(cited.id) == view.evidence));
         Self { view, ..self }
     }
-}
-
-/// The claim whose view `owner` stores, as the report has it. `None` if it has no evidence.
-pub fn find_claim(state: &State, owner: AnyId) -> Option<Claim> {
-    let causes = explanations(state);
-    let steps = causes.iter().flat_map(|cause| list_steps(state, cause));
-    let of_steps = steps.filter_map(|step| step.claim());
-    let of_causes = causes.iter().flat_map(|cause| {
-        let claim = claim_of_text(state, &cause.text, &cause.cites);
-        let evidence = claim.evidence.clone().into_iter();
-        evidence.map(move |cited| {
-            Claim { evidence: vec![cited], ..claim.clone() }.with_stored_view(state)
-        })
-    });
-    let of_finding = match owner {
-        AnyId::FindingId(id) => state.findings.get(&id).map(|found| claim_of_finding(state, found)),
-        _ => None,
-    };
-    let mut claims = of_steps.chain(of_causes).chain(of_finding);
-    claims.find(|claim| claim.find_owner() == Some(owner) && !claim.evidence.is_empty())
-}
-
-/// Adds a finding that is still being typed to a copy of the `state`, and returns its claim. `page` is
-/// the analysis that drafted it. `None` unless its first `evidence` exists.
-pub fn draft_claim(
-    state: &mut State,
-    text: &str,
-    evidence: &[EvidenceId],
-    page: Option<AnalysisRequest>,
-) -> Option<Claim> {
-    let result = state.evidence.get(evidence.first()?)?;
-    let stamp = Stamp { seq: state.seq + 1, ..result.recorded.clone() };
-    let cited = evidence.iter().map(|id| (AnyId::from(*id), None)).chain(citations(text));
-    let finding = Finding {
-        id: FindingId::next(&state.findings),
-        stream: result.stream.clone(),
-        text: text.to_owned(),
-        cites: cited.map(|(id, line)| Cite { id, line, how: CitationKind::RestsOn }).collect(),
-        severity: None,
-        pass: state.current_pass(),
-        recorded: stamp.clone(),
-        answers: Vec::new(),
-        reasoning: None,
-        ruled_out: None,
-        could_not_check: None,
-        amended: Vec::new(),
-        mended: None,
-    };
-    if let Some((attribute, text)) = page.map(|page| page.to_attribute()) {
-        let value = Arc::new(AuthoredText { stamp, text, cites: Vec::new() });
-        state.item_attributes.insert(finding.id.into(), vec![(attribute, value)]);
-    }
-    let claim = claim_of_finding(state, &finding);
-    state.findings.insert(finding.id, Arc::new(finding));
-    Some(claim)
 }

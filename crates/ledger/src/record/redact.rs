@@ -6,7 +6,7 @@
 mod copies;
 
 use super::{Record, decode};
-use crate::apply::Content;
+use crate::apply::entry::Content;
 use crate::event::Event;
 use copies::CopyFinder;
 use serde_json::Value;

@@ -1,7 +1,7 @@
 //! Chooses the windows over which an action is measured.
 
 use super::effect::latest_possible_time;
-use super::milestone_times;
+use super::onset;
 use crate::event::{Effect, Measurement, MomentKind};
 use crate::id::ActionId;
 use crate::state::{Action, State};
@@ -122,11 +122,6 @@ pub fn lookback_secs(effect: &Effect) -> u32 {
 /// The time of the first action after `at`.
 pub fn find_next_action(state: &State, at: Micros) -> Option<Micros> {
     action_times(state).map(|(_, other)| other).filter(|other| *other > at).min()
-}
-
-fn onset(state: &State) -> Option<Micros> {
-    let [onset, ..] = milestone_times(state);
-    onset.at
 }
 
 fn action_times(state: &State) -> impl Iterator<Item = (ActionId, Micros)> {

@@ -1,11 +1,12 @@
 //! Computes the times of incident milestones.
 
-use super::find_past_end;
+use super::{find_past_end, incident_start};
 use crate::event::{IncidentState, Milestone, MomentKind};
 use crate::id::MomentId;
-use crate::solo::{WEBHOOK_LABEL, find_first_manual_write};
+use crate::solo::find_first_manual_write;
 use crate::state::{LifecycleChange, State};
-use evidence::time::Micros;
+use crate::webhook::WEBHOOK_LABEL;
+use evidence::time::{Micros, TimeContext};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -154,4 +155,25 @@ pub fn may_be_mitigated(state: &State) -> bool {
         && super::root_cause(state).is_some()
         && done.any(|done| done.recorded.at >= incident.state_since)
         && !state.may_alerts_fire()
+}
+
+/// When the incident began, if recorded.
+pub fn onset(state: &State) -> Option<Micros> {
+    let [onset, ..] = milestone_times(state);
+    onset.at
+}
+
+impl State {
+    /// When the incident began, if it is resolved or closed.
+    pub fn past_onset(&self) -> Option<Micros> {
+        let incident = self.incident.as_ref()?;
+        let is_over = incident.state == IncidentState::Resolved || incident.closed.is_some();
+        is_over.then(|| incident_start(self))
+    }
+
+    /// Makes the times of day that are typed into any field refer to this incident.
+    pub fn anchor_times(&self, times: TimeContext) -> TimeContext {
+        let onset = incident_start(self);
+        times.with_incident_day(self.past_onset()).with_onset(Some(onset))
+    }
 }

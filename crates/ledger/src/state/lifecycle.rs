@@ -4,7 +4,7 @@ use super::{Stamp, State};
 use crate::actor::Names;
 use crate::event::{IncidentState, Milestone, SourceMode};
 use crate::id::ActorId;
-use crate::solo::WEBHOOK_LABEL;
+use crate::webhook::WEBHOOK_LABEL;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 

@@ -1,9 +1,7 @@
 //! The status and outcome of each action.
 
-use crate::actor::Names;
 use crate::assessment::{Assessment, Judgement};
-use crate::event::{Attribute, StatedOutcome};
-use crate::id::{ActionId, ActorId};
+use crate::event::StatedOutcome;
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{
     MeasurementStage, Verdict, describe_change, describe_effect, early_verdict,
@@ -11,11 +9,10 @@ use crate::rules::{
     stated_afterwards,
 };
 use crate::state::{Action, State};
-use crate::text::Prose;
-use crate::view::hypothesis_board::{earlier_texts, short_title};
-use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
-use std::cmp::Reverse;
+
+#[doc(hidden)]
+pub use crate::compat::view_action_list::*;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -77,41 +74,6 @@ impl OutcomeCaveat {
             Self::Reported => "reported, not measured",
         }
     }
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ActionSummary {
-    pub id: ActionId,
-    /// The short title, or else the start of the text.
-    pub title: String,
-    pub text: Prose,
-    pub status: ActionStatus,
-    pub caveat: Option<OutcomeCaveat>,
-    /// The explanation given with a reported outcome.
-    pub outcome_note: Option<Prose>,
-    pub has_metric: bool,
-    /// Who performed it or, until then, who proposed it.
-    pub by: String,
-    /// When it was performed or, until then, proposed.
-    pub at: Micros,
-    /// Texts replaced by edits, newest first.
-    pub earlier: Vec<Prose>,
-}
-
-/// Lists actions in the order: proposed, approved, done, declined; newest first within each.
-pub fn action_summaries(state: &State, names: &Names) -> Vec<ActionSummary> {
-    let mut summaries: Vec<_> =
-        state.actions.values().map(|action| summarize(state, names, action)).collect();
-    summaries.sort_by_key(|summary| {
-        let rank = match summary.status {
-            ActionStatus::Proposed => 0,
-            ActionStatus::Approved => 1,
-            ActionStatus::Declined => 3,
-            _ => 2,
-        };
-        (rank, Reverse((summary.at, summary.id)))
-    });
-    summaries
 }
 
 /// The actions that are neither done, declined nor retracted, oldest first.
@@ -317,28 +279,5 @@ pub fn describe_outcome(state: &State, action: &Action) -> String {
         _ if state.find_assessment(action).is_some() => describe_status(state, action),
         (Some(MeasurementStage::Final), _) | (None, None) => describe_effect(action),
         _ => describe_status(state, action),
-    }
-}
-
-fn summarize(state: &State, names: &Names, action: &Action) -> ActionSummary {
-    let name_of = |id: &ActorId| names.0.get(id).map_or(&id.0, |name| &name.name).clone();
-    let (by, at) = match &action.done {
-        Some(done) if done.by.is_empty() => (name_of(&done.recorded.by), done.at),
-        Some(done) => (done.by.clone(), done.at),
-        None => (name_of(&action.proposed.by), action.proposed.at),
-    };
-    let (status, caveat) = action_status(state, action);
-    let outcome_note = state.attribute(Some(action.id.into()), Attribute::OutcomeNote);
-    ActionSummary {
-        id: action.id,
-        title: short_title(state, action.id.into(), &action.text),
-        text: Prose(action.text.clone()),
-        status,
-        caveat,
-        outcome_note: outcome_note.map(|note| Prose(note.to_owned())),
-        has_metric: action.expects.is_some(),
-        by,
-        at,
-        earlier: earlier_texts(state, action.id.into()),
     }
 }

@@ -5,7 +5,6 @@
 
 use crate::event::Attribute;
 use crate::id::Slug;
-use crate::post_mortem::status_label;
 use crate::retraction_impact::RetractionImpact;
 use crate::rules::{describe_objections, mark_dispute};
 use crate::stale::{
@@ -17,6 +16,7 @@ use crate::view::action_list::pending_actions;
 use crate::view::context::claim_text;
 use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
 use crate::view::titles::Statement;
+use crate::view::wording::status_label;
 use evidence::secrets::mask;
 
 /// Limits each list except that of the actions, so that the message is readable on a phone.

@@ -5,9 +5,9 @@ use crate::actor::Names;
 use crate::id::{ActorId, FindingId, HypothesisId, StreamKey};
 use crate::rules::{self, DismissalKind, SupportConflict};
 use crate::state::{Hypothesis, State};
+use crate::steps::rows::{find_own_hypothesis, main_hypothesis};
 use crate::text::{one_line, skip_cited_lines};
 use crate::view::hypothesis_board::hypothesis_summaries;
-use crate::view::steps::{find_own_hypothesis, main_hypothesis};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

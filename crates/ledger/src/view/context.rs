@@ -18,7 +18,7 @@ use std::collections::BTreeSet;
 /// The longest title of a chart, in characters.
 const MAX_TITLE_CHARS: usize = 160;
 
-pub(super) struct ViewContext<'a> {
+pub(crate) struct ViewContext<'a> {
     pub(super) state: &'a State,
     pub(super) names: &'a Names,
     pub(super) viewer: &'a ActorId,
@@ -26,7 +26,7 @@ pub(super) struct ViewContext<'a> {
 }
 
 impl<'a> ViewContext<'a> {
-    pub(super) fn new(state: &'a State, names: &'a Names, viewer: &'a ActorId) -> Self {
+    pub(crate) fn new(state: &'a State, names: &'a Names, viewer: &'a ActorId) -> Self {
         Self { state, names, viewer, impact: RetractionImpact::of(state) }
     }
 
@@ -46,7 +46,7 @@ impl<'a> ViewContext<'a> {
         }
     }
 
-    pub(super) fn attribution(&self, stamp: &Stamp) -> Attribution {
+    pub(crate) fn attribution(&self, stamp: &Stamp) -> Attribution {
         Attribution { by: self.person(&stamp.by), at: stamp.at }
     }
 
@@ -137,7 +137,7 @@ impl<'a> ViewContext<'a> {
         self.state.cited_by.get(&id).into_iter().flatten().copied().collect()
     }
 
-    pub(super) fn chips(&self, referenced: &ReferencedIds) -> Chips {
+    pub(crate) fn chips(&self, referenced: &ReferencedIds) -> Chips {
         referenced
             .0
             .iter()
@@ -148,14 +148,14 @@ impl<'a> ViewContext<'a> {
 
 /// Collects the IDs for which a view needs previews.
 #[derive(Default)]
-pub(super) struct ReferencedIds(BTreeSet<AnyId>);
+pub(crate) struct ReferencedIds(BTreeSet<AnyId>);
 
 impl ReferencedIds {
     pub(super) fn text(&mut self, text: &Prose) {
         self.0.extend(citations(&text.0).into_iter().map(|(id, _)| id));
     }
 
-    pub(super) fn ids<T: Into<AnyId> + Copy>(&mut self, ids: &[T]) {
+    pub(crate) fn ids<T: Into<AnyId> + Copy>(&mut self, ids: &[T]) {
         self.0.extend(ids.iter().map(|id| (*id).into()));
     }
 

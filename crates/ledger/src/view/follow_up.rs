@@ -72,7 +72,7 @@ impl FollowUpRow {
     }
 }
 
-pub(super) fn follow_up_row(context: &ViewContext<'_>, follow_up: &FollowUp) -> FollowUpRow {
+pub(crate) fn follow_up_row(context: &ViewContext<'_>, follow_up: &FollowUp) -> FollowUpRow {
     let closed = follow_up.closed.as_ref();
     FollowUpRow {
         id: follow_up.id,
@@ -88,7 +88,7 @@ pub(super) fn follow_up_row(context: &ViewContext<'_>, follow_up: &FollowUp) -> 
     }
 }
 
-pub(super) fn collect_ids(row: &FollowUpRow, referenced: &mut ReferencedIds) {
+pub(crate) fn collect_ids(row: &FollowUpRow, referenced: &mut ReferencedIds) {
     referenced.ids(&[AnyId::from(row.id)]);
     referenced.ids(&row.answers.into_iter().collect::<Vec<_>>());
     referenced.text(&row.text);

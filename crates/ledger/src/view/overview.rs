@@ -3,10 +3,10 @@
 use crate::actor::Names;
 use crate::event::{Attribute, IncidentState};
 use crate::id::{ActorId, StreamKey};
-use crate::rules::can_start_solo;
+use crate::rules::team::can_start_solo;
 use crate::state::{LifecycleChange, State};
 use crate::text::Prose;
-use crate::view::action_list::{ActionSummary, action_summaries};
+use crate::view::action_summary::{ActionSummary, action_summaries};
 use crate::view::activity::{Activity, recent_activity};
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};

@@ -8,6 +8,8 @@ use evidence::reading::{Headline, Reason};
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 
+pub use crate::retraction_impact::{RetractedDependency, RetractionWarning};
+
 #[doc(hidden)]
 pub use crate::compat::view_parts::*;
 
@@ -123,38 +125,6 @@ pub struct RetractionSummary {
     pub believed: Prose,
     /// The refuting evidence.
     pub killed_by: Vec<EvidenceId>,
-}
-
-/// Flags a text that depends on retracted claims.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RetractionWarning {
-    /// Ordered by claim ID; never empty.
-    pub falls: Vec<RetractedDependency>,
-    /// Number of supporting items.
-    pub supports: u32,
-    /// How many of those are retracted or depend on a retracted claim.
-    pub lost: u32,
-}
-
-impl RetractionWarning {
-    pub fn list_claims(&self) -> Vec<AnyId> {
-        self.falls.iter().map(|dependency| dependency.claim).collect()
-    }
-
-    /// Such as `Depends on a retracted claim: F-1`.
-    pub fn describe(&self) -> String {
-        let claims: Vec<String> = self.falls.iter().map(|fall| fall.claim.to_string()).collect();
-        format!("Depends on a retracted claim: {}", claims.join(", "))
-    }
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RetractedDependency {
-    pub claim: AnyId,
-    pub retraction: RetractionId,
-    pub at: Micros,
-    /// The intermediate item, if the dependency is indirect.
-    pub through: Option<AnyId>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -14,6 +14,8 @@ use crate::view::chip::{Chips, chip_of};
 use evidence::time::{Micros, Window, Zone, parse_timestamp};
 use serde::{Deserialize, Serialize};
 
+pub use crate::rules::onset;
+
 #[doc(hidden)]
 pub use crate::compat::view_timeline::*;
 
@@ -218,12 +220,6 @@ pub fn draw_standalone(
     let window = resolve_window(&items, params, onset(state)).filter(|_| !items.is_empty())?;
     let links = Links { thing: None, window: None, zone: None };
     Some((window, svg_for(state, &layout(&items, window, params.axis, WIDTH), &items, &links)))
-}
-
-/// When the incident began, if recorded.
-pub fn onset(state: &State) -> Option<Micros> {
-    let [onset, ..] = milestone_times(state);
-    onset.at
 }
 
 /// Resolves the requested window. The default ignores retractions and entries long before the

@@ -9,12 +9,11 @@ use crate::rules::{
     milestone_times, related_entries,
 };
 use crate::state::{LifecycleChange, LifecycleEntry, State};
+use crate::steps::rows::list_steps;
+use crate::steps::trigger::{Trigger, find_step_time, list_triggers};
 use crate::text::{Prose, citations, escape_markdown, headline};
-use crate::timeline::{
-    Axis, Category, Item, Kind, Lanes, Revision, Trigger, find_step_time, items, list_triggers,
-};
+use crate::timeline::{Axis, Category, Item, Kind, Lanes, Revision, items};
 use crate::view::chip::chip_of;
-use crate::view::steps::list_steps;
 use crate::view::timeline::{TimelinePage, TimelineParams, TimelineRow, build_row, page_of};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};

@@ -2,7 +2,6 @@
 
 use crate::actor::Names;
 use crate::id::ActorId;
-use crate::post_mortem::{PassDraft, pass_draft};
 use crate::state::{AuthoredText, State};
 use crate::text::Prose;
 use crate::view::action::{self, ActionRow, actions};
@@ -14,6 +13,7 @@ use crate::view::hypothesis::{HypothesisRow, NextQuestion, collect_ids, live_row
 use crate::view::moment::{MomentView, moments};
 use crate::view::note::{NoteView, build_note};
 use crate::view::parts::{Person, RetractionRow, RetractionWarning, count};
+use crate::view::pass_summary::{PassDraft, pass_draft};
 use crate::view::stream::{StreamCard, stream_card};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};

@@ -10,9 +10,10 @@ use ledger::event::{MomentKind, Occurred, Part, Precision, Profile};
 use ledger::id::{AnyId, FindingId, FollowUpId, MomentId};
 use ledger::post_mortem::{
     Appendix, Block, Charts, Document, ExportOptions, Lint, brief, build, diff, for_profile, lint,
-    markdown, pass_draft,
+    markdown,
 };
 use ledger::view::note::note;
+use ledger::view::pass_summary::pass_draft;
 
 const F1: FindingId = FindingId(1);
 const U1: FollowUpId = FollowUpId(1);

@@ -2,15 +2,18 @@
 
 use crate::fixture::{Fixture, names, open_incident, open_private_incident, person, query, record};
 use ledger::actor::{Actor, ActorKind, AuthMethod};
-use ledger::agents::{SeatRole, Wanted, find_seat, list_takeable, plan_joining};
+use ledger::agents::joining::{Wanted, plan_joining};
+use ledger::agents::{SeatRole, find_seat, list_takeable};
 use ledger::command::{Command, NewRefuter, NewStream};
 use ledger::event::{Attribute, Role};
 use ledger::id::{ActorId, StreamKey};
 use ledger::may::{Act, may};
 use ledger::refusal::{Refusal, RefusalKind};
-use ledger::rules::{can_start_solo, needs_second_review};
-use ledger::solo::{WEBHOOK_LABEL, plan_taking, plan_undo};
+use ledger::rules::needs_second_review;
+use ledger::rules::team::can_start_solo;
+use ledger::solo::{plan_taking, plan_undo};
 use ledger::view::inbox::{Kind, list_messages};
+use ledger::webhook::WEBHOOK_LABEL;
 
 /// Agents are named after their owners, as in `carla-1`.
 fn owner_of(agent: &str) -> ActorId {

@@ -5,7 +5,7 @@ use ledger::command::{ActionCommand, Command};
 use ledger::event::Attribute;
 use ledger::id::HypothesisId;
 use ledger::text::{abridge, headline, one_line};
-use ledger::view::action_list::action_summaries;
+use ledger::view::action_summary::action_summaries;
 use ledger::view::chat::chat_copy;
 use ledger::view::drafts::draft_summary;
 use ledger::view::hypothesis_board::hypothesis_summaries;

@@ -6,8 +6,8 @@ use ledger::event::MomentKind;
 use ledger::id::{AnyId, EvidenceId};
 use ledger::rules::{explanations, milestone_times};
 use ledger::state::State;
+use ledger::steps::trigger::list_triggers;
 use ledger::text::citations;
-use ledger::timeline::list_triggers;
 use ledger::view::timeline_list::timeline_strip;
 
 /// Limit on the actions and changes marked on one chart.

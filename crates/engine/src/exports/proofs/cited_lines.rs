@@ -15,8 +15,10 @@ use evidence::secrets::{Masker, mask_data};
 use ledger::id::EvidenceId;
 use ledger::rules::explanations;
 use ledger::state::State;
+use ledger::steps::claims::claim_of_finding;
+use ledger::steps::rows::StepRow;
 use ledger::text::printable;
-use ledger::view::steps::{StepRow, claim_of_finding, steps_view};
+use ledger::view::steps::steps_view;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Each result costs a parse. The released routes had a limit of the same order.

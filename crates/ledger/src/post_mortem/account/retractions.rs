@@ -3,12 +3,12 @@
 
 use crate::actor::Names;
 use crate::id::{AnyId, EvidenceId, FindingId};
-use crate::post_mortem::format::{name_role, single_line};
+use crate::post_mortem::format::name_role;
 use crate::post_mortem::report::RetractedClaim;
 use crate::post_mortem::summary::format_minute;
 use crate::post_mortem::wording::{cite_remaining, to_sentence};
 use crate::state::{Retraction, State};
-use crate::text::{Prose, citations};
+use crate::text::{Prose, citations, single_line};
 use crate::view::context::claim_text;
 use evidence::display::capitalize;
 

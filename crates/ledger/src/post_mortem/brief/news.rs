@@ -1,19 +1,19 @@
 //! What happened in the last shift: actions, hypotheses, retractions, open questions and paragraphs.
 
-use super::open_questions;
 use super::present::find_latest_note;
 use crate::id::AnyId;
 use crate::post_mortem::Section;
-use crate::post_mortem::format::{describe_question, format_time, join_ids, single_line};
+use crate::post_mortem::format::{format_time, join_ids};
 use crate::post_mortem::sections::{prose, section, table};
 use crate::rules::find_reopening;
 use crate::stale::find_elimination;
 use crate::state::{Action, LifecycleChange, Stamp, State};
-use crate::text::abridge;
+use crate::text::{abridge, single_line};
 use crate::view::action_list::{describe_status, pending_actions};
 use crate::view::chip::newest_head;
 use crate::view::context::claim_text;
 use crate::view::hypothesis_board::hypothesis_summaries;
+use crate::view::wording::describe_question;
 use evidence::display::format_count;
 use evidence::time::Micros;
 use std::cmp::Reverse;
@@ -203,7 +203,7 @@ fn list_retractions(state: &State) -> Vec<Item> {
 }
 
 fn list_questions(state: &State) -> Vec<Item> {
-    let items = open_questions(state).map(|question| {
+    let items = state.list_open_questions().map(|question| {
         let text = format!("**Unanswered:** {}", quote(&describe_question(question)));
         Item::new(question.id, &question.asked, text)
     });

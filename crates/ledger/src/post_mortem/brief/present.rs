@@ -2,11 +2,11 @@
 
 use crate::event::Attribute;
 use crate::post_mortem::Section;
-use crate::post_mortem::format::{cite, format_time, single_line};
+use crate::post_mortem::format::{cite, format_time};
 use crate::post_mortem::sections::{prose, section};
 use crate::stale::check_live_summary;
 use crate::state::{AuthoredText, Paragraph, State};
-use crate::text::{abridge, escape_markdown};
+use crate::text::{abridge, escape_markdown, single_line};
 use crate::view::chip::newest_head;
 use evidence::display::format_duration;
 use evidence::time::Micros;

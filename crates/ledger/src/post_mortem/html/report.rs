@@ -2,7 +2,7 @@
 
 use super::{MAX_NOWRAP_CHARS, Writer, format_page_style, render_file};
 use crate::id::AnyId;
-use crate::post_mortem::format::{MITIGATED, RESOLVED, SEVERITY, STATUS, format_severity};
+use crate::post_mortem::format::{SEVERITY, STATUS, format_severity};
 use crate::post_mortem::output::{
     CLOSING, CONTINUED_HEADING, Numbering, ProofSupply, ReportExport, ReportMedia, ShownProof,
 };
@@ -14,6 +14,7 @@ use crate::post_mortem::{Block, DRAFT};
 use crate::proof::{Frame, ProofContent, ProofRequest};
 use crate::text::tokens::{Element, Token, tokenize};
 use crate::text::{Resolver, escape_html};
+use crate::view::wording::{MITIGATED, RESOLVED};
 
 /// The anchor of the summary row whose remark leads to the steps.
 const ROOT_CAUSE: &str = "root-cause";

@@ -13,7 +13,8 @@ use crate::post_mortem::report::{Content, Placement, Report, ReportSection};
 use crate::proof::{CitedEvidence, Claim, ProofRequest};
 use crate::rules::{explanations, supporting_evidence, supporting_findings};
 use crate::state::State;
-use crate::view::steps::{StepRow, claim_of_finding, list_steps};
+use crate::steps::claims::claim_of_finding;
+use crate::steps::rows::{StepRow, list_steps};
 use std::collections::BTreeSet;
 
 /// Those releases showed at most this many claims' cited lines, and this many whole results.

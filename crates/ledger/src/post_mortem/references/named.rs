@@ -7,13 +7,13 @@ use crate::event::Profile;
 use crate::id::AnyId;
 use crate::post_mortem::CustomerStatus;
 use crate::post_mortem::appendix::to_appendix;
-use crate::post_mortem::format::{join_ids, single_line};
+use crate::post_mortem::format::join_ids;
 use crate::post_mortem::report::{Report, ReportSection};
 use crate::post_mortem::sections::{section, table};
 use crate::post_mortem::wording::cite_remaining;
 use crate::state::State;
 use crate::text::tokens::{Token, tokenize};
-use crate::text::{Prose, one_line};
+use crate::text::{Prose, one_line, single_line};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// This many characters are enough for an author to recognize a text.

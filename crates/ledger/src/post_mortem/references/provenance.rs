@@ -9,11 +9,11 @@ use crate::post_mortem::evidence_list::format_window;
 use crate::post_mortem::format::{format_time, join_ids, name_role};
 use crate::post_mortem::report::{EvidenceCaution, PlacedProof, Reference, Tag, TagTone};
 use crate::proof::ProofRequest;
-use crate::solo::is_notification;
 use crate::state::{Evidence, EvidenceKind, Run, State};
 use crate::supply::{Delivery, Supplier, Supply};
 use crate::view::context::describe_result;
 use crate::view::parts::ResultKind;
+use crate::webhook::is_notification;
 use evidence::display::shorten;
 use evidence::mcp::ToolCall;
 

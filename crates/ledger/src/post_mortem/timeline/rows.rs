@@ -9,7 +9,7 @@ use crate::actor::Names;
 use crate::event::{EntryType, IncidentState, Milestone, MomentKind, Occurred, Precision, Profile};
 use crate::id::{AnyId, FindingId};
 use crate::post_mortem::account::{quote_step, tag_dispute};
-use crate::post_mortem::format::{single_line, with_citations};
+use crate::post_mortem::format::with_citations;
 use crate::post_mortem::references::place_proof;
 use crate::post_mortem::report::{Tag, TagTone, TimelineRow};
 use crate::post_mortem::summary::{list_attempt_details, tag_action};
@@ -20,14 +20,15 @@ use crate::rules::{
     are_alike, are_fixes_drafted, explanations, find_key_times, incident_start, is_change,
     list_done_actions, list_fixes, list_impact_periods, milestone_times, root_causes, ruled_out_at,
 };
-use crate::solo::is_notification;
 use crate::state::{Action, LifecycleChange, Moment, State};
 use crate::steps::StepRole;
-use crate::text::{Prose, escape_markdown};
-use crate::timeline::{Trigger, is_entry_cited, list_cited_changes, list_triggers};
+use crate::steps::rows::list_steps;
+use crate::steps::trigger::{Trigger, list_triggers};
+use crate::text::{Prose, escape_markdown, single_line};
+use crate::timeline::{is_entry_cited, list_cited_changes};
 use crate::view::action_list::pending_actions;
-use crate::view::steps::list_steps;
 use crate::view::titles::StepText;
+use crate::webhook::is_notification;
 use evidence::time::Micros;
 
 /// With the automatic rows, this many entries fill about half a page.

@@ -8,15 +8,15 @@ use ledger::event::{
     Attribute, IncidentState, Milestone, MomentKind, Occurred, Precision, Profile,
 };
 use ledger::id::{HypothesisId, MomentId};
-use ledger::post_mortem::published::restore_edition;
 use ledger::post_mortem::report::Content;
 use ledger::post_mortem::{Appendix, NumberPoints, build_report, draft_for_customers};
+use ledger::publication::restore_edition;
 use ledger::resolution::encode_period;
 use ledger::rules::{
     ImpactPeriod, find_key_times, find_onset_of, list_fixes, list_impact_periods, milestone_times,
 };
-use ledger::solo::WEBHOOK_LABEL;
 use ledger::steps::{Step, StepRole};
+use ledger::webhook::WEBHOOK_LABEL;
 
 /// The trigger, ten minutes before the incident is opened.
 fn after_trigger(secs: i64) -> Micros {
