@@ -8,7 +8,7 @@
 //! and the entry M-3 is at 10:02. The mark is at 10:02, and reads "Trigger: " and the finding.
 
 use super::rows::list_steps;
-use super::{Item, Step, StepRole};
+use super::{Step, StepRole};
 use crate::event::Attribute;
 use crate::id::{AnyId, MomentId};
 use crate::rules::{are_alike, explanations, is_change};

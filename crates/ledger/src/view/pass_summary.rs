@@ -3,6 +3,7 @@
 use crate::rules::{HypothesisState, state_of};
 use crate::state::State;
 use crate::text::single_line;
+use crate::view::wording::describe_question;
 use serde::{Deserialize, Serialize};
 
 /// Prefilled values for the form that ends a pass.
