@@ -68,6 +68,9 @@ pub(super) fn protect(context: &Context<'_>, decision: Decision) -> Result<Decis
     if context.permit.actor().nature != ActorKind::Agent || !has_mark {
         return Ok(decision);
     }
+    if decision.events.iter().all(cannot_change_cause) {
+        return Ok(decision);
+    }
     let given = GivenCause::of(state);
     let mut draft = state.clone();
     let mut protected = Decision { events: Vec::new(), hint: decision.hint };
@@ -96,6 +99,22 @@ pub(super) fn protect(context: &Context<'_>, decision: Decision) -> Result<Decis
         ));
     }
     Ok(protected)
+}
+
+/// Spares frequent writes the copy of the state. These events add nothing that a cause can already
+/// depend on. A query's answer is not among them, because it may be a control for earlier evidence.
+fn cannot_change_cause(event: &Event) -> bool {
+    matches!(
+        event,
+        Event::QueryAsked { .. }
+            | Event::QueryNotSent { .. }
+            | Event::EvidenceAdded { .. }
+            | Event::QuestionAsked { .. }
+            | Event::QuestionSeen { .. }
+            | Event::QuestionTaken { .. }
+            | Event::ParagraphWritten { .. }
+            | Event::CommentMade { .. }
+    )
 }
 
 pub(super) fn apply_draft(context: &Context<'_>, draft: &mut State, event: &Event) {
