@@ -170,7 +170,7 @@ impl State {
     /// Ignores an alert that is neither notified nor read, such as an imported one, because nothing
     /// would ever end it.
     pub fn may_alerts_fire(&self) -> bool {
-        let (lanes, is_notified) = (self.list_lanes(), !self.list_alert_groups().is_empty());
+        let (lanes, is_notified) = (self.list_lanes(), self.has_alert_groups());
         let is_followed = |lane: &Lane| is_notified || self.find_alert_rule(lane.rule).is_some();
         lanes.has_unknown_alerts
             || lanes.rules.iter().any(|lane| lane.is_open() && is_followed(lane))

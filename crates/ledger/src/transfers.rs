@@ -103,9 +103,16 @@ impl Transfers {
 }
 
 impl State {
+    /// Parses the stored value if any alerts have moved, so call it outside of loops.
     pub fn transfers(&self) -> Transfers {
         let stored = self.attribute(None, Attribute::Transfers);
         stored.and_then(|value| serde_json::from_str(value).ok()).unwrap_or_default()
+    }
+
+    /// Whether [`Self::list_alert_groups`] has any. It parses nothing if the webhook opened the incident.
+    pub(crate) fn has_alert_groups(&self) -> bool {
+        self.incident.as_ref().is_some_and(|incident| incident.labels.contains_key(WEBHOOK_LABEL))
+            || self.transfers().arrivals.iter().any(|arrival| !arrival.groups.is_empty())
     }
 
     /// The alert groups whose notifications may come to this incident, in order. Empty unless

@@ -18,5 +18,5 @@ pub fn is_notification(state: &State, id: EvidenceId) -> bool {
     let EvidenceKind::Material { title, .. } = &record.what else { return false };
     [NOTIFICATION_TITLE, MOVED_NOTIFICATION_TITLE].contains(&title.as_str())
         && record.stream.0 == WEBHOOK_STREAM
-        && !state.list_alert_groups().is_empty()
+        && state.has_alert_groups()
 }
