@@ -44,7 +44,7 @@ pub(crate) static VIEWS: Views = Views {
     finding_uses: ledger::view::finding_uses::list_uses,
     overview: overview::build_overview,
     hypothesis_remarks: hypothesis_board::hypothesis_remarks,
-    explanation_with_steps: explanation_with_steps,
+    explanation_with_steps,
     drafts: drafts::draft_summary,
     chat_copy: chat::chat_copy,
     chart_revision: api::charts::chart_revision,

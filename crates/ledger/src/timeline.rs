@@ -171,7 +171,6 @@ pub(crate) fn format_occurred(state: &State, occurred: Occurred) -> String {
 /// corrected entry.
 pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item> {
     let lane = |of: &LaneInput<'_>| lane_of(state, names, lanes, of);
-    let is_retracted = |id: AnyId| state.is_retracted(id);
     let mut items =
         Vec::with_capacity(state.moments.len() + state.actions.len() + state.retractions.len());
     for moment in state.timeline_entries() {
@@ -194,7 +193,7 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
                 cites: &moment.cites,
             }),
             text: text.to_owned(),
-            fallen: is_retracted(moment.id.into()),
+            fallen: state.is_retracted(moment.id),
             said: revision,
         };
         if axis == Axis::Recorded {
@@ -231,7 +230,7 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
                 cites: &action.cites,
             }),
             text: action.text.clone(),
-            fallen: is_retracted(action.id.into()),
+            fallen: state.is_retracted(action.id),
             said: corrected.map_or(Revision::Once, |_| Revision::Anew),
         })
     });

@@ -9,10 +9,10 @@ use crate::view::chip::{Chips, chip_of};
 use crate::view::hypothesis_board::{HypothesisSummary, hypothesis_summaries};
 use serde::{Deserialize, Serialize};
 
+pub use crate::steps::rows::StepRow;
+
 #[doc(hidden)]
 pub use crate::compat::view_steps::*;
-
-pub use crate::steps::rows::StepRow;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
