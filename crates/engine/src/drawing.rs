@@ -4,8 +4,8 @@
 //! One lazily started thread renders charts in order. Recent results are cached.
 
 use ledger::text::escape_html;
+use moka::future::Cache;
 use moka::policy::EvictionPolicy;
-use moka::sync::Cache;
 use rquickjs::{CatchResultExt, Context, Function, Runtime};
 use sha2::{Digest, Sha256};
 use std::sync::{Arc, Mutex, PoisonError, mpsc};
@@ -91,7 +91,7 @@ impl ChartRenderer {
             .finalize()
             .into();
         let drawings = self.cache().drawings.clone();
-        if let Some(svg) = drawings.get(&key) {
+        if let Some(svg) = drawings.get(&key).await {
             return Ok(svg);
         }
         let (done, drawn) = oneshot::channel();
@@ -99,7 +99,7 @@ impl ChartRenderer {
         let drawing = drawn
             .await
             .map_err(|_| RenderError::Failed("the drawing thread ended".to_owned()))??;
-        drawings.insert(key, drawing.clone());
+        drawings.insert(key, drawing.clone()).await;
         Ok(drawing)
     }
 
@@ -401,14 +401,14 @@ mod tests {
         assert_eq!((Arc::ptr_eq(&first, &second), Arc::ptr_eq(&first, &third)), (true, false));
     }
 
-    #[test]
-    fn the_oldest_chart_is_evicted_first() {
+    #[tokio::test]
+    async fn the_oldest_chart_is_evicted_first() {
         let SvgCache { drawings } = SvgCache::default();
         let large: Arc<str> = "x".repeat(CACHE_BYTES / 2).into();
         for key in 0..3 {
-            drawings.insert([key; 32], large.clone());
+            drawings.insert([key; 32], large.clone()).await;
         }
-        drawings.run_pending_tasks();
+        drawings.run_pending_tasks().await;
         assert_eq!([0, 1, 2].map(|key| drawings.contains_key(&[key; 32])), [false, true, true]);
     }
 }
