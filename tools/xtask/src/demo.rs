@@ -11,10 +11,17 @@ use crate::{build, toolchain};
 
 const DEFAULT_ADDRESS: &str = "127.0.0.1:3000";
 
+/// The time is rounded up from the one in `docs/performance.md`.
+const FIRST_BUILD_NOTICE: &str = "The first run compiles Inquest, which takes up to 25 minutes on \
+    two slow cores. Later runs start in seconds.";
+
 /// Replaces this process with `inquest demo`. Returns only on failure.
 pub fn run(steps: &mut Steps, demo_arguments: &[&str]) -> Result<(), Failure> {
     let workspace = Workspace::find()?;
     let chosen_address = find_listen_address(demo_arguments);
+    if !workspace.server_path().exists() {
+        println!("{FIRST_BUILD_NOTICE}");
+    }
     steps.run("step 1 of 4: check the port and the tools", || {
         check_address(chosen_address.unwrap_or(DEFAULT_ADDRESS))?;
         toolchain::check_compilers(&workspace)?;
