@@ -77,3 +77,36 @@ pub mod ui {
     pub use crate::compat::ladder;
     pub use crate::compat::layout::ui::*;
 }
+
+pub(crate) mod live {
+    pub use crate::live::LoadedIncident as RoomState;
+}
+
+impl crate::ui::stream_context::StreamContext {
+    #[doc(hidden)]
+    pub fn asks(&self) -> bool {
+        self.can_query()
+    }
+
+    #[doc(hidden)]
+    pub fn asks_stream(&self, stream: &ledger::id::StreamKey) -> bool {
+        self.can_query_stream(stream)
+    }
+}
+
+impl crate::ui::submission::Submission<ledger::command::CommandResult> {
+    #[doc(hidden)]
+    pub fn made(self) -> Option<ledger::id::AnyId> {
+        self.created_id()
+    }
+}
+
+impl crate::live::Live {
+    #[doc(hidden)]
+    pub fn shown<T>(
+        self,
+        read: impl FnOnce(Option<&std::sync::Arc<crate::live::LoadedIncident>>) -> T,
+    ) -> T {
+        self.with_displayed(read)
+    }
+}

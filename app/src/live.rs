@@ -24,6 +24,9 @@ use std::sync::Arc;
 use std::time::Duration;
 use subscription::Subscription;
 
+#[doc(hidden)]
+pub use crate::compat::live::*;
+
 /// The longest the server stays silent on a live connection.
 pub const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(15);
 
@@ -31,7 +34,7 @@ pub const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(15);
 #[derive(Clone, Copy)]
 pub struct Live {
     /// `None` on the server and until the state has been fetched.
-    pub room: RwSignal<Option<Arc<RoomState>>>,
+    pub room: RwSignal<Option<Arc<LoadedIncident>>>,
     /// `None` until a source's status changes.
     pub sources: RwSignal<Option<Vec<SourceCard>>>,
     pub connection: RwSignal<Connection>,
@@ -44,7 +47,7 @@ pub struct Live {
 }
 
 #[derive(Clone)]
-pub struct RoomState {
+pub struct LoadedIncident {
     pub slug: Slug,
     pub state: State,
     pub names: Names,
@@ -54,7 +57,7 @@ pub struct RoomState {
     changes: Vec<(u64, Touched)>,
 }
 
-impl RoomState {
+impl LoadedIncident {
     fn last_change(&self) -> u64 {
         self.changes.last().map_or(0, |(number, _)| *number)
     }
@@ -108,7 +111,7 @@ impl Live {
     }
 
     /// Reads the state at the displayed time, which is `None` until it has loaded.
-    pub fn shown<T>(self, read: impl FnOnce(Option<&Arc<RoomState>>) -> T) -> T {
+    pub fn with_displayed<T>(self, read: impl FnOnce(Option<&Arc<LoadedIncident>>) -> T) -> T {
         let incident = if self.past.is_on() { self.past.incident } else { self.room };
         incident.with(|incident| read(incident.as_ref()))
     }
@@ -145,7 +148,7 @@ impl Live {
     }
 
     /// The current state, once it has loaded. `None` if the user leaves the incident first.
-    pub(crate) async fn load_state(self) -> Option<Arc<RoomState>> {
+    pub(crate) async fn load_state(self) -> Option<Arc<LoadedIncident>> {
         if self.replica().is_none() {
             let (sender, receiver) = oneshot::channel();
             self.waiting.update_value(|waiting| waiting.push(sender));
@@ -181,7 +184,7 @@ impl Default for Live {
 /// last value stays.
 pub fn live_view<V>(
     initial: V,
-    compute: impl Fn(&RoomState) -> Option<V> + Send + Sync + 'static,
+    compute: impl Fn(&LoadedIncident) -> Option<V> + Send + Sync + 'static,
 ) -> Memo<V>
 where
     V: Clone + PartialEq + Send + Sync + 'static,
@@ -193,7 +196,7 @@ where
 pub fn live_view_of<V>(
     parts: Touched,
     initial: V,
-    compute: impl Fn(&RoomState) -> Option<V> + Send + Sync + 'static,
+    compute: impl Fn(&LoadedIncident) -> Option<V> + Send + Sync + 'static,
 ) -> Memo<V>
 where
     V: Clone + PartialEq + Send + Sync + 'static,
@@ -205,7 +208,7 @@ where
     Memo::new(move |previous: Option<&V>| {
         let last = || previous.cloned().unwrap_or_else(|| initial.clone());
         let Some(live) = live else { return last() };
-        live.shown(|incident| match incident {
+        live.with_displayed(|incident| match incident {
             Some(incident)
                 if slug.as_ref() == Some(&incident.slug)
                     && incident.changed_since(seen.get_value(), parts) =>

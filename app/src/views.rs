@@ -1,7 +1,8 @@
 //! The functions that compute the overview and the shell from an incident's state.
 //!
 //! Their code loads with the state. Code that the overview reaches calls them through
-//! [`RoomState::views`](crate::live::RoomState), because naming one would add it to every download.
+//! [`LoadedIncident::views`](crate::live::LoadedIncident), because naming one would add it to every
+//! download.
 
 use crate::features::note::suggestions::{Suggestion, suggest};
 use crate::layout::navigation::Navigation;

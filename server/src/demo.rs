@@ -100,6 +100,7 @@ pub enum DemoError {
     Config(#[from] sources::config::ConfigError),
     #[error(transparent)]
     Auth(#[from] engine::auth::AuthError),
+    /// The blob store failed.
     #[error(transparent)]
     Body(#[from] store::blobs::BlobError),
     #[error(transparent)]

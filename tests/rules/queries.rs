@@ -1,11 +1,12 @@
-//! Only `compat` knows the variants of `Ask`, because the one for ES|QL also carries statements.
+//! Only `compat` knows the variants of `QuerySpec`, because the one for ES|QL also carries
+//! statements.
 
 use crate::{assert_no_violations, read_text, tracked_files};
 use std::path::Path;
 
 const VARIANTS: [&str; 5] = ["PromqlRange", "PromqlInstant", "QueryDsl", "QueryString", "Esql"];
 /// An import or alias would hide the variants from this rule.
-const RENAMINGS: [&str; 4] = ["Ask::*", "Ask::{", "Ask as ", "= Ask;"];
+const RENAMINGS: [&str; 4] = ["QuerySpec::*", "QuerySpec::{", "QuerySpec as ", "= QuerySpec;"];
 /// Tests are exempt, because they also show that the released variants keep working.
 const EXEMPT: [&str; 4] = ["compat", "compat.rs", "tests", "tests.rs"];
 
@@ -19,7 +20,7 @@ fn queries_are_read_through_their_kind_and_built_by_constructors() {
         }
     }
     assert_no_violations(
-        "variants of Ask outside compat; use Ask::kind or a constructor",
+        "variants of QuerySpec outside compat; use QuerySpec::kind or a constructor",
         violations,
     );
 }
@@ -36,14 +37,14 @@ fn find_violations(source: &str) -> Vec<(usize, &str)> {
     let mut is_inside_impl = false;
     for (index, line) in code.lines().enumerate() {
         if line.starts_with("impl") {
-            is_inside_impl = line.ends_with(" Ask {") || line.ends_with("::Ask {");
+            is_inside_impl = line.ends_with(" QuerySpec {") || line.ends_with("::QuerySpec {");
         } else if line == "}" {
             is_inside_impl = false;
         }
         let names_variant = |owner: &str| {
             VARIANTS.iter().any(|variant| line.contains(&format!("{owner}::{variant}")))
         };
-        let is_violation = names_variant("Ask")
+        let is_violation = names_variant("QuerySpec")
             || (is_inside_impl && names_variant("Self"))
             || RENAMINGS.iter().any(|renaming| line.contains(renaming))
             || line.contains("is_esql");
@@ -57,20 +58,20 @@ fn find_violations(source: &str) -> Vec<(usize, &str)> {
 #[test]
 fn the_rule_on_queries_finds_each_way_to_name_a_variant() {
     for source in [
-        "let Ask::Esql { text, .. } = ask;",
-        "evidence::query::Ask::PromqlInstant { text }",
-        "use evidence::query::Ask::*;",
-        "use evidence::query::{Ask as Text, Query};",
+        "let QuerySpec::Esql { text, .. } = ask;",
+        "evidence::query::QuerySpec::PromqlInstant { text }",
+        "use evidence::query::QuerySpec::*;",
+        "use evidence::query::{QuerySpec as Text, Query};",
         "if ask.is_esql() {}",
-        "impl Ask {\n    Self::QueryDsl { .. } => 1,\n}",
+        "impl QuerySpec {\n    Self::QueryDsl { .. } => 1,\n}",
     ] {
         assert_eq!(find_violations(source).len(), 1, "{source}");
     }
     for source in [
-        "QueryKind::Esql { .. } => Ask::esql(text, field),",
-        "/// See [`Ask::Esql`].",
-        "impl Ask {\n}\nimpl Endpoint {\n    Self::Esql => 1,\n}",
-        "#[cfg(test)]\nmod tests {\n    Ask::PromqlInstant { text }\n}",
+        "QueryKind::Esql { .. } => QuerySpec::esql(text, field),",
+        "/// See [`QuerySpec::Esql`].",
+        "impl QuerySpec {\n}\nimpl Endpoint {\n    Self::Esql => 1,\n}",
+        "#[cfg(test)]\nmod tests {\n    QuerySpec::PromqlInstant { text }\n}",
     ] {
         assert_eq!(find_violations(source), [], "{source}");
     }

@@ -31,7 +31,7 @@ use ledger::command::{ActionCommand, Command};
 use {
     evidence::time::Micros,
     ledger::event::{Attribute, Effect},
-    ledger::id::{AnyId, MomentId},
+    ledger::id::{AnyId, TimelineEntryId},
 };
 
 /// Proposes an action, with an expected effect if `metric` is given.
@@ -133,7 +133,7 @@ pub async fn record_action(
     #[server(default)] after_mins: String,
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    let entry = action.parse::<MomentId>().ok();
+    let entry = action.parse::<TimelineEntryId>().ok();
     let proposal = if entry.is_some() { "" } else { action.as_str() };
     let (command, existing, at) = parse_done(&slug, proposal, text, by, &at, how).await?;
     let minutes = [before_mins, settle_mins, after_mins];

@@ -17,7 +17,7 @@ use ledger::id::{ActorId, CommandId, EvidenceId, Slug};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 #[cfg(feature = "ssr")]
-use {ledger::id::MomentId, std::collections::BTreeMap};
+use {ledger::id::TimelineEntryId, std::collections::BTreeMap};
 
 #[server(prefix = "/rpc", endpoint = "past-alerts", input = GetUrl, output = Text)]
 pub async fn load_past_alerts() -> Result<AlertList, ApiError> {
@@ -105,11 +105,11 @@ pub async fn set_alerts_aside(
 }
 
 #[cfg(feature = "ssr")]
-fn group_by_rule(choices: &[String]) -> Result<BTreeMap<MomentId, Vec<String>>, ApiError> {
-    let mut rules: BTreeMap<MomentId, Vec<String>> = BTreeMap::new();
+fn group_by_rule(choices: &[String]) -> Result<BTreeMap<TimelineEntryId, Vec<String>>, ApiError> {
+    let mut rules: BTreeMap<TimelineEntryId, Vec<String>> = BTreeMap::new();
     for choice in choices {
         let (rule, value) = choice.split_once(' ').unwrap_or_default();
-        let Ok(rule) = rule.parse::<MomentId>() else {
+        let Ok(rule) = rule.parse::<TimelineEntryId>() else {
             return Err(invalid("set an alert aside", "a choice does not name an alert rule"));
         };
         rules.entry(rule).or_default().push(value.to_owned());

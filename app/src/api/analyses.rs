@@ -26,7 +26,7 @@ pub async fn read_analysis(
     let descriptor = descriptor.ok_or(ApiError::Missing)?;
     let mut result = analyses.analyze(&session, &slug, state, &name, &params).await?;
     if at.is_none() {
-        let moment = api::kafka_readings::Moment::choose(&params);
+        let moment = api::kafka_readings::ReadingTime::choose(&params);
         result.followed = backend.follow_page(&session, &slug, &name, moment).await?;
     }
     let ids = result.evidence.iter().map(|id| ledger::id::AnyId::from(*id));

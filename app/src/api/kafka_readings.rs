@@ -3,7 +3,7 @@
 use super::codec::Text;
 use crate::markup::fragments::LeadersCard;
 use api::error::ApiError;
-use api::kafka_readings::{FollowedPage, Moment};
+use api::kafka_readings::{FollowedPage, ReadingTime};
 use evidence::time::Micros;
 use ledger::id::{CommandId, Slug, StreamKey};
 use leptos::prelude::*;
@@ -31,7 +31,7 @@ pub async fn load_leaders_card(
 pub async fn load_followed_page(
     slug: Slug,
     analysis: String,
-    #[server(default)] moment: Moment,
+    #[server(default)] moment: ReadingTime,
 ) -> Result<Option<FollowedPage>, ApiError> {
     let (backend, session) = request_context().await?;
     backend.follow_page(&session, &slug, &analysis, moment).await

@@ -7,7 +7,7 @@ use crate::markup::fragments::RelatedScreen;
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::command::CommandResult;
-use ledger::id::{MomentId, Slug};
+use ledger::id::{Slug, TimelineEntryId};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
@@ -35,7 +35,7 @@ pub async fn merge_incident(slug: Slug, other: Slug) -> Result<CommandResult, Ap
 }
 
 #[server(prefix = "/rpc", endpoint = "move-alert")]
-pub async fn move_alert(slug: Slug, entry: MomentId) -> Result<CommandResult, ApiError> {
+pub async fn move_alert(slug: Slug, entry: TimelineEntryId) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
     backend.related()?.move_alert_out(&session, &slug, entry).await?;
     confirm(&slug, "The alert has its own incident, which the overview lists under Related.").await

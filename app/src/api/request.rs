@@ -10,7 +10,7 @@ use axum::http::request::Parts;
 use evidence::display::capitalize;
 use evidence::time::{Micros, TimeContext, Window, parse_timestamp, read_zone};
 use evidence::timeline::{PastedEntry, parse_paste};
-use ledger::command::{CommandResult, Expectation, NewMoment, NewRefuter};
+use ledger::command::{CommandResult, Expectation, NewRefuter, NewTimelineEntry};
 use ledger::event::{Direction, Observed, Occurred, Precision, Provenance};
 use ledger::id::{AnyId, CommandId, EvidenceId, Slug, StreamKey};
 use ledger::refusal::{Refusal, RefusalKind};
@@ -104,13 +104,16 @@ pub(crate) fn parse_timeline_entry(
     text: String,
     evidence: &str,
     times: &TimeContext,
-) -> Result<NewMoment, ApiError> {
+) -> Result<NewTimelineEntry, ApiError> {
     let open = until.trim().eq_ignore_ascii_case("open");
     let at = parse_event_time("at", at, times)?.unwrap_or(times.now());
     let has_end = !open && !until.trim().is_empty();
     let until = has_end.then(|| times.parse_end("until", until, at)).transpose()?;
     let occurred = Occurred { at, until, open, precision };
-    Ok(NewMoment { evidence: parse_evidence_lines(evidence)?, ..NewMoment::at(occurred, text) })
+    Ok(NewTimelineEntry {
+        evidence: parse_evidence_lines(evidence)?,
+        ..NewTimelineEntry::at(occurred, text)
+    })
 }
 
 /// Completes the corrected start and end of a timeline entry with the recorded dates, if omitted.
@@ -278,7 +281,7 @@ pub(super) fn parse_pasted_entries(
     day: &str,
     zone: &str,
     state: &State,
-) -> Result<(Vec<NewMoment>, String, Vec<String>), ApiError> {
+) -> Result<(Vec<NewTimelineEntry>, String, Vec<String>), ApiError> {
     let first =
         non_blank(day.to_owned()).map(|day| day.trim().parse()).transpose().map_err(|_| {
             invalid(
@@ -303,7 +306,7 @@ pub(super) fn parse_pasted_entries(
             if bad.len() > 5 { format!("; and {} more", bad.len() - 5) } else { String::new() };
         invalid("read the lines", &format!("{}{more}", lines.join("; ")))
     })?;
-    let moment = |(read, who): (PastedEntry, String)| {
+    let entry = |(read, who): (PastedEntry, String)| {
         let precision = match (read.about, read.seconds) {
             (true, _) => Precision::About,
             (false, true) => Precision::Second,
@@ -311,22 +314,22 @@ pub(super) fn parse_pasted_entries(
         };
         let occurred = Occurred { at: read.at, until: read.until, open: false, precision };
         let zone = if read.zoned { String::new() } else { zone.clone() };
-        NewMoment {
+        NewTimelineEntry {
             told: Provenance { who, zone, ..Provenance::default() },
-            ..NewMoment::at(occurred, quote_unknown_ids(&read.text, |id| state.has(id)))
+            ..NewTimelineEntry::at(occurred, quote_unknown_ids(&read.text, |id| state.has(id)))
         }
     };
-    Ok((read.entries.into_iter().map(moment).collect(), clock.name, read.skipped.describe("line")))
+    Ok((read.entries.into_iter().map(entry).collect(), clock.name, read.skipped.describe("line")))
 }
 
 pub(crate) fn invalid(what: &str, why: &str) -> ApiError {
-    let todo = "Correct it and send again; nothing was written.".to_owned();
+    let hint = "Correct it and send again; nothing was written.".to_owned();
     ApiError::Refused {
         refusal: Refusal {
             kind: RefusalKind::Invalid,
             what: format!("could not {what}"),
             why: why.to_owned(),
-            todo,
+            todo: hint,
         },
     }
 }

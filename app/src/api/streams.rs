@@ -160,8 +160,8 @@ fn pick_examples(mut queries: Vec<Query>) -> Vec<Query> {
     const MAX_TEXT_BYTES: usize = 500;
     let mut titles = std::collections::BTreeSet::new();
     queries.sort_by_key(|query| (query.ask.is_instant(), query.ask.entered_text().len()));
-    queries.retain(|Query { ask, .. }| {
-        ask.entered_text().len() <= MAX_TEXT_BYTES && titles.insert(query_title(ask))
+    queries.retain(|Query { ask: spec, .. }| {
+        spec.entered_text().len() <= MAX_TEXT_BYTES && titles.insert(query_title(spec))
     });
     queries.truncate(MAX_EXAMPLES);
     queries

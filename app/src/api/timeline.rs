@@ -10,8 +10,8 @@ use api::error::ApiError;
 use api::records::{Page, TimestampedEntries};
 use evidence::time::Micros;
 use ledger::command::CommandResult;
-use ledger::event::{EntryType, Milestone, MomentKind, Precision};
-use ledger::id::{CommandId, EvidenceId, MomentId, Slug, StreamKey};
+use ledger::event::{EntryType, Milestone, Precision, TimelineEntryKind};
+use ledger::id::{CommandId, EvidenceId, Slug, StreamKey, TimelineEntryId};
 use ledger::view::timeline::{TimelinePage, TimelineParams};
 use ledger::view::timeline_list::TimelineView;
 use leptos::prelude::*;
@@ -27,7 +27,7 @@ use api::batch::Batch;
 #[cfg(feature = "ssr")]
 use api::records::TimelineImportForm;
 #[cfg(feature = "ssr")]
-use ledger::command::{Command, MomentCommand, NewMoment};
+use ledger::command::{Command, NewTimelineEntry, TimelineEntryCommand};
 #[cfg(feature = "ssr")]
 use ledger::event::{Attribute, Occurred};
 
@@ -54,10 +54,11 @@ pub async fn timeline(
 pub async fn name_milestone(
     slug: Slug,
     command_id: CommandId,
-    #[server(default)] moment: Option<MomentId>,
+    #[server(default)] moment: Option<TimelineEntryId>,
     milestone: Milestone,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, Command::Moment(MomentCommand::Name { milestone, moment })).await
+    execute(slug, command_id, Command::Moment(TimelineEntryCommand::Name { milestone, moment }))
+        .await
 }
 
 /// Adds `HH:MM text` lines atomically. The time zone is `clock` if given, then `zone`, then UTC.
@@ -71,26 +72,26 @@ pub async fn add_moments(
     #[server(default)] clock: String,
     #[server(default)] stream: String,
     #[server(default)] evidence: String,
-    #[server(default)] kind: MomentKind,
+    #[server(default)] kind: TimelineEntryKind,
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, None).await?;
     let (stream, evidence) = (non_blank(stream).map(StreamKey), parse_evidence_lines(&evidence)?);
-    let (moments, zone, skipped) =
+    let (entries, zone, skipped) =
         parse_pasted_entries(&text, &day, &non_blank(clock).unwrap_or(zone), &snapshot.state)?;
-    let moments = moments.into_iter().map(|moment| NewMoment {
+    let entries = entries.into_iter().map(|entry| NewTimelineEntry {
         stream: stream.clone(),
         evidence: evidence.clone(),
         kind,
-        ..moment
+        ..entry
     });
-    let moments: Vec<NewMoment> = moments.collect();
+    let entries: Vec<NewTimelineEntry> = entries.collect();
     let read_as =
         if zone == "UTC" { String::new() } else { format!("; their times were read as {zone}") };
-    let added = format!("{}{read_as}.", NewMoment::format_confirmation(&moments));
+    let added = format!("{}{read_as}.", NewTimelineEntry::format_confirmation(&entries));
     let summary = [vec![added], skipped].concat().join(" ");
     let result = backend
-        .execute_command(&session, &slug, command_id, Command::AddMoments { moments })
+        .execute_command(&session, &slug, command_id, Command::AddMoments { moments: entries })
         .await?;
     Ok(CommandResult { hint: Some(summary), ..result })
 }
@@ -113,7 +114,7 @@ pub async fn take_over(
     command_id: CommandId,
     evidence: EvidenceId,
     #[server(default)] lines: String,
-    #[server(default)] kind: MomentKind,
+    #[server(default)] kind: TimelineEntryKind,
     #[server(default)] zone: String,
     #[server(default)] channel: String,
     stream: StreamKey,
@@ -165,7 +166,7 @@ pub async fn read_timeline_view(
 pub async fn save_entry(
     slug: Slug,
     command_id: CommandId,
-    #[server(default)] entry: Option<MomentId>,
+    #[server(default)] entry: Option<TimelineEntryId>,
     text: String,
     #[server(default)] title: String,
     #[server(default)] at: String,
@@ -184,23 +185,26 @@ pub async fn save_entry(
     };
     let (precision, times) = (precision.unwrap_or(Precision::Minute), incident_times(&slug).await?);
     let parsed = parse_timeline_entry(&at, &until, precision, text, &evidence, &times)?;
-    let moment = NewMoment {
+    let timeline_entry = NewTimelineEntry {
         occurred: existing.map_or(parsed.occurred, |existing| {
             keep_exact_times(parsed.occurred, existing.occurred)
         }),
         kind: match (entry_type, existing) {
-            (Some(EntryType::Change), _) => MomentKind::Change,
-            (Some(EntryType::Alert), _) => MomentKind::Alert,
+            (Some(EntryType::Change), _) => TimelineEntryKind::Change,
+            (Some(EntryType::Alert), _) => TimelineEntryKind::Alert,
             (Some(_), Some(existing)) => existing.kind,
-            _ => MomentKind::Moment,
+            _ => TimelineEntryKind::Moment,
         },
         stream: non_blank(stream).map(StreamKey),
         milestone,
         ..parsed
     };
     let command = match entry {
-        Some(id) => Command::Moment(MomentCommand::Correct { moment: id, anew: Box::new(moment) }),
-        None => Command::AddMoments { moments: vec![moment] },
+        Some(id) => Command::Moment(TimelineEntryCommand::Correct {
+            moment: id,
+            anew: Box::new(timeline_entry),
+        }),
+        None => Command::AddMoments { moments: vec![timeline_entry] },
     };
     let entry_type = entry_type.map_or("", EntryType::as_str).to_owned();
     let values = vec![(Attribute::EntryType, entry_type), (Attribute::Title, title)];

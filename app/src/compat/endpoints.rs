@@ -7,15 +7,15 @@ use api::error::ApiError;
 use api::records::{ActiveLink, Frame, Incidents, Page, RedactionScope};
 use evidence::time::Micros;
 use ledger::command::CommandResult;
-use ledger::event::{MomentKind, Part, Precision};
+use ledger::event::{Part, Precision, TimelineEntryKind};
 use ledger::id::{
-    ActionId, AnyId, CommandId, ContradictionId, EvidenceId, FollowUpId, HypothesisId, MomentId,
-    Slug, StreamKey,
+    ActionId, AnyId, CommandId, ContradictionId, EvidenceId, FollowUpId, HypothesisId, Slug,
+    StreamKey, TimelineEntryId,
 };
 use ledger::view::hypothesis_board::HypothesisBoard;
 use ledger::view::item::ItemPage;
 use ledger::view::matrix::Matrix;
-use ledger::view::room::WarRoom;
+use ledger::view::room::InvestigationView;
 use ledger::view::stream::{PagedStream, StreamPage};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
@@ -35,8 +35,8 @@ use {
     },
     api::batch::Batch,
     ledger::command::{
-        ActionCommand, Command, DocumentCommand, FollowUpCommand, MomentCommand, NewMoment,
-        NewRefuter,
+        ActionCommand, Command, DocumentCommand, FollowUpCommand, NewRefuter, NewTimelineEntry,
+        TimelineEntryCommand,
     },
     ledger::view::{paging::PageRequest, stream::paginate_stream},
     ledger::{
@@ -190,7 +190,7 @@ pub async fn incidents() -> Result<Incidents, ApiError> {
 pub async fn war_room(
     slug: Slug,
     #[server(default)] at: Option<Micros>,
-) -> Result<Page<WarRoom>, ApiError> {
+) -> Result<Page<InvestigationView>, ApiError> {
     let (backend, session) = request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let view =
@@ -275,13 +275,13 @@ pub async fn frame(slug: Slug) -> Result<Frame, ApiError> {
 pub async fn correct_moment(
     slug: Slug,
     command_id: CommandId,
-    moment: MomentId,
+    moment: TimelineEntryId,
     text: String,
     at: String,
     #[server(default)] until: String,
     precision: Precision,
     #[server(default)] evidence: String,
-    #[server(default)] kind: Option<MomentKind>,
+    #[server(default)] kind: Option<TimelineEntryKind>,
     #[server(default)] stream: String,
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
@@ -292,7 +292,7 @@ pub async fn correct_moment(
         None => (at, until),
     };
     let kind = kind.or(existing.map(|existing| existing.kind)).unwrap_or_default();
-    let corrected = NewMoment {
+    let corrected = NewTimelineEntry {
         kind,
         stream: non_blank(stream).map(StreamKey),
         ..parse_timeline_entry(
@@ -309,7 +309,7 @@ pub async fn correct_moment(
             &session,
             &slug,
             command_id,
-            Command::Moment(MomentCommand::Correct { moment, anew: Box::new(corrected) }),
+            Command::Moment(TimelineEntryCommand::Correct { moment, anew: Box::new(corrected) }),
         )
         .await
 }

@@ -30,11 +30,11 @@ pub mod panels {
         use crate::compat::first_query::AlertQuery;
         pub use crate::compat::first_query::save_alert_query as keep;
         use crate::ui::page::PageContext;
-        use ledger::view::room::WarRoom;
+        use ledger::view::room::InvestigationView;
         use leptos::prelude::*;
 
         #[component]
-        pub fn FirstQuery(page: PageContext, room: Memo<WarRoom>) -> impl IntoView {
+        pub fn FirstQuery(page: PageContext, room: Memo<InvestigationView>) -> impl IntoView {
             view! { <crate::ui::reactive::Show when=move || !room.read().streams.is_empty()><AlertQuery page/></crate::ui::reactive::Show> }
         }
     }

@@ -58,7 +58,7 @@ pub mod panels {
         ) -> impl IntoView {
             let own = Memo::new(move |_| {
                 let mut streams = desk.streams.get();
-                streams.retain(|(key, _)| desk.asks_stream(key));
+                streams.retain(|(key, _)| desk.can_query_stream(key));
                 streams
             });
             move || {

@@ -10,11 +10,11 @@ pub mod panels {
         use ledger::view::chip::Chips;
         use ledger::view::note_feed::NoteFeed;
         use ledger::view::parts::{RetractionSummary, RetractionWarning};
-        use ledger::view::room::WarRoom;
+        use ledger::view::room::InvestigationView;
         use leptos::prelude::*;
 
         #[component]
-        pub fn Note(page: PageContext, room: Memo<WarRoom>) -> impl IntoView {
+        pub fn Note(page: PageContext, room: Memo<InvestigationView>) -> impl IntoView {
             let feed = Memo::new(move |_| NoteFeed::from(room.get().note));
             view! { <section id="note" class="card"><RunningNote page feed/></section> }
         }

@@ -37,11 +37,11 @@ mod wrappers {
     use ledger::id::AnyId;
     use ledger::view::drafts::Drafts;
     use ledger::view::overview::StatusSummary;
-    use ledger::view::room::WarRoom;
+    use ledger::view::room::InvestigationView;
     use leptos::prelude::*;
 
     #[component]
-    pub fn Board(page: PageContext, room: Memo<WarRoom>) -> impl IntoView {
+    pub fn Board(page: PageContext, room: Memo<InvestigationView>) -> impl IntoView {
         let chips = Signal::derive(move || room.get().chips);
         let rows = move || {
             let room = room.get();
@@ -58,9 +58,9 @@ mod wrappers {
     }
 
     #[component]
-    pub fn Stand(page: PageContext, room: Memo<WarRoom>) -> impl IntoView {
+    pub fn Stand(page: PageContext, room: Memo<InvestigationView>) -> impl IntoView {
         let summary = Memo::new(move |_| {
-            let WarRoom { impact, stand, chips, .. } = room.get();
+            let InvestigationView { impact, stand, chips, .. } = room.get();
             StatusSummary { impact, status: stand, next_step: None, chips }
         });
         Summary::new(page, summary, Drafts::default(), Memo::new(|_| false))
@@ -81,7 +81,7 @@ mod wrappers {
     }
 
     #[component]
-    pub fn Streams(page: PageContext, room: Memo<WarRoom>) -> impl IntoView {
+    pub fn Streams(page: PageContext, room: Memo<InvestigationView>) -> impl IntoView {
         let chips = Signal::derive(move || room.get().chips);
         move || {
             let cards = room.get().streams.into_iter().map(|stream| {

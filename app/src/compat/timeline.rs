@@ -9,11 +9,11 @@ use crate::ui::dialog::{dialog_button, dialog_url};
 use crate::ui::page::PageContext;
 use crate::ui::prose::InlineProse;
 use crate::ui::reactive::Show;
-use ledger::event::MomentKind;
+use ledger::event::TimelineEntryKind;
 use ledger::id::{EvidenceId, Slug};
 use ledger::rules::MilestoneTime;
 use ledger::view::chip::Chips;
-use ledger::view::moment::MomentView;
+use ledger::view::moment::TimelineEntryView;
 use ledger::view::timeline::{TimelinePage, TimelineParams};
 use leptos::prelude::*;
 
@@ -57,11 +57,11 @@ pub mod panels {
 #[component]
 pub fn Moments(
     page: PageContext,
-    moments: Memo<Vec<MomentView>>,
+    moments: Memo<Vec<TimelineEntryView>>,
     chips: Signal<Chips>,
     writes: Memo<bool>,
 ) -> impl IntoView {
-    let render = move |MomentView { id, occurred, text, .. }| {
+    let render = move |TimelineEntryView { id, occurred, text, .. }| {
         view! { <li class="row"><Chip id chips/> {occurred.short()} <InlineProse text chips/></li> }
     };
     view! {
@@ -87,12 +87,12 @@ pub fn AddOver(page: PageContext, cited: Option<String>) -> impl IntoView {
 }
 
 #[component]
-pub fn Correct(moment: MomentView) -> impl IntoView {
+pub fn Correct(moment: TimelineEntryView) -> impl IntoView {
     dialog_button("Edit", "button", "edit-entry", &[("item", &moment.id.to_string())])
 }
 
 #[component]
-pub fn NameIt(moment: MomentView) -> impl IntoView {
+pub fn NameIt(moment: TimelineEntryView) -> impl IntoView {
     render_menu(&moment)
 }
 
@@ -102,7 +102,7 @@ pub fn TakeOverForm(evidence: EvidenceId) -> impl IntoView {
 }
 
 pub fn kind_field() -> impl IntoView {
-    kind_choice(MomentKind::default())
+    kind_choice(TimelineEntryKind::default())
 }
 
 pub fn turns_view(turns: &[MilestoneTime], _chips: Signal<Chips>) -> AnyView {

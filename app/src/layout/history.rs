@@ -49,7 +49,8 @@ fn use_position(live: Live, page: PageContext) -> Memo<Position> {
         let (of, last) = now.unwrap_or((end.seq, end.at));
         Position {
             at: live.past.at.get(),
-            seq: live.shown(|incident| incident.map_or(seq, |incident| incident.state.seq)),
+            seq: live
+                .with_displayed(|incident| incident.map_or(seq, |incident| incident.state.seq)),
             of,
             last,
         }
@@ -261,7 +262,7 @@ pub fn AsOfBanner(page: PageContext) -> impl IntoView {
 
 fn later_retractions(live: Live, page: PageContext) -> Option<AnyView> {
     let ids = live
-        .shown(|then| Some(retracted_since(&then?.state, &live.room.get()?.state)))
+        .with_displayed(|then| Some(retracted_since(&then?.state, &live.room.get()?.state)))
         .or_else(|| page.frame.with_value(|frame| Some(frame.as_of.as_ref()?.fell_since.clone())))
         .filter(|ids| !ids.is_empty())?;
     let more =

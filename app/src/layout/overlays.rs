@@ -35,12 +35,12 @@ fn Overlay(
     let live = use_context::<Live>().unwrap_or_default();
     let builder = load_on_request(live, request, kind);
     let ready = Memo::new(move |_| {
-        request
-            .get()
-            .filter(|_| builder.read().is_some() && live.shown(|incident| incident.is_some()))
+        request.get().filter(|_| {
+            builder.read().is_some() && live.with_displayed(|incident| incident.is_some())
+        })
     });
     let render = move |query: String| {
-        let incident = live.shown(|incident| incident.cloned())?;
+        let incident = live.with_displayed(|incident| incident.cloned())?;
         let params = parse_query(&query);
         let (name, state, names) = (params.get_str("dialog")?, &incident.state, &incident.names);
         let dialog = builder.get()?(&DialogRequest { name, params: &params, page, state, names });

@@ -49,7 +49,8 @@ fn find_matches(page: PageContext, query: &str) -> Vec<MenuItem> {
     });
     if !query.is_empty() {
         let live = use_context::<Live>().unwrap_or_default();
-        let items = live.shown(|incident| Some(find_items(&incident?.state, "", query, MAX_ITEMS)));
+        let items = live
+            .with_displayed(|incident| Some(find_items(&incident?.state, "", query, MAX_ITEMS)));
         matches.extend(items.iter().flatten().map(|item| item_link(page, item)));
     }
     let search = format!("/search?into={}&q={}", page.slug(), Url::escape(query));

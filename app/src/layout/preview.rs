@@ -19,7 +19,7 @@ pub(super) fn ItemPreview() -> impl IntoView {
     let popup = NodeRef::<html::Div>::new();
     let display = move |link: Element| {
         let id = link.get_attribute("data-item").and_then(|id| id.parse().ok());
-        item.try_set(live.shown(|incident| (incident?.views.chip)(&incident?.state, id?)));
+        item.try_set(live.with_displayed(|incident| (incident?.views.chip)(&incident?.state, id?)));
         if let Some(popup) = popup.try_get_untracked().flatten() {
             request_animation_frame(move || show_beside(&popup, &link));
         }

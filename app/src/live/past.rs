@@ -3,7 +3,7 @@
 //! The displayed time changes only once its state is ready, so the two always match.
 
 use super::subscription::{fetch_text, page_build};
-use super::{Live, RoomState};
+use super::{Live, LoadedIncident};
 use crate::api::codec::from_json;
 use crate::ui::reactive::spawn_local;
 use evidence::time::Micros;
@@ -21,7 +21,7 @@ pub struct Past {
     pub at: RwSignal<Option<Micros>>,
     pub log: RwSignal<Log>,
     /// `None` until the log has loaded; pages show the server's rendering meanwhile.
-    pub(super) incident: RwSignal<Option<Arc<RoomState>>>,
+    pub(super) incident: RwSignal<Option<Arc<LoadedIncident>>>,
     history: StoredValue<History>,
     /// Whether the log has been requested and must be kept current.
     is_requested: StoredValue<bool>,
@@ -251,7 +251,13 @@ impl Live {
         let Some(now) = self.room.get_untracked() else { return };
         let (slug, names) = (now.slug.clone(), now.names.clone());
         let changes = vec![(self.subscription.next_change(), Touched::ALL)];
-        self.past.incident.set(Some(Arc::new(RoomState { slug, state, names, changes, ..*now })));
+        self.past.incident.set(Some(Arc::new(LoadedIncident {
+            slug,
+            state,
+            names,
+            changes,
+            ..*now
+        })));
         self.past.at.set(Some(at));
     }
 }

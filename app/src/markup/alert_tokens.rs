@@ -96,7 +96,7 @@ pub(crate) fn describe_token(token: AlertTokenInfo, now: Micros) -> ListedAlertT
         Some(pauses) if pauses <= now => "Paused until you sign in again".to_owned(),
         Some(pauses) => format!("Pauses on {} unless you sign in again", pauses.day()),
     };
-    let first_pass = if token.runs_first_pass { " · Starts a first look" } else { "" };
+    let first_look = if token.runs_first_pass { " · Starts a first look" } else { "" };
     let last_use = match (token.last_used.map(Micros::day_time), token.failed_with) {
         (None, _) => "No notification has arrived yet.".to_owned(),
         (Some(time), None) => format!("The last notification arrived on {time} UTC."),
@@ -109,7 +109,7 @@ pub(crate) fn describe_token(token: AlertTokenInfo, now: Micros) -> ListedAlertT
         is_delivering: token.last_used.is_some() && token.failed_with.is_none(),
         id: token.id,
         name: token.name,
-        terms: format!("{lifetime}{first_pass}"),
+        terms: format!("{lifetime}{first_look}"),
         last_use,
     }
 }

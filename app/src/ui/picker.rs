@@ -121,14 +121,14 @@ fn Matches(
 /// little else.
 fn describe(state: &State, item: Chip) -> (Chip, String) {
     let run = if let AnyId::EvidenceId(id) = item.id { state.find_run(id) } else { None };
-    let Some(Query { ask, window }) = run.map(|run| &run.query) else {
+    let Some(Query { ask: spec, window }) = run.map(|run| &run.query) else {
         let time = item.at.short();
         return (item, time);
     };
-    let title = state.title(item.id).map_or_else(|| query_title(ask), str::to_owned);
+    let title = state.title(item.id).map_or_else(|| query_title(spec), str::to_owned);
     let result = item.shown.as_ref().map(|shown| shown.headline.rounded().phrase());
     let result = result.filter(|result| !result.is_empty()).map(|result| format!(" ({result})"));
-    let time = if ask.is_timeless() {
+    let time = if spec.is_timeless() {
         item.at.short()
     } else {
         format!("{}–{:.5}", window.start.short(), window.end.clock())

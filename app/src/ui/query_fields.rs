@@ -31,9 +31,9 @@ pub struct Fields {
 impl Fields {
     /// The fields that repeat `query` exactly.
     pub fn of(query: &Query) -> Self {
-        let ask = &query.ask;
-        let field = |name| ask.find_field(name).unwrap_or_default();
-        let step = match ask.kind() {
+        let spec = &query.ask;
+        let field = |name| spec.find_field(name).unwrap_or_default();
+        let step = match spec.kind() {
             QueryKind::PromqlRange { step_secs, piece_secs: Some(secs), .. } => {
                 format!("{step_secs}{IN_PIECES}{secs}")
             }
@@ -42,8 +42,8 @@ impl Fields {
             _ => String::new(),
         };
         Self {
-            language: ask.language_key().to_owned(),
-            text: ask.entered_text().into_owned(),
+            language: spec.language_key().to_owned(),
+            text: spec.entered_text().into_owned(),
             step,
             index: field(FieldName::Index),
             time_field: field(FieldName::TimeField),
@@ -174,7 +174,7 @@ impl Draft {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use evidence::query::Ask;
+    use evidence::query::QuerySpec;
 
     /// 10 Sep 2026 13:00:00 to 16:00:00 UTC.
     const WINDOW: Window =
@@ -183,7 +183,7 @@ mod tests {
     #[test]
     fn fields_repeat_a_query_exactly() {
         let query = Query {
-            ask: Ask::PromqlRange { text: "up == 0".into(), step_secs: 60, piece_secs: None },
+            ask: QuerySpec::PromqlRange { text: "up == 0".into(), step_secs: 60, piece_secs: None },
             window: WINDOW,
         };
         let expected = Fields {
@@ -199,15 +199,18 @@ mod tests {
 
     #[test]
     fn a_query_without_a_time_filter_stays_unfiltered() {
-        let ask =
-            Ask::QueryDsl { index: "logs-*".into(), text: "{}".into(), time_field: String::new() };
-        assert_eq!(Fields::of(&Query { ask, window: WINDOW }).time_field, "-");
+        let spec = QuerySpec::QueryDsl {
+            index: "logs-*".into(),
+            text: "{}".into(),
+            time_field: String::new(),
+        };
+        assert_eq!(Fields::of(&Query { ask: spec, window: WINDOW }).time_field, "-");
     }
 
     #[test]
     fn fields_round_trip_through_a_url() {
         let query = Query {
-            ask: Ask::QueryString {
+            ask: QuerySpec::QueryString {
                 index: "logs-*".into(),
                 text: "a AND \"b c\" & d=1%20+".into(),
                 time_field: "@timestamp".into(),

@@ -37,12 +37,12 @@ impl StreamContext {
     }
 
     /// Whether the user may query this stream.
-    pub fn asks(&self) -> bool {
-        self.stream.with_value(|stream| self.asks_stream(stream))
+    pub fn can_query(&self) -> bool {
+        self.stream.with_value(|stream| self.can_query_stream(stream))
     }
 
     /// Whether the user may query `stream`.
-    pub fn asks_stream(&self, stream: &StreamKey) -> bool {
+    pub fn can_query_stream(&self, stream: &StreamKey) -> bool {
         self.me.with(|me| me.asks.contains(stream))
     }
 

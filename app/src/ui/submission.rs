@@ -128,7 +128,7 @@ impl<Out: DeserializeOwned + Send + Sync + 'static> Submission<Out> {
 
 impl Submission<CommandResult> {
     /// The first item that the last call created.
-    pub fn made(self) -> Option<AnyId> {
+    pub fn created_id(self) -> Option<AnyId> {
         self.value.with(|value| value.as_ref()?.as_ref().ok()?.ids.first().copied())
     }
 }

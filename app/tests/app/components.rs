@@ -27,10 +27,10 @@ fn render<V: IntoView>(view: impl FnOnce() -> V) -> String {
     html.replace("<!>", "").replace("<!---->", "")
 }
 
-fn sample_result(sign: ResultKind) -> ResultDisplay {
+fn sample_result(kind: ResultKind) -> ResultDisplay {
     let headline = Headline { text: "0.75".into(), unit: "ratio".into() };
     ResultDisplay {
-        sign,
+        sign: kind,
         headline,
         sentence: String::new(),
         reason: None,
@@ -41,7 +41,7 @@ fn sample_result(sign: ResultKind) -> ResultDisplay {
     }
 }
 
-fn chips(id: &str, standing: ItemStatus) -> Signal<Chips> {
+fn chips(id: &str, status: ItemStatus) -> Signal<Chips> {
     let id: AnyId = id.parse().unwrap();
     let preview = Preview {
         id,
@@ -50,7 +50,7 @@ fn chips(id: &str, standing: ItemStatus) -> Signal<Chips> {
         at: Micros(0),
         text: "It is fine.".into(),
         shown: None,
-        standing,
+        standing: status,
         cited_by: 0,
     };
     Signal::stored(Chips::from([(id, preview)]))

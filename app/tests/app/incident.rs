@@ -1,13 +1,14 @@
 //! A small incident fixture with every kind of evidence.
 
 use evidence::number::Number;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Headline, Outcome, Point, Reading, Reason, Remark, Series};
 use evidence::time::{Micros, Window};
 use ledger::apply::{Content, Entry, fold};
-use ledger::event::{CitationKind, Cite, Event, Material, MomentKind, QueryEnd, Role};
+use ledger::event::{CitationKind, Cite, Event, Material, QueryEnd, Role, TimelineEntryKind};
 use ledger::id::{
-    ActorId, EvidenceId, FindingId, MomentId, ParagraphId, QuestionId, RetractionId, StreamKey,
+    ActorId, EvidenceId, FindingId, ParagraphId, QuestionId, RetractionId, StreamKey,
+    TimelineEntryId,
 };
 use ledger::state::State;
 use std::collections::BTreeMap;
@@ -99,7 +100,7 @@ impl IncidentBuilder {
             stream: "metrics".into(),
             source: "prometheus-main".into(),
             query: Query {
-                ask: Ask::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None },
+                ask: QuerySpec::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None },
                 window: WINDOW,
             },
             policy: "timeout 20 s".into(),
@@ -179,7 +180,11 @@ impl IncidentBuilder {
             stream: "metrics".into(),
             source: "prometheus-main".into(),
             query: Query {
-                ask: Ask::PromqlRange { text: "sum(".into(), step_secs: 60, piece_secs: None },
+                ask: QuerySpec::PromqlRange {
+                    text: "sum(".into(),
+                    step_secs: 60,
+                    piece_secs: None,
+                },
                 window: WINDOW,
             },
             reason: Reason {
@@ -227,8 +232,8 @@ impl IncidentBuilder {
             cites: vec![Cite { id: FindingId(2).into(), line: None, how: CitationKind::RestsOn }],
         };
         self.append("cora", paragraph);
-        let moment = Event::MomentAdded {
-            moment: MomentId(1),
+        let entry = Event::MomentAdded {
+            moment: TimelineEntryId(1),
             occurred: ledger::event::Occurred::point(
                 WINDOW.start,
                 ledger::event::Precision::Minute,
@@ -236,10 +241,10 @@ impl IncidentBuilder {
             text: "Broker A blocks completely".into(),
             cites: Vec::new(),
             stream: Some(StreamKey("metrics".into())),
-            kind: MomentKind::Moment,
+            kind: TimelineEntryKind::Moment,
             told: ledger::event::Provenance::default(),
         };
-        self.append("ana", moment);
+        self.append("ana", entry);
     }
 }
 

@@ -15,7 +15,7 @@ use app::shell::shell;
 use axum::Router;
 use axum::body::{Body, to_bytes};
 use axum::http::{Request, StatusCode};
-use evidence::query::{Ask, Query, SourceKind};
+use evidence::query::{Query, QuerySpec, SourceKind};
 use evidence::reading::{Line, Total};
 use evidence::time::{Micros, Window, Zone};
 use ledger::actor::{Actor, ActorKind, AuthMethod, Name, Names};
@@ -340,7 +340,11 @@ impl Backend for FixedBackend {
         _: &str,
     ) -> Result<ParsedPaste, ApiError> {
         let query = Query {
-            ask: Ask::PromqlRange { text: "pasted_query".into(), step_secs: 60, piece_secs: None },
+            ask: QuerySpec::PromqlRange {
+                text: "pasted_query".into(),
+                step_secs: 60,
+                piece_secs: None,
+            },
             window: WINDOW,
         };
         Ok(ParsedPaste::Query {

@@ -8,7 +8,7 @@ use analysis::changes::{
 use analysis::numbers::{Check, Cited, Index};
 use analysis::patterns::Miner;
 use analysis::readers::analyze_with_patterns;
-use analysis::registry::{Body, Erased, EvidenceStore, Parser, Work};
+use analysis::registry::{BlobContent, Erased, EvidenceStore, Parser, Work};
 use analysis::views::{self, View};
 use analysis::{Options, analyze};
 use api::changes::Windows;
@@ -133,7 +133,7 @@ impl EvidenceStore for TraceSearch {
 
     async fn parse_erased(&self, id: EvidenceId, parse: Parser) -> Result<Erased, ApiError> {
         let record = self.state.evidence.get(&id).ok_or(ApiError::Missing)?;
-        parse(Body::new(record, &self.response, |_, _| None)).ok_or(ApiError::Missing)
+        parse(BlobContent::new(record, &self.response, |_, _| None)).ok_or(ApiError::Missing)
     }
 
     async fn compute_erased(&self, work: Work) -> Result<Erased, ApiError> {

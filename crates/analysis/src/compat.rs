@@ -73,3 +73,7 @@ pub(crate) mod released_explore {
         record::read_line(evidence, line, &Roles::default())
     }
 }
+
+pub(crate) mod released_registry {
+    pub use crate::registry::BlobContent as Body;
+}

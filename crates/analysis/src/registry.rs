@@ -4,7 +4,7 @@ mod context;
 mod source;
 
 pub use context::{
-    Body, Builder, Context, Erased, EvidenceStore, FileTest, Parser, PlaybookMatch, Scanner,
+    BlobContent, Builder, Context, Erased, EvidenceStore, FileTest, Parser, PlaybookMatch, Scanner,
     Shared, SharedParser, Work,
 };
 pub use source::{Lookup, Source};
@@ -21,6 +21,9 @@ use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::{Evidence, State};
 use serde::Serialize;
 use std::sync::Arc;
+
+#[doc(hidden)]
+pub use crate::compat::released_registry::*;
 
 /// Pages and operations use these names themselves.
 const RESERVED_NAMES: &str =

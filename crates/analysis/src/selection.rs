@@ -1,10 +1,10 @@
 //! Selects and reads evidence for analyses.
 
-use crate::registry::{Body, refuse};
+use crate::registry::{BlobContent, refuse};
 use api::error::ApiError;
 use evidence::dsl::bucket_secs;
 use evidence::kafka::{has_context, reduce_to_measurement};
-use evidence::query::{Ask, Query, QueryKind, query_title};
+use evidence::query::{Query, QueryKind, QuerySpec, query_title};
 use evidence::reading::{Data, Outcome, Reading, Series};
 use evidence::time::{Micros, Window};
 use evidence::{capture_time, promql, reduce};
@@ -34,8 +34,8 @@ pub(crate) fn is_broker_info(record: &Evidence) -> bool {
 }
 
 /// Parses all series without a limit: a large cluster has tens of thousands, one per partition.
-pub fn series_of(body: Body<'_>) -> Option<(Query, Vec<Series>)> {
-    let (query, reading) = body.response()?;
+pub fn series_of(blob: BlobContent<'_>) -> Option<(Query, Vec<Series>)> {
+    let (query, reading) = blob.response()?;
     let Data::Series { series } = reading.data else { return None };
     Some((query.clone(), series))
 }
@@ -64,8 +64,8 @@ pub fn step_of(query: &Query) -> Option<u32> {
 }
 
 /// If a search returns documents beside its aggregations, a citation means a document.
-pub fn may_have_hits(ask: &Ask) -> bool {
-    let QueryKind::Dsl(dsl) = ask.kind() else { return false };
+pub fn may_have_hits(spec: &QuerySpec) -> bool {
+    let QueryKind::Dsl(dsl) = spec.kind() else { return false };
     let body: Option<Value> = serde_json::from_str(dsl.text).ok();
     body.and_then(|body| body.get("size")?.as_u64()) != Some(0)
 }

@@ -328,7 +328,7 @@ async fn list_choices(context: &dyn Context) -> Vec<Choice> {
         files.filter(|(_, file)| file.reader.name == NAME).map(|(id, _)| id).collect();
     let state = context.evidence().state();
     let is_usable = |record: &Evidence| {
-        let is_redacted = record.body().is_some() && state.find_body(record.id).is_none();
+        let is_redacted = record.blob().is_some() && state.find_blob(record.id).is_none();
         !is_redacted && !state.is_retracted(record.id)
     };
     (state.evidence.values().rev())

@@ -30,7 +30,7 @@ pub use target::Target;
 
 use crate::explore::{FieldDifference, PatternRow};
 use evidence::time::{Micros, Window};
-use ledger::id::{EvidenceId, MomentId, StreamKey};
+use ledger::id::{EvidenceId, StreamKey, TimelineEntryId};
 use serde::{Deserialize, Serialize};
 
 /// The name of the analysis.
@@ -124,7 +124,7 @@ pub struct Change {
     /// PromQL that shows it; empty if it comes from the timeline.
     pub query: String,
     /// Set if it comes from the timeline.
-    pub entry: Option<MomentId>,
+    pub entry: Option<TimelineEntryId>,
 }
 
 impl Change {

@@ -82,7 +82,7 @@ impl server_fn::error::FromServerFnError for ApiError {
 
 impl From<TimeFieldError> for ApiError {
     fn from(error: TimeFieldError) -> Self {
-        let (what, todo) = ("could not read the time", "Correct it and try again.");
-        Refusal::new(RefusalKind::Invalid, what, error.to_string(), todo).into()
+        let (what, hint) = ("could not read the time", "Correct it and try again.");
+        Refusal::new(RefusalKind::Invalid, what, error.to_string(), hint).into()
     }
 }

@@ -8,14 +8,14 @@ use serde::{Deserialize, Serialize};
 /// What a page is asked to show.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
-pub enum Moment {
+pub enum ReadingTime {
     #[default]
     Now,
     Worst,
     Stored,
 }
 
-impl Moment {
+impl ReadingTime {
     /// Every other parameter of these pages selects something within stored evidence.
     pub fn choose(params: &Params) -> Self {
         if params.0.keys().all(|name| name == "wall") {
@@ -31,7 +31,7 @@ impl Moment {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct FollowedPage {
-    pub moment: Moment,
+    pub moment: ReadingTime,
     /// When the server answered.
     pub checked_at: Micros,
     /// The stream of the source that is read.

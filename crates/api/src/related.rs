@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 #[cfg(feature = "backend")]
 use {
     crate::{backend::Session, error::ApiError},
-    ledger::id::MomentId,
+    ledger::id::TimelineEntryId,
 };
 
 #[cfg(feature = "backend")]
@@ -28,7 +28,7 @@ pub trait Related: Send + Sync {
         &self,
         session: &Session,
         slug: &Slug,
-        entry: MomentId,
+        entry: TimelineEntryId,
     ) -> Result<Slug, ApiError>;
 }
 

@@ -2,7 +2,7 @@
 
 use super::model::{Chart, Line, MarkerKind, Plot, TimeMarker};
 use evidence::time::Micros;
-use ledger::event::MomentKind;
+use ledger::event::TimelineEntryKind;
 use ledger::id::AnyId;
 use ledger::state::State;
 use ledger::steps::trigger::Trigger;
@@ -40,7 +40,7 @@ impl Marker {
             AnyId::ActionId(id) => (state.actions.get(&id).map(|action| &action.text), true),
             AnyId::MomentId(id) => {
                 let entry = state.moments.get(&id);
-                let is_change = entry.is_some_and(|entry| entry.kind == MomentKind::Change);
+                let is_change = entry.is_some_and(|entry| entry.kind == TimelineEntryKind::Change);
                 (entry.map(|entry| &entry.text), is_change)
             }
             _ => (None, false),

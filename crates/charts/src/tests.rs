@@ -3,7 +3,7 @@ mod fitting;
 use super::*;
 use evidence::kafka::{Judgement, Stall};
 use evidence::number::Number;
-use evidence::query::Ask;
+use evidence::query::QuerySpec;
 use evidence::reading::{Cell, Column, ColumnRole, Point, Table};
 use evidence::time::Micros;
 use ledger::event::Direction;
@@ -31,7 +31,7 @@ fn series(label: &str, samples: &[(i64, &str)]) -> Series {
 
 fn range(text: &str) -> Query {
     Query {
-        ask: Ask::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None },
+        ask: QuerySpec::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None },
         window: window(),
     }
 }
@@ -612,12 +612,12 @@ fn bar_captions_show_the_applied_window_and_omitted_values() {
     };
     let data = table(&columns, vec![row("a", "7500"), row("b", "NaN")]);
     let caption = |time_field: &str| {
-        let ask = Ask::QueryDsl {
+        let spec = QuerySpec::QueryDsl {
             index: "requests".into(),
             text: "{}".into(),
             time_field: time_field.into(),
         };
-        let query = Query { ask, window: window() };
+        let query = Query { ask: spec, window: window() };
         draw(&data, &params(&query))["xAxis"]["name"].as_str().unwrap().to_owned()
     };
     assert_eq!(

@@ -195,7 +195,7 @@ impl Engine {
             }
         }
         name_strangers(&mut names, state);
-        if state.first_pass().is_some() || state.alert().is_some() {
+        if state.first_look_status().is_some() || state.alert().is_some() {
             let name = Name { name: "Inquest".to_owned(), by_link: false, agent: false };
             names.0.insert(crate::ids::SYSTEM.into(), name);
         }

@@ -21,7 +21,7 @@ mod shared_drawing;
 mod windows;
 
 pub(crate) use figure::FigureKey;
-pub(crate) use first_pass::FirstPasses;
+pub(crate) use first_pass::FirstLooks;
 pub(crate) use leads::Leads;
 pub(crate) use scans::Target;
 
@@ -36,8 +36,8 @@ use api::backend::Session;
 use api::error::ApiError;
 use async_trait::async_trait;
 use evidence::paste::{Context, read_alert};
-use first_pass::FirstPass;
-use ledger::alert::{Alert, MAX_PASS_SECS, PassStatus};
+use first_pass::FirstLook;
+use ledger::alert::{Alert, FirstLookStatus, MAX_FIRST_LOOK_SECS};
 use ledger::command::{CommandResult, NewStream};
 use ledger::episodes::LevelChoice;
 use ledger::id::Slug;
@@ -105,11 +105,11 @@ impl Alerts for Engine {
         if !runs_first_pass {
             return self.record_alert(&ledger, &alert).await.map(drop);
         }
-        alert.deadline = Some(now.plus_secs(MAX_PASS_SECS));
+        alert.deadline = Some(now.plus_secs(MAX_FIRST_LOOK_SECS));
         // Drop the caller's token, because its limits do not apply to Inquest's own queries.
-        let pass = FirstPass::new(Self(self.0.clone(), None), ledger, opener, firing);
+        let first_look = FirstLook::new(Self(self.0.clone(), None), ledger, opener, firing);
         // Spawn a task, so that a recorded first look starts even if the client disconnects.
-        tokio::spawn(pass.start(alert)).await.map_err(failed)?
+        tokio::spawn(first_look.start(alert)).await.map_err(failed)?
     }
 
     async fn describe_alert(
@@ -136,11 +136,11 @@ impl Alerts for Engine {
             format!("Impact began {} UTC ({origin})", at.clock_on(alert.started))
         });
         let now = self.clock.now();
-        let Some(status) = state.find_pass_status(now) else { return Ok(Some(report)) };
+        let Some(status) = state.find_first_look_status(now) else { return Ok(Some(report)) };
         // A page of an earlier time must not wait for a first look that ended long ago.
         let is_overdue = !alert.is_finished && !alert.is_running(now);
-        let has_ended_since = is_overdue && current.find_pass_status(now) != Some(status);
-        report.view.is_running = status == PassStatus::Running && !has_ended_since;
+        let has_ended_since = is_overdue && current.find_first_look_status(now) != Some(status);
+        report.view.is_running = status == FirstLookStatus::Running && !has_ended_since;
         report.drift = Box::pin(self.load_drift_chart(&ledger, state)).await;
         if root_cause(state).is_some() {
             let fix = state.find_alert_metric().and_then(|effect| self.find_recorded_fix(&effect));

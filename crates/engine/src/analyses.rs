@@ -6,7 +6,7 @@ mod kafka;
 mod source;
 
 pub(crate) use cache::ResultCache;
-pub(crate) use context::{IncidentContext, ParsedBodies, create_parsed_bodies};
+pub(crate) use context::{IncidentContext, ParsedBlobs, create_parsed_blobs};
 
 use crate::Engine;
 use crate::backend::signed_in;

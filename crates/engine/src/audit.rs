@@ -148,8 +148,11 @@ fn describe_event(actor: &ActorId, event: &Event) -> Option<Entry> {
         }
         Event::VisibilitySet { private } => Entry::new(AuditAction::VisibilityChanged, actor)
             .detail(if *private { "Private" } else { "All accounts" }),
-        Event::TextRedacted { rewritten, bodies, .. } => Entry::new(AuditAction::Redacted, actor)
-            .detail(format!("Events: {}, files: {}", rewritten.len(), bodies.len())),
+        Event::TextRedacted { rewritten, bodies: blobs, .. } => Entry::new(
+            AuditAction::Redacted,
+            actor,
+        )
+        .detail(format!("Events: {}, files: {}", rewritten.len(), blobs.len())),
         _ => return None,
     })
 }

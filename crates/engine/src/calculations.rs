@@ -27,7 +27,7 @@ use api::services::Calculations;
 use api::tally::{NewTally, Tally};
 use async_trait::async_trait;
 use evidence::calculation::SOURCE;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Reading;
 use evidence::time::{Micros, Window};
 use lane::Lane;
@@ -73,7 +73,7 @@ impl Calculations for Engine {
         };
         // Check the role, the stream and the length of the SQL before doing any work.
         let now = self.clock.now();
-        let draft = Query { ask: Ask::calculation(written, &[]), window: instant(now) };
+        let draft = Query { ask: QuerySpec::calculation(written, &[]), window: instant(now) };
         let draft = build_command(&stream, draft, rerun_of);
         self.check_token_scope(actor, &draft)?;
         decide(&state, &may(&state, actor, Act::Write(&draft))?, &draft, now)?;
@@ -169,8 +169,7 @@ impl Calculations for Engine {
                 "Choose other evidence.",
             ));
         }
-        let stored =
-            StoredEvidence { bodies: self.bodies.as_ref(), ledger: &ledger, state: &state };
+        let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger: &ledger, state: &state };
         require_reads(Tally::read(&stored, evidence)).await
     }
 }
@@ -227,7 +226,7 @@ impl Engine {
             if let Err(error) = &result
                 && let Some(column) = UnknownColumn::find(error, sql)
             {
-                let is_large = |id| legacy::has_large_body(state, id);
+                let is_large = |id| legacy::has_large_blob(state, id);
                 if lane == Lane::Small && database.list_inputs().into_iter().any(is_large) {
                     return Ok(None);
                 }
@@ -260,7 +259,7 @@ impl Engine {
         let join =
             |a: Window, b: Window| Window { start: a.start.min(b.start), end: a.end.max(b.end) };
         let window = windows.into_iter().reduce(join).unwrap_or(instant(started));
-        let query = Query { ask: Ask::calculation(sql, &inputs), window };
+        let query = Query { ask: QuerySpec::calculation(sql, &inputs), window };
         let body = serde_json::to_vec(&reading).map_err(failed)?;
         Ok(Some(Calculated { query, reading, body, started }))
     }

@@ -18,6 +18,11 @@ use std::sync::Arc;
 
 impl Engine {
     #[doc(hidden)]
+    pub async fn supervise_first_passes(self, stopped: impl Future<Output = ()>) {
+        self.supervise_first_looks(stopped).await;
+    }
+
+    #[doc(hidden)]
     pub async fn sweep_bodies(&self) -> Result<u64, ApiError> {
         self.sweep_blobs().await
     }

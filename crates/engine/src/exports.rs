@@ -117,10 +117,10 @@ impl Engine {
     ) -> Result<BTreeMap<AnyId, String>, ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
         let document = build(&state, Profile::Internal, &Appendix::ALL).ok_or(ApiError::Missing)?;
-        let bodies = self.bodies.as_ref();
+        let blobs = self.bodies.as_ref();
         require_reads(async {
-            let mut excerpts = proofs::load_excerpts(bodies, &ledger, &state, &document).await;
-            let stored = StoredEvidence { bodies, ledger: &ledger, state: &state };
+            let mut excerpts = proofs::load_excerpts(blobs, &ledger, &state, &document).await;
+            let stored = StoredEvidence { blobs, ledger: &ledger, state: &state };
             let cited = proofs::quote_cited_lines(stored).await;
             excerpts.extend(cited.quotes.into_iter().map(|(id, lines)| (AnyId::from(id), lines)));
             for (id, remark) in cited.omissions {

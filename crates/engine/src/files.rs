@@ -12,7 +12,7 @@ mod text;
 pub(crate) use dump_series::list_dump_drafts;
 pub(crate) use text::build_layout_cache;
 
-use crate::parsing::{LimitedBody, scan_body};
+use crate::parsing::{LimitedBlob, scan_blob};
 use crate::{Engine, zones};
 use analysis::readers::{analyze_capture, list_entries};
 use analysis::selection::captured_at;
@@ -55,7 +55,7 @@ pub(crate) struct StoredFile<'a> {
     title: &'a str,
     /// Empty for pasted text.
     name: &'a str,
-    pub body: LimitedBody<'a>,
+    pub blob: LimitedBlob<'a>,
 }
 
 impl<'a> StoredFile<'a> {
@@ -68,9 +68,9 @@ impl<'a> StoredFile<'a> {
         if matches!(material, Material::Picture { .. }) {
             return Err(ApiError::Missing);
         }
-        let body = LimitedBody::find(state, id).ok_or(ApiError::Missing)?;
+        let blob = LimitedBlob::find(state, id).ok_or(ApiError::Missing)?;
         let name = if let Material::File { name } = material { name.as_str() } else { "" };
-        Ok(Self { record, title, name, body })
+        Ok(Self { record, title, name, blob })
     }
 
     /// Returns a function that finds, in the file's text, the entries that only its reader knows.
@@ -108,8 +108,8 @@ impl Engine {
         let captured_at = corrections.captured_at.unwrap_or(file.record.recorded.at);
         let parse = async {
             let options = file.build_options(state);
-            scan_body(self.bodies.as_ref(), ledger, file.body, move |body| {
-                analyze_capture(reader, body, &options, captured_at).map(Arc::new)
+            scan_blob(self.bodies.as_ref(), ledger, file.blob, move |blob| {
+                analyze_capture(reader, blob, &options, captured_at).map(Arc::new)
             })
             .await
         };

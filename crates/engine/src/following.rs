@@ -95,7 +95,7 @@ struct Retry {
 impl Followed {
     /// Call it whenever an incident is loaded or changes.
     pub(crate) fn note(&self, ledger: &LedgerId, state: &State) {
-        if state.first_pass().is_none()
+        if state.first_look_status().is_none()
             && state.actions.values().all(|action| action.done.is_none())
         {
             return;
@@ -244,7 +244,7 @@ impl Engine {
 
     /// Empty while a first look runs. Its end changes the incident, and so brings the next check.
     fn list_tasks(&self, state: &State) -> Vec<Task> {
-        if state.has_running_pass() {
+        if state.is_first_look_running() {
             return Vec::new();
         }
         let to_task = |id: ActionId| {

@@ -118,7 +118,7 @@ struct Inner {
     watches: queries::watch::Watches,
     followed: following::Followed,
     reading_paces: following::ReadingPaces,
-    first_passes: alerts::FirstPasses,
+    first_looks: alerts::FirstLooks,
     deliveries: deliveries::DeliveryCounts,
     /// Keeps this server's setup link valid.
     setup_link: tokio::sync::Mutex<Option<Lease>>,
@@ -143,7 +143,7 @@ struct Inner {
     summaries: incidents::listing::Summaries,
     analyses: RwLock<analysis::registry::Registry>,
     analysis_results: analyses::ResultCache,
-    parsed_bodies: analyses::ParsedBodies,
+    parsed_blobs: analyses::ParsedBlobs,
 }
 
 impl Binding {
@@ -197,7 +197,7 @@ impl Engine {
             watches: queries::watch::Watches::default(),
             followed: following::Followed::default(),
             reading_paces: following::ReadingPaces::default(),
-            first_passes: alerts::FirstPasses::default(),
+            first_looks: alerts::FirstLooks::default(),
             deliveries: deliveries::DeliveryCounts::default(),
             setup_link: Default::default(),
             renderer: ChartRenderer::default(),
@@ -222,7 +222,7 @@ impl Engine {
             summaries: incidents::listing::Summaries::default(),
             analyses: RwLock::new(analysis::registry::Registry::built_in()),
             analysis_results: analyses::ResultCache::default(),
-            parsed_bodies: analyses::create_parsed_bodies(),
+            parsed_blobs: analyses::create_parsed_blobs(),
         });
         Self(inner, None)
     }

@@ -26,7 +26,7 @@ use evidence::telemetry::LabelRole;
 use evidence::time::Micros;
 use ledger::decide::transfers::check_merge;
 use ledger::event::IncidentState;
-use ledger::id::{LedgerId, MomentId, Slug};
+use ledger::id::{LedgerId, Slug, TimelineEntryId};
 use ledger::transfers::Transfers;
 use ledger::view::timeline;
 use std::collections::HashSet;
@@ -109,7 +109,7 @@ impl Related for Engine {
         &self,
         session: &Session,
         slug: &Slug,
-        entry: MomentId,
+        entry: TimelineEntryId,
     ) -> Result<Slug, ApiError> {
         let (source, _) = self.authorize_incident(session, slug).await?;
         let (engine, actor) = (Self(self.0.clone(), None), signed_in(session)?.actor.clone());

@@ -5,7 +5,7 @@
 
 use crate::explore::ANNOTATION_KEY;
 use crate::kql::TEXT_KEY;
-use crate::query::{Ask, QueryKind, Statement};
+use crate::query::{QueryKind, QuerySpec, Statement};
 use crate::reading::Reading;
 use serde_json::{Map, Value};
 
@@ -20,7 +20,7 @@ pub const MAX_PAGE_SIZE: u32 = 10_000;
 const DEFAULT_PAGE_SIZE: u64 = 10;
 const AGGREGATION_KEYS: [&str; 2] = ["aggs", "aggregations"];
 
-impl Ask {
+impl QuerySpec {
     /// `inputs` are the IDs of the evidence that the SQL reads.
     pub fn calculation(sql: &str, inputs: &[String]) -> Self {
         let mut statement = Statement::new(LANGUAGE, sql);

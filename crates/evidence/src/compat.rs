@@ -194,7 +194,7 @@ impl Reading {
 impl crate::reading::Remark {
     /// Earlier releases also stored warnings about unindexed fields that the search did not use.
     /// This is their wording, so it never changes.
-    pub fn is_obsolete_for(&self, ask: &crate::query::Ask) -> bool {
+    pub fn is_obsolete_for(&self, ask: &crate::query::QuerySpec) -> bool {
         let Some((field, _)) = self.text.split_once(" was not indexed in ") else { return false };
         !ask.text().contains(field.trim_end_matches(".keyword"))
     }
@@ -216,5 +216,16 @@ impl Zone {
     #[doc(hidden)]
     pub fn moment(&self, local: Micros) -> Result<Micros, LocalError> {
         self.to_utc(local)
+    }
+}
+
+pub(crate) mod query {
+    pub use crate::query::QuerySpec as Ask;
+}
+
+impl crate::mcp::ToolCall {
+    #[doc(hidden)]
+    pub fn from_ask(spec: &crate::query::QuerySpec) -> Option<Self> {
+        Self::from_spec(spec)
     }
 }

@@ -9,7 +9,7 @@ pub use template::{Input, Suggestions, Template};
 #[doc(hidden)]
 pub use crate::compat::carrier::CustomQuery;
 
-use crate::query::{Ask, DslQuery, QueryKind};
+use crate::query::{DslQuery, QueryKind, QuerySpec};
 
 const PROMQL: &str = "promql";
 const LUCENE: &str = "lucene";
@@ -54,7 +54,7 @@ impl Descriptor {
     }
 
     /// Whether the query is in one of the connector's languages.
-    pub fn accepts(&self, query: &Ask) -> bool {
+    pub fn accepts(&self, query: &QuerySpec) -> bool {
         self.find_language(query.language_key()).is_some()
     }
 
@@ -79,7 +79,7 @@ impl Descriptor {
     }
 }
 
-impl Ask {
+impl QuerySpec {
     /// The [`Language::key`] of the query's language.
     pub fn language_key(&self) -> &str {
         match self.kind() {

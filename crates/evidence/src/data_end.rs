@@ -188,7 +188,7 @@ fn find_last_match(series: &[Series], query: &Query) -> Option<DataEnd> {
 mod tests {
     use super::*;
     use crate::number::Number;
-    use crate::query::Ask;
+    use crate::query::QuerySpec;
     use crate::time::Window;
 
     const STEP_SECS: u32 = 15;
@@ -203,13 +203,13 @@ mod tests {
     }
 
     /// In seconds, for a time range of half an hour.
-    fn find_end(ask: Ask, series: &[Series]) -> Option<i64> {
+    fn find_end(spec: QuerySpec, series: &[Series]) -> Option<i64> {
         let window = Window { start: Micros(0), end: Micros::from_secs(1_800) };
-        DataEnd::find(series, &Query { ask, window }).map(|end| end.last_point.secs())
+        DataEnd::find(series, &Query { ask: spec, window }).map(|end| end.last_point.secs())
     }
 
     fn find_promql_end(text: &str, series: &[Series]) -> Option<i64> {
-        find_end(Ask::promql_range(text, STEP_SECS), series)
+        find_end(QuerySpec::promql_range(text, STEP_SECS), series)
     }
 
     /// The last scrape is at 600 s. A rate over a minute has its last two samples until 645 s.
@@ -260,7 +260,7 @@ mod tests {
     #[test]
     fn counts_end_with_the_last_match_of_any_series() {
         let text = r#"{"aggs":{"inquest_series":{"date_histogram":{"fixed_interval":"15s"}}}}"#;
-        let find = |series: &[Series]| find_end(Ask::dsl("logs", text, "@timestamp"), series);
+        let find = |series: &[Series]| find_end(QuerySpec::dsl("logs", text, "@timestamp"), series);
         let errors = || build_series([0, 5, 7, 0, 0, 0]);
         assert_eq!(find(&[errors()]), Some(30));
         assert_eq!(find(&[errors(), build_series([3; 6])]), None);

@@ -1,6 +1,6 @@
 //! Validates and builds Elasticsearch and OpenSearch requests.
 
-use crate::query::{Ask, DslOrigin, DslQuery, QueryKind};
+use crate::query::{DslOrigin, DslQuery, QueryKind, QuerySpec};
 use crate::time::{Window, parse_duration};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::{Map, Value, json};
@@ -56,8 +56,8 @@ pub fn check(text: &str) -> Result<(), DslError> {
 /// # Errors
 /// [`DslError`] if the text is not a JSON object, the index name is invalid, or the query is
 /// PromQL.
-pub fn build_search(ask: &Ask, window: Window) -> Result<(String, Value), DslError> {
-    match ask.kind() {
+pub fn build_search(spec: &QuerySpec, window: Window) -> Result<(String, Value), DslError> {
+    match spec.kind() {
         QueryKind::Dsl(dsl @ DslQuery { index, text, time_field }) => {
             let mut body = parse(text)?;
             let origin = dsl.origin();
@@ -102,7 +102,7 @@ pub fn build_search(ask: &Ask, window: Window) -> Result<(String, Value), DslErr
         }
         QueryKind::PromqlRange { .. }
         | QueryKind::PromqlInstant { .. }
-        | QueryKind::Statement(_) => Err(DslError::WrongLanguage(ask.language())),
+        | QueryKind::Statement(_) => Err(DslError::WrongLanguage(spec.language())),
     }
 }
 

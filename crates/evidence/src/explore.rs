@@ -3,7 +3,7 @@
 //! They are recorded as Query DSL, so that the evidence holds exactly what was sent. The task that
 //! the user asked for is stored beside the body.
 
-use crate::query::{Ask, DslQuery, QueryKind};
+use crate::query::{DslQuery, QueryKind, QuerySpec};
 use crate::telemetry::Roles;
 use serde::Deserialize;
 use serde_json::Value;
@@ -32,7 +32,7 @@ impl DslQuery<'_> {
     }
 }
 
-impl Ask {
+impl QuerySpec {
     /// The task that the log explorer recorded with its request.
     pub fn annotation(&self) -> Option<Value> {
         let QueryKind::Dsl(dsl) = self.kind() else { return None };

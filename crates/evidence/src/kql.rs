@@ -3,7 +3,7 @@
 //! They are recorded as Query DSL, so that the evidence holds the exact translation. The body
 //! starts with an extra key for the user's text, which is not sent.
 
-use crate::query::{Ask, DslOrigin, DslQuery, QueryKind};
+use crate::query::{DslOrigin, DslQuery, QueryKind, QuerySpec};
 use serde_json::Value;
 use std::borrow::Cow;
 
@@ -28,7 +28,7 @@ impl DslQuery<'_> {
     }
 }
 
-impl Ask {
+impl QuerySpec {
     /// The KQL that this query was translated from.
     pub fn kql(&self) -> Option<Kql> {
         let QueryKind::Dsl(dsl) = self.kind() else { return None };

@@ -3,7 +3,7 @@
 //! A query's text is a tool's name, then its arguments as one JSON object:
 //! `execute_query {"query":"up"}`.
 
-use crate::query::Ask;
+use crate::query::QuerySpec;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::fmt;
@@ -36,8 +36,8 @@ impl ToolCall {
     }
 
     /// `None` for a query in another language.
-    pub fn from_ask(ask: &Ask) -> Option<Self> {
-        ask.statement_in(LANGUAGE)?.text.parse().ok()
+    pub fn from_spec(spec: &QuerySpec) -> Option<Self> {
+        spec.statement_in(LANGUAGE)?.text.parse().ok()
     }
 
     /// Splits a query's text into the tool's name and its unparsed arguments. Both may be empty.

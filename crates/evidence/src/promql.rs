@@ -21,7 +21,7 @@ pub use threshold::{BRANCH_LABEL, Threshold, find_threshold, infer_firing_side, 
 
 #[doc(hidden)]
 pub use crate::compat::promql::*;
-use crate::query::{Ask, QueryKind};
+use crate::query::{QueryKind, QuerySpec};
 use crate::telemetry::LabelRole;
 use crate::time::{Micros, Window};
 use promql_parser::label::{MatchOp, Matcher};
@@ -177,9 +177,9 @@ pub fn counted_label(text: &str) -> Option<String> {
 
 /// Returns the path and parameters of the HTTP request, or `None` for other languages. A split query needs one request for each of
 /// its [pieces](crate::query::Query::pieces).
-pub fn request(ask: &Ask, window: Window) -> Option<(String, Vec<(String, String)>)> {
+pub fn request(spec: &QuerySpec, window: Window) -> Option<(String, Vec<(String, String)>)> {
     let pair = |key: &str, value: String| (key.to_owned(), value);
-    match ask.kind() {
+    match spec.kind() {
         QueryKind::PromqlRange { text, step_secs, .. } => Some((
             "/api/v1/query_range".to_owned(),
             vec![

@@ -1,8 +1,9 @@
 //! A source query: its text, absolute time window and step.
 //!
-//! Build an [`Ask`] with a constructor, such as [`Ask::promql_range`], or from a [`Statement`]. Read
-//! it through [`Ask::kind`]. Its variants are public only because they are released: they cannot
-//! grow, so a statement travels packed inside the one for ES|QL. `compat/carrier.rs` shows how.
+//! Build a [`QuerySpec`] with a constructor, such as [`QuerySpec::promql_range`], or from a
+//! [`Statement`]. Read it through [`QuerySpec::kind`]. Its variants are public only because they
+//! are released: they cannot grow, so a statement travels packed inside the one for ES|QL.
+//! `compat/carrier.rs` shows how.
 
 mod kind;
 mod statement;
@@ -13,6 +14,9 @@ pub use statement::{SCAN, SettingError, Statement};
 
 use crate::time::Window;
 use serde::{Deserialize, Serialize};
+
+#[doc(hidden)]
+pub use crate::compat::query::*;
 
 /// The stored kind of a source. Ask its [`Descriptor`](crate::connector::Descriptor) what it can do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
@@ -28,13 +32,13 @@ pub enum SourceKind {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Query {
     /// The query text and its language-specific parameters.
-    pub ask: Ask,
+    pub ask: QuerySpec,
     pub window: Window,
 }
 
 /// The query text and its parameters. Match on its [`kind`](Self::kind), not on these variants.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Ask {
+pub enum QuerySpec {
     /// PromQL over the window, one point every `step_secs` (`/api/v1/query_range`).
     PromqlRange {
         text: String,
@@ -67,7 +71,7 @@ pub enum Ask {
         /// The number of documents to return, oldest first. Zero returns only the count.
         size: u32,
     },
-    /// ES|QL, or a packed [`Statement`], which [`Ask::kind`] tells apart.
+    /// ES|QL, or a packed [`Statement`], which [`QuerySpec::kind`] tells apart.
     Esql {
         text: String,
         /// The date field to filter by the window. If empty, no filter is added.
@@ -99,15 +103,15 @@ impl Query {
         let mut start = self.window.start;
         while start <= self.window.end && pieces.len() <= MAX_PIECES {
             let end = start.plus_secs(length).min(self.window.end);
-            let ask = Ask::promql_range(text, step_secs);
-            pieces.push(Self { ask, window: Window { start, end } });
+            let spec = QuerySpec::promql_range(text, step_secs);
+            pieces.push(Self { ask: spec, window: Window { start, end } });
             start = start.plus_secs(length + step);
         }
         pieces
     }
 }
 
-impl Ask {
+impl QuerySpec {
     pub fn is_promql(&self) -> bool {
         matches!(self.kind(), QueryKind::PromqlRange { .. } | QueryKind::PromqlInstant { .. })
     }

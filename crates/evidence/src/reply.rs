@@ -71,7 +71,7 @@ pub fn read_with(query: &Query, status: u16, body: &[u8], kubernetes: Kubernetes
     if reading.reason.is_some() {
         return reading;
     }
-    let tool = ToolCall::from_ask(&query.ask).map(|call| call.name).unwrap_or_default();
+    let tool = ToolCall::from_spec(&query.ask).map(|call| call.name).unwrap_or_default();
     if let Some(failure) = status::read_error_text(&tool, &reading.data) {
         return failure;
     }

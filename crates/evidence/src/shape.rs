@@ -159,19 +159,19 @@ fn to_canonical_json(value: &Value) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::query::Ask;
+    use crate::query::QuerySpec;
     use crate::time::{Micros, Window};
 
-    fn shape(ask: Ask) -> String {
-        Query { ask, window: Window { start: Micros(0), end: Micros(1) } }.shape()
+    fn shape(spec: QuerySpec) -> String {
+        Query { ask: spec, window: Window { start: Micros(0), end: Micros(1) } }.shape()
     }
 
     fn promql(text: &str) -> String {
-        shape(Ask::PromqlInstant { text: text.to_owned() })
+        shape(QuerySpec::PromqlInstant { text: text.to_owned() })
     }
 
     fn dsl(index: &str, text: &str) -> String {
-        shape(Ask::QueryDsl {
+        shape(QuerySpec::QueryDsl {
             index: index.to_owned(),
             text: text.to_owned(),
             time_field: "@timestamp".to_owned(),
@@ -181,7 +181,7 @@ mod tests {
     #[test]
     fn shape_ignores_the_step() {
         let range = |step_secs| {
-            shape(Ask::PromqlRange { text: "up".to_owned(), step_secs, piece_secs: None })
+            shape(QuerySpec::PromqlRange { text: "up".to_owned(), step_secs, piece_secs: None })
         };
         assert_eq!(range(15), range(60));
         assert_eq!(range(15), promql("up"));

@@ -4,7 +4,7 @@
 //! The event mix models a long incident. Each question has a query run, a result, a finding, an
 //! answer and a paragraph, with occasional retractions and revisions.
 
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Headline, Outcome, READER_VERSION, Summary};
 use evidence::time::{Micros, Window};
 use ledger::apply::{Content, Entry, apply};
@@ -93,7 +93,7 @@ fn add_round(events: &mut Vec<Event>, number: u32, seq: u64) {
             stream: "metrics".into(),
             source: "prometheus".to_owned(),
             query: Query {
-                ask: Ask::promql_range(
+                ask: QuerySpec::promql_range(
                     "min by (pod, listener) (kafka_network_processor_idle_percent) < 0.2",
                     60,
                 ),

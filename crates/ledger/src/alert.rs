@@ -7,7 +7,7 @@ mod metric;
 mod starts;
 
 pub use firings::{FiringChange, ReportedAlert, STEADY_SECS};
-pub use first_pass::{MAX_PASS_SECS, PassStatus};
+pub use first_pass::{FirstLookStatus, MAX_FIRST_LOOK_SECS};
 pub use gaps::{plan_gap_end, plan_gap_start};
 pub use metric::describe_alert_metric;
 pub use starts::{KnownFirings, UNKNOWN_START, record_reported_start};
@@ -16,14 +16,17 @@ pub(crate) use firings::Span;
 
 use crate::episodes::Lane;
 use crate::event::{
-    Attribute, Direction, Event, Milestone, MomentKind, Occurred, Precision, Provenance,
+    Attribute, Direction, Event, Milestone, Occurred, Precision, Provenance, TimelineEntryKind,
 };
-use crate::id::{EvidenceId, MomentId};
+use crate::id::{EvidenceId, TimelineEntryId};
 use crate::state::{State, is_web_url};
 use crate::text::{escape_markdown, printable};
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
+
+#[doc(hidden)]
+pub use crate::compat::alert::*;
 
 /// An alert comes from outside, so these two bound what is recorded of it.
 const MAX_NAME_CHARS: usize = 120;
@@ -44,7 +47,7 @@ pub struct Alert {
     /// Set if no alert fired, and the rule is the [level](crate::episodes::ChartLevel) that has this
     /// timeline entry. `started` is then the latest crossing on its chart.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub level: Option<MomentId>,
+    pub level: Option<TimelineEntryId>,
     /// When the alert resolved. Set only if it had already resolved when the incident was started.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ended: Option<Micros>,
@@ -81,7 +84,8 @@ pub struct Alert {
     /// Whether somebody has had the scans repeated.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_rescanned: bool,
-    /// Until when the first look may run; `None` without one. [`State::first_pass`] has its status.
+    /// Until when the first look may run; `None` without one. [`State::first_look_status`] has its
+    /// status.
     pub deadline: Option<Micros>,
     pub is_finished: bool,
     /// A sentence for each part that the first look left out.
@@ -115,26 +119,26 @@ impl Alert {
         if self.deadline.is_none() {
             return events;
         }
-        events.push(PassStatus::Running.to_event());
+        events.push(FirstLookStatus::Running.to_event());
         let own = state
             .moments
             .values()
-            .find(|entry| entry.kind == MomentKind::Alert && self.begins_with(state, entry));
-        let moment = own.map_or(MomentId::next(&state.moments), |entry| entry.id);
+            .find(|entry| entry.kind == TimelineEntryKind::Alert && self.begins_with(state, entry));
+        let timeline_entry = own.map_or(TimelineEntryId::next(&state.moments), |entry| entry.id);
         if own.is_none() {
             let start = Occurred::point(self.started, Precision::Second);
             events.push(Event::MomentAdded {
-                moment,
+                moment: timeline_entry,
                 occurred: Occurred { until: self.ended, ..start },
                 text: format!("{} fired", escape_markdown(&self.name)),
                 cites: Vec::new(),
                 stream: None,
-                kind: MomentKind::Alert,
+                kind: TimelineEntryKind::Alert,
                 told: Provenance::default(),
             });
         }
         let milestone = Milestone::Detected;
-        events.push(Event::MilestoneNamed { milestone, moment: Some(moment), also: true });
+        events.push(Event::MilestoneNamed { milestone, moment: Some(timeline_entry), also: true });
         events
     }
 }
@@ -150,7 +154,7 @@ impl State {
         let transfers = self.transfers();
         let firing: Vec<String> = (self.timeline_entries())
             .filter(|entry| transfers.find_departure(entry).is_none())
-            .filter(|entry| entry.kind == MomentKind::Alert && entry.occurred.open)
+            .filter(|entry| entry.kind == TimelineEntryKind::Alert && entry.occurred.open)
             .filter(|entry| !self.is_retracted(entry.id))
             .map(|entry| entry.id.to_string())
             .collect();

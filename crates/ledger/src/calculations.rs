@@ -3,12 +3,12 @@
 use crate::id::EvidenceId;
 use crate::state::{Evidence, State};
 use evidence::calculation::MAX_PAGE_SIZE;
-use evidence::query::Ask;
+use evidence::query::QuerySpec;
 use evidence::time::Micros;
 use std::collections::BTreeSet;
 
 /// The evidence that a calculation reads; none for any other query.
-pub fn list_inputs(query: &Ask) -> Vec<EvidenceId> {
+pub fn list_inputs(query: &QuerySpec) -> Vec<EvidenceId> {
     query.inputs().filter_map(|id| id.parse().ok()).collect()
 }
 

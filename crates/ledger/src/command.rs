@@ -1,7 +1,7 @@
 //! The commands that clients can submit.
 
 use crate::event::{
-    Amendment, Attribute, BodyRef, IncidentState, Material, Observed, Pin, QuestionEnd, Rating,
+    Amendment, Attribute, BlobRef, IncidentState, Material, Observed, Pin, QuestionEnd, Rating,
     Relation, Role, Score, SourceMode,
 };
 use crate::id::{
@@ -22,8 +22,8 @@ mod system;
 pub use action::ActionCommand;
 pub use document::{DocumentCommand, FollowUpCommand};
 pub use parts::{
-    CommandResult, Expectation, FixCommand, MAX_MOMENTS, MomentCommand, NewIncident, NewMoment,
-    NewPrediction, NewRefuter, NewStream, PassEnd, WatchCommand,
+    CommandResult, Expectation, FixCommand, MAX_TIMELINE_ENTRIES, NewIncident, NewPrediction,
+    NewRefuter, NewStream, NewTimelineEntry, PassEnd, TimelineEntryCommand, WatchCommand,
 };
 pub use system::SystemCommand;
 
@@ -149,7 +149,7 @@ pub enum Command {
         title: String,
         material: Material,
         /// The content, which must already be in the blob store.
-        raw: Option<BodyRef>,
+        raw: Option<BlobRef>,
         question: Option<QuestionId>,
     },
     /// Records a finding and answers `question`, if given. Citations in the text are added to
@@ -300,10 +300,11 @@ pub enum Command {
         text: String,
     },
     /// Corrects a timeline entry or assigns a milestone.
-    Moment(MomentCommand),
+    Moment(TimelineEntryCommand),
     /// Adds timeline entries atomically, allocating IDs in order.
     AddMoments {
-        moments: Vec<NewMoment>,
+        /// The timeline entries to add.
+        moments: Vec<NewTimelineEntry>,
     },
     /// Sets optional fields of an item, or of the incident if `item` is `None`. An empty value
     /// clears its field.

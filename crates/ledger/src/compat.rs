@@ -21,7 +21,8 @@ pub(crate) mod actor {
 pub(crate) mod command {
     pub use crate::command::{
         CommandResult as Made, Expectation as Expecting, FixCommand as MendCommand,
-        MAX_MOMENTS as MOST_MOMENTS,
+        MAX_TIMELINE_ENTRIES as MAX_MOMENTS, MAX_TIMELINE_ENTRIES as MOST_MOMENTS,
+        NewTimelineEntry as NewMoment, TimelineEntryCommand as MomentCommand,
     };
 }
 
@@ -31,9 +32,9 @@ pub(crate) mod decide {
 
 pub(crate) mod event {
     pub use crate::event::{
-        AffirmedClaim as Affirmed, CitationKind as Weight, Measurement as Measured,
-        PredictedQuery as Concerned, Provenance as Told, RewrittenEvent as Rewritten,
-        format_time_range as between,
+        AffirmedClaim as Affirmed, BlobRef as BodyRef, CitationKind as Weight,
+        Measurement as Measured, PredictedQuery as Concerned, Provenance as Told,
+        RewrittenEvent as Rewritten, TimelineEntryKind as MomentKind, format_time_range as between,
     };
 }
 
@@ -59,7 +60,7 @@ pub(crate) mod state {
     pub use crate::state::{
         AuthoredText as Written, EvidenceKind as What, Explanation as Explained, Fix as Mended,
         MAX_WATCH_READINGS as READINGS, PredictionScore as Scored, RefuterTest as LookedFor,
-        UnsentQuery as Try,
+        TimelineEntry as Moment, UnsentQuery as Try,
     };
 }
 
@@ -70,6 +71,9 @@ pub(crate) mod text {
 
 impl crate::apply::Touched {
     #[doc(hidden)]
+    pub const MOMENTS: Self = Self::TIMELINE;
+
+    #[doc(hidden)]
     pub const STAND: Self = Self::STATUS_SUMMARY;
 
     #[doc(hidden)]
@@ -78,7 +82,7 @@ impl crate::apply::Touched {
     }
 }
 
-impl crate::command::NewMoment {
+impl crate::command::NewTimelineEntry {
     #[doc(hidden)]
     pub fn added(moments: &[Self]) -> String {
         Self::format_confirmation(moments)
@@ -99,7 +103,7 @@ impl crate::event::Milestone {
     }
 }
 
-impl crate::event::MomentKind {
+impl crate::event::TimelineEntryKind {
     #[doc(hidden)]
     pub fn word(self) -> &'static str {
         self.as_str()
@@ -135,6 +139,44 @@ impl crate::state::RefuterTest {
 }
 
 impl crate::state::State {
+    #[doc(hidden)]
+    pub fn first_pass(&self) -> Option<crate::alert::FirstLookStatus> {
+        self.first_look_status()
+    }
+
+    #[doc(hidden)]
+    pub fn has_running_pass(&self) -> bool {
+        self.is_first_look_running()
+    }
+
+    #[doc(hidden)]
+    pub fn find_pass_interruption(&self) -> Option<crate::alert::FirstLookStatus> {
+        self.find_first_look_interruption()
+    }
+
+    #[doc(hidden)]
+    pub fn permits_first_pass(&self) -> bool {
+        self.permits_first_look()
+    }
+
+    #[doc(hidden)]
+    pub fn is_from_first_pass(&self, id: crate::id::EvidenceId) -> bool {
+        self.is_from_first_look(id)
+    }
+
+    #[doc(hidden)]
+    pub fn find_pass_status(
+        &self,
+        now: evidence::time::Micros,
+    ) -> Option<crate::alert::FirstLookStatus> {
+        self.find_first_look_status(now)
+    }
+
+    #[doc(hidden)]
+    pub fn find_body(&self, id: crate::id::EvidenceId) -> Option<&crate::event::BlobRef> {
+        self.find_blob(id)
+    }
+
     #[doc(hidden)]
     pub fn fall_of(
         &self,
@@ -277,5 +319,31 @@ impl crate::view::timeline::TimelineParams {
     #[doc(hidden)]
     pub fn address_of(self, slug: &crate::id::Slug, file: &str) -> String {
         self.file_url(slug, file)
+    }
+}
+
+pub(crate) mod id {
+    pub use crate::id::{BlobId as BodyId, TimelineEntryId as MomentId};
+}
+
+pub(crate) mod alert {
+    pub use crate::alert::{FirstLookStatus as PassStatus, MAX_FIRST_LOOK_SECS as MAX_PASS_SECS};
+}
+
+pub(crate) mod view_moment {
+    pub use crate::view::moment::{
+        TimelineEntryPage as MomentPage, TimelineEntryView as MomentView,
+        list_timeline_entries as moments, timeline_entry_page as moment_page,
+    };
+}
+
+pub(crate) mod view_war_room {
+    pub use crate::view::war_room::{InvestigationView as WarRoom, investigation_view as war_room};
+}
+
+impl crate::state::Evidence {
+    #[doc(hidden)]
+    pub fn body(&self) -> Option<&crate::event::BlobRef> {
+        self.blob()
     }
 }

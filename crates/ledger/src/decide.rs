@@ -319,8 +319,8 @@ fn decide_command(context: &Context<'_>, command: &Command) -> Result<Decision, 
         }
         Command::AmendFinding { finding, text, why } => claim::amend(context, *finding, text, *why),
         Command::Mend(command) => claim::decide_fix(context, command),
-        Command::RetractClaim { claim, killed_by, why, believed } => {
-            retraction::retract(context, *claim, killed_by, why, believed)
+        Command::RetractClaim { claim, killed_by: refuted_by, why, believed } => {
+            retraction::retract(context, *claim, refuted_by, why, believed)
         }
         Command::RetractWithReasons { claim, reasons, why, believed } => {
             retraction::retract_with_reasons(context, *claim, reasons, why, believed)
@@ -373,7 +373,7 @@ fn decide_command(context: &Context<'_>, command: &Command) -> Result<Decision, 
         Command::ReviseParagraph { paragraph, bases, text } => {
             note::revise_paragraph(context, *paragraph, bases, text)
         }
-        Command::AddMoments { moments } => timeline_entry::add_moments(context, moments),
+        Command::AddMoments { moments: entries } => timeline_entry::add_entries(context, entries),
         Command::Moment(command) => timeline_entry::decide(context, command),
     }
 }
@@ -399,7 +399,7 @@ pub fn decide_system(state: &State, command: &SystemCommand) -> Vec<Event> {
             // Nobody asked for this result, and it may hold what was redacted while it was fetched.
             let asked = state.evidence.get(evidence).map_or(0, |record| record.recorded.seq);
             let has_redaction = state.redactions.iter().any(|done| done.stamp.seq > asked);
-            if has_redaction && state.is_from_first_pass(*evidence) {
+            if has_redaction && state.is_from_first_look(*evidence) {
                 return Vec::new();
             }
             vec![Event::QueryAnswered {
@@ -458,7 +458,7 @@ fn allocated_id(event: &Event) -> Option<AnyId> {
         Event::ContradictionNoted { contradiction, .. } => Some((*contradiction).into()),
         Event::ClaimRetracted { retraction, .. } => Some((*retraction).into()),
         Event::ParagraphWritten { paragraph, .. } => Some((*paragraph).into()),
-        Event::MomentAdded { moment, .. } => Some((*moment).into()),
+        Event::MomentAdded { moment: entry, .. } => Some((*entry).into()),
         Event::FollowUpRecorded { follow_up, .. } => Some((*follow_up).into()),
         _ => None,
     }

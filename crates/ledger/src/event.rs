@@ -4,8 +4,8 @@
 //! which is upcast on read. Events store observations and decisions, never derived data.
 
 use crate::id::{
-    ActionId, ActorId, AnyId, BodyId, ContradictionId, EvidenceId, FindingId, FollowUpId,
-    HypothesisId, MomentId, ParagraphId, PredictionId, QuestionId, RetractionId, StreamKey,
+    ActionId, ActorId, AnyId, BlobId, ContradictionId, EvidenceId, FindingId, FollowUpId,
+    HypothesisId, ParagraphId, PredictionId, QuestionId, RetractionId, StreamKey, TimelineEntryId,
 };
 use crate::linked_runs::{Diagnosis, RunLink};
 use crate::trap::{RaisedTrap, SavedTrap};
@@ -24,9 +24,11 @@ mod source_mode;
 
 pub use attribute::{Attribute, EntryType, Pin, StatedOutcome};
 pub use document::{Part, Profile, RewrittenEvent};
-pub use occurred::{Milestone, MomentKind, Occurred, Precision, Provenance, format_time_range};
+pub use occurred::{
+    Milestone, Occurred, Precision, Provenance, TimelineEntryKind, format_time_range,
+};
 pub use parts::{
-    AffirmedClaim, Amendment, BodyRef, CitationKind, Cite, Direction, Effect, IncidentState,
+    AffirmedClaim, Amendment, BlobRef, CitationKind, Cite, Direction, Effect, IncidentState,
     Material, Measurement, Observed, PredictedQuery, QueryEnd, QuestionEnd, Rating, Relation,
     Replayed, Role, Score,
 };
@@ -167,7 +169,7 @@ pub enum Event {
         evidence: EvidenceId,
         summary: Box<Summary>,
         /// The raw response.
-        raw: Option<BodyRef>,
+        raw: Option<BlobRef>,
         /// When the request was sent.
         executed_at: Micros,
         /// Time from sending the request to the last byte of the response.
@@ -199,7 +201,7 @@ pub enum Event {
         title: String,
         material: Material,
         /// The stored content, if any.
-        raw: Option<BodyRef>,
+        raw: Option<BlobRef>,
         question: Option<QuestionId>,
     },
     #[serde(rename = "finding.recorded")]
@@ -410,7 +412,7 @@ pub enum Event {
     /// A timeline entry was added.
     #[serde(rename = "moment.added")]
     MomentAdded {
-        moment: MomentId,
+        moment: TimelineEntryId,
         occurred: Occurred,
         text: String,
         cites: Vec<Cite>,
@@ -418,10 +420,10 @@ pub enum Event {
         #[serde(
             default,
             alias = "change",
-            deserialize_with = "MomentKind::deserialize_kind_or_flag",
-            skip_serializing_if = "MomentKind::is_default"
+            deserialize_with = "TimelineEntryKind::deserialize_kind_or_flag",
+            skip_serializing_if = "TimelineEntryKind::is_default"
         )]
-        kind: MomentKind,
+        kind: TimelineEntryKind,
         /// Origin of an imported entry.
         #[serde(default, skip_serializing_if = "Provenance::is_empty")]
         told: Provenance,
@@ -429,13 +431,13 @@ pub enum Event {
     /// A timeline entry was corrected. The previous version is kept.
     #[serde(rename = "moment.corrected")]
     MomentCorrected {
-        moment: MomentId,
+        moment: TimelineEntryId,
         occurred: Occurred,
         text: String,
         cites: Vec<Cite>,
         /// `None` if unchanged.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        kind: Option<MomentKind>,
+        kind: Option<TimelineEntryKind>,
         /// `None` if unchanged.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         stream: Option<StreamKey>,
@@ -445,7 +447,7 @@ pub enum Event {
     MilestoneNamed {
         milestone: Milestone,
         /// `None` clears the milestone.
-        moment: Option<MomentId>,
+        moment: Option<TimelineEntryId>,
         /// Keep the entry's other milestones. `false` in older records, which allowed one per
         /// entry.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -561,7 +563,7 @@ pub enum Event {
     TextRedacted {
         rewritten: Vec<RewrittenEvent>,
         /// The deleted blobs.
-        bodies: Vec<BodyId>,
+        bodies: Vec<BlobId>,
         /// Does not repeat the redacted text.
         why: String,
     },

@@ -7,7 +7,7 @@ use crate::id::EvidenceId;
 use crate::linked_runs::RunLink;
 use crate::state::{Evidence, EvidenceKind, State};
 use evidence::display::shorten;
-use evidence::query::{Ask, DslOrigin, QueryKind, SCAN};
+use evidence::query::{DslOrigin, QueryKind, QuerySpec, SCAN};
 use evidence::secrets::mask;
 use evidence::zero_fill::strip_zero_fill;
 
@@ -37,9 +37,9 @@ pub fn title_evidence(state: &State, record: &Evidence) -> String {
 /// The title that someone gave the evidence, or else only its kind.
 pub fn title_without_query(state: &State, record: &Evidence) -> String {
     let Some(run) = record.run() else { return title_evidence(state, record) };
-    let ask = &run.query.ask;
-    let comment = find_comment(ask.text()).filter(|_| ask.is_calculation());
-    let kind = if ask.is_promql() { UNTITLED } else { "Result of a query" };
+    let spec = &run.query.ask;
+    let comment = find_comment(spec.text()).filter(|_| spec.is_calculation());
+    let kind = if spec.is_promql() { UNTITLED } else { "Result of a query" };
     find_given_title(state, record.id).or(comment).unwrap_or(kind).to_owned()
 }
 
@@ -57,18 +57,18 @@ pub fn find_given_title(state: &State, id: EvidenceId) -> Option<&str> {
 
 /// The query on one line, with likely secrets masked. A task of the log explorer has the title that
 /// it was recorded with, and a calculation has its opening comment.
-pub fn title_query(ask: &Ask) -> String {
-    let text = ask.entered_text();
-    let title = match ask.kind() {
+pub fn title_query(spec: &QuerySpec) -> String {
+    let text = spec.entered_text();
+    let title = match spec.kind() {
         QueryKind::Lucene { .. } => format!("Logs matching {text}"),
         QueryKind::Dsl(dsl) => match dsl.origin() {
             DslOrigin::Explorer { task, .. } => task.title,
             _ => format!("Logs matching {text}"),
         },
-        _ if ask.is_calculation() => find_comment(&text).unwrap_or(&text).to_owned(),
-        _ if ask.language_key() == SCAN => "What changed in the metrics".to_owned(),
-        _ if ask.language_key() == "git" => format!("git {}", text.trim_start_matches("git ")),
-        _ if ask.language_key() == "traces" && is_trace_search(&text) => {
+        _ if spec.is_calculation() => find_comment(&text).unwrap_or(&text).to_owned(),
+        _ if spec.language_key() == SCAN => "What changed in the metrics".to_owned(),
+        _ if spec.language_key() == "git" => format!("git {}", text.trim_start_matches("git ")),
+        _ if spec.language_key() == "traces" && is_trace_search(&text) => {
             format!("Traces matching {text}")
         }
         _ => text.into_owned(),

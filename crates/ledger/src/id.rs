@@ -4,12 +4,16 @@
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt, str::FromStr};
 
+#[doc(hidden)]
+pub use crate::compat::id::*;
+
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("\"{0}\" is not a valid ID of this kind")]
 pub struct NotAnId(pub String);
 
+/// Declares each ID type with its variant of [`AnyId`] and its letter.
 macro_rules! short_ids {
-    ($($(#[$doc:meta])* $name:ident = $letter:literal;)*) => {
+    ($($(#[$doc:meta])* $variant:ident($name:ident) = $letter:literal;)*) => {
         $(
             $(#[$doc])*
             #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
@@ -61,7 +65,7 @@ macro_rules! short_ids {
 
             impl From<$name> for AnyId {
                 fn from(id: $name) -> Self {
-                    Self::$name(id)
+                    Self::$variant(id)
                 }
             }
         )*
@@ -70,26 +74,26 @@ macro_rules! short_ids {
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
         #[serde(into = "String", try_from = "String")]
         pub enum AnyId {
-            $($(#[$doc])* $name($name),)*
+            $($(#[$doc])* $variant($name),)*
         }
 
         impl AnyId {
             /// The prefix, such as `E` in `E-17`.
             pub fn letter(self) -> &'static str {
-                match self { $(Self::$name(_) => $letter,)* }
+                match self { $(Self::$variant(_) => $letter,)* }
             }
         }
 
         impl fmt::Display for AnyId {
             fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-                match self { $(Self::$name(id) => id.fmt(formatter),)* }
+                match self { $(Self::$variant(id) => id.fmt(formatter),)* }
             }
         }
 
         impl FromStr for AnyId {
             type Err = NotAnId;
             fn from_str(text: &str) -> Result<Self, NotAnId> {
-                $(if let Ok(id) = text.parse::<$name>() { return Ok(Self::$name(id)); })*
+                $(if let Ok(id) = text.parse::<$name>() { return Ok(Self::$variant(id)); })*
                 Err(NotAnId(text.to_owned()))
             }
         }
@@ -111,22 +115,22 @@ macro_rules! short_ids {
 
 short_ids! {
     /// A query run, file, pasted text, link, statement or image.
-    EvidenceId = "E";
+    EvidenceId(EvidenceId) = "E";
     /// A claim supported by evidence.
-    FindingId = "F";
+    FindingId(FindingId) = "F";
     /// A hypothesis, or a hunch that may become one.
-    HypothesisId = "H";
+    HypothesisId(HypothesisId) = "H";
     /// A question to one stream.
-    QuestionId = "Q";
-    RetractionId = "R";
+    QuestionId(QuestionId) = "Q";
+    RetractionId(RetractionId) = "R";
     /// A paragraph of the running note.
-    ParagraphId = "N";
+    ParagraphId(ParagraphId) = "N";
     /// A timeline entry.
-    MomentId = "M";
-    PredictionId = "P";
-    ContradictionId = "X";
-    ActionId = "A";
-    FollowUpId = "U";
+    MomentId(TimelineEntryId) = "M";
+    PredictionId(PredictionId) = "P";
+    ContradictionId(ContradictionId) = "X";
+    ActionId(ActionId) = "A";
+    FollowUpId(FollowUpId) = "U";
 }
 
 macro_rules! text_ids {
@@ -158,7 +162,7 @@ text_ids! {
     /// A client-generated idempotency key. Repeating a command returns its first result.
     CommandId;
     /// Identifies content in the blob store.
-    BodyId;
+    BlobId;
     /// An incident's URL segment, such as `lock-convoy`.
     Slug;
     /// A stream's URL segment within its incident, such as `broker-logs`.

@@ -6,7 +6,7 @@ mod check;
 pub use analysis::{AnalysisRequest, AnalysisRun};
 pub use check::PlaybookCheck;
 
-use crate::event::BodyRef;
+use crate::event::BlobRef;
 use crate::id::EvidenceId;
 use crate::state::{Evidence, Progress, Run, State};
 use evidence::query::Query;
@@ -48,8 +48,8 @@ impl State {
     }
 
     /// The stored content of evidence. `None` if it has none, or it was redacted.
-    pub fn find_body(&self, id: EvidenceId) -> Option<&BodyRef> {
-        let raw = self.evidence.get(&id)?.body()?;
+    pub fn find_blob(&self, id: EvidenceId) -> Option<&BlobRef> {
+        let raw = self.evidence.get(&id)?.blob()?;
         self.redactions.iter().all(|it| !it.bodies.contains(&raw.body)).then_some(raw)
     }
 

@@ -5,11 +5,11 @@
 
 use crate::actor::{Actor, ActorKind, AuthMethod};
 use crate::command::{
-    ActionCommand, Command, DocumentCommand, FixCommand, MomentCommand, NewMoment, NewStream,
-    WatchCommand,
+    ActionCommand, Command, DocumentCommand, FixCommand, NewStream, NewTimelineEntry,
+    TimelineEntryCommand, WatchCommand,
 };
-use crate::event::{Attribute, Material, MomentKind, Role};
-use crate::id::{ActionId, ActorId, AnyId, EvidenceId, MomentId, QuestionId, StreamKey};
+use crate::event::{Attribute, Material, Role, TimelineEntryKind};
+use crate::id::{ActionId, ActorId, AnyId, EvidenceId, QuestionId, StreamKey, TimelineEntryId};
 use crate::refusal::{Refusal, RefusalKind};
 use crate::solo::was_replaced;
 use crate::state::{EvidenceKind, State};
@@ -113,10 +113,10 @@ enum Rule<'a> {
     /// Like [`Rule::Contribute`]. An upload token may also add files and images to its stream.
     AddEvidence(&'a StreamKey, &'a Material),
     /// Like [`Rule::Contribute`]. An upload token may also add entries to its stream.
-    AddMoments(&'a [NewMoment]),
+    AddMoments(&'a [NewTimelineEntry]),
     /// Like [`Rule::Contribute`]. An upload token may also correct its stream's ongoing entries,
     /// for example to resolve an alert. In the webhook's stream, an alert that has ended can resume.
-    CorrectMoment(MomentId),
+    CorrectMoment(TimelineEntryId),
     /// The stream's owner, if their role may run queries.
     Ask(&'a StreamKey),
     /// Like [`Rule::Ask`] for the run's stream, or the actor who started the run.
@@ -246,9 +246,11 @@ fn rule_for(act: Act<'_>) -> Rule<'_> {
             | Command::FollowUp(_)
             | Command::WriteParagraph { .. }
             | Command::ReviseParagraph { .. }
-            | Command::Moment(MomentCommand::Name { .. }) => Rule::Contribute,
-            Command::Moment(MomentCommand::Correct { moment, .. }) => Rule::CorrectMoment(*moment),
-            Command::AddMoments { moments } => Rule::AddMoments(moments),
+            | Command::Moment(TimelineEntryCommand::Name { .. }) => Rule::Contribute,
+            Command::Moment(TimelineEntryCommand::Correct { moment: entry, .. }) => {
+                Rule::CorrectMoment(*entry)
+            }
+            Command::AddMoments { moments: entries } => Rule::AddMoments(entries),
         },
     }
 }
@@ -396,24 +398,24 @@ pub fn may<'a>(state: &State, actor: &'a Actor, act: Act<'a>) -> Result<Permit<'
             }
             _ => contributes,
         },
-        Rule::AddMoments(moments) => match &actor.via {
-            AuthMethod::Upload { stream } if access == AccessLevel::Upload => moments
+        Rule::AddMoments(entries) => match &actor.via {
+            AuthMethod::Upload { stream } if access == AccessLevel::Upload => entries
                 .iter()
-                .all(|moment| moment.stream.as_ref() == Some(stream) && moment.milestone.is_none()),
+                .all(|entry| entry.stream.as_ref() == Some(stream) && entry.milestone.is_none()),
             _ => contributes,
         },
-        Rule::CorrectMoment(moment) => match &actor.via {
+        Rule::CorrectMoment(entry) => match &actor.via {
             AuthMethod::Upload { stream } if access == AccessLevel::Upload => {
-                state.moments.get(&moment).is_some_and(|moment| {
+                state.moments.get(&entry).is_some_and(|entry| {
                     let is_notified =
-                        stream.0 == WEBHOOK_STREAM && moment.kind == MomentKind::Alert;
-                    (moment.occurred.open || is_notified) && moment.stream.as_ref() == Some(stream)
+                        stream.0 == WEBHOOK_STREAM && entry.kind == TimelineEntryKind::Alert;
+                    (entry.occurred.open || is_notified) && entry.stream.as_ref() == Some(stream)
                 })
             }
             _ => contributes,
         },
         Rule::Ask(stream) if access == AccessLevel::System => {
-            state.permits_first_pass() || state.permits_following(stream)
+            state.permits_first_look() || state.permits_following(stream)
         }
         Rule::Ask(stream) => {
             may_query(access, solo) && is_me(owner(stream).ok_or_else(|| no_stream(stream))?)

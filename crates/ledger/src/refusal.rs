@@ -35,8 +35,8 @@ impl Refusal {
         kind: RefusalKind,
         what: impl Into<String>,
         why: impl Into<String>,
-        todo: impl Into<String>,
+        hint: impl Into<String>,
     ) -> Self {
-        Self { kind, what: what.into(), why: why.into(), todo: todo.into() }
+        Self { kind, what: what.into(), why: why.into(), todo: hint.into() }
     }
 }

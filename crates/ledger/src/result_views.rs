@@ -8,7 +8,7 @@ use crate::id::EvidenceId;
 use crate::linked_runs::RunLink;
 use crate::state::{Evidence, EvidenceKind, State};
 use evidence::mcp;
-use evidence::query::Ask;
+use evidence::query::QuerySpec;
 use serde_json::{Value, json};
 
 /// Commits, diffs and files.
@@ -19,10 +19,10 @@ pub const LOGS: &str = "logs";
 pub const STORED_ROWS: &str = "rows";
 
 /// The view that the query names, or else the key of its language.
-pub fn name_query_view(ask: &Ask) -> &str {
-    match ask.view_name() {
-        "" if ask.exploration().is_some() => LOGS,
-        "" => ask.language_key(),
+pub fn name_query_view(spec: &QuerySpec) -> &str {
+    match spec.view_name() {
+        "" if spec.exploration().is_some() => LOGS,
+        "" => spec.language_key(),
         name => name,
     }
 }
@@ -47,7 +47,7 @@ impl Evidence {
 
     /// Whether this is the reply of an MCP tool, or the record of its rows.
     pub fn is_tool_reply(&self) -> bool {
-        let is_reply = |ask: &Ask| ask.is_tool_call() || ask.view_name() == mcp::LANGUAGE;
+        let is_reply = |spec: &QuerySpec| spec.is_tool_call() || spec.view_name() == mcp::LANGUAGE;
         self.run().is_some_and(|run| is_reply(&run.query.ask))
     }
 

@@ -269,7 +269,7 @@ pub(crate) fn cites(state: &State, id: AnyId) -> Cow<'_, [Cite]> {
         AnyId::HypothesisId(id) => {
             state.hypotheses.get(&id).map(|hypothesis| hypothesis.cites.as_slice())
         }
-        AnyId::MomentId(id) => state.moments.get(&id).map(|moment| moment.cites.as_slice()),
+        AnyId::MomentId(id) => state.moments.get(&id).map(|entry| entry.cites.as_slice()),
         AnyId::ParagraphId(id) => {
             let paragraph = state.paragraphs.get(&id).into_iter();
             let heads = paragraph.flat_map(|paragraph| {

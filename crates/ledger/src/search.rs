@@ -84,12 +84,13 @@ pub fn extract_document(event: &Event) -> Option<SearchDocument> {
         | Event::ParagraphRevised { paragraph, text, .. } => {
             (Some((*paragraph).into()), vec![text])
         }
-        Event::MomentAdded { moment, text, .. } | Event::MomentCorrected { moment, text, .. } => {
-            (Some((*moment).into()), vec![text])
-        }
+        Event::MomentAdded { moment: entry, text, .. }
+        | Event::MomentCorrected { moment: entry, text, .. } => (Some((*entry).into()), vec![text]),
         Event::CommentMade { on, text } => (Some(*on), vec![text]),
         Event::FollowUpRecorded { follow_up, text, .. } => (Some((*follow_up).into()), vec![text]),
-        Event::PassEnded { believed, fell, next, .. } => (None, vec![believed, fell, next]),
+        Event::PassEnded { believed, fell: retracted, next, .. } => {
+            (None, vec![believed, retracted, next])
+        }
         Event::AttributeSet { item, attribute, value, .. } if attribute.is_searchable() => {
             (*item, vec![value])
         }

@@ -17,11 +17,11 @@
 use crate::actor::{Actor, ActorKind, AuthMethod};
 use crate::agents::{SeatRole, find_agent_role, find_seat, is_open_to_solo_agent};
 use crate::command::Command;
-use crate::event::{Attribute, Event, MomentKind, Role};
+use crate::event::{Attribute, Event, Role, TimelineEntryKind};
 use crate::id::{ActorId, AnyId, StreamKey};
 use crate::may::{Act, may};
 use crate::rules::team::can_start_solo;
-use crate::state::{LifecycleChange, Moment, Stamp, State, Stream};
+use crate::state::{LifecycleChange, Stamp, State, Stream, TimelineEntry};
 use crate::webhook;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -203,10 +203,10 @@ pub(crate) fn find_first_manual_write(state: &State) -> Option<Micros> {
     let change = state.lifecycle.iter().find(|entry| !is_automatic(&entry.change));
     let evidence = state.evidence.values().find(|record| {
         let is_from_webhook = record.run().is_none() && record.stream.0 == webhook::WEBHOOK_STREAM;
-        !is_from_webhook && !state.is_from_first_pass(record.id)
+        !is_from_webhook && !state.is_from_first_look(record.id)
     });
     let entry = (state.moments.values())
-        .find(|entry| entry.kind != MomentKind::Alert && !cites_notification(state, entry));
+        .find(|entry| entry.kind != TimelineEntryKind::Alert && !cites_notification(state, entry));
     let stamps = [
         change.map(|entry| &entry.stamp),
         evidence.map(|record| &record.recorded),
@@ -247,7 +247,7 @@ fn list_manual_writes(state: &State) -> impl Iterator<Item = &Stamp> {
         .chain(entries.map(|entry| &entry.recorded))
 }
 
-fn cites_notification(state: &State, entry: &Moment) -> bool {
+fn cites_notification(state: &State, entry: &TimelineEntry) -> bool {
     entry.cites.iter().any(|cite| {
         let AnyId::EvidenceId(id) = cite.id else { return false };
         state.evidence.get(&id).is_some_and(|record| record.stream.0 == webhook::WEBHOOK_STREAM)

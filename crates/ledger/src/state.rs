@@ -3,12 +3,12 @@
 //! Items are shared through `Arc`, so a snapshot costs only a few maps of pointers.
 
 use crate::event::{
-    Cite, IncidentState, Milestone, MomentKind, Occurred, Part, Pin, Provenance, QuestionEnd, Role,
-    SourceMode,
+    Cite, IncidentState, Milestone, Occurred, Part, Pin, Provenance, QuestionEnd, Role, SourceMode,
+    TimelineEntryKind,
 };
 use crate::id::{
     ActionId, ActorId, AnyId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId,
-    MomentId, ParagraphId, PredictionId, QuestionId, RetractionId, StreamKey,
+    ParagraphId, PredictionId, QuestionId, RetractionId, StreamKey, TimelineEntryId,
 };
 use crate::linked_runs::{Diagnosis, RunLink};
 use crate::trap::Traps;
@@ -87,9 +87,9 @@ pub struct State {
     pub redactions: Vec<Arc<Redaction>>,
     pub watch: Option<Arc<Watch>>,
     /// Timeline entries.
-    pub moments: BTreeMap<MomentId, Arc<Moment>>,
+    pub moments: BTreeMap<TimelineEntryId, Arc<TimelineEntry>>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub milestones: BTreeMap<Milestone, MomentId>,
+    pub milestones: BTreeMap<Milestone, TimelineEntryId>,
     /// Queries rejected before sending, oldest first.
     pub tries: Vec<Arc<UnsentQuery>>,
     /// Versions of the impact statement, oldest first.
@@ -270,8 +270,8 @@ pub struct Version {
 
 /// A timeline entry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Moment {
-    pub id: MomentId,
+pub struct TimelineEntry {
+    pub id: TimelineEntryId,
     pub occurred: Occurred,
     pub text: String,
     pub cites: Vec<Cite>,
@@ -279,10 +279,10 @@ pub struct Moment {
     #[serde(
         default,
         alias = "change",
-        deserialize_with = "MomentKind::deserialize_kind_or_flag",
-        skip_serializing_if = "MomentKind::is_default"
+        deserialize_with = "TimelineEntryKind::deserialize_kind_or_flag",
+        skip_serializing_if = "TimelineEntryKind::is_default"
     )]
-    pub kind: MomentKind,
+    pub kind: TimelineEntryKind,
     /// Origin of an imported entry.
     #[serde(default, skip_serializing_if = "Provenance::is_empty")]
     pub told: Provenance,
@@ -382,7 +382,7 @@ impl State {
             AnyId::HypothesisId(id) => {
                 self.hypotheses.get(&id).map(|hypothesis| hypothesis.noted.at)
             }
-            AnyId::MomentId(id) => self.moments.get(&id).map(|moment| moment.recorded.at),
+            AnyId::MomentId(id) => self.moments.get(&id).map(|entry| entry.recorded.at),
             AnyId::ParagraphId(id) => {
                 self.paragraphs.get(&id).map(|paragraph| paragraph.written.at)
             }

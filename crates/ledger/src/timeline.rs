@@ -18,7 +18,7 @@ pub use evidence::display::Tick;
 pub use layout::{Lane, Layout, Mark, layout};
 
 use crate::actor::Names;
-use crate::event::{IncidentState, MomentKind, Occurred, Precision};
+use crate::event::{IncidentState, Occurred, Precision, TimelineEntryKind};
 use crate::id::AnyId;
 use crate::state::{Retraction, Stamp, State};
 use evidence::time::{Micros, Window};
@@ -75,12 +75,12 @@ impl Kind {
     }
 }
 
-impl From<MomentKind> for Kind {
-    fn from(kind: MomentKind) -> Self {
+impl From<TimelineEntryKind> for Kind {
+    fn from(kind: TimelineEntryKind) -> Self {
         match kind {
-            MomentKind::Moment => Self::Moment,
-            MomentKind::Change => Self::Change,
-            MomentKind::Alert => Self::Alert,
+            TimelineEntryKind::Moment => Self::Moment,
+            TimelineEntryKind::Change => Self::Change,
+            TimelineEntryKind::Alert => Self::Alert,
         }
     }
 }
@@ -173,10 +173,10 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
     let lane = |of: &LaneInput<'_>| lane_of(state, names, lanes, of);
     let mut items =
         Vec::with_capacity(state.moments.len() + state.actions.len() + state.retractions.len());
-    for moment in state.timeline_entries() {
-        let kind = Kind::from(moment.kind);
+    for entry in state.timeline_entries() {
+        let kind = Kind::from(entry.kind);
         let item = |stamp: &Stamp, occurred: Occurred, text: &str, revision: Revision| Item {
-            id: moment.id.into(),
+            id: entry.id.into(),
             at: occurred.at,
             until: if occurred.open { Some(state.at.max(occurred.at)) } else { occurred.until },
             open: occurred.open,
@@ -184,29 +184,29 @@ pub fn items(state: &State, names: &Names, lanes: Lanes, axis: Axis) -> Vec<Item
             recorded: stamp.at,
             kind,
             lane: lane(&LaneInput {
-                id: moment.id.into(),
+                id: entry.id.into(),
                 kind,
                 by: &stamp.by,
                 text,
-                author: &moment.told.who,
-                stream: moment.stream.as_ref(),
-                cites: &moment.cites,
+                author: &entry.told.who,
+                stream: entry.stream.as_ref(),
+                cites: &entry.cites,
             }),
             text: text.to_owned(),
-            fallen: state.is_retracted(moment.id),
+            fallen: state.is_retracted(entry.id),
             said: revision,
         };
         if axis == Axis::Recorded {
             items.extend(
-                moment
+                entry
                     .earlier
                     .iter()
                     .map(|(stamp, occurred, text)| item(stamp, *occurred, text, Revision::Before)),
             );
         }
-        items.push(match &moment.corrected {
-            Some(corrected) => item(corrected, moment.occurred, &moment.text, Revision::Anew),
-            None => item(&moment.recorded, moment.occurred, &moment.text, Revision::Once),
+        items.push(match &entry.corrected {
+            Some(corrected) => item(corrected, entry.occurred, &entry.text, Revision::Anew),
+            None => item(&entry.recorded, entry.occurred, &entry.text, Revision::Once),
         });
     }
     let actions = state.actions.values().filter_map(|action| {

@@ -5,9 +5,9 @@
 //! a move after a crash. Both name the other incident only by its ledger, because its title and address
 //! may be redacted or become private.
 
-use crate::event::{Attribute, Event, MomentKind};
+use crate::event::{Attribute, Event, TimelineEntryKind};
 use crate::id::{ActorId, CommandId, EvidenceId, LedgerId};
-use crate::state::{Moment, State};
+use crate::state::{State, TimelineEntry};
 use crate::webhook::WEBHOOK_LABEL;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -88,9 +88,9 @@ impl Transfers {
     }
 
     /// The move that took the alert of a timeline entry away.
-    pub fn find_departure(&self, entry: &Moment) -> Option<&Departure> {
+    pub fn find_departure(&self, entry: &TimelineEntry) -> Option<&Departure> {
         self.departures.iter().find(|departure| {
-            entry.kind == MomentKind::Alert
+            entry.kind == TimelineEntryKind::Alert
                 && entry.recorded.seq <= departure.after_seq
                 && departure.alert.as_ref().is_none_or(|alert| *alert == entry.told.id)
         })

@@ -25,6 +25,16 @@ impl crate::config::Policy {
 
 impl crate::Sources {
     #[doc(hidden)]
+    pub async fn ask(
+        &self,
+        request: crate::QueryRequest,
+        blobs: &dyn store::blobs::BlobStore,
+        cancel: tokio_util::sync::CancellationToken,
+    ) -> crate::QueryOutcome {
+        self.run_query(request, blobs, cancel).await
+    }
+
+    #[doc(hidden)]
     pub async fn list_kafka_metrics(
         &self,
         scope: crate::LookupScope<'_>,

@@ -199,8 +199,8 @@ pub(super) fn unsupported(source: &str) -> Reason {
     )
 }
 
-pub(super) fn reason(code: &str, what: String, todo: &str) -> Reason {
-    Reason { code: code.to_owned(), what, detail: String::new(), todo: todo.to_owned() }
+pub(super) fn reason(code: &str, what: String, hint: &str) -> Reason {
+    Reason { code: code.to_owned(), what, detail: String::new(), todo: hint.to_owned() }
 }
 
 pub(super) fn into_reason(reading: Reading) -> Reason {

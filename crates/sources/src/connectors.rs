@@ -31,7 +31,7 @@ use crate::completion::unsupported;
 use crate::config::{ConfigError, SourceConfig};
 use crate::policy::{max_window_secs, split_window};
 use crate::{CompletionRequest, Offer, QueryRejection, RequestPreview, Source, ToolList};
-use evidence::query::{Ask, Query, Statement};
+use evidence::query::{Query, QuerySpec, Statement};
 use evidence::reading::{Reading, Reason, Remark};
 use evidence::time::Window;
 use futures::future::BoxFuture;
@@ -106,7 +106,11 @@ pub trait Connector: Sync {
     }
 
     /// Turns a form into the query that is recorded. By default, that is a [`Statement`].
-    fn build_query(&self, _source: &SourceConfig, form: &QueryForm<'_>) -> Result<Ask, FormError> {
+    fn build_query(
+        &self,
+        _source: &SourceConfig,
+        form: &QueryForm<'_>,
+    ) -> Result<QuerySpec, FormError> {
         form.parse_size()?;
         let mut statement = Statement::new(&form.language.key, form.text);
         statement.view = if form.language.view == View::Code { "code" } else { "" }.to_owned();
@@ -143,12 +147,12 @@ pub trait Connector: Sync {
     }
 
     /// Says why a stressed source must refuse the query, apart from its window and retries.
-    fn find_stress_violation(&self, _query: &Ask) -> Option<&'static str> {
+    fn find_stress_violation(&self, _query: &QuerySpec) -> Option<&'static str> {
         None
     }
 
     /// Suggests lighter queries for a stressed source. The caller shortens their window.
-    fn rewrite_for_stress(&self, _source: &SourceConfig, query: &Ask) -> Vec<Rewrite> {
+    fn rewrite_for_stress(&self, _source: &SourceConfig, query: &QuerySpec) -> Vec<Rewrite> {
         vec![Rewrite { ask: query.clone(), changes: Vec::new() }]
     }
 
@@ -278,7 +282,7 @@ pub struct QueryForm<'a> {
     pub fields: [&'a str; 3],
     /// `None` for an instant query, or a language without a step.
     pub step_secs: Option<u32>,
-    /// See [`Ask::with_pieces`].
+    /// See [`QuerySpec::with_pieces`].
     pub piece_secs: Option<u32>,
 }
 

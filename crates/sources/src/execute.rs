@@ -11,7 +11,7 @@ use evidence::query::Query;
 use evidence::reading::{Outcome, Reading, Reason, Remark, Summary};
 use evidence::time::Micros;
 use evidence::transport::{self, Failure};
-use ledger::event::{BodyRef, Replayed, SourceMode};
+use ledger::event::{BlobRef, Replayed, SourceMode};
 use ledger::id::{ActorId, LedgerId, StreamKey};
 use std::time::Instant;
 use store::blobs::{BlobError, BlobStore, BlobWriter};
@@ -45,7 +45,7 @@ pub enum QueryOutcome {
 pub struct Answer {
     pub summary: Summary,
     /// The stored response, marked `cut` if incomplete. `None` if nothing was received.
-    pub raw: Option<BodyRef>,
+    pub raw: Option<BlobRef>,
     /// When the request was sent.
     pub executed_at: Micros,
     /// The time from sending to the last byte. A replay reports the original duration.
@@ -72,7 +72,7 @@ pub(super) async fn execute(
     target: &Source,
     inner: &Inner,
     request: &QueryRequest,
-    bodies: &dyn BlobStore,
+    blobs: &dyn BlobStore,
     cancel: CancellationToken,
 ) -> QueryOutcome {
     // Check again, so that no caller can bypass the policy.
@@ -100,7 +100,7 @@ pub(super) async fn execute(
         {
             return QueryOutcome::Refused(refused.reason);
         }
-        let answer = admit_in(mode, run_with_fresh_mode(run(target, inner, request, bodies))).await;
+        let answer = admit_in(mode, run_with_fresh_mode(run(target, inner, request, blobs))).await;
         if answer.summary.outcome == Outcome::CouldNotAsk {
             target.failures.add(&request.ledger, &request.query);
         }
@@ -124,7 +124,7 @@ async fn run(
     target: &Source,
     inner: &Inner,
     request: &QueryRequest,
-    bodies: &dyn BlobStore,
+    blobs: &dyn BlobStore,
 ) -> Answer {
     let executed_at = inner.clock.now();
     let started = Instant::now();
@@ -139,16 +139,16 @@ async fn run(
     };
     let stored = match target.replay() {
         None if request.query.pieces().len() > 1 => {
-            pieces::fetch_and_store(target, request, bodies, started).await
+            pieces::fetch_and_store(target, request, blobs, started).await
         }
-        None => fetch_and_store(target, request, bodies, started).await,
+        None => fetch_and_store(target, request, blobs, started).await,
         Some(replay) => match replay.find(&request.query).await {
             Ok(recorded) => {
                 answer.source_build = replay.build();
                 let source_build = replay.build().unwrap_or_default();
                 answer.replayed =
                     Some(Replayed { recorded_at: recorded.recorded_at, source_build });
-                store_response(recorded.into(), request, bodies, recorded.took_us).await
+                store_response(recorded.into(), request, blobs, recorded.took_us).await
             }
             Err(not_recorded) => {
                 answer.summary = not_recorded.summary();
@@ -199,7 +199,7 @@ pub(super) struct StoredResponse {
 async fn fetch_and_store(
     target: &Source,
     request: &QueryRequest,
-    bodies: &dyn BlobStore,
+    blobs: &dyn BlobStore,
     started: Instant,
 ) -> Result<StoredResponse, BlobError> {
     let mut fetched = fetch_query(target, &request.query).await;
@@ -210,7 +210,7 @@ async fn fetch_and_store(
         let warnings = target.client.list_warnings(target, &request.query);
         fetched.annotations.warnings.extend(target.limit_time(warnings).await.unwrap_or_default());
     }
-    store_response(fetched, request, bodies, took_us).await
+    store_response(fetched, request, blobs, took_us).await
 }
 
 pub(super) async fn fetch_query(target: &Source, query: &Query) -> Response {
@@ -221,7 +221,7 @@ pub(super) async fn fetch_query(target: &Source, query: &Query) -> Response {
 pub(super) async fn store_response(
     fetched: Response,
     request: &QueryRequest,
-    bodies: &dyn BlobStore,
+    blobs: &dyn BlobStore,
     took_us: i64,
 ) -> Result<StoredResponse, BlobError> {
     let cut = fetched.failure.is_some();
@@ -229,7 +229,7 @@ pub(super) async fn store_response(
         return Ok(StoredResponse { fetched, writer: None, took_us, remark: None });
     }
     let size_bytes = fetched.body.len();
-    let mut writer = bodies.begin_sized(&request.ledger, &fetched.media_type, size_bytes).await?;
+    let mut writer = blobs.begin_sized(&request.ledger, &fetched.media_type, size_bytes).await?;
     writer.write(&fetched.body).await?;
     Ok(StoredResponse { fetched, writer: Some(writer), took_us, remark: None })
 }
@@ -241,8 +241,8 @@ pub(super) async fn summarize_in_background(
     query: &Query,
     fetched: Response,
 ) -> (Summary, Response) {
-    if let Some(Reason { code, what, detail, todo }) = fetched.refusal.clone() {
-        return (Reading::failed(&code, what, detail, todo).summary(), fetched);
+    if let Some(Reason { code, what, detail, todo: advice }) = fetched.refusal.clone() {
+        return (Reading::failed(&code, what, detail, advice).summary(), fetched);
     }
     if let Some(failure) = &fetched.failure {
         return (explain_failure(target, failure).summary(), fetched);

@@ -378,19 +378,19 @@ impl Sources {
         target.admission.admit(actor, target.queue.count_elsewhere())
     }
 
-    /// Queues and runs a query, storing the response in `bodies`. Dropping the future frees its
+    /// Queues and runs a query, storing the response in `blobs`. Dropping the future frees its
     /// slot.
-    pub async fn ask(
+    pub async fn run_query(
         &self,
         request: QueryRequest,
-        bodies: &dyn BlobStore,
+        blobs: &dyn BlobStore,
         cancel: CancellationToken,
     ) -> QueryOutcome {
         let target = match self.target(&request.source) {
             Ok(target) => target,
             Err(refused) => return QueryOutcome::Refused(refused.reason),
         };
-        let outcome = execute::execute(target, &self.0, &request, bodies, cancel).await;
+        let outcome = execute::execute(target, &self.0, &request, blobs, cancel).await;
         target.outcomes.add(&outcome);
         outcomes::log(&request, &outcome);
         outcome

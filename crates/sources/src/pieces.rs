@@ -17,7 +17,7 @@ use store::blobs::{BlobError, BlobStore};
 pub(super) async fn fetch_and_store(
     target: &Source,
     request: &QueryRequest,
-    bodies: &dyn BlobStore,
+    blobs: &dyn BlobStore,
     started: Instant,
 ) -> Result<StoredResponse, BlobError> {
     let limit_bytes = target.config.policy.max_body_bytes();
@@ -61,7 +61,7 @@ pub(super) async fn fetch_and_store(
     let mut stored = store_response(
         combined.unwrap_or_else(Response::invalid_request),
         request,
-        bodies,
+        blobs,
         micros_since(started),
     )
     .await?;

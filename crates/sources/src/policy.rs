@@ -32,14 +32,14 @@ impl QueryRejection {
         code: &str,
         what: impl Into<String>,
         detail: impl Into<String>,
-        todo: impl Into<String>,
+        hint: impl Into<String>,
     ) -> Self {
         Self {
             reason: Reason {
                 code: code.into(),
                 what: what.into(),
                 detail: detail.into(),
-                todo: todo.into(),
+                todo: hint.into(),
             },
             offers: Vec::new(),
         }
@@ -48,18 +48,18 @@ impl QueryRejection {
 
 /// Checks language, size, syntax and limits, in that order.
 pub(super) fn check(source: &SourceConfig, query: &Query) -> Result<(), QueryRejection> {
-    let (ask, window) = (&query.ask, query.window);
-    if !source.descriptor().accepts(ask) {
+    let (spec, window) = (&query.ask, query.window);
+    if !source.descriptor().accepts(spec) {
         return Err(QueryRejection::new(
             "wrong_language",
-            format!("{} does not support {}", source.name, ask.language_name()),
+            format!("{} does not support {}", source.name, spec.language_name()),
             "",
             "Choose a source of the other kind, or write the query in this one's language.",
         ));
     }
-    if ask.text().len() > MAX_TEXT_BYTES {
+    if spec.text().len() > MAX_TEXT_BYTES {
         let what =
-            format!("the query has {} bytes; the limit is {MAX_TEXT_BYTES}", ask.text().len());
+            format!("the query has {} bytes; the limit is {MAX_TEXT_BYTES}", spec.text().len());
         return Err(QueryRejection::new("text_too_long", what, "", "Shorten the query."));
     }
     if window.start > window.end {
@@ -67,7 +67,7 @@ pub(super) fn check(source: &SourceConfig, query: &Query) -> Result<(), QueryRej
         let detail = format!("{} to {}", window.start.rfc3339(), window.end.rfc3339());
         return Err(QueryRejection::new("window", what, detail, "Swap the start and the end."));
     }
-    let connector = find_for_query(ask);
+    let connector = find_for_query(spec);
     connector.validate(source, query)?;
     let pieces = query.pieces();
     if pieces.len() > MAX_PIECES {
@@ -82,7 +82,7 @@ pub(super) fn check(source: &SourceConfig, query: &Query) -> Result<(), QueryRej
     // Limits apply per request, and the first piece is the longest.
     let sent = pieces.first().map_or(window, |piece| piece.window);
     if let Some(hours) = source.policy.max_window_hours
-        && !ask.is_timeless()
+        && !spec.is_timeless()
         && sent.secs() > i64::from(hours) * 3_600
     {
         let what = format!(

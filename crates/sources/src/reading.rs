@@ -4,7 +4,7 @@ use crate::connectors::{ResponseRef, find_for_query};
 use crate::fetch::Response;
 use evidence::kafka::reduce_to_measurement;
 use evidence::promql::{infer_share_unit, mark_counters, measure_shortest_range, parse};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Reading, Remark, Summary};
 use evidence::reply::fit_query;
 use evidence::time::{Window, duration_text};
@@ -49,9 +49,9 @@ pub(super) fn summarize(query: &Query, fetched: &Response, max_series: usize) ->
 }
 
 /// Warns if a spike fits into the time between two points that the query does not read.
-pub(super) fn warn_of_hidden_spikes(ask: &Ask) -> Option<Remark> {
-    let step_secs = ask.step_secs().filter(|secs| u64::from(*secs) > SPIKE_SECS)?;
-    let read_secs = match parse(ask.text()) {
+pub(super) fn warn_of_hidden_spikes(spec: &QuerySpec) -> Option<Remark> {
+    let step_secs = spec.step_secs().filter(|secs| u64::from(*secs) > SPIKE_SECS)?;
+    let read_secs = match parse(spec.text()) {
         Ok(expr) => measure_shortest_range(&expr)?.as_secs(),
         // Nothing is known about the ranges of another dialect.
         Err(_) => 0,
@@ -121,7 +121,10 @@ mod tests {
             Reading::succeeded(Outcome::Value, Headline::default(), Data::Series { series });
         let text = r#"{"aggs":{"inquest_series":{"date_histogram":{"fixed_interval":"60s"}}}}"#;
         let window = Window { start: Micros(0), end: Micros::from_secs(3_600) };
-        write_headline(&mut reading, &Query { ask: Ask::dsl("logs", text, "@timestamp"), window });
+        write_headline(
+            &mut reading,
+            &Query { ask: QuerySpec::dsl("logs", text, "@timestamp"), window },
+        );
         assert_eq!(
             reading.headline.text,
             "no matches after 00:30:00; rose at 00:20:00 from 0 to 40"

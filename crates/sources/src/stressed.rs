@@ -9,7 +9,7 @@ pub(crate) use failures::RecentFailures;
 use crate::config::SourceConfig;
 use crate::connectors::find_for_query;
 use crate::{Offer, QueryRejection, policy};
-use evidence::query::{Ask, Query, QueryKind};
+use evidence::query::{Query, QueryKind, QuerySpec};
 use evidence::time::{Window, default_step, duration_text};
 
 /// Limits the window and, separately, how far a PromQL expression looks back from it.
@@ -19,7 +19,8 @@ pub(crate) const MAX_SECS: u32 = MAX_HOURS * 3_600;
 /// A rewritten query, with a phrase for each change.
 #[derive(Clone, Debug)]
 pub struct Rewrite {
-    pub ask: Ask,
+    /// The rewritten query, without its time range.
+    pub ask: QuerySpec,
     pub changes: Vec<String>,
 }
 
@@ -69,39 +70,39 @@ fn count_queried_secs(query: &Query) -> i64 {
 }
 
 /// The shortest window, in seconds, over which the same query has failed.
-fn find_shortest_failure(ask: &Ask, failed: &[Query]) -> Option<i64> {
-    let list_settings = |ask: &Ask| {
-        let mut statement = ask.statement()?;
+fn find_shortest_failure(spec: &QuerySpec, failed: &[Query]) -> Option<i64> {
+    let list_settings = |spec: &QuerySpec| {
+        let mut statement = spec.statement()?;
         statement.text.clear();
         Some(statement)
     };
     let is_same = |other: &&Query| {
-        other.ask.index() == ask.index()
-            && list_settings(&other.ask) == list_settings(ask)
-            && other.ask.text().split_whitespace().eq(ask.text().split_whitespace())
+        other.ask.index() == spec.index()
+            && list_settings(&other.ask) == list_settings(spec)
+            && other.ask.text().split_whitespace().eq(spec.text().split_whitespace())
     };
     failed.iter().filter(is_same).map(count_queried_secs).min()
 }
 
 /// Keeps the end of the window, and fits the step to it.
 fn narrow(source: &SourceConfig, rewrite: Rewrite, mut window: Window, failed: &[Query]) -> Offer {
-    let Rewrite { mut ask, mut changes } = rewrite;
-    let half = find_shortest_failure(&ask, failed).and_then(|secs| u32::try_from(secs / 2).ok());
+    let Rewrite { ask: mut spec, mut changes } = rewrite;
+    let half = find_shortest_failure(&spec, failed).and_then(|secs| u32::try_from(secs / 2).ok());
     let max_secs = half.unwrap_or(MAX_SECS).clamp(1, MAX_SECS);
     if window.secs() > i64::from(max_secs) {
         window.start = window.end.plus_secs(-i64::from(max_secs));
         changes.push(format!("the last {} of the window", duration_text(max_secs)));
     }
-    if let QueryKind::PromqlRange { step_secs, piece_secs, .. } = ask.kind() {
+    if let QueryKind::PromqlRange { step_secs, piece_secs, .. } = spec.kind() {
         if piece_secs.is_some() {
-            ask = ask.with_pieces(None);
+            spec = spec.with_pieces(None);
             changes.push("one request".to_owned());
         }
         let finest = default_step(window, source.policy.max_points);
         if step_secs < finest {
-            ask = ask.with_step(finest);
+            spec = spec.with_step(finest);
             changes.push(format!("a step of {}", duration_text(finest)));
         }
     }
-    Offer { words: changes.join(", "), query: Query { ask, window } }
+    Offer { words: changes.join(", "), query: Query { ask: spec, window } }
 }

@@ -12,6 +12,7 @@ pub struct AlertTokenRow {
     pub id: String,
     pub name: String,
     pub owner: ActorId,
+    /// Whether this token's alerts start a first look.
     pub runs_first_pass: bool,
     pub last_used_at: Option<Micros>,
     /// The HTTP status with which the last notification was answered.

@@ -24,8 +24,8 @@ pub use crate::compat::blobs::*;
 use crate::StoreError;
 use async_trait::async_trait;
 use futures::stream::{self, BoxStream};
-use ledger::event::{BodyRef, Event};
-use ledger::id::{BodyId, LedgerId};
+use ledger::event::{BlobRef, Event};
+use ledger::id::{BlobId, LedgerId};
 use ledger::post_mortem::published::StoredVersion;
 use serde::{Deserialize, Serialize};
 use std::collections::{HashMap, HashSet};
@@ -63,29 +63,29 @@ pub trait BlobStore: Send + Sync {
     ) -> Result<BlobWriter, BlobError>;
 
     /// Reads and decompresses a blob, verifying its size and digest.
-    async fn read(&self, ledger: &LedgerId, body: &BodyId) -> Result<Vec<u8>, BlobError>;
+    async fn read(&self, ledger: &LedgerId, blob: &BlobId) -> Result<Vec<u8>, BlobError>;
 
     /// Like [`read`](BlobStore::read), in chunks. A damaged body ends with an error. The length of
     /// every chunk but the last is a multiple of three.
     async fn stream(
         &self,
         ledger: &LedgerId,
-        body: &BodyId,
+        blob: &BlobId,
     ) -> Result<BoxStream<'static, io::Result<Vec<u8>>>, BlobError> {
-        let bytes = self.read(ledger, body).await?;
+        let bytes = self.read(ledger, blob).await?;
         Ok(Box::pin(stream::iter([Ok(bytes)])))
     }
 
     /// Returns a blob's metadata without reading its content.
-    async fn facts(&self, ledger: &LedgerId, body: &BodyId) -> Result<BlobMetadata, BlobError>;
+    async fn facts(&self, ledger: &LedgerId, blob: &BlobId) -> Result<BlobMetadata, BlobError>;
 
     /// Verifies a blob against the size and salted digest in its event.
-    async fn check(&self, ledger: &LedgerId, raw: &BodyRef) -> Result<(), BlobError> {
+    async fn check(&self, ledger: &LedgerId, raw: &BlobRef) -> Result<(), BlobError> {
         digests::check(self, ledger, raw).await
     }
 
     /// Deletes a blob and its salt. Succeeds if it does not exist.
-    async fn remove(&self, ledger: &LedgerId, body: &BodyId) -> Result<(), BlobError>;
+    async fn remove(&self, ledger: &LedgerId, blob: &BlobId) -> Result<(), BlobError>;
 
     /// Deletes all blobs of a ledger, including unfinished ones. By default they are left to the
     /// [`sweep`](BlobStore::sweep).
@@ -94,7 +94,7 @@ pub trait BlobStore: Send + Sync {
     }
 
     /// Lists a ledger's finished blobs, whether or not an event refers to them.
-    async fn list_finished(&self, _ledger: &LedgerId) -> Result<Vec<BodyId>, BlobError> {
+    async fn list_finished(&self, _ledger: &LedgerId) -> Result<Vec<BlobId>, BlobError> {
         Ok(Vec::new())
     }
 
@@ -124,14 +124,14 @@ pub trait BlobStore: Send + Sync {
     /// Recent blobs are spared, since their events may still follow. For files, these are the ones
     /// started after this store was created, so only the process that writes blobs may sweep.
     /// Shared stores spare the last 24 hours, so any server may.
-    async fn sweep(&self, known: &HashSet<(LedgerId, BodyId)>) -> Result<u64, BlobError>;
+    async fn sweep(&self, known: &HashSet<(LedgerId, BlobId)>) -> Result<u64, BlobError>;
 }
 
 /// A fixed ID and salt, for imports and reproducible non-secret data.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BlobIdentity {
     /// Lowercase letters, digits and hyphens.
-    pub body: BodyId,
+    pub body: BlobId,
     /// Prepended to the content for the digest stored in the ledger.
     pub salt: [u8; 32],
 }
@@ -165,9 +165,9 @@ impl BlobMetadata {
         serde_json::json!(self).to_string()
     }
 
-    fn from_json(body: &BodyId, json: &[u8]) -> Result<Self, BlobError> {
+    fn from_json(blob: &BlobId, json: &[u8]) -> Result<Self, BlobError> {
         serde_json::from_slice(json).map_err(|error| {
-            digests::damaged(body, format!("its metadata cannot be read ({error})"))
+            digests::damaged(blob, format!("its metadata cannot be read ({error})"))
         })
     }
 }
@@ -186,9 +186,9 @@ pub enum BlobError {
     NotAnId(String),
     /// The blob was never written, or was swept or redacted.
     #[error("blob {body} is missing from the evidence store")]
-    Missing { body: BodyId },
+    Missing { body: BlobId },
     #[error("blob {body} is damaged: {what}; restore it from a backup")]
-    Damaged { body: BodyId, what: String },
+    Damaged { body: BlobId, what: String },
     #[error("could not get random bytes for the salt of a blob")]
     Random(#[source] getrandom::Error),
     /// The writer ended because of an earlier failure, a redaction or a shutdown.
@@ -220,21 +220,21 @@ impl BlobError {
 }
 
 /// The blob that an event adds: evidence, or the content of a published version.
-pub fn find_added_blob(event: &Event) -> Option<BodyRef> {
+pub fn find_added_blob(event: &Event) -> Option<BlobRef> {
     referenced_blob(event).cloned().or_else(|| Some(StoredVersion::from_event(event)?.blob))
 }
 
 /// The blob of the evidence that an event adds.
-pub fn referenced_blob(event: &Event) -> Option<&BodyRef> {
+pub fn referenced_blob(event: &Event) -> Option<&BlobRef> {
     match event {
         Event::QueryAnswered { raw, .. } | Event::EvidenceAdded { raw, .. } => raw.as_ref(),
         _ => None,
     }
 }
 
-pub fn redacted_blobs(event: &Event) -> &[BodyId] {
+pub fn redacted_blobs(event: &Event) -> &[BlobId] {
     match event {
-        Event::TextRedacted { bodies, .. } => bodies,
+        Event::TextRedacted { bodies: blobs, .. } => blobs,
         _ => &[],
     }
 }
@@ -248,8 +248,8 @@ fn check_id(id: &str) -> Result<&str, BlobError> {
     if is_valid { Ok(id) } else { Err(BlobError::NotAnId(id.chars().take(64).collect())) }
 }
 
-fn new_id() -> BodyId {
-    BodyId(Uuid::now_v7().to_string())
+fn new_id() -> BlobId {
+    BlobId(Uuid::now_v7().to_string())
 }
 
 fn io_error(attempted: &'static str, path: &Path) -> impl FnOnce(io::Error) -> BlobError {

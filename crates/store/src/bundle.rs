@@ -18,8 +18,8 @@ use crate::{Ledgers, StoreError};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use ledger::apply::Content;
-use ledger::event::{BodyRef, Event};
-use ledger::id::{BodyId, LedgerId, Slug};
+use ledger::event::{BlobRef, Event};
+use ledger::id::{BlobId, LedgerId, Slug};
 use ledger::record::{Chain, Record, decode};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
@@ -40,7 +40,7 @@ pub struct Bundle {
     pub head: BundleHead,
     pub records: Vec<Record>,
     /// All referenced blobs except redacted ones.
-    pub bodies: Vec<BundledBody>,
+    pub bodies: Vec<BundledBlob>,
 }
 
 /// The sequence number and hex hash of the last event.
@@ -51,8 +51,9 @@ pub struct BundleHead {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct BundledBody {
-    pub body: BodyId,
+pub struct BundledBlob {
+    /// The blob's ID.
+    pub body: BlobId,
     pub media_type: String,
     /// Whether the content was truncated.
     pub cut: bool,
@@ -66,6 +67,7 @@ pub struct BundledBody {
 pub enum BundleError {
     #[error(transparent)]
     Store(#[from] StoreError),
+    /// The blob store failed.
     #[error(transparent)]
     Body(#[from] BlobError),
     /// Verification failed. Contains the first problem.
@@ -81,14 +83,14 @@ pub enum BundleError {
 /// Builds a bundle in memory. `open` is whether the incident is still open.
 pub async fn bundle(
     store: &dyn Ledgers,
-    bodies: &dyn BlobStore,
+    blobs: &dyn BlobStore,
     ledger: &LedgerId,
     slug: &Slug,
     open: bool,
 ) -> Result<Bundle, BundleError> {
-    let mut bundle = load_outline(store, bodies, ledger, slug, open).await?;
-    for body in &mut bundle.bodies {
-        body.bytes = STANDARD.encode(bodies.read(ledger, &body.body).await?);
+    let mut bundle = load_outline(store, blobs, ledger, slug, open).await?;
+    for blob in &mut bundle.bodies {
+        blob.bytes = STANDARD.encode(blobs.read(ledger, &blob.body).await?);
     }
     Ok(bundle)
 }
@@ -96,7 +98,7 @@ pub async fn bundle(
 /// Loads everything of a bundle except the `bytes` of its bodies.
 pub async fn load_outline(
     store: &dyn Ledgers,
-    bodies: &dyn BlobStore,
+    blobs: &dyn BlobStore,
     ledger: &LedgerId,
     slug: &Slug,
     open: bool,
@@ -111,8 +113,8 @@ pub async fn load_outline(
     let mut bundled = Vec::new();
     let redacted = collect_redacted_blobs(&records);
     for raw in records.iter().filter_map(blob_ref).filter(|raw| !redacted.contains(&raw.body)) {
-        let facts = bodies.facts(ledger, &raw.body).await?;
-        bundled.push(BundledBody {
+        let facts = blobs.facts(ledger, &raw.body).await?;
+        bundled.push(BundledBlob {
             body: raw.body,
             media_type: facts.media_type,
             cut: facts.cut,
@@ -171,37 +173,37 @@ pub fn find_problems(bundle: &Bundle) -> Vec<String> {
             bundle.head.seq, chain.head.seq
         ));
     }
-    let referenced: BTreeMap<BodyId, BodyRef> =
+    let referenced: BTreeMap<BlobId, BlobRef> =
         bundle.records.iter().filter_map(blob_ref).map(|raw| (raw.body.clone(), raw)).collect();
-    for body in &bundle.bodies {
-        match referenced.get(&body.body) {
-            None => problems.push(format!("no event refers to blob {}", body.body)),
-            Some(raw) => problems.extend(check_blob(body, raw)),
+    for blob in &bundle.bodies {
+        match referenced.get(&blob.body) {
+            None => problems.push(format!("no event refers to blob {}", blob.body)),
+            Some(raw) => problems.extend(check_blob(blob, raw)),
         }
     }
     let redacted = collect_redacted_blobs(&bundle.records);
-    for body in referenced.keys().filter(|body| {
-        !redacted.contains(body) && !bundle.bodies.iter().any(|bundled| bundled.body == **body)
+    for blob in referenced.keys().filter(|blob| {
+        !redacted.contains(blob) && !bundle.bodies.iter().any(|bundled| bundled.body == **blob)
     }) {
-        problems.push(format!("blob {body} is missing"));
+        problems.push(format!("blob {blob} is missing"));
     }
     problems
 }
 
-fn check_blob(body: &BundledBody, raw: &BodyRef) -> Option<String> {
-    let (Some(salt), Ok(bytes)) = (parse_salt(&body.salt), STANDARD.decode(&body.bytes)) else {
-        return Some(format!("blob {} cannot be read", body.body));
+fn check_blob(blob: &BundledBlob, raw: &BlobRef) -> Option<String> {
+    let (Some(salt), Ok(bytes)) = (parse_salt(&blob.salt), STANDARD.decode(&blob.bytes)) else {
+        return Some(format!("blob {} cannot be read", blob.body));
     };
     let digest = hex::encode(Sha256::new_with_prefix(salt).chain_update(&bytes).finalize());
     let is_intact = digest == raw.digest && u64::try_from(bytes.len()) == Ok(raw.size_bytes);
-    (!is_intact).then(|| format!("blob {} does not match the digest in its event", body.body))
+    (!is_intact).then(|| format!("blob {} does not match the digest in its event", blob.body))
 }
 
 fn parse_salt(text: &str) -> Option<[u8; 32]> {
     hex::decode(text).ok()?.try_into().ok()
 }
 
-pub(crate) fn collect_redacted_blobs(records: &[Record]) -> BTreeSet<BodyId> {
+pub(crate) fn collect_redacted_blobs(records: &[Record]) -> BTreeSet<BlobId> {
     let events = records.iter().filter_map(|record| match decode::<Event>(record).event {
         Content::Event(event) => Some(event),
         Content::Redacted | Content::Unreadable { .. } => None,
@@ -209,7 +211,7 @@ pub(crate) fn collect_redacted_blobs(records: &[Record]) -> BTreeSet<BodyId> {
     events.flat_map(|event| redacted_blobs(&event).to_vec()).collect()
 }
 
-fn blob_ref(record: &Record) -> Option<BodyRef> {
+fn blob_ref(record: &Record) -> Option<BlobRef> {
     match decode::<Event>(record).event {
         Content::Event(event) => find_added_blob(&event),
         Content::Redacted | Content::Unreadable { .. } => None,

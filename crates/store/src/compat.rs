@@ -13,5 +13,13 @@ pub mod blobs {
 }
 
 pub mod bundle {
+    pub use crate::bundle::BundledBlob as BundledBody;
     pub use crate::bundle::find_problems as wrongs;
+}
+
+impl crate::folder::DataFolder {
+    #[doc(hidden)]
+    pub fn bodies(&self) -> std::path::PathBuf {
+        self.blobs()
+    }
 }

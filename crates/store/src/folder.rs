@@ -61,7 +61,7 @@ impl DataFolder {
         self.root.join("inquest.db")
     }
 
-    pub fn bodies(&self) -> PathBuf {
+    pub fn blobs(&self) -> PathBuf {
         self.root.join("bodies")
     }
 

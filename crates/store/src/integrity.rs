@@ -3,8 +3,8 @@
 use crate::blobs::{BlobError, find_added_blob, redacted_blobs};
 use crate::{Ledgers, Storage, StoreError, is_unavailable};
 use ledger::apply::Content;
-use ledger::event::{BodyRef, Event};
-use ledger::id::{BodyId, LedgerId};
+use ledger::event::{BlobRef, Event};
+use ledger::id::{BlobId, LedgerId};
 use ledger::record::{Chain, Record, decode};
 use std::collections::BTreeSet;
 
@@ -20,8 +20,8 @@ pub struct Report {
     /// The number of events that are not incident events known to this version.
     pub unreadable: u64,
     /// Each blob, with the sequence number of the event that refers to it.
-    pub blobs: Vec<(u64, BodyRef)>,
-    pub redacted_blobs: BTreeSet<BodyId>,
+    pub blobs: Vec<(u64, BlobRef)>,
+    pub redacted_blobs: BTreeSet<BlobId>,
     /// Empty if the ledger is intact.
     pub problems: Vec<String>,
 }
@@ -34,8 +34,8 @@ pub async fn check_ledger(storage: &Storage, ledger: &LedgerId) -> Result<Report
     for (seq, raw) in &report.blobs {
         match storage.blobs().check(ledger, raw).await {
             Ok(()) => {}
-            Err(BlobError::Missing { body })
-                if is_broken || report.redacted_blobs.contains(&body) => {}
+            Err(BlobError::Missing { body: blob })
+                if is_broken || report.redacted_blobs.contains(&blob) => {}
             // An outage says nothing about the blob.
             Err(error) if is_unavailable(&error) => return Err(error.into_store_error()),
             Err(error) => report.problems.push(format!("event {seq}: {error}")),
@@ -68,7 +68,7 @@ pub(crate) async fn check_chain(
 
 impl Report {
     /// The blobs that must exist.
-    pub(crate) fn live_blobs(&self) -> impl Iterator<Item = &BodyRef> {
+    pub(crate) fn live_blobs(&self) -> impl Iterator<Item = &BlobRef> {
         self.blobs.iter().map(|(_, raw)| raw).filter(|raw| !self.redacted_blobs.contains(&raw.body))
     }
 

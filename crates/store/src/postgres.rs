@@ -117,7 +117,7 @@ impl Dialect for PostgresStore {
 
     fn schedule_purge(&self, redaction: Batch<'_>) -> Vec<Statement> {
         let blobs = collect_redacted_blobs(redaction.records);
-        let hidden = blobs.iter().map(|body| purge::hide_blob(redaction.ledger, body));
+        let hidden = blobs.iter().map(|blob| purge::hide_blob(redaction.ledger, blob));
         hidden.chain([purge::schedule()]).collect()
     }
 

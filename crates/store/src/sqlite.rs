@@ -170,7 +170,7 @@ impl Dialect for SqliteStore {
 
     fn schedule_purge(&self, redaction: Batch<'_>) -> Vec<Statement> {
         let blobs = collect_redacted_blobs(redaction.records);
-        blobs.iter().map(|body| delete_row(redaction.ledger, body)).collect()
+        blobs.iter().map(|blob| delete_row(redaction.ledger, blob)).collect()
     }
 
     fn prepare_deletion(&self, ledger: &LedgerId) -> Vec<Statement> {

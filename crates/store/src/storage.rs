@@ -124,7 +124,7 @@ impl Storage {
 
     async fn from_folder(folder: DataFolder) -> Result<Self, StoreError> {
         let store = Arc::new(SqliteStore::open(&folder).await?);
-        let (people, files) = (store.people(), FileBlobStore::new(folder.bodies()));
+        let (people, files) = (store.people(), FileBlobStore::new(folder.blobs()));
         let blobs = Arc::new(LocalBlobStore::new(people.database.clone(), files));
         Ok(Self { ledgers: store.clone(), people, blobs, sqlite: Some(store) })
     }

@@ -5,7 +5,7 @@
 
 use crate::StoreError;
 use crate::sql::{Database, sql};
-use ledger::id::{AnyId, BodyId, LedgerId};
+use ledger::id::{AnyId, BlobId, LedgerId};
 use ledger::view::chip::Chip;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -47,7 +47,7 @@ pub struct NewSummary {
     pub summary: Value,
     pub previews: Vec<Chip>,
     /// The blobs that are referenced and not redacted.
-    pub blobs: BTreeSet<BodyId>,
+    pub blobs: BTreeSet<BlobId>,
 }
 
 impl SummaryStore {
@@ -98,7 +98,7 @@ impl SummaryStore {
     }
 
     /// Returns the blobs of each ledger that has a current summary.
-    pub async fn load_blobs(&self) -> Result<HashMap<LedgerId, BTreeSet<BodyId>>, StoreError> {
+    pub async fn load_blobs(&self) -> Result<HashMap<LedgerId, BTreeSet<BlobId>>, StoreError> {
         self.load_column(concat!("select s.ledger_id, s.blobs from summaries s", only_current!()))
             .await
     }

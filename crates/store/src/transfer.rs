@@ -20,7 +20,7 @@ use crate::bundle::is_being_imported;
 use crate::integrity::{Report, check_ledger};
 use crate::{LedgerRow, Storage, StoreError};
 use futures::{StreamExt, TryStreamExt, stream};
-use ledger::event::BodyRef;
+use ledger::event::BlobRef;
 use ledger::id::{LedgerId, Slug};
 use std::fs::Permissions;
 use std::io;
@@ -108,8 +108,8 @@ async fn copy_blobs(
     ledger: &LedgerId,
     report: &Report,
 ) -> Result<(), TransferError> {
-    for body in &report.redacted_blobs {
-        target.blobs().remove(ledger, body).await?;
+    for blob in &report.redacted_blobs {
+        target.blobs().remove(ledger, blob).await?;
     }
     let copy = |raw| async move {
         match copy_blob(source, target, ledger, raw).await {
@@ -125,7 +125,7 @@ async fn copy_blob(
     source: &Storage,
     target: &Storage,
     ledger: &LedgerId,
-    raw: &BodyRef,
+    raw: &BlobRef,
 ) -> Result<(), BlobError> {
     let (source, target) = (source.blobs(), target.blobs());
     if target.check(ledger, raw).await.is_ok() {

@@ -1,7 +1,7 @@
 //! A syntax tree that is the same for all query languages.
 
 use crate::syntax;
-use evidence::query::{Ask, MAX_QUERY_CHARS, QueryKind};
+use evidence::query::{MAX_QUERY_CHARS, QueryKind, QuerySpec};
 use serde::Deserialize;
 use serde::de::value::{Error as NameError, StrDeserializer};
 use std::ops::Range;
@@ -122,7 +122,7 @@ impl Tree {
         (tree.nodes.len() <= MAX_NODES).then_some(tree)
     }
 
-    pub fn from_query(query: &Ask) -> Option<Self> {
+    pub fn from_query(query: &QuerySpec) -> Option<Self> {
         let (language, step_secs) = match query.kind() {
             QueryKind::PromqlRange { step_secs, .. } => (Language::Promql, Some(step_secs)),
             QueryKind::PromqlInstant { .. } => (Language::Promql, None),

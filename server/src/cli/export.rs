@@ -83,7 +83,7 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
     let slug = Slug(arguments.slug);
     let context = format!("could not export {slug}");
     let storage = arguments.storage.open(&context).await?;
-    let (store, bodies) = (storage.ledgers(), storage.blobs());
+    let (store, blobs) = (storage.ledgers(), storage.blobs());
     let Some(ledger) =
         store.find_ledger(&slug).await.map_err(|error| CliError::from_store(&context, &error))?
     else {
@@ -102,16 +102,16 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
             let open = fold(records.iter().map(decode))
                 .incident
                 .is_none_or(|incident| incident.closed.is_none());
-            let outline = load_outline(&*store, bodies.as_ref(), &ledger, &slug, open).await;
+            let outline = load_outline(&*store, blobs.as_ref(), &ledger, &slug, open).await;
             let outline = outline.map_err(|error| CliError::new(&context, &error, VERIFY_HINT))?;
             // Find a damaged body before an earlier export is overwritten.
             for body in &outline.bodies {
-                bodies
+                blobs
                     .read(&ledger, &body.body)
                     .await
                     .map_err(|error| CliError::new(&context, &error, VERIFY_HINT))?;
             }
-            stream_bundle(outline, bodies).map_ok(String::into_bytes).boxed()
+            stream_bundle(outline, blobs).map_ok(String::into_bytes).boxed()
         }
         Some(format) => {
             let records = read_all(&*store, &ledger)

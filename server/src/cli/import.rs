@@ -50,8 +50,8 @@ pub(super) async fn run(arguments: Arguments) -> Result<u8, CliError> {
         ));
     }
     let storage = arguments.storage.open_or_create(&context).await?;
-    let (store, bodies) = (storage.ledgers(), storage.blobs());
-    let imported = bundle::import(&*store, &*bodies, &bundle, &slug, Clock::system().now()).await;
+    let (store, blobs) = (storage.ledgers(), storage.blobs());
+    let imported = bundle::import(&*store, &*blobs, &bundle, &slug, Clock::system().now()).await;
     let restrictions = Restrictions::load(&*store).await;
     store.close().await;
     let events = imported.map_err(|error| {

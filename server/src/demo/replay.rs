@@ -16,8 +16,8 @@ use ledger::actor::{Actor, ActorKind, AuthMethod};
 use ledger::apply::apply;
 use ledger::command::{ActionCommand, Command, SystemCommand};
 use ledger::decide::{decide, decide_system, summarize_events};
-use ledger::event::{Attribute, BodyRef, Event, Replayed};
-use ledger::id::{ActorId, AnyId, BodyId, CommandId, EvidenceId, LedgerId};
+use ledger::event::{Attribute, BlobRef, Event, Replayed};
+use ledger::id::{ActorId, AnyId, BlobId, CommandId, EvidenceId, LedgerId};
 use ledger::may::{Act, may};
 use ledger::record::{Envelope, GENESIS, Record, TooLarge, decode, seal};
 use ledger::refusal::Refusal;
@@ -43,7 +43,8 @@ pub struct ReplayedIncident {
 /// An evidence blob produced by a replay.
 #[derive(Clone, Debug)]
 pub struct ReplayedBlob {
-    pub body: BodyId,
+    /// The blob's ID.
+    pub body: BlobId,
     /// Prepended to the bytes when computing the digest.
     pub salt: [u8; 32],
     pub media_type: String,
@@ -266,18 +267,18 @@ impl Replayer<'_> {
     }
 
     /// Adds a blob and returns the reference to store in its event.
-    fn add_blob(&mut self, evidence: EvidenceId, media_type: &str, bytes: &[u8]) -> BodyRef {
-        let body = BodyId(format!("demo-{evidence}").to_lowercase());
-        let salt = derive_bytes("salt", &body.0);
-        let raw = BodyRef {
-            body: body.clone(),
+    fn add_blob(&mut self, evidence: EvidenceId, media_type: &str, bytes: &[u8]) -> BlobRef {
+        let blob = BlobId(format!("demo-{evidence}").to_lowercase());
+        let salt = derive_bytes("salt", &blob.0);
+        let raw = BlobRef {
+            body: blob.clone(),
             digest: hex::encode(Sha256::new_with_prefix(salt).chain_update(bytes).finalize()),
             size_bytes: bytes.len() as u64,
             media_type: media_type.to_owned(),
             cut: false,
         };
         self.incident.bodies.push(ReplayedBlob {
-            body,
+            body: blob,
             salt,
             media_type: media_type.to_owned(),
             bytes: bytes.to_vec(),

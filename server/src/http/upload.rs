@@ -9,7 +9,7 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use engine::{NewUpload, UploadError, UploadReceipt};
 use futures::{StreamExt, TryStreamExt};
-use ledger::event::MomentKind;
+use ledger::event::TimelineEntryKind;
 use ledger::id::{CommandId, Slug, StreamKey};
 use serde::Deserialize;
 
@@ -44,11 +44,11 @@ enum ImportKind {
 }
 
 impl ImportKind {
-    fn kind(self) -> MomentKind {
+    fn kind(self) -> TimelineEntryKind {
         match self {
-            Self::Changes => MomentKind::Change,
-            Self::Alerts => MomentKind::Alert,
-            Self::Moments => MomentKind::Moment,
+            Self::Changes => TimelineEntryKind::Change,
+            Self::Alerts => TimelineEntryKind::Alert,
+            Self::Moments => TimelineEntryKind::Moment,
         }
     }
 }

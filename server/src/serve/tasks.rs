@@ -35,7 +35,7 @@ impl Tasks {
         loops.spawn(engine.clone().keep_sweeping());
         loops.spawn(engine.clone().keep_summarizing());
         loops.spawn(engine.clone().keep_tidying_alerts(config.close_untouched_after));
-        loops.spawn(engine.clone().supervise_first_passes(async move {
+        loops.spawn(engine.clone().supervise_first_looks(async move {
             // An error means that the server has dropped its sender, and so has stopped too.
             let _ = stopped.changed().await;
         }));

@@ -108,7 +108,7 @@ async fn start_engine(folder: &TempDir) -> Engine {
     Engine::new(Parts {
         auth: Auth::new(store.people()),
         store: Arc::new(store),
-        bodies: Arc::new(FileBlobStore::new(data.bodies())),
+        bodies: Arc::new(FileBlobStore::new(data.blobs())),
         sources: Sources::new(&config.sources, clock.clone()).unwrap(),
         clock,
         build: "test".into(),

@@ -16,7 +16,7 @@ const NOW: Micros = Micros(1_789_200_000_000_000);
 
 struct Fixture {
     store: SqliteStore,
-    bodies: FileBlobStore,
+    blobs: FileBlobStore,
     _folder: TempDir,
 }
 
@@ -26,7 +26,7 @@ impl Fixture {
         let data = DataFolder::create(folder.path()).unwrap();
         Self {
             store: SqliteStore::open(&data).await.unwrap(),
-            bodies: FileBlobStore::new(data.bodies()),
+            blobs: FileBlobStore::new(data.blobs()),
             _folder: folder,
         }
     }
@@ -35,11 +35,11 @@ impl Fixture {
         let fixture = Self::new().await;
         let incident = demo::build_incident().unwrap();
         let ledger = incident.records[0].ledger.clone();
-        for body in &incident.bodies {
-            let known = BlobIdentity { body: body.body.clone(), salt: body.salt };
+        for blob in &incident.bodies {
+            let known = BlobIdentity { body: blob.body.clone(), salt: blob.salt };
             let mut writer =
-                fixture.bodies.begin_known(&ledger, known, &body.media_type).await.unwrap();
-            writer.write(&body.bytes).await.unwrap();
+                fixture.blobs.begin_known(&ledger, known, &blob.media_type).await.unwrap();
+            writer.write(&blob.bytes).await.unwrap();
             writer.finish(false).await.unwrap();
         }
         fixture.store.create_ledger(&ledger, LedgerKind::Incident, &slug(), NOW).await.unwrap();
@@ -53,7 +53,7 @@ impl Fixture {
 
     async fn export(&self, open: bool) -> Bundle {
         let ledger = self.store.find_ledger(&slug()).await.unwrap().unwrap();
-        bundle(&self.store, &self.bodies, &ledger, &slug(), open).await.unwrap()
+        bundle(&self.store, &self.blobs, &ledger, &slug(), open).await.unwrap()
     }
 
     async fn state(&self, slug: &Slug) -> State {
@@ -72,7 +72,7 @@ async fn an_imported_incident_has_the_same_state_the_same_hashes_and_the_same_po
     let exported = origin.export(false).await;
     let read: Bundle = serde_json::from_str(&serde_json::to_string(&exported).unwrap()).unwrap();
     assert_eq!(find_problems(&read), Vec::<String>::new());
-    let events = import(&target.store, &target.bodies, &read, &slug(), NOW).await.unwrap();
+    let events = import(&target.store, &target.blobs, &read, &slug(), NOW).await.unwrap();
     assert_eq!(events, exported.head.seq);
     let (before, after) = (origin.state(&slug()).await, target.state(&slug()).await);
     assert_eq!(before, after);
@@ -84,10 +84,10 @@ async fn an_imported_incident_has_the_same_state_the_same_hashes_and_the_same_po
 async fn import_is_idempotent_and_rejects_records_of_another_ledger() {
     let (origin, target) = (Fixture::with_demo().await, Fixture::new().await);
     let exported = origin.export(false).await;
-    import(&target.store, &target.bodies, &exported, &slug(), NOW).await.unwrap();
-    assert_eq!(import(&target.store, &target.bodies, &exported, &slug(), NOW).await.unwrap(), 0);
+    import(&target.store, &target.blobs, &exported, &slug(), NOW).await.unwrap();
+    assert_eq!(import(&target.store, &target.blobs, &exported, &slug(), NOW).await.unwrap(), 0);
     let other = Bundle { ledger: "another".into(), ..exported.clone() };
-    let refused = import(&target.store, &target.bodies, &other, &slug(), NOW).await;
+    let refused = import(&target.store, &target.blobs, &other, &slug(), NOW).await;
     assert!(
         matches!(refused, Err(BundleError::NotWhole(_))),
         "its records belong to another ledger"
@@ -100,11 +100,11 @@ async fn a_refused_import_saves_nothing() {
     let exported = origin.export(false).await;
     let mut incomplete = exported.clone();
     incomplete.bodies.pop();
-    let refused = import(&target.store, &target.bodies, &incomplete, &slug(), NOW).await;
+    let refused = import(&target.store, &target.blobs, &incomplete, &slug(), NOW).await;
     assert!(matches!(refused, Err(BundleError::NotWhole(_))), "{refused:?}");
     let (other, kind) = ("another".into(), store::LedgerKind::Incident);
     target.store.create_ledger(&other, kind, &slug(), NOW).await.unwrap();
-    let refused = import(&target.store, &target.bodies, &exported, &slug(), NOW).await;
+    let refused = import(&target.store, &target.blobs, &exported, &slug(), NOW).await;
     assert!(matches!(refused, Err(BundleError::SlugTaken(_))), "{refused:?}");
     assert_eq!(target.store.find_slug(&exported.ledger).await.unwrap(), None);
 }

@@ -254,7 +254,7 @@ impl Fixture {
         fixture
     }
 
-    fn body_file(&self) -> PathBuf {
+    fn blob_file(&self) -> PathBuf {
         let ledger =
             fs::read_dir(self.data.join("bodies")).unwrap().next().unwrap().unwrap().path();
         fs::read_dir(ledger)
@@ -380,9 +380,9 @@ mod verify {
     }
 
     #[tokio::test]
-    async fn a_damaged_body_exits_with_2() {
+    async fn a_damaged_blob_exits_with_2() {
         let fixture = Fixture::with_incident().await;
-        fs::write(fixture.body_file(), b"something else").unwrap();
+        fs::write(fixture.blob_file(), b"something else").unwrap();
         let result = verify(&fixture).await;
         assert!(
             result.code == 2 && result.out.contains("not whole: event 2: blob "),
@@ -392,9 +392,9 @@ mod verify {
     }
 
     #[tokio::test]
-    async fn a_missing_body_exits_with_2() {
+    async fn a_missing_blob_exits_with_2() {
         let fixture = Fixture::with_incident().await;
-        fs::remove_file(fixture.body_file()).unwrap();
+        fs::remove_file(fixture.blob_file()).unwrap();
         let result = verify(&fixture).await;
         assert!(
             result.code == 2 && result.out.contains("not whole: event 2: blob "),

@@ -112,7 +112,7 @@ impl Site {
         let engine = Engine::new(Parts {
             auth: Auth::new(store.people()),
             store: Arc::new(store),
-            bodies: Arc::new(FileBlobStore::new(data.bodies())),
+            bodies: Arc::new(FileBlobStore::new(data.blobs())),
             sources: Sources::with_options(&config.sources, &options, clock.clone()).unwrap(),
             clock: clock.clone(),
             build: "test".into(),
@@ -262,8 +262,8 @@ fn the_configuration_is_checked_against_the_connectors_keys() {
 
 #[test]
 fn a_response_opens_as_text_without_its_connector() {
-    let ask = Statement::new("gone", "anything").into();
-    let query = Query { ask, window: Window { start: Micros(0), end: Micros(1) } };
+    let spec = Statement::new("gone", "anything").into();
+    let query = Query { ask: spec, window: Window { start: Micros(0), end: Micros(1) } };
     let reading = sources::parse_response(&query, 200, "text/plain", b"one\ntwo\n", 10);
     let Data::Lines { lines, .. } = reading.data else { panic!("{reading:?}") };
     assert_eq!(lines.iter().map(|line| line.message.as_str()).collect::<Vec<_>>(), ["one", "two"]);

@@ -5,7 +5,7 @@ use api::records::Me;
 use api::services::Effects;
 use engine::auth::Auth;
 use engine::{Engine, Parts};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Cell, Data, Outcome, Reading};
 use evidence::time::{Micros, Window};
 use ledger::actor::{Actor, ActorKind, AuthMethod, Name, Names};
@@ -129,8 +129,8 @@ fn no_claim_cites_later_evidence() {
             | Event::MomentAdded { cites, .. } => cites,
             _ => &[],
         };
-        let refuting = if let Event::ClaimRetracted { killed_by, .. } = &event {
-            killed_by.clone()
+        let refuting = if let Event::ClaimRetracted { killed_by: refuted_by, .. } = &event {
+            refuted_by.clone()
         } else {
             Vec::new()
         };
@@ -163,13 +163,9 @@ fn no_query_window_ends_in_the_future() {
 
 #[test]
 fn no_timeline_entry_is_recorded_before_it_ends() {
-    for moment in state().moments.values() {
-        let recorded = moment.corrected.as_ref().unwrap_or(&moment.recorded);
-        assert!(
-            moment.occurred.until.unwrap_or(moment.occurred.at) <= recorded.at,
-            "{}",
-            moment.id
-        );
+    for entry in state().moments.values() {
+        let recorded = entry.corrected.as_ref().unwrap_or(&entry.recorded);
+        assert!(entry.occurred.until.unwrap_or(entry.occurred.at) <= recorded.at, "{}", entry.id);
     }
 }
 
@@ -188,7 +184,7 @@ fn ids_grow_with_time() {
             }
             Event::ClaimRetracted { retraction, .. } => retraction.into(),
             Event::ParagraphWritten { paragraph, .. } => paragraph.into(),
-            Event::MomentAdded { moment, .. } => moment.into(),
+            Event::MomentAdded { moment: entry, .. } => entry.into(),
             _ => continue,
         };
         let text = id.to_string();
@@ -540,7 +536,9 @@ async fn a_query_that_is_not_recorded_says_so_and_names_the_nearest() {
     let request = QueryRequest {
         source: "prometheus-main".to_owned(),
         query: Query {
-            ask: Ask::PromqlInstant { text: "count(kafka_topic_partition_leader == 9)".to_owned() },
+            ask: QuerySpec::PromqlInstant {
+                text: "count(kafka_topic_partition_leader == 9)".to_owned(),
+            },
             window: Window { start: end, end },
         },
         ledger: demo::ledger(),
@@ -549,7 +547,7 @@ async fn a_query_that_is_not_recorded_says_so_and_names_the_nearest() {
         who: "demo-metrics".into(),
     };
     let asked = sources
-        .ask(request, &FileBlobStore::new(folder.path().to_owned()), CancellationToken::new())
+        .run_query(request, &FileBlobStore::new(folder.path().to_owned()), CancellationToken::new())
         .await;
     let QueryOutcome::Answered(answer) = asked else { panic!("{asked:?}") };
     let reason = answer.summary.reason.unwrap();
@@ -567,7 +565,7 @@ async fn engine(folder: &DataFolder) -> Engine {
     Engine::new(Parts {
         auth: Auth::new(store.people()),
         store: Arc::new(store),
-        bodies: Arc::new(FileBlobStore::new(folder.bodies())),
+        bodies: Arc::new(FileBlobStore::new(folder.blobs())),
         sources: Sources::new(&demo::sources(), clock.clone()).unwrap(),
         clock,
         build: String::new(),

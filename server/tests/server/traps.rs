@@ -1,7 +1,7 @@
 //! The traps that the demo's and the samples' queries raise with their recorded responses.
 //! `--nocapture` prints the false alarms.
 
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
 use server::demo;
@@ -47,9 +47,9 @@ impl Warnings {
         }
     }
 
-    fn add_sample(&mut self, ask: Ask, path: &str) {
+    fn add_sample(&mut self, spec: QuerySpec, path: &str) {
         let window = Window { start: Micros(0), end: Micros(0) };
-        self.add(&Query { ask, window }, &read_sample(path));
+        self.add(&Query { ask: spec, window }, &read_sample(path));
     }
 
     fn add_metric_samples(&mut self) {
@@ -57,14 +57,17 @@ impl Warnings {
             let cells: Vec<&str> = line.split('\t').collect();
             let url = url::Url::parse(&format!("http://localhost{}", cells[2])).unwrap();
             if let Some((_, text)) = url.query_pairs().find(|(name, _)| name == "query") {
-                let ask = Ask::PromqlInstant { text: text.into() };
-                self.add_sample(ask, &format!("prometheus2/{}", cells[0]));
+                let spec = QuerySpec::PromqlInstant { text: text.into() };
+                self.add_sample(spec, &format!("prometheus2/{}", cells[0]));
             }
         }
         for line in read_sample("prometheus3/REQUESTS.md").lines() {
             if let Some((file, request)) = line.split_once(", 200, GET /api/v1/query query=") {
                 let text = request.split(" time=").next().unwrap().to_owned();
-                self.add_sample(Ask::PromqlInstant { text }, &file.replace("- ", "prometheus3/"));
+                self.add_sample(
+                    QuerySpec::PromqlInstant { text },
+                    &file.replace("- ", "prometheus3/"),
+                );
             }
         }
     }
@@ -78,8 +81,8 @@ impl Warnings {
                 && evidence::dsl::check(text).is_ok()
             {
                 let (index, time_field) = Default::default();
-                let ask = Ask::QueryDsl { index, text: text.to_owned(), time_field };
-                self.add_sample(ask, &format!("search/es8/{name}.json"));
+                let spec = QuerySpec::QueryDsl { index, text: text.to_owned(), time_field };
+                self.add_sample(spec, &format!("search/es8/{name}.json"));
             }
         }
     }

@@ -11,7 +11,7 @@ use api::error::ApiError;
 use api::meaning::Meaning;
 use evidence::time::Micros;
 use ledger::command::Command;
-use ledger::id::{EvidenceId, HypothesisId, MomentId, Slug, StreamKey};
+use ledger::id::{EvidenceId, HypothesisId, Slug, StreamKey, TimelineEntryId};
 use ledger::rules::is_change;
 use ledger::state::State;
 use ledger::steps::{Step, StepRole};
@@ -31,7 +31,7 @@ pub(super) struct Choice {
 
 enum Origin {
     Scan { stream: StreamKey, evidence: EvidenceId, finding: String },
-    Timeline(MomentId),
+    Timeline(TimelineEntryId),
 }
 
 impl Choice {

@@ -2,7 +2,7 @@
 
 use api::error::ApiError;
 use ledger::command::CommandResult;
-use ledger::event::{Milestone, MomentKind, Precision};
+use ledger::event::{Milestone, Precision, TimelineEntryKind};
 use ledger::id::{CommandId, ParagraphId, Slug};
 use leptos::prelude::*;
 
@@ -11,7 +11,7 @@ use crate::api::request::{
     execute, incident_times, non_blank, now, parse_due_time, parse_timeline_entry,
 };
 #[cfg(feature = "ssr")]
-use ledger::command::{Command, NewMoment};
+use ledger::command::{Command, NewTimelineEntry};
 #[cfg(feature = "ssr")]
 use ledger::event::Provenance;
 #[cfg(feature = "ssr")]
@@ -90,11 +90,11 @@ pub async fn add_moment(
     text: String,
     #[server(default)] stream: String,
     #[server(default)] evidence: String,
-    #[server(default)] kind: MomentKind,
+    #[server(default)] kind: TimelineEntryKind,
     #[server(default)] milestone: Option<Milestone>,
     #[server(default)] series: String,
 ) -> Result<CommandResult, ApiError> {
-    let (moment, stream) = (
+    let (entry, stream) = (
         parse_timeline_entry(
             &at,
             &until,
@@ -105,12 +105,12 @@ pub async fn add_moment(
         )?,
         non_blank(stream).map(StreamKey),
     );
-    let moments = vec![NewMoment {
+    let entries = vec![NewTimelineEntry {
         stream,
         kind,
         milestone,
         told: Provenance { series, ..Provenance::default() },
-        ..moment
+        ..entry
     }];
-    execute(slug, command_id, Command::AddMoments { moments }).await
+    execute(slug, command_id, Command::AddMoments { moments: entries }).await
 }

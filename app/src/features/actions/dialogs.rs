@@ -14,7 +14,7 @@ use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use evidence::time::Micros;
 use ledger::event::Attribute;
-use ledger::id::{ActionId, AnyId, MomentId};
+use ledger::id::{ActionId, AnyId, TimelineEntryId};
 use ledger::rules::find_retraction_warning;
 use ledger::state::{Action, State};
 use ledger::text::{escape_markdown, one_line};
@@ -173,7 +173,8 @@ fn choose_metric(request: &DialogRequest<'_>, item: &Action) -> Dialog {
 
 /// For a detected change, which the link describes, or for a timeline entry.
 fn measure_change(request: &DialogRequest<'_>) -> Option<Dialog> {
-    let entry = request.parse::<MomentId>("item").and_then(|id| request.state.moments.get(&id));
+    let entry =
+        request.parse::<TimelineEntryId>("item").and_then(|id| request.state.moments.get(&id));
     let (text, at) = match entry {
         Some(entry) => {
             let text = escape_markdown(&one_line(&entry.text, MAX_TEXT_CHARS));
@@ -204,8 +205,8 @@ fn compare_metric(request: &DialogRequest<'_>, id: ActionId) -> Option<Dialog> {
     let row = action_page(request.state, request.names, &request.page.me(), id)?.row.effect?;
     let ((before, after), stream) = (row.windows?, row.effect.stream.0);
     let measured = row.measured.and_then(|(before, _)| request.state.find_run(before.evidence));
-    let ask = measured.map_or(&row.effect.ask, |run| &run.query.ask);
-    let step_secs = ask.step_secs()?;
+    let spec = measured.map_or(&row.effect.ask, |run| &run.query.ask);
+    let step_secs = spec.step_secs()?;
     let action = Submission::to::<RunQuery>();
     let response = move || Some(action.value.get()?.ok()?.message());
     let form = view! {

@@ -125,12 +125,12 @@ fn list_charts(state: &State) -> Vec<Chart<'_>> {
 /// `None` unless it is a PromQL query that returned data and is not retracted.
 fn describe_chart(state: &State, id: EvidenceId) -> Option<Chart<'_>> {
     let record = state.evidence.get(&id)?;
-    let ask = &record.run()?.query.ask;
+    let spec = &record.run()?.query.ask;
     let has_data = matches!(record.summary()?.outcome, Outcome::Value | Outcome::Zero);
-    if !ask.is_promql() || !has_data || state.is_retracted(id) {
+    if !spec.is_promql() || !has_data || state.is_retracted(id) {
         return None;
     }
-    let title = state.title(id).map_or_else(|| query_title(ask), str::to_owned);
+    let title = state.title(id).map_or_else(|| query_title(spec), str::to_owned);
     let alert = state.alert().filter(|alert| alert.chart == Some(id));
     let direction = alert.as_ref().and_then(|alert| alert.recovery);
     let label = match direction {
@@ -140,7 +140,7 @@ fn describe_chart(state: &State, id: EvidenceId) -> Option<Chart<'_>> {
         None => format!("{title} ({id})"),
     };
     let value = if direction.is_some() { ALERT_CHART.to_owned() } else { id.to_string() };
-    Some(Chart { value, label, query: ask.text(), stream: &record.stream, direction })
+    Some(Chart { value, label, query: spec.text(), stream: &record.stream, direction })
 }
 
 /// The key and name of each stream that can run PromQL.

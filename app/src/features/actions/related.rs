@@ -85,8 +85,9 @@ pub fn add_metric_button(
     context: StreamContext,
 ) -> Option<AnyView> {
     let (end, stream, clock) = (row.windows?.1.end, row.effect.stream.clone(), use_clock());
-    let is_available =
-        move || clock.get() >= end && context.asks_stream(&stream) && !context.reads_only.get();
+    let is_available = move || {
+        clock.get() >= end && context.can_query_stream(&stream) && !context.reads_only.get()
+    };
     let button = move || {
         dialog_button(
             "Compare another metric",

@@ -154,7 +154,7 @@ fn import_output(request: &DialogRequest<'_>) -> Option<Dialog> {
         _ => ("consumer-groups", "kafka-consumer-groups --describe"),
     };
     effect(move |_| {
-        if let Some(id) = action.made() {
+        if let Some(id) = action.created_id() {
             open_page(page, &format!("{path}?of={id}"));
         }
     });
@@ -244,7 +244,8 @@ fn on_answer(action: Submission<RunStatus>, then: impl Fn(EvidenceId, String) + 
     let live = use_context::<Live>().unwrap_or_default();
     let answer = Memo::new(move |_| {
         let evidence = action.value.get()?.ok()?.evidence?;
-        let record = live.shown(|incident| incident?.state.evidence.get(&evidence).cloned())?;
+        let record =
+            live.with_displayed(|incident| incident?.state.evidence.get(&evidence).cloned())?;
         let EvidenceKind::Run(run) = &record.what else { return None };
         match &run.progress {
             Progress::Pending => None,

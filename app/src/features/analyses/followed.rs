@@ -16,14 +16,14 @@ use crate::ui::reactive::{For, Show};
 use crate::ui::status::{Tone, notice, status};
 use crate::ui::submission::Submission;
 use crate::ui::time::use_clock;
-use api::kafka_readings::{FollowedPage, Moment, PageReading};
+use api::kafka_readings::{FollowedPage, PageReading, ReadingTime};
 use leptos::prelude::*;
 
 #[derive(Clone, Copy)]
 pub(super) struct Followed {
     page: PageContext,
     analysis: &'static str,
-    moment: Moment,
+    moment: ReadingTime,
     data: RwSignal<Option<FollowedPage>>,
     /// Whether there is no reading to show instead of the stored evidence.
     pub shows_stored: Signal<bool>,
@@ -32,7 +32,7 @@ pub(super) struct Followed {
 impl Followed {
     pub fn start(page: PageContext, analysis: &'static str, (params, initial): &Loaded) -> Self {
         let (moment, data) =
-            (Moment::choose(params), RwSignal::new(initial.result.followed.clone()));
+            (ReadingTime::choose(params), RwSignal::new(initial.result.followed.clone()));
         let is_stale = keep_current(data, page.frame.read_value().seq, move |at| {
             let loading = load_followed_page(page.slug(), analysis.to_owned(), moment);
             async move { if at.is_none() { loading.await } else { Ok(None) } }
@@ -40,7 +40,7 @@ impl Followed {
         reload_with_status(page, is_stale);
         let interval = Memo::new(move |_| {
             let has_problem = data.read().as_ref()?.problem.is_some();
-            (moment == Moment::Now || has_problem).then_some(PRESENT_INTERVAL)
+            (moment == ReadingTime::Now || has_problem).then_some(PRESENT_INTERVAL)
         });
         poll(is_stale, interval);
         let shows_stored =
@@ -90,7 +90,9 @@ impl Followed {
         let clock = use_clock();
         select_part(self.data, move |data| {
             let data = data.as_ref()?;
-            if self.moment == Moment::Now && data.checked_at.plus_secs(CURRENT_SECS) < clock.get() {
+            if self.moment == ReadingTime::Now
+                && data.checked_at.plus_secs(CURRENT_SECS) < clock.get()
+            {
                 return Some("This page has not been updated for a minute.".to_owned());
             }
             data.problem.clone()
@@ -98,14 +100,14 @@ impl Followed {
     }
 
     fn render_toolbar(self, problem: Signal<Option<String>>) -> AnyView {
-        let link = |moment: Moment, query: &str, text: &'static str| {
+        let link = |moment: ReadingTime, query: &str, text: &'static str| {
             let url = self.page.path(&format!("{}{query}", name_page(self.analysis)));
             view! { <a href=url aria-current=(moment == self.moment).then_some("true")>{text}</a> }
         };
         let at = self.select(|reading| reading.at);
         let age = move || {
             let at = at.get()?;
-            Some(if self.moment == Moment::Now && problem.read().is_none() {
+            Some(if self.moment == ReadingTime::Now && problem.read().is_none() {
                 status(Tone::Success, Icon::Dot, &format!("Live, read at {} UTC", at.clock()))
             } else {
                 status(Tone::Warning, Icon::Clock, &format!("As of {} UTC", at.day_time()))
@@ -114,9 +116,9 @@ impl Followed {
         view! {
             <div class="cluster">
                 <nav class="segmented" aria-label="Time shown">
-                    {link(Moment::Now, "", "Now")}
-                    {link(Moment::Worst, "?moment=worst", "Worst moment")}
-                    {link(Moment::Stored, "?moment=stored", "Stored evidence")}
+                    {link(ReadingTime::Now, "", "Now")}
+                    {link(ReadingTime::Worst, "?moment=worst", "Worst moment")}
+                    {link(ReadingTime::Stored, "?moment=stored", "Stored evidence")}
                 </nav>
                 {age}
                 {self.offer_finding()}

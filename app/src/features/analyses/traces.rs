@@ -31,7 +31,7 @@ use leptos::prelude::*;
 use leptos_router::location::Url;
 
 #[derive(Clone, PartialEq)]
-struct Shown {
+struct LoadedTraces {
     result: AnalysisResult,
     details: TracesPage,
     notes: TraceNotes,
@@ -49,11 +49,11 @@ struct Place {
     is_embedded: bool,
 }
 
-fn read(AnalysisPage { mut result, .. }: AnalysisPage) -> Result<Shown, ApiError> {
+fn read(AnalysisPage { mut result, .. }: AnalysisPage) -> Result<LoadedTraces, ApiError> {
     let json = std::mem::take(&mut result.details);
     let to_error = |detail| ApiError::Unreached { detail };
     let details = from_json(&json).map_err(to_error)?;
-    Ok(Shown { result, details, notes: from_json(&json).map_err(to_error)? })
+    Ok(LoadedTraces { result, details, notes: from_json(&json).map_err(to_error)? })
 }
 
 pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiError> {
@@ -71,7 +71,7 @@ pub(super) fn view(page: PageContext, loaded: Loaded) -> Result<AnyView, ApiErro
 /// The comparison of a search or a file, or the trace of the span that a citation leads to.
 pub(crate) fn render_result(evidence: EvidenceId, cite: Option<Callback<String>>) -> AnyView {
     let Some(page) = use_context::<PageContext>() else { return ().into_any() };
-    let (cited, loaded) = (use_cited_line(), RwSignal::new(None::<Result<Shown, ApiError>>));
+    let (cited, loaded) = (use_cited_line(), RwSignal::new(None::<Result<LoadedTraces, ApiError>>));
     let live = use_context::<Live>().unwrap_or_default();
     effect(move |_| {
         let row = cited.get().map(|row| ("row".to_owned(), row.to_string()));
@@ -102,8 +102,8 @@ pub(crate) fn render_result(evidence: EvidenceId, cite: Option<Callback<String>>
     .into_any()
 }
 
-fn render_header(page: PageContext, place: Option<Place>, shown: &Shown) -> AnyView {
-    let Shown { result, details, .. } = shown;
+fn render_header(page: PageContext, place: Option<Place>, shown: &LoadedTraces) -> AnyView {
+    let LoadedTraces { result, details, .. } = shown;
     let root = details.trace.as_ref().and_then(|trace| trace.rows.first());
     let title = root.map_or("Traces".to_owned(), |root| format!("{} {}", root.service, root.name));
     let back = place.filter(|_| root.is_some() && details.choices.is_empty()).map(|place| {
@@ -125,7 +125,7 @@ fn render_header(page: PageContext, place: Option<Place>, shown: &Shown) -> AnyV
 fn render_body(
     page: PageContext,
     place: Option<Place>,
-    Shown { result, details, notes }: Shown,
+    LoadedTraces { result, details, notes }: LoadedTraces,
     params: StoredValue<Params>,
 ) -> AnyView {
     let AnalysisResult { headline, coverage, warnings, .. } = result;
@@ -161,7 +161,7 @@ fn render_query_link(
             let source = sources.iter().find(|source| source.name == *name);
             source.is_some_and(|source| source.descriptor().find_language(language).is_some())
         };
-        live.shown(|incident| {
+        live.with_displayed(|incident| {
             let streams = incident?.state.streams.iter();
             let streams = streams.filter(|stream| stream.source.as_ref().is_some_and(has_language));
             let streams = streams.map(|it| (it.key.clone(), header.me.asks.contains(&it.key)));

@@ -79,11 +79,15 @@ pub(super) fn render_commits(leads: Leads, query: CommitQuery, is_open: Signal<b
         .within(query.window);
     let query = StoredValue::new(query);
     let live = use_context::<Live>().unwrap_or_default();
-    let is_ready = Memo::new(move |_| is_open.get() && live.shown(|incident| incident.is_some()));
+    let is_ready =
+        Memo::new(move |_| is_open.get() && live.with_displayed(|incident| incident.is_some()));
     let run = Memo::new(move |_| {
         let query = query.read_value();
-        let find =
-            || live.shown(|incident| find_code_run(&incident?.state, &query.stream, &query.text));
+        let find = || {
+            live.with_displayed(|incident| {
+                find_code_run(&incident?.state, &query.stream, &query.text)
+            })
+        };
         if is_ready.get() { find() } else { None }
     });
     effect(move |was_tried: Option<bool>| {

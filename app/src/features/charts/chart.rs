@@ -5,7 +5,7 @@ use crate::live::Live;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
 use ledger::episodes::Episode;
-use ledger::event::{Attribute, MomentKind};
+use ledger::event::{Attribute, TimelineEntryKind};
 use ledger::id::{AnyId, Slug};
 use ledger::steps::trigger::list_triggers;
 use leptos::html;
@@ -85,7 +85,7 @@ fn follow_markers(live: Live, id: Option<AnyId>) -> Trigger {
             let entries = state.moments.values().filter(|entry| {
                 let entry_id = AnyId::from(entry.id);
                 let cites = citing.is_some_and(|citing| citing.contains(&entry_id));
-                (cites || entry.kind == MomentKind::Change) && !state.is_retracted(entry_id)
+                (cites || entry.kind == TimelineEntryKind::Change) && !state.is_retracted(entry_id)
             });
             let actions = state.actions.values().filter(|action| action.done.is_some());
             let unit = state.attribute(Some(id), Attribute::Unit).map(str::to_owned);

@@ -36,7 +36,7 @@ pub(crate) fn ChartMenu(
     let live = use_context::<Live>().unwrap_or_default();
     let pin = Memo::new(move |_| match id {
         AnyId::EvidenceId(evidence) => Some(Pin { evidence, view: String::new() }),
-        AnyId::ActionId(action) => live.shown(|incident| {
+        AnyId::ActionId(action) => live.with_displayed(|incident| {
             let (_, _, after) = incident?.state.actions.get(&action)?.measured.as_ref()?;
             Some(Pin { evidence: after.evidence, view: format!("{ACTION_VIEW}{action}") })
         }),
@@ -44,8 +44,9 @@ pub(crate) fn ChartMenu(
     });
     let is_timeless = Memo::new(move |_| {
         let AnyId::EvidenceId(evidence) = id else { return false };
-        live.shown(|incident| Some(incident?.state.find_run(evidence)?.query.ask.is_timeless()))
-            == Some(true)
+        live.with_displayed(|incident| {
+            Some(incident?.state.find_run(evidence)?.query.ask.is_timeless())
+        }) == Some(true)
     });
     move || {
         let mut links = ChartLinks { page: String::new(), ..ChartLinks::for_item(id, pin.get()?) };
@@ -77,7 +78,7 @@ fn build_menu(name: &str, links: ChartLinks, has_window: bool) -> AnyView {
             .map(|(_, status)| status.clone())
     });
     let flags = Memo::new(move |_| {
-        let status = live.shown(|incident| Some(ChartStatus::of(&incident?.state, &pin)));
+        let status = live.with_displayed(|incident| Some(ChartStatus::of(&incident?.state, &pin)));
         let status = status.or_else(|| loaded.clone()).unwrap_or_default();
         (page.can_write().then_some(status), live.past.is_on())
     });

@@ -98,7 +98,9 @@ fn detect_changes(live: Live, seq: u64) -> RwSignal<bool> {
     let is_stale = RwSignal::new(false);
     effect(move |previous: Option<Option<(u64, usize)>>| {
         let previous = previous.flatten();
-        let Some(incident) = live.shown(|incident| incident.cloned()) else { return previous };
+        let Some(incident) = live.with_displayed(|incident| incident.cloned()) else {
+            return previous;
+        };
         let revision =
             ((incident.views.chart_revision)(&incident.state), incident.state.questions.len());
         if previous.map_or(incident.state.seq != seq, |previous| previous != revision) {

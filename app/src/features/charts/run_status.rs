@@ -47,7 +47,7 @@ pub(crate) fn run_status(action: Submission<RunStatus>) -> AnyView {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use evidence::query::{Ask, Query};
+    use evidence::query::{Query, QuerySpec};
     use evidence::time::{Micros, Window};
 
     fn describe_response(response: &RunStarted) -> String {
@@ -58,7 +58,7 @@ mod tests {
     #[test]
     fn a_queued_query_names_its_result() {
         let query = Query {
-            ask: Ask::PromqlInstant { text: "up".into() },
+            ask: QuerySpec::PromqlInstant { text: "up".into() },
             window: Window { start: Micros(0), end: Micros(0) },
         };
         let response = RunStarted::InLine { evidence: "E-7".parse().unwrap(), query };

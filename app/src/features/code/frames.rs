@@ -42,8 +42,9 @@ impl FrameLinks {
         let live = use_context::<Live>().unwrap_or_default();
         let stream = Memo::new(move |_| {
             let service = deployment.get()?.service;
-            let streams = live
-                .shown(|incident| Some(list_code_streams(&incident?.state, &page.sources.read())));
+            let streams = live.with_displayed(|incident| {
+                Some(list_code_streams(&incident?.state, &page.sources.read()))
+            });
             choose_code_stream(page, &streams?, &service)
         });
         let revision = Memo::new(move |_| deployment.get().unwrap_or_default().revision);

@@ -94,10 +94,9 @@ impl CodeLinks {
         });
         effect(move |_| {
             let Some(id) = links.awaited.get().filter(|_| on_open.is_none()) else { return };
-            if links
-                .live
-                .shown(|incident| incident.is_some_and(|incident| incident.state.has(id.into())))
-            {
+            if links.live.with_displayed(|incident| {
+                incident.is_some_and(|incident| incident.state.has(id.into()))
+            }) {
                 let line = links.line.get_value().map(|line| line.to_string()).unwrap_or_default();
                 links.awaited.set(None);
                 links.overlays.open_item(id.into(), &line);
@@ -159,7 +158,8 @@ impl CodeLinks {
     /// Reuses an earlier result, unless the query is of the default branch, which moves.
     pub(crate) fn open(self, text: &str, line: Option<u32>) -> bool {
         let stream = self.stream.get_value();
-        let earlier = self.live.shown(|incident| find_code_run(&incident?.state, &stream, text));
+        let earlier =
+            self.live.with_displayed(|incident| find_code_run(&incident?.state, &stream, text));
         self.line.set_value(line);
         if let Some((id, true)) = earlier.filter(|_| !text.contains("HEAD")) {
             self.awaited.set(Some(id));

@@ -57,7 +57,8 @@ pub(crate) fn ResultCard(
     let prediction = Memo::new(move |_| record.read().prediction.clone());
     let renderer = find_view(&record.read_untracked(), None);
     let live = use_context::<Live>().unwrap_or_default();
-    let file_view = Memo::new(move |_| live.shown(|incident| incident?.state.find_file_view(id)));
+    let file_view =
+        Memo::new(move |_| live.with_displayed(|incident| incident?.state.find_file_view(id)));
     let ranks = find_run(&record.read_untracked()).is_none()
         || matches!(renderer, Some(Renderer::Reviewed(_)));
     provide_context(ShownResult(RwSignal::new(None)));
@@ -159,7 +160,7 @@ pub(crate) fn ResultCard(
 fn render_pending(record: &EvidencePage, context: StreamContext) -> Option<AnyView> {
     let source =
         find_run(record).filter(|_| record.shown.sign == ResultKind::Pending)?.source.clone();
-    let may_cancel = can_write() && (context.asks() || record.recorded.by.is_me);
+    let may_cancel = can_write() && (context.can_query() || record.recorded.by.is_me);
     let (evidence, since) = (record.id, record.recorded.at);
     Some(view! { <Pending evidence source since may_cancel/> }.into_any())
 }

@@ -143,12 +143,12 @@ pub(super) fn list_material(list: &mut Properties, material: &Material) {
             });
             list.add("Path", format!("{path}{}", lines.unwrap_or_default()));
         }
-        Material::Statement { who, said_at, first_hand } => {
+        Material::Statement { who, said_at: stated_at, first_hand } => {
             list.add(
                 "Said by",
                 format!("{who} ({}-hand)", if *first_hand { "first" } else { "second" }),
             );
-            list.add_time("Said at", *said_at);
+            list.add_time("Said at", *stated_at);
         }
     }
 }

@@ -26,8 +26,9 @@ use leptos::prelude::*;
 pub(super) fn EmptyResult(record: Memo<EvidencePage>, links: Signal<ResultLinks>) -> impl IntoView {
     let (context, id) = (expect_context::<StreamContext>(), record.read_untracked().id);
     let is_probe = matches!(links.read_untracked().link, Some(RunLink::ProbeOf(_)));
-    let can_run =
-        Memo::new(move |_| is_empty(&record.read()) && !is_probe && can_write() && context.asks());
+    let can_run = Memo::new(move |_| {
+        is_empty(&record.read()) && !is_probe && can_write() && context.can_query()
+    });
     let diagnosis = Memo::new(move |_| links.read().diagnosis.clone());
     let verdict = move || Some(render_verdict(&diagnosis.get()?));
     let correction = move || {

@@ -73,7 +73,7 @@ pub(super) fn list_actions(
         }
         // Its own page repeats a scan.
         Some(run) if run.query.ask.language_key() == api::changes::NAME => {}
-        Some(run) if context.asks() => items.extend(list_query_actions(record, &run.query)),
+        Some(run) if context.can_query() => items.extend(list_query_actions(record, &run.query)),
         _ => {}
     }
     if is_usable {

@@ -11,7 +11,7 @@ use crate::ui::item::context::can_write;
 use crate::ui::item::retraction::render_retraction;
 use crate::ui::status::{Tone, notice};
 use crate::ui::stream_context::StreamContext;
-use evidence::query::{Ask, SCAN};
+use evidence::query::{QuerySpec, SCAN};
 use evidence::reading::RemarkLevel;
 use ledger::linked_runs::RunLink;
 use ledger::rules::Absence;
@@ -33,11 +33,15 @@ pub(super) fn render_notices(
     notices.extend(render_problems(&record.shown));
     if let Some(absence) = record.shown.absence {
         // Only a query with a window has another one to run over.
-        let ask = find_run(record).map(|run| &run.query.ask);
-        let (text, dialog, is_allowed) = if ask.is_some_and(Ask::is_calculation) {
+        let spec = find_run(record).map(|run| &run.query.ask);
+        let (text, dialog, is_allowed) = if spec.is_some_and(QuerySpec::is_calculation) {
             ("Skip the control", "waive-control", absence != Absence::Partial)
         } else {
-            ("Run a control query", "control", context.asks() && !ask.is_some_and(Ask::is_timeless))
+            (
+                "Run a control query",
+                "control",
+                context.can_query() && !spec.is_some_and(QuerySpec::is_timeless),
+            )
         };
         let action = (!absence.holds() && is_allowed && can_write())
             .then(|| dialog_button(text, "link", dialog, &[("item", &record.id.to_string())]));
@@ -67,29 +71,29 @@ pub(super) fn render_link(link: RunLink) -> AnyView {
 }
 
 /// Failure, cancellation, missing parts and truncation.
-pub(crate) fn render_problems(shown: &ResultDisplay) -> Vec<AnyView> {
+pub(crate) fn render_problems(display: &ResultDisplay) -> Vec<AnyView> {
     let mut notices = Vec::new();
-    notices.extend(shown.reason.clone().map(|reason| render_reason("Query failed", reason)));
-    if let ResultKind::Ended { how, why } = &shown.sign {
+    notices.extend(display.reason.clone().map(|reason| render_reason("Query failed", reason)));
+    if let ResultKind::Ended { how, why } = &display.sign {
         let text = format!("{}, {why}", query_end_label(*how));
         notices.push(render_labelled(Tone::Neutral, "No result", text.trim_end_matches(", ")));
     }
-    if !shown.missing.is_empty() {
-        notices.push(render_labelled(Tone::Warning, "Partial result", &shown.missing.join("; ")));
+    if !display.missing.is_empty() {
+        notices.push(render_labelled(Tone::Warning, "Partial result", &display.missing.join("; ")));
     }
     notices.extend(
-        shown.truncated.iter().map(|text| render_labelled(Tone::Warning, "Truncated", text)),
+        display.truncated.iter().map(|text| render_labelled(Tone::Warning, "Truncated", text)),
     );
     notices
 }
 
-fn render_remarks(answer: &AnswerRecord, ask: &Ask) -> impl Iterator<Item = AnyView> {
+fn render_remarks(answer: &AnswerRecord, spec: &QuerySpec) -> impl Iterator<Item = AnyView> {
     let remarks = answer.summary.remarks.iter();
-    let remarks = remarks.filter(move |remark| !remark.is_obsolete_for(ask));
+    let remarks = remarks.filter(move |remark| !remark.is_obsolete_for(spec));
     let remarks = remarks.map(move |remark| match remark.level {
         RemarkLevel::Warning => render_labelled(Tone::Warning, "Warning", &remark.text),
         // Every reply has these, so boxes would outshout the warnings.
-        RemarkLevel::Info if ask.is_tool_call() => {
+        RemarkLevel::Info if spec.is_tool_call() => {
             view! { <p class="meta reply-note">{remark.text.clone()}</p> }.into_any()
         }
         RemarkLevel::Info => render_labelled(Tone::Neutral, "Note", &remark.text),

@@ -13,12 +13,12 @@ use leptos::prelude::*;
 pub(super) fn render_reruns(record: &EvidencePage, chips: Signal<Chips>) -> Option<AnyView> {
     let rows = record.reruns.iter().filter_map(|&id| {
         let rerun = record.chips.get(&id.into())?;
-        let shown = rerun.shown.clone()?;
-        let difference = compare(&record.shown, &shown);
+        let display = rerun.shown.clone()?;
+        let difference = compare(&record.shown, &display);
         Some(view! {
             <li class="row run-row">
                 <Chip id chips/> <span class="grow">{difference}</span>
-                {render_short_outcome(shown)} <span class="meta">{short_time(rerun.at)}</span>
+                {render_short_outcome(display)} <span class="meta">{short_time(rerun.at)}</span>
             </li>
         })
     });
@@ -47,9 +47,9 @@ mod tests {
     use super::*;
     use evidence::reading::Headline;
 
-    fn shown(sign: ResultKind, text: &str) -> ResultDisplay {
+    fn build_display(kind: ResultKind, text: &str) -> ResultDisplay {
         ResultDisplay {
-            sign,
+            sign: kind,
             headline: Headline::new(text, "ms"),
             sentence: String::new(),
             reason: None,
@@ -63,7 +63,10 @@ mod tests {
     #[test]
     fn a_changed_value_shows_both_numbers() {
         assert_eq!(
-            compare(&shown(ResultKind::Value, "344"), &shown(ResultKind::Value, "354")),
+            compare(
+                &build_display(ResultKind::Value, "344"),
+                &build_display(ResultKind::Value, "354")
+            ),
             "344 ms before, 354 ms now"
         );
     }
@@ -71,7 +74,10 @@ mod tests {
     #[test]
     fn no_data_is_a_different_outcome_than_a_value() {
         assert_eq!(
-            compare(&shown(ResultKind::Value, "344"), &shown(ResultKind::NoData, "")),
+            compare(
+                &build_display(ResultKind::Value, "344"),
+                &build_display(ResultKind::NoData, "")
+            ),
             "Different outcome"
         );
     }
@@ -80,10 +86,10 @@ mod tests {
     fn the_same_number_with_shards_missing_is_not_the_same() {
         let again = ResultDisplay {
             missing: vec!["2 of 5 shards did not answer".into()],
-            ..shown(ResultKind::Value, "344")
+            ..build_display(ResultKind::Value, "344")
         };
         assert_eq!(
-            compare(&shown(ResultKind::Value, "344"), &again),
+            compare(&build_display(ResultKind::Value, "344"), &again),
             "Same value, different coverage"
         );
     }

@@ -30,8 +30,8 @@ pub(crate) type LoadedResult = Option<Result<ResultView, ApiError>>;
 #[derive(Clone, Copy)]
 pub struct PreloadedResults(pub StoredValue<ResultMap>);
 
-pub(crate) fn has_result(shown: &ResultDisplay) -> bool {
-    !matches!(shown.sign, ResultKind::Pending | ResultKind::Ended { .. })
+pub(crate) fn has_result(display: &ResultDisplay) -> bool {
+    !matches!(display.sign, ResultKind::Pending | ResultKind::Ended { .. })
 }
 
 pub(super) fn has_chart(content: &ResultContent) -> bool {

@@ -109,7 +109,7 @@ fn load_report(
     let live = use_context::<Live>().unwrap_or_default();
     let settings = Memo::new(move |_| {
         let read = |attribute| {
-            live.shown(|incident| {
+            live.with_displayed(|incident| {
                 Some(incident?.state.attribute(Some(evidence.into()), attribute)?.to_owned())
             })
         };

@@ -91,8 +91,9 @@ fn follow_matrix(context: PageContext, initial: Matrix) -> Memo<Matrix> {
     let (slug, me) = (context.slug(), context.me());
     Memo::new(move |previous: Option<&Matrix>| {
         version.track();
-        let current =
-            untrack(|| live.shown(|shown| shown.filter(|shown| shown.slug == slug).cloned()));
+        let current = untrack(|| {
+            live.with_displayed(|loaded| loaded.filter(|loaded| loaded.slug == slug).cloned())
+        });
         match (current, ratings.read().as_ref()) {
             (Some(current), Some(ratings)) => {
                 matrix::matrix(&current.state, &ratings.given_by(&current.state), &me)

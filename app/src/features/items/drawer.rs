@@ -20,7 +20,7 @@ pub(crate) fn ItemDetails(
     // Keeps its first value, because the body follows later changes itself.
     let initial = Memo::new(move |previous: Option<&Option<ItemData>>| {
         previous.cloned().flatten().or_else(|| {
-            live.shown(|incident| {
+            live.with_displayed(|incident| {
                 ItemData::build(&incident?.state, &incident?.names, &page.me(), id)
             })
         })

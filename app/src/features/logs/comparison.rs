@@ -124,7 +124,7 @@ fn follow_storage(outcome: Memo<Outcome>) -> Memo<Option<bool>> {
     Memo::new(move |_| {
         let id =
             outcome.read().ready().filter(|result| result.status == Status::Complete)?.evidence;
-        live.shown(|incident| Some(incident?.state.find_stored_rows(id).is_some()))
+        live.with_displayed(|incident| Some(incident?.state.find_stored_rows(id).is_some()))
     })
 }
 

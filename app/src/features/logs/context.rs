@@ -72,8 +72,9 @@ impl LogContext {
             file_query: search.file_query.map(|query| query.get()),
             at: live.past.at.get(),
         });
-        let activity =
-            Memo::new(move |_| live.shown(|incident| measure_activity(&incident?.state, evidence)));
+        let activity = Memo::new(move |_| {
+            live.with_displayed(|incident| measure_activity(&incident?.state, evidence))
+        });
         let preloaded = use_context::<PreloadedLines>().and_then(|preloaded| preloaded.0);
         let preloaded = preloaded.filter(|result| result.evidence == evidence);
         let loaded =
@@ -95,7 +96,7 @@ impl LogContext {
                 _ => previous.cloned().flatten(),
             }
         });
-        let can_query = Memo::new(move |_| search.is_file() || (can_write() && stream.asks()));
+        let can_query = Memo::new(move |_| search.is_file() || (can_write() && stream.can_query()));
         Self { evidence, subject, result, lines, can_query, cite, search, activity }
     }
 

@@ -298,7 +298,9 @@ fn render_trace_link(fields: &[(String, String)]) -> Option<AnyView> {
             .read()
             .iter()
             .any(|source| source.descriptor().find_language(traces::NAME).is_some())
-            || live.shown(|incident| incident.is_some_and(|incident| has_file(&incident.state)))
+            || live.with_displayed(|incident| {
+                incident.is_some_and(|incident| has_file(&incident.state))
+            })
     });
     let url = page.path(&format!("analyses/{}?trace={id}", traces::TRACE_NAME));
     Some(

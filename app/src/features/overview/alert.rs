@@ -42,7 +42,7 @@ fn keep_alert_current(page: PageContext, loaded: RwSignal<Option<AlertScreen>>, 
     let live = use_context::<Live>().unwrap_or_default();
     let is_stale = keep_current(loaded, seq, move |at| {
         // A time before the first alert or level has no card, and so needs no request.
-        let has_card = live.shown(|incident| {
+        let has_card = live.with_displayed(|incident| {
             incident.is_none_or(|incident| (incident.views.has_alert_card)(&incident.state))
         });
         let request = (at.is_none() || has_card).then(|| load_alert_screen(page.slug(), at));
@@ -50,7 +50,7 @@ fn keep_alert_current(page: PageContext, loaded: RwSignal<Option<AlertScreen>>, 
     });
     // The leads, their dismissals and the status of the first look are attributes of the incident.
     let inputs = Memo::new(move |_| {
-        let attribute_seq = live.shown(|incident| {
+        let attribute_seq = live.with_displayed(|incident| {
             incident?.state.attributes.iter().map(|(_, value)| value.stamp.seq).max()
         });
         let header = page.header.read();

@@ -14,7 +14,7 @@ use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use crate::ui::time::{short_time, time_ago};
-use ledger::id::{AnyId, MomentId, Slug};
+use ledger::id::{AnyId, Slug, TimelineEntryId};
 use ledger::stale::check_live_summary;
 use ledger::text::{Prose as Text, one_line};
 use ledger::transfers::find_movable_alert;
@@ -126,7 +126,7 @@ fn merge_incident(request: &DialogRequest<'_>) -> Option<Dialog> {
 
 fn move_alert(request: &DialogRequest<'_>) -> Option<Dialog> {
     const TITLE: &str = "Move to its own incident";
-    let entry = request.state.moments.get(&request.parse::<MomentId>("item")?)?;
+    let entry = request.state.moments.get(&request.parse::<TimelineEntryId>("item")?)?;
     if let Err(refusal) = find_movable_alert(request.state, entry.id) {
         let text = format!("This alert cannot be moved, because {}. {}", refusal.why, refusal.todo);
         let body = view! { <div class="card-body">{notice(Tone::Info, text)}</div> };

@@ -63,7 +63,7 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
     let steps = RwSignal::new(steps);
     keep_current(steps, charts.seq, move |at| {
         let has_steps = live
-            .shown(|incident| (incident?.views.explanation_with_steps)(&incident?.state))
+            .with_displayed(|incident| (incident?.views.explanation_with_steps)(&incident?.state))
             .is_some();
         let request = has_steps.then(|| load_overview_steps(page.slug(), at));
         async move { OptionFuture::from(request).await.unwrap_or(Ok(None)) }
@@ -147,7 +147,7 @@ fn follow_overview(page: PageContext, initial: Overview) -> Memo<Overview> {
         }
     });
     Memo::new(move |previous: Option<&Overview>| {
-        live.shown(|incident| match incident.filter(|incident| incident.slug == slug) {
+        live.with_displayed(|incident| match incident.filter(|incident| incident.slug == slug) {
             Some(incident) => {
                 (incident.views.overview)(&incident.state, &incident.names, &viewer, limit.get())
             }

@@ -30,7 +30,7 @@ pub(super) fn follow_related(
     });
     let live = use_context::<Live>().unwrap_or_default();
     let inputs = Memo::new(move |_| {
-        let moved_seq = live.shown(|incident| {
+        let moved_seq = live.with_displayed(|incident| {
             Some(incident?.state.authored_attribute(None, Attribute::Transfers)?.stamp.seq)
         });
         let header = page.header.read();

@@ -63,7 +63,7 @@ fn render(context: PageContext, loaded: Loaded) -> AnyView {
     let brief = Memo::new(move |previous: Option<&BriefPage>| {
         // The brief states its time. Drawing it again as the clock ticks would take the reader's focus.
         let now = live.past.at.get().unwrap_or_else(|| clock.get_untracked());
-        let rebuilt = live.shown(|incident| {
+        let rebuilt = live.with_displayed(|incident| {
             let incident = incident.filter(|incident| incident.slug == context.slug())?;
             brief_page_as_of(&numbers.read().mark(&incident.state), &incident.names, &me, now)
         });
@@ -100,7 +100,9 @@ fn follow_numbers(context: PageContext, initial: NumberPoints) -> Memo<NumberPoi
     let live = use_context::<Live>().unwrap_or_default();
     let slug = context.slug();
     let shown = Memo::new(move |_| {
-        live.shown(|incident| incident.map(|incident| (incident.state.seq, incident.state.at)))
+        live.with_displayed(|incident| {
+            incident.map(|incident| (incident.state.seq, incident.state.at))
+        })
     });
     reloading(initial, move || {
         let at = shown.get().filter(|_| live.past.is_on()).map(|(_, at)| at);

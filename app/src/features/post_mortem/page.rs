@@ -196,8 +196,9 @@ fn follow_preview(
 
 /// `None` until the state at the displayed time has loaded.
 fn find_revision(live: Live, slug: &Slug) -> Option<Revision> {
-    let seq =
-        live.shown(|incident| Some(incident.filter(|incident| incident.slug == *slug)?.state.seq))?;
+    let seq = live.with_displayed(|incident| {
+        Some(incident.filter(|incident| incident.slug == *slug)?.state.seq)
+    })?;
     let redactions = match live.room.read().as_ref() {
         Some(current) if live.past.is_on() => current.state.redactions.len(),
         _ => 0,

@@ -109,12 +109,12 @@ fn render_row(row: HistoryRow, label: AnyView, is_current: bool, chips: Signal<C
 
 fn render_label(row: &HistoryRow) -> AnyView {
     let untitled =
-        row.query.as_ref().map(|query| &query.ask).filter(|ask| ask.entered_text() == row.title);
+        row.query.as_ref().map(|query| &query.ask).filter(|spec| spec.entered_text() == row.title);
     let title = match untitled {
-        Some(ask) if ask.exploration().is_some() || ask.is_calculation() => query_title(ask),
-        Some(ask) if ask.language_key() == api::changes::NAME => query_title(ask),
-        Some(ask) if ask.language_key() == "promql" && row.title.len() > MAX_QUERY_BYTES => {
-            query_title(ask)
+        Some(spec) if spec.exploration().is_some() || spec.is_calculation() => query_title(spec),
+        Some(spec) if spec.language_key() == api::changes::NAME => query_title(spec),
+        Some(spec) if spec.language_key() == "promql" && row.title.len() > MAX_QUERY_BYTES => {
+            query_title(spec)
         }
         Some(_) => return view! { <code class="truncate">{row.title.clone()}</code> }.into_any(),
         None => row.title.clone(),

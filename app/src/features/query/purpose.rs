@@ -66,7 +66,7 @@ impl Purpose {
     }
 
     fn was_in_vain(self, evidence: EvidenceId) -> bool {
-        self.live.shown(|incident| {
+        self.live.with_displayed(|incident| {
             let record = incident.and_then(|incident| incident.state.evidence.get(&evidence));
             let summary = record.and_then(|record| record.summary());
             summary

@@ -77,5 +77,7 @@ fn is_on_its_way(run: Submission<RunStarted>, live: Live) -> bool {
     let Some(Some(Ok(RunStarted::InLine { evidence, .. }))) = run.value.try_get() else {
         return false;
     };
-    live.room.with(|room| room.as_ref().is_none_or(|room| !room.state.has(evidence.into())))
+    live.room.with(|incident| {
+        incident.as_ref().is_none_or(|incident| !incident.state.has(evidence.into()))
+    })
 }

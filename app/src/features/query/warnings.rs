@@ -133,7 +133,7 @@ pub(crate) fn EvidenceWarnings(record: Memo<EvidencePage>) -> impl IntoView {
         let Correction { text, params } = Correction::new(&run.query, text, question);
         let url = format!("/i/{slug}/s/{}{params}", context.stream.get_value());
         let on_click = move |_| request_run(text.clone());
-        (can_write() && context.asks()).then(|| {
+        (can_write() && context.can_query()).then(|| {
             view! { <a class="link" href=url on:click=on_click>"Run corrected query"</a> }
                 .into_any()
         })

@@ -78,7 +78,7 @@ impl Explorer {
         let stream = expect_context::<StreamContext>();
         effect(move |has_run: Option<()>| {
             let Some(query) = linked.get() else { return };
-            if take_run_request(&query.search.text) && untrack(|| stream.asks()) {
+            if take_run_request(&query.search.text) && untrack(|| stream.can_query()) {
                 // When the page opens, the bar has the search already, and a default time range.
                 untrack(|| if has_run.is_some() { search.start(query) } else { search.submit() });
                 linked_run.wait_for(search.submission());

@@ -209,7 +209,7 @@ fn follow_stream(
     let (slug, viewer) = (page.slug(), page.me());
     let data = Memo::new(move |previous: Option<&StreamData>| {
         let selection = StreamSelection { evidence: selected.get(), ..selection.get() };
-        let current = live.shown(|incident| {
+        let current = live.with_displayed(|incident| {
             let incident = incident.filter(|incident| incident.slug == slug)?;
             StreamData::build(&incident.state, &incident.names, &viewer, &selection)
         });

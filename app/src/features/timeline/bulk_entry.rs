@@ -13,7 +13,7 @@ use crate::ui::submission::Submission;
 use crate::ui::time::{local_zone_name, use_wall_clock};
 use evidence::time::{Micros, Window, Zone, read_zone};
 use evidence::timeline::parse_paste;
-use ledger::event::MomentKind;
+use ledger::event::TimelineEntryKind;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::{Element, Event, FormData};
@@ -50,7 +50,7 @@ pub(super) fn PasteForm(page: PageContext) -> impl IntoView {
             <details>
                 <summary>"More options"</summary>
                 <div class="stack">
-                    {kind_choice(MomentKind::default())}
+                    {kind_choice(TimelineEntryKind::default())}
                     <SelectField name="stream" label="Stream" options=or_none(stream_choices(page))/>
                     <ItemPicker name="evidence" label="Evidence for all entries" kinds="E"/>
                 </div>

@@ -16,11 +16,11 @@ use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use crate::ui::time::{local_zone_name, use_wall_clock};
 use evidence::time::Micros;
-use ledger::event::{EntryType, Milestone, MomentKind, Precision};
-use ledger::id::{AnyId, EvidenceId, MomentId, StreamKey};
+use ledger::event::{EntryType, Milestone, Precision, TimelineEntryKind};
+use ledger::id::{AnyId, EvidenceId, StreamKey, TimelineEntryId};
 use ledger::rules::likely_duplicate;
 use ledger::rules::milestone_times;
-use ledger::state::{Moment, State};
+use ledger::state::{State, TimelineEntry};
 use ledger::text::one_line;
 use ledger::timeline::Category;
 use ledger::view::chip::Chips;
@@ -35,10 +35,12 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
     Some(match request.name {
         "new-entry" => Dialog::new("Add timeline entry", render_form(page, Draft::new(request))),
         "edit-entry" => {
-            let entry = state.moments.get(&request.parse::<MomentId>("item")?)?;
+            let entry = state.moments.get(&request.parse::<TimelineEntryId>("item")?)?;
             Dialog::new(format!("Edit {}", entry.id), render_form(page, Draft::of(state, entry)))
         }
-        "merge-entry" => merge(state, state.moments.get(&request.parse::<MomentId>("item")?)?),
+        "merge-entry" => {
+            merge(state, state.moments.get(&request.parse::<TimelineEntryId>("item")?)?)
+        }
         "milestone" => set_milestone(request.parse("item")?),
         "milestone-time" => set_time(state, request.param("milestone")?)?,
         "paste-entries" => Dialog::new("Paste entries", view! { <PasteForm page/> }),
@@ -60,7 +62,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
 /// The initial values of the entry form.
 #[derive(Default)]
 struct Draft {
-    id: Option<MomentId>,
+    id: Option<TimelineEntryId>,
     text: String,
     title: String,
     at: String,
@@ -84,7 +86,7 @@ impl Draft {
         }
     }
 
-    fn of(state: &State, entry: &Moment) -> Self {
+    fn of(state: &State, entry: &TimelineEntry) -> Self {
         let time = entry.occurred;
         let cited = entry
             .cites
@@ -198,7 +200,7 @@ pub fn precision_field(selected: Precision) -> impl IntoView {
 }
 
 /// The type of pasted or imported entries.
-pub fn kind_choice(selected: MomentKind) -> impl IntoView {
+pub fn kind_choice(selected: TimelineEntryKind) -> impl IntoView {
     let options = options(&[("moment", "Event"), ("change", "Change"), ("alert", "Alert")]);
     view! { <SelectField name="kind" label="Type" options value=selected.as_str()/> }
 }
@@ -211,7 +213,7 @@ fn milestone_choices() -> Vec<(String, String)> {
     options(&Milestone::ALL.map(|milestone| (milestone.as_str(), milestone.label())))
 }
 
-fn set_milestone(id: MomentId) -> Dialog {
+fn set_milestone(id: TimelineEntryId) -> Dialog {
     let action = Submission::to::<NameMilestone>();
     let form = view! {
         <DialogForm action name=format!("milestone-{id}") submit="Set milestone">
@@ -245,7 +247,7 @@ fn set_time(state: &State, name: &str) -> Option<Dialog> {
 }
 
 /// Offers the entries that are closest in time, with a likely duplicate selected.
-fn merge(state: &State, entry: &Moment) -> Dialog {
+fn merge(state: &State, entry: &TimelineEntry) -> Dialog {
     let title = format!("Merge {}", entry.id);
     let likely = likely_duplicate(state, entry.id).map(|original| original.id);
     let mut others: Vec<_> = state
@@ -258,7 +260,7 @@ fn merge(state: &State, entry: &Moment) -> Dialog {
     others.sort_by_key(|other| {
         (Some(other.id) != likely, other.occurred.at.0.abs_diff(entry.occurred.at.0))
     });
-    let describe = |entry: &Moment| {
+    let describe = |entry: &TimelineEntry| {
         format!("{} · {} · {}", entry.id, entry.occurred.short(), one_line(&entry.text, 100))
     };
     let closest = others.into_iter().take(MAX_MERGE_CHOICES);

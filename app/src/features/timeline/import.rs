@@ -10,7 +10,7 @@ use crate::ui::list::CollectView;
 use crate::ui::reactive::{Show, effect};
 use crate::ui::submission::Submission;
 use api::records::{TimestampedEntries, TimestampedRow};
-use ledger::event::MomentKind;
+use ledger::event::TimelineEntryKind;
 use ledger::id::{EvidenceId, Slug, StreamKey};
 use leptos::prelude::*;
 use std::collections::BTreeSet;
@@ -51,7 +51,7 @@ pub(super) fn ImportForm(evidence: EvidenceId, stream: StreamKey) -> impl IntoVi
             <input type="hidden" name="lines" value=lines/>
             {table}
             <div class="columns">
-                {kind_choice(MomentKind::default())}
+                {kind_choice(TimelineEntryKind::default())}
                 <Show when=move || needs(|entries| !entries.zoned)>
                     <TextField name="zone" label="Time zone, if not UTC" placeholder="Europe/Berlin"/>
                 </Show>

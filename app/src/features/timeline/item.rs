@@ -18,15 +18,15 @@ use crate::ui::status::{Tone, notice};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use crate::ui::time::short_time;
-use ledger::id::{AnyId, MomentId};
+use ledger::id::{AnyId, TimelineEntryId};
 use ledger::timeline::{Category, Kind};
 use ledger::view::chip::Chips;
-use ledger::view::moment::{MomentPage, MomentView};
+use ledger::view::moment::{TimelineEntryPage, TimelineEntryView};
 use ledger::view::parts::Attribution;
 use leptos::prelude::*;
 use server_fn::ServerFn;
 
-pub fn entry_page(page: MomentPage, context: StreamContext) -> AnyView {
+pub fn entry_page(page: TimelineEntryPage, context: StreamContext) -> AnyView {
     let chips = context.chips;
     let versions = render_versions(&page, chips);
     let entry = page.moment;
@@ -54,7 +54,7 @@ pub fn entry_page(page: MomentPage, context: StreamContext) -> AnyView {
     .into_any()
 }
 
-fn render_merged(id: MomentId, original: AnyId, can_write: bool) -> AnyView {
+fn render_merged(id: TimelineEntryId, original: AnyId, can_write: bool) -> AnyView {
     let undo = can_write.then(|| {
         let action = Submission::to::<AnnotateItem>();
         view! {
@@ -67,7 +67,7 @@ fn render_merged(id: MomentId, original: AnyId, can_write: bool) -> AnyView {
     (notice(Tone::Info, ("Merged into ", id_chip(original))), undo).into_any()
 }
 
-pub(crate) fn render_menu(entry: &MomentView) -> AnyView {
+pub(crate) fn render_menu(entry: &TimelineEntryView) -> AnyView {
     let (text, pinned) = if entry.pinned {
         ("Remove from post-mortem", "false")
     } else {
@@ -82,7 +82,7 @@ pub(crate) fn render_menu(entry: &MomentView) -> AnyView {
     menu(&format!("Actions for {}", entry.id), items)
 }
 
-fn render_properties(entry: &MomentView) -> AnyView {
+fn render_properties(entry: &TimelineEntryView) -> AnyView {
     let origin = &entry.told;
     let text = |value: &str| (!value.is_empty()).then(|| value.to_owned().into_any());
     let author = |step: &Attribution| {
@@ -108,7 +108,7 @@ fn render_properties(entry: &MomentView) -> AnyView {
 }
 
 /// The versions that edits replaced.
-pub fn render_versions(page: &MomentPage, chips: Signal<Chips>) -> Option<AnyView> {
+pub fn render_versions(page: &TimelineEntryPage, chips: Signal<Chips>) -> Option<AnyView> {
     let rows = page.earlier.iter().cloned().map(|(version, occurred, text)| {
         view! {
             <p>

@@ -8,7 +8,7 @@ use super::toolbar::{axis_switch, file_menu, lanes_menu, range_menu, stream_menu
 use crate::api::timeline::read_timeline_view;
 use crate::format::count;
 use crate::layout::frame::{Tab, in_frame};
-use crate::live::{Live, RoomState, live_view};
+use crate::live::{Live, LoadedIncident, live_view};
 use crate::ui::asof::{fetched_time, with_time};
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{Show, effect, resource};
@@ -83,8 +83,10 @@ impl Model {
         let (params, settled) = sync_with_url(context.slug(), live);
         let (stream, limit, width) =
             (RwSignal::new(None), RwSignal::new(PAGE_SIZE), RwSignal::new(WIDTH));
-        let incident = move || -> Option<Arc<RoomState>> {
-            live.shown(|shown| shown.filter(|shown| shown.slug == context.slug()).cloned())
+        let incident = move || -> Option<Arc<LoadedIncident>> {
+            live.with_displayed(|loaded| {
+                loaded.filter(|loaded| loaded.slug == context.slug()).cloned()
+            })
         };
         let grouping = Memo::new(move |_| params.with(|params| (params.lanes, params.axis)));
         let items = Memo::new(move |_| {

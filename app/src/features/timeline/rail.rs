@@ -173,7 +173,7 @@ fn FeedRow(feed: Feed, feeds: Memo<Vec<Feed>>, context: StreamContext) -> impl I
     view! {
         <li class="row multiline feed">
             {latest}
-            <Show when=move || !context.reads_only.get() && context.asks_stream(&stream)>
+            <Show when=move || !context.reads_only.get() && context.can_query_stream(&stream)>
                 <CommandForm action name=format!("feed-{first}")>
                     {hidden("evidence", first)}
                     <button type="submit" class="button" aria-label=format!("Refresh {first}")>

@@ -18,7 +18,7 @@ use crate::ui::submission::Submission;
 use crate::ui::time::format_local;
 use evidence::time::Zone;
 use ledger::event::{EntryType, Milestone, Precision};
-use ledger::id::{AnyId, MomentId, Slug};
+use ledger::id::{AnyId, Slug, TimelineEntryId};
 use ledger::timeline::{Axis, Category, Revision};
 use ledger::view::chip::Chips;
 use ledger::view::timeline_list::EntryRow;
@@ -120,7 +120,7 @@ fn describe_origin(entry: &EntryRow, axis: Axis) -> Option<String> {
     (!parts.is_empty()).then(|| format!(" · {}", parts.join(" · ")))
 }
 
-fn render_menu(entry: &EntryRow, editable: Option<MomentId>) -> AnyView {
+fn render_menu(entry: &EntryRow, editable: Option<TimelineEntryId>) -> AnyView {
     let url =
         format!("/i/{}?at={}", expect_context::<Slug>(), entry.recorded.plus_secs(1).rfc3339());
     let mut items = vec![MenuItem::link("View incident when recorded", url)];
@@ -132,7 +132,7 @@ fn render_menu(entry: &EntryRow, editable: Option<MomentId>) -> AnyView {
 }
 
 pub(super) fn edit_items(
-    id: MomentId,
+    id: TimelineEntryId,
     category: Category,
     milestones: &[Milestone],
 ) -> Vec<MenuItem> {
@@ -174,7 +174,7 @@ pub fn PinForms() -> impl IntoView {
     })
 }
 
-fn render_pin(id: MomentId, pinned: bool) -> AnyView {
+fn render_pin(id: TimelineEntryId, pinned: bool) -> AnyView {
     view! {
         <button
             type="submit"

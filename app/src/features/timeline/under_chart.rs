@@ -26,7 +26,8 @@ pub fn WhatHappened(window: Window) -> impl IntoView {
     let visible_element = move || element.get().filter(|_| is_open.get());
     let drawing = Memo::new(move |_| {
         let width = lane_width(f64::from(visible_element()?.client_width()));
-        let incident = live.shown(|shown| shown.filter(|shown| shown.slug == slug).cloned())?;
+        let incident =
+            live.with_displayed(|loaded| loaded.filter(|loaded| loaded.slug == slug).cloned())?;
         let mut items = listed_items(&incident.state, &incident.names, params.lanes, params.axis);
         items.retain(|item| item.at <= window.end && item.on(params.axis).1 >= window.start);
         let drawing = draw_incident(&incident.state, &items, (&slug, zone.as_ref()), params, width);

@@ -139,7 +139,7 @@ fn follow_screen(page: PageContext, live: Live, initial: WallScreen) -> RwSignal
         async move { Ok(loading.await?.view) }
     });
     effect(move |_| {
-        let shown = live.shown(|incident| Some(incident?.state.seq));
+        let shown = live.with_displayed(|incident| Some(incident?.state.seq));
         if shown.is_some_and(|seq| seq != screen.read_untracked().seq) {
             is_stale.set(true);
         }

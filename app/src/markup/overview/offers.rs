@@ -118,7 +118,7 @@ pub(super) fn offer_origin_scan(state: &State, leads: Option<&FirstLeads>) -> Op
     let origin =
         Start::find_origin(state).filter(|origin| origin.choose_windows(state).is_some())?;
     let is_scanned = leads?.windows.is_some_and(|windows| origin.is_scanned_in(windows.incident));
-    let can_scan = !state.has_running_pass() && state.find_pass_interruption().is_none();
+    let can_scan = !state.is_first_look_running() && state.find_first_look_interruption().is_none();
     let label = match origin.kind {
         StartKind::Climb => "Scan the start of the trend",
         _ => "Scan the first episode",

@@ -16,7 +16,8 @@ use leptos::prelude::*;
 
 /// The retraction, to be shown beside its claim.
 pub fn render_retraction(retraction: RetractionSummary, chips: Signal<Chips>) -> impl IntoView {
-    let RetractionSummary { retraction: id, at, stood_us, why, believed, killed_by } = retraction;
+    let RetractionSummary { retraction: id, at, stood_us, why, believed, killed_by: refuted_by } =
+        retraction;
     let believed = (!believed.0.is_empty()).then(|| {
         view! { <p class="meta">"Believed because: " <InlineProse text=believed chips/></p> }
     });
@@ -27,7 +28,7 @@ pub fn render_retraction(retraction: RetractionSummary, chips: Signal<Chips>) ->
                 <span class="meta">{short_time(at)} {format!(", after {}", span(stood_us))}</span>
                 <Chip id chips/>
             </p>
-            <p><InlineProse text=why chips/> " " {chip_list(killed_by, chips)}</p>
+            <p><InlineProse text=why chips/> " " {chip_list(refuted_by, chips)}</p>
             {believed}
         </div>
     }

@@ -2,7 +2,7 @@
 
 use evidence::dsl::bucket_secs;
 use evidence::promql::infer_share_unit;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Cell, ColumnRole, Data, Reading, Series, Table, Total};
 use evidence::search::histogram::MatchHistogram;
 use evidence::time::{Micros, Window, duration_text};
@@ -93,8 +93,8 @@ impl Side {
         measure
     }
 
-    fn add_series(&mut self, all: &[Series], ask: &Ask) {
-        if let Some(step_secs) = ask.step_secs() {
+    fn add_series(&mut self, all: &[Series], spec: &QuerySpec) {
+        if let Some(step_secs) = spec.step_secs() {
             self.step_secs = Some(step_secs);
         }
         for series in all {

@@ -1,14 +1,14 @@
 use super::*;
 use evidence::number::Number;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Headline, Outcome, Point, Reading, Series, Total};
 use evidence::time::{Micros, Window};
 
 fn build_side(start: i64, data: Data) -> Side {
     let window = Window { start: Micros::from_secs(start), end: Micros::from_secs(start + 180) };
-    let ask = Ask::PromqlRange { text: "x".to_owned(), step_secs: 60, piece_secs: None };
+    let spec = QuerySpec::PromqlRange { text: "x".to_owned(), step_secs: 60, piece_secs: None };
     let reading = Reading::succeeded(Outcome::Value, Headline::default(), data);
-    Side::new(&Query { ask, window }, &reading, None)
+    Side::new(&Query { ask: spec, window }, &reading, None)
 }
 
 /// Each series is a name followed by one value per minute, or `_` for a gap.

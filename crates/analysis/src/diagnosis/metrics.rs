@@ -10,7 +10,7 @@ mod tree;
 use super::prober::{Prober, TOO_LARGE, give_up};
 use super::{Planned, Verdict};
 use checks::{Checks, Counts};
-use evidence::query::{Ask, MAX_QUERY_CHARS, Query};
+use evidence::query::{MAX_QUERY_CHARS, Query, QuerySpec};
 use evidence::time::Window;
 use promql_parser::parser::Expr;
 use std::collections::BTreeSet;
@@ -45,17 +45,17 @@ pub(super) fn diagnose(prober: Prober<'_>) -> Planned<Verdict> {
 impl Metrics<'_> {
     /// The first and last time at which the query is evaluated.
     fn window(&self) -> Window {
-        let Query { ask, window } = self.prober.case.query;
-        if ask.is_range() { *window } else { Window { start: window.end, end: window.end } }
+        let Query { ask: spec, window } = self.prober.case.query;
+        if spec.is_range() { *window } else { Window { start: window.end, end: window.end } }
     }
 
     /// Another expression at the same evaluation times.
     fn with_text(&self, text: String) -> Query {
-        let ask = match self.prober.case.query.ask.step_secs() {
-            Some(step_secs) => Ask::promql_range(text, step_secs),
-            None => Ask::promql_instant(text),
+        let spec = match self.prober.case.query.ask.step_secs() {
+            Some(step_secs) => QuerySpec::promql_range(text, step_secs),
+            None => QuerySpec::promql_instant(text),
         };
-        Query { ask, window: self.window() }
+        Query { ask: spec, window: self.window() }
     }
 
     /// The query with `edit` applied to each of its expressions.

@@ -14,7 +14,7 @@ mod time;
 use super::prober::{Prober, give_up};
 use super::{Planned, Verdict};
 use checks::{Checks, Counts};
-use evidence::query::{Ask, DslQuery, Query, QueryKind};
+use evidence::query::{DslQuery, Query, QueryKind, QuerySpec};
 use filter::Filter;
 use serde_json::json;
 
@@ -53,8 +53,8 @@ impl Search<'_> {
     /// Leaves out the sample documents if the source's policy refuses them.
     fn build_probe(&self, index: &str, time_field: &str, checks: &Checks) -> Query {
         let build = |with_samples| {
-            let ask = Ask::dsl(index, checks.to_body(with_samples), time_field);
-            Query { ask, window: self.prober.case.query.window }
+            let spec = QuerySpec::dsl(index, checks.to_body(with_samples), time_field);
+            Query { ask: spec, window: self.prober.case.query.window }
         };
         Some(build(true)).filter(|query| self.prober.permits(query)).unwrap_or_else(|| build(false))
     }

@@ -2,21 +2,21 @@
 
 use super::similar::find_similar;
 use super::*;
-use evidence::query::Ask;
+use evidence::query::QuerySpec;
 use evidence::reading::{Data, Headline, Outcome};
 
 const WINDOW: Window =
     Window { start: Micros(1_789_000_000_000_000), end: Micros(1_789_010_800_000_000) };
 
-fn list_asks() -> [Ask; 2] {
+fn list_specs() -> [QuerySpec; 2] {
     let (index, time_field) = ("logs".to_owned(), "@timestamp".to_owned());
     [
-        Ask::PromqlRange {
+        QuerySpec::PromqlRange {
             text: r#"sum(a{b="c"}) > 1"#.to_owned(),
             step_secs: 7,
             piece_secs: None,
         },
-        Ask::QueryString { index, text: "level:error".to_owned(), time_field, size: 20 },
+        QuerySpec::QueryString { index, text: "level:error".to_owned(), time_field, size: 20 },
     ]
 }
 
@@ -25,9 +25,13 @@ fn build_empty_reading() -> Reading {
 }
 
 /// Gives the same response to every probe.
-fn diagnose(ask: Ask, max_secs: i64, reading: &Result<Reading, String>) -> (Verdict, Vec<Query>) {
+fn diagnose(
+    spec: QuerySpec,
+    max_secs: i64,
+    reading: &Result<Reading, String>,
+) -> (Verdict, Vec<Query>) {
     let case = Case {
-        query: &Query { ask, window: WINDOW },
+        query: &Query { ask: spec, window: WINDOW },
         summary: &build_empty_reading().summary(),
         now: WINDOW.end,
         default_index: "",
@@ -52,8 +56,8 @@ fn a_failed_or_partial_probe_proves_nothing_and_is_not_repeated() {
     let partial = Reading { missing: vec!["overloaded".to_owned()], ..build_empty_reading() };
     let failed = Reading::failed("busy", "overloaded", "", "");
     for reading in [Err("overloaded".to_owned()), Ok(partial), Ok(failed)] {
-        for ask in list_asks() {
-            let (verdict, probes) = diagnose(ask, i64::MAX, &reading);
+        for spec in list_specs() {
+            let (verdict, probes) = diagnose(spec, i64::MAX, &reading);
             assert_eq!(verdict, Verdict::new(Cause::Unknown, "A check failed: overloaded."));
             assert_eq!(probes.len(), 1);
         }
@@ -62,13 +66,13 @@ fn a_failed_or_partial_probe_proves_nothing_and_is_not_repeated() {
 
 #[test]
 fn a_missing_count_is_not_zero() {
-    let [_, search] = list_asks();
+    let [_, search] = list_specs();
     assert_eq!(diagnose(search, i64::MAX, &Ok(build_empty_reading())).0.cause, Cause::Unknown);
 }
 
 #[test]
 fn an_empty_or_limited_source_does_not_prove_a_metric_unknown() {
-    let ([metric, _], empty) = (list_asks(), Ok(build_empty_reading()));
+    let ([metric, _], empty) = (list_specs(), Ok(build_empty_reading()));
     assert_eq!(diagnose(metric.clone(), i64::MAX, &empty).0.cause, Cause::NoSamples);
     let (verdict, probes) = diagnose(metric, 3_600, &empty);
     assert_eq!(verdict.cause, Cause::NoSamples);
@@ -80,7 +84,7 @@ fn an_empty_or_limited_source_does_not_prove_a_metric_unknown() {
 
 #[test]
 fn no_probe_selects_every_series() {
-    let [metric, _] = list_asks();
+    let [metric, _] = list_specs();
     let (_, probes) = diagnose(metric, i64::MAX, &Ok(build_empty_reading()));
     assert_eq!(probes.len(), MAX_PROBES);
     assert!(probes.iter().all(|probe| !probe.ask.text().contains(r#"=~".+""#)));
@@ -88,8 +92,8 @@ fn no_probe_selects_every_series() {
 
 #[test]
 fn nothing_is_sent_to_a_source_that_permits_nothing() {
-    for ask in list_asks() {
-        let (verdict, probes) = diagnose(ask, -1, &Ok(build_empty_reading()));
+    for spec in list_specs() {
+        let (verdict, probes) = diagnose(spec, -1, &Ok(build_empty_reading()));
         assert_eq!((verdict.cause, probes), (Cause::Unknown, Vec::new()));
     }
 }

@@ -6,12 +6,12 @@ use super::scope::{Scope, write_names, write_selector};
 use super::steps::Reading;
 use crate::course::write_request_rate;
 use evidence::promql::{check_structure, parse, selectors};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
 use ledger::episodes::{AlertRule, Histories, History, RuleQuery, RuleStatus};
 use ledger::event::Direction;
-use ledger::id::MomentId;
+use ledger::id::TimelineEntryId;
 
 /// The label that says to which rule and part a series belongs.
 const PART_LABEL: &str = "inquest_rule";
@@ -85,7 +85,7 @@ impl Limits {
 }
 
 struct Member {
-    id: MomentId,
+    id: TimelineEntryId,
     rule: AlertRule,
     history: History,
 }
@@ -138,7 +138,7 @@ impl Batch {
     }
 
     /// Adds the rule, unless it does not suit the window or would make the query too large.
-    pub fn add(&mut self, id: MomentId, rule: &AlertRule, history: &History) {
+    pub fn add(&mut self, id: TimelineEntryId, rule: &AlertRule, history: &History) {
         let Some(query) = &rule.query else { return };
         // A first reading must cover the healthy time and the firing in fine steps.
         let is_suited = self.members.is_empty()
@@ -162,7 +162,7 @@ impl Batch {
         }
     }
 
-    pub fn list_rules(&self) -> Vec<MomentId> {
+    pub fn list_rules(&self) -> Vec<TimelineEntryId> {
         self.members.iter().map(|member| member.id).collect()
     }
 
@@ -173,8 +173,8 @@ impl Batch {
     /// `None` without rules.
     pub fn to_query(&self) -> Option<Query> {
         self.members.first()?;
-        let ask = Ask::promql_range(&self.text, u32::try_from(self.step_secs).ok()?);
-        Some(Query { ask, window: self.window })
+        let spec = QuerySpec::promql_range(&self.text, u32::try_from(self.step_secs).ok()?);
+        Some(Query { ask: spec, window: self.window })
     }
 
     /// The histories of the rules, carried to the end of the window. The normal level comes from the

@@ -29,7 +29,7 @@ use api::error::ApiError;
 use api::explore::{Language, LogLine, LogSearch, Task};
 use context::{Position, load_position};
 use evidence::explore::ANNOTATION_KEY;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};
 use serde_json::{Map, Value, json};
 
@@ -181,7 +181,7 @@ impl Planner<'_> {
             entries.extend(body);
         }
         entries.insert(ANNOTATION_KEY.to_owned(), json!(annotation));
-        Query { ask: Ask::dsl(index, Value::Object(entries).to_string(), time_field), window }
+        Query { ask: QuerySpec::dsl(index, Value::Object(entries).to_string(), time_field), window }
     }
 
     /// The form of a field that can be sorted and aggregated, such as `service.keyword`.

@@ -3,7 +3,7 @@
 use super::annotation::{Annotation, Part};
 use super::sample::Sample;
 use crate::record::read_document;
-use crate::registry::{Body, EvidenceStore, Shared};
+use crate::registry::{BlobContent, EvidenceStore, Shared};
 use api::error::ApiError;
 use api::explore::{LineRef, LogLine, Status, Task};
 use evidence::query::Query;
@@ -168,12 +168,12 @@ pub(super) async fn load_whole_groups(
     groups.downcast().map_err(|_| ApiError::Missing)
 }
 
-fn parse_groups(body: Body<'_>) -> Option<(Shared, usize)> {
-    let query = &body.record.run()?.query;
+fn parse_groups(blob: BlobContent<'_>) -> Option<(Shared, usize)> {
+    let query = &blob.record.run()?.query;
     let roles = query.ask.roles();
-    let groups = sample::read(body.bytes, query.ask.time_field()?)?;
+    let groups = sample::read(blob.bytes, query.ask.time_field()?)?;
     let groups =
-        groups.map(|slices| Sample::from_slices(body.record.id, query.window, slices, &roles));
+        groups.map(|slices| Sample::from_slices(blob.record.id, query.window, slices, &roles));
     let bytes = groups.iter().map(Sample::count_bytes).sum();
     Some((Arc::new(groups) as Shared, bytes))
 }

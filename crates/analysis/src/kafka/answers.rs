@@ -83,7 +83,7 @@ impl Look<'_> {
             let end = state.find_run(id).map(|run| run.query.window.end);
             end.is_some_and(|end| (end.secs() - self.window.end.secs()).abs() <= MAX_STEP_SECS)
         };
-        let mut own = state.evidence.keys().copied().filter(|id| state.is_from_first_pass(*id));
+        let mut own = state.evidence.keys().copied().filter(|id| state.is_from_first_look(*id));
         let newest = own.rfind(|id| ends_with_scan(*id) && is_wanted(state, *id))?;
         state.retraction_of(newest).is_none().then_some(newest)
     }

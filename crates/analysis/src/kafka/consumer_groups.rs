@@ -13,7 +13,7 @@ pub use queries::run_queries;
 
 use crate::kafka::clusters::find_other_clusters;
 use crate::readers::groups::Group;
-use crate::registry::{Analysis, Body, Context, Source, with_details};
+use crate::registry::{Analysis, BlobContent, Context, Source, with_details};
 use crate::report::Report;
 use crate::selection::{captured_at, find_impact, format_label, parse_evidence_id, query_of};
 use api::analyses::{AnalysisResult, Descriptor, Draft, Params, QueryRequest};
@@ -172,7 +172,7 @@ async fn describe_peak(
     reading: &Reading,
 ) -> Option<String> {
     let (id, impact) = (history?, find_impact(context.evidence().state()));
-    let read = move |body: Body<'_>| exporter::find_peak(body, impact);
+    let read = move |blob: BlobContent<'_>| exporter::find_peak(blob, impact);
     let (group, at, lag) = context.evidence().parse(id, read).await.ok()?;
     let shown = reading.groups.first().and_then(Group::total_lag).unwrap_or(0);
     (lag > shown as f64).then(|| {
@@ -190,7 +190,7 @@ async fn describe_stalls(context: &dyn Context, reading: &Reading) -> Option<Str
     let id = (state.primary_evidence_except_checks())
         .rfind(|record| stalls::covers(record, at) && is_usable(record.id))?
         .id;
-    let read = move |body: Body<'_>| stalls::find(body, at);
+    let read = move |blob: BlobContent<'_>| stalls::find(blob, at);
     let found = context.evidence().parse(id, read).await.ok()?;
     stalls::describe(&found, id)
 }
@@ -200,7 +200,7 @@ async fn read_groups(context: &dyn Context, record: &Evidence) -> Result<Reading
     let (id, state) = (record.id, context.evidence().state());
     let mut reading = if let EvidenceKind::Run(_) = record.what {
         let impact = find_impact(state);
-        let read = move |body: Body<'_>| exporter::read(body, impact);
+        let read = move |blob: BlobContent<'_>| exporter::read(blob, impact);
         context.evidence().parse(id, read).await?
     } else {
         let analysis = context.analyze_file(id).await?;

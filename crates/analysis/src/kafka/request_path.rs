@@ -87,16 +87,16 @@ fn read_params(params: &Params) -> QueueMapParams {
     QueueMapParams { of, healthy, broker, client, client_healthy }
 }
 
-/// Builds the page, and lists the episodes that its text describes. Windows that `ask` leaves open
-/// are chosen here and reported in the page's own `ask`.
+/// Builds the page, and lists the episodes that its text describes. Windows that `params` leaves
+/// open are chosen here and reported in the page's `ask`.
 pub async fn analyze(
     store: &dyn EvidenceStore,
-    ask: QueueMapParams,
+    params: QueueMapParams,
 ) -> Result<(QueueMapPage, Vec<Episode>), ApiError> {
     let state = store.state();
     let loader = Loader { store, state };
     let candidates = loader.list_candidates();
-    let mut page = build_empty_page(state, &candidates, ask);
+    let mut page = build_empty_page(state, &candidates, params);
     if let Some(status) = loader.describe_unavailable(&page.ask) {
         return Ok((QueueMapPage { about: status, ..page }, Vec::new()));
     }
@@ -141,10 +141,14 @@ pub async fn analyze(
     Ok((QueueMapPage { brokers, map: Some(map), ..page }, episodes))
 }
 
-fn build_empty_page(state: &State, candidates: &[Candidate], ask: QueueMapParams) -> QueueMapPage {
+fn build_empty_page(
+    state: &State,
+    candidates: &[Candidate],
+    params: QueueMapParams,
+) -> QueueMapPage {
     let choice = |record: &Arc<Evidence>| Choice { id: record.id, words: format_label(record) };
     QueueMapPage {
-        ask,
+        ask: params,
         readings: candidates
             .iter()
             .filter_map(|candidate| state.evidence.get(&candidate.id))

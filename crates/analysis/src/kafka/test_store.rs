@@ -1,6 +1,6 @@
 //! An evidence store for tests.
 
-use crate::registry::{Body, Erased, EvidenceStore, Parser, Work};
+use crate::registry::{BlobContent, Erased, EvidenceStore, Parser, Work};
 use api::error::ApiError;
 use async_trait::async_trait;
 use evidence::query::Query;
@@ -27,7 +27,7 @@ impl EvidenceStore for TestStore<'_> {
             EvidenceKind::Material { raw, .. } => raw.as_ref(),
         };
         let bytes = self.0.read(self.1, &raw.ok_or(ApiError::Missing)?.body).await.unwrap();
-        parse(Body::new(record, &bytes, parse_response)).ok_or(ApiError::Missing)
+        parse(BlobContent::new(record, &bytes, parse_response)).ok_or(ApiError::Missing)
     }
 
     async fn compute_erased(&self, work: Work) -> Result<Erased, ApiError> {

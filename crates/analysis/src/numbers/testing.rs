@@ -2,7 +2,7 @@
 
 use super::Index;
 use claims::measurement::{Measurement, extract};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use serde_json::json;
@@ -25,7 +25,7 @@ pub(super) fn index_series(metric: &str, pods: &[(&str, &[f64])]) -> Arc<Index> 
     let result: Vec<_> = pods.iter().map(to_series).collect();
     let body = json!({"status": "success", "data": {"resultType": "matrix", "result": result}});
     let query = Query {
-        ask: Ask::promql_range(metric, 60),
+        ask: QuerySpec::promql_range(metric, 60),
         window: Window { start: Micros::from_secs(NOON), end: Micros::from_secs(NOON + 600) },
     };
     let body = body.to_string();

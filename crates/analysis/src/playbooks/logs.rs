@@ -6,7 +6,7 @@ use super::plan::MAX_TITLE_CHARS;
 use super::{Check, FileMeasure, PlannedCheck, Playbook};
 use crate::readers::log::{START_PHRASES, find_rebalancing_group};
 use evidence::display::format_count;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Line, Reading, Total};
 use evidence::telemetry::MESSAGE_FIELDS;
 use evidence::time::{Micros, Window};
@@ -57,7 +57,7 @@ pub fn plan_log_searches(
     planned
 }
 
-fn write_search(LogIndex { name, time_field, message_field }: LogIndex<'_>) -> Ask {
+fn write_search(LogIndex { name, time_field, message_field }: LogIndex<'_>) -> QuerySpec {
     let fields: Vec<&str> = message_field.into_iter().chain(MESSAGE_FIELDS).collect();
     let phrases = START_PHRASES.map(|phrase| {
         json!({ "multi_match": {
@@ -69,7 +69,7 @@ fn write_search(LogIndex { name, time_field, message_field }: LogIndex<'_>) -> A
         "size": MAX_LINES,
         "sort": [{ time_field: { "order": "desc", "unmapped_type": "date" } }],
     });
-    Ask::dsl(name, body.to_string(), time_field)
+    QuerySpec::dsl(name, body.to_string(), time_field)
 }
 
 /// Observes the busiest period of each group.

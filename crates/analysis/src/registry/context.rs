@@ -15,7 +15,7 @@ use std::pin::Pin;
 use std::sync::Arc;
 
 pub type Erased = Box<dyn Any + Send>;
-pub type Parser = Box<dyn FnOnce(Body<'_>) -> Option<Erased> + Send>;
+pub type Parser = Box<dyn FnOnce(BlobContent<'_>) -> Option<Erased> + Send>;
 pub type Scanner = Box<dyn FnOnce(&mut dyn Read) -> io::Result<Erased> + Send>;
 pub type Work = Box<dyn FnOnce() -> Erased + Send>;
 /// A test of the decoded text of a file.
@@ -23,7 +23,7 @@ pub type FileTest = fn(&[u8]) -> bool;
 /// A cached value.
 pub type Shared = Arc<dyn Any + Send + Sync>;
 /// Parses a body into a value that may be cached. It also returns that value's size in bytes.
-pub type SharedParser = fn(Body<'_>) -> Option<(Shared, usize)>;
+pub type SharedParser = fn(BlobContent<'_>) -> Option<(Shared, usize)>;
 /// Computes a value that is not in the cache.
 pub type Builder = Box<dyn for<'a> FnOnce(&'a dyn EvidenceStore) -> Building<'a> + Send>;
 type Building<'a> = Pin<Box<dyn Future<Output = Result<Shared, ApiError>> + Send + 'a>>;
@@ -106,7 +106,7 @@ impl dyn EvidenceStore + '_ {
     pub async fn parse<T: Send + 'static>(
         &self,
         id: EvidenceId,
-        parse: impl FnOnce(Body<'_>) -> Option<T> + Send + 'static,
+        parse: impl FnOnce(BlobContent<'_>) -> Option<T> + Send + 'static,
     ) -> Result<T, ApiError> {
         let parse: Parser = Box::new(move |body| parse(body).map(erase));
         restore(self.parse_erased(id, parse).await?)
@@ -140,13 +140,13 @@ fn restore<T: 'static>(value: Erased) -> Result<T, ApiError> {
 
 /// A stored response, or the decoded text of a file.
 #[derive(Clone, Copy)]
-pub struct Body<'a> {
+pub struct BlobContent<'a> {
     pub record: &'a Evidence,
     pub bytes: &'a [u8],
     parse_response: ResponseParser,
 }
 
-impl<'a> Body<'a> {
+impl<'a> BlobContent<'a> {
     pub fn new(record: &'a Evidence, bytes: &'a [u8], parse_response: ResponseParser) -> Self {
         Self { record, bytes, parse_response }
     }

@@ -2,7 +2,7 @@
 
 use super::marks::intersect;
 use crate::selection::step_of;
-use evidence::query::{Ask, Query, QueryKind};
+use evidence::query::{Query, QueryKind, QuerySpec};
 use evidence::reading::Summary;
 use evidence::search::histogram::choose_interval;
 use evidence::time::{Micros, Window, default_step};
@@ -63,12 +63,12 @@ fn surround(episodes: &[Window], now: Micros) -> Option<Window> {
 }
 
 /// A search for lines becomes a count of them.
-fn set_step(ask: &Ask, step_secs: u32) -> Option<Ask> {
-    let mut body: Map<String, Value> = match ask.kind() {
+fn set_step(spec: &QuerySpec, step_secs: u32) -> Option<QuerySpec> {
+    let mut body: Map<String, Value> = match spec.kind() {
         QueryKind::PromqlRange { text, .. } | QueryKind::PromqlInstant { text, .. } => {
-            return Some(Ask::promql_range(text, step_secs));
+            return Some(QuerySpec::promql_range(text, step_secs));
         }
-        QueryKind::Esql { .. } => return Some(ask.clone()),
+        QueryKind::Esql { .. } => return Some(spec.clone()),
         QueryKind::Lucene { text, .. } => {
             Map::from_iter([("query".to_owned(), json!({ "query_string": { "query": text } }))])
         }
@@ -79,10 +79,10 @@ fn set_step(ask: &Ask, step_secs: u32) -> Option<Ask> {
     if body.contains_key("post_filter") {
         return None;
     }
-    let field = ask.time_field()?;
+    let field = spec.time_field()?;
     let histogram = json!({ "field": field, "fixed_interval": format!("{step_secs}s") });
     let own = body.shift_remove("aggs").or_else(|| body.shift_remove("aggregations"));
-    let is_explored_list = ask.exploration().is_some() && ask.page_size().is_some();
+    let is_explored_list = spec.exploration().is_some() && spec.page_size().is_some();
     let aggregations = match own.filter(|_| !is_explored_list) {
         Some(mut own) => replace_histograms(&mut own, &histogram).then_some(own)?,
         None => json!({ "time": { "date_histogram": histogram } }),
@@ -90,7 +90,7 @@ fn set_step(ask: &Ask, step_secs: u32) -> Option<Ask> {
     body.retain(|key, _| matches!(key.as_str(), "query" | "runtime_mappings" | "min_score"));
     body.insert("size".to_owned(), json!(0));
     body.insert("aggs".to_owned(), aggregations);
-    Some(Ask::dsl(ask.index()?, Value::Object(body).to_string(), field))
+    Some(QuerySpec::dsl(spec.index()?, Value::Object(body).to_string(), field))
 }
 
 /// Returns whether there was one on the same field.

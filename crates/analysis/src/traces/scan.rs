@@ -95,7 +95,7 @@ async fn compare_once(context: &dyn Context, record: &Evidence) -> Result<Outcom
     let cached = context.recall(key, record.recorded.seq, create_cell).await?;
     let cell: Arc<OnceLock<Outcome>> = cached.downcast().map_err(|_| ApiError::Missing)?;
     let store = context.evidence();
-    store.state().find_body(record.id).ok_or(ApiError::Missing)?;
+    store.state().find_blob(record.id).ok_or(ApiError::Missing)?;
     if let Some(outcome) = cell.get() {
         return Ok(outcome.clone());
     }

@@ -40,7 +40,7 @@ pub(super) struct Focus {
 pub(super) struct Layout<'e, 't, 'a> {
     explanation: &'e Explanation<'t, 'a>,
     /// In the order of the trace.
-    pub rows: Vec<Shown<'t, 'a>>,
+    pub rows: Vec<VisibleSpan<'t, 'a>>,
     /// An index of the trace's spans.
     selected: usize,
     /// For each span, the time on the critical path of it and all below it.
@@ -50,7 +50,7 @@ pub(super) struct Layout<'e, 't, 'a> {
     pub window: Window,
 }
 
-pub(super) struct Shown<'t, 'a> {
+pub(super) struct VisibleSpan<'t, 'a> {
     pub span: &'t Span<'a>,
     /// An index of the trace's spans.
     pub index: usize,
@@ -80,7 +80,7 @@ impl<'e, 't, 'a> Layout<'e, 't, 'a> {
         let mut rows = fold(explanation.trace, &needed, unfolded);
         let left_out = rows.len().saturating_sub(MAX_ROWS);
         if left_out > 0 {
-            rows.sort_by_key(|&Shown { index, .. }| {
+            rows.sort_by_key(|&VisibleSpan { index, .. }| {
                 let is_optional = index > 0 && !needed.contains(&index);
                 (is_optional, Reverse(critical_micros.get(index)), index)
             });
@@ -144,7 +144,7 @@ impl<'e, 't, 'a> Layout<'e, 't, 'a> {
     }
 
     /// Without its attributes.
-    pub fn draw_row(&self, &Shown { span, index, folded }: &Shown<'t, 'a>) -> SpanRow {
+    pub fn draw_row(&self, &VisibleSpan { span, index, folded }: &VisibleSpan<'t, 'a>) -> SpanRow {
         let Explanation { trace, timeline, path, .. } = self.explanation;
         let Micros(origin) = self.window.start;
         let shift = timeline.place(index).shift - origin;
@@ -209,15 +209,15 @@ fn fold<'t, 'a>(
     trace: &'t Trace<'a>,
     needed: &BTreeSet<usize>,
     unfolded: Option<usize>,
-) -> Vec<Shown<'t, 'a>> {
+) -> Vec<VisibleSpan<'t, 'a>> {
     let spans = trace.spans.iter().enumerate();
-    let all: Vec<Shown<'t, 'a>> =
-        spans.map(|(index, span)| Shown { span, index, folded: 0 }).collect();
+    let all: Vec<VisibleSpan<'t, 'a>> =
+        spans.map(|(index, span)| VisibleSpan { span, index, folded: 0 }).collect();
     let mut rows = Vec::new();
     let roots: Vec<_> = all.iter().filter(|row| row.span.parent.is_none()).collect();
     let mut pending = vec![roots];
     while let Some(siblings) = pending.pop() {
-        let mut groups: BTreeMap<_, Vec<&Shown<'t, 'a>>> = BTreeMap::new();
+        let mut groups: BTreeMap<_, Vec<&VisibleSpan<'t, 'a>>> = BTreeMap::new();
         for row in siblings {
             let answer = list_answers(trace, row.span).next();
             let callee = answer.map(|answer| (answer.service, answer.name));
@@ -238,9 +238,9 @@ fn fold<'t, 'a>(
                     needed.contains(&row.index) || notable.contains(&Some(row.index))
                 });
             }
-            for &&Shown { span, index, .. } in &group {
+            for &&VisibleSpan { span, index, .. } in &group {
                 let folded = if Some(index) == longest { size - group.len() } else { 0 };
-                rows.push(Shown { span, index, folded });
+                rows.push(VisibleSpan { span, index, folded });
                 pending.push(span.children.iter().filter_map(|child| all.get(*child)).collect());
             }
         }

@@ -10,7 +10,7 @@ use analysis::calculation::{
 use analysis::{Options, analyze};
 use api::calculations::Statistic;
 use evidence::kind::{Kind, read_any};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Cell, Data, Outcome, Reading};
 use evidence::time::Window;
 use ledger::id::EvidenceId;
@@ -41,8 +41,8 @@ fn sample(name: &str) -> InputTable {
         _ => return file(1, body),
     };
     let reading = read_any(kind, 200, None, &body);
-    let ask = Ask::PromqlInstant { text: String::new() };
-    let query = Query { ask, window: Window { start: NOW, end: NOW } };
+    let spec = QuerySpec::PromqlInstant { text: String::new() };
+    let query = Query { ask: spec, window: Window { start: NOW, end: NOW } };
     read_response(EvidenceId(1), (&query, &reading.summary()), reading.data, &body).expect(name)
 }
 

@@ -357,7 +357,7 @@ fn a_large_cluster_is_scored_at_the_source_and_within_its_policy() {
                 && ["cache|mail", "scanned_first"].iter().any(|it| query.ask.text().contains(it)),
             "{query:?}"
         );
-        if let evidence::query::Ask::PromqlRange { step_secs, .. } = query.ask {
+        if let evidence::query::QuerySpec::PromqlRange { step_secs, .. } = query.ask {
             assert!(query.window.secs() / i64::from(step_secs) < 30, "{query:?}");
         }
     }

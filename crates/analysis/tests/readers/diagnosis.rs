@@ -4,13 +4,13 @@ use crate::NOW;
 use analysis::diagnosis::{Case, Step, plan};
 use evidence::kql::Kql;
 use evidence::paste::build_kql_search;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Headline, Outcome, Reading};
 use evidence::time::Window;
 
-fn start(ask: Ask) -> Step {
+fn start(spec: QuerySpec) -> Step {
     let case = Case {
-        query: &Query { ask, window: Window { start: NOW.plus_secs(-600), end: NOW } },
+        query: &Query { ask: spec, window: Window { start: NOW.plus_secs(-600), end: NOW } },
         summary: &Reading::succeeded(Outcome::NoData, Headline::default(), Data::Nothing).summary(),
         now: NOW,
         default_index: "",
@@ -26,7 +26,7 @@ fn join_with_or(terms: usize) -> String {
 
 #[test]
 fn a_chain_of_alternatives_is_checked_once_and_not_for_each_prefix() {
-    let step = start(Ask::PromqlInstant { text: join_with_or(100) });
+    let step = start(QuerySpec::PromqlInstant { text: join_with_or(100) });
     assert!(
         matches!(&step, Step::Probe(probe) if probe.ask.text().matches("job=\"0\"").count() == 2)
     );
@@ -34,18 +34,18 @@ fn a_chain_of_alternatives_is_checked_once_and_not_for_each_prefix() {
 
 #[test]
 fn a_query_with_too_many_parts_is_refused_for_that_reason() {
-    let search = |text| Ask::QueryString {
+    let search = |text| QuerySpec::QueryString {
         index: "logs".to_owned(),
         text,
         time_field: "@timestamp".to_owned(),
         size: 20,
     };
-    for ask in [
-        Ask::PromqlInstant { text: join_with_or(300) },
+    for spec in [
+        QuerySpec::PromqlInstant { text: join_with_or(300) },
         search(format!("{}a:b{}", "(".repeat(1_000), ")".repeat(1_000))),
         search("a ".repeat(7_000)),
     ] {
-        let step = start(ask);
+        let step = start(spec);
         assert!(
             matches!(&step, Step::Verdict(verdict) if verdict.explanation.contains("too many parts"))
         );

@@ -12,7 +12,7 @@ use crate::NOW;
 use analysis::numbers::{Check, Cited, Index};
 use analysis::{Options, analyze};
 use api::numbers::{CheckedNumber, NumberStatus, Origin};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use proptest::prelude::*;
@@ -90,7 +90,7 @@ fn index_series(metric: &str, a: &[f64], b: &[f64]) -> Arc<Index> {
     };
     let data = json!({"resultType": "matrix", "result": [series("web-a", a), series("web-b", b)]});
     let query = Query {
-        ask: Ask::PromqlRange { text: metric.to_owned(), step_secs: 60, piece_secs: None },
+        ask: QuerySpec::PromqlRange { text: metric.to_owned(), step_secs: 60, piece_secs: None },
         window: Window { start: Micros::from_secs(NOON), end: Micros::from_secs(NOON + 600) },
     };
     index_response(

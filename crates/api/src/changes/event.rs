@@ -3,7 +3,7 @@
 use super::{Change, ChangeKind, LabelChange, cite};
 use evidence::code::{find_revision, is_hash, name_release};
 use evidence::time::Micros;
-use ledger::id::{ActionId, EvidenceId, MomentId};
+use ledger::id::{ActionId, EvidenceId, TimelineEntryId};
 use serde::{Deserialize, Serialize};
 
 /// A deploy, a job start or another discrete change. It extends the released [`Change`], which
@@ -28,7 +28,7 @@ pub struct Event {
     /// Its row in the table of the scan, counted from 1.
     pub row: Option<usize>,
     pub query: String,
-    pub entry: Option<MomentId>,
+    pub entry: Option<TimelineEntryId>,
     /// The action that was recorded to measure it.
     pub action: Option<ActionId>,
 }

@@ -1,7 +1,7 @@
 //! Importing timestamped entries from evidence into the timeline.
 
-use ledger::event::{MomentKind, Occurred};
-use ledger::id::{EvidenceId, MomentId, StreamKey};
+use ledger::event::{Occurred, TimelineEntryKind};
+use ledger::id::{EvidenceId, StreamKey, TimelineEntryId};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,7 +28,7 @@ pub struct TimestampedRow {
     /// The author; may be empty.
     pub who: String,
     /// The timeline entry, if already imported.
-    pub there: Option<MomentId>,
+    pub there: Option<TimelineEntryId>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,7 +38,7 @@ pub struct TimelineImportForm {
     pub lines: String,
     /// Imports all entries and ignores `lines`.
     pub all: bool,
-    pub kind: MomentKind,
+    pub kind: TimelineEntryKind,
     /// The UTC offset for timestamps without one, such as `+02:00`.
     pub zone: String,
     /// The Slack channel's URL; may be empty.

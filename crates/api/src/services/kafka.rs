@@ -5,7 +5,7 @@ use crate::backend::Session;
 use crate::charts::LeadershipDashboard;
 use crate::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery};
 use crate::error::ApiError;
-use crate::kafka_readings::{FollowedPage, Moment, ShownReading, StoredReading};
+use crate::kafka_readings::{FollowedPage, ReadingTime, ShownReading, StoredReading};
 use crate::leaders::Leaders;
 use crate::records::{
     LeadershipPage, LeadershipParams, LeadershipQueryForm, QueueMapPage, QueueMapParams,
@@ -24,7 +24,7 @@ pub trait Kafka {
         session: &Session,
         slug: &Slug,
         state: &State,
-        ask: LeadershipParams,
+        params: LeadershipParams,
     ) -> Result<LeadershipPage, ApiError>;
     /// Like [`leadership`](Self::leadership), with the page's charts.
     async fn leadership_dashboard(
@@ -56,7 +56,7 @@ pub trait Kafka {
         session: &Session,
         slug: &Slug,
         state: &State,
-        ask: QueueMapParams,
+        params: QueueMapParams,
     ) -> Result<QueueMapPage, ApiError>;
     /// Queues the queries for a queue map.
     async fn take_queue_map(
@@ -101,7 +101,7 @@ pub trait Kafka {
         _: &Session,
         _: &Slug,
         _analysis: &str,
-        _: Moment,
+        _: ReadingTime,
     ) -> Result<Option<FollowedPage>, ApiError> {
         Ok(None)
     }

@@ -9,13 +9,13 @@ use ledger::id::{CommandId, EvidenceId, Slug};
 
 #[async_trait]
 pub trait TimelineImports {
-    /// Lists the timestamped entries in a piece of evidence that contain `words`.
+    /// Lists the timestamped entries in a piece of evidence that contain `filter`.
     async fn list_timestamped_entries(
         &self,
         session: &Session,
         slug: &Slug,
         evidence: EvidenceId,
-        words: &str,
+        filter: &str,
     ) -> Result<TimestampedEntries, ApiError>;
     /// Imports entries from evidence into the timeline.
     async fn import_into_timeline(

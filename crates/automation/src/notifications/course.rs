@@ -2,7 +2,7 @@
 
 use ledger::alert::{FiringChange, STEADY_SECS};
 use ledger::assessment::Assessment;
-use ledger::event::{Attribute, Event, MomentKind};
+use ledger::event::{Attribute, Event, TimelineEntryKind};
 use ledger::id::{ActionId, AnyId};
 use ledger::state::State;
 use ledger::text::one_line;
@@ -14,7 +14,7 @@ const MAX_TEXT_CHARS: usize = 200;
 pub(super) fn concerns_alert(event: &Event) -> bool {
     matches!(
         event,
-        Event::MomentAdded { kind: MomentKind::Alert, .. }
+        Event::MomentAdded { kind: TimelineEntryKind::Alert, .. }
             | Event::MomentCorrected { .. }
             | Event::AttributeSet { attribute: Attribute::AlertGaps, .. }
     )

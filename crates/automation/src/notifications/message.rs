@@ -5,7 +5,7 @@ use super::poster::{Poster, Timing, wait_for_store};
 use api::alerts::Alerts;
 use engine::{Change, command_line_session};
 use evidence::secrets::mask;
-use ledger::alert::PassStatus;
+use ledger::alert::FirstLookStatus;
 use ledger::event::{Attribute, Event, IncidentState};
 use ledger::id::AnyId;
 use ledger::state::State;
@@ -60,11 +60,11 @@ impl Poster {
         if let Some(action) = course::find_verdict(&change.event) {
             news = course::describe_verdict(&state, action)?;
         }
-        if let Some(status) = PassStatus::find_end(&change.event) {
+        if let Some(status) = FirstLookStatus::find_end(&change.event) {
             // Post nothing if the chat already knows that the incident closed or that the source
             // fails. Also skip a rescan, because the person who asked for it is looking at the
             // result.
-            if matches!(status, PassStatus::Closed | PassStatus::LeftOut)
+            if matches!(status, FirstLookStatus::Closed | FirstLookStatus::LeftOut)
                 || state.alert()?.is_rescanned
             {
                 return None;
@@ -132,7 +132,7 @@ fn describe(event: &Event) -> Option<(String, &str)> {
         Event::AttributeSet { attribute: Attribute::Conclusion, .. } => {
             ("root cause".to_owned(), "")
         }
-        _ if PassStatus::find_end(event).is_some() => ("first look ended".to_owned(), ""),
+        _ if FirstLookStatus::find_end(event).is_some() => ("first look ended".to_owned(), ""),
         // The text for these events is built later, from the incident's state.
         _ if course::concerns_alert(event) || course::find_verdict(event).is_some() => {
             (String::new(), "")

@@ -12,9 +12,9 @@ use api::records::EffectForm;
 use api::services::Effects;
 use evidence::time::{Micros, Window};
 use ledger::assessment::{Assessment, Judgement};
-use ledger::command::{ActionCommand, Command, CommandResult, NewMoment};
+use ledger::command::{ActionCommand, Command, CommandResult, NewTimelineEntry};
 use ledger::event::{
-    self, Attribute, Effect, Measurement, Milestone, MomentKind, Occurred, Precision, Role,
+    self, Attribute, Effect, Measurement, Milestone, Occurred, Precision, Role, TimelineEntryKind,
 };
 use ledger::id::{ActionId, ActorId, AnyId, EvidenceId, HypothesisId};
 use ledger::rules::{MeasurementStage, likely_duplicate, measured_windows, measurement_stage};
@@ -390,20 +390,20 @@ async fn add_timeline_entry(
         open: false,
         precision: if input.approximate { Precision::About } else { Precision::Second },
     };
-    let entry = NewMoment {
+    let entry = NewTimelineEntry {
         stream: context.own_stream().cloned(),
         evidence: input.evidence.into_iter().map(|id| (id, None)).collect(),
         kind: match input.kind {
-            None | Some(EntryKind::Event | EntryKind::Recovery) => MomentKind::Moment,
-            Some(EntryKind::Change) => MomentKind::Change,
-            Some(EntryKind::Alert) => MomentKind::Alert,
+            None | Some(EntryKind::Event | EntryKind::Recovery) => TimelineEntryKind::Moment,
+            Some(EntryKind::Change) => TimelineEntryKind::Change,
+            Some(EntryKind::Alert) => TimelineEntryKind::Alert,
         },
         milestone: input.milestone.map(|milestone| match milestone {
             EntryMilestone::Onset => Milestone::Onset,
             EntryMilestone::Detected => Milestone::Detected,
             EntryMilestone::Mitigated => Milestone::Mitigated,
         }),
-        ..NewMoment::at(occurred, input.text)
+        ..NewTimelineEntry::at(occurred, input.text)
     };
     let command = Command::AddMoments { moments: vec![entry] };
     let mut values = Vec::from_iter(input.title.map(|title| (Attribute::Title, title)));

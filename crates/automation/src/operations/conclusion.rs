@@ -162,7 +162,7 @@ async fn record_conclusion(
     claims.extend(action.into_iter().flat_map(|id| list_claims_of(state, id)));
     let numbers = check(&context, &claims).await;
     let mut warnings = Vec::from_iter(saved.hint);
-    warnings.extend(warn_of_standing(state, hypothesis));
+    warnings.extend(warn_of_ranking(state, hypothesis));
     if is_dissent {
         warnings.push("Your summary is in the running note, and is not the status.".to_owned());
     }
@@ -259,7 +259,7 @@ fn find_action(created: &[AnyId]) -> Option<AnyId> {
 }
 
 /// A conclusion does not change how hypotheses rank, so the pages may show another one first.
-fn warn_of_standing(state: &State, id: HypothesisId) -> Option<String> {
+fn warn_of_ranking(state: &State, id: HypothesisId) -> Option<String> {
     if let Some(cause) = root_cause(state) {
         return Some(format!("A person has marked {} as a root cause.", cause.id));
     }

@@ -1,6 +1,6 @@
 //! Explains an empty result.
 
-use super::results::QuerySpec;
+use super::results::RepeatArguments;
 use crate::context::{Context, to_strings};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
@@ -34,7 +34,7 @@ pub(super) struct Diagnosis {
     cause: String,
     /// May quote names and values from the source.
     explanation: String,
-    suggested_query: Option<QuerySpec>,
+    suggested_query: Option<RepeatArguments>,
     /// The evidence IDs of the queries that were run.
     probes: Vec<String>,
 }
@@ -44,7 +44,7 @@ impl From<&ledger::linked_runs::Diagnosis> for Diagnosis {
         Self {
             cause: diagnosis.cause.clone(),
             explanation: diagnosis.explanation.clone(),
-            suggested_query: diagnosis.correction.as_ref().map(QuerySpec::from),
+            suggested_query: diagnosis.correction.as_ref().map(RepeatArguments::from),
             probes: to_strings(&diagnosis.probes),
         }
     }

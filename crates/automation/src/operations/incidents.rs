@@ -8,7 +8,7 @@ use crate::problem::{Problem, ProblemCode};
 use api::error::ApiError;
 use engine::Engine;
 use evidence::time::Micros;
-use ledger::command::{Command, NewMoment, NewStream};
+use ledger::command::{Command, NewStream, NewTimelineEntry};
 use ledger::event::{IncidentState, Milestone, Occurred, Precision};
 use ledger::id::Slug;
 use ledger::rules::milestone_times;
@@ -172,7 +172,11 @@ async fn set_status(context: Context, input: SetStatus) -> Result<Receipt, Probl
 }
 
 /// The entry that says when a status was reached.
-fn date_status(context: &Context, status: &IncidentStatus, at: &str) -> Result<NewMoment, Problem> {
+fn date_status(
+    context: &Context,
+    status: &IncidentStatus,
+    at: &str,
+) -> Result<NewTimelineEntry, Problem> {
     let milestone = match status {
         IncidentStatus::Mitigated => Milestone::Mitigated,
         IncidentStatus::Resolved => Milestone::Resolved,
@@ -186,8 +190,8 @@ fn date_status(context: &Context, status: &IncidentStatus, at: &str) -> Result<N
         return Err(Problem::invalid("`at` is before the impact began"));
     }
     let text = format!("Incident {}", milestone.as_str());
-    let entry = NewMoment::at(Occurred::point(at, Precision::Minute), text);
-    Ok(NewMoment { milestone: Some(milestone), ..entry })
+    let entry = NewTimelineEntry::at(Occurred::point(at, Precision::Minute), text);
+    Ok(NewTimelineEntry { milestone: Some(milestone), ..entry })
 }
 
 #[derive(Deserialize, ToSchema)]

@@ -1,6 +1,6 @@
 //! Runs queries and controls through the same queue and policy as the browser.
 
-use super::results::{Evidence, QuerySpec, describe_run};
+use super::results::{Evidence, RepeatArguments, describe_run};
 use super::source::{choose_source, find_connector};
 use crate::context::{Context, MAX_WAIT_SECS};
 use crate::operation::{Access, Operation, Route};
@@ -230,7 +230,7 @@ async fn run_control(
         let hint = "Use run_query with arguments that should find something.";
         return Err(Problem::new(ProblemCode::InvalidInput, detail, hint));
     }
-    let spec = QuerySpec::from(&run.query);
+    let spec = RepeatArguments::from(&run.query);
     let form = RunForm {
         stream: original.stream.clone(),
         language: spec.language.0,
@@ -280,7 +280,7 @@ pub(super) fn require_queued(started: RunStarted) -> Result<EvidenceId, Problem>
 }
 
 fn describe_offer(offer: Offer) -> QueryOffer {
-    let mut arguments = json!(QuerySpec::from(&offer.query));
+    let mut arguments = json!(RepeatArguments::from(&offer.query));
     remove_nulls(&mut arguments);
     QueryOffer { change: offer.words, arguments }
 }

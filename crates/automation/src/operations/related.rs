@@ -6,7 +6,7 @@ use crate::context::Context;
 use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
 use api::related::{LinkKind, Related};
-use ledger::id::{MomentId, Slug};
+use ledger::id::{Slug, TimelineEntryId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -111,7 +111,7 @@ async fn merge_incident(
 struct MoveAlert {
     /// One of the alert's timeline entries.
     #[schema(value_type = String, example = "M-3")]
-    id: MomentId,
+    id: TimelineEntryId,
 }
 
 async fn move_alert(context: Context, input: MoveAlert) -> Result<Incident, Problem> {

@@ -16,7 +16,7 @@ pub(super) use citations::Citer;
 pub(super) use cited::open_citation;
 pub(super) use data::{Table, format_table};
 pub(super) use logs::{LogPattern, describe_file_summary, find_query_writer, number_differences};
-pub(super) use query::{Outcome, QuerySpec, TimeRange};
+pub(super) use query::{Outcome, RepeatArguments, TimeRange};
 pub(super) use reference::{Reference, deserialize_evidence};
 
 use super::diagnosis::Diagnosis;
@@ -97,7 +97,7 @@ pub(super) struct Evidence {
     /// For series: the largest change in the whole result. Contains label values from the source.
     headline: Option<String>,
     /// The query as it was sent, with absolute times. Only on the first page; long text is cut.
-    request: Option<QuerySpec>,
+    request: Option<RepeatArguments>,
     /// The evidence that a calculation read.
     inputs: Option<Vec<String>>,
     executed_at: Option<String>,
@@ -296,9 +296,9 @@ impl Evidence {
     fn add_run(&mut self, state: &State, id: EvidenceId, run: &Run) {
         let is_read_whole = LinesKind::of(View::find(state, id)) == LinesKind::Code;
         self.outcome = Some(Outcome::of(run));
-        let ask = &run.query.ask;
-        self.request = Some(QuerySpec::from(&run.query));
-        self.inputs = ask.is_calculation().then(|| ask.inputs().map(str::to_owned).collect());
+        let spec = &run.query.ask;
+        self.request = Some(RepeatArguments::from(&run.query));
+        self.inputs = spec.is_calculation().then(|| spec.inputs().map(str::to_owned).collect());
         match &run.progress {
             Progress::Pending => self.set_pending(),
             Progress::Ended { why, .. } => {

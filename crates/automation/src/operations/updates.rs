@@ -9,10 +9,10 @@ use crate::operation::{Access, Operation, Route};
 use crate::problem::{Problem, ProblemCode};
 use api::batch::Batch;
 use evidence::time::Micros;
-use ledger::command::{Command, MomentCommand, NewMoment};
+use ledger::command::{Command, NewTimelineEntry, TimelineEntryCommand};
 use ledger::event::{Amendment, Attribute, Milestone, Occurred, Pin};
-use ledger::id::{AnyId, HypothesisId, MomentId};
-use ledger::state::Moment;
+use ledger::id::{AnyId, HypothesisId, TimelineEntryId};
+use ledger::state::TimelineEntry;
 use ledger::text::citations;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -56,7 +56,7 @@ struct UpdateItem {
     until: Option<String>,
     /// For a timeline entry: the one that it duplicates.
     #[schema(value_type = Option<String>)]
-    merge_into: Option<MomentId>,
+    merge_into: Option<TimelineEntryId>,
     /// For evidence: show its chart on the overview.
     pinned: Option<bool>,
     /// For an action: who does it, or empty for nobody.
@@ -128,11 +128,14 @@ fn build_correction(
 ) -> Result<Option<Command>, Problem> {
     Ok(Some(match (id, text, times.0.or(times.1)) {
         (_, None, None) => return Ok(None),
-        (AnyId::MomentId(moment), text, _) => {
-            let entry = context.state.moments.get(&moment);
+        (AnyId::MomentId(timeline_entry), text, _) => {
+            let entry = context.state.moments.get(&timeline_entry);
             let mut corrected = copy_entry(entry.ok_or_else(|| Problem::missing_item(id))?, text);
             warnings.extend(move_entry(context, &mut corrected.occurred, times)?);
-            Command::Moment(MomentCommand::Correct { moment, anew: Box::new(corrected) })
+            Command::Moment(TimelineEntryCommand::Correct {
+                moment: timeline_entry,
+                anew: Box::new(corrected),
+            })
         }
         (_, _, Some(_)) => {
             return Err(Problem::invalid("`at` and `until` apply only to timeline entries"));
@@ -176,17 +179,17 @@ fn move_entry(
 }
 
 /// Keeps the evidence that was attached to the entry, and what its text cites if that stays.
-fn copy_entry(entry: &Moment, text: Option<String>) -> NewMoment {
+fn copy_entry(entry: &TimelineEntry, text: Option<String>) -> NewTimelineEntry {
     let in_text = citations(&entry.text);
     let attached = entry.cites.iter().filter(|cite| !in_text.contains(&(cite.id, cite.line)));
     let evidence = attached.filter_map(|cite| match cite.id {
         AnyId::EvidenceId(id) => Some((id, cite.line)),
         _ => None,
     });
-    NewMoment {
+    NewTimelineEntry {
         evidence: evidence.collect(),
         kind: entry.kind,
-        ..NewMoment::at(entry.occurred, text.unwrap_or_else(|| entry.text.clone()))
+        ..NewTimelineEntry::at(entry.occurred, text.unwrap_or_else(|| entry.text.clone()))
     }
 }
 

@@ -230,7 +230,7 @@ async fn raise_severity(
 
 /// The lines of `evidence` that became timeline entries after `seq`.
 fn list_added_lines(state: &State, evidence: EvidenceId, seq: u64) -> BTreeSet<u32> {
-    let added = state.moments.values().filter(|moment| moment.recorded.seq > seq);
-    let cites = added.flat_map(|moment| &moment.cites);
+    let added = state.moments.values().filter(|entry| entry.recorded.seq > seq);
+    let cites = added.flat_map(|entry| &entry.cites);
     cites.filter(|cite| cite.id == AnyId::from(evidence)).filter_map(|cite| cite.line).collect()
 }

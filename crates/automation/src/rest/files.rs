@@ -13,7 +13,7 @@ use axum::{Extension, Json, Router};
 use engine::NewUpload;
 use engine::exports::{ExportFormat, ExportRequest, ExportedFile};
 use futures::{StreamExt, TryStreamExt};
-use ledger::event::{MomentKind, Profile};
+use ledger::event::{Profile, TimelineEntryKind};
 use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
 use ledger::post_mortem::Appendix;
 use serde::Deserialize;
@@ -88,9 +88,9 @@ pub(super) async fn upload_file(
         is_image: false,
         taken_at: params.captured_at.unwrap_or_default(),
         import_as: params.timeline.map(|kind| match kind {
-            ImportKind::Changes => MomentKind::Change,
-            ImportKind::Alerts => MomentKind::Alert,
-            ImportKind::Moments => MomentKind::Moment,
+            ImportKind::Changes => TimelineEntryKind::Change,
+            ImportKind::Alerts => TimelineEntryKind::Alert,
+            ImportKind::Moments => TimelineEntryKind::Moment,
         }),
         zone: String::new(),
     };

@@ -26,6 +26,7 @@ const CREATE: &str = "could not create the token";
 pub struct AlertSender {
     /// Acts as the token's owner, and can run no query. Use it only to record the notification.
     pub caller: Caller,
+    /// Whether this sender's alerts start a first look.
     pub runs_first_pass: bool,
 }
 

@@ -8,7 +8,7 @@ use crate::{Engine, failed, ids};
 use api::backend::Session;
 use api::error::ApiError;
 use ledger::actor::Actor;
-use ledger::command::{Command, NewMoment, WatchCommand};
+use ledger::command::{Command, NewTimelineEntry, WatchCommand};
 use ledger::event::{Event, Occurred, Precision};
 use ledger::id::{ActorId, Slug, StreamKey};
 use ledger::may::{Act, may};
@@ -150,7 +150,7 @@ impl Engine {
 /// Fails unless the actor may add to the incident's record. It guards work that Inquest then does
 /// under its own name.
 pub(crate) fn authorize_contributor(state: &State, actor: &Actor) -> Result<(), ApiError> {
-    let entry = NewMoment::at(Occurred::point(state.at, Precision::Second), "");
+    let entry = NewTimelineEntry::at(Occurred::point(state.at, Precision::Second), "");
     may(state, actor, Act::Write(&Command::AddMoments { moments: vec![entry] }))?;
     Ok(())
 }

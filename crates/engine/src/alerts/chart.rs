@@ -12,7 +12,7 @@
 //! An earlier incident need not show in this chart, so one more query counts the alerts that fired
 //! during it, and the healthy time avoids them.
 
-use super::first_pass::{FirstPass, Skip};
+use super::first_pass::{FirstLook, Skip};
 use super::lanes::{Lane, Turn};
 use super::rule::Rule;
 use super::scans::Target;
@@ -28,7 +28,7 @@ use analysis::registry::EvidenceStore;
 use api::error::ApiError;
 use evidence::paste::FiringAlert;
 use evidence::promql::{Threshold, measure_delay, measure_lookback, parse};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Series;
 use evidence::telemetry::{POD_SUFFIX, name_subject};
 use evidence::time::{Micros, Window, default_step};
@@ -98,7 +98,7 @@ struct Chart {
     took: Duration,
 }
 
-impl FirstPass {
+impl FirstLook {
     /// Pins the chart and moves the onset, or notes why it could not.
     pub(super) async fn chart(&self) -> Timing {
         let mut timing = Timing::default();
@@ -168,8 +168,8 @@ impl FirstPass {
     /// this runs a query and keeps the labels that the alert shares with the most similar series.
     async fn find_own_labels(&self, turn: &Turn, rule: &Rule) -> Result<Labels, Skip> {
         let started = self.firing.started;
-        let ask = Ask::promql_instant(rule.describe_metric(&[])?.text);
-        let query = Query { ask, window: Window { start: started, end: started } };
+        let spec = QuerySpec::promql_instant(rule.describe_metric(&[])?.text);
+        let query = Query { ask: spec, window: Window { start: started, end: started } };
         let firing = self.firing.clone();
         let find_shared = move |all: Vec<Series>| find_shared_labels(&firing, &all);
         Ok(self.read_series(turn, rule, query, find_shared).await?.found)
@@ -216,13 +216,13 @@ impl FirstPass {
         let window = Window { start, end: end.min(now) };
         let max_points = self.engine.find_source(&turn.source)?.max_points.min(MAX_POINTS);
         let step_secs = default_step(window, max_points);
-        let ask = Ask::promql_range(fill_absent_errors(&measurement.text), step_secs);
+        let spec = QuerySpec::promql_range(fill_absent_errors(&measurement.text), step_secs);
         let measurement = measurement.clone();
         let estimate = move |all: Vec<Series>| {
             if all.is_empty() { None } else { Some(measurement.find_onset(&all, start, None)) }
         };
         let Read { id, took, found } =
-            self.read_series(turn, rule, Query { ask, window }, estimate).await?;
+            self.read_series(turn, rule, Query { ask: spec, window }, estimate).await?;
         let no_series = || Skip::because(format!("its expression returned no series ({id})"));
         Ok(Chart { id, window, step_secs, estimate: found.ok_or_else(no_series)?, took })
     }
@@ -247,7 +247,7 @@ impl FirstPass {
         chart: &Chart,
     ) -> Result<Option<Window>, Skip> {
         let window = chart.window;
-        let query = Query { ask: Ask::promql_range(FIRING_ALERTS, chart.step_secs), window };
+        let query = Query { ask: QuerySpec::promql_range(FIRING_ALERTS, chart.step_secs), window };
         let take_first = |all: Vec<Series>| all.into_iter().next();
         let Some(firing) = self.read_series(turn, rule, query, take_first).await?.found else {
             return Ok(None);
@@ -288,7 +288,7 @@ impl FirstPass {
     ) -> Result<T, ApiError> {
         let Self { engine, ledger, .. } = self;
         let store: &dyn EvidenceStore =
-            &StoredEvidence { bodies: engine.bodies.as_ref(), ledger, state };
+            &StoredEvidence { blobs: engine.bodies.as_ref(), ledger, state };
         store.parse(id, |body| Some(read(series_of(body.response()?.1.data)))).await
     }
 }
@@ -385,7 +385,7 @@ fn list_chart_events(state: &State, chart: &Chart, measurement: &Measurement) ->
 pub(super) fn list_earlier_onset_events(state: &State, error_starts: &[Micros]) -> Vec<Event> {
     let Some(onset) = timeline::onset(state) else { return Vec::new() };
     let has_moved = state.alert().is_some_and(|alert| alert.first_errors.is_some());
-    if has_moved || state.qualify_onset().is_none() || !state.permits_first_pass() {
+    if has_moved || state.qualify_onset().is_none() || !state.permits_first_look() {
         return Vec::new();
     }
     let shortly_before = onset.secs() - MAX_ERROR_LEAD_SECS..onset.secs();

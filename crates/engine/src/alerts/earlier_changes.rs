@@ -1,6 +1,6 @@
 //! Searches for the changes before the first episode or the start of a climb, in a first look.
 
-use super::first_pass::{FirstPass, Skip};
+use super::first_pass::{FirstLook, Skip};
 use super::lanes::Lane;
 use super::scans::Target;
 use crate::commands::execute::system_actor;
@@ -16,7 +16,7 @@ use futures::future::join_all;
 /// Of each hour that a source allows in a query, at most this much is spent after the start.
 const MAX_LATE_SECS_PER_HOUR: i64 = 900;
 
-impl FirstPass {
+impl FirstLook {
     /// Records one search of each live source of metrics, or notes why it could not. The history that
     /// gives `start` must be on record.
     pub(super) async fn read_earlier_changes(&self, start: Micros) {

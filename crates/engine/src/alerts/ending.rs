@@ -8,7 +8,7 @@ use crate::{Engine, failed, ids};
 use api::changes::ScanStatus;
 use api::error::ApiError;
 use evidence::display::shorten;
-use ledger::alert::PassStatus;
+use ledger::alert::FirstLookStatus;
 use ledger::event::{Event, QueryEnd};
 use ledger::id::LedgerId;
 use ledger::state::State;
@@ -37,13 +37,13 @@ pub(super) struct Omissions {
 }
 
 /// `None` for a first look that was not cut short.
-pub(super) fn explain_stop(status: PassStatus) -> Option<String> {
+pub(super) fn explain_stop(status: FirstLookStatus) -> Option<String> {
     let why = match status {
-        PassStatus::Redacted => "something was redacted",
-        PassStatus::Closed => "the incident was closed",
-        PassStatus::TimedOut => "it took too long",
-        PassStatus::ServerStopped => "its server stopped",
-        PassStatus::Unreadable => "its recorded status cannot be read",
+        FirstLookStatus::Redacted => "something was redacted",
+        FirstLookStatus::Closed => "the incident was closed",
+        FirstLookStatus::TimedOut => "it took too long",
+        FirstLookStatus::ServerStopped => "its server stopped",
+        FirstLookStatus::Unreadable => "its recorded status cannot be read",
         _ => return None,
     };
     Some(format!("The first look ended early: {why}."))
@@ -53,10 +53,10 @@ impl Engine {
     /// Ends the first looks that no live server is running. When `stopped` completes, this server's
     /// own first looks are left to another server or to the next start. Spawn it once, along with
     /// [`keep_summarizing`](Self::keep_summarizing), which finds the running first looks.
-    pub async fn supervise_first_passes(self, stopped: impl Future<Output = ()>) {
+    pub async fn supervise_first_looks(self, stopped: impl Future<Output = ()>) {
         let search = async {
             loop {
-                for ledger in self.0.summaries.list_running_passes() {
+                for ledger in self.0.summaries.list_running_first_looks() {
                     // A failure is logged, and the next round tries again.
                     let _ = self.end_if_lost(ledger).await;
                 }
@@ -64,7 +64,7 @@ impl Engine {
             }
         };
         tokio::select! {
-            () = stopped => self.0.first_passes.stopping.cancel(),
+            () = stopped => self.0.first_looks.stopping.cancel(),
             () = search => {}
         }
     }
@@ -76,14 +76,16 @@ impl Engine {
             return Ok(());
         }
         // A lease is released after the end is recorded, so the state must be read second.
-        if !self.state(&ledger).await?.has_running_pass() {
+        if !self.state(&ledger).await?.is_first_look_running() {
             self.0.summaries.invalidate(&ledger);
             return Ok(());
         }
         let lease = self.coordination().hold(&name).await.map_err(failed)?;
         let engine = self.clone();
         tokio::spawn(async move {
-            engine.end_first_pass(&ledger, PassStatus::ServerStopped, &Omissions::default()).await;
+            engine
+                .end_first_look(&ledger, FirstLookStatus::ServerStopped, &Omissions::default())
+                .await;
             drop(lease);
         });
         Ok(())
@@ -91,10 +93,10 @@ impl Engine {
 
     /// Retries until the end is on record, so that a full disk loses nothing. Does nothing if the
     /// first look has ended, or its incident was deleted.
-    pub(super) async fn end_first_pass(
+    pub(super) async fn end_first_look(
         &self,
         ledger: &LedgerId,
-        status: PassStatus,
+        status: FirstLookStatus,
         omissions: &Omissions,
     ) {
         while let Err(error) = self.try_end(ledger, status, omissions).await {
@@ -108,13 +110,13 @@ impl Engine {
     async fn try_end(
         &self,
         ledger: &LedgerId,
-        status: PassStatus,
+        status: FirstLookStatus,
         omissions: &Omissions,
     ) -> Result<(), ApiError> {
         let author = ids::SYSTEM.into();
         self.record_events(ledger, &author, list_cancellations).await?;
         let mut state = self.state(ledger).await?;
-        if !state.has_running_pass() {
+        if !state.is_first_look_running() {
             return Ok(());
         }
         let mut ranking = self.rank_in_time(ledger, &state).await;
@@ -128,7 +130,7 @@ impl Engine {
             ranking = self.rank_in_time(ledger, &state).await;
         }
         let derive = |latest: &State| {
-            if !latest.has_running_pass() {
+            if !latest.is_first_look_running() {
                 return Vec::new();
             }
             let status = settle_status(latest, status, omissions);
@@ -138,7 +140,7 @@ impl Engine {
             // redaction came while it ran, and drop the collected omissions after any redaction.
             if latest.redactions.len() == state.redactions.len() {
                 let none = Omissions::default();
-                let omissions = if status == PassStatus::Redacted { &none } else { omissions };
+                let omissions = if status == FirstLookStatus::Redacted { &none } else { omissions };
                 skipped = self.list_omissions(latest, omissions, ranking.as_ref());
                 events.extend(ranking.iter().map(|ranking| ranking.leads.to_event()));
             }
@@ -204,11 +206,13 @@ impl Engine {
 }
 
 /// The status to record, given what has happened to the incident since the work ended.
-fn settle_status(state: &State, status: PassStatus, omissions: &Omissions) -> PassStatus {
-    let has_queried = state.evidence.keys().any(|id| state.is_from_first_pass(*id));
-    match (state.find_pass_interruption(), status, &omissions.onset) {
+fn settle_status(state: &State, status: FirstLookStatus, omissions: &Omissions) -> FirstLookStatus {
+    let has_queried = state.evidence.keys().any(|id| state.is_from_first_look(*id));
+    match (state.find_first_look_interruption(), status, &omissions.onset) {
         (Some(interruption), ..) => interruption,
-        (None, PassStatus::Finished, Some(Skip::Failing(_))) if !has_queried => PassStatus::LeftOut,
+        (None, FirstLookStatus::Finished, Some(Skip::Failing(_))) if !has_queried => {
+            FirstLookStatus::LeftOut
+        }
         _ => status,
     }
 }
@@ -221,5 +225,5 @@ fn list_cancellations(state: &State) -> Vec<Event> {
         how: QueryEnd::Cancelled,
         why: "the first look ended before its result".to_owned(),
     };
-    open.copied().filter(|id| state.is_from_first_pass(*id)).map(cancel).collect()
+    open.copied().filter(|id| state.is_from_first_look(*id)).map(cancel).collect()
 }

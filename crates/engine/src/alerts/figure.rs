@@ -119,7 +119,7 @@ impl Engine {
         id: EvidenceId,
     ) -> Result<Vec<Vec<Point>>, ApiError> {
         let store: &dyn EvidenceStore =
-            &StoredEvidence { bodies: self.bodies.as_ref(), ledger, state };
+            &StoredEvidence { blobs: self.bodies.as_ref(), ledger, state };
         let lines = store.parse(id, |body| {
             let (query, mut reading) = body.response()?;
             reading.cut_at_data_end(query);

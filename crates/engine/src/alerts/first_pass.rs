@@ -26,7 +26,7 @@ use api::error::ApiError;
 use evidence::paste::FiringAlert;
 use futures::FutureExt;
 use futures::future::{join, join_all, ready};
-use ledger::alert::{Alert, MAX_PASS_SECS, PassStatus};
+use ledger::alert::{Alert, FirstLookStatus, MAX_FIRST_LOOK_SECS};
 use ledger::episodes::Lookback;
 use ledger::event::Event;
 use ledger::id::{ActorId, LedgerId};
@@ -42,7 +42,7 @@ use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
 /// A minute less than a first look may query, so that it is never refused for its age.
-const MAX_WORK: Duration = Duration::from_secs(MAX_PASS_SECS.unsigned_abs() - 60);
+const MAX_WORK: Duration = Duration::from_secs(MAX_FIRST_LOOK_SECS.unsigned_abs() - 60);
 /// Scans that end within this time of each other have their leads ranked once. It is short, so that
 /// the leads from metrics show while the slower logs and traces are still scanned.
 const RANKING_DELAY: Duration = Duration::from_millis(500);
@@ -51,14 +51,14 @@ const RETRY_DELAY: Duration = Duration::from_secs(1);
 
 /// What the first looks of one server share.
 #[derive(Default)]
-pub(crate) struct FirstPasses {
+pub(crate) struct FirstLooks {
     pub(super) lanes: Lanes,
     pub(super) windows: RecentWindows,
     pub(super) ranker: Ranker,
     pub(super) stopping: CancellationToken,
 }
 
-pub(super) struct FirstPass {
+pub(super) struct FirstLook {
     pub engine: Engine,
     pub ledger: LedgerId,
     /// The first look uses only the sources that this account may use.
@@ -130,7 +130,7 @@ pub(super) fn name_lease(ledger: &LedgerId) -> String {
     format!("first-pass/{ledger}")
 }
 
-impl FirstPass {
+impl FirstLook {
     pub fn new(engine: Engine, ledger: LedgerId, opener: ActorId, firing: FiringAlert) -> Self {
         Self {
             engine,
@@ -161,25 +161,26 @@ impl FirstPass {
         // post to the chat.
         let status = tokio::select! {
             biased;
-            () = self.engine.0.first_passes.stopping.cancelled() => return,
+            () = self.engine.0.first_looks.stopping.cancelled() => return,
             interruption = self.wait_for_interruption() => match interruption {
                 Some(status) => status,
                 None => return,
             },
-            () = sleep(MAX_WORK) => PassStatus::TimedOut,
-            () = Initiator::Inquest.scope(Box::pin(self.work())) => PassStatus::Finished,
+            () = sleep(MAX_WORK) => FirstLookStatus::TimedOut,
+            () = Initiator::Inquest.scope(Box::pin(self.work())) => FirstLookStatus::Finished,
         };
         let omissions = std::mem::take(&mut *self.omissions());
-        self.engine.end_first_pass(&self.ledger, status, &omissions).await;
+        self.engine.end_first_look(&self.ledger, status, &omissions).await;
     }
 
     /// `None` if the incident was deleted, or another server has ended the first look.
-    async fn wait_for_interruption(&self) -> Option<PassStatus> {
-        let is_over =
-            |state: &State| !state.has_running_pass() || state.find_pass_interruption().is_some();
+    async fn wait_for_interruption(&self) -> Option<FirstLookStatus> {
+        let is_over = |state: &State| {
+            !state.is_first_look_running() || state.find_first_look_interruption().is_some()
+        };
         loop {
             if let Ok(state) = self.engine.wait_until(&self.ledger, &is_over, pending()).await {
-                return state.find_pass_interruption();
+                return state.find_first_look_interruption();
             }
             sleep(RETRY_DELAY).await;
         }
@@ -280,7 +281,7 @@ impl FirstPass {
         derive: impl Fn(&State) -> Vec<Event> + Send + Sync,
     ) -> Result<(), ApiError> {
         let if_permitted =
-            |state: &State| if state.permits_first_pass() { derive(state) } else { Vec::new() };
+            |state: &State| if state.permits_first_look() { derive(state) } else { Vec::new() };
         self.engine.record_events(&self.ledger, &ids::SYSTEM.into(), if_permitted).await
     }
 

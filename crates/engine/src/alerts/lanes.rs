@@ -5,7 +5,7 @@
 //! alerts arrive while Prometheus is down. Two first looks at a time ask for their charts. After
 //! three failures in a row, the others send nothing, until a minute has passed.
 
-use super::first_pass::{FirstPass, Skip};
+use super::first_pass::{FirstLook, Skip};
 use crate::queries::admission::is_queue_busy;
 use crate::{Engine, failed};
 use api::error::ApiError;
@@ -105,10 +105,10 @@ pub(super) struct Turn {
     _permit: OwnedSemaphorePermit,
 }
 
-impl FirstPass {
+impl FirstLook {
     pub(super) async fn wait_for_turn(&self, source: &str, lane: Lane) -> Result<Turn, Skip> {
         self.engine.authorize_source(&self.opener, source).await?;
-        let queue = self.engine.0.first_passes.lanes.find(source, lane);
+        let queue = self.engine.0.first_looks.lanes.find(source, lane);
         let permit = queue.acquire_owned().await.map_err(failed)?;
         Ok(Turn { engine: self.engine.clone(), source: source.to_owned(), lane, _permit: permit })
     }

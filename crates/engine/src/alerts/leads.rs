@@ -170,7 +170,7 @@ impl Leads {
         let later = state.evidence.values().rev().take_while(|later| later.recorded.seq > self.seq);
         let is_scan = |id| state.find_analysis_run(id).is_some_and(|run| run.analysis == NAME);
         self.scans.iter().any(|scan| state.is_retracted(*scan))
-            || later.map(|record| record.id).any(|id| !state.is_from_first_pass(id) && is_scan(id))
+            || later.map(|record| record.id).any(|id| !state.is_from_first_look(id) && is_scan(id))
     }
 
     pub(super) fn is_known_at(&self, state: &State) -> bool {

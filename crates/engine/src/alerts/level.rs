@@ -3,7 +3,7 @@
 //! The crossings of its result are recorded at once. If that result is PromQL on a live source, the
 //! level then takes the path of a pasted alert: it gets a first look, and is read like a rule.
 
-use super::first_pass::{FirstPass, name_lease};
+use super::first_pass::{FirstLook, name_lease};
 use crate::following::MAX_UNATTENDED_SECS;
 use crate::parsing::hold_memory;
 use crate::refusal::refuse;
@@ -103,7 +103,7 @@ impl Engine {
         self.authorize_source(&actor.id, &run.source)
             .await
             .map_err(|_| "you may not query its source")?;
-        if state.find_pass_interruption().is_some() {
+        if state.find_first_look_interruption().is_some() {
             return Err("something in the incident was redacted");
         }
         let started = level.find_latest_start();
@@ -131,7 +131,8 @@ impl Engine {
         let lease = self.coordination().hold(&name_lease(ledger)).await.map_err(failed)?;
         let has_started = AtomicBool::new(false);
         let derive = |state: &State| {
-            let may_start = state.alert().is_none() && state.find_pass_interruption().is_none();
+            let may_start =
+                state.alert().is_none() && state.find_first_look_interruption().is_none();
             has_started.store(may_start, Ordering::Relaxed);
             if may_start {
                 level.list_following_events(state, self.clock.now())
@@ -148,9 +149,9 @@ impl Engine {
             ));
         }
         // Drop the caller's token, because its limits do not apply to Inquest's own queries.
-        let pass =
-            FirstPass::new(Self(self.0.clone(), None), ledger.clone(), actor.id.clone(), firing);
-        tokio::spawn(pass.run(lease));
+        let first_look =
+            FirstLook::new(Self(self.0.clone(), None), ledger.clone(), actor.id.clone(), firing);
+        tokio::spawn(first_look.run(lease));
         Ok(())
     }
 }
@@ -164,7 +165,7 @@ fn check_incident(state: &State, actor: &Actor) -> Result<(), ApiError> {
         let why = "the episodes of this incident come from its alert";
         return Err(refuse(OPERATION, why, "Use Compare with episodes instead."));
     }
-    if state.has_running_pass() {
+    if state.is_first_look_running() {
         let why = "the first look at the earlier level is still running";
         return Err(refuse(OPERATION, why, "Try again when it has ended."));
     }

@@ -5,7 +5,7 @@
 //! measures the normal level. They are stored as supporting requests of the alert's
 //! chart, so that no page takes them for the latest result.
 
-use super::first_pass::{FirstPass, Skip};
+use super::first_pass::{FirstLook, Skip};
 use super::lanes::{Lane, Turn};
 use super::rule::Rule;
 use crate::commands::execute::system_actor;
@@ -40,7 +40,7 @@ const LEVEL_TITLE: &str = "The alert's metric before the fault";
 
 /// Sends the queries of one history.
 struct LookbackReader<'a> {
-    pass: &'a FirstPass,
+    first_look: &'a FirstLook,
     turn: Turn,
     alert_chart: EvidenceId,
     has_spare_query: bool,
@@ -51,7 +51,7 @@ struct Answer {
     series: Vec<Series>,
 }
 
-impl FirstPass {
+impl FirstLook {
     /// `None` unless this first look has charted a live rule, and could read and record its history.
     /// Most incidents need none, so a failure is not among the omissions.
     pub(super) async fn look_back(&self) -> Option<Lookback> {
@@ -76,7 +76,8 @@ impl FirstPass {
             LookbackRule::new(firing, &rule.condition, rule.hold_secs, &labels, alert.recovery)
                 .ok_or_else(|| Skip::because("its expression is not PromQL"))?;
 
-        let mut reader = LookbackReader { pass: self, turn, alert_chart, has_spare_query: true };
+        let mut reader =
+            LookbackReader { first_look: self, turn, alert_chart, has_spare_query: true };
         let census = reader.run(CENSUS_TITLE, narrowed.write_census()).await??;
         let plan = narrowed.plan(&census.series, engine.find_limits(source, &BTreeMap::new()));
         let mut plan = plan.ok_or(Shortfall::SourceLimit)?;
@@ -129,7 +130,7 @@ impl LookbackReader<'_> {
         title: &'static str,
         query: Query,
     ) -> Result<Result<Answer, Shortfall>, Skip> {
-        let FirstPass { engine, ledger, .. } = self.pass;
+        let FirstLook { engine, ledger, .. } = self.first_look;
         let submit = || async {
             let state = engine.state(ledger).await?;
             let mut request = RunRequest::beside(&state, self.alert_chart, query.clone())?;
@@ -146,7 +147,7 @@ impl LookbackReader<'_> {
         let has_ended = |state: &State| !state.is_pending(id);
         let ending = engine.wait_until(ledger, &has_ended, pending());
         let Ok(state) = timeout(MAX_QUERY_TIME, ending).await else {
-            self.pass.record(|state| Vec::from_iter(cancel_slow_query(state, id))).await?;
+            self.first_look.record(|state| Vec::from_iter(cancel_slow_query(state, id))).await?;
             self.turn.count_failure().await;
             return Ok(Err(Shortfall::SlowSource));
         };
@@ -155,7 +156,7 @@ impl LookbackReader<'_> {
         self.turn.count_answer(answer).await;
         Ok(match &answer.summary.reason {
             None if answer.summary.missing.is_empty() => {
-                Ok(Answer { id, series: self.pass.parse_series(&state, id, identity).await? })
+                Ok(Answer { id, series: self.first_look.parse_series(&state, id, identity).await? })
             }
             Some(reason) if reason.code == "timed_out" => Err(Shortfall::SlowSource),
             Some(reason) if reason.code.starts_with("too_many") => Err(Shortfall::SourceLimit),

@@ -8,7 +8,7 @@ use api::changes::{ChangesView, NAME, ScanStatus, ServiceState, ServicesView, Si
 use api::error::ApiError;
 use api::explore::{Change, Severity};
 use evidence::time::Micros;
-use ledger::alert::PassStatus;
+use ledger::alert::FirstLookStatus;
 use ledger::event::Attribute;
 use ledger::id::LedgerId;
 use ledger::state::State;
@@ -55,7 +55,7 @@ impl Engine {
         ledger: &LedgerId,
         state: &State,
     ) -> Result<Ranking, ApiError> {
-        let _turn = self.0.first_passes.ranker.turns.acquire().await.map_err(failed)?;
+        let _turn = self.0.first_looks.ranker.turns.acquire().await.map_err(failed)?;
         let analysis = self.registry().find(NAME).ok_or(ApiError::Missing)?;
         let context = self.open_context(ledger, state);
         let params = Params::default();
@@ -81,12 +81,12 @@ impl Engine {
         &self,
         ledger: &LedgerId,
         state: &State,
-        status: PassStatus,
+        status: FirstLookStatus,
     ) -> Result<Option<Leads>, ApiError> {
-        if state.first_pass().is_some() || status == PassStatus::Running {
+        if state.first_look_status().is_some() || status == FirstLookStatus::Running {
             return Ok(state.attribute(None, Attribute::FirstPassLeads).and_then(Leads::parse));
         }
-        let ranker = &self.0.first_passes.ranker;
+        let ranker = &self.0.first_looks.ranker;
         let key = (ledger.clone(), state.redactions.len());
         let known = ranker.unrecorded().get(&key).cloned();
         if let Some(leads) = known.filter(|leads| leads.is_known_at(state)) {
@@ -100,7 +100,7 @@ impl Engine {
     }
 
     pub(crate) fn forget_leads(&self, ledger: &LedgerId) {
-        self.0.first_passes.ranker.unrecorded().retain(|(own, _), _| own != ledger);
+        self.0.first_looks.ranker.unrecorded().retain(|(own, _), _| own != ledger);
     }
 }
 

@@ -1,6 +1,6 @@
 //! Starts a first look later, or repeats its scans for another time, when a person asks for that.
 
-use super::first_pass::{FirstPass, name_lease};
+use super::first_pass::{FirstLook, name_lease};
 use crate::access::source_access::authorize_contributor;
 use crate::backend::signed_in;
 use crate::parsing::parse_evidence;
@@ -11,7 +11,7 @@ use api::changes::{Start, Windows};
 use api::error::ApiError;
 use evidence::paste::{Context, FiringAlert, read_alert};
 use ledger::actor::Actor;
-use ledger::alert::{MAX_PASS_SECS, PassStatus};
+use ledger::alert::{FirstLookStatus, MAX_FIRST_LOOK_SECS};
 use ledger::id::{LedgerId, Slug};
 use ledger::state::State;
 use ledger::webhook::is_notification;
@@ -48,13 +48,13 @@ impl Engine {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         let (engine, actor) = (self.clone(), signed_in(session)?.actor.clone());
         // Spawn a task, so that a recorded first look starts even if the client disconnects.
-        let start = async move { engine.start_pass_again(&actor, ledger, &state, period).await };
+        let start = async move { engine.restart_first_look(&actor, ledger, &state, period).await };
         tokio::spawn(start).await.map_err(failed)?
     }
 
     /// Does nothing while a first look is running. The first look uses only the sources that the
     /// actor may use.
-    async fn start_pass_again(
+    async fn restart_first_look(
         &self,
         actor: &Actor,
         ledger: LedgerId,
@@ -65,7 +65,7 @@ impl Engine {
         let alert = state
             .alert()
             .ok_or_else(|| refuse(OPERATION, "the incident has no alert", USE_THE_PAGE))?;
-        if state.find_pass_interruption().is_some() {
+        if state.find_first_look_interruption().is_some() {
             return Err(refuse(OPERATION, "something in the incident was redacted", USE_THE_PAGE));
         }
         let given_windows = match period {
@@ -81,17 +81,17 @@ impl Engine {
         let is_rescan = notified.is_none();
         let firing = notified.unwrap_or_else(|| FiringAlert::new(alert.name, alert.started));
         let lease = self.coordination().hold(&name_lease(&ledger)).await.map_err(failed)?;
-        let deadline = self.clock.now().plus_secs(MAX_PASS_SECS);
+        let deadline = self.clock.now().plus_secs(MAX_FIRST_LOOK_SECS);
         let has_started = AtomicBool::new(false);
         let derive = |state: &State| {
-            let alert = state.alert().filter(|_| !state.has_running_pass());
+            let alert = state.alert().filter(|_| !state.is_first_look_running());
             has_started.store(alert.is_some(), Ordering::Relaxed);
             let Some(mut alert) = alert else { return Vec::new() };
             alert.is_rescanned = alert.deadline.replace(deadline).is_some();
             alert.is_finished = false;
             alert.skipped.clear();
             if alert.is_rescanned {
-                vec![alert.to_event(), PassStatus::Running.to_event()]
+                vec![alert.to_event(), FirstLookStatus::Running.to_event()]
             } else {
                 alert.list_first_events(state)
             }
@@ -99,11 +99,11 @@ impl Engine {
         self.record_events(&ledger, &ids::SYSTEM.into(), derive).await?;
         if has_started.into_inner() {
             // Drop the caller's token, because its limits do not apply to Inquest's own queries.
-            let mut pass =
-                FirstPass::new(Self(self.0.clone(), None), ledger, actor.id.clone(), firing);
-            pass.is_rescan = is_rescan;
-            pass.given_windows = given_windows;
-            tokio::spawn(pass.run(lease));
+            let mut first_look =
+                FirstLook::new(Self(self.0.clone(), None), ledger, actor.id.clone(), firing);
+            first_look.is_rescan = is_rescan;
+            first_look.given_windows = given_windows;
+            tokio::spawn(first_look.run(lease));
         }
         Ok(())
     }

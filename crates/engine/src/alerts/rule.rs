@@ -4,7 +4,7 @@
 //! source that may have the rule lists its rules, and one that is firing for the alert is taken, or
 //! else the only one with the alert's name and labels.
 
-use super::first_pass::{FirstPass, Skip};
+use super::first_pass::{FirstLook, Skip};
 use super::lanes::{BUSY_DELAY, Lane, Turn};
 use super::scans::Target;
 use crate::failed;
@@ -47,7 +47,7 @@ impl Rule {
     }
 }
 
-impl FirstPass {
+impl FirstLook {
     /// Records the rule of an alert that no notification describes, so that it can be followed too.
     pub(super) async fn record_pasted_rule(&self, rule: &Rule) -> Result<(), Skip> {
         let derive = |state: &State| {

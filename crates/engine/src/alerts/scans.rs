@@ -7,7 +7,7 @@
 //! then gives clearly different windows.
 
 use super::chart::Timing;
-use super::first_pass::{FirstPass, Skip};
+use super::first_pass::{FirstLook, Skip};
 use super::lanes::{Lane, Turn};
 use super::windows::are_alike;
 use crate::commands::execute::system_actor;
@@ -74,7 +74,7 @@ impl Engine {
     }
 }
 
-impl FirstPass {
+impl FirstLook {
     /// Empty if the incident cannot be read. The end of the first look then names the unscanned
     /// sources.
     pub(super) async fn list_targets(&self) -> Vec<Target> {

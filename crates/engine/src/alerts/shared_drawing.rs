@@ -21,7 +21,7 @@ impl Engine {
     ) -> Result<Option<AlertDrawing>, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         // Without a recorded status of the first look, the report also depends on the time.
-        if state.first_pass().is_none() {
+        if state.first_look_status().is_none() {
             return Ok(None);
         }
         let incident = self.load_incident_through(&ledger, state.seq).await?;

@@ -11,7 +11,7 @@
 //! baseline then moves to before that.
 
 use super::chart::{Timing, update_alert};
-use super::first_pass::FirstPass;
+use super::first_pass::FirstLook;
 use super::leads::Leads;
 use crate::following::MAX_ONGOING_SECS;
 use api::changes::Windows;
@@ -69,7 +69,7 @@ pub(super) fn are_alike(one: Windows, other: Windows) -> bool {
     pairs.all(|(edge, other_edge)| (edge - other_edge).abs() <= max_secs)
 }
 
-impl FirstPass {
+impl FirstLook {
     pub(super) async fn choose_windows(&self, timing: Timing) -> Windows {
         // An error is ignored: without the state, no scan can be recorded either.
         let state = self.engine.state(&self.ledger).await.unwrap_or_default();
@@ -84,13 +84,13 @@ impl FirstPass {
             ended: self.firing.ended,
             now: Micros::from_secs(self.engine.query_now(&state).secs()),
         };
-        self.engine.0.first_passes.windows.align(place_windows(times, timing))
+        self.engine.0.first_looks.windows.align(place_windows(times, timing))
     }
 
     /// `None` if the baseline is clear of the fault, or if no better one is known.
     pub(super) fn move_baseline(&self, lookback: &Lookback, scanned: Windows) -> Option<Windows> {
         let baseline = find_clear_baseline(lookback, scanned)?;
-        Some(self.engine.0.first_passes.windows.align(Windows { baseline, ..scanned }))
+        Some(self.engine.0.first_looks.windows.align(Windows { baseline, ..scanned }))
     }
 
     /// The baseline of the earlier scans, and the last period of the impact up to now. An old incident,

@@ -6,7 +6,7 @@ use crate::parsing::{
     parse_response, require_reads,
 };
 use analysis::registry::{
-    Body, Builder, Context, Erased, EvidenceStore, FileTest, Parser, PlaybookMatch, Scanner,
+    BlobContent, Builder, Context, Erased, EvidenceStore, FileTest, Parser, PlaybookMatch, Scanner,
     Shared, SharedParser, Work,
 };
 use api::backend::Session;
@@ -19,13 +19,13 @@ use sources::memory::MAX_ORDINARY_BODY_BYTES;
 use std::sync::Arc;
 
 /// Fits the three samples of lines that one search for patterns reads again and again.
-const PARSED_BODIES_BYTES: u64 = 32 * 1024 * 1024;
+const PARSED_BLOBS_BYTES: u64 = 32 * 1024 * 1024;
 
 /// The values of [`EvidenceStore::parse_shared`] by name, with their sizes.
-pub(crate) type ParsedBodies = ParseCache<String, (Shared, usize)>;
+pub(crate) type ParsedBlobs = ParseCache<String, (Shared, usize)>;
 
-pub(crate) fn create_parsed_bodies() -> ParsedBodies {
-    ParsedBodies::with_weigher(PARSED_BODIES_BYTES, |(_, bytes)| {
+pub(crate) fn create_parsed_blobs() -> ParsedBlobs {
+    ParsedBlobs::with_weigher(PARSED_BLOBS_BYTES, |(_, bytes)| {
         u32::try_from(*bytes).unwrap_or(u32::MAX)
     })
 }
@@ -44,7 +44,7 @@ impl Engine {
         ledger: &'a LedgerId,
         state: &'a State,
     ) -> IncidentContext<'a> {
-        let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state };
+        let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger, state };
         let times = self.utc_query_times(state);
         IncidentContext {
             engine: self,
@@ -88,27 +88,27 @@ impl EvidenceStore for IncidentContext<'_> {
         parse: SharedParser,
     ) -> Result<Shared, ApiError> {
         let StoredEvidence { ledger, state, .. } = self.stored;
-        let size_bytes = state.find_body(id).ok_or(ApiError::Missing)?.size_bytes;
+        let size_bytes = state.find_blob(id).ok_or(ApiError::Missing)?.size_bytes;
         // A large body bypasses the cache, so that its parsed form stays within the caller's memory
         // reservation.
         if size_bytes > MAX_ORDINARY_BODY_BYTES {
             return self.stored.parse_shared(id, name, parse).await;
         }
-        let run = parse_evidence(self.stored.bodies, ledger, state, id, move |record, bytes| {
-            parse(Body::new(record, bytes, parse_response))
+        let run = parse_evidence(self.stored.blobs, ledger, state, id, move |record, bytes| {
+            parse(BlobContent::new(record, bytes, parse_response))
         });
         Ok(self
             .engine
             .0
-            .parsed_bodies
+            .parsed_blobs
             .get_or_parse(ledger, state, id, name.to_owned(), run)
             .await?
             .0)
     }
 
     async fn test_file(&self, id: EvidenceId, name: &'static str, test: FileTest) -> bool {
-        let StoredEvidence { bodies, ledger, state } = self.stored;
-        let run = parse_evidence(bodies, ledger, state, id, move |_, text| Some(test(text)));
+        let StoredEvidence { blobs, ledger, state } = self.stored;
+        let run = parse_evidence(blobs, ledger, state, id, move |_, text| Some(test(text)));
         self.engine
             .0
             .file_tests
@@ -205,10 +205,10 @@ struct Built {
 
 impl IncidentContext<'_> {
     async fn build_at(&self, seq: u64, build: Builder) -> Result<Built, ApiError> {
-        let StoredEvidence { bodies, ledger, state } = self.stored;
+        let StoredEvidence { blobs, ledger, state } = self.stored;
         let earlier =
             if seq < state.seq { Some(self.engine.state_after(ledger, seq).await?) } else { None };
-        let stored = StoredEvidence { bodies, ledger, state: earlier.as_ref().unwrap_or(state) };
+        let stored = StoredEvidence { blobs, ledger, state: earlier.as_ref().unwrap_or(state) };
         require_reads(async {
             let value = hold_memory(build(&stored)).await?;
             Ok(Built { value, is_complete: has_read_all() })

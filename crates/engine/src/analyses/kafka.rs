@@ -8,7 +8,7 @@ use api::backend::Session;
 use api::charts::LeadershipDashboard;
 use api::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery};
 use api::error::ApiError;
-use api::kafka_readings::{FollowedPage, Moment, ShownReading, StoredReading};
+use api::kafka_readings::{FollowedPage, ReadingTime, ShownReading, StoredReading};
 use api::leaders::Leaders;
 use api::records::{
     LeadershipPage, LeadershipParams, LeadershipQueryForm, QueueMapPage, QueueMapParams,
@@ -29,9 +29,9 @@ impl Kafka for Engine {
         session: &Session,
         slug: &Slug,
         state: &State,
-        ask: LeadershipParams,
+        params: LeadershipParams,
     ) -> Result<LeadershipPage, ApiError> {
-        Ok(Kafka::leadership_dashboard(self, session, slug, state, ask).await?.page)
+        Ok(Kafka::leadership_dashboard(self, session, slug, state, params).await?.page)
     }
 
     async fn leadership_dashboard(
@@ -78,10 +78,10 @@ impl Kafka for Engine {
         session: &Session,
         slug: &Slug,
         state: &State,
-        ask: QueueMapParams,
+        params: QueueMapParams,
     ) -> Result<QueueMapPage, ApiError> {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
-        Ok(self.analyze_request_path(&ledger, state, ask).await?.0)
+        Ok(self.analyze_request_path(&ledger, state, params).await?.0)
     }
 
     async fn take_queue_map(
@@ -130,7 +130,7 @@ impl Kafka for Engine {
         session: &Session,
         slug: &Slug,
         analysis: &str,
-        moment: Moment,
+        moment: ReadingTime,
     ) -> Result<Option<FollowedPage>, ApiError> {
         self.follow_kafka_page(session, slug, analysis, moment).await
     }
@@ -198,7 +198,7 @@ impl Engine {
         state: &State,
         params: QueueMapParams,
     ) -> Result<(QueueMapPage, Vec<Episode>), ApiError> {
-        let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state };
+        let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger, state };
         require_reads(hold_memory(request_path::analyze(&stored, params))).await
     }
 }

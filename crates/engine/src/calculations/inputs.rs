@@ -5,7 +5,7 @@ use super::{FAILED, explain};
 use crate::Engine;
 use crate::files::StoredFile;
 use crate::parsing::replies::Parsable;
-use crate::parsing::{apply_roles, is_redacted, parse_body, parse_measurement, raw_of};
+use crate::parsing::{apply_roles, is_redacted, parse_blob, parse_measurement, raw_of};
 use crate::queries::runs::RunRequest;
 use crate::refusal::refuse;
 use analysis::calculation::{CalculationError, InputTable, read_response};
@@ -53,7 +53,7 @@ impl Engine {
     ) -> Lane {
         for &id in ids {
             if Parsable::find(state, id)
-                .is_some_and(|found| found.body.raw.size_bytes > SMALL_INPUT_BYTES)
+                .is_some_and(|found| found.blob.raw.size_bytes > SMALL_INPUT_BYTES)
                 || self.analyze_file(ledger, state, id).await.is_ok_and(|file| file.input.gzip)
             {
                 return Lane::Large;
@@ -86,7 +86,7 @@ impl Engine {
         let table = match (raw_of(record), record.summary()) {
             (Some(_), Some(summary)) => {
                 let roles = self.find_roles(record);
-                let Parsable { record, body } =
+                let Parsable { record, blob } =
                     Parsable::find(state, id).ok_or_else(|| unusable("was redacted"))?;
                 let summary = summary.clone();
                 let turn = turn.clone();
@@ -105,7 +105,7 @@ impl Engine {
                         payload.and_then(|it| it.to_table()).map_or(reading.data, Data::Table);
                     read_response(id, (query, &summary), data, bytes)
                 };
-                parse_body(self.bodies.as_ref(), ledger, body, read).await?
+                parse_blob(self.bodies.as_ref(), ledger, blob, read).await?
             }
             _ if StoredFile::find(state, id).is_ok() => {
                 self.read_file_table(ledger, state, id, turn.clone()).await?
@@ -136,7 +136,7 @@ impl Engine {
             return Err(refuse(OPERATION, why, "Search a shorter window, or upload the log."));
         }
         let size = u32::try_from(fitting).unwrap_or(u32::MAX).min(MAX_PAGE_SIZE);
-        let query = run.query.ask.with_page_size(size).map(|ask| Query { ask, ..run.query });
+        let query = run.query.ask.with_page_size(size).map(|spec| Query { ask: spec, ..run.query });
         query.map(|query| RunRequest::beside(state, id, query)).transpose()
     }
 }

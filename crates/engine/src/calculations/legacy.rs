@@ -4,7 +4,7 @@ use super::inputs::SMALL_INPUT_BYTES;
 use super::lane::Turn;
 use crate::Engine;
 use crate::files::StoredFile;
-use crate::parsing::{LimitedBody, parse_body};
+use crate::parsing::{LimitedBlob, parse_blob};
 use analysis::calculation::{
     CalculationError, Database, InputTable, UnknownColumn, read_legacy_reply,
 };
@@ -14,8 +14,8 @@ use ledger::state::State;
 
 /// Whether reading this evidence again needs the large lane. The raw reply of a tool can be far
 /// larger than its stored rows, by which the lane was chosen.
-pub(super) fn has_large_body(state: &State, id: EvidenceId) -> bool {
-    LimitedBody::find(state, id).is_some_and(|body| body.raw.size_bytes > SMALL_INPUT_BYTES)
+pub(super) fn has_large_blob(state: &State, id: EvidenceId) -> bool {
+    LimitedBlob::find(state, id).is_some_and(|blob| blob.raw.size_bytes > SMALL_INPUT_BYTES)
 }
 
 impl Engine {
@@ -69,13 +69,13 @@ impl Engine {
         turn: Turn,
     ) -> Result<Option<InputTable>, ApiError> {
         let reply = state.evidence.get(&id).filter(|record| record.is_tool_reply());
-        let Some((record, body)) = reply.cloned().zip(LimitedBody::find(state, id)) else {
+        let Some((record, blob)) = reply.cloned().zip(LimitedBlob::find(state, id)) else {
             return Ok(None);
         };
         let read = move |bytes: &[u8]| {
             let _turn = turn;
             read_legacy_reply(id, &record.run()?.query, record.summary()?, bytes)
         };
-        parse_body(self.bodies.as_ref(), ledger, body, read).await
+        parse_blob(self.bodies.as_ref(), ledger, blob, read).await
     }
 }

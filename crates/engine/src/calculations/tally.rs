@@ -13,7 +13,7 @@ use api::backend::Session;
 use api::error::ApiError;
 use api::records::RunStarted;
 use api::tally::NewTally;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::time::Window;
 use ledger::actor::Actor;
 use ledger::decide::decide;
@@ -43,8 +43,8 @@ impl Engine {
         }
         // Check the role and the stream before doing any work.
         let started = self.clock.now();
-        let ask = Ask::tally("Draft", &request.evidence.to_string());
-        let draft = build_command(&stream, Query { ask, window: instant(started) }, None);
+        let spec = QuerySpec::tally("Draft", &request.evidence.to_string());
+        let draft = build_command(&stream, Query { ask: spec, window: instant(started) }, None);
         self.check_token_scope(actor, &draft)?;
         decide(&state, &may(&state, actor, Act::Write(&draft))?, &draft, started)?;
         // The recorded episodes may be out of date if nobody has looked at the overview.
@@ -82,9 +82,9 @@ impl Engine {
         for warning in shortfall.into_iter().chain(is_unread.then(|| UNREAD_WARNING.to_owned())) {
             stored.warn(warning);
         }
-        let ask = Ask::tally(&tally::describe_query(&stored.tally), &input);
+        let spec = QuerySpec::tally(&tally::describe_query(&stored.tally), &input);
         let calculated = Calculated {
-            query: Query { ask, window: stored.tally.covered },
+            query: Query { ask: spec, window: stored.tally.covered },
             body: serde_json::to_vec(&stored).map_err(failed)?,
             reading: stored.reading,
             started,

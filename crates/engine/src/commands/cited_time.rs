@@ -42,7 +42,7 @@ impl Engine {
         if cited.is_empty() {
             return None;
         }
-        let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state };
+        let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger, state };
         let (times, _) = track_reads(hold_memory(list_times(&stored, cited))).await;
         let times = times.ok()?;
         let first = *times.iter().min()?;
@@ -104,7 +104,7 @@ async fn list_times_of(
 }
 
 async fn read_lines(stored: &StoredEvidence<'_>, id: EvidenceId) -> Result<Vec<Line>, ApiError> {
-    let lines = parse_evidence(stored.bodies, stored.ledger, stored.state, id, |record, bytes| {
+    let lines = parse_evidence(stored.blobs, stored.ledger, stored.state, id, |record, bytes| {
         let (_, reading) = parse_response(record, bytes)?;
         match parse_hidden_hits(record, bytes, &reading.data).unwrap_or(reading).data {
             Data::Lines { lines, .. } => Some(lines),

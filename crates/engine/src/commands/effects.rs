@@ -11,7 +11,7 @@ use api::error::ApiError;
 use api::records::EffectForm;
 use api::services::Effects;
 use async_trait::async_trait;
-use evidence::query::Ask;
+use evidence::query::QuerySpec;
 use evidence::reading::{Data, Series};
 use evidence::reduce::{Spread, is_single_series, spread, spread_without_range};
 use evidence::time::Window;
@@ -53,7 +53,7 @@ impl Effects for Engine {
         Ok(Effect {
             stream: form.stream.clone(),
             source,
-            ask: Ask::promql_range(form.metric.trim(), STEP_SECS),
+            ask: QuerySpec::promql_range(form.metric.trim(), STEP_SECS),
             direction: form.direction,
             before_secs: parse_window_length(&form.before_mins)?,
             settle_secs: parse_minutes(&form.settle_mins, 0)?,

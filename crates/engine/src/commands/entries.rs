@@ -23,11 +23,13 @@ use evidence::entries::{
 use evidence::reading::{Data, Outcome};
 use evidence::time::{LocalError, Micros, Zone, read_zone};
 use ledger::actor::Actor;
-use ledger::command::{Command, CommandResult, MAX_MOMENTS, MomentCommand, NewMoment};
-use ledger::event::{CitationKind, Event, MomentKind, Occurred, Precision, Provenance};
+use ledger::command::{
+    Command, CommandResult, MAX_TIMELINE_ENTRIES, NewTimelineEntry, TimelineEntryCommand,
+};
+use ledger::event::{CitationKind, Event, Occurred, Precision, Provenance, TimelineEntryKind};
 use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId};
 use ledger::may::{Act, may};
-use ledger::state::{Evidence, EvidenceKind, Moment, Progress, State};
+use ledger::state::{Evidence, EvidenceKind, Progress, State, TimelineEntry};
 use ledger::text::quote_unknown_ids;
 use notification::{Notification, collect_alerts};
 use spans::{is_manually_corrected, update_span};
@@ -63,7 +65,10 @@ impl Engine {
             occurred: occurred(entry, self.clock.now()),
             text: entry.text.clone(),
             who: entry.who.clone(),
-            there: existing.lines.get(&(evidence, entry.index)).map(|moment| moment.id),
+            there: existing
+                .lines
+                .get(&(evidence, entry.index))
+                .map(|timeline_entry| timeline_entry.id),
         };
         Ok(TimestampedEntries {
             form: overview.form.to_owned(),
@@ -116,7 +121,8 @@ impl Engine {
         let record = state.evidence.get(&form.evidence).ok_or(ApiError::Missing)?;
         let operation = format!("put entries of {} on the timeline", form.evidence);
         let invalid = |why: &str, hint: &str| refuse(operation.as_str(), why, hint);
-        let collect = if form.kind == MomentKind::Alert { collect_alerts } else { collect_entries };
+        let collect =
+            if form.kind == TimelineEntryKind::Alert { collect_alerts } else { collect_entries };
         let Found { entries: found, overview, notification } =
             match self.parse_entries(ledger, &state, form.evidence, &operation, collect).await {
                 Err(error) if error == ApiError::unavailable() => return Err(error),
@@ -179,10 +185,10 @@ impl Engine {
         let second_point = record.run().and_then(|run| {
             step_of(&run.query).map(|step| run.query.window.start.plus_secs(i64::from(step)))
         });
-        let is_allowed = |correction: &MomentCommand| {
+        let is_allowed = |correction: &TimelineEntryCommand| {
             may(&state, actor, Act::Write(&Command::Moment(correction.clone()))).is_ok()
         };
-        let (mut moments, mut ended, mut edited, mut known) =
+        let (mut entries, mut ended, mut edited, mut known) =
             (Vec::new(), Vec::new(), Vec::new(), 0);
         for entry in found.entries.iter().filter(is_wanted) {
             let entry = apply_zone(entry, &time_zone).map_err(|error| {
@@ -193,19 +199,21 @@ impl Engine {
                 None => occurred(&entry, now),
             };
             let may_continue = second_point.is_some_and(|second| entry.at < second);
-            let Some(moment) = existing.find(form.evidence, &entry, may_continue) else {
-                if let Some(moment) = messages.find_original(&entry, &found) {
+            let Some(timeline_entry) = existing.find(form.evidence, &entry, may_continue) else {
+                if let Some(timeline_entry) = messages.find_original(&entry, &found) {
                     known += 1;
-                    if is_newer(&entry, moment) && !state.is_retracted(moment.id) {
+                    if is_newer(&entry, timeline_entry) && !state.is_retracted(timeline_entry.id) {
                         let text = quote_unknown_ids(&entry.text, |id| state.has(id));
-                        let revised = NewMoment {
+                        let revised = NewTimelineEntry {
                             text,
-                            ..with_line(&state, moment, (form.evidence, entry.index))
+                            ..with_line(&state, timeline_entry, (form.evidence, entry.index))
                         };
-                        let edit =
-                            MomentCommand::Correct { moment: moment.id, anew: Box::new(revised) };
+                        let edit = TimelineEntryCommand::Correct {
+                            moment: timeline_entry.id,
+                            anew: Box::new(revised),
+                        };
                         if is_allowed(&edit) {
-                            edited.push((moment.id, edit));
+                            edited.push((timeline_entry.id, edit));
                         }
                     }
                     continue;
@@ -216,7 +224,7 @@ impl Engine {
                 } else {
                     String::new()
                 };
-                moments.push(NewMoment {
+                entries.push(NewTimelineEntry {
                     stream: Some(form.stream.clone()).filter(|stream| !stream.0.is_empty()),
                     evidence: vec![(form.evidence, Some(entry.index))],
                     kind: form.kind,
@@ -229,42 +237,52 @@ impl Engine {
                         whole,
                         ..Provenance::default()
                     },
-                    ..NewMoment::at(occurred, quote_unknown_ids(&entry.text, |id| state.has(id)))
+                    ..NewTimelineEntry::at(
+                        occurred,
+                        quote_unknown_ids(&entry.text, |id| state.has(id)),
+                    )
                 });
                 continue;
             };
             known += 1;
             let updated = match &notification {
-                Some(notification) => notification.update(&state, moment, &entry),
-                None => update_span(moment, occurred),
+                Some(notification) => notification.update(&state, timeline_entry, &entry),
+                None => update_span(timeline_entry, occurred),
             };
-            if let Some(occurred) = updated.filter(|_| !state.is_retracted(moment.id)) {
-                let revised = NewMoment {
+            if let Some(occurred) = updated.filter(|_| !state.is_retracted(timeline_entry.id)) {
+                let revised = NewTimelineEntry {
                     occurred,
-                    ..with_line(&state, moment, (form.evidence, entry.index))
+                    ..with_line(&state, timeline_entry, (form.evidence, entry.index))
                 };
-                let end = MomentCommand::Correct { moment: moment.id, anew: Box::new(revised) };
+                let end = TimelineEntryCommand::Correct {
+                    moment: timeline_entry.id,
+                    anew: Box::new(revised),
+                };
                 // An upload token may update only the entries of its own stream.
                 if is_allowed(&end) {
-                    ended.push((moment.id, end));
+                    ended.push((timeline_entry.id, end));
                 }
             }
         }
-        let limit = if form.kind == MomentKind::Alert { MAX_IMPORTED_ALERTS } else { MAX_MOMENTS };
-        if moments.len() > limit {
+        let limit = if form.kind == TimelineEntryKind::Alert {
+            MAX_IMPORTED_ALERTS
+        } else {
+            MAX_TIMELINE_ENTRIES
+        };
+        if entries.len() > limit {
             let why = format!(
                 "{} of its entries are new, but at most {limit} can be imported at once",
-                moments.len()
+                entries.len()
             );
             return Err(invalid(&why, "Select the relevant entries on the evidence page."));
         }
-        let mut summary = match (moments.is_empty(), found.zoned()) {
+        let mut summary = match (entries.is_empty(), found.zoned()) {
             (true, _) => "Nothing new.".to_owned(),
-            (false, true) => format!("{}.", NewMoment::format_confirmation(&moments)),
+            (false, true) => format!("{}.", NewTimelineEntry::format_confirmation(&entries)),
             (false, false) => {
                 format!(
                     "{}; times without a zone were read as {}.",
-                    NewMoment::format_confirmation(&moments),
+                    NewTimelineEntry::format_confirmation(&entries),
                     time_zone.name
                 )
             }
@@ -280,10 +298,10 @@ impl Engine {
             summary = [vec![summary], overview.describe_omissions()].concat().join(" ");
         }
         let mut corrections: Vec<_> = ended.into_iter().chain(edited).collect();
-        corrections.sort_by_key(|(moment, _)| *moment);
-        corrections.dedup_by_key(|(moment, _)| *moment);
+        corrections.sort_by_key(|(timeline_entry, _)| *timeline_entry);
+        corrections.dedup_by_key(|(timeline_entry, _)| *timeline_entry);
         let corrections = corrections.into_iter().map(|(_, change)| Command::Moment(change));
-        let mut writes = plan_writes(&corrections.collect::<Vec<_>>(), &moments);
+        let mut writes = plan_writes(&corrections.collect::<Vec<_>>(), &entries);
         let Some(last) = writes.pop() else {
             return Ok(CommandResult {
                 seq: state.seq,
@@ -314,10 +332,12 @@ impl Engine {
 }
 
 /// An import is one write, unless it is so large that it would hold up other writers.
-fn plan_writes(corrections: &[Command], new: &[NewMoment]) -> Vec<Vec<Command>> {
-    let mut writes: Vec<_> = corrections.chunks(MAX_MOMENTS).map(<[Command]>::to_vec).collect();
-    let mut additions =
-        new.chunks(MAX_MOMENTS).map(|moments| Command::AddMoments { moments: moments.to_vec() });
+fn plan_writes(corrections: &[Command], new: &[NewTimelineEntry]) -> Vec<Vec<Command>> {
+    let mut writes: Vec<_> =
+        corrections.chunks(MAX_TIMELINE_ENTRIES).map(<[Command]>::to_vec).collect();
+    let mut additions = new
+        .chunks(MAX_TIMELINE_ENTRIES)
+        .map(|entries| Command::AddMoments { moments: entries.to_vec() });
     if let Some(last) = writes.last_mut() {
         last.extend(additions.next());
     }
@@ -343,7 +363,7 @@ impl Matches {
             .any(|field| field.to_lowercase().contains(lowercase_text))
         {
             self.total += 1;
-            if self.first.len() < MAX_MOMENTS {
+            if self.first.len() < MAX_TIMELINE_ENTRIES {
                 self.first.push(entry);
             }
         }
@@ -444,8 +464,8 @@ fn occurred(entry: &Entry, now: Micros) -> Occurred {
 /// Existing timeline entries, indexed by cited line and by time and identity.
 #[derive(Default)]
 struct TimelineIndex<'a> {
-    lines: BTreeMap<(EvidenceId, u32), &'a Moment>,
-    versions: BTreeMap<(Micros, String), &'a Moment>,
+    lines: BTreeMap<(EvidenceId, u32), &'a TimelineEntry>,
+    versions: BTreeMap<(Micros, String), &'a TimelineEntry>,
 }
 
 impl<'a> TimelineIndex<'a> {
@@ -453,28 +473,28 @@ impl<'a> TimelineIndex<'a> {
         let mut existing = Self::default();
         let transfers = state.transfers();
         // An alert that was moved out needs a new entry if it comes back.
-        let is_here = |moment: &&Moment| {
-            transfers.find_departure(moment).is_none_or(|departure| departure.alert.is_none())
+        let is_here = |entry: &&TimelineEntry| {
+            transfers.find_departure(entry).is_none_or(|departure| departure.alert.is_none())
         };
-        let (retracted, active): (Vec<&Moment>, Vec<&Moment>) = state
+        let (retracted, active): (Vec<&TimelineEntry>, Vec<&TimelineEntry>) = state
             .moments
             .values()
             .map(AsRef::as_ref)
             .filter(is_here)
-            .partition(|moment| state.is_retracted(moment.id));
+            .partition(|entry| state.is_retracted(entry.id));
         // Active entries are inserted last, so they win over retracted duplicates.
-        for moment in retracted.into_iter().filter(|_| include_retracted).chain(active) {
-            for cite in &moment.cites {
+        for entry in retracted.into_iter().filter(|_| include_retracted).chain(active) {
+            for cite in &entry.cites {
                 if let (AnyId::EvidenceId(id), Some(line)) = (cite.id, cite.line) {
-                    existing.lines.insert((id, line), moment);
+                    existing.lines.insert((id, line), entry);
                 }
             }
             // Index earlier versions too, because the source still reports the uncorrected entry.
-            let earlier = moment.earlier.iter().map(|(_, occurred, text)| (occurred.at, text));
-            let reported_start = state.find_reported_start(moment.id);
-            for (at, text) in earlier.chain([(moment.occurred.at, &moment.text)]) {
+            let earlier = entry.earlier.iter().map(|(_, occurred, text)| (occurred.at, text));
+            let reported_start = state.find_reported_start(entry.id);
+            for (at, text) in earlier.chain([(entry.occurred.at, &entry.text)]) {
                 let at = reported_start.unwrap_or(at);
-                existing.versions.insert((at, identify(&moment.told.id, text)), moment);
+                existing.versions.insert((at, identify(&entry.told.id, text)), entry);
             }
         }
         existing
@@ -482,26 +502,32 @@ impl<'a> TimelineIndex<'a> {
 
     /// Finds an entry even if it was imported from other evidence. With `may_continue`, also
     /// matches an earlier span that reaches it.
-    fn find(&self, evidence: EvidenceId, entry: &Entry, may_continue: bool) -> Option<&'a Moment> {
+    fn find(
+        &self,
+        evidence: EvidenceId,
+        entry: &Entry,
+        may_continue: bool,
+    ) -> Option<&'a TimelineEntry> {
         let key = (entry.at, identify(&entry.id, &entry.text));
-        let is_same_span = |((at, name), moment): &(&(Micros, String), &&'a Moment)| {
-            // Also consider the span as it was before a manual correction.
-            let uncorrected = moment
-                .earlier
-                .last()
-                .filter(|_| is_manually_corrected(moment))
-                .map(|(_, occurred, _)| occurred);
-            let mut known = uncorrected.into_iter().chain([&moment.occurred]);
-            let lasts = |occurred: &Occurred| {
-                occurred.open || occurred.until.is_some_and(|until| until >= entry.at)
+        let is_same_span =
+            |((at, name), timeline_entry): &(&(Micros, String), &&'a TimelineEntry)| {
+                // Also consider the span as it was before a manual correction.
+                let uncorrected = timeline_entry
+                    .earlier
+                    .last()
+                    .filter(|_| is_manually_corrected(timeline_entry))
+                    .map(|(_, occurred, _)| occurred);
+                let mut known = uncorrected.into_iter().chain([&timeline_entry.occurred]);
+                let lasts = |occurred: &Occurred| {
+                    occurred.open || occurred.until.is_some_and(|until| until >= entry.at)
+                };
+                *at < entry.at && *name == key.1 && known.any(lasts)
             };
-            *at < entry.at && *name == key.1 && known.any(lasts)
-        };
         let earlier = || {
             may_continue
                 .then(|| self.versions.iter().rev().find(is_same_span))
                 .flatten()
-                .map(|(_, moment)| moment)
+                .map(|(_, timeline_entry)| timeline_entry)
         };
         // An ID is surer than a line, which an earlier entry of a returned alert may cite.
         (self.versions.get(&key).filter(|_| !entry.id.is_empty()))
@@ -519,8 +545,12 @@ fn identify(id: &str, text: &str) -> String {
 }
 
 /// Copies a timeline entry, adding a citation of one line.
-fn with_line(state: &State, moment: &Moment, (evidence, line): (EvidenceId, u32)) -> NewMoment {
-    let supporting = moment
+fn with_line(
+    state: &State,
+    entry: &TimelineEntry,
+    (evidence, line): (EvidenceId, u32),
+) -> NewTimelineEntry {
+    let supporting = entry
         .cites
         .iter()
         .filter(|cite| cite.how == CitationKind::RestsOn && !state.is_retracted(cite.id));
@@ -528,7 +558,11 @@ fn with_line(state: &State, moment: &Moment, (evidence, line): (EvidenceId, u32)
         if let AnyId::EvidenceId(id) = cite.id { Some((id, cite.line)) } else { None }
     });
     let evidence = cited.chain([(evidence, Some(line))]).collect();
-    NewMoment { evidence, kind: moment.kind, ..NewMoment::at(moment.occurred, moment.text.clone()) }
+    NewTimelineEntry {
+        evidence,
+        kind: entry.kind,
+        ..NewTimelineEntry::at(entry.occurred, entry.text.clone())
+    }
 }
 
 /// Returns the reason and a hint for the user.

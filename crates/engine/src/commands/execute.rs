@@ -216,8 +216,8 @@ impl Engine {
             if events.is_empty()
                 || self.append(incident, &mut folded, &actor.id, command_id, at, &events).await?
             {
-                let made = CommandResult { hint, ..summarize_events(&folded.state, &events) };
-                return Ok(Executed { made, repeated: false });
+                let result = CommandResult { hint, ..summarize_events(&folded.state, &events) };
+                return Ok(Executed { made: result, repeated: false });
             }
             self.catch_up(incident, &mut folded).await?;
             self.discard_versions(ledger, &folded.state, stored.as_slice()).await?;

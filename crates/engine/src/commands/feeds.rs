@@ -10,7 +10,7 @@ use evidence::query::{Query, QueryKind};
 use evidence::time::Window;
 use ledger::actor::Actor;
 use ledger::command::CommandResult;
-use ledger::event::MomentKind;
+use ledger::event::TimelineEntryKind;
 use ledger::id::{CommandId, EvidenceId, LedgerId, StreamKey};
 use ledger::rules::feeds;
 use ledger::state::State;
@@ -24,7 +24,7 @@ const REPLY_TIMEOUT: Duration = Duration::from_secs(50);
 pub(crate) struct PendingImport {
     actor: Actor,
     command_id: CommandId,
-    kind: MomentKind,
+    kind: TimelineEntryKind,
     stream: StreamKey,
     reply: oneshot::Sender<Result<CommandResult, ApiError>>,
 }

@@ -30,7 +30,7 @@ use async_trait::async_trait;
 use derived::Reach;
 use ledger::actor::Actor;
 use ledger::event::{Event, RewrittenEvent};
-use ledger::id::{BodyId, CommandId, EvidenceId, LedgerId, Slug};
+use ledger::id::{BlobId, CommandId, EvidenceId, LedgerId, Slug};
 use ledger::may::{Act, may};
 use ledger::post_mortem::published::StoredVersion;
 use ledger::record::{Record, Secret, body_sha256};
@@ -60,14 +60,14 @@ struct RedactionPlan {
     /// The rewritten events.
     records: Vec<Record>,
     /// Evidence whose entire body is deleted.
-    evidence: Vec<(EvidenceId, BodyId)>,
+    evidence: Vec<(EvidenceId, BlobId)>,
     /// Copies that no event refers to, such as a file whose server crashed before recording it.
-    strays: Vec<BodyId>,
+    strays: Vec<BlobId>,
     /// The evidence whose body contains the text.
     matching: BTreeSet<EvidenceId>,
     /// What `records` was rewritten for.
     reach: Reach,
-    scanned_bodies: HashSet<BodyId>,
+    scanned_blobs: HashSet<BlobId>,
     scanned_seq: u64,
     /// The number of earlier redactions that `records` reflects.
     redactions: usize,
@@ -202,10 +202,10 @@ impl Engine {
         form: &RedactForm,
     ) -> Result<(), ApiError> {
         if !form.text.is_empty() {
-            for (id, body) in list_bodies(state).collect::<Vec<_>>() {
-                if plan.scanned_bodies.insert(body.clone())
+            for (id, blob) in list_blobs(state).collect::<Vec<_>>() {
+                if plan.scanned_blobs.insert(blob.clone())
                     && (form.evidence == Some(id)
-                        || self.body_contains(ledger, body, &form.text).await?)
+                        || self.blob_contains(ledger, blob, &form.text).await?)
                 {
                     plan.matching.insert(id);
                 }
@@ -219,8 +219,8 @@ impl Engine {
             plan.records.clear();
             (plan.scanned_seq, plan.redactions, plan.reach) = (0, state.redactions.len(), reach);
         }
-        let deleted = list_bodies(state).filter(|(id, _)| plan.reach.deleted.contains(id));
-        plan.evidence = deleted.map(|(id, body)| (id, body.clone())).collect();
+        let deleted = list_blobs(state).filter(|(id, _)| plan.reach.deleted.contains(id));
+        plan.evidence = deleted.map(|(id, blob)| (id, blob.clone())).collect();
         let rewriter = Rewriter::new(&plan.reach, &secret, &form.text);
         while plan.scanned_seq < state.seq {
             let page = self.store.read_after(ledger, plan.scanned_seq, PAGE_SIZE);
@@ -240,63 +240,63 @@ impl Engine {
         ledger: &LedgerId,
         state: &State,
         form: &RedactForm,
-    ) -> Result<Vec<BodyId>, ApiError> {
-        let mut used: HashSet<BodyId> = list_bodies(state).map(|(_, body)| body.clone()).collect();
+    ) -> Result<Vec<BlobId>, ApiError> {
+        let mut used: HashSet<BlobId> = list_blobs(state).map(|(_, blob)| blob.clone()).collect();
         used.extend(
             state
                 .published
                 .iter()
                 .filter_map(|version| Some(find_content(state, version)?.blob.body)),
         );
-        let named = list_bodies(state).find(|(id, _)| form.evidence == Some(*id));
+        let named = list_blobs(state).find(|(id, _)| form.evidence == Some(*id));
         let mut strays = Vec::new();
-        for body in self.bodies.list_finished(ledger).await.map_err(failed)? {
-            if used.contains(&body) {
+        for blob in self.bodies.list_finished(ledger).await.map_err(failed)? {
+            if used.contains(&blob) {
                 continue;
             }
             let is_copy = async {
                 if let Some((_, named)) = named
-                    && self.hash_body(ledger, named).await? == self.hash_body(ledger, &body).await?
+                    && self.hash_blob(ledger, named).await? == self.hash_blob(ledger, &blob).await?
                 {
                     return Ok(true);
                 }
                 Ok::<_, ApiError>(
-                    !form.text.is_empty() && self.body_contains(ledger, &body, &form.text).await?,
+                    !form.text.is_empty() && self.blob_contains(ledger, &blob, &form.text).await?,
                 )
             };
             match track_reads(is_copy).await {
                 (_, Some(failure)) => return Err(failure),
                 (Ok(false), None) => {}
                 // A crash can leave a blob that cannot be read to its end.
-                (Ok(true) | Err(_), None) => strays.push(body),
+                (Ok(true) | Err(_), None) => strays.push(blob),
             }
         }
         Ok(strays)
     }
 
     /// `None` if the blob is missing.
-    async fn hash_body(
+    async fn hash_blob(
         &self,
         ledger: &LedgerId,
-        body: &BodyId,
+        blob: &BlobId,
     ) -> Result<Option<String>, ApiError> {
-        match self.bodies.facts(ledger, body).await {
+        match self.bodies.facts(ledger, blob).await {
             Err(BlobError::Missing { .. }) => Ok(None),
             facts => Ok(Some(facts.map_err(read_failed)?.sha256)),
         }
     }
 
     /// Searches the stored bytes, and also the decoded text that is shown for a file.
-    async fn body_contains(
+    async fn blob_contains(
         &self,
         ledger: &LedgerId,
-        body: &BodyId,
+        blob: &BlobId,
         text: &str,
     ) -> Result<bool, ApiError> {
         for search in [search_bytes, search_decoded] {
             let text = text.to_owned();
             let scan = move |source: &mut dyn Read| search(source, &text);
-            if scan_for_redaction(self.bodies.as_ref(), ledger, body, scan).await? {
+            if scan_for_redaction(self.bodies.as_ref(), ledger, blob, scan).await? {
                 return Ok(true);
             }
         }
@@ -363,10 +363,9 @@ fn describe_secret(state: &State, text: &str) -> Secret {
 }
 
 /// The bodies that have not been redacted.
-fn list_bodies(state: &State) -> impl Iterator<Item = (EvidenceId, &BodyId)> {
-    let bodies =
-        state.evidence.iter().filter_map(|(id, record)| Some((*id, &raw_of(record)?.body)));
-    bodies.filter(|(_, body)| !is_redacted(state, body))
+fn list_blobs(state: &State) -> impl Iterator<Item = (EvidenceId, &BlobId)> {
+    let blobs = state.evidence.iter().filter_map(|(id, record)| Some((*id, &raw_of(record)?.body)));
+    blobs.filter(|(_, blob)| !is_redacted(state, blob))
 }
 
 fn rewrite_record(record: &Record, rewriter: &Rewriter<'_>) -> Result<Option<Record>, ApiError> {
@@ -374,8 +373,8 @@ fn rewrite_record(record: &Record, rewriter: &Rewriter<'_>) -> Result<Option<Rec
     rewriter.rewrite(record).map_err(|error| refuse(REDACTION_FAILED, error.to_string(), hint))
 }
 
-fn to_event(plan: &RedactionPlan, versions: &[BodyId], form: &RedactForm) -> Event {
-    let evidence = plan.evidence.iter().map(|(_, body)| body);
+fn to_event(plan: &RedactionPlan, versions: &[BlobId], form: &RedactForm) -> Event {
+    let evidence = plan.evidence.iter().map(|(_, blob)| blob);
     Event::TextRedacted {
         rewritten: (plan.records.iter())
             .map(|record| RewrittenEvent { seq: record.seq, digest: body_sha256(record) })

@@ -19,7 +19,7 @@ use evidence::time::{Micros, TimeError, TimeFieldError};
 use futures::StreamExt;
 use ledger::actor::{Actor, ActorKind};
 use ledger::command::{Command, CommandResult};
-use ledger::event::{BodyRef, Event, Material, MomentKind};
+use ledger::event::{BlobRef, Event, Material, TimelineEntryKind};
 use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::may::{Act, may};
 use ledger::result_views::assign_file_view;
@@ -46,7 +46,7 @@ pub struct NewUpload {
     /// The capture time as the user typed it; may be empty.
     pub taken_at: String,
     /// Imports the file's timestamped entries into the timeline as this kind.
-    pub import_as: Option<MomentKind>,
+    pub import_as: Option<TimelineEntryKind>,
     /// The time zone of timestamps that specify none; empty for UTC.
     pub zone: String,
 }
@@ -99,7 +99,7 @@ impl NewUpload {
         Ok(futures::stream::iter([Ok(head)]).chain(chunks).boxed())
     }
 
-    fn to_command(&self, taken_at: Option<Micros>, raw: Option<BodyRef>) -> Command {
+    fn to_command(&self, taken_at: Option<Micros>, raw: Option<BlobRef>) -> Command {
         let label = non_blank(&self.title).or(non_blank(&self.name));
         let material = if self.is_image {
             Material::Picture { shows: label.unwrap_or("a picture from the clipboard").to_owned() }
@@ -144,7 +144,7 @@ impl Uploads for Engine {
         let Command::AddEvidence { stream, title, material, question, .. } = command else {
             return Err(ApiError::Missing);
         };
-        let without_body = Command::AddEvidence {
+        let without_blob = Command::AddEvidence {
             stream: stream.clone(),
             title: title.clone(),
             material: material.clone(),
@@ -152,7 +152,7 @@ impl Uploads for Engine {
             question,
         };
         // Authorize before writing anything to disk.
-        may(&state, actor, Act::Write(&without_body))?;
+        may(&state, actor, Act::Write(&without_blob))?;
         let raw = self.store_bytes(&ledger, media_type, bytes).await.map_err(failed)?;
         let command = Command::AddEvidence { stream, title, material, raw: Some(raw), question };
         self.add_stored(actor, &ledger, &command_id, &command, bytes, Delivery::Typed).await
@@ -299,10 +299,10 @@ impl Engine {
             .map_err(ApiError::from)?;
         let chunks = upload.detect_image(chunks).await?;
         let mut head = Vec::new();
-        let (raw, sha256) = self.store_body(ledger, &upload.media_type, chunks, &mut head).await?;
+        let (raw, sha256) = self.store_blob(ledger, &upload.media_type, chunks, &mut head).await?;
         // Alertmanager retries until it succeeds, and resends unchanged alerts every few hours.
         let duplicate = match upload.import_as {
-            Some(MomentKind::Alert) => {
+            Some(TimelineEntryKind::Alert) => {
                 self.find_duplicate(ledger, &upload.stream, &raw, &sha256).await?
             }
             _ => None,
@@ -364,7 +364,7 @@ impl Engine {
         ledger: &LedgerId,
         media_type: &str,
         bytes: &[u8],
-    ) -> Result<BodyRef, BlobError> {
+    ) -> Result<BlobRef, BlobError> {
         let mut writer = self.bodies.begin(ledger, media_type).await?;
         writer.write(bytes).await?;
         Ok(writer.finish(false).await?.0)
@@ -375,7 +375,7 @@ impl Engine {
     pub(crate) async fn remove_if_unused(
         &self,
         ledger: &LedgerId,
-        raw: &BodyRef,
+        raw: &BlobRef,
         executed: &Result<Executed, ApiError>,
     ) {
         let may_be_unused = match executed {
@@ -396,13 +396,13 @@ impl Engine {
     }
 
     /// Returns the body's reference and its SHA-256 in hex, and copies its start to `head`.
-    async fn store_body(
+    async fn store_blob(
         &self,
         ledger: &LedgerId,
         media_type: &str,
         mut chunks: ByteStream,
         head: &mut Vec<u8>,
-    ) -> Result<(BodyRef, String), UploadError> {
+    ) -> Result<(BlobRef, String), UploadError> {
         let mut writer = self.bodies.begin(ledger, media_type).await.map_err(failed)?;
         let mut size = 0;
         while let Some(chunk) = chunks.next().await {
@@ -420,7 +420,7 @@ impl Engine {
         &self,
         ledger: &LedgerId,
         stream: &StreamKey,
-        raw: &BodyRef,
+        raw: &BlobRef,
         sha256: &str,
     ) -> Result<Option<EvidenceId>, ApiError> {
         let state = self.state(ledger).await?;
@@ -459,7 +459,7 @@ impl Engine {
         match self.import_entries(actor, ledger, &command_id, &form).await {
             Ok(result) => Ok(Some(result.hint.unwrap_or_default())),
             // Alertmanager sends it again only after an error, and the file is not stored twice.
-            Err(error) if kind == MomentKind::Alert && is_failure(&error) => Err(error),
+            Err(error) if kind == TimelineEntryKind::Alert && is_failure(&error) => Err(error),
             Err(error) => Ok(Some(format!("Nothing went on the timeline: {error}"))),
         }
     }

@@ -83,7 +83,7 @@ impl Engine {
 /// Charts the result of evidence or the effect of a measured action; `Missing` if there is nothing
 /// to draw.
 async fn build_chart(
-    bodies: &dyn BlobStore,
+    blobs: &dyn BlobStore,
     ledger: &LedgerId,
     state: &State,
     id: AnyId,
@@ -92,7 +92,7 @@ async fn build_chart(
     match id {
         AnyId::EvidenceId(id) => {
             let unit = state.find_unit(id).map(str::to_owned);
-            parse_evidence(bodies, ledger, state, id, move |record, bytes| {
+            parse_evidence(blobs, ledger, state, id, move |record, bytes| {
                 if let EvidenceKind::Material { .. } = record.what {
                     return preview::build_chart(bytes);
                 }
@@ -101,7 +101,7 @@ async fn build_chart(
             })
             .await
         }
-        AnyId::ActionId(id) => effect_chart(bodies, ledger, state, id, None).await,
+        AnyId::ActionId(id) => effect_chart(blobs, ledger, state, id, None).await,
         _ => Err(ApiError::Missing),
     }
 }
@@ -143,17 +143,17 @@ fn read_for_chart<T>(
 /// Charts an action's metric before and after it. `series` selects one series by its name in the
 /// comparison.
 pub(crate) async fn effect_chart(
-    bodies: &dyn BlobStore,
+    blobs: &dyn BlobStore,
     ledger: &LedgerId,
     state: &State,
     id: ActionId,
     series: Option<&str>,
 ) -> Result<Chart, ApiError> {
-    hold_memory(build_effect_chart(bodies, ledger, state, id, series)).await
+    hold_memory(build_effect_chart(blobs, ledger, state, id, series)).await
 }
 
 async fn build_effect_chart(
-    bodies: &dyn BlobStore,
+    blobs: &dyn BlobStore,
     ledger: &LedgerId,
     state: &State,
     id: ActionId,
@@ -165,7 +165,7 @@ async fn build_effect_chart(
     else {
         return Err(ApiError::Missing);
     };
-    let [mut first, mut second] = effects::load_sides(bodies, ledger, state, action).await?;
+    let [mut first, mut second] = effects::load_sides(blobs, ledger, state, action).await?;
     let after_id = after.evidence;
     let (before, after) = match series {
         None => (before, after),

@@ -22,7 +22,7 @@ impl Engine {
         evidence: EvidenceId,
     ) -> Result<(String, ByteStream), ApiError> {
         let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        let raw = state.find_body(evidence).ok_or(ApiError::Missing)?;
+        let raw = state.find_blob(evidence).ok_or(ApiError::Missing)?;
         let chunks = self.bodies.stream(&ledger, &raw.body).await.map_err(failed)?;
         // Pages embed images, so loading one is not an export.
         if !raw.media_type.starts_with("image/") {

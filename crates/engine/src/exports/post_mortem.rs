@@ -133,8 +133,7 @@ impl Engine {
             Profile::Management | Profile::Customer => String::new(),
         };
         let exporter = &signed_in(session)?.name.name;
-        let stored =
-            StoredEvidence { bodies: self.bodies.as_ref(), ledger: &ledger, state: &state };
+        let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger: &ledger, state: &state };
         let format = request.format;
         let mut content = match &proofs {
             Some(proofs) => {

@@ -50,7 +50,7 @@ impl Engine {
         requests: &[ProofRequest],
         options: ProofOptions,
     ) -> Proofs {
-        let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state };
+        let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger, state };
         let context = ProofContext { engine: self, stored, options };
         let revisions = revision::Revisions::new(context);
         let load_all = async {
@@ -76,7 +76,7 @@ impl Engine {
         state: &State,
         claim: Claim,
     ) -> Option<Proof> {
-        let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state };
+        let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger, state };
         let context = ProofContext { engine: self, stored, options: ProofOptions::default() };
         Box::pin(answer(context, &ProofRequest::Claim(claim))).await
     }
@@ -137,10 +137,11 @@ fn add_reply_caveat(state: &State, proof: &mut Proof) {
 /// A search's counts hold only for its window. Charts and other views give their own times.
 fn add_search_window(state: &State, proof: &mut Proof) {
     let Some(run) = state.find_run(proof.evidence) else { return };
-    let ask = &run.query.ask;
-    let has_other_view = View::find(state, proof.evidence).is_some() && ask.exploration().is_none();
+    let spec = &run.query.ask;
+    let has_other_view =
+        View::find(state, proof.evidence).is_some() && spec.exploration().is_none();
     let is_search =
-        !(ask.is_promql() || ask.is_calculation() || ask.is_timeless() || has_other_view);
+        !(spec.is_promql() || spec.is_calculation() || spec.is_timeless() || has_other_view);
     let has_counts = matches!(
         proof.content,
         ProofContent::Table(_)

@@ -65,7 +65,7 @@ impl Engine {
         // A proof may wait for another task's, so the memory for images is not held yet.
         let proofs =
             require_reads(self.load_proofs(ledger, state, &requests, options).map(Ok)).await?;
-        let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state };
+        let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger, state };
         render_with_proofs(stored, report, &proofs, format, exporter, head).await
     }
 }
@@ -101,9 +101,9 @@ pub(super) async fn render_with_proofs(
 
 /// The images in the report's texts, and those that are proofs.
 fn list_images(report: &Report, state: &State, proofs: &Proofs) -> Vec<EvidenceId> {
-    let pictures = proofs.values().filter(|proof| proof.content == ProofContent::Picture);
+    let images = proofs.values().filter(|proof| proof.content == ProofContent::Picture);
     let mut ids = BTreeSet::from_iter(report.list_images(state));
-    ids.extend(pictures.map(|proof| proof.evidence));
+    ids.extend(images.map(|proof| proof.evidence));
     ids.into_iter().collect()
 }
 
@@ -154,31 +154,30 @@ impl ExportContent {
     /// be incomplete.
     pub async fn try_load(
         renderer: &ChartRenderer,
-        bodies: &dyn BlobStore,
+        blobs: &dyn BlobStore,
         ledger: &LedgerId,
         state: &State,
         document: Document,
         format: ExportFormat,
     ) -> Result<Self, ApiError> {
-        require_reads(Self::load(renderer, bodies, ledger, state, document, format).map(Ok)).await
+        require_reads(Self::load(renderer, blobs, ledger, state, document, format).map(Ok)).await
     }
 
     /// Like [`try_load`](Self::try_load), but exports what cannot be read as its caption.
     pub async fn load(
         renderer: &ChartRenderer,
-        bodies: &dyn BlobStore,
+        blobs: &dyn BlobStore,
         ledger: &LedgerId,
         state: &State,
         document: Document,
         format: ExportFormat,
     ) -> Self {
         let mut content = Self::new(document, format, Charts::new());
-        content.attachments.excerpts =
-            load_excerpts(bodies, ledger, state, &content.document).await;
+        content.attachments.excerpts = load_excerpts(blobs, ledger, state, &content.document).await;
         if format != ExportFormat::Markdown {
-            content.charts = draw_all(renderer, bodies, ledger, state, &content.document).await;
+            content.charts = draw_all(renderer, blobs, ledger, state, &content.document).await;
             content.charts.retain(|id, _| !content.attachments.excerpts.contains_key(id));
-            let stored = StoredEvidence { bodies, ledger, state };
+            let stored = StoredEvidence { blobs, ledger, state };
             let images = Images::load(stored, content.document.list_images(state), format).await;
             content.attachments.images = images.urls;
             content.image_files = images.files;
@@ -220,8 +219,8 @@ struct Images {
 
 impl Images {
     async fn load(stored: StoredEvidence<'_>, ids: Vec<EvidenceId>, format: ExportFormat) -> Self {
-        let StoredEvidence { bodies, ledger, state } = stored;
-        let sizes = ids.iter().filter_map(|id| state.find_body(*id)).map(|raw| raw.size_bytes);
+        let StoredEvidence { blobs, ledger, state } = stored;
+        let sizes = ids.iter().filter_map(|id| state.find_blob(*id)).map(|raw| raw.size_bytes);
         // The document holds several copies of each image while it is rendered.
         let _share = if sizes.sum::<u64>() > MAX_ORDINARY_BODY_BYTES {
             LargeShare::reserve(ledger).await.ok()
@@ -231,12 +230,12 @@ impl Images {
         let mut images = Self::default();
         let mut budget = MAX_IMAGE_BYTES;
         for id in ids {
-            if let Some(raw) = state.find_body(id)
+            if let Some(raw) = state.find_blob(id)
                 && raw.size_bytes <= budget
                 && let Some(kind) = raw.media_type.strip_prefix("image/")
                 && IMAGE_TYPES.contains(&kind)
                 && check_reads().is_ok()
-                && let Ok(bytes) = bodies.read(ledger, &raw.body).await.map_err(read_failed)
+                && let Ok(bytes) = blobs.read(ledger, &raw.body).await.map_err(read_failed)
             {
                 budget -= raw.size_bytes;
                 images.add(id, kind, bytes, format);

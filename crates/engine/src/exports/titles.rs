@@ -40,11 +40,11 @@ impl Engine {
     }
 
     fn title_from_catalog(&self, state: &State, id: EvidenceId) -> Option<String> {
-        let ask = &state.find_run(id)?.query.ask;
-        if !ask.is_promql() || find_given_title(state, id).is_some() {
+        let spec = &state.find_run(id)?.query.ask;
+        if !spec.is_promql() || find_given_title(state, id).is_some() {
             return None;
         }
-        self.look_up_title(ask.text())
+        self.look_up_title(spec.text())
     }
 
     fn look_up_title(&self, query: &str) -> Option<String> {
@@ -102,10 +102,10 @@ impl Engine {
 /// `None` where the report has a better title, and for a query with a likely secret, which could no
 /// longer be recognized once it is reworded.
 fn find_card_title(record: &Evidence) -> Option<String> {
-    let ask = &record.run()?.query.ask;
-    let is_reworded = ask.is_promql() || matches!(ask.kind(), QueryKind::Dsl(_));
-    let text = ask.entered_text();
-    (is_reworded && mask(&text) == text).then(|| query_title(ask))
+    let spec = &record.run()?.query.ask;
+    let is_reworded = spec.is_promql() || matches!(spec.kind(), QueryKind::Dsl(_));
+    let text = spec.entered_text();
+    (is_reworded && mask(&text) == text).then(|| query_title(spec))
 }
 
 /// The metric's name, if the query does nothing but select it.

@@ -7,7 +7,7 @@ use super::proofs::ProofOptions;
 use crate::parsing::{is_redacted, require_reads};
 use crate::{Engine, failed};
 use api::error::ApiError;
-use ledger::event::BodyRef;
+use ledger::event::BlobRef;
 use ledger::id::LedgerId;
 use ledger::post_mortem::published::{StoredVersion, list_appendices};
 use ledger::post_mortem::report::Report;
@@ -67,7 +67,7 @@ impl Engine {
         &self,
         ledger: &LedgerId,
         content: &VersionContent,
-    ) -> Result<BodyRef, ApiError> {
+    ) -> Result<BlobRef, ApiError> {
         let json = serde_json::to_vec(content).map_err(failed)?;
         self.store_bytes(ledger, "application/json", &json).await.map_err(failed)
     }

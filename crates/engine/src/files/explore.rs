@@ -39,14 +39,14 @@ impl Engine {
         let onset = ledger::rules::milestone_times(state)[0].at;
         let key = (Corrections::find(state, id), json!([search, task, window, onset]).to_string());
         let explore = async {
-            let (bodies, options) = (self.bodies.as_ref(), file.build_options(state));
+            let (blobs, options) = (self.bodies.as_ref(), file.build_options(state));
             let layout = self.survey_file(ledger, state, id).await?;
             let anchor = match task {
                 Task::Surrounding { line } | Task::Trace { line } if line.evidence == id => {
                     let options = file.build_options(state);
                     let layout = layout.clone();
                     SEARCHES
-                        .run(bodies, ledger, file.body.raw, move |body, _| {
+                        .run(blobs, ledger, file.blob.raw, move |body, _| {
                             layout.find_entry(body, &options, line)
                         })
                         .await?
@@ -56,7 +56,7 @@ impl Engine {
             let request = FileRequest { evidence: id, search, task, span, window, onset, anchor };
             // A wrong request is refused without waiting for a turn.
             FileExplorer::new(request.clone()).map_err(refuse_search)?;
-            let search = SEARCHES.run(bodies, ledger, file.body.raw, move |body, cancel| {
+            let search = SEARCHES.run(blobs, ledger, file.blob.raw, move |body, cancel| {
                 let explorer = FileExplorer::new(request.clone()).map_err(io::Error::other)?;
                 explorer.read_with_layout(&layout, body, &options, &|| cancel.is_cancelled())
             });
@@ -108,7 +108,7 @@ impl Engine {
         let added = Window { start: options.recorded_at, end: options.recorded_at.plus_secs(1) };
         let scan = async {
             let layout = self.survey_file(ledger, state, id).await?;
-            let scan = SEARCHES.run(self.bodies.as_ref(), ledger, file.body.raw, move |body, _| {
+            let scan = SEARCHES.run(self.bodies.as_ref(), ledger, file.blob.raw, move |body, _| {
                 Ok(layout.find_span(body, &options)?.unwrap_or(added))
             });
             scan.await

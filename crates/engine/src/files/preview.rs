@@ -5,12 +5,12 @@ use api::records::ResultContent;
 use charts::Chart;
 use evidence::entries::Entry;
 use evidence::reading::{Table, Total};
-use ledger::command::MAX_MOMENTS;
+use ledger::command::MAX_TIMELINE_ENTRIES;
 
 /// Rows in a preview. Downloads are complete.
 pub(crate) const MAX_PREVIEW_ROWS: usize = 200;
 /// Nobody can select among the alerts of a webhook, so more of them are imported at once.
-pub(crate) const MAX_IMPORTED_ALERTS: usize = 10 * MAX_MOMENTS;
+pub(crate) const MAX_IMPORTED_ALERTS: usize = 10 * MAX_TIMELINE_ENTRIES;
 
 /// The summary, followed by the warnings.
 pub(crate) fn describe(analysis: &FileAnalysis) -> String {

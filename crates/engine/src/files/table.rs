@@ -3,7 +3,7 @@
 use super::StoredFile;
 use crate::Engine;
 use crate::calculations::Turn;
-use crate::parsing::scan_body;
+use crate::parsing::scan_blob;
 use analysis::calculation::{CalculationError, InputTable, read_file, read_legacy_file};
 use api::error::ApiError;
 use ledger::id::{EvidenceId, LedgerId};
@@ -20,9 +20,9 @@ impl Engine {
         let file = StoredFile::find(state, id)?;
         let (analysis, options) =
             (self.analyze_file(ledger, state, id).await?, file.build_options(state));
-        scan_body(self.bodies.as_ref(), ledger, file.body, move |body| {
+        scan_blob(self.bodies.as_ref(), ledger, file.blob, move |blob| {
             let _turn = turn;
-            read_file(id, &analysis, body, &options)
+            read_file(id, &analysis, blob, &options)
         })
         .await
     }
@@ -38,9 +38,9 @@ impl Engine {
         let file = StoredFile::find(state, id)?;
         let analysis = self.analyze_file(ledger, state, id).await?;
         let options = file.build_options(state);
-        scan_body(self.bodies.as_ref(), ledger, file.body, move |body| {
+        scan_blob(self.bodies.as_ref(), ledger, file.blob, move |blob| {
             let _turn = turn;
-            read_legacy_file(id, &analysis, body, &options)
+            read_legacy_file(id, &analysis, blob, &options)
         })
         .await
     }

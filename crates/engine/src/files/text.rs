@@ -41,7 +41,7 @@ impl Engine {
         })?;
         let layout = self.survey_file(ledger, state, id).await?;
         let page = SEARCHES
-            .run(self.bodies.as_ref(), ledger, file.body.raw, move |body, _| {
+            .run(self.bodies.as_ref(), ledger, file.blob.raw, move |body, _| {
                 layout.read_page(body, &options, &filter, start)
             })
             .await?;
@@ -69,7 +69,7 @@ impl Engine {
     ) -> Result<FileLayout, ApiError> {
         let file = StoredFile::find(state, id)?;
         let options = file.build_options(state);
-        let survey = SEARCHES.run(self.bodies.as_ref(), ledger, file.body.raw, move |body, _| {
+        let survey = SEARCHES.run(self.bodies.as_ref(), ledger, file.blob.raw, move |body, _| {
             FileLayout::survey(body, &options)
         });
         self.0

@@ -14,14 +14,14 @@ use api::error::ApiError;
 use api::records::RunStarted;
 use charts::inline::name_unit;
 use evidence::promql::{infer_share_unit, split_by_metric, unit_of};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Outcome, Series, Summary};
 use evidence::time::{Micros, Window};
 use evidence::zero_fill::strip_zero_fill;
 use ledger::actor::Actor;
 use ledger::alert::Alert;
 use ledger::event::{Attribute, Effect, Event};
-use ledger::id::{ActorId, CommandId, EvidenceId, LedgerId, MomentId};
+use ledger::id::{ActorId, CommandId, EvidenceId, LedgerId, TimelineEntryId};
 use ledger::linked_runs::RunLink;
 use ledger::state::{Progress, State};
 use ledger::view::timeline;
@@ -50,7 +50,7 @@ const CHECKS_TITLE: &str = "Traffic and latest values behind a metric";
 pub(super) struct Request {
     pub effect: Effect,
     /// The alert rules that have this metric.
-    pub rules: Vec<MomentId>,
+    pub rules: Vec<TimelineEntryId>,
     pub plan: Plan,
     pub reference: Reference,
     pub window: Window,
@@ -74,7 +74,7 @@ pub(super) struct Runs {
 
 impl Request {
     fn to_query(&self, text: &str) -> Query {
-        Query { ask: Ask::promql_range(text, self.step_secs), window: self.window }
+        Query { ask: QuerySpec::promql_range(text, self.step_secs), window: self.window }
     }
 
     pub fn read(&self, answers: &Answers) -> Course {

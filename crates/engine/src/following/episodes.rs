@@ -12,7 +12,7 @@ use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::episodes::{AlertRule, Episode, Histories, History, Lanes, RuleStatus, SetAside};
 use ledger::event::{Event, IncidentState, Occurred};
-use ledger::id::{ActorId, LedgerId, MomentId};
+use ledger::id::{ActorId, LedgerId, TimelineEntryId};
 use ledger::state::State;
 use ledger::view::timeline;
 use serde::{Deserialize, Serialize};
@@ -37,7 +37,7 @@ const MAX_WAIT: Duration = Duration::from_secs(10);
 /// An episode that has been open for two weeks belongs to a forgotten incident.
 pub(crate) const MAX_UNATTENDED_SECS: i64 = 14 * 86_400;
 
-type Rules = BTreeMap<MomentId, AlertRule>;
+type Rules = BTreeMap<TimelineEntryId, AlertRule>;
 
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 struct SharedReading {
@@ -53,8 +53,8 @@ impl Engine {
         let has_source = (self.list_scan_targets(state).iter())
             .any(|target| target.has_metrics && self.is_live_source(&target.source));
         // The chart shows which source the alerts are from.
-        let awaits_chart = state.has_running_pass() && state.find_alert_chart().is_none();
-        let has_rule = state.first_pass().is_some() && state.alert().is_some();
+        let awaits_chart = state.is_first_look_running() && state.find_alert_chart().is_none();
+        let has_rule = state.first_look_status().is_some() && state.alert().is_some();
         is_open && has_source && has_rule && !awaits_chart
     }
 
@@ -231,7 +231,7 @@ impl Engine {
     ) -> Result<bool, ApiError> {
         let Round { ledger, who, state, end } = *round;
         let blank = History::default();
-        let history_of = |id: &MomentId| histories.get(id).unwrap_or(&blank);
+        let history_of = |id: &TimelineEntryId| histories.get(id).unwrap_or(&blank);
         let mut waiting = Vec::from_iter(rules.iter());
         waiting.sort_by_key(|(id, rule)| Batch::find_start(rule, history_of(id)));
         let Some(&(&first_id, first)) = waiting.first() else { return Ok(false) };
@@ -283,7 +283,7 @@ impl Engine {
         let list_changes = |state: &State| {
             let ends_quiet =
                 state.list_lanes().is_quiet() && !state.list_lanes_with(histories).is_quiet();
-            let has_changed = |(id, history): &(&MomentId, &History)| {
+            let has_changed = |(id, history): &(&TimelineEntryId, &History)| {
                 let recorded = state.find_history(**id).unwrap_or_default();
                 // The pauses of a noisy fault change with every reading.
                 let to_times = |episode: &Episode| {
@@ -347,11 +347,11 @@ struct Round<'a> {
 
 /// The events that end silenced alerts on the timeline, and bring verdicts into line with the episodes.
 pub(super) fn list_consequences(state: &State) -> Vec<Event> {
-    let end_entry = |(moment, cleared): (MomentId, Micros)| {
-        let entry = state.moments.get(&moment)?;
+    let end_entry = |(timeline_entry, cleared): (TimelineEntryId, Micros)| {
+        let entry = state.moments.get(&timeline_entry)?;
         let until = Some(cleared.max(entry.occurred.at.plus_secs(1)));
         Some(Event::MomentCorrected {
-            moment,
+            moment: timeline_entry,
             occurred: Occurred { until, open: false, ..entry.occurred },
             text: entry.text.clone(),
             cites: entry.cites.clone(),
@@ -365,7 +365,7 @@ pub(super) fn list_consequences(state: &State) -> Vec<Event> {
 
 /// Gives each rule its newest history. One from before the clock was set back starts again.
 fn complete(mut shared: Histories, state: &State, now: Micros) -> Histories {
-    let choose = |id: MomentId| {
+    let choose = |id: TimelineEntryId| {
         let known = shared.remove(&id).or_else(|| state.find_history(id));
         let usable = known.filter(|history| !history.through.is_some_and(|at| is_ahead(at, now)));
         (id, usable.unwrap_or_default())

@@ -16,7 +16,7 @@ use analysis::selection::query_of;
 use api::analyses::{Analyses, Params, QueryRequest};
 use api::backend::Session;
 use api::error::ApiError;
-use api::kafka_readings::{FollowedPage, Moment, PageReading, ShownReading, StoredReading};
+use api::kafka_readings::{FollowedPage, PageReading, ReadingTime, ShownReading, StoredReading};
 use api::leaders::Leaders;
 use api::records::RunStarted;
 use evidence::time::Micros;
@@ -138,18 +138,18 @@ impl Engine {
         session: &Session,
         slug: &Slug,
         analysis: &str,
-        moment: Moment,
+        moment: ReadingTime,
     ) -> Result<Option<FollowedPage>, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         let cluster =
             Topic::find(analysis).and_then(|topic| self.find_cluster(&ledger, &state, topic));
         let Some(cluster) = cluster else { return Ok(None) };
         let mut page = match moment {
-            Moment::Stored => FollowedPage::default(),
+            ReadingTime::Stored => FollowedPage::default(),
             _ => self.read_kafka_page(session, &state, cluster.clone()).await?,
         };
         // If no time stands out, the page shows the worst moment of the stored evidence.
-        if moment == Moment::Worst
+        if moment == ReadingTime::Worst
             && let Some(PageReading { worst_at: at @ Some(_), .. }) = page.reading.take()
         {
             page = self.read_kafka_page(session, &state, Cluster { at, ..cluster }).await?;

@@ -372,8 +372,8 @@ pub(super) fn choose_better_metric(state: &State, id: ActionId) -> Option<Effect
     let ranked = lanes.rank_for_action(before.end, after).into_iter();
     let mut metrics = ranked.filter_map(|lane| state.find_alert_rule(lane.rule)?.metrics.pop());
     match metrics.find(|metric| metric.source == effect.source) {
-        Some(Effect { ask, direction, .. }) if ask != effect.ask => {
-            Some(Effect { ask, direction, ..effect })
+        Some(Effect { ask: spec, direction, .. }) if spec != effect.ask => {
+            Some(Effect { ask: spec, direction, ..effect })
         }
         _ => default,
     }

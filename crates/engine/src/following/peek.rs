@@ -3,7 +3,7 @@
 use super::course::find_flaw;
 use crate::Engine;
 use crate::commands::effects::series_of;
-use crate::parsing::parse_body;
+use crate::parsing::parse_blob;
 use evidence::kafka::reduce_to_measurement;
 use evidence::query::Query;
 use evidence::reading::{Reading, Series};
@@ -58,8 +58,8 @@ impl Engine {
 
     pub(crate) async fn peek(&self, request: QueryRequest) -> Peeked {
         let blobs = TransientBlobStore::new(self.bodies.clone());
-        let ask = self.sources.ask(request, &blobs, CancellationToken::new());
-        Peeked { outcome: Initiator::Inquest.scope(ask).await, blobs }
+        let run = self.sources.run_query(request, &blobs, CancellationToken::new());
+        Peeked { outcome: Initiator::Inquest.scope(run).await, blobs }
     }
 
     /// The error says why there is no complete answer.
@@ -97,7 +97,7 @@ impl Engine {
             }
             find_flaw(&summary).map_or_else(|| Ok(series_of(reading.data)), Err)
         };
-        let series = parse_body(&peeked.blobs, reader.ledger, raw.into(), parse).await;
+        let series = parse_blob(&peeked.blobs, reader.ledger, raw.into(), parse).await;
         peeked.discard(reader.ledger).await;
         series.map_err(|error| find_flaw(&answer.summary).unwrap_or_else(|| error.to_string()))?
     }

@@ -11,12 +11,12 @@ use crate::{Engine, ids};
 use analysis::episodes::{RuleMetric, Survey, add_labels, identify_rule};
 use api::error::ApiError;
 use evidence::paste::{Context, FiringAlert, read_alert};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};
 use ledger::alert::describe_alert_metric;
 use ledger::episodes::{AlertRule, RuleQuery, UnassignedAlert};
 use ledger::event::Event;
-use ledger::id::{ActorId, EvidenceId, LedgerId, MomentId};
+use ledger::id::{ActorId, EvidenceId, LedgerId, TimelineEntryId};
 use ledger::record::MAX_BODY_BYTES;
 use ledger::state::State;
 use std::collections::{BTreeMap, BTreeSet};
@@ -105,7 +105,7 @@ impl Engine {
         &self,
         ledger: &LedgerId,
         earlier: &State,
-        rules: &BTreeMap<MomentId, AlertRule>,
+        rules: &BTreeMap<TimelineEntryId, AlertRule>,
     ) -> Result<(), ApiError> {
         let derive = |state: &State| {
             let is_unredacted = state.redactions.len() == earlier.redactions.len();
@@ -209,7 +209,7 @@ pub(crate) fn describe_rule(firing: &FiringAlert) -> AlertRule {
 
 pub(crate) fn write_survey(survey: &Survey, fired: Micros) -> Query {
     Query {
-        ask: Ask::promql_instant(survey.write_query()),
+        ask: QuerySpec::promql_instant(survey.write_query()),
         window: Window { start: fired, end: fired },
     }
 }
@@ -223,7 +223,7 @@ fn is_rule_of(rule: &AlertRule, alert: &FiringAlert) -> bool {
 }
 
 /// A rule whose labels or expression do not fit in an event follows its notifications.
-pub(crate) fn fit_event(id: MomentId, rule: &AlertRule) -> Event {
+pub(crate) fn fit_event(id: TimelineEntryId, rule: &AlertRule) -> Event {
     let event = rule.to_event(id);
     if serde_json::to_vec(&event).is_ok_and(|body| body.len() < MAX_BODY_BYTES) {
         return event;

@@ -43,7 +43,7 @@ impl AlertFacts {
             firings: KnownFirings::of(state),
             transfers: state.transfers(),
             unattended_since: is_unattended(state).then(|| state.find_all_resolved()).flatten(),
-            firing_since: state.first_pass().and_then(|_| {
+            firing_since: state.first_look_status().and_then(|_| {
                 let firing =
                     state.list_reported_alerts().into_iter().filter(|alert| alert.is_firing);
                 firing.map(|alert| alert.since).max()

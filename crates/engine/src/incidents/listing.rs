@@ -47,7 +47,7 @@ pub(crate) struct Summary {
     /// The highest ID of each kind.
     last_ids: Vec<AnyId>,
     #[serde(default)]
-    has_running_pass: bool,
+    is_first_look_running: bool,
     /// The people whose own agents the coordinator has removed.
     #[serde(default)]
     barred_owners: BTreeSet<ActorId>,
@@ -84,7 +84,7 @@ impl Summary {
             seq: state.seq,
             labels: state.incident.iter().flat_map(|incident| incident.labels.clone()).collect(),
             last_ids: find_last_ids(state),
-            has_running_pass: state.has_running_pass(),
+            is_first_look_running: state.is_first_look_running(),
             barred_owners: list_removed(state).map(|removed| removed.owner()).collect(),
             agents_with_streams: list_stream_owners(state),
             joined_agents: state.list_own_agents().map(|joined| joined.agent.clone()).collect(),
@@ -142,8 +142,8 @@ impl Summaries {
     }
 
     /// The incidents whose first look had no end when they were last summarized.
-    pub fn list_running_passes(&self) -> Vec<LedgerId> {
-        self.list_matching(|summary| summary.has_running_pass)
+    pub fn list_running_first_looks(&self) -> Vec<LedgerId> {
+        self.list_matching(|summary| summary.is_first_look_running)
     }
 
     /// The incidents that matched when they were last summarized.

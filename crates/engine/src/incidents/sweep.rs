@@ -3,7 +3,7 @@
 use crate::{Engine, failed};
 use api::error::ApiError;
 use ledger::apply::{Content, Entry};
-use ledger::id::{BodyId, LedgerId};
+use ledger::id::{BlobId, LedgerId};
 use ledger::record::decode;
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::time::Duration;
@@ -66,12 +66,12 @@ impl Engine {
                 Some(blobs) => blobs,
                 None => self.list_blobs(&row.ledger).await?,
             };
-            known.extend(blobs.into_iter().map(|body| (row.ledger.clone(), body)));
+            known.extend(blobs.into_iter().map(|blob| (row.ledger.clone(), blob)));
         }
         self.bodies.sweep(&known).await.map_err(failed)
     }
 
-    async fn list_blobs(&self, ledger: &LedgerId) -> Result<BTreeSet<BodyId>, ApiError> {
+    async fn list_blobs(&self, ledger: &LedgerId) -> Result<BTreeSet<BlobId>, ApiError> {
         let mut blobs = BTreeSet::new();
         for record in read_all(self.store.as_ref(), ledger).await.map_err(failed)? {
             track_blobs(&mut blobs, &decode(&record));
@@ -81,7 +81,7 @@ impl Engine {
 }
 
 /// Updates the set of blobs in use with a ledger's next event.
-pub(crate) fn track_blobs(blobs: &mut BTreeSet<BodyId>, entry: &Entry) {
+pub(crate) fn track_blobs(blobs: &mut BTreeSet<BlobId>, entry: &Entry) {
     let Content::Event(event) = &entry.event else { return };
     blobs.extend(find_added_blob(event).map(|raw| raw.body));
     // A crash can leave a redacted blob behind.

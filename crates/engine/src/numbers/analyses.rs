@@ -105,7 +105,7 @@ impl Checker<'_> {
                 inputs.insert(*id);
             }
         }
-        inputs.retain(|id| self.state.find_body(*id).is_some());
+        inputs.retain(|id| self.state.find_blob(*id).is_some());
         inputs
     }
 

@@ -5,14 +5,14 @@ use super::analyses::Settings;
 use crate::files::{Corrections, StoredFile};
 use crate::parsing::replies::Parsable;
 use crate::parsing::{
-    LimitedBody, ParseCache, StoredEvidence, parse_body, parse_measurement, scan_body,
+    LimitedBlob, ParseCache, StoredEvidence, parse_blob, parse_measurement, scan_blob,
 };
 use analysis::explore;
 use analysis::numbers::{Index, Typed};
 use analysis::views::{self, View};
 use api::error::ApiError;
 use evidence::promql;
-use evidence::query::Ask;
+use evidence::query::QuerySpec;
 use ledger::id::EvidenceId;
 use ledger::state::{Evidence, State};
 use std::collections::BTreeMap;
@@ -73,7 +73,7 @@ impl Checker<'_> {
         self,
         ids: &[EvidenceId],
     ) -> (Vec<Arc<Index>>, Vec<EvidenceId>) {
-        let size = |id: EvidenceId| self.state.find_body(id).map_or(0, |body| body.size_bytes);
+        let size = |id: EvidenceId| self.state.find_blob(id).map_or(0, |blob| blob.size_bytes);
         let mut order: Vec<(usize, EvidenceId)> = ids.iter().copied().enumerate().collect();
         order.sort_by_key(|(_, id)| size(*id));
         // By position, so that the result has the order of `ids`.
@@ -97,7 +97,7 @@ impl Checker<'_> {
 
     /// `Missing` for links, images, pending queries and redacted evidence.
     async fn load_index(self, id: EvidenceId) -> Result<Arc<Index>, ApiError> {
-        let body = LimitedBody::find(self.state, id).ok_or(ApiError::Missing)?;
+        let blob = LimitedBlob::find(self.state, id).ok_or(ApiError::Missing)?;
         let input = match self.state.find_run(id) {
             Some(_) => {
                 let parts = explore::list_supporting(self.state, id);
@@ -108,7 +108,7 @@ impl Checker<'_> {
         let build = async {
             let index = match self.state.find_run(id) {
                 Some(_) => self.index_response(id).await?,
-                None => self.index_file(id, body).await?,
+                None => self.index_file(id, blob).await?,
             };
             Ok(vec![Arc::new(self.mark_typed(id, index).await?)])
         };
@@ -153,10 +153,10 @@ impl Checker<'_> {
 
     async fn index_response(self, id: EvidenceId) -> Result<Index, ApiError> {
         let Self { engine, ledger, state, .. } = self;
-        let Parsable { record, body } = Parsable::find(state, id).ok_or(ApiError::Missing)?;
-        let stored = StoredEvidence { bodies: engine.bodies.as_ref(), ledger, state };
+        let Parsable { record, blob } = Parsable::find(state, id).ok_or(ApiError::Missing)?;
+        let stored = StoredEvidence { blobs: engine.bodies.as_ref(), ledger, state };
         let payload = views::load(&stored, View::find(state, id)).await?;
-        let index = parse_body(stored.bodies, ledger, body, move |bytes| {
+        let index = parse_blob(stored.blobs, ledger, blob, move |bytes| {
             let (query, reading) = parse_measurement(&record, bytes)?;
             let numbers = payload.map(|payload| payload.list_numbers());
             let index = Index::of_result(id, query, &reading, numbers);
@@ -165,11 +165,11 @@ impl Checker<'_> {
         index.await?.ok_or(ApiError::Missing)
     }
 
-    async fn index_file(self, id: EvidenceId, body: LimitedBody<'_>) -> Result<Index, ApiError> {
+    async fn index_file(self, id: EvidenceId, blob: LimitedBlob<'_>) -> Result<Index, ApiError> {
         let Self { engine, ledger, state, .. } = self;
         let options = StoredFile::find(state, id)?.build_options(state);
         let analysis = engine.analyze_file(ledger, state, id).await?;
-        scan_body(engine.bodies.as_ref(), ledger, body, move |source| {
+        scan_blob(engine.bodies.as_ref(), ledger, blob, move |source| {
             Index::of_file(id, &analysis, source, &options)
         })
         .await
@@ -185,10 +185,10 @@ fn list_uncited(state: &State, cited: &[EvidenceId]) -> Vec<EvidenceId> {
     let mut uncited = Vec::new();
     let mut bytes_left = MAX_OTHER_BYTES;
     for id in state.evidence.keys().rev().copied().filter(is_candidate).take(MAX_OTHERS) {
-        if let Some(body) = state.find_body(id)
-            && body.size_bytes <= bytes_left
+        if let Some(blob) = state.find_blob(id)
+            && blob.size_bytes <= bytes_left
         {
-            bytes_left -= body.size_bytes;
+            bytes_left -= blob.size_bytes;
             uncited.push(id);
         }
     }
@@ -210,12 +210,12 @@ fn list_with_inputs(state: &State, id: EvidenceId) -> Vec<&Evidence> {
 }
 
 /// Whether a query has only constants, as `vector(41) + 1` and `SELECT 41 + 1` do.
-fn reads_nothing(record: &Evidence, ask: &Ask) -> bool {
+fn reads_nothing(record: &Evidence, spec: &QuerySpec) -> bool {
     if record.is_calculation() {
         return record.inputs().is_empty();
     }
-    let text = ask.text();
-    ask.language_key() == "promql"
+    let text = spec.text();
+    spec.language_key() == "promql"
         && !text.contains('{')
         && promql::check(text).is_ok()
         && promql::metric_names(text).is_empty()

@@ -1,4 +1,4 @@
-//! Caches what is derived from the body of a piece of evidence.
+//! Caches what is derived from the blob of a piece of evidence.
 
 use super::large::{LargeShare, hold_memory};
 use super::outage::{check_reads, has_read_all, note_failure, note_gap, track_reads};
@@ -55,7 +55,7 @@ enum Uncached<V> {
     Error(ApiError),
 }
 
-/// Values of type `V` derived from the body of a piece of evidence and from parameters `P`.
+/// Values of type `V` derived from the blob of a piece of evidence and from parameters `P`.
 pub(crate) struct ParseCache<P, V> {
     values: Cache<Key<P>, V>,
     /// How often the cache has been cleared.

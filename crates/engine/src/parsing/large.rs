@@ -1,7 +1,7 @@
 //! Runs one piece of large work at a time, and keeps its memory reserved until it ends.
 //!
-//! What is parsed from a large body outlives the parsing: an analysis goes on to compare it, or to
-//! load another. So the share that the first large body needs is kept for the running task, and its
+//! What is parsed from a large blob outlives the parsing: an analysis goes on to compare it, or to
+//! load another. So the share that the first large blob needs is kept for the running task, and its
 //! later steps use that share instead of waiting for a second one.
 //!
 //! Other work may be waiting for the share while it holds a turn of its own. Work that has the share
@@ -40,7 +40,7 @@ struct Holder {
     kept: OnceLock<LargeShare>,
 }
 
-/// Runs `work`. Once that reads a large body, the memory for it stays reserved until `work` ends.
+/// Runs `work`. Once that reads a large blob, the memory for it stays reserved until `work` ends.
 ///
 /// Wrap work that goes on to use much of what it has parsed, and not what waits for other work.
 pub fn hold_memory<F: Future>(work: F) -> impl Future<Output = F::Output> {
@@ -61,7 +61,7 @@ impl LargeShare {
         Self::reserve_within(ledger, SizeLimits::CURRENT).await
     }
 
-    /// Like [`Self::reserve`], but a body within the earlier, higher `limits` waits for a larger
+    /// Like [`Self::reserve`], but a blob within the earlier, higher `limits` waits for a larger
     /// share. A share that the task has already cannot grow, because that could deadlock.
     pub async fn reserve_within(ledger: &LedgerId, limits: SizeLimits) -> Result<Self, ApiError> {
         let Some(current) = find_current() else { return Self::wait(ledger, limits).await };

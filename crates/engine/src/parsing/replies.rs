@@ -4,7 +4,7 @@
 //! lines or its table are stored as the JSON of a [`Reading`], in the record of stored rows that views
 //! use too. Whatever shows, cites or calculates on the reply reads that instead of the raw response.
 
-use super::{LimitedBody, StoredEvidence, parse_evidence, parse_response};
+use super::{LimitedBlob, StoredEvidence, parse_evidence, parse_response};
 use crate::failed;
 use api::error::ApiError;
 use evidence::mcp;
@@ -15,25 +15,25 @@ use ledger::state::{Evidence, EvidenceKind, State};
 /// What to pass to [`parse_response`].
 pub(crate) struct Parsable<'a> {
     pub record: Evidence,
-    pub body: LimitedBody<'a>,
+    pub blob: LimitedBlob<'a>,
 }
 
 impl<'a> Parsable<'a> {
-    /// The stored rows of a reply, or else the evidence's own body. `None` if that is absent or
+    /// The stored rows of a reply, or else the evidence's own blob. `None` if that is absent or
     /// redacted.
     pub fn find(state: &'a State, id: EvidenceId) -> Option<Self> {
         let mut record = Evidence::clone(state.evidence.get(&id)?);
-        let mut body = LimitedBody::find(state, id)?;
+        let mut blob = LimitedBlob::find(state, id)?;
         if record.is_tool_reply()
             && let Some(rows) = state.find_stored_rows(id)
             && let EvidenceKind::Run(run) = &mut record.what
         {
-            body = state.find_body(rows)?.into();
+            blob = state.find_blob(rows)?.into();
             let mut statement = run.query.ask.statement()?;
             mcp::LANGUAGE.clone_into(&mut statement.view);
             run.query.ask = statement.into();
         }
-        Some(Self { record, body })
+        Some(Self { record, blob })
     }
 }
 
@@ -54,8 +54,8 @@ pub(crate) async fn write_rows(
     stored: StoredEvidence<'_>,
     id: EvidenceId,
 ) -> Result<Option<String>, ApiError> {
-    let StoredEvidence { bodies, ledger, state } = stored;
-    let written = parse_evidence(bodies, ledger, state, id, |record, bytes| {
+    let StoredEvidence { blobs, ledger, state } = stored;
+    let written = parse_evidence(blobs, ledger, state, id, |record, bytes| {
         let (_, reading) = parse_response(record, bytes)?;
         let has_rows = matches!(reading.data, Data::Lines { .. } | Data::Table(_));
         has_rows.then(|| serde_json::to_string(&reading))

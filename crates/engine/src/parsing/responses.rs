@@ -43,9 +43,9 @@ pub(crate) fn parse_hidden_hits(record: &Evidence, bytes: &[u8], data: &Data) ->
 
 /// Reads the lines of a search again if its source names the field of the message.
 pub(crate) fn apply_roles(lines: &mut Vec<Line>, record: &Evidence, bytes: &[u8], roles: &Roles) {
-    let search = record.run().map(|run| &run.query.ask).filter(|ask| ask.index().is_some());
-    let (Some(ask), Some(_)) = (search, &roles.message) else { return };
-    *lines = read_documents(bytes, ask.time_field().unwrap_or_default());
+    let search = record.run().map(|run| &run.query.ask).filter(|spec| spec.index().is_some());
+    let (Some(spec), Some(_)) = (search, &roles.message) else { return };
+    *lines = read_documents(bytes, spec.time_field().unwrap_or_default());
     for line in lines {
         if let Some(position) = find_message(&mut line.fields, roles) {
             line.message = line.fields.remove(position).1;

@@ -5,11 +5,11 @@
 //! enough. So slow searches, however many, delay a quick one only by a short turn per incident.
 
 use super::FairQueue;
-use super::stream::OpenBody;
+use super::stream::OpenBlob;
 use crate::failed;
 use crate::refusal::refuse;
 use api::error::ApiError;
-use ledger::event::BodyRef;
+use ledger::event::BlobRef;
 use ledger::id::LedgerId;
 use sources::memory::{self, MAX_LIGHT_MIB};
 use std::io::{self, Read};
@@ -44,13 +44,13 @@ impl Searches {
         Self { short_lane: FairQueue::new(1), short_turn, long_lane: FairQueue::new(1), time_limit }
     }
 
-    /// Streams a body to `search`, which may run twice. If it does much work between two reads, it
+    /// Streams a blob to `search`, which may run twice. If it does much work between two reads, it
     /// must watch the token.
     pub async fn run<T: Send + 'static>(
         &'static self,
-        bodies: &dyn BlobStore,
+        blobs: &dyn BlobStore,
         ledger: &LedgerId,
-        raw: &BodyRef,
+        raw: &BlobRef,
         search: impl Fn(&mut dyn Read, &CancellationToken) -> io::Result<T> + Send + Sync + 'static,
     ) -> Result<T, ApiError> {
         let search = Arc::new(search);
@@ -61,20 +61,20 @@ impl Searches {
             Some(permit) => permit,
             None => {
                 let permit = self.short_lane.wait(ledger).await?;
-                let (body, search) =
-                    (OpenBody::open(bodies, ledger, &raw.body).await?, Arc::clone(&search));
-                let permit = [permit, reserve(body.is_gzip, MAX_LIGHT_MIB).await.map_err(failed)?];
-                let attempt = body.scan(permit, move |source, cancel| search(source, cancel));
+                let (blob, search) =
+                    (OpenBlob::open(blobs, ledger, &raw.body).await?, Arc::clone(&search));
+                let permit = [permit, reserve(blob.is_gzip, MAX_LIGHT_MIB).await.map_err(failed)?];
+                let attempt = blob.scan(permit, move |source, cancel| search(source, cancel));
                 if let Ok(result) = timeout(self.short_turn, attempt).await {
                     return result;
                 }
                 self.long_lane.wait(ledger).await?
             }
         };
-        let body = OpenBody::open(bodies, ledger, &raw.body).await?;
-        let permit = [permit, reserve(body.is_gzip, MAX_MEMORY_MIB).await.map_err(failed)?];
-        let limit = self.time_limit.saturating_mul(count_parts(raw.size_bytes, body.is_gzip));
-        let attempt = body.scan(permit, move |source, cancel| search(source, cancel));
+        let blob = OpenBlob::open(blobs, ledger, &raw.body).await?;
+        let permit = [permit, reserve(blob.is_gzip, MAX_MEMORY_MIB).await.map_err(failed)?];
+        let limit = self.time_limit.saturating_mul(count_parts(raw.size_bytes, blob.is_gzip));
+        let attempt = blob.scan(permit, move |source, cancel| search(source, cancel));
         timeout(limit, attempt).await.map_err(|_| {
             refuse(
                 "could not search the file",
@@ -109,20 +109,20 @@ mod tests {
     const NEVER: Duration = Duration::from_secs(3_600);
 
     struct Fixture {
-        bodies: FileBlobStore,
+        blobs: FileBlobStore,
         ledger: LedgerId,
-        raw: BodyRef,
+        raw: BlobRef,
         _folder: TempDir,
     }
 
     impl Fixture {
         async fn new() -> Self {
             let (folder, ledger) = (tempfile::tempdir().unwrap(), "a".into());
-            let bodies = FileBlobStore::new(folder.path().to_owned());
-            let mut writer = bodies.begin(&ledger, "").await.unwrap();
+            let blobs = FileBlobStore::new(folder.path().to_owned());
+            let mut writer = blobs.begin(&ledger, "").await.unwrap();
             writer.write(b"text").await.unwrap();
             let raw = writer.finish(false).await.unwrap().0;
-            Self { bodies, ledger, raw, _folder: folder }
+            Self { blobs, ledger, raw, _folder: folder }
         }
 
         async fn search_forever(
@@ -136,7 +136,7 @@ mod tests {
                     io::copy(source, &mut io::sink())?;
                 }
             };
-            searches.run(&self.bodies, &self.ledger, &self.raw, search).await
+            searches.run(&self.blobs, &self.ledger, &self.raw, search).await
         }
     }
 

@@ -1,18 +1,18 @@
-//! Finds the stored body of a piece of evidence, and passes it to a parser.
+//! Finds the stored blob of a piece of evidence, and passes it to a parser.
 
 use super::replies::Parsable;
-use super::{LimitedBody, compute, parse_body, parse_response, parse_text, scan_body};
-use analysis::registry::{Body, Erased, EvidenceStore, Parser, Scanner, Work};
+use super::{LimitedBlob, compute, parse_blob, parse_response, parse_text, scan_blob};
+use analysis::registry::{BlobContent, Erased, EvidenceStore, Parser, Scanner, Work};
 use api::error::ApiError;
 use async_trait::async_trait;
-use ledger::event::{BodyRef, Material};
-use ledger::id::{BodyId, EvidenceId, LedgerId};
+use ledger::event::{BlobRef, Material};
+use ledger::id::{BlobId, EvidenceId, LedgerId};
 use ledger::state::{Evidence, EvidenceKind, State};
 use store::blobs::BlobStore;
 
 #[derive(Clone, Copy)]
 pub(crate) struct StoredEvidence<'a> {
-    pub bodies: &'a dyn BlobStore,
+    pub blobs: &'a dyn BlobStore,
     pub ledger: &'a LedgerId,
     pub state: &'a State,
 }
@@ -24,15 +24,15 @@ impl EvidenceStore for StoredEvidence<'_> {
     }
 
     async fn parse_erased(&self, id: EvidenceId, parse: Parser) -> Result<Erased, ApiError> {
-        parse_evidence(self.bodies, self.ledger, self.state, id, move |record, bytes| {
-            parse(Body::new(record, bytes, parse_response))
+        parse_evidence(self.blobs, self.ledger, self.state, id, move |record, bytes| {
+            parse(BlobContent::new(record, bytes, parse_response))
         })
         .await
     }
 
     async fn scan_erased(&self, id: EvidenceId, scan: Scanner) -> Result<Erased, ApiError> {
-        let body = LimitedBody::find(self.state, id).ok_or(ApiError::Missing)?;
-        scan_body(self.bodies, self.ledger, body, scan).await
+        let blob = LimitedBlob::find(self.state, id).ok_or(ApiError::Missing)?;
+        scan_blob(self.blobs, self.ledger, blob, scan).await
     }
 
     async fn compute_erased(&self, work: Work) -> Result<Erased, ApiError> {
@@ -40,16 +40,16 @@ impl EvidenceStore for StoredEvidence<'_> {
     }
 }
 
-/// Loads the body of a piece of evidence and parses it on a blocking thread. `Missing` if the body
+/// Loads the blob of a piece of evidence and parses it on a blocking thread. `Missing` if the blob
 /// is absent or redacted, or if `parse` returns `None`. A file is decoded to UTF-8 first.
 pub(crate) async fn parse_evidence<T: Send + 'static>(
-    bodies: &dyn BlobStore,
+    blobs: &dyn BlobStore,
     ledger: &LedgerId,
     state: &State,
     id: EvidenceId,
     parse: impl FnOnce(&Evidence, &[u8]) -> Option<T> + Send + 'static,
 ) -> Result<T, ApiError> {
-    let Parsable { record, body } = Parsable::find(state, id).ok_or(ApiError::Missing)?;
+    let Parsable { record, blob } = Parsable::find(state, id).ok_or(ApiError::Missing)?;
     let is_text = match &record.what {
         EvidenceKind::Material { material, raw: Some(_), .. } => {
             !matches!(material, Material::Picture { .. })
@@ -58,18 +58,18 @@ pub(crate) async fn parse_evidence<T: Send + 'static>(
     };
     let parse = move |bytes: &[u8]| parse(&record, bytes);
     let parsed = if is_text {
-        parse_text(bodies, ledger, body, parse).await?
+        parse_text(blobs, ledger, blob, parse).await?
     } else {
-        parse_body(bodies, ledger, body, parse).await?
+        parse_blob(blobs, ledger, blob, parse).await?
     };
     parsed.ok_or(ApiError::Missing)
 }
 
-/// The reference to the evidence's stored body, if it has one.
-pub fn raw_of(evidence: &Evidence) -> Option<&BodyRef> {
-    evidence.body()
+/// The reference to the evidence's stored blob, if it has one.
+pub fn raw_of(evidence: &Evidence) -> Option<&BlobRef> {
+    evidence.blob()
 }
 
-pub fn is_redacted(state: &State, body: &BodyId) -> bool {
-    state.redactions.iter().any(|redaction| redaction.bodies.contains(body))
+pub fn is_redacted(state: &State, blob: &BlobId) -> bool {
+    state.redactions.iter().any(|redaction| redaction.bodies.contains(blob))
 }

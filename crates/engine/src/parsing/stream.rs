@@ -1,11 +1,11 @@
-//! Streams a body to a blocking thread, which stops when nobody waits for it any more.
+//! Streams a blob to a blocking thread, which stops when nobody waits for it any more.
 
 use super::outage::{check_reads, read_failed, stream_failed};
 use crate::failed;
 use api::error::ApiError;
 use futures::stream::{self, BoxStream};
 use futures::{StreamExt, TryStreamExt};
-use ledger::id::{BodyId, LedgerId};
+use ledger::id::{BlobId, LedgerId};
 use std::io::{self, Cursor, Read};
 use store::blobs::BlobStore;
 use tokio_util::io::{StreamReader, SyncIoBridge};
@@ -13,19 +13,19 @@ use tokio_util::sync::CancellationToken;
 
 const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
 
-pub(super) struct OpenBody {
+pub(super) struct OpenBlob {
     pub is_gzip: bool,
     chunks: BoxStream<'static, io::Result<Vec<u8>>>,
 }
 
-impl OpenBody {
+impl OpenBlob {
     pub async fn open(
-        bodies: &dyn BlobStore,
+        blobs: &dyn BlobStore,
         ledger: &LedgerId,
-        body: &BodyId,
+        blob: &BlobId,
     ) -> Result<Self, ApiError> {
         check_reads()?;
-        let mut chunks = bodies.stream(ledger, body).await.map_err(read_failed)?.fuse();
+        let mut chunks = blobs.stream(ledger, blob).await.map_err(read_failed)?.fuse();
         let first = chunks.try_next().await.map_err(stream_failed)?.unwrap_or_default();
         let is_gzip = first.starts_with(&GZIP_MAGIC);
         Ok(Self { is_gzip, chunks: stream::iter([Ok(first)]).chain(chunks).boxed() })

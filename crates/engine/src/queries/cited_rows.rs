@@ -2,7 +2,7 @@
 
 use crate::Engine;
 use crate::parsing::replies::Parsable;
-use crate::parsing::{apply_roles, parse_body, parse_hidden_hits, parse_measurement};
+use crate::parsing::{apply_roles, parse_blob, parse_hidden_hits, parse_measurement};
 use api::error::ApiError;
 use evidence::reading::Data;
 use ledger::id::{EvidenceId, LedgerId};
@@ -19,10 +19,10 @@ impl Engine {
         reduce: impl FnOnce(Data) -> T + Send + 'static,
     ) -> Result<Option<T>, ApiError> {
         let roles = self.find_roles(state.evidence.get(&evidence).ok_or(ApiError::Missing)?);
-        let Some(Parsable { record, body }) = Parsable::find(state, evidence) else {
+        let Some(Parsable { record, blob }) = Parsable::find(state, evidence) else {
             return Ok(None);
         };
-        parse_body(self.bodies.as_ref(), ledger, body, move |bytes| {
+        parse_blob(self.bodies.as_ref(), ledger, blob, move |bytes| {
             let mut data = parse_measurement(&record, bytes)?.1.data;
             if let Some(hits) = parse_hidden_hits(&record, bytes, &data)
                 && matches!(&hits.data, Data::Lines { lines, .. } if !lines.is_empty())

@@ -47,8 +47,9 @@ impl Engine {
                 continue;
             }
             let language = descriptor.languages.first().map_or("", |language| &language.key);
-            let ask = Statement::new(language, &text).into();
-            let found = tokio::time::timeout(MAX_WAIT, source.look_up(Query { ask, window })).await;
+            let spec = Statement::new(language, &text).into();
+            let found =
+                tokio::time::timeout(MAX_WAIT, source.look_up(Query { ask: spec, window })).await;
             if let Ok(Some(Reading { reason: None, data, remarks, truncated, missing, .. })) = found
             {
                 let origin = format!("Read from {name} just now, and not stored with the incident");

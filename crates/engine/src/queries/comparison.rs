@@ -12,7 +12,7 @@ use api::backend::Session;
 use api::error::ApiError;
 use api::records::RunStarted;
 use api::results::BaselineWindow;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Outcome, Reading};
 use evidence::reply::{MAY_BE_INCOMPLETE, fit_query};
 use evidence::search::histogram;
@@ -158,8 +158,8 @@ fn describe_caveat(reading: &Reading) -> Option<String> {
 }
 
 /// An instant query ignores the start of its window, and a tool call has no duration.
-fn find_evaluated(Query { ask, window }: &Query) -> Window {
-    if ask.is_instant() || ask.is_tool_call() {
+fn find_evaluated(Query { ask: spec, window }: &Query) -> Window {
+    if spec.is_instant() || spec.is_tool_call() {
         Window { start: window.end, end: window.end }
     } else {
         *window
@@ -199,10 +199,10 @@ fn move_window(
 }
 
 /// Whether a query would ignore another window, or filter all of it out.
-pub(crate) fn has_own_times(ask: &Ask) -> bool {
-    let text = ask.text();
-    let Some(field) = ask.time_field() else {
-        return ask.language_key() == "promql" && has_fixed_time(text);
+pub(crate) fn has_own_times(spec: &QuerySpec) -> bool {
+    let text = spec.text();
+    let Some(field) = spec.time_field() else {
+        return spec.language_key() == "promql" && has_fixed_time(text);
     };
     let name = regex::escape(field);
     let filter = format!(r#""range"\s*:\s*\{{\s*"{name}"|(^|[\s("+]){name}\s*[:<>]"#);

@@ -171,8 +171,8 @@ impl DiagnosisTask {
         if let Some(reason) = &answered.summary.reason {
             return Err(reason.what.clone());
         }
-        let bodies = self.engine.bodies.as_ref();
-        let response = parse_evidence(bodies, &self.ledger, state, probe, |record, body| {
+        let blobs = self.engine.bodies.as_ref();
+        let response = parse_evidence(blobs, &self.ledger, state, probe, |record, body| {
             Some(Response { reading: parse_response(record, body)?.1, body: body.to_vec() })
         });
         response.await.map_err(|_| format!("{probe} cannot be read"))

@@ -55,7 +55,7 @@ impl Explorer for Engine {
         evidence: EvidenceId,
     ) -> Result<Exploration, ApiError> {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
-        let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger: &ledger, state };
+        let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger: &ledger, state };
         require_reads(hold_memory(explore::read(&stored, evidence))).await
     }
 

@@ -2,7 +2,7 @@
 
 use crate::Engine;
 use crate::parsing::replies::Parsable;
-use crate::parsing::{apply_roles, parse_body, parse_measurement};
+use crate::parsing::{apply_roles, parse_blob, parse_measurement};
 use api::error::ApiError;
 use evidence::reading::Data;
 use ledger::id::{EvidenceId, LedgerId};
@@ -20,10 +20,10 @@ impl Engine {
     ) -> Result<Option<T>, ApiError> {
         let record = state.evidence.get(&evidence).ok_or(ApiError::Missing)?;
         let roles = self.find_roles(record);
-        let Some(Parsable { record, body }) = Parsable::find(state, evidence) else {
+        let Some(Parsable { record, blob }) = Parsable::find(state, evidence) else {
             return Ok(None);
         };
-        parse_body(self.bodies.as_ref(), ledger, body, move |bytes| {
+        parse_blob(self.bodies.as_ref(), ledger, blob, move |bytes| {
             let mut data = parse_measurement(&record, bytes)?.1.data;
             if let Data::Lines { lines, .. } = &mut data {
                 apply_roles(lines, &record, bytes, &roles);

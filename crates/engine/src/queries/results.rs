@@ -7,7 +7,7 @@ use crate::files::preview::MAX_PREVIEW_ROWS;
 use crate::files::{Corrections, StoredFile, preview};
 use crate::parsing::replies::Parsable;
 use crate::parsing::{
-    apply_roles, is_redacted, parse_body, parse_response, raw_of, read_failed, skim_body,
+    apply_roles, is_redacted, parse_blob, parse_response, raw_of, read_failed, skim_blob,
 };
 use analysis::input::Decoder;
 use analysis::selection::{reduce_for_chart, step_of};
@@ -46,7 +46,7 @@ impl Engine {
         let record = state.evidence.get(&evidence).ok_or(ApiError::Missing)?.clone();
         let raw = raw_of(&record).cloned();
         if raw.as_ref().is_some_and(|raw| is_redacted(state, &raw.body)) {
-            return Ok(without_body(evidence, ResultContent::TakenOut));
+            return Ok(without_blob(evidence, ResultContent::TakenOut));
         }
         let shown =
             record.run().and_then(|run| self.sources.preview_request(&run.source, &run.query));
@@ -67,8 +67,8 @@ impl Engine {
                 };
                 if StoredFile::find(state, evidence).is_ok() {
                     let analysis = self.analyze_file(ledger, state, evidence).await?;
-                    let head = skim_body(self.bodies.as_ref(), ledger, &raw, |body| {
-                        Decoder::open(body)?.read_chunk()
+                    let head = skim_blob(self.bodies.as_ref(), ledger, &raw, |blob| {
+                        Decoder::open(blob)?.read_chunk()
                     })
                     .await?;
                     view.raw_head =
@@ -82,10 +82,10 @@ impl Engine {
             let is_whole = own.is_some_and(|view| view.is_read_whole);
             let roles = self.find_roles(&record);
             let is_tool_reply = record.is_tool_reply();
-            let Some(Parsable { record, body }) = Parsable::find(state, evidence) else {
-                return Ok(without_body(evidence, ResultContent::TakenOut));
+            let Some(Parsable { record, blob }) = Parsable::find(state, evidence) else {
+                return Ok(without_blob(evidence, ResultContent::TakenOut));
             };
-            let mut view = parse_body(self.bodies.as_ref(), ledger, body, move |bytes| {
+            let mut view = parse_blob(self.bodies.as_ref(), ledger, blob, move |bytes| {
                 let mut view = parse_result(&record, bytes, image_url);
                 if let ResultContent::Lines { lines, .. } = &mut view.holds {
                     apply_roles(lines, &record, bytes, &roles);
@@ -93,10 +93,10 @@ impl Engine {
                 view
             })
             .await?;
-            if *body.raw != raw {
+            if *blob.raw != raw {
                 let read_head = |bytes: &[u8]| text_head(bytes, RAW_PREVIEW_BYTES);
                 view.raw_head =
-                    parse_body(self.bodies.as_ref(), ledger, (&raw).into(), read_head).await?;
+                    parse_blob(self.bodies.as_ref(), ledger, (&raw).into(), read_head).await?;
                 view.raw_bytes = raw.size_bytes;
             }
             if own.is_some_and(|view| view.rows == Rows::Stored || view.name == SCAN) {
@@ -143,10 +143,10 @@ fn parse_result(record: &Evidence, bytes: &[u8], image_url: String) -> ResultVie
     };
     let text = if evidence::transport::is_binary(bytes) { &[] } else { bytes };
     let (raw_head, raw_bytes) = (text_head(text, RAW_PREVIEW_BYTES), bytes.len() as u64);
-    ResultView { raw_head, raw_bytes, ..without_body(record.id, holds) }
+    ResultView { raw_head, raw_bytes, ..without_blob(record.id, holds) }
 }
 
-fn without_body(evidence: EvidenceId, holds: ResultContent) -> ResultView {
+fn without_blob(evidence: EvidenceId, holds: ResultContent) -> ResultView {
     ResultView {
         evidence,
         holds,

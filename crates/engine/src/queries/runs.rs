@@ -20,7 +20,7 @@ use evidence::query::{Query, QueryKind};
 use evidence::time::Micros;
 use ledger::actor::Actor;
 use ledger::command::{Command, Expectation, SystemCommand};
-use ledger::event::{BodyRef, Event, QueryEnd};
+use ledger::event::{BlobRef, Event, QueryEnd};
 use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, QuestionId, Slug, StreamKey};
 use ledger::linked_runs::RunLink;
 use ledger::may::{Act, may};
@@ -194,7 +194,7 @@ impl Engine {
             .map(|(name, value)| format!("{name} {value}"))
             .collect::<Vec<_>>()
             .join(", ");
-        let mut ask = Command::AskQuery {
+        let mut command = Command::AskQuery {
             stream: stream.clone(),
             source: source.clone(),
             query: query.clone(),
@@ -205,11 +205,11 @@ impl Engine {
             expects: request.expects,
         };
         // Authorize first, because a policy refusal reveals the source's limits.
-        let takes_stream = !self.plan_taking_for(state, actor, &ask).is_empty();
+        let takes_stream = !self.plan_taking_for(state, actor, &command).is_empty();
         if takes_stream {
             self.authorize_source(&actor.id, &source).await?;
         } else {
-            may(state, actor, Act::Write(&ask))?;
+            may(state, actor, Act::Write(&command))?;
         }
         if matches!(query.ask.kind(), QueryKind::Esql { .. })
             && !self.sources.list_unsupported_languages(&source).await.is_empty()
@@ -233,7 +233,7 @@ impl Engine {
         }
         let admission = self.admit_query(actor, &source)?;
         if request.may_widen_step
-            && let Command::AskQuery { query: recorded, .. } = &mut ask
+            && let Command::AskQuery { query: recorded, .. } = &mut command
         {
             query = Box::pin(self.fit_step(actor, &source, query)).await;
             recorded.clone_from(&query);
@@ -250,9 +250,9 @@ impl Engine {
                 }
                 events.extend(describe.as_ref().map(|describe| describe(evidence)));
             };
-            let Executed { made, repeated } =
-                engine.execute_all(&actor, &incident, &command_id, &[ask], &add_links).await?;
-            let evidence = find_evidence(&made.ids)?;
+            let Executed { made: result, repeated } =
+                engine.execute_all(&actor, &incident, &command_id, &[command], &add_links).await?;
+            let evidence = find_evidence(&result.ids)?;
             if !repeated {
                 let request = QueryRequest {
                     source,
@@ -319,7 +319,7 @@ impl Engine {
         let engine = self.clone();
         self.0.runs.tasks.spawn(async move {
             let is_scan = ScanRequest::from_query(&request.query).is_some();
-            let is_from_first_pass = request.who.0 == ids::SYSTEM;
+            let is_from_first_look = request.who.0 == ids::SYSTEM;
             // The log explorer stores its rows itself, after the last of its requests.
             let may_have_rows = request.query.ask.statement().is_some();
             let fetching = Box::pin(engine.fetch_or_reuse(evidence, request, cancel));
@@ -357,7 +357,7 @@ impl Engine {
                 engine.store_view(&key.0, evidence, Some(&command)).await;
             }
             engine.record_end(&key, &command, candidates).await;
-            if is_from_first_pass
+            if is_from_first_look
                 && let SystemCommand::RecordAnswer { raw: Some(raw), .. } = &command
             {
                 engine.remove_if_withheld(&key.0, evidence, raw).await;
@@ -391,7 +391,7 @@ impl Engine {
             None => {
                 let initiator = find_initiator(&request);
                 initiator
-                    .scope(self.sources.ask(request, self.bodies.as_ref(), cancel.clone()))
+                    .scope(self.sources.run_query(request, self.bodies.as_ref(), cancel.clone()))
                     .await
             }
         };
@@ -409,9 +409,9 @@ impl Engine {
 
     /// After a redaction or deletion, the result of a first look is not recorded. After a failure
     /// here, the next sweep removes its response.
-    async fn remove_if_withheld(&self, ledger: &LedgerId, evidence: EvidenceId, raw: &BodyRef) {
+    async fn remove_if_withheld(&self, ledger: &LedgerId, evidence: EvidenceId, raw: &BlobRef) {
         let Ok(state) = self.state(ledger).await else { return };
-        if state.evidence.get(&evidence).and_then(|record| record.body()).is_none()
+        if state.evidence.get(&evidence).and_then(|record| record.blob()).is_none()
             && let Err(error) = self.bodies.remove(ledger, &raw.body).await
         {
             tracing::warn!(%ledger, %evidence, %error, "could not remove an unrecorded response");
@@ -488,10 +488,10 @@ impl Engine {
         };
         let fields = [&form.index, &form.time_field, &form.size].map(String::as_str);
         let form = QueryForm { language, text: &form.text, fields, step_secs, piece_secs };
-        let ask = target.connector().build_query(config, &form).map_err(|error| {
+        let spec = target.connector().build_query(config, &form).map_err(|error| {
             refuse(error.operation, error.cause, error.hint.unwrap_or(CORRECT_AND_RETRY))
         })?;
-        Ok(Query { ask, window: plan.window })
+        Ok(Query { ask: spec, window: plan.window })
     }
 }
 

@@ -15,7 +15,7 @@ use evidence::time::Window;
 use ledger::apply::{Content, Entry, apply};
 use ledger::command::SystemCommand;
 use ledger::decide::decide_system;
-use ledger::event::{BodyRef, Event};
+use ledger::event::{BlobRef, Event};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::linked_runs::RunLink;
 use ledger::result_views::STORED_ROWS;
@@ -36,7 +36,7 @@ impl Engine {
         state: &State,
         id: EvidenceId,
     ) -> Result<Option<Box<dyn Payload>>, ApiError> {
-        let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state };
+        let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger, state };
         require_reads(views::load(&stored, View::find(state, id).filter(View::is_citable))).await
     }
 
@@ -100,7 +100,7 @@ impl Engine {
         if record.summary().is_none_or(|summary| summary.reason.is_some()) {
             return Ok(());
         }
-        let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state: &state };
+        let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger, state: &state };
         let write_rows = async {
             if view.is_none() {
                 return replies::write_rows(stored, id).await;
@@ -148,7 +148,7 @@ impl Engine {
 }
 
 /// The answer to a query that Inquest computed itself.
-pub(crate) fn to_answer(id: EvidenceId, reading: &Reading, raw: &BodyRef, ran: Window) -> Event {
+pub(crate) fn to_answer(id: EvidenceId, reading: &Reading, raw: &BlobRef, ran: Window) -> Event {
     Event::QueryAnswered {
         evidence: id,
         summary: Box::new(reading.summary()),

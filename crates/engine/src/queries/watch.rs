@@ -8,7 +8,7 @@ use crate::{Engine, failed};
 use analysis::course::fill_absent_errors;
 use api::error::ApiError;
 use evidence::mcp::ToolCall;
-use evidence::query::{Ask, Query, QueryKind};
+use evidence::query::{Query, QueryKind, QuerySpec};
 use evidence::reading::{Reading, Reason, Summary};
 use evidence::time::{Micros, Window};
 use ledger::command::SystemCommand;
@@ -95,7 +95,7 @@ impl Engine {
     }
 
     fn find_watch_obstacle(&self, run: &Run) -> Option<String> {
-        if ToolCall::from_ask(&run.query.ask).is_some() {
+        if ToolCall::from_spec(&run.query.ask).is_some() {
             Some("a tool may have effects, so it is never called automatically".to_owned())
         } else if self.sources.is_stressed(&run.source) {
             Some(format!("{} is under stress: automatic queries are disabled", run.source))
@@ -223,8 +223,8 @@ impl Engine {
         peeked.discard(&ledger).await;
         match peeked.outcome {
             QueryOutcome::Answered(answer) => Ok(Some((answer.executed_at, answer.summary))),
-            QueryOutcome::Refused(Reason { code, what, detail, todo }) => {
-                Ok(Some((now, Reading::failed(&code, what, detail, todo).summary())))
+            QueryOutcome::Refused(Reason { code, what, detail, todo: advice }) => {
+                Ok(Some((now, Reading::failed(&code, what, detail, advice).summary())))
             }
             QueryOutcome::Cancelled | QueryOutcome::ServerStopped => Ok(None),
         }
@@ -247,12 +247,14 @@ fn find_next_reading(state: &State) -> Option<(EvidenceId, Due)> {
 fn shift_to(query: &Query, now: Micros) -> Query {
     let length = query.window.end.0.saturating_sub(query.window.start.0);
     let window = Window { start: Micros(now.0.saturating_sub(length)), end: now };
-    let ask = match query.ask.kind() {
+    let spec = match query.ask.kind() {
         QueryKind::PromqlRange { text, step_secs, .. } if fill_absent_errors(text) != text => {
-            Ask::promql_range(fill_absent_errors(text), step_secs)
+            QuerySpec::promql_range(fill_absent_errors(text), step_secs)
         }
-        QueryKind::PromqlInstant { text, .. } => Ask::promql_instant(fill_absent_errors(text)),
+        QueryKind::PromqlInstant { text, .. } => {
+            QuerySpec::promql_instant(fill_absent_errors(text))
+        }
         _ => query.ask.clone(),
     };
-    Query { ask, window }
+    Query { ask: spec, window }
 }

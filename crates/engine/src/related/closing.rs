@@ -7,7 +7,7 @@ use evidence::display::format_duration;
 use evidence::time::Micros;
 use ledger::apply::Content;
 use ledger::decide::list_closing_events;
-use ledger::event::{Attribute, Event, MomentKind};
+use ledger::event::{Attribute, Event, TimelineEntryKind};
 use ledger::id::{AnyId, LedgerId};
 use ledger::record::{Record, decode};
 use ledger::state::State;
@@ -41,7 +41,9 @@ impl Engine {
         let state = self.state(ledger).await?;
         let is_open = state.incident.as_ref().is_some_and(|incident| incident.closed.is_none());
         let resolved = state.find_all_resolved().filter(|at| {
-            is_open && !state.has_running_pass() && at.plus_secs(after_secs) <= self.clock.now()
+            is_open
+                && !state.is_first_look_running()
+                && at.plus_secs(after_secs) <= self.clock.now()
         });
         if let Some(resolved) = resolved {
             let records = read_all(self.store.as_ref(), ledger).await.map_err(failed)?;
@@ -81,11 +83,12 @@ fn is_touched(state: &State, records: &[Record]) -> bool {
                 matches!(attribute, Attribute::Supply | Attribute::ReportedStart)
             }
             Event::MomentAdded { kind, cites, .. } => {
-                kind == MomentKind::Alert && cites.iter().any(|cite| is_notified(cite.id))
+                kind == TimelineEntryKind::Alert && cites.iter().any(|cite| is_notified(cite.id))
             }
-            Event::MomentCorrected { moment, .. } => {
-                state.moments.get(&moment).is_some_and(|entry| !is_manually_corrected(entry))
-            }
+            Event::MomentCorrected { moment: timeline_entry, .. } => state
+                .moments
+                .get(&timeline_entry)
+                .is_some_and(|entry| !is_manually_corrected(entry)),
             Event::SeverityChanged { why, .. } => {
                 citations(&why).into_iter().any(|(id, _)| is_notified(id))
             }

@@ -20,7 +20,7 @@ use ledger::decide::transfers::{
     plan_return,
 };
 use ledger::event::{Event, Role};
-use ledger::id::{EvidenceId, LedgerId, MomentId};
+use ledger::id::{EvidenceId, LedgerId, TimelineEntryId};
 use ledger::refusal::Refusal;
 use ledger::state::State;
 use ledger::transfers::Departure;
@@ -59,7 +59,7 @@ impl Engine {
         &self,
         actor: &Actor,
         source: &LedgerId,
-        entry: MomentId,
+        entry: TimelineEntryId,
     ) -> Result<LedgerId, ApiError> {
         let _leases = self.stop_notifications(source).await?;
         let opening = ids::command();

@@ -16,7 +16,7 @@ use evidence::time::Micros;
 use futures::{StreamExt, stream};
 use ledger::actor::{Actor, AuthMethod};
 use ledger::command::{Command, NewStream};
-use ledger::event::MomentKind;
+use ledger::event::TimelineEntryKind;
 use ledger::id::{LedgerId, Slug, StreamKey};
 use ledger::may::{Act, may};
 use ledger::webhook::{NOTIFICATION_TITLE, WEBHOOK_LABEL, WEBHOOK_STREAM};
@@ -137,7 +137,7 @@ impl Engine {
             media_type: "application/json".to_owned(),
             is_image: false,
             taken_at: String::new(),
-            import_as: Some(MomentKind::Alert),
+            import_as: Some(TimelineEntryKind::Alert),
             zone: String::new(),
         };
         let chunks = stream::iter([Ok(payload.into_bytes())]).boxed();

@@ -9,7 +9,7 @@ use engine::{Engine, NewUpload, Parts, SubscriptionEnd, UploadError, ids, raw_of
 use futures::{FutureExt, StreamExt};
 use ledger::actor::{Actor, ActorKind, AuthMethod, Name};
 use ledger::command::{Command, CommandResult, NewIncident, NewStream, WatchCommand};
-use ledger::event::{Material, MomentKind, QueryEnd};
+use ledger::event::{Material, QueryEnd, TimelineEntryKind};
 use ledger::id::{ActorId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::may::{Act, may};
 use ledger::state::{EvidenceKind, Progress, State};
@@ -201,7 +201,7 @@ impl Fixture {
     async fn make_pipe(&self, evidence: EvidenceId) -> (PathBuf, Vec<u8>) {
         let state = self.engine.state(&self.ledger).await.unwrap();
         let body = &raw_of(state.evidence.get(&evidence).unwrap()).unwrap().body;
-        let file = self.data.bodies().join(&self.ledger.0).join(format!("{body}.zst"));
+        let file = self.data.blobs().join(&self.ledger.0).join(format!("{body}.zst"));
         let bytes = fs::read(&file).unwrap();
         fs::remove_file(&file).unwrap();
         assert!(Program::new("mkfifo").arg(&file).status().unwrap().success());
@@ -213,7 +213,7 @@ impl Fixture {
         command: &str,
         evidence: EvidenceId,
     ) -> Result<CommandResult, ApiError> {
-        let (kind, stream) = (MomentKind::Moment, StreamKey::from("metrics"));
+        let (kind, stream) = (TimelineEntryKind::Moment, StreamKey::from("metrics"));
         let form = TimelineImportForm {
             evidence,
             lines: String::new(),
@@ -250,7 +250,7 @@ async fn start_engine_with(data: &DataFolder, source_settings: &str) -> Engine {
     Engine::new(Parts {
         auth: Auth::new(store.people()).with_config(sign_in),
         store: Arc::new(store),
-        bodies: Arc::new(FileBlobStore::new(data.bodies())),
+        bodies: Arc::new(FileBlobStore::new(data.blobs())),
         sources: Sources::new(&config.sources, clock.clone()).unwrap(),
         clock,
         build: String::new(),

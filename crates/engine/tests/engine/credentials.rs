@@ -113,7 +113,7 @@ impl Fixture {
         let engine = Engine::new(Parts {
             auth: Auth::new(store.people()).with_config(sign_in),
             store: Arc::new(store),
-            bodies: Arc::new(FileBlobStore::new(data.bodies())),
+            bodies: Arc::new(FileBlobStore::new(data.blobs())),
             sources: Sources::new(&config.sources, clock.clone()).unwrap(),
             clock,
             build: String::new(),

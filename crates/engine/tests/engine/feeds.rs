@@ -11,8 +11,8 @@ use engine::{Engine, Parts};
 use evidence::time::{Micros, parse_timestamp};
 use ledger::actor::{Actor, ActorKind, AuthMethod};
 use ledger::command::{Command, NewIncident, NewStream};
-use ledger::event::{Material, MomentKind};
-use ledger::id::{AnyId, EvidenceId, LedgerId, MomentId};
+use ledger::event::{Material, TimelineEntryKind};
+use ledger::id::{AnyId, EvidenceId, LedgerId, TimelineEntryId};
 use sources::Sources;
 use sources::clock::Clock;
 use std::collections::BTreeMap;
@@ -49,7 +49,7 @@ impl Incident {
         let engine = Engine::new(Parts {
             auth: Auth::new(store.people()),
             store: Arc::new(store),
-            bodies: Arc::new(FileBlobStore::new(folder.bodies())),
+            bodies: Arc::new(FileBlobStore::new(folder.blobs())),
             sources: Sources::new(&config.sources, clock.clone()).unwrap(),
             clock,
             build: String::new(),
@@ -162,7 +162,7 @@ impl Incident {
             evidence,
             lines: String::new(),
             all: true,
-            kind: MomentKind::Alert,
+            kind: TimelineEntryKind::Alert,
             zone: zone.to_owned(),
             channel: String::new(),
             stream: "logs".into(),
@@ -176,12 +176,12 @@ impl Incident {
     }
 
     /// Each entry's text, start and end in minutes after 12:00, and whether it is ongoing.
-    async fn moments(&self) -> Vec<(String, i64, Option<i64>, bool)> {
+    async fn list_entries(&self) -> Vec<(String, i64, Option<i64>, bool)> {
         let mins = |at: Micros| (at.secs() - START.secs()) / 60 + 60;
         let state = self.engine.state(&self.ledger).await.unwrap();
-        let output = state.moments.values().map(|moment| {
-            let occurred = moment.occurred;
-            (moment.text.clone(), mins(occurred.at), occurred.until.map(mins), occurred.open)
+        let output = state.moments.values().map(|entry| {
+            let occurred = entry.occurred;
+            (entry.text.clone(), mins(occurred.at), occurred.until.map(mins), occurred.open)
         });
         output.collect()
     }
@@ -222,7 +222,7 @@ async fn a_refresh_imports_new_entries_but_not_retracted_ones() {
     let incident = Incident::open(&stub.url).await;
     let first = incident.import_deployments().await;
     let retract = Command::RetractClaim {
-        claim: MomentId(2).into(),
+        claim: TimelineEntryId(2).into(),
         killed_by: vec![first],
         why: "A test.".to_owned(),
         believed: String::new(),
@@ -237,7 +237,8 @@ async fn a_refresh_imports_new_entries_but_not_retracted_ones() {
         incident.refresh_feed(first).await.unwrap(),
         "Added 1 entry, 10 Sep 12:40 UTC. Already there: 1."
     );
-    let texts: Vec<String> = incident.moments().await.into_iter().map(|(text, ..)| text).collect();
+    let texts: Vec<String> =
+        incident.list_entries().await.into_iter().map(|(text, ..)| text).collect();
     assert_eq!(texts, ["deployed A", "deployed B", "deployed C", "deployed D"]);
     lines.lock().unwrap().clear();
     let failed = incident.refresh_feed(first).await.unwrap_err();
@@ -312,7 +313,7 @@ async fn a_long_refresh_is_split_and_extends_the_existing_entry() {
         "Nothing new. Already there: 1. Updated: 1."
     );
     let times: Vec<_> = incident
-        .moments()
+        .list_entries()
         .await
         .into_iter()
         .map(|(_, from, until, open)| (from, until, open))
@@ -347,8 +348,12 @@ async fn a_manual_rerun_of_a_later_window_leaves_no_gap() {
         .run_query("promql", "ALERTS", ["2026-09-10 12:30", "2026-09-10 12:40", "60"], Some(first))
         .await;
     assert_eq!(incident.refresh_feed(first).await.unwrap(), "Added 1 entry, 10 Sep 12:20 UTC.");
-    let times: Vec<_> =
-        incident.moments().await.into_iter().map(|(_, from, until, _)| (from, until)).collect();
+    let times: Vec<_> = incident
+        .list_entries()
+        .await
+        .into_iter()
+        .map(|(_, from, until, _)| (from, until))
+        .collect();
     assert_eq!(times, [(5, Some(6)), (20, Some(22))]);
 }
 
@@ -369,8 +374,12 @@ async fn an_alert_that_fires_again_is_another_entry() {
     incident
         .query_and_import("promql", "ALERTS", ["2026-09-10 12:45", "2026-09-10 12:55", "60"])
         .await;
-    let times: Vec<_> =
-        incident.moments().await.into_iter().map(|(_, from, until, _)| (from, until)).collect();
+    let times: Vec<_> = incident
+        .list_entries()
+        .await
+        .into_iter()
+        .map(|(_, from, until, _)| (from, until))
+        .collect();
     assert_eq!(times, [(10, Some(20)), (45, Some(50))]);
 }
 
@@ -404,7 +413,7 @@ async fn an_alert_has_one_entry_per_broker_and_ends_when_resolved() {
     }
     let alert = |broker: u8| format!("Alert QueueFull: Requests wait (broker {broker})");
     assert_eq!(
-        incident.moments().await,
+        incident.list_entries().await,
         [(alert(1), 10, Some(50), false), (alert(2), 10, None, true)]
     );
 }
@@ -445,7 +454,8 @@ async fn an_edited_message_updates_its_entry() {
         "Nothing new. Already there: 2.",
     ];
     assert_eq!(output, expected);
-    let texts: Vec<String> = incident.moments().await.into_iter().map(|(text, ..)| text).collect();
+    let texts: Vec<String> =
+        incident.list_entries().await.into_iter().map(|(text, ..)| text).collect();
     assert_eq!(texts, ["Broker B blocks", "lunch?"]);
 }
 
@@ -454,5 +464,8 @@ async fn a_single_line_is_imported_at_its_own_timestamp() {
     let incident = Incident::open("http://127.0.0.1:9").await;
     let evidence = incident.add_file("2026-09-10T12:18:00Z orders 1.4 deployed").await;
     incident.import_all(&incident.ada, evidence, "").await;
-    assert_eq!(incident.moments().await, [("orders 1.4 deployed".to_owned(), 18, None, false)]);
+    assert_eq!(
+        incident.list_entries().await,
+        [("orders 1.4 deployed".to_owned(), 18, None, false)]
+    );
 }

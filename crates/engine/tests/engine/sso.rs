@@ -40,7 +40,7 @@ async fn start_engine(folder: &TempDir, passwords: bool) -> Engine {
     Engine::new(Parts {
         auth: Auth::new(store.people()).with_config(config),
         store: Arc::new(store),
-        bodies: Arc::new(FileBlobStore::new(data.bodies())),
+        bodies: Arc::new(FileBlobStore::new(data.blobs())),
         sources: Sources::new(&[], clock.clone()).unwrap(),
         clock,
         build: String::new(),

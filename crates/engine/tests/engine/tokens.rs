@@ -47,7 +47,7 @@ async fn start_engine(folder: &TempDir, source: &TcpListener) -> Engine {
     Engine::new(Parts {
         auth: Auth::new(store.people()),
         store: Arc::new(store),
-        bodies: Arc::new(FileBlobStore::new(data.bodies())),
+        bodies: Arc::new(FileBlobStore::new(data.blobs())),
         sources: Sources::new(&config.sources, clock.clone()).unwrap(),
         clock,
         build: String::new(),

@@ -1,16 +1,16 @@
-//! Fits newer queries and sources into the released, closed types [`Ask`] and [`SourceKind`], and
-//! converts between those and the stored forms. No other module knows these encodings.
+//! Fits newer queries and sources into the released, closed types [`QuerySpec`] and [`SourceKind`],
+//! and converts between those and the stored forms. No other module knows these encodings.
 //!
-//! # How a statement travels inside `Ask`
+//! # How a statement travels inside `QuerySpec`
 //!
-//! The released `Query`, `Event` and `State` hold an [`Ask`], and `Ask` cannot gain a variant. So in
-//! memory, a [`Statement`] is put into [`Ask::Esql`]: its text stays the text, and all else is packed
-//! into `time_field`. That field is then *marked*: it starts with a line break, which the time field
-//! of real ES|QL never does. The language follows, then one `name=value` line for each other part.
-//! The git query `log` is held as
+//! The released `Query`, `Event` and `State` hold a [`QuerySpec`], and `QuerySpec` cannot gain a
+//! variant. So in memory, a [`Statement`] is put into [`QuerySpec::Esql`]: its text stays the text,
+//! and all else is packed into `time_field`. That field is then *marked*: it starts with a line
+//! break, which the time field of real ES|QL never does. The language follows, then one
+//! `name=value` line for each other part. The git query `log` is held as
 //!
 //! ```text
-//! Ask::Esql { text: "log", time_field: "\ngit\nview=code\nwindow=unused" }
+//! QuerySpec::Esql { text: "log", time_field: "\ngit\nview=code\nwindow=unused" }
 //! ```
 //!
 //! | Line | Part of the statement |
@@ -20,16 +20,16 @@
 //! | `window=unused` | It is timeless |
 //! | `settings=` | All other settings, as a JSON object |
 //!
-//! `Ask::from` packs a statement. [`Ask::kind`] unpacks it in one pass, and returns
+//! `QuerySpec::from` packs a statement. [`QuerySpec::kind`] unpacks it in one pass, and returns
 //! [`QueryKind::Statement`], so no caller mistakes it for ES|QL. The packed form is not stored or
-//! sent: `Ask` serializes the statement itself, here as
+//! sent: `QuerySpec` serializes the statement itself, here as
 //! `{"language":"git","text":"log","view":"code","timeless":true}`.
 //!
 //! # Other carriers
 //!
 //! | Value | Carrier | Encoding |
 //! |---|---|---|
-//! | Task of the log explorer | [`Ask::QueryDsl`] | The last key of the body |
+//! | Task of the log explorer | [`QuerySpec::QueryDsl`] | The last key of the body |
 //! | [`Descriptor`] | [`SourceKind::Search`] | A marked time field: the kind, then its languages |
 //!
 //! Version 0.2.0 stored the carriers themselves. They are still read, but no longer written.
@@ -39,7 +39,7 @@ mod constructors;
 use crate::calculation::{INPUTS, has_inputs};
 use crate::connector::{Descriptor, FieldName, Language, View};
 use crate::explore::{ANNOTATION_KEY, Label};
-use crate::query::{Ask, DslQuery, QueryKind, SCAN, SourceKind, Statement, StatementRef};
+use crate::query::{DslQuery, QueryKind, QuerySpec, SCAN, SourceKind, Statement, StatementRef};
 use crate::time::{Micros, Window};
 use chrono::DateTime;
 use serde::de::{DeserializeOwned, Error as _};
@@ -55,7 +55,7 @@ const BUILT_IN: [&str; 5] = ["promql_range", "promql_instant", "query_dsl", "que
 
 /// The stored form of the built-in languages, and of every query up to 0.2.0.
 #[derive(Serialize, Deserialize)]
-#[serde(remote = "Ask", tag = "language", rename_all = "snake_case")]
+#[serde(remote = "QuerySpec", tag = "language", rename_all = "snake_case")]
 enum BuiltIn {
     PromqlRange {
         text: String,
@@ -83,7 +83,7 @@ enum BuiltIn {
     },
 }
 
-impl Serialize for Ask {
+impl Serialize for QuerySpec {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match self.to_new_form() {
             Some(stored) => stored.serialize(serializer),
@@ -92,24 +92,24 @@ impl Serialize for Ask {
     }
 }
 
-impl<'de> Deserialize<'de> for Ask {
+impl<'de> Deserialize<'de> for QuerySpec {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         read_stored(Value::deserialize(deserializer)?).map_err(D::Error::custom)
     }
 }
 
-fn read_stored(mut stored: Value) -> Result<Ask, serde_json::Error> {
+fn read_stored(mut stored: Value) -> Result<QuerySpec, serde_json::Error> {
     if stored.get("language").and_then(Value::as_str).is_some_and(can_name_statement) {
-        return Statement::deserialize(stored).map(Ask::from);
+        return Statement::deserialize(stored).map(QuerySpec::from);
     }
     let task = stored.get_mut(ANNOTATION_KEY).map(Value::take).filter(Value::is_object);
-    let mut ask = BuiltIn::deserialize(stored)?;
-    if let (Ask::QueryDsl { text, .. }, Some(task)) = (&mut ask, task)
+    let mut spec = BuiltIn::deserialize(stored)?;
+    if let (QuerySpec::QueryDsl { text, .. }, Some(task)) = (&mut spec, task)
         && let Some(annotated) = annotate(text, &task)
     {
         *text = annotated;
     }
-    Ok(ask.statement().map_or(ask, Ask::from))
+    Ok(spec.statement().map_or(spec, QuerySpec::from))
 }
 
 /// A bracket comes from a redaction, which must not turn one language into another.
@@ -150,7 +150,7 @@ fn join_inputs(inputs: &Value) -> Option<String> {
     Some(ids.join(INPUT_SEPARATOR))
 }
 
-impl From<Statement> for Ask {
+impl From<Statement> for QuerySpec {
     fn from(mut statement: Statement) -> Self {
         if has_inputs(&statement.language)
             && let Some(inputs) = statement.settings.get(INPUTS).and_then(join_inputs)
@@ -264,8 +264,8 @@ impl DslQuery<'_> {
     }
 }
 
-impl Ask {
-    /// The typed view of the query. Match on this instead of the variants of `Ask`.
+impl QuerySpec {
+    /// The typed view of the query. Match on this instead of the variants of `QuerySpec`.
     pub fn kind(&self) -> QueryKind<'_> {
         match self {
             Self::PromqlRange { text, step_secs, piece_secs } => {
@@ -398,7 +398,7 @@ pub struct CustomQuery<'a> {
 }
 
 impl<'a> CustomQuery<'a> {
-    pub fn encode(&self) -> Ask {
+    pub fn encode(&self) -> QuerySpec {
         let mut statement = Statement::new(self.language, self.text);
         statement.view = if self.view == View::Code { CODE_VIEW } else { "" }.to_owned();
         statement.is_timeless = self.is_timeless;
@@ -418,11 +418,11 @@ mod tests {
     use super::*;
 
     /// Reads a query as 0.2.0 stored it, and checks that it is the same when stored again.
-    fn convert(old: Value, new: Value) -> Ask {
-        let ask: Ask = serde_json::from_value(old).unwrap();
-        assert_eq!(json!(ask), new);
-        assert_eq!(serde_json::from_value::<Ask>(new).unwrap(), ask);
-        ask
+    fn convert(old: Value, new: Value) -> QuerySpec {
+        let spec: QuerySpec = serde_json::from_value(old).unwrap();
+        assert_eq!(json!(spec), new);
+        assert_eq!(serde_json::from_value::<QuerySpec>(new).unwrap(), spec);
+        spec
     }
 
     fn old(text: &str, time_field: &str) -> Value {
@@ -432,19 +432,22 @@ mod tests {
     #[test]
     fn old_queries_are_read_as_what_they_are() {
         let new = json!({ "language": "git", "text": "log", "view": "code", "timeless": true });
-        let ask = convert(old("log", "\ngit\nview=code\nwindow=unused"), new);
-        assert_eq!(ask.custom().unwrap().encode(), ask);
-        assert_eq!((ask.language_name(), ask.time_field(), ask.view()), ("git", None, View::Code));
-        assert!(ask.has_new_form() && !Descriptor::search().accepts(&ask));
+        let spec = convert(old("log", "\ngit\nview=code\nwindow=unused"), new);
+        assert_eq!(spec.custom().unwrap().encode(), spec);
+        assert_eq!(
+            (spec.language_name(), spec.time_field(), spec.view()),
+            ("git", None, View::Code)
+        );
+        assert!(spec.has_new_form() && !Descriptor::search().accepts(&spec));
 
         let new = json!({ "language": "sql", "text": "x", "settings": { "index": "a=b" } });
-        let ask = convert(old("x", "\nsql\nindex=a=b"), new);
-        assert_eq!(ask.custom().unwrap().field(FieldName::Index), Some("a=b"));
+        let spec = convert(old("x", "\nsql\nindex=a=b"), new);
+        assert_eq!(spec.custom().unwrap().field(FieldName::Index), Some("a=b"));
 
         let settings = json!({ "inputs": ["E-1", "E-2"] });
         let new = json!({ "language": "calculation", "text": "x", "settings": settings });
-        let ask = convert(old("x", "\ncalculation\nindex=E-1, E-2"), new);
-        assert_eq!(ask, Ask::calculation("x", &["E-1".into(), "E-2".into()]));
+        let spec = convert(old("x", "\ncalculation\nindex=E-1, E-2"), new);
+        assert_eq!(spec, QuerySpec::calculation("x", &["E-1".into(), "E-2".into()]));
 
         let text = r#"What changed, compared with 1970-01-01T00:01:00Z to 1970-01-01T00:02:00Z in a="to be in""#;
         let baseline = json!({ "start": 60_000_000, "end": 120_000_000 });
@@ -469,13 +472,13 @@ mod tests {
             assert!(!convert(stored.clone(), stored).has_new_form());
         }
         let redacted = json!({ "language": "[redacted]_instant", "text": "up" });
-        assert!(serde_json::from_value::<Ask>(redacted).is_err());
+        assert!(serde_json::from_value::<QuerySpec>(redacted).is_err());
     }
 
     #[test]
     fn any_setting_survives_its_carrier() {
         let statement = Statement::new("trace", "a\nb").with("size", &20).with("index", "x");
         let statement = statement.with("tags", &["a\nview=code", "b=c"]);
-        assert_eq!(Ask::from(statement.clone()).statement(), Some(statement));
+        assert_eq!(QuerySpec::from(statement.clone()).statement(), Some(statement));
     }
 }

@@ -5,7 +5,7 @@ mod search;
 
 use super::shorten;
 use crate::calculation;
-use crate::query::{Ask, DslOrigin, QueryKind};
+use crate::query::{DslOrigin, QueryKind, QuerySpec};
 use crate::scanner::{self, Token, TokenKind};
 use crate::telemetry::{LabelRole, POD_SUFFIX, name_subject, workload_of_pod};
 use crate::zero_fill::strip_zero_fill;
@@ -19,8 +19,8 @@ const LABEL_LISTS: [&str; 6] = ["by", "without", "on", "ignoring", "group_left",
 const PLAIN_FUNCTIONS: [&str; 7] = ["sum", "avg", "min", "max", "rate", "irate", "last_over_time"];
 
 /// A title such as `http_requests_total by code`.
-pub fn query_title(ask: &Ask) -> String {
-    let title = match ask.kind() {
+pub fn query_title(spec: &QuerySpec) -> String {
+    let title = match spec.kind() {
         QueryKind::PromqlRange { text, .. } if lists_broker_scrapes(text) => {
             "Successful scrapes per broker".to_owned()
         }
@@ -44,26 +44,26 @@ pub fn query_title(ask: &Ask) -> String {
             }
         },
         QueryKind::Statement(statement) if statement.language == calculation::LANGUAGE => {
-            ask.name_calculation()
+            spec.name_calculation()
         }
-        QueryKind::Statement(_) | QueryKind::Esql { .. } => ask.text().to_owned(),
+        QueryKind::Statement(_) | QueryKind::Esql { .. } => spec.text().to_owned(),
     };
     shorten(&title.split_whitespace().collect::<Vec<_>>().join(" "), MAX_TITLE_CHARS)
 }
 
 /// The title of one line of a query, such as `free_bytes (mount point /data, node db-1)`. `labels`
 /// are those that select the line.
-pub fn title_line(ask: &Ask, labels: &[(String, String)]) -> String {
-    title_line_with(ask, labels, |_| None)
+pub fn title_line(spec: &QuerySpec, labels: &[(String, String)]) -> String {
+    title_line_with(spec, labels, |_| None)
 }
 
 /// Like [`title_line`]. If the query only reads a metric, `find_title` may replace the metric's name.
 pub fn title_line_with(
-    ask: &Ask,
+    spec: &QuerySpec,
     labels: &[(String, String)],
     find_title: impl Fn(&str) -> Option<String>,
 ) -> String {
-    let text = ask.text();
+    let text = spec.text();
     // The line of a workload covers more pods than the one that alerted.
     let mut labels = labels.to_vec();
     for (label, value) in &mut labels {
@@ -185,7 +185,7 @@ mod tests {
     use super::*;
 
     fn title(query: &str) -> String {
-        query_title(&Ask::promql_instant(query))
+        query_title(&QuerySpec::promql_instant(query))
     }
 
     #[test]

@@ -12,7 +12,7 @@ pub use title::title_alerts;
 pub use wording::remove_raw_values;
 
 use super::{Context, DEFAULT_POINTS, Pasted, Translation, translate_url};
-use crate::query::{Ask, Query, SourceKind};
+use crate::query::{Query, QuerySpec, SourceKind};
 use crate::time::{Micros, Window, default_step, parse_timestamp};
 use serde_json::Value;
 use url::Url;
@@ -185,7 +185,7 @@ fn read_query(
         let window =
             Window { start: onset.min(context.now).plus_secs(-LEAD_SECS), end: context.now };
         let step_secs = default_step(window, DEFAULT_POINTS);
-        query = Query { ask: Ask::promql_range(query.ask.text(), step_secs), window };
+        query = Query { ask: QuerySpec::promql_range(query.ask.text(), step_secs), window };
     }
     Some((source, query))
 }

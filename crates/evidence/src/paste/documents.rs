@@ -2,7 +2,7 @@
 
 use super::{Result, search};
 use crate::dsl;
-use crate::query::{Ask, MAX_QUERY_CHARS};
+use crate::query::{MAX_QUERY_CHARS, QuerySpec};
 use serde_json::{Value, json};
 
 /// The number of documents that Discover and Grafana list by default.
@@ -21,12 +21,12 @@ pub(super) struct DocumentSearch {
 
 impl DocumentSearch {
     /// Keeps a lone query string as written. Anything more needs Query DSL.
-    pub fn build(self, notes: &mut Vec<String>) -> Result<Ask> {
+    pub fn build(self, notes: &mut Vec<String>) -> Result<QuerySpec> {
         let Self { index, time_field, lucene, mut clauses, mut sort } = self;
         let lucene = Some(lucene).filter(|text| !text.trim().is_empty());
         if clauses.is_empty() && sort.is_empty() {
             notes.push(format!("The oldest {SIZE} matching documents are listed."));
-            return Ok(Ask::lucene(
+            return Ok(QuerySpec::lucene(
                 index,
                 lucene.unwrap_or_else(|| "*".to_owned()),
                 time_field,
@@ -49,7 +49,7 @@ impl DocumentSearch {
         }
         dsl::check(&text).map_err(|_| "the translated query is nested too deeply")?;
         search::note_relative_times(&text, notes);
-        Ok(Ask::dsl(index, text, time_field))
+        Ok(QuerySpec::dsl(index, text, time_field))
     }
 }
 

@@ -5,7 +5,7 @@ mod variables;
 
 use super::documents::DocumentSearch;
 use super::{Context, DEFAULT_POINTS, Params, Result, Translation, Untranslatable, times};
-use crate::query::{Ask, Query, SourceKind};
+use crate::query::{Query, QuerySpec, SourceKind};
 use crate::time::{Window, default_step};
 use serde_json::{Value, json};
 use url::Url;
@@ -43,7 +43,7 @@ pub(super) fn translate_explore(
     };
     let named = context.sources.iter().find(is_named).map(|source| source.name.clone());
     let source = named.or_else(|| context.find_source(kind, url, "", notes));
-    let ask = match kind {
+    let spec = match kind {
         SourceKind::Prometheus => {
             let declared = source.as_ref().and_then(|name| context.scrape_intervals.get(name));
             translate_promql(
@@ -55,7 +55,7 @@ pub(super) fn translate_explore(
         }
         SourceKind::Search => translate_lucene(query, source.as_deref(), context, notes)?,
     };
-    Ok(Translation { source, query: Query { ask, window } })
+    Ok(Translation { source, query: Query { ask: spec, window } })
 }
 
 /// Explains why a panel cannot be run, and preserves its time range.
@@ -144,7 +144,7 @@ fn translate_promql(
     window: Window,
     source_scrape_secs: u32,
     notes: &mut Vec<String>,
-) -> Result<Ask> {
+) -> Result<QuerySpec> {
     let expr = get_text(query, "expr").ok_or("the query has no PromQL expression")?;
     let min_step = get_text(query, "interval").unwrap_or_default().trim_start_matches('>');
     let is_automatic =
@@ -161,10 +161,10 @@ fn translate_promql(
         notes,
     )?;
     if is_set(query, "instant") && !is_set(query, "range") {
-        return Ok(Ask::promql_instant(text));
+        return Ok(QuerySpec::promql_instant(text));
     }
     notes.push(format!("Grafana's step depends on the panel width; {step_secs} s was chosen."));
-    Ok(Ask::promql_range(text, step_secs))
+    Ok(QuerySpec::promql_range(text, step_secs))
 }
 
 fn translate_lucene(
@@ -172,7 +172,7 @@ fn translate_lucene(
     source: Option<&str>,
     context: &Context<'_>,
     notes: &mut Vec<String>,
-) -> Result<Ask> {
+) -> Result<QuerySpec> {
     if let Some(language) = get_text(query, "queryType").filter(|language| *language != "lucene") {
         return Err(format!("the query type {language} is not supported").into());
     }

@@ -7,7 +7,7 @@ pub(super) use state::is_discover;
 
 use super::documents::{DocumentSearch, sort_by};
 use super::{Context, Result, Translation, kql, times};
-use crate::query::{Ask, Query, SourceKind};
+use crate::query::{Query, QuerySpec, SourceKind};
 use serde_json::Value;
 use state::State;
 use url::Url;
@@ -54,7 +54,7 @@ pub(super) fn translate(
         QueryText::Esql(text) => {
             return Ok(Translation {
                 source,
-                query: Query { ask: Ask::esql(text, &time_field), window },
+                query: Query { ask: QuerySpec::esql(text, &time_field), window },
             });
         }
         QueryText::Kql(text) => {
@@ -72,10 +72,10 @@ pub(super) fn translate(
             String::new()
         }
     };
-    let ask =
+    let spec =
         DocumentSearch { index, time_field, lucene, clauses, sort: translate_sort(&state.sort)? }
             .build(notes)?;
-    Ok(Translation { source, query: Query { ask, window } })
+    Ok(Translation { source, query: Query { ask: spec, window } })
 }
 
 fn parse_query_text(state: &State) -> Result<QueryText<'_>> {

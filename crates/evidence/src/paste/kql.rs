@@ -8,7 +8,7 @@ pub use detect::is_distinctly_kql;
 use super::documents::{all_of, any_of, negate, sort_by};
 use super::{Result, Untranslatable, times};
 use crate::kql::{Kql, TEXT_KEY};
-use crate::query::{Ask, MAX_QUERY_CHARS};
+use crate::query::{MAX_QUERY_CHARS, QuerySpec};
 use parser::{Expr, Literal, MAX_FIELD_BYTES};
 use serde_json::{Map, Value, json};
 
@@ -32,7 +32,7 @@ pub fn translate_kql(text: &str, time_field: &str) -> std::result::Result<Value,
     parser::parse(text).and_then(|expr| scope.emit(&expr)).map_err(|Untranslatable(reason)| reason)
 }
 
-/// The inverse of [`Ask::kql`].
+/// The inverse of [`QuerySpec::kql`].
 ///
 /// # Errors
 /// Why the text cannot be translated, or that the translation is too long.
@@ -40,7 +40,7 @@ pub fn build_kql_search(
     kql: &Kql,
     index: &str,
     time_field: &str,
-) -> std::result::Result<Ask, String> {
+) -> std::result::Result<QuerySpec, String> {
     let query = translate_kql(&kql.text, time_field)?;
     let mut body = json!({ TEXT_KEY: kql.text, "query": query, "size": kql.size });
     if let Some(body) = body.as_object_mut().filter(|_| kql.size > 0 && !time_field.is_empty()) {
@@ -54,7 +54,7 @@ pub fn build_kql_search(
              {MAX_QUERY_CHARS} are allowed"
         ));
     }
-    Ok(Ask::dsl(index, text, time_field))
+    Ok(QuerySpec::dsl(index, text, time_field))
 }
 
 pub(super) fn translate(text: &str, scope: Scope<'_>) -> Result<Value> {

@@ -1,7 +1,7 @@
 //! The Prometheus HTTP API, and the graph pages of Prometheus, Thanos and VictoriaMetrics.
 
 use super::{Context, DEFAULT_POINTS, Params, Result, Translation, times};
-use crate::query::{Ask, Query, SourceKind};
+use crate::query::{Query, QuerySpec, SourceKind};
 use crate::time::{Micros, Window, default_step, parse_timestamp, parse_window};
 use url::Url;
 
@@ -42,8 +42,8 @@ pub(super) fn translate_graph(
     let window = take_graph_window(&mut params, context.now, notes)?;
     let step = params.take("g0.step_input").or(params.take("g0.res_step"));
     // Tabs are numbered or named, depending on the version. The table and JSON tabs show the instant at the end of the window.
-    let ask = match params.take("g0.tab").as_deref() {
-        Some("1" | "2" | "table" | "code") => Ask::promql_instant(text),
+    let spec = match params.take("g0.tab").as_deref() {
+        Some("1" | "2" | "table" | "code") => QuerySpec::promql_instant(text),
         _ => build_range(text, window, step, notes)?,
     };
     params
@@ -52,7 +52,7 @@ pub(super) fn translate_graph(
     params.note_unused(DISPLAY_PARAMS, notes);
     Ok(Translation {
         source: context.find_source(SourceKind::Prometheus, url, "", notes),
-        query: Query { ask, window },
+        query: Query { ask: spec, window },
     })
 }
 
@@ -82,7 +82,7 @@ pub(super) fn translate_api(
                 ));
                 context.now
             });
-        Query { ask: Ask::promql_instant(text), window: Window { start: at, end: at } }
+        Query { ask: QuerySpec::promql_instant(text), window: Window { start: at, end: at } }
     };
     params.note_unused(&["_"], notes);
     Ok(Translation { source: context.find_source(SourceKind::Prometheus, url, "", notes), query })
@@ -110,12 +110,12 @@ fn build_range(
     window: Window,
     step: Option<String>,
     notes: &mut Vec<String>,
-) -> Result<Ask> {
+) -> Result<QuerySpec> {
     let step_secs =
         step.map(|step| times::parse_step(&step, notes)).transpose()?.unwrap_or_else(|| {
             let step_secs = default_step(window, DEFAULT_POINTS);
             notes.push(format!("No step was given; {step_secs} s was chosen."));
             step_secs
         });
-    Ok(Ask::promql_range(text, step_secs))
+    Ok(QuerySpec::promql_range(text, step_secs))
 }

@@ -4,7 +4,7 @@ mod time_range;
 
 use super::{Context, Params, Result, Translation};
 use crate::dsl;
-use crate::query::{Ask, Query, SourceKind};
+use crate::query::{Query, QuerySpec, SourceKind};
 use crate::time::Window;
 use percent_encoding::percent_decode_str;
 use serde_json::{Map, Value, json};
@@ -62,7 +62,7 @@ pub(super) fn translate(
         let window = find_window(&body, context, notes);
         let text = if body == original { text.to_owned() } else { Value::Object(body).to_string() };
         note_relative_times(&text, notes);
-        Query { ask: Ask::dsl(index, text, ""), window }
+        Query { ask: QuerySpec::dsl(index, text, ""), window }
     };
     params.note_unused(FORMAT_PARAMS, notes);
     Ok(Translation {
@@ -155,7 +155,10 @@ fn translate_esql(body: &Body, context: &Context<'_>, notes: &mut Vec<String>) -
     }
     let clauses = body.get("filter").map_or_else(Vec::new, list_required_clauses);
     if clauses.is_empty() {
-        return Ok(Query { ask: Ask::esql(text, ""), window: note_no_window(context, notes) });
+        return Ok(Query {
+            ask: QuerySpec::esql(text, ""),
+            window: note_no_window(context, notes),
+        });
     }
     let range =
         TimeRange::find(&clauses, context).filter(|range| range.clause_count == clauses.len());
@@ -167,5 +170,5 @@ fn translate_esql(body: &Body, context: &Context<'_>, notes: &mut Vec<String>) -
         range.field,
         range.inclusive.text()
     ));
-    Ok(Query { ask: Ask::esql(text, range.field), window: range.inclusive })
+    Ok(Query { ask: QuerySpec::esql(text, range.field), window: range.inclusive })
 }

@@ -1,4 +1,5 @@
-//! The typed view of an [`Ask`](super::Ask), which [`Ask::kind`](super::Ask::kind) returns.
+//! The typed view of a [`QuerySpec`](super::QuerySpec), which
+//! [`QuerySpec::kind`](super::QuerySpec::kind) returns.
 
 use crate::connector::FieldName;
 use crate::explore::Label;

@@ -1,6 +1,6 @@
 //! A query in any language other than PromQL and those of Elasticsearch.
 
-use super::{Ask, QueryKind};
+use super::{QueryKind, QuerySpec};
 use crate::connector::FieldName;
 use crate::mcp;
 use serde::de::DeserializeOwned;
@@ -11,7 +11,7 @@ use serde_json::{Map, Value};
 pub const SCAN: &str = "changes";
 
 /// A query as it is stored. It holds all that is needed to show its result, which outlasts its
-/// source and its connector. Convert it to an [`Ask`] to run it.
+/// source and its connector. Convert it to a [`QuerySpec`] to run it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
@@ -110,7 +110,7 @@ impl Statement {
     }
 }
 
-impl Ask {
+impl QuerySpec {
     /// The query, unless its language is built in.
     pub fn statement(&self) -> Option<Statement> {
         let QueryKind::Statement(statement) = self.kind() else { return None };
@@ -140,7 +140,7 @@ impl Ask {
     /// The argument of a tool call that has a usual name for a PromQL expression. It may be in any
     /// language, unless the reply holds series.
     pub fn find_tool_expression(&self) -> Option<String> {
-        let call = mcp::ToolCall::from_ask(self)?;
+        let call = mcp::ToolCall::from_spec(self)?;
         let names = ["query", "expr", "expression", "promql"];
         names.iter().find_map(|name| call.arguments.get(*name)?.as_str()).map(str::to_owned)
     }

@@ -5,7 +5,7 @@
 //! 10:02 and 10:05 are a range from 10:00 to 10:05 with a step of a minute, and so have a gap.
 
 use crate::promql;
-use crate::query::{Ask, Query};
+use crate::query::{Query, QuerySpec};
 use crate::reading::{Cell, Data, Series};
 use crate::time::{Micros, Window};
 use std::borrow::Cow;
@@ -31,15 +31,15 @@ pub fn fit_query<'a>(query: &'a Query, data: &Data) -> Cow<'a, Query> {
     fitted.map_or(Cow::Borrowed(query), Cow::Owned)
 }
 
-fn fit_series(call: &Ask, series: &[Series]) -> Option<Query> {
+fn fit_series(call: &QuerySpec, series: &[Series]) -> Option<Query> {
     let window = find_span(series.iter().flat_map(|one| &one.points).map(|point| point.at))?;
     let expression = call.find_tool_expression().filter(|text| promql::check(text).is_ok());
     let expression = expression.unwrap_or_default();
-    let ask = match find_step_secs(series) {
-        Some(step_secs) => Ask::promql_range(expression.as_str(), step_secs),
-        None => Ask::promql_instant(expression.as_str()),
+    let spec = match find_step_secs(series) {
+        Some(step_secs) => QuerySpec::promql_range(expression.as_str(), step_secs),
+        None => QuerySpec::promql_instant(expression.as_str()),
     };
-    Some(Query { ask, window })
+    Some(Query { ask: spec, window })
 }
 
 /// `None` if no series has two samples.

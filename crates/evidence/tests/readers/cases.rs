@@ -2,7 +2,7 @@
 
 use crate::support::load;
 use evidence::prometheus::{self, Endpoint};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Outcome, Reading, RemarkLevel, Total};
 use evidence::search;
 use evidence::time::{Micros, Window};
@@ -38,7 +38,7 @@ fn too_many_points_suggests_a_larger_step() {
     prometheus::apply_query_context(
         &mut reading,
         &Query {
-            ask: Ask::PromqlRange { text: "up".into(), step_secs: 1, piece_secs: None },
+            ask: QuerySpec::PromqlRange { text: "up".into(), step_secs: 1, piece_secs: None },
             window,
         },
     );

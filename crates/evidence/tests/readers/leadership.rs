@@ -8,7 +8,7 @@ use evidence::kafka::{
 };
 use evidence::number::Number;
 use evidence::promql;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Cell, Data, Headline, Outcome, Point, Reading, Series};
 use evidence::time::{Micros, Window};
 
@@ -684,7 +684,7 @@ fn pods_of_one_name_in_two_clusters_are_noticed() {
 
 fn by_minute(start: Micros, end: Micros) -> Query {
     Query {
-        ask: Ask::PromqlRange { text: "up".into(), step_secs: 60, piece_secs: None },
+        ask: QuerySpec::PromqlRange { text: "up".into(), step_secs: 60, piece_secs: None },
         window: Window { start, end },
     }
 }

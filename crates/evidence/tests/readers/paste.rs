@@ -7,7 +7,7 @@ mod grafana;
 mod layouts;
 
 use evidence::paste::{Context, KnownSource, Pasted, SearchDefaults, read, read_with};
-use evidence::query::{Ask, Query, SourceKind};
+use evidence::query::{Query, QuerySpec, SourceKind};
 use evidence::time::{Micros, Zone};
 use serde_json::{Value, json};
 use url::form_urlencoded::byte_serialize;
@@ -85,7 +85,7 @@ fn the_graph_of_prometheus_2() {
     assert_eq!(source.as_deref(), Some("prom-a"));
     assert_eq!(
         query.ask,
-        Ask::PromqlRange { text: "sum(up) == 0".into(), step_secs: 60, piece_secs: None }
+        QuerySpec::PromqlRange { text: "sum(up) == 0".into(), step_secs: 60, piece_secs: None }
     );
     assert_eq!(window(&query), times("10:00:00", "13:00:00"));
     assert!(note.is_empty(), "{note:?}");
@@ -98,7 +98,10 @@ fn the_query_page_of_prometheus_3_without_an_end() {
     );
     assert_eq!(window(&query), times("12:30:00", "13:30:00"));
     // An hour over 249 gaps is 14.5 s.
-    assert_eq!(query.ask, Ask::PromqlRange { text: "up".into(), step_secs: 15, piece_secs: None });
+    assert_eq!(
+        query.ask,
+        QuerySpec::PromqlRange { text: "up".into(), step_secs: 15, piece_secs: None }
+    );
     assert_eq!(
         note,
         [
@@ -113,7 +116,7 @@ fn a_table_is_an_instant() {
     let (_, query, _) = query(
         "http://prom-a.example:9090/graph?g0.expr=up&g0.tab=1&g0.range_input=1h&g0.end_input=2026-09-10%2013%3A00",
     );
-    assert_eq!(query.ask, Ask::PromqlInstant { text: "up".into() });
+    assert_eq!(query.ask, QuerySpec::PromqlInstant { text: "up".into() });
 }
 
 #[test]
@@ -141,7 +144,10 @@ fn a_call_of_the_api() {
     let (_, query, _) = query(
         "http://prom-a.example:9090/api/v1/query_range?query=up&start=1789045200&end=1789047000.0&step=30s",
     );
-    assert_eq!(query.ask, Ask::PromqlRange { text: "up".into(), step_secs: 30, piece_secs: None });
+    assert_eq!(
+        query.ask,
+        QuerySpec::PromqlRange { text: "up".into(), step_secs: 30, piece_secs: None }
+    );
     assert_eq!(window(&query), times("13:00:00", "13:30:00"));
 }
 
@@ -155,7 +161,7 @@ fn grafana_explore_with_panes() {
     assert_eq!(source.as_deref(), Some("prom-a"));
     assert_eq!(
         query.ask,
-        Ask::PromqlRange { text: "rate(x[1m15s])".into(), step_secs: 60, piece_secs: None }
+        QuerySpec::PromqlRange { text: "rate(x[1m15s])".into(), step_secs: 60, piece_secs: None }
     );
     assert_eq!(window(&query), times("10:30:00", "13:30:00"));
     assert!(note.contains(&"$__rate_interval became 1m15s.".to_owned()), "{note:?}");
@@ -167,7 +173,10 @@ fn legacy_grafana_explore_with_milliseconds() {
     let (source, query, _) =
         query(&format!("https://other.example/explore?orgId=1&left={}", encode(left)));
     assert_eq!(source.as_deref(), Some("prom-b"));
-    assert_eq!(query.ask, Ask::PromqlRange { text: "up".into(), step_secs: 30, piece_secs: None });
+    assert_eq!(
+        query.ask,
+        QuerySpec::PromqlRange { text: "up".into(), step_secs: 30, piece_secs: None }
+    );
     assert_eq!(window(&query), times("13:00:00", "13:30:00"));
 }
 
@@ -217,7 +226,7 @@ fn kibana_discover_in_lucene() {
         "(columns:!(),index:'kafka-*',interval:auto,query:(language:lucene,query:'level:ERROR AND NOT \"a b\"'),sort:!())",
     ));
     assert_eq!(source.as_deref(), Some("logs"));
-    let Ask::QueryString { index, text, time_field, .. } = &query.ask else {
+    let QuerySpec::QueryString { index, text, time_field, .. } = &query.ask else {
         panic!("a query string expected")
     };
     assert_eq!(
@@ -232,7 +241,7 @@ fn a_saved_data_view_leaves_the_index_open() {
     let (_, query, note) = query(&discover(
         "(dataSource:(dataViewId:'90943e30-9a47-11e8-b64d-95841ca0b247',type:dataView),query:(language:kuery,query:''))",
     ));
-    let Ask::QueryString { index, text, .. } = &query.ask else {
+    let QuerySpec::QueryString { index, text, .. } = &query.ask else {
         panic!("a query string expected")
     };
     assert_eq!((index.as_str(), text.as_str()), ("", "*"));
@@ -254,7 +263,7 @@ fn curl_with_encoded_data() {
     assert_eq!(source.as_deref(), Some("prom-a"));
     assert_eq!(
         query.ask,
-        Ask::PromqlRange { text: "rate(x[5m])".into(), step_secs: 60, piece_secs: None }
+        QuerySpec::PromqlRange { text: "rate(x[5m])".into(), step_secs: 60, piece_secs: None }
     );
     assert_eq!(
         note,
@@ -274,7 +283,9 @@ fn curl_of_a_search() {
         r#"curl -X POST "http://search.example:9200/kafka-2026.09.10/_search?pretty" -H 'Content-Type: application/json' -d '{"size":0,"query":{"bool":{"filter":[{"range":{"@timestamp":{"gte":1789045200000,"lt":"2026-09-10T13:30:00Z"}}}]}}}'"#,
     );
     assert_eq!(source.as_deref(), Some("logs"));
-    let Ask::QueryDsl { index, text, time_field } = &query.ask else { panic!("a body expected") };
+    let QuerySpec::QueryDsl { index, text, time_field } = &query.ask else {
+        panic!("a body expected")
+    };
     assert_eq!((index.as_str(), time_field.as_str()), ("kafka-2026.09.10", ""));
     assert!(text.starts_with("{\"size\":0"), "{text}");
     assert_eq!(window(&query), times("13:00:00", "13:30:00"));
@@ -353,7 +364,7 @@ fn graph_urls_keep_their_step_and_window() {
         ));
         assert_eq!(
             query.ask,
-            Ask::PromqlRange { text: "up".into(), step_secs: 300, piece_secs: None },
+            QuerySpec::PromqlRange { text: "up".into(), step_secs: 300, piece_secs: None },
             "{page}"
         );
         assert_eq!(window(&query), times("13:15:36.488", "13:30:00"));

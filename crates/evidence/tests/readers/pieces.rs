@@ -1,7 +1,7 @@
 //! Range queries split into several requests.
 
 use evidence::prometheus::{Endpoint, read, read_pieces};
-use evidence::query::{Ask, MAX_PIECES, Query};
+use evidence::query::{MAX_PIECES, Query, QuerySpec};
 use evidence::reading::{Data, Outcome, Reading};
 use evidence::time::{Micros, Window};
 use proptest::prelude::*;
@@ -9,14 +9,16 @@ use proptest::prelude::*;
 fn range(secs: i64, step_secs: u32, piece_secs: Option<u32>) -> Query {
     let start = Micros::from_secs(1_789_045_200);
     Query {
-        ask: Ask::PromqlRange { text: "up".into(), step_secs, piece_secs },
+        ask: QuerySpec::PromqlRange { text: "up".into(), step_secs, piece_secs },
         window: Window { start, end: start.plus_secs(secs) },
     }
 }
 
 /// The timestamps at which Prometheus evaluates a range query.
 fn evaluation_times(query: &Query) -> Vec<i64> {
-    let Ask::PromqlRange { step_secs, .. } = query.ask else { panic!("expected a range query") };
+    let QuerySpec::PromqlRange { step_secs, .. } = query.ask else {
+        panic!("expected a range query")
+    };
     (query.window.start.secs()..=query.window.end.secs()).step_by(step_secs as usize).collect()
 }
 

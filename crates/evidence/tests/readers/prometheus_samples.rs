@@ -1,6 +1,6 @@
 use crate::support::{list, load};
 use evidence::prometheus::{Endpoint, apply_query_context, read};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
 
@@ -739,7 +739,7 @@ fn rate_unit_is_inferred_from_the_query() {
     let window = Window { start: Micros(0), end: Micros(0) };
     apply_query_context(
         &mut reading,
-        &Query { ask: Ask::PromqlRange { text, step_secs: 15, piece_secs: None }, window },
+        &Query { ask: QuerySpec::PromqlRange { text, step_secs: 15, piece_secs: None }, window },
     );
     assert_eq!(reading.headline.unit, "per second");
 }

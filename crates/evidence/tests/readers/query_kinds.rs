@@ -1,17 +1,17 @@
 //! The typed view of a query, its constructors, and the settings of a statement. The stored forms
 //! are those of docs/storage.md.
 
-use evidence::query::{Ask, DslOrigin, QueryKind, Statement};
+use evidence::query::{DslOrigin, QueryKind, QuerySpec, Statement};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
-fn load(stored: Value) -> Ask {
+fn load(stored: Value) -> QuerySpec {
     serde_json::from_value(stored).expect("a stored query")
 }
 
 fn find_origin(body: &str) -> DslOrigin {
-    let ask = Ask::dsl("logs", body, "at");
-    let QueryKind::Dsl(dsl) = ask.kind() else { panic!("{ask:?} is not Query DSL") };
+    let spec = QuerySpec::dsl("logs", body, "at");
+    let QueryKind::Dsl(dsl) = spec.kind() else { panic!("{spec:?} is not Query DSL") };
     dsl.origin()
 }
 
@@ -19,17 +19,20 @@ fn find_origin(body: &str) -> DslOrigin {
 fn constructors_write_the_stored_forms() {
     let range =
         json!({ "language": "promql_range", "text": "up", "step_secs": 15, "piece_secs": 600 });
-    assert_eq!(json!(Ask::promql_range("up", 60).with_step(15).with_pieces(Some(600))), range);
     assert_eq!(
-        json!(Ask::promql_instant("up")),
+        json!(QuerySpec::promql_range("up", 60).with_step(15).with_pieces(Some(600))),
+        range
+    );
+    assert_eq!(
+        json!(QuerySpec::promql_instant("up")),
         json!({ "language": "promql_instant", "text": "up" })
     );
     let dsl = json!({ "language": "query_dsl", "index": "logs", "text": "{}", "time_field": "at" });
-    assert_eq!(json!(Ask::dsl("logs", "{}", "at")), dsl);
+    assert_eq!(json!(QuerySpec::dsl("logs", "{}", "at")), dsl);
     let lucene = json!({ "language": "query_string", "index": "logs", "text": "a", "time_field": "at", "size": 5 });
-    assert_eq!(json!(Ask::lucene("logs", "a", "at", 5)), lucene);
+    assert_eq!(json!(QuerySpec::lucene("logs", "a", "at", 5)), lucene);
     let esql = json!({ "language": "esql", "text": "FROM a", "time_field": "at" });
-    assert_eq!(json!(Ask::esql("FROM a", "at")), esql);
+    assert_eq!(json!(QuerySpec::esql("FROM a", "at")), esql);
 }
 
 #[test]
@@ -40,8 +43,8 @@ fn a_statement_is_told_from_esql_in_both_stored_forms() {
         json!({ "language": "git", "text": "log", "view": "code", "timeless": true }),
         json!({ "language": "esql", "text": "log", "time_field": "\ngit\nview=code\nwindow=unused" }),
     ] {
-        let ask = load(stored);
-        let QueryKind::Statement(git) = ask.kind() else { panic!("{ask:?} is no statement") };
+        let spec = load(stored);
+        let QueryKind::Statement(git) = spec.kind() else { panic!("{spec:?} is no statement") };
         assert_eq!(
             (git.language, git.text, git.view, git.is_timeless),
             ("git", "log", "code", true)
@@ -64,11 +67,13 @@ fn query_dsl_knows_its_origin() {
 
 #[test]
 fn a_new_time_field_changes_only_searches() {
-    let git = Ask::from(Statement::new("git", "log"));
+    let git = QuerySpec::from(Statement::new("git", "log"));
     assert_eq!(git.clone().with_time_field("at"), git);
-    for search in
-        [Ask::dsl("logs", "{}", ""), Ask::lucene("logs", "a", "", 0), Ask::esql("FROM a", "")]
-    {
+    for search in [
+        QuerySpec::dsl("logs", "{}", ""),
+        QuerySpec::lucene("logs", "a", "", 0),
+        QuerySpec::esql("FROM a", ""),
+    ] {
         assert_eq!(search.with_time_field("at").time_field(), Some("at"));
     }
 }

@@ -3,7 +3,7 @@
 use evidence::dsl::{self, DslError};
 use evidence::paste::{self, Pasted};
 use evidence::promql;
-use evidence::query::{Ask, Query, SourceKind};
+use evidence::query::{Query, QuerySpec, SourceKind};
 use evidence::request::{Payload, build_source_link, curl};
 use evidence::time::{Micros, Window};
 use serde_json::json;
@@ -15,14 +15,18 @@ fn range() -> serde_json::Value {
     json!({"range": {"@timestamp": {"gte": "2026-09-10T13:00:00Z", "lte": "2026-09-10T13:30:00.500Z", "format": "strict_date_optional_time"}}})
 }
 
-fn query_dsl(text: &str, time_field: &str) -> Ask {
-    Ask::QueryDsl { index: "kafka-*".into(), text: text.into(), time_field: time_field.into() }
+fn query_dsl(text: &str, time_field: &str) -> QuerySpec {
+    QuerySpec::QueryDsl {
+        index: "kafka-*".into(),
+        text: text.into(),
+        time_field: time_field.into(),
+    }
 }
 
 #[test]
 fn range_request_includes_start_end_and_step() {
-    let ask = Ask::PromqlRange { text: "up".into(), step_secs: 60, piece_secs: None };
-    let (path, params) = promql::request(&ask, WINDOW).expect("PromQL");
+    let spec = QuerySpec::PromqlRange { text: "up".into(), step_secs: 60, piece_secs: None };
+    let (path, params) = promql::request(&spec, WINDOW).expect("PromQL");
     assert_eq!(path, "/api/v1/query_range");
     let params: Vec<(&str, &str)> =
         params.iter().map(|(key, value)| (key.as_str(), value.as_str())).collect();
@@ -66,13 +70,13 @@ fn bucket_size_is_read_only_from_fixed_intervals() {
 
 #[test]
 fn a_query_string_is_sorted_by_time() {
-    let ask = Ask::QueryString {
+    let spec = QuerySpec::QueryString {
         index: "logs-2026.09.10".into(),
         text: "level:ERROR".into(),
         time_field: "@timestamp".into(),
         size: 20,
     };
-    let (path, body) = dsl::build_search(&ask, WINDOW).expect("valid");
+    let (path, body) = dsl::build_search(&spec, WINDOW).expect("valid");
     assert_eq!(path, "/logs-2026.09.10/_search");
     let query = json!({"bool": {"must": [{"query_string": {"query": "level:ERROR"}}], "filter": [range()]}});
     assert_eq!(
@@ -83,9 +87,9 @@ fn a_query_string_is_sorted_by_time() {
 
 #[test]
 fn esql_takes_the_window_as_a_filter() {
-    let ask = Ask::Esql { text: "FROM t".into(), time_field: "@timestamp".into() };
+    let spec = QuerySpec::Esql { text: "FROM t".into(), time_field: "@timestamp".into() };
     assert_eq!(
-        dsl::build_search(&ask, WINDOW).expect("valid"),
+        dsl::build_search(&spec, WINDOW).expect("valid"),
         ("/_query".to_owned(), json!({"query": "FROM t", "filter": range()}))
     );
 }
@@ -99,21 +103,24 @@ fn invalid_json_error_includes_its_position() {
 #[test]
 fn invalid_index_names_are_rejected() {
     for index in ["", " ", "_cluster", "..", "_search"] {
-        let ask =
-            Ask::QueryDsl { index: index.into(), text: "{}".into(), time_field: String::new() };
-        assert!(matches!(dsl::build_search(&ask, WINDOW), Err(DslError::Index(_))), "{index}");
+        let spec = QuerySpec::QueryDsl {
+            index: index.into(),
+            text: "{}".into(),
+            time_field: String::new(),
+        };
+        assert!(matches!(dsl::build_search(&spec, WINDOW), Err(DslError::Index(_))), "{index}");
     }
 }
 
 #[test]
 fn index_name_is_percent_encoded() {
-    let ask = Ask::QueryDsl {
+    let spec = QuerySpec::QueryDsl {
         index: "a/../_cluster?x#y".into(),
         text: "{}".into(),
         time_field: String::new(),
     };
     assert_eq!(
-        dsl::build_search(&ask, WINDOW).expect("encoded").0,
+        dsl::build_search(&spec, WINDOW).expect("encoded").0,
         "/a%2F..%2F_cluster%3Fx%23y/_search"
     );
 }
@@ -148,7 +155,7 @@ fn prometheus_link_preserves_the_window() {
     let window =
         Window { start: Micros::from_secs(1_789_036_200), end: Micros::from_secs(1_789_047_000) };
     let query = Query {
-        ask: Ask::PromqlRange { text: "up == 0".into(), step_secs: 60, piece_secs: None },
+        ask: QuerySpec::PromqlRange { text: "up == 0".into(), step_secs: 60, piece_secs: None },
         window,
     };
     assert_eq!(
@@ -165,7 +172,7 @@ fn discover_link_preserves_query_and_window() {
     let window =
         Window { start: Micros::from_secs(1_789_036_200), end: Micros::from_secs(1_789_047_000) };
     let text = "level:ERROR AND message:\"it's (late)!\" & more";
-    let ask = Ask::QueryString {
+    let spec = QuerySpec::QueryString {
         index: "kafka-*".into(),
         text: text.into(),
         time_field: "@timestamp".into(),
@@ -174,7 +181,7 @@ fn discover_link_preserves_query_and_window() {
     let url = build_source_link(
         SourceKind::Search,
         "https://kibana.example/s/ops/",
-        &Query { ask, window },
+        &Query { ask: spec, window },
     )
     .expect("a URL");
     let Pasted::Query { query, .. } = paste::read(&url, &[], Micros(0)) else {

@@ -4,9 +4,9 @@
 //! from 10:15. The incident then has two changes: all resolved at 10:09, and one fired again at 10:15.
 
 use super::gaps::Gaps;
-use crate::event::{Attribute, MomentKind};
-use crate::id::MomentId;
-use crate::state::{Moment, Stamp, State};
+use crate::event::{Attribute, TimelineEntryKind};
+use crate::id::TimelineEntryId;
+use crate::state::{Stamp, State, TimelineEntry};
 use evidence::time::Micros;
 use std::collections::BTreeMap;
 
@@ -45,7 +45,7 @@ pub struct FiringChange {
 
 /// An interval during which an alert fired.
 pub(crate) struct Span<'a> {
-    pub entry: &'a Moment,
+    pub entry: &'a TimelineEntry,
     pub end: Option<Micros>,
 }
 
@@ -71,14 +71,16 @@ impl State {
     }
 
     /// The timeline entry of the alert that the incident began with.
-    pub fn find_opening_entry(&self) -> Option<MomentId> {
+    pub fn find_opening_entry(&self) -> Option<TimelineEntryId> {
         let alert = self.alert()?;
         if alert.level.is_some() {
             return alert.level;
         }
         // Several alerts of a group often begin in the same second.
         (self.timeline_entries())
-            .filter(|entry| entry.kind == MomentKind::Alert && alert.begins_with(self, entry))
+            .filter(|entry| {
+                entry.kind == TimelineEntryKind::Alert && alert.begins_with(self, entry)
+            })
             .min_by_key(|entry| (!entry.text.contains(&alert.name), entry.id))
             .map(|entry| entry.id)
     }
@@ -145,8 +147,8 @@ impl State {
     /// For each alert among the selected entries, the entry that tells its present state.
     pub(crate) fn list_current_firings(
         &self,
-        is_selected: impl Fn(&Moment) -> bool,
-    ) -> Vec<&Moment> {
+        is_selected: impl Fn(&TimelineEntry) -> bool,
+    ) -> Vec<&TimelineEntry> {
         let groups = self.group_selected_spans(is_selected);
         groups.values().filter_map(|spans| Some(find_current(spans)?.entry)).collect()
     }
@@ -160,12 +162,12 @@ impl State {
     /// The spans of each alert, oldest first. Skips entries that are only an instant.
     fn group_selected_spans(
         &self,
-        is_selected: impl Fn(&Moment) -> bool,
+        is_selected: impl Fn(&TimelineEntry) -> bool,
     ) -> BTreeMap<&str, Vec<Span<'_>>> {
         let mut groups: BTreeMap<&str, Vec<Span<'_>>> = BTreeMap::new();
         for entry in self.timeline_entries().filter(|entry| is_selected(entry)) {
             let is_span = entry.occurred.open || entry.occurred.until.is_some();
-            if entry.kind == MomentKind::Alert && is_span && !self.is_retracted(entry.id) {
+            if entry.kind == TimelineEntryKind::Alert && is_span && !self.is_retracted(entry.id) {
                 let key = if entry.told.id.is_empty() { &entry.text } else { &entry.told.id };
                 groups.entry(key).or_default().push(Span { entry, end: entry.occurred.until });
             }
@@ -182,7 +184,7 @@ impl State {
 /// fires again before its next notification. An older report does not end a newer one: its start may
 /// be later only because the sender's clock was set back.
 fn infer_ends(spans: &mut [Span<'_>]) {
-    let mut following: Vec<&Moment> = Vec::new();
+    let mut following: Vec<&TimelineEntry> = Vec::new();
     for span in spans.iter_mut().rev() {
         while following.last().is_some_and(|next| next.recorded.at < span.entry.recorded.at) {
             following.pop();

@@ -5,12 +5,12 @@ use crate::id::EvidenceId;
 use crate::state::{Stamp, State};
 
 /// For how long after its start a first look may query.
-pub const MAX_PASS_SECS: i64 = 600;
+pub const MAX_FIRST_LOOK_SECS: i64 = 600;
 
 /// Every status but [`Self::Running`] is final.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum PassStatus {
+pub enum FirstLookStatus {
     Running,
     /// The first look tried everything, although parts may have failed.
     Finished,
@@ -24,7 +24,7 @@ pub enum PassStatus {
     Unreadable,
 }
 
-impl PassStatus {
+impl FirstLookStatus {
     const STORED: [Self; 7] = [
         Self::Running,
         Self::Finished,
@@ -75,39 +75,39 @@ impl PassStatus {
 impl State {
     /// The recorded status of the first look. `None` if there was no first look, or if version
     /// 0.3.0 ran it, which recorded only the [`Alert`](super::Alert).
-    pub fn first_pass(&self) -> Option<PassStatus> {
-        self.attribute(None, Attribute::FirstPass).map(PassStatus::parse)
+    pub fn first_look_status(&self) -> Option<FirstLookStatus> {
+        self.attribute(None, Attribute::FirstPass).map(FirstLookStatus::parse)
     }
 
-    pub fn has_running_pass(&self) -> bool {
-        self.first_pass() == Some(PassStatus::Running)
+    pub fn is_first_look_running(&self) -> bool {
+        self.first_look_status() == Some(FirstLookStatus::Running)
     }
 
     /// Why a running first look must stop, if it must. The first look holds its own copy of the
     /// alert, so after any redaction it could bring the redacted text back.
-    pub fn find_pass_interruption(&self) -> Option<PassStatus> {
+    pub fn find_first_look_interruption(&self) -> Option<FirstLookStatus> {
         if !self.redactions.is_empty() {
-            return Some(PassStatus::Redacted);
+            return Some(FirstLookStatus::Redacted);
         }
-        self.incident.as_ref()?.closed.as_ref().map(|_| PassStatus::Closed)
+        self.incident.as_ref()?.closed.as_ref().map(|_| FirstLookStatus::Closed)
     }
 
     /// Whether Inquest may query under its own name.
-    pub fn permits_first_pass(&self) -> bool {
-        self.has_running_pass()
-            && self.find_pass_interruption().is_none()
+    pub fn permits_first_look(&self) -> bool {
+        self.is_first_look_running()
+            && self.find_first_look_interruption().is_none()
             && self
-                .find_pass_stamp()
-                .is_some_and(|start| self.at < start.at.plus_secs(MAX_PASS_SECS))
+                .find_first_look_stamp()
+                .is_some_and(|start| self.at < start.at.plus_secs(MAX_FIRST_LOOK_SECS))
     }
 
     /// Whether the first look recorded this evidence.
-    pub fn is_from_first_pass(&self, id: EvidenceId) -> bool {
+    pub fn is_from_first_look(&self, id: EvidenceId) -> bool {
         let author = self.evidence.get(&id).map(|record| &record.recorded.by);
-        self.find_pass_stamp().is_some_and(|stamp| Some(&stamp.by) == author)
+        self.find_first_look_stamp().is_some_and(|stamp| Some(&stamp.by) == author)
     }
 
-    fn find_pass_stamp(&self) -> Option<&Stamp> {
+    fn find_first_look_stamp(&self) -> Option<&Stamp> {
         Some(&self.authored_attribute(None, Attribute::FirstPass)?.stamp)
     }
 }

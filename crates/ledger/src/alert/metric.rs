@@ -1,10 +1,10 @@
 //! The alert's own metric, and what Inquest may measure under its own name.
 
 use crate::event::{Attribute, Direction, Effect};
-use crate::id::{ActorId, EvidenceId, MomentId, StreamKey};
+use crate::id::{ActorId, EvidenceId, StreamKey, TimelineEntryId};
 use crate::rules::{incident_start, requested_windows};
 use crate::state::{Action, Evidence, State};
-use evidence::query::Ask;
+use evidence::query::QuerySpec;
 use evidence::time::{Micros, Window};
 use evidence::zero_fill::strip_zero_fill;
 
@@ -26,7 +26,7 @@ pub fn describe_alert_metric(
     Effect {
         stream,
         source,
-        ask: Ask::promql_range(text, STEP_SECS),
+        ask: QuerySpec::promql_range(text, STEP_SECS),
         direction,
         before_secs: WINDOW_SECS,
         settle_secs: 0,
@@ -62,7 +62,7 @@ impl State {
     }
 
     /// The rules that have this metric. A warning and a critical alert often share one.
-    pub fn list_rules_of_metric(&self, effect: &Effect) -> Vec<MomentId> {
+    pub fn list_rules_of_metric(&self, effect: &Effect) -> Vec<TimelineEntryId> {
         let is_charted = self.find_alert_metric().is_some_and(|own| is_same_metric(&own, effect));
         let opening = self.find_opening_entry().filter(|_| is_charted);
         let mut rules = self.list_alert_rules();
@@ -113,7 +113,9 @@ impl State {
     pub fn choose_metric(&self, action: &Action) -> Option<Effect> {
         match &action.expects {
             Some((_, effect)) => Some(match self.find_same_alert_metric(effect) {
-                Some(Effect { stream, ask, .. }) => Effect { stream, ask, ..effect.clone() },
+                Some(Effect { stream, ask: spec, .. }) => {
+                    Effect { stream, ask: spec, ..effect.clone() }
+                }
                 None => effect.clone(),
             }),
             None if self.stated_outcome(action.id).is_some() => None,
@@ -195,7 +197,7 @@ impl State {
             action.expects.as_ref().is_some_and(|(_, effect)| effect.stream == *stream)
                 && self.find_measuring_sponsor(action).is_some()
         };
-        !self.has_running_pass()
+        !self.is_first_look_running()
             && (self.find_alert_metric().is_some_and(|effect| {
                 effect.stream == *stream && !self.has_redacted(&effect.source)
             }) || self.actions.values().any(|action| is_measured(action)))
@@ -209,7 +211,7 @@ fn is_same_metric(own: &Effect, effect: &Effect) -> bool {
         && spellings.contains(&compact(effect.ask.text()))
 }
 
-fn measure_the_same(one: &Ask, other: &Ask) -> bool {
+fn measure_the_same(one: &QuerySpec, other: &QuerySpec) -> bool {
     compact(strip_zero_fill(one.text())) == compact(strip_zero_fill(other.text()))
 }
 

@@ -4,9 +4,9 @@
 //! its notification arrived. Later notifications repeat the sender's start, so the entry keeps that too.
 
 use super::Alert;
-use crate::event::{Attribute, Event, MomentKind};
-use crate::id::MomentId;
-use crate::state::{Moment, State};
+use crate::event::{Attribute, Event, TimelineEntryKind};
+use crate::id::TimelineEntryId;
+use crate::state::{State, TimelineEntry};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,7 +23,7 @@ impl KnownFirings {
     pub fn of(state: &State) -> Self {
         let (mut known, transfers) = (Self::default(), state.transfers());
         for entry in state.moments.values() {
-            let is_alert = entry.kind == MomentKind::Alert || !entry.told.id.is_empty();
+            let is_alert = entry.kind == TimelineEntryKind::Alert || !entry.told.id.is_empty();
             if is_alert && transfers.find_departure(entry).is_none() {
                 // A person may have corrected the entry since.
                 let first = entry.earlier.first().map_or(entry.occurred, |(_, first, _)| *first);
@@ -48,7 +48,7 @@ impl KnownFirings {
 }
 
 /// The event that keeps the sender's `start` for a timeline entry that begins at another time.
-pub fn record_reported_start(entry: MomentId, start: Micros) -> Event {
+pub fn record_reported_start(entry: TimelineEntryId, start: Micros) -> Event {
     Event::AttributeSet {
         item: Some(entry.into()),
         attribute: Attribute::ReportedStart,
@@ -59,14 +59,14 @@ pub fn record_reported_start(entry: MomentId, start: Micros) -> Event {
 
 impl State {
     /// `None` if the entry was recorded with the start that its sender gave.
-    pub fn find_reported_start(&self, entry: MomentId) -> Option<Micros> {
+    pub fn find_reported_start(&self, entry: TimelineEntryId) -> Option<Micros> {
         self.attribute(Some(entry.into()), Attribute::ReportedStart)?.parse().ok().map(Micros)
     }
 }
 
 impl Alert {
     /// Whether a timeline entry has this alert's start.
-    pub(super) fn begins_with(&self, state: &State, entry: &Moment) -> bool {
+    pub(super) fn begins_with(&self, state: &State, entry: &TimelineEntry) -> bool {
         // Both replace a start in the future with the present, but the alert is recorded a little later.
         let is_replaced = state.find_reported_start(entry.id).is_some_and(|reported| {
             entry.occurred.at <= self.started

@@ -48,7 +48,7 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             } else {
                 state.pinned.remove(id);
             }
-            Ok(Touched::DOCUMENT | Touched::MOMENTS)
+            Ok(Touched::DOCUMENT | Touched::TIMELINE)
         }
         Event::PartWritten { part, text, cites } => {
             if text.is_empty() {
@@ -125,12 +125,12 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             Arc::make_mut(signed).signed.push(stamp.clone());
             Ok(Touched::DOCUMENT)
         }
-        Event::TextRedacted { rewritten, bodies, why } => {
+        Event::TextRedacted { rewritten, bodies: blobs, why } => {
             let events = rewritten.iter().map(|event| event.seq).collect();
             state.redactions.push(Arc::new(Redaction {
                 stamp: stamp.clone(),
                 events,
-                bodies: bodies.clone(),
+                bodies: blobs.clone(),
                 why: why.clone(),
             }));
             Ok(Touched::ALL)

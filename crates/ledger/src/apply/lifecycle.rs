@@ -22,7 +22,7 @@ pub(super) fn record(state: &mut State, stamp: &Stamp, event: &Event) -> Touched
         _ => return Touched::NOTHING,
     };
     state.lifecycle.push(LifecycleEntry { stamp: stamp.clone(), at: stamp.at, change });
-    Touched::MOMENTS
+    Touched::TIMELINE
 }
 
 pub(super) fn backdate_status(state: &mut State, at: Micros) -> Result<Touched, String> {
@@ -32,5 +32,5 @@ pub(super) fn backdate_status(state: &mut State, at: Micros) -> Result<Touched, 
         .rfind(|entry| matches!(entry.change, LifecycleChange::Status(_)));
     latest.ok_or("the status has never changed")?.at = at;
     incident_mut(state)?.state_since = at;
-    Ok(Touched::HEADER | Touched::MOMENTS)
+    Ok(Touched::HEADER | Touched::TIMELINE)
 }

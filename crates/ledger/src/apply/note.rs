@@ -18,7 +18,7 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             }));
             Ok(Touched::NOTE)
         }
-        Event::PassEnded { pass, believed, fell, next, .. } => {
+        Event::PassEnded { pass, believed, fell: retracted, next, .. } => {
             let found = state
                 .passes
                 .iter_mut()
@@ -27,7 +27,7 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             let ended = PassEnded {
                 stamp: stamp.clone(),
                 believed: believed.clone(),
-                fell: fell.clone(),
+                fell: retracted.clone(),
                 next: next.clone(),
             };
             Arc::make_mut(found).ended = Some(ended);

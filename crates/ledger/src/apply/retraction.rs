@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
     match event {
-        Event::ClaimRetracted { retraction, claim, killed_by, why, believed } => {
+        Event::ClaimRetracted { retraction, claim, killed_by: refuted_by, why, believed } => {
             ensure_new(&state.retractions, retraction)?;
             let since = state.claimed_at(*claim).ok_or_else(|| not_found(claim))?;
             if let Some(earlier) = state.fallen.get(claim) {
@@ -19,7 +19,7 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             let recorded = Retraction {
                 id: *retraction,
                 claim: *claim,
-                killed_by: killed_by.clone(),
+                killed_by: refuted_by.clone(),
                 why: why.clone(),
                 believed: believed.clone(),
                 stamp: stamp.clone(),
@@ -27,7 +27,7 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             };
             state.retractions.insert(*retraction, Arc::new(recorded));
             link(state, *claim, (*retraction).into());
-            for refuting in killed_by {
+            for refuting in refuted_by {
                 link(state, (*refuting).into(), (*retraction).into());
             }
             let ended = end_by_retraction(state, stamp, *claim);
@@ -35,7 +35,7 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
                 | Touched::FINDINGS
                 | Touched::RETRACTIONS
                 | Touched::EVIDENCE
-                | Touched::MOMENTS)
+                | Touched::TIMELINE)
         }
         Event::ClaimsAffirmed { claims, why } => {
             for AffirmedClaim { claim, despite } in claims {
@@ -47,7 +47,7 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
                 };
                 state.affirmed.entry(*claim).or_default().push(Arc::new(affirmation));
             }
-            Ok(Touched::FINDINGS | Touched::NOTE | Touched::MOMENTS)
+            Ok(Touched::FINDINGS | Touched::NOTE | Touched::TIMELINE)
         }
         _ => Ok(Touched::NOTHING),
     }

@@ -3,30 +3,38 @@
 use super::links::{link_all, unlink_all};
 use super::{Touched, ensure_new, get_mut};
 use crate::event::Event;
-use crate::state::{Moment, Stamp, State};
+use crate::state::{Stamp, State, TimelineEntry};
 use std::sync::Arc;
 
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
     match event {
-        Event::MomentAdded { moment, occurred, text, cites, stream, kind, told } => {
-            ensure_new(&state.moments, moment)?;
-            let added = Moment {
-                id: *moment,
+        Event::MomentAdded {
+            moment: entry,
+            occurred,
+            text,
+            cites,
+            stream,
+            kind,
+            told: provenance,
+        } => {
+            ensure_new(&state.moments, entry)?;
+            let added = TimelineEntry {
+                id: *entry,
                 occurred: *occurred,
                 text: text.clone(),
                 cites: cites.clone(),
                 stream: stream.clone(),
                 kind: *kind,
-                told: told.clone(),
+                told: provenance.clone(),
                 recorded: stamp.clone(),
                 earlier: Vec::new(),
                 corrected: None,
             };
-            state.moments.insert(*moment, Arc::new(added));
-            link_all(state, (*moment).into(), cites);
+            state.moments.insert(*entry, Arc::new(added));
+            link_all(state, (*entry).into(), cites);
         }
-        Event::MomentCorrected { moment, occurred, text, cites, kind, stream } => {
-            let corrected = get_mut(&mut state.moments, moment)?;
+        Event::MomentCorrected { moment: entry, occurred, text, cites, kind, stream } => {
+            let corrected = get_mut(&mut state.moments, entry)?;
             corrected.kind = kind.unwrap_or(corrected.kind);
             if stream.is_some() {
                 corrected.stream.clone_from(stream);
@@ -42,16 +50,16 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
                 text,
             ));
             let before = std::mem::replace(&mut corrected.cites, cites.clone());
-            unlink_all(state, (*moment).into(), &before);
-            link_all(state, (*moment).into(), cites);
+            unlink_all(state, (*entry).into(), &before);
+            link_all(state, (*entry).into(), cites);
         }
-        Event::MilestoneNamed { milestone, moment, also } => match moment {
-            Some(moment) => {
-                get_mut(&mut state.moments, moment)?;
+        Event::MilestoneNamed { milestone, moment: entry, also } => match entry {
+            Some(entry) => {
+                get_mut(&mut state.moments, entry)?;
                 if !also {
-                    state.milestones.retain(|_, named| named != moment);
+                    state.milestones.retain(|_, named| named != entry);
                 }
-                state.milestones.insert(*milestone, *moment);
+                state.milestones.insert(*milestone, *entry);
             }
             None => {
                 state.milestones.remove(milestone);
@@ -59,5 +67,5 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
         },
         _ => return Ok(Touched::NOTHING),
     }
-    Ok(Touched::MOMENTS)
+    Ok(Touched::TIMELINE)
 }

@@ -24,7 +24,7 @@ impl Touched {
     /// The impact statement and the status summary.
     pub const STATUS_SUMMARY: Self = Self(1 << 8);
     /// Timeline entries.
-    pub const MOMENTS: Self = Self(1 << 9);
+    pub const TIMELINE: Self = Self(1 << 9);
     /// Hypotheses, refuters and raters.
     pub const HYPOTHESES: Self = Self(1 << 10);
     pub const PREDICTIONS: Self = Self(1 << 11);

@@ -1,10 +1,10 @@
 //! Command arguments and results.
 
 use crate::event::{
-    Cite, Milestone, MomentKind, Occurred, PredictedQuery, Provenance, format_time_range,
+    Cite, Milestone, Occurred, PredictedQuery, Provenance, TimelineEntryKind, format_time_range,
 };
 use crate::id::{
-    ActorId, AnyId, EvidenceId, FindingId, HypothesisId, MomentId, QuestionId, StreamKey,
+    ActorId, AnyId, EvidenceId, FindingId, HypothesisId, QuestionId, StreamKey, TimelineEntryId,
 };
 use evidence::display::format_count;
 use evidence::time::{Micros, Window};
@@ -133,38 +133,38 @@ pub struct CommandResult {
 /// Changes an existing timeline entry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "act", rename_all = "snake_case")]
-pub enum MomentCommand {
+pub enum TimelineEntryCommand {
     Correct {
-        moment: MomentId,
+        moment: TimelineEntryId,
         /// The complete replacement. The stream is kept if omitted. Provenance and milestones are
         /// always kept.
-        anew: Box<NewMoment>,
+        anew: Box<NewTimelineEntry>,
     },
     /// Assigns a milestone to an entry.
     Name {
         milestone: Milestone,
         /// `None` clears the milestone.
-        moment: Option<MomentId>,
+        moment: Option<TimelineEntryId>,
     },
 }
 
-pub const MAX_MOMENTS: usize = 500;
+pub const MAX_TIMELINE_ENTRIES: usize = 500;
 
 /// A timeline entry to add.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct NewMoment {
+pub struct NewTimelineEntry {
     pub occurred: Occurred,
     pub text: String,
     pub stream: Option<StreamKey>,
     /// Supporting evidence, each with an optional line number.
     pub evidence: Vec<(EvidenceId, Option<u32>)>,
-    pub kind: MomentKind,
+    pub kind: TimelineEntryKind,
     /// Origin of an imported entry.
     pub told: Provenance,
     pub milestone: Option<Milestone>,
 }
 
-impl NewMoment {
+impl NewTimelineEntry {
     /// Creates a plain entry without evidence.
     pub fn at(occurred: Occurred, text: impl Into<String>) -> Self {
         Self {
@@ -172,7 +172,7 @@ impl NewMoment {
             text: text.into(),
             stream: None,
             evidence: Vec::new(),
-            kind: MomentKind::Moment,
+            kind: TimelineEntryKind::Moment,
             told: Provenance::default(),
             milestone: None,
         }
@@ -180,15 +180,15 @@ impl NewMoment {
 
     /// Formats a confirmation such as `Added 40 entries, 9 Sep 22:10 to 10 Sep 03:05 UTC`. The
     /// dates help the user notice a wrong day.
-    pub fn format_confirmation(moments: &[Self]) -> String {
-        let times = || moments.iter().map(|moment| moment.occurred.at);
+    pub fn format_confirmation(entries: &[Self]) -> String {
+        let times = || entries.iter().map(|entry| entry.occurred.at);
         let span = times().min().zip(times().max()).map(|(first, last)| {
             let year = |at: Micros| at.day().rsplit(' ').next().map(str::to_owned);
             let format_time =
                 if year(first) == year(last) { Micros::short } else { Micros::day_time };
             format!(", {} UTC", format_time_range(&format_time(first), &format_time(last)))
         });
-        format!("Added {}{}", format_count(moments.len(), "entry"), span.unwrap_or_default())
+        format!("Added {}{}", format_count(entries.len(), "entry"), span.unwrap_or_default())
     }
 }
 
@@ -202,17 +202,20 @@ mod tests {
         // 9 Sep 2026 22:10:00 UTC.
         let first = Micros(1_788_991_800_000_000);
         let moment = |mins: i64| {
-            NewMoment::at(
+            NewTimelineEntry::at(
                 Occurred::point(first.plus_secs(60 * mins), Precision::Minute),
                 "Broker A blocks.",
             )
         };
         assert_eq!(
-            NewMoment::format_confirmation(&[moment(295), moment(0)]),
+            NewTimelineEntry::format_confirmation(&[moment(295), moment(0)]),
             "Added 2 entries, 9 Sep 22:10 to 10 Sep 03:05 UTC"
         );
-        assert_eq!(NewMoment::format_confirmation(&[moment(0)]), "Added 1 entry, 9 Sep 22:10 UTC");
-        let years = NewMoment::format_confirmation(&[moment(0), moment(-365 * 24 * 60)]);
+        assert_eq!(
+            NewTimelineEntry::format_confirmation(&[moment(0)]),
+            "Added 1 entry, 9 Sep 22:10 UTC"
+        );
+        let years = NewTimelineEntry::format_confirmation(&[moment(0), moment(-365 * 24 * 60)]);
         assert_eq!(years, "Added 2 entries, 9 Sep 2025 22:10:00 to 9 Sep 2026 22:10:00 UTC");
     }
 }

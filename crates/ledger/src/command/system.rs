@@ -1,6 +1,6 @@
 //! Commands issued by the server itself.
 
-use crate::event::{BodyRef, QueryEnd, Replayed};
+use crate::event::{BlobRef, QueryEnd, Replayed};
 use crate::id::EvidenceId;
 use evidence::reading::Summary;
 use evidence::time::Micros;
@@ -12,7 +12,7 @@ pub enum SystemCommand {
     RecordAnswer {
         evidence: EvidenceId,
         summary: Box<Summary>,
-        raw: Option<BodyRef>,
+        raw: Option<BlobRef>,
         /// When the request was sent.
         executed_at: Micros,
         /// Time from sending the request to the last byte of the response.

@@ -5,7 +5,7 @@
 //! except for steps. Those keep the form of version 1, which commands still accept: one line of
 //! `role | time | finding | text` each.
 
-use crate::alert::{Alert, PassStatus};
+use crate::alert::{Alert, FirstLookStatus};
 use crate::event::{Attribute, Event};
 use crate::linked_runs::{AnalysisRequest, PlaybookCheck};
 use crate::state::{Evidence, State};
@@ -135,7 +135,7 @@ impl PlaybookCheck {
 }
 
 impl Alert {
-    /// Superseded by [`PassStatus::find_end`].
+    /// Superseded by [`FirstLookStatus::find_end`].
     #[doc(hidden)]
     pub fn is_end_of_pass(event: &Event) -> bool {
         matches!(event, Event::AttributeSet { attribute: Attribute::Alert, value, .. }
@@ -144,17 +144,17 @@ impl Alert {
 }
 
 impl State {
-    /// Like [`Self::first_pass`], also for a pass of version 0.3.0. That recorded no status, and left
-    /// an interrupted pass without an end.
-    pub fn find_pass_status(&self, now: Micros) -> Option<PassStatus> {
-        self.first_pass().or_else(|| {
+    /// Like [`Self::first_look_status`], also for a pass of version 0.3.0. That recorded no status,
+    /// and left an interrupted pass without an end.
+    pub fn find_first_look_status(&self, now: Micros) -> Option<FirstLookStatus> {
+        self.first_look_status().or_else(|| {
             let alert = self.alert().filter(|alert| alert.deadline.is_some())?;
             Some(if alert.is_finished {
-                PassStatus::Finished
+                FirstLookStatus::Finished
             } else if alert.is_running(now) {
-                PassStatus::Running
+                FirstLookStatus::Running
             } else {
-                PassStatus::ServerStopped
+                FirstLookStatus::ServerStopped
             })
         })
     }

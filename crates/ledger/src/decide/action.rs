@@ -9,7 +9,7 @@ use crate::refusal::{Refusal, RefusalKind};
 use crate::rules::{MeasurementStage, effect_windows, measurement_stage, requested_windows};
 use crate::stale::{check_action, list_action_lapses};
 use crate::state::{Action, Done, EvidenceKind, Progress, State};
-use evidence::query::{Ask, Query, QueryKind};
+use evidence::query::{Query, QueryKind, QuerySpec};
 use evidence::time::{Micros, Window};
 
 /// Upper limit for an effect's comparison windows and settling time.
@@ -302,13 +302,13 @@ fn queries_metric(action: &Action, source: &str, query: &Query) -> bool {
 }
 
 /// Short windows need a finer step than the one recorded with the metric.
-pub(crate) fn is_metric(effect: &Effect, ask: &Ask) -> bool {
-    match (effect.ask.kind(), ask.kind()) {
+pub(crate) fn is_metric(effect: &Effect, spec: &QuerySpec) -> bool {
+    match (effect.ask.kind(), spec.kind()) {
         (
             QueryKind::PromqlRange { text, step_secs: coarsest, .. },
             QueryKind::PromqlRange { text: asked, step_secs, .. },
         ) => text == asked && step_secs <= coarsest,
-        _ => effect.ask == *ask,
+        _ => effect.ask == *spec,
     }
 }
 

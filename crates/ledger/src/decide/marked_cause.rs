@@ -147,13 +147,13 @@ fn find_objection(
             let is_marked = given.hypotheses.contains_key(&cause);
             is_marked.then(|| Objection::from_failed_test(draft, cause, *question, evidence))
         }
-        Event::ClaimRetracted { claim, killed_by, why, .. } => {
+        Event::ClaimRetracted { claim, killed_by: refuted_by, why, .. } => {
             let mut retracted = draft.clone();
             apply_draft(context, &mut retracted, event);
             let cause = given.find_change(&GivenCause::of(&retracted))?;
             let mut sides = vec![AnyId::from(cause), *claim];
             sides.dedup();
-            sides.extend(killed_by.iter().copied().map(AnyId::from));
+            sides.extend(refuted_by.iter().copied().map(AnyId::from));
             Some(Objection { text: format!("An agent asks to retract {claim}: {why}"), sides })
         }
         _ => None,

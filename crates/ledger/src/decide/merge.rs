@@ -2,17 +2,17 @@
 
 use super::Context;
 use super::edit::set_attribute;
-use crate::event::{Attribute, Cite, Event, MomentKind};
-use crate::id::{ActionId, MomentId};
+use crate::event::{Attribute, Cite, Event, TimelineEntryKind};
+use crate::id::{ActionId, TimelineEntryId};
 use crate::refusal::Refusal;
 use crate::rules::impact::mark_further_onset;
-use crate::state::Moment;
+use crate::state::TimelineEntry;
 
 /// Hides `id` behind `original`, which gains its citations, milestones and place in the
 /// post-mortem. An action gains nothing. An empty `original` shows the entry again.
 pub(super) fn merge(
     context: &Context<'_>,
-    id: MomentId,
+    id: TimelineEntryId,
     original: &str,
 ) -> Result<Vec<Event>, Refusal> {
     let state = context.state;
@@ -41,7 +41,7 @@ pub(super) fn merge(
     cites
         .extend(duplicate.cites.iter().filter(is_new).filter(|cite| cite.id != original.id.into()));
     let kind = Some(duplicate.kind)
-        .filter(|kind| original.kind == MomentKind::Moment && *kind != original.kind);
+        .filter(|kind| original.kind == TimelineEntryKind::Moment && *kind != original.kind);
     if cites != original.cites || kind.is_some() {
         events.push(Event::MomentCorrected {
             moment: original.id,
@@ -53,8 +53,12 @@ pub(super) fn merge(
         });
     }
     for (milestone, _) in state.milestones.iter().filter(|(_, entry)| **entry == id) {
-        let moment = Some(original.id);
-        events.push(Event::MilestoneNamed { milestone: *milestone, moment, also: true });
+        let timeline_entry = Some(original.id);
+        events.push(Event::MilestoneNamed {
+            milestone: *milestone,
+            moment: timeline_entry,
+            also: true,
+        });
     }
     if state.is_further_onset(id) {
         events.extend([mark_further_onset(id, false), mark_further_onset(original.id, true)]);
@@ -66,7 +70,10 @@ pub(super) fn merge(
     Ok(events)
 }
 
-fn active_entry<'a>(context: &Context<'a>, id: MomentId) -> Result<&'a Moment, Refusal> {
+fn active_entry<'a>(
+    context: &Context<'a>,
+    id: TimelineEntryId,
+) -> Result<&'a TimelineEntry, Refusal> {
     let entry = context.state.moments.get(&id).ok_or_else(|| context.not_found(id.into()))?;
     context.require_active(id)?;
     Ok(entry)

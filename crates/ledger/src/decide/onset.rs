@@ -9,7 +9,7 @@
 
 use super::Decision;
 use crate::event::{Attribute, Event, Milestone, Occurred, Precision};
-use crate::id::MomentId;
+use crate::id::TimelineEntryId;
 use crate::rules::impact::{
     FURTHER_ONSET_LABEL, MAX_ALERT_DELAY_SECS, Onset, add_further_onset, list_onsets,
     list_recoveries, mark_further_onset,
@@ -21,12 +21,16 @@ use evidence::time::Micros;
 /// An entry to be named, which the state may not have yet.
 #[derive(Clone, Copy)]
 pub(super) struct Candidate {
-    pub id: MomentId,
+    pub id: TimelineEntryId,
     pub occurred: Occurred,
 }
 
 /// Names each entry in turn. `free_id` is the first ID that no entry has or is about to get.
-pub(super) fn name_onsets(state: &State, entries: &[Candidate], free_id: MomentId) -> Decision {
+pub(super) fn name_onsets(
+    state: &State,
+    entries: &[Candidate],
+    free_id: TimelineEntryId,
+) -> Decision {
     let mut decision = Decision::default();
     if entries.is_empty() {
         return decision;
@@ -44,7 +48,7 @@ pub(super) fn name_onsets(state: &State, entries: &[Candidate], free_id: MomentI
 }
 
 /// Makes an entry no longer an onset, be it the first or a further one.
-pub(super) fn withdraw(state: &State, entry: MomentId) -> Vec<Event> {
+pub(super) fn withdraw(state: &State, entry: TimelineEntryId) -> Vec<Event> {
     let mut events = Vec::from_iter(unmark(state, entry));
     if state.milestones.get(&Milestone::Onset) == Some(&entry) {
         let milestone = Milestone::Onset;
@@ -53,7 +57,7 @@ pub(super) fn withdraw(state: &State, entry: MomentId) -> Vec<Event> {
     events
 }
 
-fn unmark(state: &State, entry: MomentId) -> Option<Event> {
+fn unmark(state: &State, entry: TimelineEntryId) -> Option<Event> {
     let is_marked = state.attribute(Some(entry.into()), Attribute::FurtherOnset).is_some();
     is_marked.then(|| mark_further_onset(entry, false))
 }
@@ -63,7 +67,7 @@ struct Naming<'a> {
     onsets: Vec<Onset>,
     /// The ends of the impact, apart from those of the onsets' spans.
     ends: Vec<Micros>,
-    free_id: MomentId,
+    free_id: TimelineEntryId,
 }
 
 impl Naming<'_> {
@@ -95,8 +99,12 @@ impl Naming<'_> {
             decision.events.push(mark_further_onset(entry.id, true));
         } else {
             decision.events.extend(unmark(self.state, entry.id));
-            let (milestone, moment) = (Milestone::Onset, Some(entry.id));
-            decision.events.push(Event::MilestoneNamed { milestone, moment, also: true });
+            let (milestone, timeline_entry) = (Milestone::Onset, Some(entry.id));
+            decision.events.push(Event::MilestoneNamed {
+                milestone,
+                moment: timeline_entry,
+                also: true,
+            });
         }
         self.onsets.push(new);
         decision
@@ -119,7 +127,7 @@ impl Naming<'_> {
 
 /// Turns the `first` onset into a further onset, when an earlier period takes the milestone. An
 /// onset without a timeline entry gets an entry with `free_id`, which can happen only once.
-fn keep_as_further(state: &State, first: &mut Onset, free_id: MomentId) -> Vec<Event> {
+fn keep_as_further(state: &State, first: &mut Onset, free_id: TimelineEntryId) -> Vec<Event> {
     first.is_further = true;
     if let Some(id) = first.entry {
         return vec![mark_further_onset(id, true)];

@@ -3,13 +3,13 @@
 use super::{Context, edit};
 use crate::episodes::SetAside;
 use crate::event::{Attribute, Event};
-use crate::id::MomentId;
+use crate::id::TimelineEntryId;
 use crate::refusal::Refusal;
 
 /// An empty value restores the rule and all its episodes. Returns `None` if nothing changes.
 pub(super) fn choose(
     context: &Context<'_>,
-    rule: MomentId,
+    rule: TimelineEntryId,
     value: &str,
 ) -> Result<Option<Event>, Refusal> {
     const HINT: &str = "Open the dialog again, and choose from its list.";

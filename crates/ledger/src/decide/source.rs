@@ -4,7 +4,7 @@ use super::check::{MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{Context, Decision, action, prediction};
 use crate::calculations::list_inputs;
 use crate::command::Expectation;
-use crate::event::{BodyRef, Event, Material, QueryEnd};
+use crate::event::{BlobRef, Event, Material, QueryEnd};
 use crate::id::{EvidenceId, QuestionId, StreamKey};
 use crate::refusal::Refusal;
 use crate::rules::{Absence, absence_of};
@@ -79,7 +79,7 @@ pub(super) fn request_query(
 fn check_calculation(context: &Context<'_>, request: &QueryRequest<'_>) -> Result<(), Refusal> {
     context.stream(request.stream)?;
     for id in list_inputs(&request.query.ask) {
-        if context.usable_evidence(id)?.body().is_some() && context.state.find_body(id).is_none() {
+        if context.usable_evidence(id)?.blob().is_some() && context.state.find_blob(id).is_none() {
             let why = format!("{id} was redacted");
             return Err(context.invalid(why, "Use other evidence."));
         }
@@ -199,7 +199,7 @@ pub(super) fn add(
     stream: &StreamKey,
     title: &str,
     material: &Material,
-    raw: Option<&BodyRef>,
+    raw: Option<&BlobRef>,
     question: Option<QuestionId>,
 ) -> Result<Decision, Refusal> {
     context.stream(stream)?;
@@ -259,7 +259,7 @@ fn check_query(context: &Context<'_>, query: &Query) -> Result<(), Refusal> {
 fn check_material(
     context: &Context<'_>,
     material: &Material,
-    raw: Option<&BodyRef>,
+    raw: Option<&BlobRef>,
 ) -> Result<(), Refusal> {
     match material {
         Material::File { name } => {
@@ -294,12 +294,12 @@ fn check_material(
                 _ => Ok(()),
             }
         }
-        Material::Statement { who, said_at, .. } => {
+        Material::Statement { who, said_at: stated_at, .. } => {
             context.text("the speaker", who, MAX_TITLE_CHARS)?;
-            if *said_at > context.now {
+            if *stated_at > context.now {
                 let why = format!(
                     "the statement is dated {} UTC, which is in the future",
-                    said_at.day_time()
+                    stated_at.day_time()
                 );
                 return Err(context.invalid(why, "Give the time in UTC."));
             }
@@ -308,7 +308,7 @@ fn check_material(
     }
 }
 
-fn check_bytes(context: &Context<'_>, raw: Option<&BodyRef>) -> Result<(), Refusal> {
+fn check_bytes(context: &Context<'_>, raw: Option<&BlobRef>) -> Result<(), Refusal> {
     match raw {
         Some(_) => Ok(()),
         None => Err(context.invalid("the content is missing", "Attach the file, text or image.")),

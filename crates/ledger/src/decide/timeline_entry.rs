@@ -3,65 +3,65 @@
 use super::check::MAX_SENTENCE_CHARS;
 use super::onset::{Candidate, name_onsets};
 use super::{Context, Decision};
-use crate::command::{MAX_MOMENTS, MomentCommand, NewMoment};
+use crate::command::{MAX_TIMELINE_ENTRIES, NewTimelineEntry, TimelineEntryCommand};
 use crate::event::{CitationKind, Cite, Event, Milestone, Precision};
-use crate::id::MomentId;
+use crate::id::TimelineEntryId;
 use crate::refusal::Refusal;
 use crate::rules::find_similar;
 use crate::text::one_line;
 
 /// Adds all entries, or none if any is invalid.
-pub(super) fn add_moments(
+pub(super) fn add_entries(
     context: &Context<'_>,
-    moments: &[NewMoment],
+    entries: &[NewTimelineEntry],
 ) -> Result<Decision, Refusal> {
-    if moments.is_empty() || moments.len() > MAX_MOMENTS {
-        let why = format!("the request has {} timeline entries", moments.len());
-        return Err(context.invalid(why, format!("Add 1 to {MAX_MOMENTS} at once.")));
+    if entries.is_empty() || entries.len() > MAX_TIMELINE_ENTRIES {
+        let why = format!("the request has {} timeline entries", entries.len());
+        return Err(context.invalid(why, format!("Add 1 to {MAX_TIMELINE_ENTRIES} at once.")));
     }
-    let mut events = Vec::with_capacity(moments.len());
+    let mut events = Vec::with_capacity(entries.len());
     let mut onsets = Vec::new();
-    let mut id = MomentId::next(&context.state.moments);
-    for moment in moments {
-        let (text, cites) = validate(context, moment)?;
-        let (stream, told) = (moment.stream.clone(), moment.told.clone());
+    let mut id = TimelineEntryId::next(&context.state.moments);
+    for entry in entries {
+        let (text, cites) = validate(context, entry)?;
+        let (stream, provenance) = (entry.stream.clone(), entry.told.clone());
         events.push(Event::MomentAdded {
             moment: id,
-            occurred: moment.occurred,
+            occurred: entry.occurred,
             text,
             cites,
             stream,
-            kind: moment.kind,
-            told,
+            kind: entry.kind,
+            told: provenance,
         });
-        match moment.milestone {
-            Some(Milestone::Onset) => onsets.push(Candidate { id, occurred: moment.occurred }),
+        match entry.milestone {
+            Some(Milestone::Onset) => onsets.push(Candidate { id, occurred: entry.occurred }),
             Some(milestone) => {
                 events.push(Event::MilestoneNamed { milestone, moment: Some(id), also: true });
             }
             None => {}
         }
-        id = MomentId(id.0.saturating_add(1));
+        id = TimelineEntryId(id.0.saturating_add(1));
     }
-    let hint = if let [single] = moments { warn_of_duplicate(context, single) } else { None };
+    let hint = if let [single] = entries { warn_of_duplicate(context, single) } else { None };
     let naming = name_onsets(context.state, &onsets, id);
     events.extend(naming.events);
     let hints: Vec<String> = naming.hint.into_iter().chain(hint).collect();
     Ok(Decision { events, hint: (!hints.is_empty()).then(|| hints.join(" ")) })
 }
 
-fn warn_of_duplicate(context: &Context<'_>, new: &NewMoment) -> Option<String> {
+fn warn_of_duplicate(context: &Context<'_>, new: &NewTimelineEntry) -> Option<String> {
     let original = find_similar(context.state, new.occurred, new.kind, &new.text, None)?;
     Some(format!(
         "{} was added. It may duplicate {} ({}). If so, merge them.",
-        MomentId::next(&context.state.moments),
+        TimelineEntryId::next(&context.state.moments),
         original.id,
         one_line(&original.text, 80)
     ))
 }
 
 /// Validates an entry and returns its trimmed text and citations.
-fn validate(context: &Context<'_>, new: &NewMoment) -> Result<(String, Vec<Cite>), Refusal> {
+fn validate(context: &Context<'_>, new: &NewTimelineEntry) -> Result<(String, Vec<Cite>), Refusal> {
     let occurred = new.occurred;
     let text = context.text("the description", &new.text, MAX_SENTENCE_CHARS)?;
     context.optional_text("the name of the series", &new.told.series, MAX_SENTENCE_CHARS)?;
@@ -104,19 +104,24 @@ fn validate(context: &Context<'_>, new: &NewMoment) -> Result<(String, Vec<Cite>
     Ok((text, cites))
 }
 
-pub(super) fn decide(context: &Context<'_>, command: &MomentCommand) -> Result<Decision, Refusal> {
+pub(super) fn decide(
+    context: &Context<'_>,
+    command: &TimelineEntryCommand,
+) -> Result<Decision, Refusal> {
     match command {
-        MomentCommand::Correct { moment, anew: replacement } => {
-            correct(context, *moment, replacement)
+        TimelineEntryCommand::Correct { moment: entry, anew: replacement } => {
+            correct(context, *entry, replacement)
         }
-        MomentCommand::Name { milestone, moment } => assign_milestone(context, *milestone, *moment),
+        TimelineEntryCommand::Name { milestone, moment: entry } => {
+            assign_milestone(context, *milestone, *entry)
+        }
     }
 }
 
 fn correct(
     context: &Context<'_>,
-    id: MomentId,
-    replacement: &NewMoment,
+    id: TimelineEntryId,
+    replacement: &NewTimelineEntry,
 ) -> Result<Decision, Refusal> {
     let existing = context.state.moments.get(&id).ok_or_else(|| context.not_found(id.into()))?;
     context.require_active(id)?;
@@ -144,19 +149,20 @@ fn correct(
 fn assign_milestone(
     context: &Context<'_>,
     milestone: Milestone,
-    moment: Option<MomentId>,
+    timeline_entry: Option<TimelineEntryId>,
 ) -> Result<Decision, Refusal> {
-    if context.state.milestones.get(&milestone).copied() == moment {
+    if context.state.milestones.get(&milestone).copied() == timeline_entry {
         return Ok(Decision::default());
     }
-    if let Some(id) = moment {
+    if let Some(id) = timeline_entry {
         let state = context.state;
         let entry = state.moments.get(&id).ok_or_else(|| context.not_found(id.into()))?;
         context.require_active(id)?;
         if milestone == Milestone::Onset {
             let candidate = Candidate { id, occurred: entry.occurred };
-            return Ok(name_onsets(state, &[candidate], MomentId::next(&state.moments)));
+            return Ok(name_onsets(state, &[candidate], TimelineEntryId::next(&state.moments)));
         }
     }
-    Ok(Event::MilestoneNamed { milestone, moment, also: moment.is_some() }.into())
+    Ok(Event::MilestoneNamed { milestone, moment: timeline_entry, also: timeline_entry.is_some() }
+        .into())
 }

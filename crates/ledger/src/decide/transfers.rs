@@ -4,13 +4,13 @@ use super::list_closing_events;
 use crate::actor::Actor;
 use crate::command::Command;
 use crate::event::{
-    CitationKind, Cite, Event, IncidentState, MomentKind, Occurred, Precision, Provenance,
+    CitationKind, Cite, Event, IncidentState, Occurred, Precision, Provenance, TimelineEntryKind,
 };
-use crate::id::{ActorId, AnyId, CommandId, LedgerId, MomentId};
+use crate::id::{ActorId, AnyId, CommandId, LedgerId, TimelineEntryId};
 use crate::may::{Act, Audience, may};
 use crate::refusal::{Refusal, RefusalKind};
 use crate::solo::is_unattended;
-use crate::state::{Moment, State};
+use crate::state::{State, TimelineEntry};
 use crate::transfers::{Arrival, Departure, LastReport, Transfers};
 use crate::webhook::{WEBHOOK_LABEL, is_notification};
 use evidence::time::Micros;
@@ -63,7 +63,7 @@ pub fn plan_merge(state: &State, to: &LedgerId, by: &ActorId, command: &CommandI
 ///
 /// # Errors
 /// With the reason why it cannot.
-pub fn find_movable_alert(state: &State, id: MomentId) -> Result<&str, Refusal> {
+pub fn find_movable_alert(state: &State, id: TimelineEntryId) -> Result<&str, Refusal> {
     let invalid = |why: String, hint: &str| Refusal::new(RefusalKind::Invalid, MOVE, why, hint);
     let entry = state.moments.get(&id).filter(|entry| {
         find_last_report(state, entry).is_some_and(|report| !report.fingerprint.is_empty())
@@ -88,7 +88,7 @@ pub fn find_movable_alert(state: &State, id: MomentId) -> Result<&str, Refusal> 
 pub fn plan_move(
     state: &State,
     actor: &Actor,
-    entry: MomentId,
+    entry: TimelineEntryId,
     to: &LedgerId,
     command: &CommandId,
     now: Micros,
@@ -114,7 +114,7 @@ pub fn plan_move(
 /// What the other incident needs to know of each alert that leaves. Earlier firings stay behind.
 pub fn list_last_reports(state: &State, departure: &Departure) -> Vec<LastReport> {
     let transfers = state.transfers();
-    let is_leaving = |entry: &Moment| transfers.find_departure(entry) == Some(departure);
+    let is_leaving = |entry: &TimelineEntry| transfers.find_departure(entry) == Some(departure);
     let entries = state.list_current_firings(is_leaving);
     entries.into_iter().filter_map(|entry| find_last_report(state, entry)).collect()
 }
@@ -190,8 +190,8 @@ pub fn plan_completion(state: &State, to: &LedgerId) -> Vec<Event> {
 }
 
 /// An import cites one more notification whenever it updates an entry, so the last one is the newest.
-fn find_last_report(state: &State, entry: &Moment) -> Option<LastReport> {
-    let cites = entry.cites.iter().filter(|_| entry.kind == MomentKind::Alert);
+fn find_last_report(state: &State, entry: &TimelineEntry) -> Option<LastReport> {
+    let cites = entry.cites.iter().filter(|_| entry.kind == TimelineEntryKind::Alert);
     cites.rev().find_map(|cite| match cite.id {
         AnyId::EvidenceId(id) if is_notification(state, id) => Some(LastReport {
             notification: id,
@@ -223,12 +223,12 @@ fn add_departure(
 
 fn add_entry(state: &State, now: Micros, text: String, cites: Vec<Cite>) -> Event {
     Event::MomentAdded {
-        moment: MomentId::next(&state.moments),
+        moment: TimelineEntryId::next(&state.moments),
         occurred: Occurred::point(now, Precision::Second),
         text,
         cites,
         stream: None,
-        kind: MomentKind::Moment,
+        kind: TimelineEntryKind::Moment,
         told: Provenance::default(),
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::assessment::ESTIMATE_ERROR_SECS;
 use crate::event::{Attribute, Event};
-use crate::id::MomentId;
+use crate::id::TimelineEntryId;
 use crate::state::State;
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
@@ -128,7 +128,7 @@ impl RuleStatus {
 }
 
 /// The history of each rule.
-pub type Histories = BTreeMap<MomentId, History>;
+pub type Histories = BTreeMap<TimelineEntryId, History>;
 
 /// It is stored, so its JSON must stay readable.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -173,7 +173,7 @@ pub struct Progress {
 }
 
 impl History {
-    pub fn to_event(&self, rule: MomentId) -> Event {
+    pub fn to_event(&self, rule: TimelineEntryId) -> Event {
         let (item, value) = (Some(rule.into()), json!(self).to_string());
         Event::AttributeSet { item, attribute: Attribute::Episodes, value, cites: Vec::new() }
     }
@@ -181,7 +181,7 @@ impl History {
 
 impl State {
     /// The history as of its last change.
-    pub fn find_history(&self, rule: MomentId) -> Option<History> {
+    pub fn find_history(&self, rule: TimelineEntryId) -> Option<History> {
         serde_json::from_str(self.attribute(Some(rule.into()), Attribute::Episodes)?).ok()
     }
 }

@@ -8,7 +8,7 @@ use super::{
     Symptom,
 };
 use crate::alert::Span;
-use crate::id::MomentId;
+use crate::id::TimelineEntryId;
 use crate::state::State;
 use crate::text::one_line;
 use evidence::secrets::mask;
@@ -26,7 +26,7 @@ pub(super) const MAX_NAMED_RULES: usize = 3;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Lane {
-    pub rule: MomentId,
+    pub rule: TimelineEntryId,
     pub name: String,
     /// What it fired for, such as `pod kafka-*`. Empty if its alerts have no subject in common.
     pub subject: String,
@@ -109,7 +109,7 @@ pub struct Lanes {
 }
 
 impl Lanes {
-    pub fn find(&self, rule: MomentId) -> Option<&Lane> {
+    pub fn find(&self, rule: TimelineEntryId) -> Option<&Lane> {
         self.rules.iter().find(|lane| lane.rule == rule)
     }
 
@@ -202,7 +202,7 @@ impl State {
 
     /// The spans of each alert, by its first entry. Alertmanager repeats resolved alerts for a while,
     /// so those that arrived resolved, from before the incident, are left out.
-    pub(crate) fn group_current_spans(&self) -> BTreeMap<MomentId, Vec<Span<'_>>> {
+    pub(crate) fn group_current_spans(&self) -> BTreeMap<TimelineEntryId, Vec<Span<'_>>> {
         let began = self.alert().map(|alert| alert.started);
         let groups = self.group_spans().into_values().filter_map(|mut spans| {
             spans.retain(|span| {
@@ -215,7 +215,7 @@ impl State {
 
     /// The timeline entries that are still open although their rule has cleared, as happens to a
     /// silenced alert, each with the time at which it did.
-    pub fn list_unreported_ends(&self) -> BTreeMap<MomentId, Micros> {
+    pub fn list_unreported_ends(&self) -> BTreeMap<TimelineEntryId, Micros> {
         let groups = self.group_current_spans();
         let mut ends = BTreeMap::new();
         for (id, rule) in self.list_alert_rules() {
@@ -251,7 +251,7 @@ impl State {
 
     fn build_lane(
         &self,
-        id: MomentId,
+        id: TimelineEntryId,
         rule: &AlertRule,
         history: Option<History>,
         spans: &[Span<'_>],
@@ -312,7 +312,7 @@ fn describe_subject(rule: &AlertRule) -> Option<String> {
 }
 
 /// An ending such as ` (critical)` for the name of a rule that shares it with another.
-fn tell_apart(rule: &AlertRule, all: &BTreeMap<MomentId, AlertRule>) -> Option<String> {
+fn tell_apart(rule: &AlertRule, all: &BTreeMap<TimelineEntryId, AlertRule>) -> Option<String> {
     let differs = |(name, _): &(String, String)| {
         let mut namesakes = all.values().filter(|other| other.name == rule.name);
         namesakes.any(|other| other.labels.get(name) != rule.labels.get(name))

@@ -5,11 +5,11 @@
 //! `level` is that entry.
 
 use super::{Episode, Lookback};
-use crate::alert::{Alert, MAX_PASS_SECS, PassStatus};
+use crate::alert::{Alert, FirstLookStatus, MAX_FIRST_LOOK_SECS};
 use crate::event::{
-    Attribute, CitationKind, Cite, Event, MomentKind, Occurred, Pin, Precision, Provenance,
+    Attribute, CitationKind, Cite, Event, Occurred, Pin, Precision, Provenance, TimelineEntryKind,
 };
-use crate::id::{ActorId, AnyId, EvidenceId, MomentId};
+use crate::id::{ActorId, AnyId, EvidenceId, TimelineEntryId};
 use crate::rules;
 use crate::state::State;
 use crate::text::escape_markdown;
@@ -72,7 +72,7 @@ pub struct Crossings {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct ChartLevel {
-    pub entry: MomentId,
+    pub entry: TimelineEntryId,
     pub choice: LevelChoice,
     pub crossings: Crossings,
 }
@@ -80,7 +80,8 @@ pub struct ChartLevel {
 impl ChartLevel {
     /// A correction keeps the entry, so that earlier verdicts follow the corrected episodes.
     pub fn new(state: &State, choice: LevelChoice, crossings: Crossings) -> Self {
-        let entry = state.find_level().map_or(MomentId::next(&state.moments), |old| old.entry);
+        let entry =
+            state.find_level().map_or(TimelineEntryId::next(&state.moments), |old| old.entry);
         Self { entry, choice, crossings }
     }
 
@@ -117,8 +118,8 @@ impl ChartLevel {
     pub fn list_following_events(&self, state: &State, now: Micros) -> Vec<Event> {
         let mut alert = Alert::new(&self.describe(), self.find_latest_start(), "");
         alert.level = Some(self.entry);
-        alert.deadline = Some(now.plus_secs(MAX_PASS_SECS));
-        let mut events = vec![alert.to_event(), PassStatus::Running.to_event()];
+        alert.deadline = Some(now.plus_secs(MAX_FIRST_LOOK_SECS));
+        let mut events = vec![alert.to_event(), FirstLookStatus::Running.to_event()];
         events.extend(rules::onset(state).is_none().then(|| self.to_onset_event()));
         events
     }
@@ -151,18 +152,25 @@ impl ChartLevel {
     }
 
     fn to_entry_event(&self, state: &State) -> Event {
-        let (moment, evidence) = (self.entry, self.choice.evidence);
+        let (entry, evidence) = (self.entry, self.choice.evidence);
         let occurred = Occurred::point(self.find_first_start(), Precision::About);
         let when =
             if self.begins_crossed() { "from the start of" } else { "for the first time in" };
         let text = format!("{} {when} its chart", escape_markdown(&self.describe()));
         let cites = vec![Cite { id: evidence.into(), line: None, how: CitationKind::RestsOn }];
         let stream = state.evidence.get(&evidence).map(|record| record.stream.clone());
-        if state.moments.contains_key(&moment) {
-            return Event::MomentCorrected { moment, occurred, text, cites, kind: None, stream };
+        if state.moments.contains_key(&entry) {
+            return Event::MomentCorrected {
+                moment: entry,
+                occurred,
+                text,
+                cites,
+                kind: None,
+                stream,
+            };
         }
-        let (kind, told) = (MomentKind::default(), Provenance::default());
-        Event::MomentAdded { moment, occurred, text, cites, stream, kind, told }
+        let (kind, provenance) = (TimelineEntryKind::default(), Provenance::default());
+        Event::MomentAdded { moment: entry, occurred, text, cites, stream, kind, told: provenance }
     }
 }
 

@@ -1,8 +1,8 @@
 //! What the server has learned about the rule behind some of the incident's alerts.
 
-use crate::event::{Attribute, Effect, Event, MomentKind};
-use crate::id::{AnyId, EvidenceId, MomentId};
-use crate::state::{Moment, State};
+use crate::event::{Attribute, Effect, Event, TimelineEntryKind};
+use crate::id::{AnyId, EvidenceId, TimelineEntryId};
+use crate::state::{State, TimelineEntry};
 use crate::webhook::is_notification;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -19,7 +19,7 @@ pub type LabelValues = BTreeMap<String, BTreeSet<String>>;
 pub struct AlertRule {
     pub name: String,
     /// The first timeline entry of each of its alerts.
-    pub alerts: Vec<MomentId>,
+    pub alerts: Vec<TimelineEntryId>,
     /// The notifications from which its labels were copied.
     pub notifications: BTreeSet<EvidenceId>,
     pub labels: LabelValues,
@@ -77,7 +77,7 @@ pub enum Symptom {
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct UnassignedAlert {
-    pub entry: MomentId,
+    pub entry: TimelineEntryId,
     pub notification: EvidenceId,
     /// Its position in that notification, starting at 1.
     pub position: u32,
@@ -88,7 +88,7 @@ impl AlertRule {
         serde_json::from_str(value).ok()
     }
 
-    pub fn to_event(&self, id: MomentId) -> Event {
+    pub fn to_event(&self, id: TimelineEntryId) -> Event {
         let (item, value) = (Some(id.into()), json!(self).to_string());
         Event::AttributeSet { item, attribute: Attribute::AlertRule, value, cites: Vec::new() }
     }
@@ -101,12 +101,12 @@ impl AlertRule {
 }
 
 impl State {
-    pub fn find_alert_rule(&self, id: MomentId) -> Option<AlertRule> {
+    pub fn find_alert_rule(&self, id: TimelineEntryId) -> Option<AlertRule> {
         AlertRule::parse(self.attribute(Some(id.into()), Attribute::AlertRule)?)
     }
 
-    pub fn list_alert_rules(&self) -> BTreeMap<MomentId, AlertRule> {
-        let alerts = self.moments.values().filter(|entry| entry.kind == MomentKind::Alert);
+    pub fn list_alert_rules(&self) -> BTreeMap<TimelineEntryId, AlertRule> {
+        let alerts = self.moments.values().filter(|entry| entry.kind == TimelineEntryKind::Alert);
         let ids = alerts.map(|entry| entry.id).chain(self.find_level().map(|level| level.entry));
         ids.filter_map(|id| Some((id, self.find_alert_rule(id)?))).collect()
     }
@@ -114,12 +114,12 @@ impl State {
     /// Leaves out the alerts that had resolved before the incident began.
     pub fn list_unassigned_alerts(&self) -> Vec<UnassignedAlert> {
         let rules = self.list_alert_rules().into_values();
-        let assigned: BTreeSet<MomentId> = rules.flat_map(|rule| rule.alerts).collect();
+        let assigned: BTreeSet<TimelineEntryId> = rules.flat_map(|rule| rule.alerts).collect();
         let alerts = self.group_current_spans().into_keys().filter(|id| !assigned.contains(id));
         alerts.filter_map(|id| self.find_notification(self.moments.get(&id)?)).collect()
     }
 
-    pub fn find_notification(&self, entry: &Moment) -> Option<UnassignedAlert> {
+    pub fn find_notification(&self, entry: &TimelineEntry) -> Option<UnassignedAlert> {
         entry.cites.iter().find_map(|cite| match cite.id {
             AnyId::EvidenceId(notification) if is_notification(self, notification) => {
                 Some(UnassignedAlert { entry: entry.id, notification, position: cite.line? })

@@ -2,7 +2,7 @@
 
 use super::Episode;
 use crate::event::Attribute;
-use crate::id::MomentId;
+use crate::id::TimelineEntryId;
 use crate::state::State;
 use evidence::time::{Micros, Window, parse_timestamp};
 
@@ -68,7 +68,7 @@ impl Episode {
 }
 
 impl State {
-    pub fn find_set_aside(&self, rule: MomentId) -> Option<SetAside> {
+    pub fn find_set_aside(&self, rule: TimelineEntryId) -> Option<SetAside> {
         SetAside::parse(self.attribute(Some(rule.into()), Attribute::SetAside)?)
     }
 }

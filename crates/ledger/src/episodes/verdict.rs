@@ -16,7 +16,7 @@ use super::lanes::{MAX_NAMED_RULES, UNKNOWN_ALERTS};
 use super::{Episode, Lane, Lanes, Quiet, RuleStatus, Symptom};
 use crate::assessment::{Assessment, Judgement, format_near};
 use crate::event::Event;
-use crate::id::MomentId;
+use crate::id::TimelineEntryId;
 use crate::rules::find_next_action;
 use crate::state::State;
 use crate::view::action_list::find_current_assessment;
@@ -36,7 +36,7 @@ const STOPPED_SHARE: f64 = 0.25;
 #[non_exhaustive]
 pub struct RuleFindings {
     /// The rule whose metric was measured.
-    pub rule: MomentId,
+    pub rule: TimelineEntryId,
     /// Its name, if the incident has several rules.
     pub name: Option<String>,
     /// What that metric alone did.
@@ -59,7 +59,12 @@ pub struct RuleFindings {
 }
 
 impl RuleFindings {
-    pub fn new(rule: MomentId, movement: Judgement, is_untimed: bool, brief_secs: i64) -> Self {
+    pub fn new(
+        rule: TimelineEntryId,
+        movement: Judgement,
+        is_untimed: bool,
+        brief_secs: i64,
+    ) -> Self {
         Self {
             rule,
             name: None,

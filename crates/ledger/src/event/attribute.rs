@@ -72,7 +72,7 @@ pub enum Attribute {
     /// Whether a person or an agent supplied a piece of evidence, and how. See
     /// [`supply`](crate::supply).
     Supply,
-    /// A [`PassStatus`](crate::alert::PassStatus).
+    /// A [`FirstLookStatus`](crate::alert::FirstLookStatus).
     FirstPass,
     /// The services that the first look found, for the overview.
     FirstPassLeads,

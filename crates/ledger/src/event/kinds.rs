@@ -2,7 +2,7 @@
 
 use super::Event;
 use crate::record::LedgerEvent;
-use evidence::query::Ask;
+use evidence::query::QuerySpec;
 use serde_json::Value;
 
 impl LedgerEvent for Event {
@@ -103,7 +103,7 @@ impl LedgerEvent for Event {
             *field = value;
             return 2;
         }
-        let ask = match self {
+        let spec = match self {
             Self::QueryAsked { query, .. } | Self::QueryNotSent { query, .. } => Some(&query.ask),
             Self::PredictionSealed { concerns, .. } => concerns.as_ref().map(|it| &it.query.ask),
             Self::ResultDiagnosed(diagnosis) => diagnosis.correction.as_ref().map(|it| &it.ask),
@@ -112,7 +112,7 @@ impl LedgerEvent for Event {
             }
             _ => None,
         };
-        if ask.is_some_and(Ask::has_new_form) { 2 } else { 1 }
+        if spec.is_some_and(QuerySpec::has_new_form) { 2 } else { 1 }
     }
 
     fn decode_body(kind: &str, body: Value) -> serde_json::Result<Value> {

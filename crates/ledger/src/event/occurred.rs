@@ -127,7 +127,8 @@ impl Provenance {
 /// The kind of a timeline entry. Changes and alerts have their own lanes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum MomentKind {
+pub enum TimelineEntryKind {
+    /// An event that is neither a change nor an alert.
     #[default]
     Moment,
     /// A change to the system, such as a deploy, configuration change or election.
@@ -135,7 +136,7 @@ pub enum MomentKind {
     Alert,
 }
 
-impl MomentKind {
+impl TimelineEntryKind {
     /// Every kind with its description, default first.
     pub const ALL: [(Self, &'static str); 3] = [
         (Self::Moment, "something happened"),
@@ -164,7 +165,7 @@ impl MomentKind {
         #[serde(untagged)]
         enum Stored {
             Flag(bool),
-            Kind(MomentKind),
+            Kind(TimelineEntryKind),
         }
         Ok(match Stored::deserialize(from)? {
             Stored::Flag(false) => Self::Moment,

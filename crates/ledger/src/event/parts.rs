@@ -1,7 +1,7 @@
 //! Types used in event fields.
 
-use crate::id::{AnyId, BodyId, EvidenceId, RetractionId, StreamKey};
-use evidence::query::{Ask, Query};
+use crate::id::{AnyId, BlobId, EvidenceId, RetractionId, StreamKey};
+use evidence::query::{Query, QuerySpec};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -78,6 +78,7 @@ pub enum Material {
     Statement {
         /// The speaker's name or role.
         who: String,
+        /// When the statement was made.
         said_at: Micros,
         /// Whether the speaker observed it directly.
         first_hand: bool,
@@ -98,8 +99,9 @@ impl Material {
 
 /// A reference to content in the blob store.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct BodyRef {
-    pub body: BodyId,
+pub struct BlobRef {
+    /// The blob's ID.
+    pub body: BlobId,
     /// Hex SHA-256 of a secret salt and the content. The salt prevents guessing deleted content.
     pub digest: String,
     pub size_bytes: u64,
@@ -197,7 +199,7 @@ pub struct Effect {
     pub stream: StreamKey,
     pub source: String,
     /// The query to run over both windows.
-    pub ask: Ask,
+    pub ask: QuerySpec,
     pub direction: Direction,
     /// Length of the "before" window, which ends at the time of the action.
     pub before_secs: u32,

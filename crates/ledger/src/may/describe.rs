@@ -2,7 +2,7 @@
 
 use super::Act;
 use crate::command::{
-    ActionCommand, Command, DocumentCommand, FixCommand, FollowUpCommand, MomentCommand,
+    ActionCommand, Command, DocumentCommand, FixCommand, FollowUpCommand, TimelineEntryCommand,
     WatchCommand,
 };
 use crate::event::Attribute;
@@ -125,8 +125,10 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
         Command::WriteParagraph { .. } => "adding a paragraph".to_owned(),
         Command::ReviseParagraph { paragraph, .. } => format!("saving {paragraph}"),
         Command::AddMoments { .. } => "adding timeline entries".to_owned(),
-        Command::Moment(MomentCommand::Correct { moment, .. }) => format!("correcting {moment}"),
-        Command::Moment(MomentCommand::Name { milestone, .. }) => {
+        Command::Moment(TimelineEntryCommand::Correct { moment: entry, .. }) => {
+            format!("correcting {entry}")
+        }
+        Command::Moment(TimelineEntryCommand::Name { milestone, .. }) => {
             format!("setting the milestone \"{}\"", milestone.as_str())
         }
     }

@@ -55,7 +55,7 @@ pub(super) fn list_metrics(state: &State, in_report: &BTreeSet<AnyId>) -> Vec<Bl
     cited.extend(state.cited_by.keys().copied());
     let is_cited = |id: &EvidenceId| cited.contains(&AnyId::from(*id));
     let is_counted =
-        |id: &EvidenceId| is_cited(id) || (state.is_listed(*id) && !state.is_from_first_pass(*id));
+        |id: &EvidenceId| is_cited(id) || (state.is_listed(*id) && !state.is_from_first_look(*id));
     let absences: Vec<Absence> = (state.evidence.keys())
         .filter(|id| is_counted(id))
         .filter_map(|id| absence_of(state, *id))

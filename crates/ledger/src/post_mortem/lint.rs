@@ -261,12 +261,12 @@ fn check_note(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint>) {
 }
 
 fn check_timeline(state: &State, impact: &RetractionImpact, lints: &mut Vec<Lint>) {
-    for moment in state.timeline_entries().filter(|moment| !state.is_retracted(moment.id)) {
+    for entry in state.timeline_entries().filter(|entry| !state.is_retracted(entry.id)) {
         // An entry's citations cover its whole text.
-        if !moment.cites.iter().any(|cite| cite.how == CitationKind::RestsOn) {
-            check_text(Place::Thing(moment.id.into()), &moment.text, lints);
+        if !entry.cites.iter().any(|cite| cite.how == CitationKind::RestsOn) {
+            check_text(Place::Thing(entry.id.into()), &entry.text, lints);
         }
-        check_dependencies(impact, moment.id.into(), lints);
+        check_dependencies(impact, entry.id.into(), lints);
     }
     lints.extend(missing_milestones(state).into_iter().map(Lint::NoMoment));
 }

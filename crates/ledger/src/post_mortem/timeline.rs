@@ -15,7 +15,7 @@ use crate::actor::Names;
 use crate::event::{Occurred, Precision, format_time_range};
 use crate::id::AnyId;
 use crate::rules::{incident_start, milestone_times};
-use crate::state::{Moment, State};
+use crate::state::{State, TimelineEntry};
 use crate::text::{Prose, single_line};
 use crate::timeline::{
     Axis, Item, Kind, LEGEND, Lanes, Links, extent, format_occurred, items, layout, svg_for,
@@ -31,16 +31,16 @@ const NEAR_ONSET_SECS: u64 = 600;
 /// A detail is drawn only if it magnifies by more than this.
 const MIN_ZOOM: i64 = 3;
 
-pub(super) fn active_entries(state: &State) -> impl Iterator<Item = &Moment> {
+pub(super) fn active_entries(state: &State) -> impl Iterator<Item = &TimelineEntry> {
     state.timeline_entries().filter(|entry| !state.is_retracted(entry.id))
 }
 
-pub(super) fn is_pinned(state: &State, entry: &Moment) -> bool {
+pub(super) fn is_pinned(state: &State, entry: &TimelineEntry) -> bool {
     state.pinned.contains(&entry.id.into())
 }
 
 /// A time without a stated precision.
-pub(super) fn format_moment(at: Micros) -> String {
+pub(super) fn format_minute(at: Micros) -> String {
     Occurred::point(at, Precision::Minute).short()
 }
 

@@ -1,6 +1,6 @@
 //! Says which blob holds the content of a published version.
 
-use crate::event::{Attribute, BodyRef, Event};
+use crate::event::{Attribute, BlobRef, Event};
 use crate::state::State;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -12,13 +12,13 @@ const RELEASE: &str = env!("CARGO_PKG_VERSION");
 #[non_exhaustive]
 pub struct StoredVersion {
     pub version: u32,
-    pub blob: BodyRef,
+    pub blob: BlobRef,
     /// The release of Inquest that published the version.
     release: String,
 }
 
 impl StoredVersion {
-    pub fn new(version: u32, blob: BodyRef) -> Self {
+    pub fn new(version: u32, blob: BlobRef) -> Self {
         Self { version, blob, release: RELEASE.to_owned() }
     }
 

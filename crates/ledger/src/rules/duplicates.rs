@@ -1,8 +1,8 @@
 //! Finds timeline entries that probably describe the same event.
 
-use crate::event::{MomentKind, Occurred, Precision};
-use crate::id::{AnyId, MomentId};
-use crate::state::{Moment, State};
+use crate::event::{Occurred, Precision, TimelineEntryKind};
+use crate::id::{AnyId, TimelineEntryId};
+use crate::state::{State, TimelineEntry};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
@@ -11,7 +11,7 @@ const FILLER: [&str; 12] =
 
 /// The entry that most resembles `id`, among those that start at about the same time and share at
 /// least two words with it. Entries of different kinds must share more of their words.
-pub fn likely_duplicate(state: &State, id: MomentId) -> Option<&Moment> {
+pub fn likely_duplicate(state: &State, id: TimelineEntryId) -> Option<&TimelineEntry> {
     let entry = state.moments.get(&id)?;
     find_similar(state, entry.occurred, entry.kind, &entry.text, Some(id))
 }
@@ -19,12 +19,12 @@ pub fn likely_duplicate(state: &State, id: MomentId) -> Option<&Moment> {
 pub(crate) fn find_similar<'a>(
     state: &'a State,
     occurred: Occurred,
-    kind: MomentKind,
+    kind: TimelineEntryKind,
     text: &str,
-    except: Option<MomentId>,
-) -> Option<&'a Moment> {
+    except: Option<TimelineEntryId>,
+) -> Option<&'a TimelineEntry> {
     let words = collect_words(text);
-    let rate = |other: &'a Moment| {
+    let rate = |other: &'a TimelineEntry| {
         if other.text == text.trim() {
             return Some((100, other));
         }

@@ -2,7 +2,7 @@
 
 use super::effect::latest_possible_time;
 use super::onset;
-use crate::event::{Effect, Measurement, MomentKind};
+use crate::event::{Effect, Measurement, TimelineEntryKind};
 use crate::id::ActionId;
 use crate::state::{Action, State};
 use evidence::time::{Micros, Window, parse_duration};
@@ -102,7 +102,7 @@ pub(crate) fn find_competing_change(state: &State, action: &Action) -> Option<Mi
     let changes = state
         .moments
         .values()
-        .filter(|entry| entry.kind == MomentKind::Change && !state.is_retracted(entry.id));
+        .filter(|entry| entry.kind == TimelineEntryKind::Change && !state.is_retracted(entry.id));
     let recovered = state.find_assessment(action).and_then(|found| found.recovered_at);
     let end = recovered.unwrap_or(after.end);
     changes.map(|entry| entry.occurred.at).filter(|at| start < *at && *at < end).min()

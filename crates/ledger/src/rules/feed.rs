@@ -1,9 +1,9 @@
 //! Finds the queries that feed the timeline, such as alerts, deploys or partition reassignments.
 
-use crate::event::{Cite, MomentKind, Occurred};
+use crate::event::{Cite, Occurred, TimelineEntryKind};
 use crate::id::{AnyId, EvidenceId, StreamKey};
-use crate::state::{Answered, EvidenceKind, Moment, Progress, Run, State};
-use evidence::query::{Ask, QueryKind};
+use crate::state::{Answered, EvidenceKind, Progress, Run, State, TimelineEntry};
+use evidence::query::{QueryKind, QuerySpec};
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
@@ -17,7 +17,7 @@ pub struct Feed {
     /// The latest run with a result.
     pub evidence: EvidenceId,
     pub stream: StreamKey,
-    pub kind: MomentKind,
+    pub kind: TimelineEntryKind,
     /// End of the latest queried window.
     pub until: Micros,
     /// Start of the next window. A metric resumes at a sample time shortly before the end of the
@@ -34,20 +34,20 @@ const OVERLAP_SECS: i64 = 300;
 
 /// A timeline entry imported from a query result.
 struct ImportedEntry<'a> {
-    moment: &'a Moment,
+    entry: &'a TimelineEntry,
     evidence: EvidenceId,
     run: &'a Run,
 }
 
 impl<'a> ImportedEntry<'a> {
-    fn of(state: &'a State, moment: &'a Moment) -> Option<Self> {
-        let (evidence, run) = moment.cites.iter().find_map(|cite| run_of(state, cite))?;
-        Some(Self { moment, evidence, run })
+    fn of(state: &'a State, entry: &'a TimelineEntry) -> Option<Self> {
+        let (evidence, run) = entry.cites.iter().find_map(|cite| run_of(state, cite))?;
+        Some(Self { entry, evidence, run })
     }
 
     /// The time reported by the source, before any corrections.
     fn original_time(&self) -> Occurred {
-        self.moment.earlier.first().map_or(self.moment.occurred, |(_, original, _)| *original)
+        self.entry.earlier.first().map_or(self.entry.occurred, |(_, original, _)| *original)
     }
 
     /// The number of result items covered: one document, or all samples of a span.
@@ -66,37 +66,37 @@ impl<'a> ImportedEntry<'a> {
 
 /// Aggregates the entries imported from one query.
 struct ImportSummary<'a> {
-    ask: &'a Ask,
+    spec: &'a QuerySpec,
     newest: Micros,
     /// The kind of the last unretracted entry.
-    kind: Option<MomentKind>,
+    kind: Option<TimelineEntryKind>,
 }
 
 /// Lists the feeds in the order of their first run.
 pub fn feeds(state: &State) -> Vec<Feed> {
     let lines: Vec<ImportedEntry<'_>> =
-        state.moments.values().filter_map(|moment| ImportedEntry::of(state, moment)).collect();
+        state.moments.values().filter_map(|entry| ImportedEntry::of(state, entry)).collect();
     let mut items: BTreeMap<EvidenceId, u64> = BTreeMap::new();
     for line in &lines {
         *items.entry(line.evidence).or_default() += line.items();
     }
     // Older entries lack the `whole` flag, so infer it from the item count.
     let is_complete = |line: &&ImportedEntry<'_>| {
-        line.moment.told.whole || items.get(&line.evidence).copied() == item_count(line.run)
+        line.entry.told.whole || items.get(&line.evidence).copied() == item_count(line.run)
     };
     let mut imports: BTreeMap<EvidenceId, ImportSummary<'_>> = BTreeMap::new();
     let mut imported_runs: BTreeSet<EvidenceId> = BTreeSet::new();
     for line in lines.iter().filter(is_complete) {
         imported_runs.insert(line.evidence);
-        let (moment, at) = (line.moment, line.original_time().at);
+        let (entry, at) = (line.entry, line.original_time().at);
         let imports = imports.entry(original_run(state, line.evidence)).or_insert(ImportSummary {
-            ask: &line.run.query.ask,
+            spec: &line.run.query.ask,
             newest: at,
             kind: None,
         });
         imports.newest = imports.newest.max(at);
-        if !state.is_retracted(moment.id) {
-            imports.kind = Some(moment.kind);
+        if !state.is_retracted(entry.id) {
+            imports.kind = Some(entry.kind);
         }
     }
     let mut feeds: BTreeMap<EvidenceId, Feed> = BTreeMap::new();
@@ -115,7 +115,7 @@ pub fn feeds(state: &State) -> Vec<Feed> {
         let Progress::Answered(answered) = &run.progress else { continue };
         // The window of a failed query must be queried again.
         let succeeded = answered.summary.outcome != Outcome::CouldNotAsk;
-        if !succeeded || !is_same_query(&run.query.ask, imports.ask) {
+        if !succeeded || !is_same_query(&run.query.ask, imports.spec) {
             continue;
         }
         let known = reached.get(&first).copied();
@@ -172,7 +172,7 @@ fn series_end(run: &Run, answered: &Answered) -> Option<Micros> {
 }
 
 /// Compares queries, ignoring how they were split into requests.
-fn is_same_query(one: &Ask, other: &Ask) -> bool {
+fn is_same_query(one: &QuerySpec, other: &QuerySpec) -> bool {
     match (one.kind(), other.kind()) {
         (
             QueryKind::PromqlRange { text, step_secs, .. },
@@ -221,7 +221,7 @@ fn original_run(state: &State, id: EvidenceId) -> EvidenceId {
 mod tests {
     use super::*;
     use crate::event::{CitationKind, Precision, Provenance};
-    use crate::id::MomentId;
+    use crate::id::TimelineEntryId;
     use crate::state::{Evidence, Stamp};
     use evidence::query::Query;
     use evidence::reading::{Data, Headline, Reading, Summary};
@@ -237,7 +237,7 @@ mod tests {
     }
 
     /// Adds a run from `start` to minute 60 that returned `items` documents or samples.
-    fn add_run(state: &mut State, ask: &Ask, start: Micros, items: u64) -> EvidenceId {
+    fn add_run(state: &mut State, spec: &QuerySpec, start: Micros, items: u64) -> EvidenceId {
         let id = EvidenceId::next(&state.evidence);
         let summary = Summary {
             items,
@@ -256,7 +256,7 @@ mod tests {
         };
         let run = Run {
             source: "source".to_owned(),
-            query: Query { ask: ask.clone(), window: Window { start, end: at(60) } },
+            query: Query { ask: spec.clone(), window: Window { start, end: at(60) } },
             policy: String::new(),
             rerun_of: state.evidence.keys().next().copied(),
             control_of: None,
@@ -282,8 +282,8 @@ mod tests {
         line: u32,
         (from, until): (i64, Option<i64>),
     ) {
-        let id = MomentId::next(&state.moments);
-        let moment = Moment {
+        let id = TimelineEntryId::next(&state.moments);
+        let entry = TimelineEntry {
             id,
             occurred: Occurred {
                 until: until.map(at),
@@ -292,17 +292,17 @@ mod tests {
             text: format!("Line {line}"),
             cites: vec![Cite { id: evidence.into(), line: Some(line), how: CitationKind::RestsOn }],
             stream: None,
-            kind: MomentKind::Alert,
+            kind: TimelineEntryKind::Alert,
             told: Provenance::default(),
             recorded: stamp(),
             earlier: Vec::new(),
             corrected: None,
         };
-        state.moments.insert(id, Arc::new(moment));
+        state.moments.insert(id, Arc::new(entry));
     }
 
-    fn search(size: u32) -> Ask {
-        Ask::QueryString {
+    fn search(size: u32) -> QuerySpec {
+        QuerySpec::QueryString {
             index: "kafka-*".to_owned(),
             text: "deployed".to_owned(),
             time_field: "@timestamp".to_owned(),
@@ -311,9 +311,9 @@ mod tests {
     }
 
     /// Returns the number of feeds after importing each line.
-    fn feed_counts(ask: &Ask, items: u64, lines: &[(i64, Option<i64>)]) -> Vec<usize> {
+    fn feed_counts(spec: &QuerySpec, items: u64, lines: &[(i64, Option<i64>)]) -> Vec<usize> {
         let mut state = State::default();
-        let evidence = add_run(&mut state, ask, at(0), items);
+        let evidence = add_run(&mut state, spec, at(0), items);
         let after = (1..).zip(lines).map(|(line, times)| {
             import_line(&mut state, evidence, line, *times);
             feeds(&state).len()
@@ -326,7 +326,7 @@ mod tests {
         assert_eq!(feed_counts(&search(20), 3, &[(10, None), (20, None), (30, None)]), [0, 0, 1]);
         // One sample per minute: 10 to 14, 20, and 30 to 31.
         let series =
-            Ask::PromqlRange { text: "ALERTS".to_owned(), step_secs: 60, piece_secs: None };
+            QuerySpec::PromqlRange { text: "ALERTS".to_owned(), step_secs: 60, piece_secs: None };
         assert_eq!(
             feed_counts(&series, 8, &[(10, Some(14)), (20, None), (30, Some(31))]),
             [0, 0, 1]
@@ -336,8 +336,11 @@ mod tests {
     #[test]
     fn split_rerun_belongs_to_the_same_feed() {
         let mut state = State::default();
-        let series =
-            |piece_secs| Ask::PromqlRange { text: "ALERTS".to_owned(), step_secs: 60, piece_secs };
+        let series = |piece_secs| QuerySpec::PromqlRange {
+            text: "ALERTS".to_owned(),
+            step_secs: 60,
+            piece_secs,
+        };
         let first = add_run(&mut state, &series(None), at(0), 1);
         import_line(&mut state, first, 1, (10, None));
         let again = add_run(&mut state, &series(Some(600)), at(20), 0);
@@ -351,7 +354,7 @@ mod tests {
     fn result_that_was_not_imported_does_not_advance_the_feed() {
         let mut state = State::default();
         let series =
-            Ask::PromqlRange { text: "ALERTS".to_owned(), step_secs: 60, piece_secs: None };
+            QuerySpec::PromqlRange { text: "ALERTS".to_owned(), step_secs: 60, piece_secs: None };
         let first = add_run(&mut state, &series, at(0), 1);
         import_line(&mut state, first, 1, (10, None));
         let not_imported = add_run(&mut state, &series, at(58), 2);

@@ -13,10 +13,11 @@
 use super::{find_relapse, milestone_times};
 use crate::alert::MIN_SCAN_SECS;
 use crate::event::{
-    Attribute, Cite, EntryType, Event, Milestone, MomentKind, Occurred, Precision, Provenance,
+    Attribute, Cite, EntryType, Event, Milestone, Occurred, Precision, Provenance,
+    TimelineEntryKind,
 };
-use crate::id::MomentId;
-use crate::state::{Moment, State};
+use crate::id::TimelineEntryId;
+use crate::state::{State, TimelineEntry};
 use evidence::time::{Micros, Window};
 
 /// A rule with a range of five minutes that must hold for another five fires this late, which can
@@ -49,12 +50,12 @@ pub(crate) struct Onset {
     /// Set if its entry is a span.
     pub until: Option<Micros>,
     /// `None` for the onset in the incident's details.
-    pub entry: Option<MomentId>,
+    pub entry: Option<TimelineEntryId>,
     pub is_further: bool,
 }
 
 impl Onset {
-    pub fn of_entry(id: MomentId, occurred: Occurred, is_further: bool) -> Self {
+    pub fn of_entry(id: TimelineEntryId, occurred: Occurred, is_further: bool) -> Self {
         let until = occurred.until.filter(|_| occurred.precision != Precision::Between);
         Self { at: occurred.at, until, entry: Some(id), is_further }
     }
@@ -84,15 +85,15 @@ pub(crate) fn list_recoveries(state: &State) -> Vec<Micros> {
     })
 }
 
-pub(crate) fn is_alert(state: &State, entry: &Moment) -> bool {
-    entry.kind == MomentKind::Alert || state.entry_type(entry.id) == Some(EntryType::Alert)
+pub(crate) fn is_alert(state: &State, entry: &TimelineEntry) -> bool {
+    entry.kind == TimelineEntryKind::Alert || state.entry_type(entry.id) == Some(EntryType::Alert)
 }
 
-fn list_active_entries(state: &State) -> impl Iterator<Item = &Moment> {
+fn list_active_entries(state: &State) -> impl Iterator<Item = &TimelineEntry> {
     state.timeline_entries().filter(|entry| !state.is_retracted(entry.id))
 }
 
-fn list_times(state: &State, is_wanted: impl Fn(&Moment) -> bool) -> Vec<Micros> {
+fn list_times(state: &State, is_wanted: impl Fn(&TimelineEntry) -> bool) -> Vec<Micros> {
     let wanted = list_active_entries(state).filter(|entry| is_wanted(entry));
     let mut times: Vec<Micros> = wanted.map(|entry| entry.occurred.at).collect();
     times.sort_unstable();
@@ -204,28 +205,36 @@ pub fn list_further_onset_events(
     cites: Vec<Cite>,
 ) -> Vec<Event> {
     let occurred = Occurred::point(at, Precision::About);
-    add_further_onset(MomentId::next(&state.moments), occurred, text, cites)
+    add_further_onset(TimelineEntryId::next(&state.moments), occurred, text, cites)
 }
 
 pub(crate) fn add_further_onset(
-    moment: MomentId,
+    entry: TimelineEntryId,
     occurred: Occurred,
     text: String,
     cites: Vec<Cite>,
 ) -> Vec<Event> {
-    let (kind, told) = (MomentKind::Moment, Provenance::default());
+    let (kind, provenance) = (TimelineEntryKind::Moment, Provenance::default());
     vec![
-        Event::MomentAdded { moment, occurred, text, cites, stream: None, kind, told },
-        set_on_entry(moment, Attribute::EntryType, EntryType::Impact.as_str()),
-        mark_further_onset(moment, true),
+        Event::MomentAdded {
+            moment: entry,
+            occurred,
+            text,
+            cites,
+            stream: None,
+            kind,
+            told: provenance,
+        },
+        set_on_entry(entry, Attribute::EntryType, EntryType::Impact.as_str()),
+        mark_further_onset(entry, true),
     ]
 }
 
-pub(crate) fn mark_further_onset(entry: MomentId, is_marked: bool) -> Event {
+pub(crate) fn mark_further_onset(entry: TimelineEntryId, is_marked: bool) -> Event {
     set_on_entry(entry, Attribute::FurtherOnset, if is_marked { FURTHER_ONSET } else { "" })
 }
 
-fn set_on_entry(entry: MomentId, attribute: Attribute, value: &str) -> Event {
+fn set_on_entry(entry: TimelineEntryId, attribute: Attribute, value: &str) -> Event {
     let (item, value) = (Some(entry.into()), value.to_owned());
     Event::AttributeSet { item, attribute, value, cites: Vec::new() }
 }

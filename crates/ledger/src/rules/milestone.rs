@@ -1,8 +1,8 @@
 //! Computes the times of incident milestones.
 
 use super::{find_past_end, incident_start};
-use crate::event::{IncidentState, Milestone, MomentKind};
-use crate::id::MomentId;
+use crate::event::{IncidentState, Milestone, TimelineEntryKind};
+use crate::id::TimelineEntryId;
 use crate::solo::find_first_manual_write;
 use crate::state::{LifecycleChange, State};
 use crate::webhook::WEBHOOK_LABEL;
@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 pub struct MilestoneTime {
     pub milestone: Milestone,
     /// The timeline entry assigned to the milestone.
-    pub moment: Option<MomentId>,
+    pub moment: Option<TimelineEntryId>,
     /// Without an entry, falls back to the incident's onset, opening or status change.
     pub at: Option<Micros>,
     /// `None` for the onset itself, or if either time is unknown.
@@ -47,16 +47,16 @@ pub fn milestone_times(state: &State) -> [MilestoneTime; 5] {
         let id = state.milestones.get(&milestone).filter(|id| !state.is_retracted(**id))?;
         state.moments.get(id)
     };
-    let onset = assigned(Milestone::Onset).map(|moment| moment.occurred.at).or(incident_onset);
+    let onset = assigned(Milestone::Onset).map(|entry| entry.occurred.at).or(incident_onset);
     let first_response = find_first_response(state, onset);
     let earliest = find_early_warning(state, onset).or(onset);
     let time_of = |milestone| match assigned(milestone) {
-        Some(moment) => Some(moment.occurred.at),
+        Some(entry) => Some(entry.occurred.at),
         None if milestone == Milestone::Responding => first_response,
         None => automatic_time(state, milestone, earliest),
     };
     Milestone::ALL.map(|milestone| {
-        let moment = assigned(milestone);
+        let entry = assigned(milestone);
         let at = if milestone == Milestone::Onset {
             onset
         } else {
@@ -69,12 +69,12 @@ pub fn milestone_times(state: &State) -> [MilestoneTime; 5] {
                 let start = if milestone < Milestone::Mitigated { earliest } else { onset };
                 start.is_none_or(|start| start <= *at) && later.all(|later| *at <= later)
             };
-            time_of(milestone).filter(|at| moment.is_some() || is_in_order(at))
+            time_of(milestone).filter(|at| entry.is_some() || is_in_order(at))
         };
         let since = at.zip(onset).map(|(at, onset)| at.secs() - onset.secs());
         MilestoneTime {
             milestone,
-            moment: moment.map(|moment| moment.id),
+            moment: entry.map(|entry| entry.id),
             at,
             since_onset_secs: since.filter(|_| milestone != Milestone::Onset),
         }
@@ -89,7 +89,7 @@ fn find_early_warning(state: &State, onset: Option<Micros>) -> Option<Micros> {
     }
     let alerts = state
         .timeline_entries()
-        .filter(|entry| entry.kind == MomentKind::Alert && !state.is_retracted(entry.id));
+        .filter(|entry| entry.kind == TimelineEntryKind::Alert && !state.is_retracted(entry.id));
     alerts.map(|entry| entry.occurred.at).filter(|at| *at <= opened).max()
 }
 
@@ -97,10 +97,9 @@ fn find_early_warning(state: &State, onset: Option<Micros>) -> Option<Micros> {
 /// its first alert since the onset.
 fn automatic_time(state: &State, milestone: Milestone, onset: Option<Micros>) -> Option<Micros> {
     if milestone == Milestone::Detected {
-        let alerts = state
-            .moments
-            .values()
-            .filter(|entry| entry.kind == MomentKind::Alert && !state.is_retracted(entry.id));
+        let alerts = state.moments.values().filter(|entry| {
+            entry.kind == TimelineEntryKind::Alert && !state.is_retracted(entry.id)
+        });
         let times = alerts
             .map(|entry| entry.occurred.at)
             .chain(state.find_fired_alert().map(|alert| alert.started));

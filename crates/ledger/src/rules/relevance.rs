@@ -5,9 +5,9 @@
 
 use super::support::{evidence_behind, supporting_evidence};
 use super::{HypothesisState, milestone_times, state_of};
-use crate::event::{EntryType, MomentKind};
+use crate::event::{EntryType, TimelineEntryKind};
 use crate::id::EvidenceId;
-use crate::state::{Hypothesis, Moment, State};
+use crate::state::{Hypothesis, State, TimelineEntry};
 use evidence::time::Micros;
 
 /// Only this many entries, those nearest to the onset, are compared.
@@ -26,7 +26,7 @@ const COMMON_WORDS: &[&str] = &[
 ];
 
 pub(crate) struct RelatedEntry<'a> {
-    pub entry: &'a Moment,
+    pub entry: &'a TimelineEntry,
     pub score: usize,
 }
 
@@ -37,8 +37,8 @@ pub fn incident_start(state: &State) -> Micros {
 }
 
 /// Whether the entry is about a change to the system, such as a deploy.
-pub fn is_change(state: &State, entry: &Moment) -> bool {
-    state.entry_type(entry.id).map_or(entry.kind == MomentKind::Change, |chosen| {
+pub fn is_change(state: &State, entry: &TimelineEntry) -> bool {
+    state.entry_type(entry.id).map_or(entry.kind == TimelineEntryKind::Change, |chosen| {
         matches!(chosen, EntryType::Change | EntryType::Mitigation)
     })
 }
@@ -50,7 +50,7 @@ pub(crate) fn related_entries<'a>(
     hypothesis: &Hypothesis,
 ) -> Vec<RelatedEntry<'a>> {
     let start = incident_start(state);
-    let mut entries: Vec<&Moment> =
+    let mut entries: Vec<&TimelineEntry> =
         state.timeline_entries().filter(|entry| !state.is_retracted(entry.id)).collect();
     entries.sort_unstable_by_key(|entry| (entry.occurred.at.0.abs_diff(start.0), entry.id));
     entries.truncate(MAX_ENTRIES);
@@ -84,7 +84,7 @@ pub(crate) fn are_alike(one: &str, other: &str) -> bool {
     one == other || list_terms(other, &[]).iter().filter(|term| terms.contains(term)).count() > 1
 }
 
-fn describe_entry(state: &State, entry: &Moment) -> Vec<String> {
+fn describe_entry(state: &State, entry: &TimelineEntry) -> Vec<String> {
     let title = state.title(entry.id).unwrap_or_default();
     let text = format!("{} {} {title} {}", entry.id, entry.occurred.at.clock(), entry.text);
     list_terms(&text, &evidence_behind(state, &entry.cites))

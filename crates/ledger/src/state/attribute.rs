@@ -1,8 +1,10 @@
 //! Getters for optional fields.
 
-use super::{AuthoredText, Moment, Question, Stamp, State};
+use super::{AuthoredText, Question, Stamp, State, TimelineEntry};
 use crate::event::{Attribute, EntryType, Milestone, StatedOutcome};
-use crate::id::{ActionId, AnyId, EvidenceId, HypothesisId, MomentId, QuestionId, StreamKey};
+use crate::id::{
+    ActionId, AnyId, EvidenceId, HypothesisId, QuestionId, StreamKey, TimelineEntryId,
+};
 use crate::text::{one_line, summarize_log_line};
 use evidence::display::shorten;
 use evidence::reading::Headline;
@@ -96,19 +98,19 @@ impl State {
         self.attribute(Some(id.into()), Attribute::SupersededBy)?.parse().ok()
     }
 
-    pub fn merged_into(&self, id: MomentId) -> Option<MomentId> {
+    pub fn merged_into(&self, id: TimelineEntryId) -> Option<TimelineEntryId> {
         self.attribute(Some(id.into()), Attribute::MergedInto)?.parse().ok()
     }
 
     /// The entry or action that an entry was merged into.
-    pub fn find_original(&self, id: MomentId) -> Option<AnyId> {
+    pub fn find_original(&self, id: TimelineEntryId) -> Option<AnyId> {
         self.attribute(Some(id.into()), Attribute::MergedInto)?.parse().ok()
     }
 
     /// The timeline entries, without those that were merged.
-    pub fn timeline_entries(&self) -> impl Iterator<Item = &Moment> {
+    pub fn timeline_entries(&self) -> impl Iterator<Item = &TimelineEntry> {
         let entries = self.moments.values().map(AsRef::as_ref);
-        entries.filter(|entry: &&Moment| self.find_original(entry.id).is_none())
+        entries.filter(|entry: &&TimelineEntry| self.find_original(entry.id).is_none())
     }
 
     /// Whether the stream's agent was told to stop, and has not been asked anything since.
@@ -140,18 +142,18 @@ impl State {
         attributes.any(|(name, value)| *name == Attribute::DismissedLead && value.text == key)
     }
 
-    pub fn entry_type(&self, id: MomentId) -> Option<EntryType> {
+    pub fn entry_type(&self, id: TimelineEntryId) -> Option<EntryType> {
         EntryType::parse(self.attribute(Some(id.into()), Attribute::EntryType)?)
     }
 
     /// Whether the entry starts a period of impact other than the first.
-    pub fn is_further_onset(&self, id: MomentId) -> bool {
+    pub fn is_further_onset(&self, id: TimelineEntryId) -> bool {
         self.attribute(Some(id.into()), Attribute::FurtherOnset).is_some()
             && self.milestones.get(&Milestone::Onset) != Some(&id)
     }
 
     /// The milestones that an entry marks. A further onset counts as `Milestone::Onset`.
-    pub fn list_milestones(&self, id: MomentId) -> Vec<Milestone> {
+    pub fn list_milestones(&self, id: TimelineEntryId) -> Vec<Milestone> {
         let is_marked = |milestone: &Milestone| {
             self.milestones.get(milestone) == Some(&id)
                 || *milestone == Milestone::Onset && self.is_further_onset(id)

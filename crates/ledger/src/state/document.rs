@@ -2,7 +2,7 @@
 
 use super::Stamp;
 use crate::event::{Cite, Profile};
-use crate::id::{AnyId, BodyId, FollowUpId};
+use crate::id::{AnyId, BlobId, FollowUpId};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
@@ -51,6 +51,6 @@ pub struct Redaction {
     /// Sequence numbers of the rewritten events.
     pub events: Vec<u64>,
     /// The deleted blobs.
-    pub bodies: Vec<BodyId>,
+    pub bodies: Vec<BlobId>,
     pub why: String,
 }

@@ -1,7 +1,7 @@
 //! Evidence and query runs.
 
 use super::Stamp;
-use crate::event::{BodyRef, Material, PredictedQuery, QueryEnd, Replayed};
+use crate::event::{BlobRef, Material, PredictedQuery, QueryEnd, Replayed};
 use crate::id::{EvidenceId, QuestionId, StreamKey};
 use evidence::query::Query;
 use evidence::reading::Summary;
@@ -28,7 +28,7 @@ pub enum EvidenceKind {
     Material {
         title: String,
         material: Material,
-        raw: Option<BodyRef>,
+        raw: Option<BlobRef>,
     },
 }
 
@@ -61,7 +61,7 @@ pub enum Progress {
 pub struct Answered {
     pub summary: Summary,
     /// The raw response.
-    pub raw: Option<BodyRef>,
+    pub raw: Option<BlobRef>,
     /// When the request was sent.
     pub executed_at: Micros,
     /// Time from sending the request to the last byte of the response.
@@ -112,7 +112,7 @@ impl Evidence {
     }
 
     /// The reference to its stored content, even if that was redacted.
-    pub fn body(&self) -> Option<&BodyRef> {
+    pub fn blob(&self) -> Option<&BlobRef> {
         match &self.what {
             EvidenceKind::Run(run) => run.answer()?.raw.as_ref(),
             EvidenceKind::Material { raw, .. } => raw.as_ref(),

@@ -2,7 +2,7 @@
 
 use super::claims::{claim_of_text, list_evidence};
 use super::{MAX_STEP_CHARS, MAX_STEPS, Step, StepRole};
-use crate::event::{Attribute, CitationKind, Cite, MomentKind, Occurred, Precision};
+use crate::event::{Attribute, CitationKind, Cite, Occurred, Precision, TimelineEntryKind};
 use crate::id::{ActorId, AnyId, EvidenceId, FindingId, HypothesisId};
 use crate::proof::Claim;
 use crate::retraction_impact::RetractionImpact;
@@ -169,7 +169,7 @@ pub(crate) fn list_steps(state: &State, hypothesis: &Hypothesis) -> Vec<StepRow>
 
 fn select_entries<'a>(state: &'a State, hypothesis: &Hypothesis) -> Vec<RelatedEntry<'a>> {
     let mut entries = related_entries(state, hypothesis);
-    entries.retain(|related| related.entry.kind != MomentKind::Alert);
+    entries.retain(|related| related.entry.kind != TimelineEntryKind::Alert);
     // The onset is often a guess, and may precede the change that caused it.
     let first = entries.iter().map(|related| related.entry.occurred.at).min();
     let began = first.max(Some(incident_start(state)));

@@ -10,9 +10,9 @@
 use super::rows::list_steps;
 use super::{Step, StepRole};
 use crate::event::Attribute;
-use crate::id::{AnyId, MomentId};
+use crate::id::{AnyId, TimelineEntryId};
 use crate::rules::{are_alike, explanations, is_change};
-use crate::state::{Moment, State};
+use crate::state::{State, TimelineEntry};
 use crate::text::{citations, headline};
 use evidence::time::Micros;
 
@@ -28,7 +28,7 @@ pub struct Trigger {
     /// Plain text, such as `Trigger: mail 1.1 was deployed`.
     pub label: String,
     /// A timeline entry about the same event, whose mark this one replaces.
-    pub entry: Option<MomentId>,
+    pub entry: Option<TimelineEntryId>,
     /// When the steps were last written.
     pub(crate) recorded: Micros,
 }
@@ -77,7 +77,7 @@ pub(crate) fn find_step_time(state: &State, step: &Step) -> Option<Micros> {
 }
 
 /// `None` unless exactly one entry is cited, or cites the same line of evidence as the finding.
-fn find_cited_entry<'a>(state: &'a State, step: &Step) -> Option<&'a Moment> {
+fn find_cited_entry<'a>(state: &'a State, step: &Step) -> Option<&'a TimelineEntry> {
     let mut cited = citations(&step.text);
     if let Some(finding) = step.finding.and_then(|id| state.findings.get(&id)) {
         cited.extend(finding.cites.iter().map(|cite| (cite.id, cite.line)));
@@ -92,15 +92,15 @@ fn find_cited_entry<'a>(state: &'a State, step: &Step) -> Option<&'a Moment> {
 }
 
 /// An entry in the same second that has similar words, or is the only change in it.
-fn find_same_event<'a>(state: &'a State, at: Micros, text: &str) -> Option<&'a Moment> {
+fn find_same_event<'a>(state: &'a State, at: Micros, text: &str) -> Option<&'a TimelineEntry> {
     let entries = list_current_entries(state).filter(|entry| entry.occurred.at.secs() == at.secs());
-    let entries: Vec<&Moment> = entries.collect();
+    let entries: Vec<&TimelineEntry> = entries.collect();
     match entries.as_slice() {
         [only] if is_change(state, only) => Some(*only),
         _ => entries.iter().copied().find(|entry| are_alike(&entry.text, text)),
     }
 }
 
-fn list_current_entries(state: &State) -> impl Iterator<Item = &Moment> {
+fn list_current_entries(state: &State) -> impl Iterator<Item = &TimelineEntry> {
     state.timeline_entries().filter(|entry| !state.is_retracted(entry.id))
 }

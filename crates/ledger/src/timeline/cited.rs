@@ -2,7 +2,7 @@
 
 use crate::event::{Attribute, Cite};
 use crate::id::{AnyId, EvidenceId};
-use crate::state::{Moment, State};
+use crate::state::{State, TimelineEntry};
 use crate::text::escape_markdown;
 use evidence::time::Micros;
 use serde::Deserialize;
@@ -58,7 +58,7 @@ pub fn is_row_cited(state: &State, evidence: EvidenceId, row: u32) -> bool {
 }
 
 /// Citing the line from which an entry was made counts too.
-pub(crate) fn is_entry_cited(state: &State, entry: &Moment) -> bool {
+pub(crate) fn is_entry_cited(state: &State, entry: &TimelineEntry) -> bool {
     list_citations(state)
         .any(|cite| cite.id == entry.id.into() || cite.line.is_some() && entry.cites.contains(cite))
 }

@@ -60,7 +60,7 @@ pub(super) fn stream_of(state: &State, id: AnyId) -> Option<&StreamKey> {
     match id {
         AnyId::EvidenceId(id) => state.evidence.get(&id).map(|found| &found.stream),
         AnyId::FindingId(id) => state.findings.get(&id).map(|finding| &finding.stream),
-        AnyId::MomentId(id) => state.moments.get(&id).and_then(|moment| moment.stream.as_ref()),
+        AnyId::MomentId(id) => state.moments.get(&id).and_then(|entry| entry.stream.as_ref()),
         _ => None,
     }
 }

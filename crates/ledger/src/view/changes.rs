@@ -269,10 +269,10 @@ fn describe_inquiry_event(context: &ViewContext<'_>, event: &Event) -> Descripti
             row(None, "not sent", &format_code(&query.ask.entered_text()))
         }
         Event::EvidenceAdded { evidence, title, .. } => item_row(*evidence, "added", title),
-        Event::MomentAdded { moment, text, .. } => item_row(*moment, "added", text),
-        Event::MomentCorrected { moment, text, .. } => item_row(*moment, "corrected", text),
-        Event::MilestoneNamed { milestone, moment: Some(moment), .. } => {
-            item_row(*moment, "named", milestone.as_str())
+        Event::MomentAdded { moment: entry, text, .. } => item_row(*entry, "added", text),
+        Event::MomentCorrected { moment: entry, text, .. } => item_row(*entry, "corrected", text),
+        Event::MilestoneNamed { milestone, moment: Some(entry), .. } => {
+            item_row(*entry, "named", milestone.as_str())
         }
         Event::MilestoneNamed { milestone, moment: None, .. } => {
             row(None, "no longer named", milestone.as_str())

@@ -28,6 +28,7 @@ pub struct Chip {
     pub text: String,
     /// The result, if the item is evidence.
     pub shown: Option<ResultDisplay>,
+    /// The item's status.
     pub standing: ItemStatus,
     /// Number of items that cite this one.
     pub cited_by: u32,
@@ -128,11 +129,11 @@ pub(super) fn chip_of(state: &State, impact: &RetractionImpact, id: AnyId) -> Op
         AnyId::EvidenceId(id) => {
             let record = state.evidence.get(&id)?;
             let (kind, title) = (evidence_kind(&record.what), evidence_title(record));
-            let shown = describe_result(state, record);
+            let display = describe_result(state, record);
             let status =
-                if shown.sign == ResultKind::Pending { ItemStatus::Pending } else { base_status };
+                if display.sign == ResultKind::Pending { ItemStatus::Pending } else { base_status };
             let chip = build(kind, Some(&record.stream), record.recorded.at, &title, status);
-            Chip { shown: Some(shown), ..chip }
+            Chip { shown: Some(display), ..chip }
         }
         AnyId::FindingId(id) => {
             let finding = state.findings.get(&id)?;
@@ -206,12 +207,12 @@ pub(super) fn chip_of(state: &State, impact: &RetractionImpact, id: AnyId) -> Op
             build("follow-up", None, follow_up.recorded.at, &follow_up.text, status)
         }
         AnyId::MomentId(id) => {
-            let moment = state.moments.get(&id)?;
+            let entry = state.moments.get(&id)?;
             build(
                 "timeline entry",
-                moment.stream.as_ref(),
-                moment.recorded.at,
-                &moment.text,
+                entry.stream.as_ref(),
+                entry.recorded.at,
+                &entry.text,
                 base_status,
             )
         }

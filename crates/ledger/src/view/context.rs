@@ -200,15 +200,15 @@ pub(crate) fn claim_text(state: &State, id: AnyId) -> Option<(String, Option<&St
             state.hypotheses.get(&id).map(|hypothesis| (hypothesis.text.clone(), None))
         }
         AnyId::MomentId(id) => {
-            state.moments.get(&id).map(|moment| (moment.text.clone(), moment.stream.as_ref()))
+            state.moments.get(&id).map(|entry| (entry.text.clone(), entry.stream.as_ref()))
         }
         AnyId::EvidenceId(id) => state.evidence.get(&id).map(|record| {
-            let shown = describe_result(state, record);
-            let result = shown.headline.rounded().phrase();
+            let display = describe_result(state, record);
+            let result = display.headline.rounded().phrase();
             // Code spans keep the query and label values from being parsed as markup or IDs.
             let is_plain =
                 result.chars().all(|char| char.is_alphanumeric() || " ,.".contains(char));
-            let result = if is_plain || shown.sign != ResultKind::Value {
+            let result = if is_plain || display.sign != ResultKind::Value {
                 result
             } else {
                 code_span(&result)
@@ -311,9 +311,9 @@ pub fn describe_result(state: &State, record: &Evidence) -> ResultDisplay {
     }
 }
 
-pub(super) fn without_answer(sign: ResultKind) -> ResultDisplay {
+pub(super) fn without_answer(kind: ResultKind) -> ResultDisplay {
     ResultDisplay {
-        sign,
+        sign: kind,
         headline: Headline::default(),
         sentence: String::new(),
         reason: None,

@@ -1,7 +1,7 @@
 //! The detail page of a piece of evidence.
 
 use crate::actor::Names;
-use crate::event::{BodyRef, Material, QueryEnd, Replayed};
+use crate::event::{BlobRef, Material, QueryEnd, Replayed};
 use crate::id::{ActorId, AnyId, EvidenceId, QuestionId};
 use crate::retraction_impact::RetractionImpact;
 use crate::state::{EvidenceKind, Progress, Run, State};
@@ -33,7 +33,7 @@ pub struct EvidencePage {
     pub fallen: Option<RetractionSummary>,
     pub body: EvidenceBody,
     /// The stored response or file, if any.
-    pub raw: Option<BodyRef>,
+    pub raw: Option<BlobRef>,
     /// Position among the attempts for the same question, or among reruns.
     pub place: Place,
     /// Direct reruns, oldest first.
@@ -144,7 +144,7 @@ fn build_page(
     let (body, raw) = match &record.what {
         EvidenceKind::Run(run) => {
             let view = run_view(run);
-            (EvidenceBody::Run(Box::new(view)), record.body().cloned())
+            (EvidenceBody::Run(Box::new(view)), record.blob().cloned())
         }
         EvidenceKind::Material { title, material, raw } => {
             let can_be_repeated = material.can_be_repeated();
@@ -158,13 +158,13 @@ fn build_page(
             )
         }
     };
-    let shown = describe_result(state, record);
+    let display = describe_result(state, record);
     let mut referenced = ReferencedIds::default();
     referenced.ids(&cited_by);
     referenced.ids(&reruns);
     referenced.ids(&record.inputs());
     referenced.ids(&controls.iter().map(|line| line.id).collect::<Vec<_>>());
-    referenced.absence(shown.absence);
+    referenced.absence(display.absence);
     if let Some(why) = &no_known_event {
         referenced.text(why);
     }
@@ -192,7 +192,7 @@ fn build_page(
         open: open.map(|question| question_row(context, question)).collect(),
         recorded: context.attribution(&record.recorded),
         chart_title: context::chart_title(state, &context.impact, id),
-        shown,
+        shown: display,
         fallen: context.retraction_summary(id),
         body,
         raw,

@@ -26,6 +26,7 @@ pub struct FindingRow {
     /// 1 is the most severe.
     pub severity: Option<u8>,
     pub at: Micros,
+    /// The finding's status.
     pub standing: ItemStatus,
     /// Verification status, if the evidence is a zero or empty result.
     pub absence: Option<Absence>,
@@ -154,14 +155,14 @@ pub fn retraction_page(
     if let Some(finding) = &finding {
         collect_ids(finding, &mut referenced);
     }
-    let killed_by = row
+    let refuted_by = row
         .killed_by
         .iter()
         .filter_map(|refuting| context.evidence_line(*refuting, None))
         .collect();
     Some(RetractionPage {
         chips: context.chips(&referenced),
-        killed_by,
+        killed_by: refuted_by,
         rests,
         leans,
         finding,

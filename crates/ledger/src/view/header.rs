@@ -177,12 +177,18 @@ pub(super) fn viewer_role(state: &State, viewer: &ActorId) -> Me {
     let owned = state.streams.iter().filter(|stream| stream.owner.as_ref() == Some(viewer));
     let owns: Vec<StreamKey> = owned.clone().map(|stream| stream.key.clone()).collect();
     let may_ask = !matches!(role, Some(Role::Reader | Role::Responder)) && (solo || !coordinates);
-    let asks = owned
+    let queryable = owned
         .filter(|stream| may_ask && stream.source.is_some())
         .map(|stream| stream.key.clone())
         .chain(list_takeable_streams(state, viewer))
         .collect();
-    Me { role, coordinates, by_link: member.is_some_and(|member| member.by_link), owns, asks }
+    Me {
+        role,
+        coordinates,
+        by_link: member.is_some_and(|member| member.by_link),
+        owns,
+        asks: queryable,
+    }
 }
 
 pub(super) fn collect_pending(context: &ViewContext<'_>) -> NeedsYou {
@@ -208,7 +214,7 @@ pub(super) fn collect_pending(context: &ViewContext<'_>) -> NeedsYou {
                 .get(id)
                 .and_then(|paragraph| newest_head(paragraph))
                 .map(|head| &head.stamp.by),
-            AnyId::MomentId(id) => state.moments.get(id).map(|moment| &moment.recorded.by),
+            AnyId::MomentId(id) => state.moments.get(id).map(|entry| &entry.recorded.by),
             // Whoever last vouched for it must think again before it is done.
             AnyId::ActionId(id) => {
                 pending_actions(state).find(|action| action.id == *id).map(|action| {

@@ -9,7 +9,7 @@ use crate::view::evidence::{EvidencePage, evidence_page};
 use crate::view::finding::{FindingPage, RetractionPage, finding_page, retraction_page};
 use crate::view::follow_up::{FollowUpPage, follow_up_page};
 use crate::view::hypothesis::{HypothesisPage, hypothesis_page};
-use crate::view::moment::{MomentPage, moment_page};
+use crate::view::moment::{TimelineEntryPage, timeline_entry_page};
 use crate::view::note::{ParagraphPage, paragraph_page};
 use crate::view::prediction::{PredictionPage, prediction_page};
 use crate::view::question::{QuestionPage, question_page};
@@ -34,7 +34,7 @@ pub enum ItemPage {
     /// `N-9`.
     Paragraph(Box<ParagraphPage>),
     /// `M-20`.
-    Moment(Box<MomentPage>),
+    Moment(Box<TimelineEntryPage>),
     /// `A-6`.
     Action(Box<ActionPage>),
     /// `P-2`.
@@ -63,9 +63,8 @@ pub fn item_page(state: &State, names: &Names, viewer: &ActorId, id: AnyId) -> O
         AnyId::ParagraphId(id) => {
             paragraph_page(state, names, viewer, id).map(|page| ItemPage::Paragraph(Box::new(page)))
         }
-        AnyId::MomentId(id) => {
-            moment_page(state, names, viewer, id).map(|page| ItemPage::Moment(Box::new(page)))
-        }
+        AnyId::MomentId(id) => timeline_entry_page(state, names, viewer, id)
+            .map(|page| ItemPage::Moment(Box::new(page))),
         AnyId::ActionId(id) => {
             action_page(state, names, viewer, id).map(|page| ItemPage::Action(Box::new(page)))
         }

@@ -1,9 +1,9 @@
 //! Views of individual timeline entries.
 
 use crate::actor::Names;
-use crate::event::{Cite, Milestone, MomentKind, Occurred, Provenance};
-use crate::id::{ActorId, AnyId, MomentId};
-use crate::state::{Moment, State};
+use crate::event::{Cite, Milestone, Occurred, Provenance, TimelineEntryKind};
+use crate::id::{ActorId, AnyId, TimelineEntryId};
+use crate::state::{State, TimelineEntry};
 use crate::text::Prose;
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};
@@ -12,13 +12,16 @@ use crate::view::parts::{
 };
 use serde::{Deserialize, Serialize};
 
+#[doc(hidden)]
+pub use crate::compat::view_moment::*;
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct MomentView {
-    pub id: MomentId,
+pub struct TimelineEntryView {
+    pub id: TimelineEntryId,
     pub occurred: Occurred,
     pub text: Prose,
     pub stream: Option<StreamLink>,
-    pub kind: MomentKind,
+    pub kind: TimelineEntryKind,
     /// Provenance of an imported entry.
     pub told: Provenance,
     pub recorded: Attribution,
@@ -38,8 +41,9 @@ pub struct MomentView {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct MomentPage {
-    pub moment: MomentView,
+pub struct TimelineEntryPage {
+    /// The current version of the timeline entry.
+    pub moment: TimelineEntryView,
     /// Superseded versions, newest first.
     pub earlier: Vec<(Attribution, Occurred, Prose)>,
     pub cited_by: Vec<AnyId>,
@@ -47,23 +51,27 @@ pub struct MomentPage {
 }
 
 /// Lists all timeline entries in order of occurrence.
-pub fn moments(state: &State, names: &Names, viewer: &ActorId) -> Vec<MomentView> {
-    let context = ViewContext::new(state, names, viewer);
-    let mut moments: Vec<MomentView> =
-        state.timeline_entries().map(|moment| moment_view(&context, moment)).collect();
-    moments.sort_by_key(|moment| (moment.occurred.at, moment.id));
-    moments
-}
-
-pub fn moment_page(
+pub fn list_timeline_entries(
     state: &State,
     names: &Names,
     viewer: &ActorId,
-    id: MomentId,
-) -> Option<MomentPage> {
+) -> Vec<TimelineEntryView> {
+    let context = ViewContext::new(state, names, viewer);
+    let mut entries: Vec<TimelineEntryView> =
+        state.timeline_entries().map(|entry| timeline_entry_view(&context, entry)).collect();
+    entries.sort_by_key(|entry| (entry.occurred.at, entry.id));
+    entries
+}
+
+pub fn timeline_entry_page(
+    state: &State,
+    names: &Names,
+    viewer: &ActorId,
+    id: TimelineEntryId,
+) -> Option<TimelineEntryPage> {
     let context = ViewContext::new(state, names, viewer);
     let known = state.moments.get(&id)?;
-    let moment = moment_view(&context, known);
+    let entry = timeline_entry_view(&context, known);
     let earlier: Vec<_> = known
         .earlier
         .iter()
@@ -72,31 +80,31 @@ pub fn moment_page(
         .collect();
     let cited_by = context.cited_by(id.into());
     let mut referenced = ReferencedIds::default();
-    referenced.text(&moment.text);
+    referenced.text(&entry.text);
     earlier.iter().for_each(|(_, _, text)| referenced.text(text));
-    referenced.ids(&moment.evidence.iter().map(|line| line.id).collect::<Vec<_>>());
+    referenced.ids(&entry.evidence.iter().map(|line| line.id).collect::<Vec<_>>());
     referenced.ids(&cited_by);
-    referenced.retraction_summary(moment.fallen.as_ref());
-    referenced.warning(moment.marked.as_ref());
-    Some(MomentPage { moment, earlier, cited_by, chips: context.chips(&referenced) })
+    referenced.retraction_summary(entry.fallen.as_ref());
+    referenced.warning(entry.marked.as_ref());
+    Some(TimelineEntryPage { moment: entry, earlier, cited_by, chips: context.chips(&referenced) })
 }
 
-fn moment_view(context: &ViewContext<'_>, moment: &Moment) -> MomentView {
-    MomentView {
-        id: moment.id,
-        occurred: moment.occurred,
-        text: Prose(moment.text.clone()),
-        stream: moment.stream.as_ref().map(|key| context.stream_link(key)),
-        kind: moment.kind,
-        told: moment.told.clone(),
-        recorded: context.attribution(&moment.recorded),
-        corrected: moment.corrected.as_ref().map(|stamp| context.attribution(stamp)),
-        evidence: context.evidence_lines(&moment.cites),
-        uncited: !moment.cites.iter().any(Cite::is_evidential),
-        fallen: context.retraction_summary(moment.id),
-        marked: context.impact.for_item(moment.id.into()),
-        pinned: context.state.pinned.contains(&moment.id.into()),
-        is_mine: moment.recorded.by == *context.viewer,
-        milestones: context.state.list_milestones(moment.id),
+fn timeline_entry_view(context: &ViewContext<'_>, entry: &TimelineEntry) -> TimelineEntryView {
+    TimelineEntryView {
+        id: entry.id,
+        occurred: entry.occurred,
+        text: Prose(entry.text.clone()),
+        stream: entry.stream.as_ref().map(|key| context.stream_link(key)),
+        kind: entry.kind,
+        told: entry.told.clone(),
+        recorded: context.attribution(&entry.recorded),
+        corrected: entry.corrected.as_ref().map(|stamp| context.attribution(stamp)),
+        evidence: context.evidence_lines(&entry.cites),
+        uncited: !entry.cites.iter().any(Cite::is_evidential),
+        fallen: context.retraction_summary(entry.id),
+        marked: context.impact.for_item(entry.id.into()),
+        pinned: context.state.pinned.contains(&entry.id.into()),
+        is_mine: entry.recorded.by == *context.viewer,
+        milestones: context.state.list_milestones(entry.id),
     }
 }

@@ -53,6 +53,7 @@ pub struct CorroborationView {
 /// A result prepared for display.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ResultDisplay {
+    /// The kind of result.
     pub sign: ResultKind,
     /// The main value and its unit; may be empty.
     pub headline: Headline,

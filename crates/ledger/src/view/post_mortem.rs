@@ -116,9 +116,9 @@ impl<'a> PendingPreview<'a> {
     pub fn render(self, slug: &Slug, viewer: &ActorId, proofs: &Proofs) -> PostMortemPreview {
         let Self { state, names, report, appendices, numbers, customer_draft } = self;
         let url = format!("/i/{slug}");
-        let pictures = proofs.values().filter(|proof| proof.content == ProofContent::Picture);
+        let image_proofs = proofs.values().filter(|proof| proof.content == ProofContent::Picture);
         let images =
-            report.list_images(state).into_iter().chain(pictures.map(|proof| proof.evidence));
+            report.list_images(state).into_iter().chain(image_proofs.map(|proof| proof.evidence));
         let images: ImageUrls = images.map(|id| (id, format!("{url}/{id}/raw"))).collect();
         let html = report.render_article(ReportMedia { proofs, images: &images }, &url);
         let page_style = report.to_page_style();

@@ -26,6 +26,7 @@ pub struct QuestionStatus {
 #[non_exhaustive]
 pub enum StatusKind {
     RulesOut,
+    /// Not retracted.
     Stands,
     Inconclusive,
     Disputed,

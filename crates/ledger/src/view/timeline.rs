@@ -263,7 +263,7 @@ pub fn page_of(state: &State, items: &[Item], params: TimelineParams) -> Timelin
     let inside: Vec<&Item> = within(items, window, params.axis).collect();
     let rows: Vec<TimelineRow> =
         inside.iter().rev().take(MAX_ROWS).filter_map(|item| build_row(state, item)).collect();
-    let milestone_ids = state.milestones.values().map(|moment| AnyId::from(*moment));
+    let milestone_ids = state.milestones.values().map(|entry| AnyId::from(*entry));
     let ids = rows.iter().flat_map(|row| {
         row.evidence
             .iter()
@@ -316,10 +316,9 @@ pub(super) fn build_row(state: &State, item: &Item) -> Option<TimelineRow> {
         cites.iter().filter(|cite| cite.is_evidential()).map(|cite| cite.id).collect::<Vec<_>>()
     };
     let (provenance, evidence) = match item.id {
-        AnyId::MomentId(id) => state
-            .moments
-            .get(&id)
-            .map(|moment| (moment.told.clone(), evidence_of(&moment.cites)))?,
+        AnyId::MomentId(id) => {
+            state.moments.get(&id).map(|entry| (entry.told.clone(), evidence_of(&entry.cites)))?
+        }
         AnyId::ActionId(id) => state
             .actions
             .get(&id)

@@ -104,7 +104,8 @@ pub fn build_wall(state: &State, names: &Names) -> Wall {
         shown
     });
     let next_step = state.authored_attribute(None, Attribute::NextStep);
-    let decision = find_newest_decision(state, names).filter(|decision| !is_told(state, decision));
+    let decision =
+        find_newest_decision(state, names).filter(|decision| !is_reported(state, decision));
     let is_resolved =
         state.incident.as_ref().is_some_and(|incident| incident.state == IncidentState::Resolved);
     let heading = if is_resolved { "Impact before it was resolved" } else { "Impact" };
@@ -136,7 +137,7 @@ fn quote(heading: &str, text: &str, at: Micros, stale: Option<String>) -> Statem
 
 /// Whether the wall already reports the decision: it marked the root cause, which has its own
 /// panel, or a later status cites its item.
-fn is_told(state: &State, decision: &Message) -> bool {
+fn is_reported(state: &State, decision: &Message) -> bool {
     let later = state.stand.last().filter(|status| status.stamp.seq > decision.seq);
     decision.kind == Kind::CauseMarked
         || later

@@ -10,7 +10,7 @@ use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::contradiction::{self, ContradictionRow, contradictions};
 use crate::view::finding::{FindingRow, finding_row};
 use crate::view::hypothesis::{HypothesisRow, NextQuestion, collect_ids, live_rows, next_question};
-use crate::view::moment::{MomentView, moments};
+use crate::view::moment::{TimelineEntryView, list_timeline_entries};
 use crate::view::note::{NoteView, build_note};
 use crate::view::parts::{Person, RetractionRow, RetractionWarning, count};
 use crate::view::pass_summary::{PassDraft, pass_draft};
@@ -19,8 +19,11 @@ use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
+#[doc(hidden)]
+pub use crate::compat::view_war_room::*;
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct WarRoom {
+pub struct InvestigationView {
     pub impact: Option<WrittenView>,
     /// The latest status summary.
     pub stand: Option<WrittenView>,
@@ -40,7 +43,7 @@ pub struct WarRoom {
     /// Undecided actions first.
     pub actions: Vec<ActionRow>,
     /// The latest timeline entries, newest first.
-    pub moments: Vec<MomentView>,
+    pub moments: Vec<TimelineEntryView>,
     pub retraction_count: u32,
     /// `None` unless a pass is in progress.
     pub draft: Option<PassDraft>,
@@ -68,10 +71,10 @@ const MAX_RECENT_ITEMS: usize = 8;
 /// Keeps stepping through history fast. The post-mortem contains the full note.
 const MAX_NOTE_ENTRIES: usize = 20;
 
-pub fn war_room(state: &State, names: &Names, viewer: &ActorId) -> WarRoom {
+pub fn investigation_view(state: &State, names: &Names, viewer: &ActorId) -> InvestigationView {
     let context = ViewContext::new(state, names, viewer);
     let impact = written_view(&context, &state.impact);
-    let stand = written_view(&context, &state.stand);
+    let status_summary = written_view(&context, &state.stand);
     let streams: Vec<StreamCard> =
         state.streams.iter().map(|stream| stream_card(&context, stream)).collect();
     let mut newest: Vec<_> = state.findings.values().collect();
@@ -88,9 +91,9 @@ pub fn war_room(state: &State, names: &Names, viewer: &ActorId) -> WarRoom {
         .filter_map(|retraction| context.retraction_row(retraction))
         .take(MAX_RECENT_ITEMS)
         .collect();
-    let mut moments = moments(state, names, viewer);
-    let older = moments.len().saturating_sub(MAX_RECENT_ITEMS);
-    let moments: Vec<MomentView> = moments.split_off(older).into_iter().rev().collect();
+    let mut entries = list_timeline_entries(state, names, viewer);
+    let older = entries.len().saturating_sub(MAX_RECENT_ITEMS);
+    let entries: Vec<TimelineEntryView> = entries.split_off(older).into_iter().rev().collect();
 
     let hypotheses = live_rows(&context);
     let next = next_question(&context);
@@ -112,10 +115,10 @@ pub fn war_room(state: &State, names: &Names, viewer: &ActorId) -> WarRoom {
     for row in &contradictions {
         contradiction::collect_ids(row, &mut referenced);
     }
-    for moment in &moments {
-        referenced.text(&moment.text);
+    for entry in &entries {
+        referenced.text(&entry.text);
     }
-    for written in [&impact, &stand].into_iter().flatten() {
+    for written in [&impact, &status_summary].into_iter().flatten() {
         referenced.text(&written.text);
         referenced.warning(written.marked.as_ref());
     }
@@ -130,9 +133,9 @@ pub fn war_room(state: &State, names: &Names, viewer: &ActorId) -> WarRoom {
     for row in &retractions {
         referenced.retraction(row);
     }
-    WarRoom {
+    InvestigationView {
         impact,
-        stand,
+        stand: status_summary,
         streams,
         note: build_note(&context, MAX_NOTE_ENTRIES),
         findings,
@@ -141,7 +144,7 @@ pub fn war_room(state: &State, names: &Names, viewer: &ActorId) -> WarRoom {
         next,
         contradictions,
         actions,
-        moments,
+        moments: entries,
         draft: state.passes.last().filter(|pass| pass.ended.is_none()).map(|_| pass_draft(state)),
         retraction_count: count(state.retractions.len()),
         median_stood_us: median(

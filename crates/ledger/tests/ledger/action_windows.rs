@@ -1,12 +1,12 @@
 //! An action's windows stop at its neighbours and at the onset, and it has one outcome.
 
 use crate::fixture::{Fixture, START, answer, names, person};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
-use ledger::command::{ActionCommand, Command, DocumentCommand, NewMoment};
+use ledger::command::{ActionCommand, Command, DocumentCommand, NewTimelineEntry};
 use ledger::event::{
-    Attribute, Direction, Effect, Measurement, MomentKind, Occurred, Precision, Profile,
+    Attribute, Direction, Effect, Measurement, Occurred, Precision, Profile, TimelineEntryKind,
 };
 use ledger::id::{ActionId, EvidenceId};
 use ledger::post_mortem::{NumberPoints, build_report};
@@ -30,7 +30,7 @@ fn effect(metric: &str) -> Effect {
     Effect {
         stream: "metrics".into(),
         source: "prometheus".into(),
-        ask: Ask::PromqlRange { text: metric.into(), step_secs: 30, piece_secs: None },
+        ask: QuerySpec::PromqlRange { text: metric.into(), step_secs: 30, piece_secs: None },
         direction: Direction::Down,
         before_secs: 600,
         settle_secs: 0,
@@ -83,11 +83,12 @@ fn measure(
     median: &str,
 ) -> Result<(), Refusal> {
     let [first, second] = windows.map(|window| {
-        let ask = Ask::PromqlRange { text: "errors".into(), step_secs: 15, piece_secs: None };
+        let spec =
+            QuerySpec::PromqlRange { text: "errors".into(), step_secs: 15, piece_secs: None };
         let command = Command::AskQuery {
             stream: "metrics".into(),
             source: "prometheus".into(),
-            query: Query { ask, window },
+            query: Query { ask: spec, window },
             policy: String::new(),
             question: None,
             rerun_of: None,
@@ -183,12 +184,12 @@ fn a_measured_action_is_never_called_not_measured() {
 fn an_improvement_names_a_later_change_and_a_differing_report() {
     let mut fixture = with_actions("errors", &[1_000]);
     measure(&mut fixture, [window(400, 1_000), window(1_000, 1_600)], 41, "0").expect("measured");
-    let change = |secs| NewMoment {
-        kind: MomentKind::Change,
-        ..NewMoment::at(Occurred::point(at(secs), Precision::Second), "Deploy".to_owned())
+    let change = |secs| NewTimelineEntry {
+        kind: TimelineEntryKind::Change,
+        ..NewTimelineEntry::at(Occurred::point(at(secs), Precision::Second), "Deploy".to_owned())
     };
-    let moments = vec![change(1_005), change(1_200), change(1_700)];
-    fixture.execute(&person("max"), Command::AddMoments { moments });
+    let entries = vec![change(1_005), change(1_200), change(1_700)];
+    fixture.execute(&person("max"), Command::AddMoments { moments: entries });
     let report = Command::set_attribute(Some(A1.into()), Attribute::Outcome, "no_effect");
     fixture.execute(&person("max"), report);
     let doubts = format!("another change followed at {}; reported: No effect", at(1_200).clock());

@@ -1,7 +1,7 @@
 //! Proposing, approving, recording and measuring actions.
 
 use crate::fixture::{Fixture, START, answer, names, person};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
 use ledger::actor::{Actor, ActorKind};
@@ -25,8 +25,8 @@ const BEFORE: [f64; 11] = [
 const AFTER: [f64; 9] =
     [35_900.0, 35_900.0, 36_300.0, 36_300.0, 35_000.0, 35_000.0, 33_100.0, 33_100.0, 33_100.0];
 
-fn ask() -> Ask {
-    Ask::PromqlRange {
+fn sample_spec() -> QuerySpec {
+    QuerySpec::PromqlRange {
         text: "sum(rate(produce_requests_total[1m]))".into(),
         step_secs: 60,
         piece_secs: None,
@@ -37,7 +37,7 @@ fn effect(direction: Direction) -> Effect {
     Effect {
         stream: "metrics".into(),
         source: "prometheus".into(),
-        ask: ask(),
+        ask: sample_spec(),
         direction,
         before_secs: 600,
         settle_secs: 120,
@@ -70,20 +70,20 @@ fn verdict(fixture: &Fixture) -> Option<Verdict> {
 
 /// Runs the action's metric over `window` and records a result.
 fn run(fixture: &mut Fixture, window: Window) -> EvidenceId {
-    run_query(fixture, ask(), window)
+    run_query(fixture, sample_spec(), window)
 }
 
-fn run_query(fixture: &mut Fixture, ask: Ask, window: Window) -> EvidenceId {
-    let id = submit(fixture, ask, window);
+fn run_query(fixture: &mut Fixture, spec: QuerySpec, window: Window) -> EvidenceId {
+    let id = submit(fixture, spec, window);
     fixture.execute_system(&answer(id, Outcome::Value, "1", fixture.now));
     id
 }
 
-fn submit(fixture: &mut Fixture, ask: Ask, window: Window) -> EvidenceId {
+fn submit(fixture: &mut Fixture, spec: QuerySpec, window: Window) -> EvidenceId {
     let command = Command::AskQuery {
         stream: "metrics".into(),
         source: "prometheus".into(),
-        query: Query { ask, window },
+        query: Query { ask: spec, window },
         policy: String::new(),
         question: None,
         rerun_of: None,
@@ -231,7 +231,7 @@ fn measurement_refuses_a_partial_result() {
     fixture.execute(&person("max"), done(Some(A1), "", DONE));
     fixture.now = DONE.plus_secs(900);
     let (before, after) =
-        (run(&mut fixture, window(-600, 0)), submit(&mut fixture, ask(), window(120, 720)));
+        (run(&mut fixture, window(-600, 0)), submit(&mut fixture, sample_spec(), window(120, 720)));
     let mut partial = answer(after, Outcome::Value, "1", fixture.now);
     if let SystemCommand::RecordAnswer { summary, .. } = &mut partial {
         summary.missing = vec!["some of its storage nodes did not answer".into()];
@@ -341,10 +341,10 @@ fn after_window_cannot_be_queried_until_it_ends() {
     fixture.execute(&person("max"), propose(Some(effect(Direction::Up))));
     fixture.now = DONE;
     fixture.execute(&person("max"), done(Some(A1), "", DONE));
-    let ask = Command::AskQuery {
+    let command = Command::AskQuery {
         stream: "metrics".into(),
         source: "prometheus".into(),
-        query: Query { ask: ask(), window: window(120, 720) },
+        query: Query { ask: sample_spec(), window: window(120, 720) },
         policy: String::new(),
         question: None,
         rerun_of: None,
@@ -353,10 +353,10 @@ fn after_window_cannot_be_queried_until_it_ends() {
     };
     fixture.now = DONE.plus_secs(719);
     let refusal =
-        fixture.try_execute(&person("max"), &ask).expect_err("the window ends in one second");
+        fixture.try_execute(&person("max"), &command).expect_err("the window ends in one second");
     assert!(refusal.why.contains("10 Sep 2026 13:22:00 UTC"), "{refusal}");
     fixture.now = DONE.plus_secs(720);
-    fixture.execute(&person("max"), ask);
+    fixture.execute(&person("max"), command);
 }
 
 /// The action was recorded late without an explicit time, so its windows were wrong.
@@ -478,8 +478,8 @@ fn missing_or_new_series_makes_the_verdict_incomplete() {
     assert_eq!(measure_two_brokers(&[], E), Some(Verdict::Incomplete));
 }
 
-fn range(text: &str, step_secs: u32) -> Ask {
-    Ask::PromqlRange { text: text.into(), step_secs, piece_secs: None }
+fn range(text: &str, step_secs: u32) -> QuerySpec {
+    QuerySpec::PromqlRange { text: text.into(), step_secs, piece_secs: None }
 }
 
 #[test]

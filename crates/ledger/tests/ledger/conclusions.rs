@@ -44,11 +44,11 @@ fn concluded() -> Fixture {
 }
 
 fn retract(fixture: &mut Fixture, finding: FindingId) {
-    let killed_by = vec![fixture.run_query(Outcome::Value, "0")];
+    let refuted_by = vec![fixture.run_query(Outcome::Value, "0")];
     let (why, believed) = ("It was another host.".to_owned(), String::new());
     fixture.execute(
         &person("max"),
-        Command::RetractClaim { claim: finding.into(), killed_by, why, believed },
+        Command::RetractClaim { claim: finding.into(), killed_by: refuted_by, why, believed },
     );
 }
 
@@ -129,7 +129,7 @@ fn a_conclusion_that_is_ruled_out_no_longer_titles_the_report() {
 }
 
 #[test]
-fn the_draft_quotes_only_the_steps_that_stand() {
+fn the_draft_quotes_only_the_unretracted_steps() {
     let mut fixture = explained();
     let draft =
         |fixture: &Fixture| draft_conclusion(&fixture.state, &fixture.state.hypotheses[&H1]).text;

@@ -5,7 +5,7 @@ use evidence::reading::Outcome;
 use ledger::command::{Command, NewRefuter};
 use ledger::id::{AnyId, ContradictionId, HypothesisId, QuestionId};
 use ledger::rules::{HypothesisState, state_of};
-use ledger::view::war_room::war_room;
+use ledger::view::war_room::investigation_view;
 
 const X1: ContradictionId = ContradictionId(1);
 
@@ -18,7 +18,7 @@ fn explain(text: &str) -> Command {
 }
 
 fn open_count(fixture: &Fixture) -> usize {
-    war_room(&fixture.state, &names(), &"carla".into()).contradictions.len()
+    investigation_view(&fixture.state, &names(), &"carla".into()).contradictions.len()
 }
 
 #[test]

@@ -3,11 +3,11 @@
 use crate::fixture::{
     Fixture, START, answer, ask_query, by_link, open_incident, person, query, record,
 };
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
 use ledger::apply::{Content, Entry, apply};
-use ledger::command::{Command, NewMoment, NewStream, SystemCommand};
+use ledger::command::{Command, NewStream, NewTimelineEntry, SystemCommand};
 use ledger::event::{
     Amendment, CitationKind, Event, Material, Occurred, Precision, QueryEnd, QuestionEnd, Role,
 };
@@ -58,10 +58,10 @@ fn ask(text: &str) -> Command {
     }
 }
 
-fn retract(killed_by: Vec<EvidenceId>) -> Command {
+fn retract(refuted_by: Vec<EvidenceId>) -> Command {
     Command::RetractClaim {
         claim: FindingId(1).into(),
-        killed_by,
+        killed_by: refuted_by,
         why: "The metric always reads zero.".into(),
         believed: String::new(),
     }
@@ -71,8 +71,8 @@ fn close() -> Command {
     Command::CloseIncident { why: "rewritten producer deployed".into() }
 }
 
-fn moment(occurred: Occurred) -> Command {
-    Command::AddMoments { moments: vec![NewMoment::at(occurred, "Broker A blocks")] }
+fn build_entry(occurred: Occurred) -> Command {
+    Command::AddMoments { moments: vec![NewTimelineEntry::at(occurred, "Broker A blocks")] }
 }
 
 #[test]
@@ -459,7 +459,7 @@ fn query_needs_the_streams_source_text_and_a_step() {
         "empty",
     );
     let no_step = Query {
-        ask: Ask::PromqlRange { text: "up".into(), step_secs: 0, piece_secs: None },
+        ask: QuerySpec::PromqlRange { text: "up".into(), step_secs: 0, piece_secs: None },
         ..query("up")
     };
     assert_refused(
@@ -673,25 +673,25 @@ fn timeline_entry_must_be_in_the_past_and_ordered() {
     assert_refused(
         &mut fixture,
         "max",
-        moment(at(START.plus_secs(1), None)),
+        build_entry(at(START.plus_secs(1), None)),
         RefusalKind::Invalid,
         "in the future",
     );
     assert_refused(
         &mut fixture,
         "max",
-        moment(at(START, Some(START.plus_secs(1)))),
+        build_entry(at(START, Some(START.plus_secs(1)))),
         RefusalKind::Invalid,
         "in the future",
     );
     assert_refused(
         &mut fixture,
         "max",
-        moment(at(START, Some(START.plus_secs(-1)))),
+        build_entry(at(START, Some(START.plus_secs(-1)))),
         RefusalKind::Invalid,
         "ends before",
     );
-    fixture.execute(&person("max"), moment(at(START.plus_secs(-60), Some(START))));
+    fixture.execute(&person("max"), build_entry(at(START.plus_secs(-60), Some(START))));
 }
 
 #[test]

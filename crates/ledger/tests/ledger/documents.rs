@@ -4,10 +4,10 @@ use crate::fixture::{Fixture, answer, names, person, record};
 use evidence::reading::Outcome;
 use evidence::time::Micros;
 use ledger::command::{
-    Command, DocumentCommand, FixCommand, FollowUpCommand, NewMoment, PassEnd, SystemCommand,
+    Command, DocumentCommand, FixCommand, FollowUpCommand, NewTimelineEntry, PassEnd, SystemCommand,
 };
-use ledger::event::{MomentKind, Occurred, Part, Precision, Profile};
-use ledger::id::{AnyId, FindingId, FollowUpId, MomentId};
+use ledger::event::{Occurred, Part, Precision, Profile, TimelineEntryKind};
+use ledger::id::{AnyId, FindingId, FollowUpId, TimelineEntryId};
 use ledger::post_mortem::{
     Appendix, Block, Charts, Document, ExportOptions, Lint, brief, build, diff, for_profile, lint,
     markdown,
@@ -53,9 +53,11 @@ fn fixture() -> Fixture {
     for (minutes, what) in [(0, "broker-1 stalls"), (5, "broker-1 is back")] {
         let occurred =
             Occurred::point(Micros(fixture.now.0 - (60 - minutes) * 60_000_000), Precision::Minute);
-        let moments =
-            vec![NewMoment { evidence: vec![(run, None)], ..NewMoment::at(occurred, what) }];
-        fixture.execute(&person("max"), Command::AddMoments { moments });
+        let entries = vec![NewTimelineEntry {
+            evidence: vec![(run, None)],
+            ..NewTimelineEntry::at(occurred, what)
+        }];
+        fixture.execute(&person("max"), Command::AddMoments { moments: entries });
     }
     fixture
 }
@@ -92,7 +94,7 @@ fn the_timeline_lists_pinned_entries_and_counts_the_rest() {
     let mut fixture = fixture();
     fixture.execute(
         &person("max"),
-        Command::Document(DocumentCommand::Pin { id: MomentId(1).into(), pinned: true }),
+        Command::Document(DocumentCommand::Pin { id: TimelineEntryId(1).into(), pinned: true }),
     );
     let document = document(&fixture);
     let timeline = document
@@ -347,14 +349,14 @@ fn the_pass_draft_suggests_contradictions_and_open_questions() {
     let mut fixture = fixture();
     fixture
         .execute(&person("carla"), Command::StartPass { title: "Where does the time go?".into() });
-    let ask = Command::AskQuestion {
+    let command = Command::AskQuestion {
         stream: "metrics".into(),
         text: "How many wait?".into(),
         window: None,
         component: None,
         metric: None,
     };
-    fixture.execute(&person("carla"), ask);
+    fixture.execute(&person("carla"), command);
     let other = fixture.run_query(Outcome::Value, "9 min");
     fixture.execute(
         &person("carla"),
@@ -374,7 +376,10 @@ fn an_alert_without_an_end_is_a_warning_and_is_not_called_ongoing_once_resolved(
     let mut fixture = Fixture::open();
     assert_eq!(fixture.state.describe_firing_alerts(), None);
     let occurred = Occurred { open: true, ..Occurred::point(fixture.now, Precision::Minute) };
-    let alert = NewMoment { kind: MomentKind::Alert, ..NewMoment::at(occurred, "DiskFull") };
+    let alert = NewTimelineEntry {
+        kind: TimelineEntryKind::Alert,
+        ..NewTimelineEntry::at(occurred, "DiskFull")
+    };
     fixture.execute(&person("carla"), Command::AddMoments { moments: vec![alert] });
     assert_eq!(
         fixture.state.describe_firing_alerts().as_deref(),

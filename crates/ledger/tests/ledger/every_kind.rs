@@ -1,17 +1,17 @@
 //! A sample investigation that contains every event kind and folds without problems.
 
-use evidence::query::{Ask, Query, SourceKind};
+use evidence::query::{Query, QuerySpec, SourceKind};
 use evidence::reading::{Headline, Outcome, Reason, Remark, RemarkLevel, Summary};
 use evidence::time::{Micros, Window};
 use ledger::event::{
-    AffirmedClaim, Amendment, Attribute, BodyRef, CitationKind, Cite, Direction, Effect, Event,
-    IncidentState, Material, Measurement, Milestone, MomentKind, Observed, Occurred, Part, Pin,
-    Precision, PredictedQuery, Profile, Provenance, QueryEnd, QuestionEnd, Rating, Relation,
-    Replayed, RewrittenEvent, Role, Score, SourceMode,
+    AffirmedClaim, Amendment, Attribute, BlobRef, CitationKind, Cite, Direction, Effect, Event,
+    IncidentState, Material, Measurement, Milestone, Observed, Occurred, Part, Pin, Precision,
+    PredictedQuery, Profile, Provenance, QueryEnd, QuestionEnd, Rating, Relation, Replayed,
+    RewrittenEvent, Role, Score, SourceMode, TimelineEntryKind,
 };
 use ledger::id::{
-    ActionId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId, MomentId,
-    ParagraphId, PredictionId, QuestionId, RetractionId,
+    ActionId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId, ParagraphId,
+    PredictionId, QuestionId, RetractionId, TimelineEntryId,
 };
 use ledger::linked_runs::{Diagnosis, RunLink};
 use ledger::trap::{RaisedTrap, SavedTrap};
@@ -23,7 +23,7 @@ fn support(id: impl Into<ledger::id::AnyId>) -> Cite {
 
 fn query(text: &str) -> Query {
     Query {
-        ask: Ask::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None },
+        ask: QuerySpec::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None },
         window: Window {
             start: Micros::from_secs(1_789_045_200),
             end: Micros::from_secs(1_789_056_000),
@@ -161,7 +161,7 @@ pub fn events(shift: u32) -> Vec<Event> {
                 items: 181,
                 reader: 1,
             }),
-            raw: Some(BodyRef {
+            raw: Some(BlobRef {
                 body: "b1".into(),
                 digest: "00ff".into(),
                 size_bytes: 18_412,
@@ -325,7 +325,7 @@ pub fn events(shift: u32) -> Vec<Event> {
         Event::StandWritten { text: "The stall follows leadership.".into(), cites: Vec::new() },
         Event::UpdateDue { at: Some(at.plus_secs(1_800)) },
         Event::MomentAdded {
-            moment: MomentId(1 + shift),
+            moment: TimelineEntryId(1 + shift),
             occurred: Occurred {
                 at,
                 until: Some(at.plus_secs(9_060)),
@@ -335,11 +335,11 @@ pub fn events(shift: u32) -> Vec<Event> {
             text: "Broker A blocks completely".into(),
             cites: vec![support(e3)],
             stream: Some("metrics".into()),
-            kind: MomentKind::Moment,
+            kind: TimelineEntryKind::Moment,
             told: Provenance::default(),
         },
         Event::MomentCorrected {
-            moment: MomentId(1 + shift),
+            moment: TimelineEntryId(1 + shift),
             occurred: Occurred::point(at, Precision::About),
             text: format!("Broker A blocks ({f1})."),
             cites: vec![support(f1)],
@@ -348,7 +348,7 @@ pub fn events(shift: u32) -> Vec<Event> {
         },
         Event::MilestoneNamed {
             milestone: Milestone::Onset,
-            moment: Some(MomentId(1 + shift)),
+            moment: Some(TimelineEntryId(1 + shift)),
             also: false,
         },
         Event::PassEnded {
@@ -374,7 +374,7 @@ pub fn events(shift: u32) -> Vec<Event> {
             reason: None,
         },
         Event::WatchEnded { why: "It is over.".into() },
-        Event::ThingPinned { id: MomentId(1 + shift).into(), pinned: true },
+        Event::ThingPinned { id: TimelineEntryId(1 + shift).into(), pinned: true },
         Event::PartWritten {
             part: Part::Summary,
             text: format!("A lock convoy ({f1})."),

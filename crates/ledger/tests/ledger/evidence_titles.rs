@@ -1,7 +1,7 @@
 //! A title is the author's or the query itself, and only the team sees a query.
 
 use crate::fixture::{Fixture, person};
-use evidence::query::{Ask, Statement};
+use evidence::query::{QuerySpec, Statement};
 use evidence::reading::Outcome;
 use ledger::command::Command;
 use ledger::event::Attribute;
@@ -9,15 +9,15 @@ use ledger::evidence_title::{title_evidence, title_query, title_without_query};
 
 #[test]
 fn a_query_is_its_own_title_on_one_line() {
-    let ask = Ask::promql_instant("rate(errors[1m])\n  / rate(calls[1m])");
-    assert_eq!(title_query(&ask), "rate(errors[1m]) / rate(calls[1m])");
+    let spec = QuerySpec::promql_instant("rate(errors[1m])\n  / rate(calls[1m])");
+    assert_eq!(title_query(&spec), "rate(errors[1m]) / rate(calls[1m])");
 }
 
 #[test]
 fn a_secret_is_masked_wherever_a_long_query_is_cut() {
     for length in 150..220 {
         let query = format!(r#"{}{{url="https://app:zzzzzz19@db"}}"#, "a".repeat(length));
-        let title = title_query(&Ask::promql_instant(query.as_str()));
+        let title = title_query(&QuerySpec::promql_instant(query.as_str()));
         assert!(!title.contains('z') && title.ends_with(['}', '…']), "{title}");
     }
 }

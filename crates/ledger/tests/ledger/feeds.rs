@@ -1,12 +1,12 @@
 //! Which queries feed the timeline, and where they resume.
 
 use crate::fixture::{Fixture, START, answer, ask_query, person};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
-use ledger::command::{Command, NewMoment, SystemCommand};
+use ledger::command::{Command, NewTimelineEntry, SystemCommand};
 use ledger::event::{Occurred, Precision, Provenance};
-use ledger::id::{EvidenceId, MomentId};
+use ledger::id::{EvidenceId, TimelineEntryId};
 use ledger::rules::feeds;
 
 /// Minutes after noon.
@@ -15,22 +15,22 @@ fn at(mins: i64) -> Micros {
 }
 
 /// An entry imported from a result line. `whole` is false for a hand-picked line.
-fn imported(evidence: EvidenceId, line: u32, mins: i64, whole: bool) -> NewMoment {
+fn imported(evidence: EvidenceId, line: u32, mins: i64, whole: bool) -> NewTimelineEntry {
     let provenance = Provenance { whole, ..Provenance::default() };
     let occurred = Occurred::point(at(mins), Precision::Second);
-    NewMoment {
+    NewTimelineEntry {
         evidence: vec![(evidence, Some(line))],
         told: provenance,
-        ..NewMoment::at(occurred, format!("Line {line}"))
+        ..NewTimelineEntry::at(occurred, format!("Line {line}"))
     }
 }
 
-fn add(fixture: &mut Fixture, moments: Vec<NewMoment>) {
-    fixture.execute(&person("max"), Command::AddMoments { moments });
+fn add(fixture: &mut Fixture, entries: Vec<NewTimelineEntry>) {
+    fixture.execute(&person("max"), Command::AddMoments { moments: entries });
 }
 
-fn retract(fixture: &mut Fixture, moment: u32, by: EvidenceId) {
-    let (claim, why) = (MomentId(moment).into(), "It was a test.".to_owned());
+fn retract(fixture: &mut Fixture, entry: u32, by: EvidenceId) {
+    let (claim, why) = (TimelineEntryId(entry).into(), "It was a test.".to_owned());
     fixture.execute(
         &person("max"),
         Command::RetractClaim { claim, killed_by: vec![by], why, believed: String::new() },
@@ -75,13 +75,13 @@ fn partial_result_resumes_at_its_start() {
 fn metric_resumes_with_overlap_and_search_at_its_newest_entry() {
     let mut fixture = Fixture::open();
     let series = fixture.run_query(Outcome::Value, "1");
-    let ask = Ask::QueryString {
+    let spec = QuerySpec::QueryString {
         index: "kafka-*".into(),
         text: "deployed".into(),
         time_field: "@timestamp".into(),
         size: 20,
     };
-    let query = Query { ask, window: Window { start: at(0), end: at(60) } };
+    let query = Query { ask: spec, window: Window { start: at(0), end: at(60) } };
     let command = Command::AskQuery {
         stream: "metrics".into(),
         source: "prometheus".into(),

@@ -1,7 +1,7 @@
 //! An in-memory incident with a manual clock. Commands go through `may`, `decide` and `apply`, as
 //! on the server.
 
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Headline, Outcome, READER_VERSION, Reason, Summary};
 use evidence::time::{Micros, Window};
 use ledger::actor::{Actor, ActorKind, AuthMethod, Name, Names};
@@ -124,7 +124,7 @@ impl Fixture {
         let start = START.plus_secs(-3_600 * hours_before);
         let window = Window::new(start, start.plus_secs(3_600)).expect("an hour");
         let query = Query {
-            ask: Ask::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None },
+            ask: QuerySpec::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None },
             window,
         };
         let command = Command::AskQuery {
@@ -196,7 +196,10 @@ pub fn open_private_incident(streams: Vec<NewStream>) -> Command {
 
 pub fn query(text: &str) -> Query {
     let window = Window::new(START.plus_secs(-3_600), START).expect("an hour");
-    Query { ask: Ask::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None }, window }
+    Query {
+        ask: QuerySpec::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None },
+        window,
+    }
 }
 
 pub fn ask_query(rerun_of: Option<EvidenceId>) -> Command {

@@ -15,7 +15,7 @@ use ledger::view::matrix::matrix;
 use ledger::view::overview::build_overview;
 use ledger::view::row::incident_row;
 use ledger::view::stream::stream_page;
-use ledger::view::war_room::war_room;
+use ledger::view::war_room::investigation_view;
 use proptest::prelude::*;
 use std::collections::BTreeSet;
 
@@ -121,7 +121,7 @@ proptest! {
         let names = Default::default();
         let who = "max".into();
         header(&state, &names, &who);
-        war_room(&state, &names, &who);build_overview(&state, &names, &who, 20);
+        investigation_view(&state, &names, &who);build_overview(&state, &names, &who, 20);
         stream_page(&state, &names, &who, &"metrics".into());
         incident_row(&"lock-convoy".into(), &state);
         chat_copy(&state, &"lock-convoy".into(), "https://example.org");

@@ -111,10 +111,10 @@ fn counts_redactions() {
     assert_eq!(redaction_count(&fold(entries)), 1);
 }
 
-fn retract(claim: FindingId, killed_by: ledger::id::EvidenceId) -> Command {
+fn retract(claim: FindingId, refuted_by: ledger::id::EvidenceId) -> Command {
     Command::RetractClaim {
         claim: claim.into(),
-        killed_by: vec![killed_by],
+        killed_by: vec![refuted_by],
         why: "It always reads zero.".into(),
         believed: String::new(),
     }

@@ -97,14 +97,14 @@ fn each_refuter_becomes_an_open_question_of_its_stream_at_once() {
 #[test]
 fn an_open_question_can_be_a_refuter_of_one_hypothesis() {
     let mut fixture = Fixture::open();
-    let ask = Command::AskQuestion {
+    let command = Command::AskQuestion {
         stream: "metrics".into(),
         text: "Is it full?".into(),
         window: None,
         component: None,
         metric: None,
     };
-    fixture.execute(&person("carla"), ask);
+    fixture.execute(&person("carla"), command);
     let propose = |text: &str| Command::ProposeHypothesis {
         hunch: None,
         text: text.into(),
@@ -270,14 +270,14 @@ fn refuter_test_requires_executed_evidence() {
 #[test]
 fn ordinary_question_cannot_be_tested_as_a_refuter() {
     let mut fixture = Fixture::open();
-    let ask = Command::AskQuestion {
+    let command = Command::AskQuestion {
         stream: "metrics".into(),
         text: "Is it full?".into(),
         window: None,
         component: None,
         metric: None,
     };
-    fixture.execute(&person("carla"), ask);
+    fixture.execute(&person("carla"), command);
     let evidence = fixture.run_query(Outcome::Value, "1");
     assert_eq!(
         expect_refusal(&mut fixture, &test_refuter(Q1, Observed::Yes, vec![evidence])).why,
@@ -423,14 +423,14 @@ fn next_question_separates_the_most_hypothesis_pairs() {
     let mut fixture = proposed();
     fixture.execute(&person("carla"), propose("The reassignment alone blocks the broker."));
     fixture.execute(&person("carla"), propose("A wide fetch holds one lock."));
-    let ask = Command::AskQuestion {
+    let command = Command::AskQuestion {
         stream: "metrics".into(),
         text: "Does it last?".into(),
         window: None,
         component: None,
         metric: None,
     };
-    fixture.execute(&person("carla"), ask);
+    fixture.execute(&person("carla"), command);
     for (hypothesis, answer) in [(1, "no"), (2, "No "), (3, "yes")] {
         let hypothesis = HypothesisId(hypothesis);
         fixture.execute(

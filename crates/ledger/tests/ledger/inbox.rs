@@ -15,7 +15,7 @@ const Q1: QuestionId = QuestionId(1);
 const ROLLBACK: &str = "Roll back the mailer, and then replay the events that it dropped.";
 const NOTHING: [&str; 0] = [];
 
-fn open_room() -> Fixture {
+fn open_incident() -> Fixture {
     let mut fixture = Fixture::open();
     fixture.execute(&person("lena"), Command::Join { role: Role::Investigator });
     fixture
@@ -68,15 +68,16 @@ fn decide_rollback(fixture: &mut Fixture, approve: bool, why: &str) {
 }
 
 fn retract(fixture: &mut Fixture, claim: AnyId) {
-    let killed_by = vec![fixture.run_query(Outcome::Value, "2")];
+    let refuted_by = vec![fixture.run_query(Outcome::Value, "2")];
     let why = "Wrong service.".to_owned();
-    let command = Command::RetractClaim { claim, killed_by, why, believed: String::new() };
+    let command =
+        Command::RetractClaim { claim, killed_by: refuted_by, why, believed: String::new() };
     fixture.execute(&person("max"), command);
 }
 
 #[test]
 fn a_test_waits_for_the_stream_owner_even_after_it_was_seen() {
-    let mut fixture = open_room();
+    let mut fixture = open_incident();
     propose(&mut fixture, "The release.");
     fixture.execute(&person("max"), Command::SeeQuestion { question: Q1 });
     let task = "Carla asks you to test H-1 | Check whether: Errors began before it. | \
@@ -91,7 +92,7 @@ fn an_answer_starts_with_its_verdict() {
     for (observed, verdict) in
         [(Observed::CantTell, "Inconclusive for H-1"), (Observed::No, "H-1 passed this test")]
     {
-        let mut fixture = open_room();
+        let mut fixture = open_incident();
         propose(&mut fixture, "The release.");
         answer(&mut fixture, Q1, observed);
         let news =
@@ -103,7 +104,7 @@ fn an_answer_starts_with_its_verdict() {
 
 #[test]
 fn everyone_else_hears_once_that_a_hypothesis_is_ruled_out() {
-    let mut fixture = open_room();
+    let mut fixture = open_incident();
     propose(&mut fixture, "The release.");
     answer(&mut fixture, Q1, Observed::Yes);
     let news = "Ruled out by Max | The release. | Reason: Two errors. (E-1)";
@@ -114,7 +115,7 @@ fn everyone_else_hears_once_that_a_hypothesis_is_ruled_out() {
 
 #[test]
 fn a_disputed_answer_returns_with_the_reason_and_the_earlier_answer() {
-    let mut fixture = open_room();
+    let mut fixture = open_incident();
     propose(&mut fixture, "The release.");
     answer(&mut fixture, Q1, Observed::Yes);
     set(&mut fixture, "carla", Q1.into(), Attribute::Dispute, "Two is normal.");
@@ -134,7 +135,7 @@ fn a_disputed_answer_returns_with_the_reason_and_the_earlier_answer() {
 
 #[test]
 fn whoever_gets_a_test_back_is_not_also_told_of_the_reopening() {
-    let mut fixture = open_room();
+    let mut fixture = open_incident();
     propose(&mut fixture, "The release.");
     answer(&mut fixture, Q1, Observed::Yes);
     set(&mut fixture, "carla", H1.into(), Attribute::Dispute, "Two is normal.");
@@ -146,7 +147,7 @@ fn whoever_gets_a_test_back_is_not_also_told_of_the_reopening() {
 
 #[test]
 fn support_for_a_ruled_out_hypothesis_is_a_task_of_the_coordinator() {
-    let mut fixture = open_room();
+    let mut fixture = open_incident();
     propose(&mut fixture, "The release.");
     answer(&mut fixture, Q1, Observed::Yes);
     fixture.record_finding("It dropped the retry.");
@@ -157,7 +158,7 @@ fn support_for_a_ruled_out_hypothesis_is_a_task_of_the_coordinator() {
 
 #[test]
 fn a_retracted_cause_no_longer_stands_as_the_cause() {
-    let mut fixture = open_room();
+    let mut fixture = open_incident();
     propose(&mut fixture, "The release.");
     propose(&mut fixture, "The network.");
     answer(&mut fixture, Q1, Observed::No);
@@ -174,7 +175,7 @@ fn a_retracted_cause_no_longer_stands_as_the_cause() {
 
 #[test]
 fn an_action_is_announced_whole_and_only_in_its_present_state() {
-    let mut fixture = open_room();
+    let mut fixture = open_incident();
     let about_it = |heading: &str| [format!("{heading} | {ROLLBACK}")];
     propose_rollback(&mut fixture);
     assert_eq!(read(&fixture, "carla"), about_it("Needs your decision"));
@@ -202,7 +203,7 @@ fn an_action_is_announced_whole_and_only_in_its_present_state() {
 
 #[test]
 fn news_is_newest_first_and_gives_the_reason() {
-    let mut fixture = open_room();
+    let mut fixture = open_incident();
     propose_rollback(&mut fixture);
     decide_rollback(&mut fixture, false, "Too slow.");
     let finding = fixture.record_finding("Traffic doubled.");
@@ -230,7 +231,7 @@ fn what_happened_before_someone_joined_is_listed_but_not_new() {
 
 #[test]
 fn a_handover_says_who_has_the_streams_now() {
-    let mut fixture = open_room();
+    let mut fixture = open_incident();
     let hand_over = Command::TransferCommand { to: "max".into(), streams_to: Some("lena".into()) };
     fixture.execute(&person("carla"), hand_over);
     let news = "Carla handed coordination to you | Metrics: Lena. | \
@@ -241,7 +242,7 @@ fn a_handover_says_who_has_the_streams_now() {
 
 #[test]
 fn only_someone_who_may_close_a_question_withdraws_it_and_its_owner_hears() {
-    let mut fixture = open_room();
+    let mut fixture = open_incident();
     propose(&mut fixture, "The release.");
     let withdraw = Command::set_attribute(Some(Q1.into()), Attribute::Withdrawn, "A weak test.");
     assert!(fixture.try_execute(&person("lena"), &withdraw).is_err());
@@ -254,7 +255,7 @@ fn only_someone_who_may_close_a_question_withdraws_it_and_its_owner_hears() {
 
 #[test]
 fn a_question_to_a_stream_without_an_owner_goes_to_everyone_who_may_take_it() {
-    let mut fixture = open_room();
+    let mut fixture = open_incident();
     fixture.execute(&person("carla"), Command::OwnStream { stream: "metrics".into(), owner: None });
     propose(&mut fixture, "The release.");
     for investigator in ["max", "lena"] {
@@ -268,7 +269,7 @@ fn a_question_to_a_stream_without_an_owner_goes_to_everyone_who_may_take_it() {
 
 #[test]
 fn the_resolution_replaces_earlier_news_in_the_inbox_and_on_the_wall() {
-    let mut fixture = open_room();
+    let mut fixture = open_incident();
     propose_rollback(&mut fixture);
     decide_rollback(&mut fixture, false, "Too risky.");
     assert_eq!(list_kinds(&fixture, "lena"), [Kind::ActionDeclined]);

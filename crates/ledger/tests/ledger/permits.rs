@@ -8,7 +8,8 @@ use evidence::time::Micros;
 use ledger::actor::{Actor, ActorKind, AuthMethod};
 use ledger::command::{
     ActionCommand, Command, DocumentCommand, Expectation, FixCommand, FollowUpCommand,
-    MomentCommand, NewMoment, NewPrediction, NewRefuter, NewStream, PassEnd, WatchCommand,
+    NewPrediction, NewRefuter, NewStream, NewTimelineEntry, PassEnd, TimelineEntryCommand,
+    WatchCommand,
 };
 use ledger::event::{
     Amendment, Attribute, Direction, Effect, IncidentState, Material, Measurement, Milestone,
@@ -16,8 +17,8 @@ use ledger::event::{
     SourceMode,
 };
 use ledger::id::{
-    ActionId, ActorId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId, MomentId,
-    ParagraphId, PredictionId, QuestionId, RetractionId, StreamKey,
+    ActionId, ActorId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId,
+    ParagraphId, PredictionId, QuestionId, RetractionId, StreamKey, TimelineEntryId,
 };
 use ledger::may::{Act, may};
 use ledger::refusal::RefusalKind;
@@ -67,12 +68,14 @@ fn fixture() -> Fixture {
         Command::OwnStream { stream: "metrics".into(), owner: Some("max".into()) },
     );
     let (ended, open) = (
-        NewMoment { stream: Some("metrics".into()), ..new_moment() },
-        Occurred { open: true, ..new_moment().occurred },
+        NewTimelineEntry { stream: Some("metrics".into()), ..new_timeline_entry() },
+        Occurred { open: true, ..new_timeline_entry().occurred },
     );
     fixture.execute(
         &person("max"),
-        Command::AddMoments { moments: vec![ended.clone(), NewMoment { occurred: open, ..ended }] },
+        Command::AddMoments {
+            moments: vec![ended.clone(), NewTimelineEntry { occurred: open, ..ended }],
+        },
     );
     fixture
 }
@@ -428,46 +431,52 @@ fn commands(me: &ActorId) -> Vec<(Command, &'static str)> {
             "nnnyyyyyyy",
         ),
         (
-            Command::Moment(MomentCommand::Correct {
-                moment: MomentId(1),
-                anew: Box::new(new_moment()),
+            Command::Moment(TimelineEntryCommand::Correct {
+                moment: TimelineEntryId(1),
+                anew: Box::new(new_timeline_entry()),
             }),
             "nnnyyyyyyy",
         ),
         // M-2 is ongoing and belongs to the upload token's stream.
         (
-            Command::Moment(MomentCommand::Correct {
-                moment: MomentId(2),
-                anew: Box::new(new_moment()),
+            Command::Moment(TimelineEntryCommand::Correct {
+                moment: TimelineEntryId(2),
+                anew: Box::new(new_timeline_entry()),
             }),
             "nynyyyyyyy",
         ),
         (
-            Command::Moment(MomentCommand::Name { milestone: Milestone::Onset, moment: None }),
+            Command::Moment(TimelineEntryCommand::Name {
+                milestone: Milestone::Onset,
+                moment: None,
+            }),
             "nnnyyyyyyy",
         ),
         // An upload token may add entries to its own stream.
-        (Command::AddMoments { moments: vec![new_moment()] }, "nnnyyyyyyy"),
+        (Command::AddMoments { moments: vec![new_timeline_entry()] }, "nnnyyyyyyy"),
         (
             Command::AddMoments {
-                moments: vec![NewMoment { stream: Some("metrics".into()), ..new_moment() }],
+                moments: vec![NewTimelineEntry {
+                    stream: Some("metrics".into()),
+                    ..new_timeline_entry()
+                }],
             },
             "nynyyyyyyy",
         ),
     ]
 }
 
-fn new_moment() -> NewMoment {
-    NewMoment::at(Occurred::point(Micros(0), Precision::Minute), "It began.")
+fn new_timeline_entry() -> NewTimelineEntry {
+    NewTimelineEntry::at(Occurred::point(Micros(0), Precision::Minute), "It began.")
 }
 
 fn effect() -> Effect {
-    let ask = query("up").ask;
+    let spec = query("up").ask;
     let direction = Direction::Up;
     Effect {
         stream: "metrics".into(),
         source: "prometheus".into(),
-        ask,
+        ask: spec,
         direction,
         before_secs: 600,
         settle_secs: 0,

@@ -43,10 +43,10 @@ fn record_action(fixture: &mut Fixture, text: &str, outcome: &str) {
     coordinate(fixture, Command::set_attribute(Some(id.into()), Attribute::Outcome, outcome));
 }
 
-fn retract(fixture: &mut Fixture, claim: FindingId, killed_by: EvidenceId) {
+fn retract(fixture: &mut Fixture, claim: FindingId, refuted_by: EvidenceId) {
     let retract = Command::RetractClaim {
         claim: claim.into(),
-        killed_by: vec![killed_by],
+        killed_by: vec![refuted_by],
         why: "It was another host.".into(),
         believed: String::new(),
     };

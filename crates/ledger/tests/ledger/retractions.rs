@@ -4,16 +4,16 @@ use crate::fixture::{Fixture, names, person, record};
 use evidence::reading::Outcome;
 use evidence::time::Micros;
 use ledger::apply::{Content, Entry, apply, fold};
-use ledger::command::{Command, NewMoment};
+use ledger::command::{Command, NewTimelineEntry};
 use ledger::event::{
-    AffirmedClaim, Amendment, CitationKind, Cite, Event, Material, MomentKind, Occurred, Precision,
-    Provenance,
+    AffirmedClaim, Amendment, CitationKind, Cite, Event, Material, Occurred, Precision, Provenance,
+    TimelineEntryKind,
 };
-use ledger::id::{AnyId, EvidenceId, FindingId, MomentId, ParagraphId, RetractionId};
+use ledger::id::{AnyId, EvidenceId, FindingId, ParagraphId, RetractionId, TimelineEntryId};
 use ledger::refusal::RefusalKind;
 use ledger::state::State;
 use ledger::view::finding::{finding_page, retraction_page};
-use ledger::view::moment::moment_page;
+use ledger::view::moment::timeline_entry_page;
 use ledger::view::note::paragraph_page;
 use ledger::view::parts::RetractionWarning;
 use proptest::prelude::*;
@@ -24,15 +24,15 @@ fn flags_of(state: &State, id: AnyId) -> Option<RetractionWarning> {
     match id {
         AnyId::FindingId(id) => finding_page(state, &names, &who, id)?.finding.marked,
         AnyId::ParagraphId(id) => paragraph_page(state, &names, &who, id)?.entry.marked,
-        AnyId::MomentId(id) => moment_page(state, &names, &who, id)?.moment.marked,
+        AnyId::MomentId(id) => timeline_entry_page(state, &names, &who, id)?.moment.marked,
         _ => None,
     }
 }
 
-fn retract(claim: impl Into<AnyId>, killed_by: EvidenceId) -> Command {
+fn retract(claim: impl Into<AnyId>, refuted_by: EvidenceId) -> Command {
     Command::RetractClaim {
         claim: claim.into(),
-        killed_by: vec![killed_by],
+        killed_by: vec![refuted_by],
         why: "It always reads zero.".into(),
         believed: String::new(),
     }
@@ -140,11 +140,14 @@ fn retracted_claim_cannot_be_reaffirmed() {
 #[test]
 fn timeline_entry_can_be_retracted() {
     let (mut fixture, refuting) = chain();
-    let moments =
-        vec![NewMoment::at(Occurred::point(fixture.now, Precision::Minute), "It restarted.")];
-    fixture.execute(&person("max"), Command::AddMoments { moments });
-    fixture.execute(&person("max"), retract(MomentId(1), refuting));
-    let page = moment_page(&fixture.state, &names(), &"carla".into(), MomentId(1)).expect("a page");
+    let entries = vec![NewTimelineEntry::at(
+        Occurred::point(fixture.now, Precision::Minute),
+        "It restarted.",
+    )];
+    fixture.execute(&person("max"), Command::AddMoments { moments: entries });
+    fixture.execute(&person("max"), retract(TimelineEntryId(1), refuting));
+    let page = timeline_entry_page(&fixture.state, &names(), &"carla".into(), TimelineEntryId(1))
+        .expect("a page");
     assert_eq!(page.moment.fallen.map(|beside| beside.retraction), Some(RetractionId(1)));
 }
 
@@ -193,7 +196,7 @@ fn item_id(number: u32) -> AnyId {
         0 => EvidenceId(number / 4 + 1).into(),
         1 => FindingId(number / 4 + 1).into(),
         2 => ParagraphId(number / 4 + 1).into(),
-        _ => MomentId(number / 4 + 1).into(),
+        _ => TimelineEntryId(number / 4 + 1).into(),
     }
 }
 
@@ -225,12 +228,12 @@ fn ledgers() -> impl Strategy<Value = Vec<Event>> {
                 cites,
             },
             _ => Event::MomentAdded {
-                moment: MomentId(number + 1),
+                moment: TimelineEntryId(number + 1),
                 occurred: Occurred::point(Micros(0), Precision::Day),
                 text: String::new(),
                 cites,
                 stream: None,
-                kind: MomentKind::Moment,
+                kind: TimelineEntryKind::Moment,
                 told: Provenance::default(),
             },
         });
@@ -295,8 +298,8 @@ fn reference_flags(state: &State) -> BTreeSet<(AnyId, RetractionId)> {
     for finding in state.findings.values() {
         depends.insert(finding.id.into(), supporting(&finding.cites));
     }
-    for moment in state.moments.values() {
-        depends.insert(moment.id.into(), supporting(&moment.cites));
+    for entry in state.moments.values() {
+        depends.insert(entry.id.into(), supporting(&entry.cites));
     }
     for paragraph in state.paragraphs.values() {
         let heads = paragraph

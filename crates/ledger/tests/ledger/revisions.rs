@@ -2,15 +2,15 @@
 
 use crate::fixture::{Fixture, START, by_link, names, person};
 use evidence::calculation::SOURCE;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Outcome;
 use evidence::time::Window;
 use ledger::actor::{Actor, ActorKind};
-use ledger::command::{Command, CommandResult, NewMoment, NewRefuter};
+use ledger::command::{Command, CommandResult, NewRefuter, NewTimelineEntry};
 use ledger::event::{
-    Attribute, Milestone, MomentKind, Observed, Occurred, Precision, QuestionEnd, Role,
+    Attribute, Milestone, Observed, Occurred, Precision, QuestionEnd, Role, TimelineEntryKind,
 };
-use ledger::id::{AnyId, EvidenceId, HypothesisId, MomentId, QuestionId};
+use ledger::id::{AnyId, EvidenceId, HypothesisId, QuestionId, TimelineEntryId};
 use ledger::refusal::RefusalKind;
 use ledger::rules::{
     HypothesisState, count_tests, leading_hypothesis, likely_duplicate, root_causes, state_of,
@@ -206,18 +206,18 @@ fn a_new_question_ends_a_dismissal() {
     assert_eq!(dismissed(&fixture), [false, true]);
 }
 
-fn entry(secs: i64, kind: MomentKind, text: &str) -> NewMoment {
+fn entry(secs: i64, kind: TimelineEntryKind, text: &str) -> NewTimelineEntry {
     let occurred = Occurred::point(START.plus_secs(secs - 3_600), Precision::Second);
-    NewMoment { kind, ..NewMoment::at(occurred, text) }
+    NewTimelineEntry { kind, ..NewTimelineEntry::at(occurred, text) }
 }
 
-fn add(fixture: &mut Fixture, entry: NewMoment) -> CommandResult {
+fn add(fixture: &mut Fixture, entry: NewTimelineEntry) -> CommandResult {
     fixture.execute(&person("carla"), Command::AddMoments { moments: vec![entry] })
 }
 
 #[test]
 fn only_a_similar_entry_at_about_the_same_time_is_a_likely_duplicate() {
-    use MomentKind::{Change, Moment};
+    use TimelineEntryKind::{Change, Moment};
     for (secs, kind, text, is_duplicate) in [
         (0, Change, "Rollback of checkout to 1.2.0 ends the outage", true),
         (9, Moment, "Checkout rolls back to 1.2.0", true),
@@ -229,20 +229,20 @@ fn only_a_similar_entry_at_about_the_same_time_is_a_likely_duplicate() {
         add(&mut fixture, entry(0, Change, "On-call rolls checkout back to 1.2.0"));
         let hint = add(&mut fixture, entry(secs, kind, text)).hint;
         assert_eq!(hint.is_some_and(|hint| hint.contains("M-1")), is_duplicate, "{text}");
-        assert_eq!(likely_duplicate(&fixture.state, MomentId(2)).is_some(), is_duplicate);
+        assert_eq!(likely_duplicate(&fixture.state, TimelineEntryId(2)).is_some(), is_duplicate);
     }
 }
 
 #[test]
 fn a_merged_entry_gives_its_evidence_and_milestone_to_the_original() {
     let mut fixture = Fixture::open();
-    let (original, duplicate) = (MomentId(1), MomentId(2));
+    let (original, duplicate) = (TimelineEntryId(1), TimelineEntryId(2));
     let evidence = fixture.run_query(Outcome::Value, "1");
-    add(&mut fixture, entry(0, MomentKind::Moment, "Rolled back"));
-    let second = NewMoment {
+    add(&mut fixture, entry(0, TimelineEntryKind::Moment, "Rolled back"));
+    let second = NewTimelineEntry {
         evidence: vec![(evidence, None)],
         milestone: Some(Milestone::Mitigated),
-        ..entry(2, MomentKind::Change, "Rollback")
+        ..entry(2, TimelineEntryKind::Change, "Rollback")
     };
     add(&mut fixture, second);
     let shown =
@@ -250,7 +250,7 @@ fn a_merged_entry_gives_its_evidence_and_milestone_to_the_original() {
 
     fixture.execute(&person("carla"), set(duplicate, Attribute::MergedInto, "M-1"));
     let kept = &fixture.state.moments[&original];
-    assert_eq!((kept.cites[0].id, kept.kind), (evidence.into(), MomentKind::Change));
+    assert_eq!((kept.cites[0].id, kept.kind), (evidence.into(), TimelineEntryKind::Change));
     assert_eq!(fixture.state.milestones[&Milestone::Mitigated], original);
     assert_eq!(shown(&fixture), 1);
     let cycle = set(original, Attribute::MergedInto, "M-2");
@@ -267,11 +267,11 @@ fn a_calculation_is_as_old_as_its_inputs() {
     propose(&mut fixture, 2);
     let later = fixture.run_query(Outcome::Value, "1");
     for (test, input, passed) in [(1, earlier, 0), (2, later, 1)] {
-        let ask = Ask::calculation("SELECT 1", &[input.to_string()]);
+        let spec = QuerySpec::calculation("SELECT 1", &[input.to_string()]);
         let command = Command::AskQuery {
             stream: "war-room".into(),
             source: SOURCE.into(),
-            query: Query { ask, window: Window { start: START, end: START } },
+            query: Query { ask: spec, window: Window { start: START, end: START } },
             policy: String::new(),
             question: None,
             rerun_of: None,

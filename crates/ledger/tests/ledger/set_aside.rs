@@ -3,19 +3,22 @@
 use crate::fixture::{Fixture, by_link, names, person};
 use ledger::actor::ActorKind;
 use ledger::apply::{Content, Entry};
-use ledger::command::{Command, NewMoment};
+use ledger::command::{Command, NewTimelineEntry};
 use ledger::episodes::{AlertRule, History};
-use ledger::event::{Attribute, Event, MomentKind, Occurred, Precision, Role};
-use ledger::id::MomentId;
+use ledger::event::{Attribute, Event, Occurred, Precision, Role, TimelineEntryKind};
+use ledger::id::TimelineEntryId;
 use ledger::refusal::RefusalKind;
 use ledger::view::changes::changes;
 
-const RULE: MomentId = MomentId(1);
+const RULE: TimelineEntryId = TimelineEntryId(1);
 
 fn open_with_alert() -> Fixture {
     let mut fixture = Fixture::open();
     let occurred = Occurred { open: true, ..Occurred::point(fixture.now, Precision::Minute) };
-    let alert = NewMoment { kind: MomentKind::Alert, ..NewMoment::at(occurred, "DiskFull") };
+    let alert = NewTimelineEntry {
+        kind: TimelineEntryKind::Alert,
+        ..NewTimelineEntry::at(occurred, "DiskFull")
+    };
     fixture.execute(&person("carla"), Command::AddMoments { moments: vec![alert] });
     fixture
 }

@@ -2,8 +2,10 @@
 
 use crate::fixture::{Fixture, START, names, person, record};
 use evidence::reading::Outcome;
-use ledger::command::{ActionCommand, Command, NewMoment, NewRefuter};
-use ledger::event::{Attribute, Milestone, MomentKind, Observed, Occurred, Precision, Profile};
+use ledger::command::{ActionCommand, Command, NewRefuter, NewTimelineEntry};
+use ledger::event::{
+    Attribute, Milestone, Observed, Occurred, Precision, Profile, TimelineEntryKind,
+};
 use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId, QuestionId};
 use ledger::post_mortem::{
     Appendix, Charts, ExportOptions, Lint, build, build_with_open_points, lint, markdown,
@@ -69,11 +71,11 @@ fn export(fixture: &Fixture, profile: Profile) -> String {
 }
 
 fn add_changes(fixture: &mut Fixture, changes: &[(i64, &str)]) {
-    let moments = changes.iter().map(|(secs, text)| NewMoment {
-        kind: MomentKind::Change,
-        ..NewMoment::at(Occurred::point(START.plus_secs(*secs), Precision::Second), *text)
+    let entries = changes.iter().map(|(secs, text)| NewTimelineEntry {
+        kind: TimelineEntryKind::Change,
+        ..NewTimelineEntry::at(Occurred::point(START.plus_secs(*secs), Precision::Second), *text)
     });
-    fixture.execute(&person("max"), Command::AddMoments { moments: moments.collect() });
+    fixture.execute(&person("max"), Command::AddMoments { moments: entries.collect() });
 }
 
 #[test]
@@ -104,9 +106,10 @@ fn findings_decide_a_hypothesis_without_a_question() {
     assert_eq!(reason.as_deref(), Some("Traffic is flat. (F-1)"));
     assert!(fixture.state.questions.is_empty());
 
-    let killed_by = vec![fixture.run_query(Outcome::Value, "2")];
+    let refuted_by = vec![fixture.run_query(Outcome::Value, "2")];
     let (why, believed) = ("Wrong service.".to_owned(), String::new());
-    let retract = Command::RetractClaim { claim: flat.into(), killed_by, why, believed };
+    let retract =
+        Command::RetractClaim { claim: flat.into(), killed_by: refuted_by, why, believed };
     fixture.execute(&person("max"), retract);
     assert_eq!(state_of(&fixture.state, &fixture.state.hypotheses[&H1]), HypothesisState::Untested);
 }
@@ -192,8 +195,8 @@ fn each_audience_gets_its_part_of_the_steps() {
     assert!(internal.contains("### Step 1: Cause, 12:59:11\n"), "{internal}");
     let (account, timeline) = internal.split_once("## Timeline").expect("a timeline");
     assert!(timeline.contains("| 12:59:11 | The disk is full. **Suspected cause.**"), "{timeline}");
-    for said in ["The disk is full", "saturates the network. | We looked.", "No evidence"] {
-        assert_eq!(account.matches(said).count(), 1, "{said}: {internal}");
+    for text in ["The disk is full", "saturates the network. | We looked.", "No evidence"] {
+        assert_eq!(account.matches(text).count(), 1, "{text}: {internal}");
     }
     assert!(
         management.contains("Uploads fail") && !management.contains("The disk is full"),
@@ -288,8 +291,8 @@ fn the_internal_version_has_test_answers_and_the_authors_of_notes() {
 #[test]
 fn the_header_counts_from_the_entry_that_marks_the_onset() {
     let (mut fixture, at) = (Fixture::open(), START.plus_secs(-60));
-    let entry = NewMoment::at(Occurred::point(at, Precision::Minute), "Errors began.");
-    let moments = vec![NewMoment { milestone: Some(Milestone::Onset), ..entry }];
-    fixture.execute(&person("max"), Command::AddMoments { moments });
+    let entry = NewTimelineEntry::at(Occurred::point(at, Precision::Minute), "Errors began.");
+    let entries = vec![NewTimelineEntry { milestone: Some(Milestone::Onset), ..entry }];
+    fixture.execute(&person("max"), Command::AddMoments { moments: entries });
     assert_eq!(header(&fixture.state, &names(), &"max".into()).unwrap().onset, Some(at));
 }

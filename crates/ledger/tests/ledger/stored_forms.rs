@@ -3,7 +3,7 @@
 use crate::chain::chain;
 use crate::fixture::{Fixture, START, ask_query, person};
 use evidence::query::Statement;
-use ledger::alert::PassStatus;
+use ledger::alert::FirstLookStatus;
 use ledger::apply::{Content, Entry};
 use ledger::command::Command;
 use ledger::event::{Attribute, Event};
@@ -41,8 +41,9 @@ fn with_hypothesis() -> Fixture {
 
 fn ask_question(fixture: &mut Fixture, text: &str) {
     let (stream, text) = ("metrics".into(), text.to_owned());
-    let ask = Command::AskQuestion { stream, text, window: None, component: None, metric: None };
-    fixture.execute(&person("carla"), ask);
+    let command =
+        Command::AskQuestion { stream, text, window: None, component: None, metric: None };
+    fixture.execute(&person("carla"), command);
 }
 
 #[test]
@@ -97,15 +98,15 @@ fn an_old_step_that_cannot_be_read_is_kept() {
 }
 
 #[test]
-fn a_first_pass_whose_status_cannot_be_read_has_ended_for_that_reason() {
+fn a_first_look_whose_status_cannot_be_read_has_ended_for_that_reason() {
     let mut fixture = Fixture::open();
-    apply(&mut fixture, PassStatus::Running.to_event());
-    assert!(fixture.state.permits_first_pass());
+    apply(&mut fixture, FirstLookStatus::Running.to_event());
+    assert!(fixture.state.permits_first_look());
     let (attribute, value) = (Attribute::FirstPass, "paused".to_owned());
     apply(&mut fixture, Event::AttributeSet { item: None, attribute, value, cites: Vec::new() });
-    assert!(!fixture.state.permits_first_pass());
-    let status = fixture.state.first_pass().expect("a status");
-    assert_ne!(status, PassStatus::Redacted, "nothing was redacted");
+    assert!(!fixture.state.permits_first_look());
+    let status = fixture.state.first_look_status().expect("a status");
+    assert_ne!(status, FirstLookStatus::Redacted, "nothing was redacted");
 }
 
 #[test]

@@ -4,7 +4,7 @@
 //! each line, followed by the final views.
 
 use crate::fixture::{Fixture, by_link, names, person, summary};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Headline, Outcome};
 use evidence::time::{Micros, Window};
 use ledger::actor::{Actor, ActorKind, Name};
@@ -155,10 +155,12 @@ fn command(state: &State, who: &str, words: &[String]) -> Command {
                     .unwrap_or_default(),
                 query: Query {
                     ask: match stream {
-                        "metrics" => {
-                            Ask::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None }
-                        }
-                        _ => Ask::QueryString {
+                        "metrics" => QuerySpec::PromqlRange {
+                            text: text.into(),
+                            step_secs: 60,
+                            piece_secs: None,
+                        },
+                        _ => QuerySpec::QueryString {
                             index: "broker-2026.09.10".into(),
                             text: text.into(),
                             time_field: "@timestamp".into(),
@@ -399,9 +401,9 @@ fn render_flags(marked: Option<&RetractionWarning>) -> String {
     out
 }
 
-fn render_outcome(shown: &ResultDisplay) -> String {
-    let headline = format!("{} {}", shown.headline.text, shown.headline.unit);
-    match &shown.sign {
+fn render_outcome(display: &ResultDisplay) -> String {
+    let headline = format!("{} {}", display.headline.text, display.headline.unit);
+    match &display.sign {
         ResultKind::Value => headline.trim().to_owned(),
         ResultKind::UnprovenZero => "0?".to_owned(),
         ResultKind::NoData => "no data".to_owned(),

@@ -4,7 +4,7 @@ use crate::fixture::{Fixture, names, open_incident, person, record};
 use evidence::reading::Outcome;
 use ledger::actor::Names;
 use ledger::command::{Command, NewStream};
-use ledger::event::{BodyRef, Material, Profile};
+use ledger::event::{BlobRef, Material, Profile};
 use ledger::id::{EvidenceId, FindingId};
 use ledger::post_mortem::report::Reference;
 use ledger::post_mortem::{Appendix, Doubt, NumberMark, NumberPoints, Place, build_report};
@@ -17,7 +17,7 @@ fn add(material: Material) -> Fixture {
 }
 
 fn add_to(mut fixture: Fixture, stream: &str, title: &str, material: Material) -> Fixture {
-    let raw = BodyRef {
+    let raw = BlobRef {
         body: "histogram".into(),
         digest: "00".repeat(32),
         size_bytes: 6,
@@ -191,8 +191,9 @@ fn pasted_text_is_marked_where_it_stands_for_a_finding() {
 
 #[test]
 fn a_statement_keeps_its_speaker_apart_from_who_recorded_it() {
-    let said_at = Fixture::open().now;
-    let statement = Material::Statement { who: "the vendor".into(), said_at, first_hand: true };
+    let stated_at = Fixture::open().now;
+    let statement =
+        Material::Statement { who: "the vendor".into(), said_at: stated_at, first_hand: true };
     let (_, reference) = cite_in_report(statement);
     assert_eq!(
         reference.origin,

@@ -7,14 +7,16 @@ use crate::fixture::{Fixture, ask_query, names, person};
 use crate::timeline_drawing::{NOON, window};
 use evidence::reading::Outcome;
 use ledger::apply::{Content, Entry, apply};
-use ledger::command::{ActionCommand, Command, MomentCommand, NewMoment};
-use ledger::event::{Event, IncidentState, Milestone, MomentKind, Occurred, Precision, Provenance};
-use ledger::id::{AnyId, MomentId, QuestionId, Slug};
+use ledger::command::{ActionCommand, Command, NewTimelineEntry, TimelineEntryCommand};
+use ledger::event::{
+    Event, IncidentState, Milestone, Occurred, Precision, Provenance, TimelineEntryKind,
+};
+use ledger::id::{AnyId, QuestionId, Slug, TimelineEntryId};
 use ledger::refusal::RefusalKind;
 use ledger::rules::{feeds, milestone_times, missing_milestones, state_since};
-use ledger::state::Moment;
+use ledger::state::TimelineEntry;
 use ledger::timeline::{Axis, Lanes, Links, Revision, items, layout, svg};
-use ledger::view::moment::moment_page;
+use ledger::view::moment::timeline_entry_page;
 use ledger::view::timeline::{Gap, TimelineParams, entries, timeline_page};
 use ledger::view::timeline_list::{timeline_strip, timeline_view};
 
@@ -24,13 +26,16 @@ fn the_recorded_axis_shows_every_version_of_an_entry() {
     fixture.now = NOON.plus_secs(86_400);
     fixture.execute(
         &person("max"),
-        Command::AddMoments { moments: vec![moment(0, "Broker A blocks.")] },
+        Command::AddMoments { moments: vec![build_entry(0, "Broker A blocks.")] },
     );
     fixture.now = NOON.plus_secs(90_000);
-    let anew = moment(0, "Broker D blocks.");
+    let corrected = build_entry(0, "Broker D blocks.");
     fixture.execute(
         &person("carla"),
-        Command::Moment(MomentCommand::Correct { moment: MomentId(1), anew: Box::new(anew) }),
+        Command::Moment(TimelineEntryCommand::Correct {
+            moment: TimelineEntryId(1),
+            anew: Box::new(corrected),
+        }),
     );
     let labels = |axis| {
         let rows =
@@ -58,14 +63,17 @@ fn a_gap_names_the_span_that_covers_it() {
     fixture.execute(
         &person("max"),
         Command::AddMoments {
-            moments: vec![NewMoment::at(stall, "Broker A blocks."), moment(240, "A dump.")],
+            moments: vec![
+                NewTimelineEntry::at(stall, "Broker A blocks."),
+                build_entry(240, "A dump."),
+            ],
         },
     );
     let page =
         timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None);
     let gap = |from, to, during: Option<u32>| Gap {
         window: window(from, to),
-        during: during.map(|id| MomentId(id).into()),
+        during: during.map(|id| TimelineEntryId(id).into()),
         asked: None,
     };
     // The last gap extends to the latest event.
@@ -80,7 +88,7 @@ fn a_gap_keeps_its_question_as_it_grows() {
     fixture.now = NOON.plus_secs(6 * 3_600);
     fixture.execute(
         &person("max"),
-        Command::AddMoments { moments: vec![moment(60, "Broker A blocks.")] },
+        Command::AddMoments { moments: vec![build_entry(60, "Broker A blocks.")] },
     );
     let asked = |fixture: &Fixture| {
         timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None)
@@ -106,11 +114,12 @@ fn a_gap_keeps_its_question_as_it_grows() {
 fn the_window_and_gaps_start_at_the_onset() {
     let mut fixture = Fixture::open();
     fixture.now = NOON.plus_secs(86_400);
-    let onset = NewMoment { milestone: Some(Milestone::Onset), ..moment(0, "It began.") };
+    let onset =
+        NewTimelineEntry { milestone: Some(Milestone::Onset), ..build_entry(0, "It began.") };
     fixture.execute(
         &person("max"),
         Command::AddMoments {
-            moments: vec![moment(-6_000, "Deployed."), onset, moment(200, "The alert.")],
+            moments: vec![build_entry(-6_000, "Deployed."), onset, build_entry(200, "The alert.")],
         },
     );
     let page =
@@ -128,10 +137,11 @@ fn a_late_retraction_does_not_widen_the_default_window() {
     let (finding, refuting) =
         (fixture.record_finding("It is the disk."), fixture.run_query(Outcome::Value, "0"));
     fixture.now = NOON.plus_secs(86_400);
-    let onset = NewMoment { milestone: Some(Milestone::Onset), ..moment(0, "It began.") };
+    let onset =
+        NewTimelineEntry { milestone: Some(Milestone::Onset), ..build_entry(0, "It began.") };
     fixture.execute(
         &person("max"),
-        Command::AddMoments { moments: vec![onset, moment(200, "The alert.")] },
+        Command::AddMoments { moments: vec![onset, build_entry(200, "The alert.")] },
     );
     let page = |fixture: &Fixture| {
         timeline_page(&fixture.state, &names(), &Slug("x".into()), TimelineParams::default(), None)
@@ -160,12 +170,12 @@ fn a_finding_counts_as_a_citation_for_an_entry() {
     fixture.now = NOON.plus_secs(86_400);
     fixture.execute(
         &person("max"),
-        Command::AddMoments { moments: vec![moment(0, "Broker A blocks (F-1).")] },
+        Command::AddMoments { moments: vec![build_entry(0, "Broker A blocks (F-1).")] },
     );
     let rows = entries(&fixture.state, &names(), TimelineParams::default());
     assert_eq!(rows[0].evidence, [AnyId::from(finding)]);
     assert!(
-        !moment_page(&fixture.state, &names(), &"carla".into(), MomentId(1))
+        !timeline_entry_page(&fixture.state, &names(), &"carla".into(), TimelineEntryId(1))
             .expect("a page")
             .moment
             .uncited
@@ -196,21 +206,23 @@ fn an_item_without_a_stream_uses_the_lane_of_its_citation() {
     assert_eq!(lanes, ["Metrics", "Metrics"]);
 }
 
-fn moment(mins: i64, text: &str) -> NewMoment {
-    NewMoment::at(Occurred::point(NOON.plus_secs(60 * mins), Precision::Minute), text)
+fn build_entry(mins: i64, text: &str) -> NewTimelineEntry {
+    NewTimelineEntry::at(Occurred::point(NOON.plus_secs(60 * mins), Precision::Minute), text)
 }
 
 #[test]
 fn entries_are_added_atomically() {
     let mut fixture = Fixture::open();
     fixture.now = NOON.plus_secs(86_400);
-    let moments = vec![moment(0, "Broker A blocks."), moment(10, "Broker B follows.")];
-    let result = fixture.execute(&person("max"), Command::AddMoments { moments: moments.clone() });
+    let entries = vec![build_entry(0, "Broker A blocks."), build_entry(10, "Broker B follows.")];
+    let result = fixture.execute(&person("max"), Command::AddMoments { moments: entries.clone() });
     assert_eq!(result.ids.len(), 2);
     let refused = fixture
         .try_execute(
             &person("max"),
-            &Command::AddMoments { moments: vec![moment(0, "One."), moment(10_000, "In a week.")] },
+            &Command::AddMoments {
+                moments: vec![build_entry(0, "One."), build_entry(10_000, "In a week.")],
+            },
         )
         .expect_err("the time is in the future");
     assert_eq!((refused.kind, fixture.state.moments.len()), (RefusalKind::Invalid, 2));
@@ -231,7 +243,7 @@ fn between_precision_requires_both_times() {
     fixture.now = NOON.plus_secs(86_400);
     let between = |until| {
         let occurred = Occurred { until, ..Occurred::point(NOON, Precision::Between) };
-        Command::AddMoments { moments: vec![NewMoment::at(occurred, "The disk filled up.")] }
+        Command::AddMoments { moments: vec![NewTimelineEntry::at(occurred, "The disk filled up.")] }
     };
     let refused = fixture.try_execute(&person("max"), &between(None)).expect_err("one time");
     assert_eq!(refused.kind, RefusalKind::Invalid);
@@ -245,8 +257,9 @@ fn between_precision_requires_both_times() {
 fn an_export_lists_every_entry_of_the_window_in_order() {
     let mut fixture = Fixture::open();
     fixture.now = NOON.plus_secs(86_400);
-    let moments = (0..100).map(|number| moment(number, &format!("Number {number}."))).collect();
-    fixture.execute(&person("max"), Command::AddMoments { moments });
+    let timeline_entries =
+        (0..100).map(|number| build_entry(number, &format!("Number {number}."))).collect();
+    fixture.execute(&person("max"), Command::AddMoments { moments: timeline_entries });
     let params = TimelineParams {
         from: Some(NOON.plus_secs(60)),
         to: Some(NOON.plus_secs(90 * 60)),
@@ -264,8 +277,9 @@ fn an_export_lists_every_entry_of_the_window_in_order() {
 fn the_page_lists_the_window_newest_first() {
     let mut fixture = Fixture::open();
     fixture.now = NOON.plus_secs(86_400);
-    let moments = (0..100).map(|number| moment(number, &format!("Number {number}."))).collect();
-    fixture.execute(&person("max"), Command::AddMoments { moments });
+    let entries =
+        (0..100).map(|number| build_entry(number, &format!("Number {number}."))).collect();
+    fixture.execute(&person("max"), Command::AddMoments { moments: entries });
     let slug = Slug("x".into());
     let all = timeline_page(&fixture.state, &names(), &slug, TimelineParams::default(), None);
     assert_eq!((all.rows.len(), all.more, all.rows[0].text.0.as_str()), (60, 40, "Number 99."));
@@ -284,23 +298,23 @@ fn a_correction_keeps_the_earlier_version() {
     fixture.now = NOON.plus_secs(86_400);
     fixture.execute(
         &person("max"),
-        Command::AddMoments { moments: vec![moment(0, "Broker A blocks.")] },
+        Command::AddMoments { moments: vec![build_entry(0, "Broker A blocks.")] },
     );
-    let id = MomentId(1);
-    let ended = |until: i64| NewMoment {
+    let id = TimelineEntryId(1);
+    let ended = |until: i64| NewTimelineEntry {
         occurred: Occurred {
             at: NOON,
             until: Some(NOON.plus_secs(until)),
             open: false,
             precision: Precision::Minute,
         },
-        ..moment(0, "Broker A blocks, then lets go.")
+        ..build_entry(0, "Broker A blocks, then lets go.")
     };
     fixture.execute(
         &person("carla"),
-        Command::Moment(MomentCommand::Correct { moment: id, anew: Box::new(ended(9_060)) }),
+        Command::Moment(TimelineEntryCommand::Correct { moment: id, anew: Box::new(ended(9_060)) }),
     );
-    let page = moment_page(&fixture.state, &names(), &"carla".into(), id).expect("a page");
+    let page = timeline_entry_page(&fixture.state, &names(), &"carla".into(), id).expect("a page");
     assert_eq!(page.moment.occurred.until, Some(NOON.plus_secs(9_060)));
     assert_eq!(
         (page.earlier.len(), page.earlier[0].2.0.as_str(), page.earlier[0].1.until),
@@ -309,7 +323,10 @@ fn a_correction_keeps_the_earlier_version() {
     let refused = fixture
         .try_execute(
             &person("max"),
-            &Command::Moment(MomentCommand::Correct { moment: id, anew: Box::new(ended(-60)) }),
+            &Command::Moment(TimelineEntryCommand::Correct {
+                moment: id,
+                anew: Box::new(ended(-60)),
+            }),
         )
         .expect_err("it can't end before it begins");
     assert_eq!(refused.kind, RefusalKind::Invalid);
@@ -321,25 +338,29 @@ fn a_correction_keeps_the_stream_unless_it_names_one() {
     fixture.now = NOON.plus_secs(86_400);
     fixture.execute(
         &person("max"),
-        Command::AddMoments { moments: vec![moment(0, "Deployed 3.9.1.")] },
+        Command::AddMoments { moments: vec![build_entry(0, "Deployed 3.9.1.")] },
     );
-    let mut correct = |anew: NewMoment| {
+    let mut correct = |corrected: NewTimelineEntry| {
         fixture.execute(
             &person("max"),
-            Command::Moment(MomentCommand::Correct { moment: MomentId(1), anew: Box::new(anew) }),
+            Command::Moment(TimelineEntryCommand::Correct {
+                moment: TimelineEntryId(1),
+                anew: Box::new(corrected),
+            }),
         );
-        let known = &fixture.state.moments[&MomentId(1)];
+        let known = &fixture.state.moments[&TimelineEntryId(1)];
         (known.kind, known.stream.clone())
     };
-    let change = NewMoment { kind: MomentKind::Change, ..moment(0, "Deployed 3.9.1.") };
+    let change =
+        NewTimelineEntry { kind: TimelineEntryKind::Change, ..build_entry(0, "Deployed 3.9.1.") };
     let known = Some("metrics".into());
     assert_eq!(
-        correct(NewMoment { stream: known.clone(), ..change.clone() }),
-        (MomentKind::Change, known.clone())
+        correct(NewTimelineEntry { stream: known.clone(), ..change.clone() }),
+        (TimelineEntryKind::Change, known.clone())
     );
     assert_eq!(
-        correct(NewMoment { text: "Deployed 3.9.2.".to_owned(), ..change }),
-        (MomentKind::Change, known)
+        correct(NewTimelineEntry { text: "Deployed 3.9.2.".to_owned(), ..change }),
+        (TimelineEntryKind::Change, known)
     );
 }
 
@@ -347,19 +368,20 @@ fn a_correction_keeps_the_stream_unless_it_names_one() {
 fn one_entry_can_mark_several_milestones_and_each_can_be_cleared() {
     let mut fixture = Fixture::open();
     fixture.now = NOON.plus_secs(86_400);
-    let detected = NewMoment {
+    let detected = NewTimelineEntry {
         milestone: Some(Milestone::Detected),
-        ..moment(0, "The alert is seen, and somebody looks.")
+        ..build_entry(0, "The alert is seen, and somebody looks.")
     };
     fixture.execute(&person("max"), Command::AddMoments { moments: vec![detected] });
-    let name = |milestone, moment| Command::Moment(MomentCommand::Name { milestone, moment });
+    let name =
+        |milestone, entry| Command::Moment(TimelineEntryCommand::Name { milestone, moment: entry });
     let milestones = |fixture: &Fixture| {
-        moment_page(&fixture.state, &names(), &"max".into(), MomentId(1))
+        timeline_entry_page(&fixture.state, &names(), &"max".into(), TimelineEntryId(1))
             .expect("a page")
             .moment
             .milestones
     };
-    fixture.execute(&person("max"), name(Milestone::Responding, Some(MomentId(1))));
+    fixture.execute(&person("max"), name(Milestone::Responding, Some(TimelineEntryId(1))));
     assert_eq!(milestones(&fixture), [Milestone::Detected, Milestone::Responding]);
     fixture.execute(&person("max"), name(Milestone::Detected, None));
     assert_eq!(milestones(&fixture), [Milestone::Responding]);
@@ -368,11 +390,14 @@ fn one_entry_can_mark_several_milestones_and_each_can_be_cleared() {
 #[test]
 fn older_events_allow_one_milestone_per_entry() {
     let mut fixture = Fixture::open();
-    fixture.execute(&person("max"), Command::AddMoments { moments: vec![moment(0, "It began.")] });
+    fixture.execute(
+        &person("max"),
+        Command::AddMoments { moments: vec![build_entry(0, "It began.")] },
+    );
     for milestone in [Milestone::Onset, Milestone::Detected] {
         let event = Content::Event(Event::MilestoneNamed {
             milestone,
-            moment: Some(MomentId(1)),
+            moment: Some(TimelineEntryId(1)),
             also: false,
         });
         let entry = Entry {
@@ -391,24 +416,27 @@ fn older_events_allow_one_milestone_per_entry() {
 fn milestones_report_their_time_since_the_onset() {
     let mut fixture = Fixture::open();
     fixture.now = NOON.plus_secs(86_400);
-    let moments = vec![
-        moment(0, "It began."),
-        moment(50, "The alert."),
-        moment(200, "The consumers are stopped."),
+    let entries = vec![
+        build_entry(0, "It began."),
+        build_entry(50, "The alert."),
+        build_entry(200, "The consumers are stopped."),
     ];
-    fixture.execute(&person("max"), Command::AddMoments { moments });
-    for (milestone, moment) in
+    fixture.execute(&person("max"), Command::AddMoments { moments: entries });
+    for (milestone, entry) in
         [(Milestone::Onset, 1), (Milestone::Detected, 2), (Milestone::Mitigated, 3)]
     {
         fixture.execute(
             &person("max"),
-            Command::Moment(MomentCommand::Name { milestone, moment: Some(MomentId(moment)) }),
+            Command::Moment(TimelineEntryCommand::Name {
+                milestone,
+                moment: Some(TimelineEntryId(entry)),
+            }),
         );
     }
     let since = milestone_times(&fixture.state).map(|turn| turn.since_onset_secs);
     // The response began when the incident was opened, at 13:00.
     assert_eq!(since, [None, Some(3_000), Some(3_600), Some(12_000), None]);
-    let clear = MomentCommand::Name { milestone: Milestone::Detected, moment: None };
+    let clear = TimelineEntryCommand::Name { milestone: Milestone::Detected, moment: None };
     fixture.execute(&person("max"), Command::Moment(clear));
     // Missing milestones become open points only after mitigation.
     assert!(missing_milestones(&fixture.state).is_empty());
@@ -431,7 +459,7 @@ fn a_span_stays_open_until_its_end_is_recorded() {
     let begun = Occurred { open: true, ..Occurred::point(NOON, Precision::Minute) };
     fixture.execute(
         &person("max"),
-        Command::AddMoments { moments: vec![NewMoment::at(begun, "Broker A blocks.")] },
+        Command::AddMoments { moments: vec![NewTimelineEntry::at(begun, "Broker A blocks.")] },
     );
     let list = items(&fixture.state, &names(), Lanes::Stream, Axis::Occurred);
     assert_eq!(
@@ -457,16 +485,19 @@ fn a_span_stays_open_until_its_end_is_recorded() {
 
     let ended =
         Occurred { until: Some(NOON.plus_secs(600)), ..Occurred::point(NOON, Precision::Minute) };
-    let anew = NewMoment::at(ended, "Broker A blocks.");
+    let corrected = NewTimelineEntry::at(ended, "Broker A blocks.");
     fixture.execute(
         &person("max"),
-        Command::Moment(MomentCommand::Correct { moment: MomentId(1), anew: Box::new(anew) }),
+        Command::Moment(TimelineEntryCommand::Correct {
+            moment: TimelineEntryId(1),
+            anew: Box::new(corrected),
+        }),
     );
     let both = Occurred { open: true, ..ended };
     let refused = fixture
         .try_execute(
             &person("max"),
-            &Command::AddMoments { moments: vec![NewMoment::at(both, "Both.")] },
+            &Command::AddMoments { moments: vec![NewTimelineEntry::at(both, "Both.")] },
         )
         .expect_err("a span cannot be both open and ended");
     assert_eq!(refused.kind, RefusalKind::Invalid);
@@ -478,14 +509,14 @@ fn a_span_stays_open_until_its_end_is_recorded() {
 fn changes_have_their_own_lane_and_label() {
     let mut fixture = Fixture::open();
     fixture.now = NOON.plus_secs(86_400);
-    let change = NewMoment {
-        kind: MomentKind::Change,
+    let change = NewTimelineEntry {
+        kind: TimelineEntryKind::Change,
         stream: Some("metrics".into()),
-        ..moment(0, "Deployed broker image 3.9.1 on broker A.")
+        ..build_entry(0, "Deployed broker image 3.9.1 on broker A.")
     };
     fixture.execute(
         &person("max"),
-        Command::AddMoments { moments: vec![change, moment(0, "Broker A blocks.")] },
+        Command::AddMoments { moments: vec![change, build_entry(0, "Broker A blocks.")] },
     );
     let lanes = |lanes| {
         items(&fixture.state, &names(), lanes, Axis::Occurred)
@@ -496,12 +527,13 @@ fn changes_have_their_own_lane_and_label() {
     assert_eq!(lanes(Lanes::Stream), ["changes", "no stream"]);
     assert_eq!(lanes(Lanes::Broker), ["broker A", "broker A"]);
     // Older records have a `change` flag instead of `kind`.
-    let mut written = serde_json::to_value(&fixture.state.moments[&MomentId(1)]).expect("a moment");
+    let mut written =
+        serde_json::to_value(&fixture.state.moments[&TimelineEntryId(1)]).expect("a moment");
     written.as_object_mut().expect("fields").remove("kind");
     written["change"] = true.into();
     assert_eq!(
-        serde_json::from_value::<Moment>(written).expect("an earlier one").kind,
-        MomentKind::Change
+        serde_json::from_value::<TimelineEntry>(written).expect("an earlier one").kind,
+        TimelineEntryKind::Change
     );
     let list = items(&fixture.state, &names(), Lanes::Broker, Axis::Occurred);
     let drawing = svg(
@@ -522,30 +554,33 @@ fn a_feed_follows_the_latest_completed_rerun() {
     let other = fixture.run_query(Outcome::Value, "1");
     let first = fixture.run_query(Outcome::Value, "1");
     let provenance = Provenance { whole: true, ..Provenance::default() };
-    let alert = NewMoment {
-        kind: MomentKind::Alert,
+    let alert = NewTimelineEntry {
+        kind: TimelineEntryKind::Alert,
         evidence: vec![(first, Some(1))],
         told: provenance,
-        ..moment(0, "Alert KafkaHandlersBusy firing")
+        ..build_entry(0, "Alert KafkaHandlersBusy firing")
     };
-    let whole = NewMoment { evidence: vec![(other, None)], ..moment(1, "The answer as a whole") };
+    let whole = NewTimelineEntry {
+        evidence: vec![(other, None)],
+        ..build_entry(1, "The answer as a whole")
+    };
     fixture.execute(&person("max"), Command::AddMoments { moments: vec![alert, whole] });
     let fed = |fixture: &Fixture| {
         feeds(&fixture.state).into_iter().map(|feed| (feed.evidence, feed.kind)).collect::<Vec<_>>()
     };
-    assert_eq!(fed(&fixture), [(first, MomentKind::Alert)]);
+    assert_eq!(fed(&fixture), [(first, TimelineEntryKind::Alert)]);
     fixture.execute(&person("max"), ask_query(Some(first)));
-    assert_eq!(fed(&fixture), [(first, MomentKind::Alert)], "until there is an answer");
+    assert_eq!(fed(&fixture), [(first, TimelineEntryKind::Alert)], "until there is an answer");
     let again = fixture.answer_latest_query("max");
-    assert_eq!(fed(&fixture), [(again, MomentKind::Alert)]);
+    assert_eq!(fed(&fixture), [(again, TimelineEntryKind::Alert)]);
 }
 
 /// Opened at 13:00, with an entry every minute from 14:00 to 14:19, and resolved the next day.
 fn resolved_incident() -> Fixture {
     let mut fixture = Fixture::open();
     fixture.now = NOON.plus_secs(86_400);
-    let moments = (0..20).map(|number| moment(120 + number, "A step.")).collect();
-    fixture.execute(&person("max"), Command::AddMoments { moments });
+    let entries = (0..20).map(|number| build_entry(120 + number, "A step.")).collect();
+    fixture.execute(&person("max"), Command::AddMoments { moments: entries });
     fixture.execute(
         &person("carla"),
         Command::ChangeState { state: IncidentState::Resolved, why: String::new() },
@@ -560,28 +595,32 @@ fn the_list_merges_automatic_entries_before_applying_its_limit() {
     let params = TimelineParams { from: Some(NOON.plus_secs(7_200)), ..TimelineParams::default() };
     let view = timeline_view(&state, &names(), &items, params, 2);
     let ids: Vec<_> = view.entries.iter().map(|entry| entry.id).collect();
-    assert_eq!((ids, view.total), (vec![None, Some(MomentId(20).into())], 21));
+    assert_eq!((ids, view.total), (vec![None, Some(TimelineEntryId(20).into())], 21));
     assert!(view.entries[0].milestones.contains(&Milestone::Resolved));
 }
 
 #[test]
 fn the_strip_prefers_milestones_to_recent_entries() {
     let mut fixture = resolved_incident();
-    let onset = MomentCommand::Name { milestone: Milestone::Onset, moment: Some(MomentId(1)) };
+    let onset = TimelineEntryCommand::Name {
+        milestone: Milestone::Onset,
+        moment: Some(TimelineEntryId(1)),
+    };
     fixture.execute(&person("max"), Command::Moment(onset));
     let ids: Vec<_> = timeline_strip(&fixture.state).iter().map(|entry| entry.id).collect();
     // The opening precedes this onset, so only the resolution is an automatic milestone.
     let expected = [Some(1), Some(16), Some(17), Some(18), Some(19), Some(20), None];
-    assert_eq!(ids, expected.map(|id| id.map(|id| AnyId::from(MomentId(id)))));
+    assert_eq!(ids, expected.map(|id| id.map(|id| AnyId::from(TimelineEntryId(id)))));
 }
 
 #[test]
 fn the_default_window_includes_a_change_shortly_before_the_onset() {
     let mut fixture = Fixture::open();
-    let onset = NewMoment { milestone: Some(Milestone::Onset), ..moment(0, "Errors began.") };
+    let onset =
+        NewTimelineEntry { milestone: Some(Milestone::Onset), ..build_entry(0, "Errors began.") };
     fixture.execute(
         &person("max"),
-        Command::AddMoments { moments: vec![moment(-20, "Deployed."), onset] },
+        Command::AddMoments { moments: vec![build_entry(-20, "Deployed."), onset] },
     );
     assert_eq!(entries(&fixture.state, &names(), TimelineParams::default()).len(), 2);
 }

@@ -2,7 +2,7 @@
 
 use evidence::time::{Micros, Window, Zone};
 use ledger::event::Precision;
-use ledger::id::{AnyId, MomentId};
+use ledger::id::{AnyId, TimelineEntryId};
 use ledger::timeline::{Axis, Item, Kind, Links, Revision, extent, gaps, layout, svg};
 use proptest::prelude::*;
 
@@ -11,7 +11,7 @@ pub const NOON: Micros = Micros(1_789_041_600_000_000);
 
 fn item(number: u32, mins: i64, until: Option<i64>, kind: Kind, lane: &str) -> Item {
     Item {
-        id: AnyId::from(MomentId(number)),
+        id: AnyId::from(TimelineEntryId(number)),
         at: NOON.plus_secs(60 * mins),
         until: until.map(|mins| NOON.plus_secs(60 * mins)),
         open: false,
@@ -150,10 +150,10 @@ fn a_span_is_a_point_on_the_recorded_axis() {
 
 #[test]
 fn a_continuing_span_does_not_fill_a_gap() {
-    let mut fallen = item(3, 120, None, Kind::Moment, "a");
-    fallen.fallen = true;
+    let mut retracted = item(3, 120, None, Kind::Moment, "a");
+    retracted.fallen = true;
     let list =
-        [item(1, 0, Some(60), Kind::Moment, "a"), fallen, item(2, 180, None, Kind::Moment, "a")];
+        [item(1, 0, Some(60), Kind::Moment, "a"), retracted, item(2, 180, None, Kind::Moment, "a")];
     assert_eq!(gaps(&list, window(0, 200), 3_600), [window(60, 180)]);
     assert_eq!(
         gaps(&list, window(-100, 240), 3_599),

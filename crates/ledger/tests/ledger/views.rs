@@ -18,7 +18,7 @@ use ledger::view::parts::ResultKind;
 use ledger::view::question::{QuestionState, question_page};
 use ledger::view::row::incident_row;
 use ledger::view::stream::stream_page;
-use ledger::view::war_room::{WarRoom, war_room};
+use ledger::view::war_room::{InvestigationView, investigation_view};
 
 fn id(text: &str) -> AnyId {
     text.parse().expect("an id")
@@ -28,8 +28,8 @@ fn header_of(fixture: &Fixture, who: &str) -> Header {
     header(&fixture.state, &names(), &who.into()).expect("an open incident")
 }
 
-fn build_war_room(fixture: &Fixture) -> WarRoom {
-    war_room(&fixture.state, &names(), &ActorId::from("carla"))
+fn build_investigation(fixture: &Fixture) -> InvestigationView {
+    investigation_view(&fixture.state, &names(), &ActorId::from("carla"))
 }
 
 fn ask(fixture: &mut Fixture) {
@@ -75,12 +75,12 @@ fn outcomes_never_look_alike() {
         (Outcome::NoData, ResultKind::NoData),
         (Outcome::CouldNotAsk, ResultKind::CouldNotAsk),
     ];
-    for (outcome, sign) in cases {
+    for (outcome, kind) in cases {
         let mut fixture = Fixture::open();
         let evidence = fixture.run_query(outcome, "0");
         let page =
             evidence_page(&fixture.state, &names(), &"max".into(), evidence).expect("a page");
-        assert_eq!(page.shown.sign, sign);
+        assert_eq!(page.shown.sign, kind);
     }
 }
 
@@ -133,7 +133,8 @@ fn direct_and_indirect_dependents_of_a_retraction_are_flagged() {
         [Some(None), Some(None), Some(Some(id("F-2")))]
     );
     assert_eq!(
-        build_war_room(&fixture).stand.expect("written").marked.expect("marked").falls[0].through,
+        build_investigation(&fixture).stand.expect("written").marked.expect("marked").falls[0]
+            .through,
         Some(id("F-2"))
     );
 }
@@ -415,9 +416,9 @@ fn a_chart_title_prefers_finding_then_question_then_query() {
 fn pending_runs_appear_on_the_stream_card() {
     let mut fixture = Fixture::open();
     let run = fixture.submit_query();
-    assert_eq!(build_war_room(&fixture).streams[0].pending[0].id, run);
+    assert_eq!(build_investigation(&fixture).streams[0].pending[0].id, run);
     fixture.execute(&person("max"), Command::CancelQuery { evidence: run });
-    assert_eq!(build_war_room(&fixture).streams[0].pending, []);
+    assert_eq!(build_investigation(&fixture).streams[0].pending, []);
 }
 
 #[test]
@@ -425,28 +426,28 @@ fn the_median_of_an_even_count_averages_the_middle_values() {
     let mut fixture = Fixture::open();
     for (text, minutes) in [("one", 20), ("two", 40)] {
         let finding = fixture.record_finding(text);
-        let killed_by = vec![fixture.run_query(Outcome::Value, "1")];
+        let refuted_by = vec![fixture.run_query(Outcome::Value, "1")];
         fixture.advance_secs(minutes * 60 - 1);
         fixture.execute(
             &person("max"),
             Command::RetractClaim {
                 claim: finding.into(),
-                killed_by,
+                killed_by: refuted_by,
                 why: "It was not.".into(),
                 believed: String::new(),
             },
         );
     }
-    assert_eq!(build_war_room(&fixture).median_stood_us, Some(30 * 60 * 1_000_000));
+    assert_eq!(build_investigation(&fixture).median_stood_us, Some(30 * 60 * 1_000_000));
 }
 
 #[test]
-fn the_war_room_shows_the_newest_part_of_a_long_note() {
+fn the_investigation_view_shows_the_newest_part_of_a_long_note() {
     let mut fixture = Fixture::open();
     for number in 0..100 {
         fixture.execute(&person("max"), write(&format!("line {number}")));
     }
-    let note = build_war_room(&fixture).note;
+    let note = build_investigation(&fixture).note;
     assert_eq!((note.older, note.passes[0].entries[0].text.0.as_str()), (80, "line 80"));
 }
 
@@ -491,10 +492,10 @@ fn only_existing_ids_have_a_page() {
 }
 
 #[test]
-fn a_war_room_round_trips_through_json() {
-    let view = build_war_room(&with_retraction());
+fn a_investigation_view_round_trips_through_json() {
+    let view = build_investigation(&with_retraction());
     let wire = serde_json::to_string(&view).expect("a view is JSON");
-    assert_eq!(serde_json::from_str::<WarRoom>(&wire).expect("a view"), view);
+    assert_eq!(serde_json::from_str::<InvestigationView>(&wire).expect("a view"), view);
 }
 
 #[test]

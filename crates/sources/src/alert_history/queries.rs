@@ -3,7 +3,7 @@
 use super::{AlertLabels, RULE_LABEL};
 use crate::Source;
 use evidence::promql::quote;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Reason, Series};
 use evidence::time::{Micros, Window};
 use std::time::{Duration, Instant};
@@ -28,7 +28,7 @@ impl<'a> Session<'a> {
 
     pub async fn query_at(&mut self, text: String, at: Micros) -> Result<Vec<Series>, Reason> {
         let window = Window { start: at, end: at };
-        self.send(Query { ask: Ask::promql_instant(text), window }).await
+        self.send(Query { ask: QuerySpec::promql_instant(text), window }).await
     }
 
     /// Whether the source scraped its targets just before `window`, and not within it.
@@ -53,7 +53,7 @@ impl<'a> Session<'a> {
         let find_next = |at: i64| Micros((at.div_euclid(step_us) + 1) * step_us);
         let start = find_next(window.start.0);
         let window = Window { start, end: find_next(window.end.0 - 1).max(start) };
-        self.send(Query { ask: Ask::promql_range(text, step_secs), window }).await
+        self.send(Query { ask: QuerySpec::promql_range(text, step_secs), window }).await
     }
 
     async fn send(&mut self, query: Query) -> Result<Vec<Series>, Reason> {

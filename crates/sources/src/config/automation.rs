@@ -58,6 +58,7 @@ struct TicketsTable {
 #[derive(Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 struct AlertsTable {
+    /// Whether an alert starts a first look.
     first_pass: bool,
     close_untouched_after_minutes: Option<NonZeroU32>,
 }

@@ -20,7 +20,7 @@ use crate::policy::max_window_secs;
 use crate::{CompletionRequest, QueryRejection};
 use client::JaegerClient;
 use evidence::display::format_count;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Headline, Outcome, Reading, Remark, Total};
 use evidence::time::Window;
 use evidence::traces::{BASELINE_SETTING, Search, SearchReport, Traces};
@@ -107,7 +107,7 @@ impl Connector for JaegerConnector {
         Some("Ask for fewer traces, or name a service and an operation.")
     }
 
-    fn find_stress_violation(&self, query: &Ask) -> Option<&'static str> {
+    fn find_stress_violation(&self, query: &QuerySpec) -> Option<&'static str> {
         let search = query.text().parse::<Search>().ok()?;
         (search.service.is_none() && search.trace.is_none()).then_some("it searches every service")
     }

@@ -22,7 +22,7 @@ use crate::config::{ConfigError, SourceConfig};
 use allowlist::Allowlist;
 use client::McpClient;
 use evidence::mcp::{LANGUAGE, ToolCall};
-use evidence::query::{Ask, Query, Statement};
+use evidence::query::{Query, QuerySpec, Statement};
 use evidence::reading::Reading;
 use std::sync::Arc;
 
@@ -76,7 +76,11 @@ impl Connector for McpConnector {
 
     /// Records the arguments as they are sent: once each, even if the text repeats one.
     /// [`validate`](Self::validate) explains a text that is not a call.
-    fn build_query(&self, _source: &SourceConfig, form: &QueryForm<'_>) -> Result<Ask, FormError> {
+    fn build_query(
+        &self,
+        _source: &SourceConfig,
+        form: &QueryForm<'_>,
+    ) -> Result<QuerySpec, FormError> {
         let call = form.text.parse::<ToolCall>();
         let text = call.map_or_else(|_| form.text.to_owned(), |call| call.to_string());
         let mut statement = Statement::new(LANGUAGE, &text);

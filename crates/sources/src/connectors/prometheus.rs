@@ -18,7 +18,7 @@ use crate::{CompletionRequest, Offer, QueryRejection};
 use client::PrometheusClient;
 use evidence::prometheus::{self, Endpoint};
 use evidence::promql;
-use evidence::query::{Ask, MAX_PIECES, Query, QueryKind};
+use evidence::query::{MAX_PIECES, Query, QueryKind, QuerySpec};
 use evidence::reading::{Data, Reading, Reason, Remark};
 use evidence::time::{Window, default_step, duration_text};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
@@ -58,10 +58,16 @@ impl Connector for PrometheusConnector {
         "aps"
     }
 
-    fn build_query(&self, _source: &SourceConfig, form: &QueryForm<'_>) -> Result<Ask, FormError> {
+    fn build_query(
+        &self,
+        _source: &SourceConfig,
+        form: &QueryForm<'_>,
+    ) -> Result<QuerySpec, FormError> {
         Ok(match form.step_secs {
-            Some(step_secs) => Ask::promql_range(form.text, step_secs).with_pieces(form.piece_secs),
-            None => Ask::promql_instant(form.text),
+            Some(step_secs) => {
+                QuerySpec::promql_range(form.text, step_secs).with_pieces(form.piece_secs)
+            }
+            None => QuerySpec::promql_instant(form.text),
         })
     }
 
@@ -119,7 +125,7 @@ impl Connector for PrometheusConnector {
                     "the whole window with a step of {}: {coarser_points} points per series",
                     duration_text(coarser)
                 ),
-                query: Query { ask: Ask::promql_range(query.ask.text(), coarser), window },
+                query: Query { ask: QuerySpec::promql_range(query.ask.text(), coarser), window },
             });
         }
         refusal.offers.extend(self.suggest_split(source, query));
@@ -135,8 +141,8 @@ impl Connector for PrometheusConnector {
         let secs_by_points =
             i64::from(source.policy.max_points.saturating_sub(1)) * i64::from(step_secs);
         let piece = u32::try_from(max_secs.min(secs_by_points)).unwrap_or(u32::MAX);
-        let ask = query.ask.clone().with_pieces(Some(piece));
-        let query = Query { ask, window: query.window };
+        let spec = query.ask.clone().with_pieces(Some(piece));
+        let query = Query { ask: spec, window: query.window };
         let count = query.pieces().len();
         let description = format!(
             "the whole window in {count} pieces of {}, one after the other, as one record",
@@ -145,11 +151,11 @@ impl Connector for PrometheusConnector {
         if count > MAX_PIECES { Vec::new() } else { vec![Offer { words: description, query }] }
     }
 
-    fn find_stress_violation(&self, query: &Ask) -> Option<&'static str> {
+    fn find_stress_violation(&self, query: &QuerySpec) -> Option<&'static str> {
         stressed::find_violation(query.text())
     }
 
-    fn rewrite_for_stress(&self, _source: &SourceConfig, query: &Ask) -> Vec<Rewrite> {
+    fn rewrite_for_stress(&self, _source: &SourceConfig, query: &QuerySpec) -> Vec<Rewrite> {
         stressed::rewrite(query)
     }
 

@@ -7,7 +7,7 @@ use super::prometheus::PrometheusConnector;
 use super::search::SearchConnector;
 use super::{Client, Connector, Descriptor, SourceKeys};
 use crate::config::{ConfigError, RECORDING_KIND, SourceConfig};
-use evidence::query::Ask;
+use evidence::query::QuerySpec;
 use std::sync::{Arc, LazyLock, PoisonError, RwLock};
 
 const BUILT_IN: &[&dyn Connector] =
@@ -65,7 +65,7 @@ pub(crate) fn find_by_kind(kind: &str) -> &'static dyn Connector {
     find(&|descriptor| descriptor.kind == kind)
 }
 
-pub(crate) fn find_for_query(query: &Ask) -> &'static dyn Connector {
+pub(crate) fn find_for_query(query: &QuerySpec) -> &'static dyn Connector {
     find(&|descriptor| descriptor.accepts(query))
 }
 

@@ -18,7 +18,7 @@ use crate::{CompletionRequest, Offer, QueryRejection};
 use allow_list::AllowList;
 use client::SearchClient;
 use evidence::dsl::{self, DslError};
-use evidence::query::{Ask, DslQuery, Query, QueryKind};
+use evidence::query::{DslQuery, Query, QueryKind, QuerySpec};
 use evidence::reading::{Reading, Reason, Remark};
 use evidence::search::{self, Endpoint};
 use evidence::time::{Micros, Window};
@@ -113,7 +113,11 @@ impl Connector for SearchConnector {
         }
     }
 
-    fn build_query(&self, source: &SourceConfig, form: &QueryForm<'_>) -> Result<Ask, FormError> {
+    fn build_query(
+        &self,
+        source: &SourceConfig,
+        form: &QueryForm<'_>,
+    ) -> Result<QuerySpec, FormError> {
         form::build_query(source, form)
     }
 
@@ -122,11 +126,11 @@ impl Connector for SearchConnector {
         check_window_applies(source, query)
     }
 
-    fn find_stress_violation(&self, query: &Ask) -> Option<&'static str> {
+    fn find_stress_violation(&self, query: &QuerySpec) -> Option<&'static str> {
         stressed::find_violation(query)
     }
 
-    fn rewrite_for_stress(&self, source: &SourceConfig, query: &Ask) -> Vec<Rewrite> {
+    fn rewrite_for_stress(&self, source: &SourceConfig, query: &QuerySpec) -> Vec<Rewrite> {
         Vec::from_iter(stressed::rewrite(query, &source.time_field))
     }
 
@@ -195,13 +199,13 @@ fn check_window_applies(source: &SourceConfig, query: &Query) -> Result<(), Quer
     if !time_field.is_empty() || source.time_field.is_empty() || !is_limited {
         return Ok(());
     }
-    let ask = query.ask.clone().with_time_field(&source.time_field);
+    let spec = query.ask.clone().with_time_field(&source.time_field);
     let what = format!("the window would not be applied; {} requires a time filter", source.name);
     let mut refusal =
         QueryRejection::new("no_window", what, "", "Filter on the source's time field.");
     refusal.offers.push(Offer {
         words: format!("the same search, limited to the window by {}", source.time_field),
-        query: Query { ask, window: query.window },
+        query: Query { ask: spec, window: query.window },
     });
     Err(refusal)
 }
@@ -212,7 +216,7 @@ fn field_caps_path(index: &str) -> Result<String, Reason> {
 }
 
 fn search_path(index: &str) -> Result<String, Reason> {
-    let any = Ask::lucene(index, "*", "", 0);
+    let any = QuerySpec::lucene(index, "*", "", 0);
     let (path, _) =
         dsl::build_search(&any, Window { start: Micros(0), end: Micros(0) }).map_err(|error| {
             reason(

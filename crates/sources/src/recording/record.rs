@@ -20,6 +20,7 @@ pub struct RecordingStats {
 pub enum RecordError {
     #[error("query {place} of {source_name} was not sent: {}. {}", refused.reason.what, refused.reason.todo)]
     NotSent { place: usize, source_name: String, refused: Box<QueryRejection> },
+    /// A query failed.
     #[error("query {place} of {source_name} failed: {} ({}). {}", reason.what, reason.detail, reason.todo)]
     CouldNotAsk { place: usize, source_name: String, reason: Box<Reason> },
     #[error("the response to query {place} of {source_name} is not UTF-8 and cannot be recorded")]

@@ -8,28 +8,28 @@ use std::path::Path;
 
 const END: Micros = Micros(1_789_045_200_000_000);
 
-fn configure(ask: &Ask, policy: &str) -> SourceConfig {
-    let kind = json!(ask.source_kind());
+fn configure(spec: &QuerySpec, policy: &str) -> SourceConfig {
+    let kind = json!(spec.source_kind());
     let text = format!(
         "[[source]]\nname = 's'\nkind = {kind}\nurl = 'http://127.0.0.1'\npolicy = {{ {policy} }}"
     );
     Config::parse(&text, Path::new("inquest.toml"), &|_| None).unwrap().sources.remove(0)
 }
 
-fn over(secs: i64, ask: Ask) -> Query {
-    Query { ask, window: Window { start: END.plus_secs(-secs), end: END } }
+fn over(secs: i64, spec: QuerySpec) -> Query {
+    Query { ask: spec, window: Window { start: END.plus_secs(-secs), end: END } }
 }
 
-fn range(text: &str) -> Ask {
-    Ask::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None }
+fn range(text: &str) -> QuerySpec {
+    QuerySpec::PromqlRange { text: text.into(), step_secs: 60, piece_secs: None }
 }
 
-fn dsl(body: &Value) -> Ask {
-    Ask::QueryDsl { index: "logs".into(), text: body.to_string(), time_field: "at".into() }
+fn dsl(body: &Value) -> QuerySpec {
+    QuerySpec::QueryDsl { index: "logs".into(), text: body.to_string(), time_field: "at".into() }
 }
 
-fn esql(text: &str) -> Ask {
-    Ask::Esql { text: text.into(), time_field: "at".into() }
+fn esql(text: &str) -> QuerySpec {
+    QuerySpec::Esql { text: text.into(), time_field: "at".into() }
 }
 
 /// `None` if the query is accepted.
@@ -39,7 +39,7 @@ fn first_offer(query: &Query, failed: &[Query]) -> Option<Query> {
 
 #[test]
 fn narrow_aggregations_are_accepted() {
-    for ask in [
+    for spec in [
         range("sum by (job) (rate(errors[1h] offset 1w)) / sum by (job) (up) > 0.1"),
         range("histogram_quantile(0.99, sum by (le) (rate(latency_bucket[5m])))"),
         range("max_over_time(sum(rate(errors{path='[7d]'}[5m]))[55m:])"),
@@ -50,7 +50,7 @@ fn narrow_aggregations_are_accepted() {
         dsl(&json!({"size": 0, "aggs": {"global": {"terms": {"field": "top_hits"}}}})),
         esql("from logs | stats count(*) by host | limit 5"),
     ] {
-        assert_eq!(first_offer(&over(3_600, ask), &[]), None);
+        assert_eq!(first_offer(&over(3_600, spec), &[]), None);
     }
 }
 
@@ -66,7 +66,7 @@ fn other_queries_are_rewritten() {
             range("max_over_time(sum(rate(a[45m]))[45m:1m])"),
             "max_over_time(sum(rate(a[30m]))[30m:1m])",
         ),
-        (Ask::PromqlInstant { text: "up[5m]".into() }, "max(max_over_time(up[5m]))"),
+        (QuerySpec::PromqlInstant { text: "up[5m]".into() }, "max(max_over_time(up[5m]))"),
         (dsl(&json!({"sort": "at"})), r#"{"size":0}"#),
         (dsl(&json!({"size": 0, "aggs": {"all": {"global": {}}}})), r#"{"size":0}"#),
         (
@@ -140,7 +140,7 @@ fn any_promql() -> impl Strategy<Value = String> {
     })
 }
 
-fn any_ask() -> impl Strategy<Value = Ask> {
+fn any_spec() -> impl Strategy<Value = QuerySpec> {
     let bodies = select(vec![
         json!({}),
         json!({"size": "5", "from": 10, "query": {"term": {"a": 1}}}),
@@ -150,12 +150,12 @@ fn any_ask() -> impl Strategy<Value = Ask> {
     let commands = r"FROM logs( \| (WHERE a > 1|LIMIT 5|KEEP a|STATS MAX\(a\))){0,3}( // a)?";
     prop_oneof![
         4 => (any_promql(), 1..600_u32, prop::option::of(60..9_000_u32))
-            .prop_map(|(text, step_secs, piece_secs)| Ask::PromqlRange { text, step_secs, piece_secs }),
-        1 => any_promql().prop_map(|text| Ask::PromqlInstant { text }),
+            .prop_map(|(text, step_secs, piece_secs)| QuerySpec::PromqlRange { text, step_secs, piece_secs }),
+        1 => any_promql().prop_map(|text| QuerySpec::PromqlInstant { text }),
         1 => bodies.prop_map(|body| dsl(&body)),
-        1 => (commands, "(at)?").prop_map(|(text, time_field)| Ask::Esql { text, time_field }),
+        1 => (commands, "(at)?").prop_map(|(text, time_field)| QuerySpec::Esql { text, time_field }),
         1 => (0..3_u32, "(at)?").prop_map(|(size, time_field)| {
-            Ask::QueryString { index: "logs".into(), text: "error".into(), time_field, size }
+            QuerySpec::QueryString { index: "logs".into(), text: "error".into(), time_field, size }
         }),
     ]
 }
@@ -165,14 +165,14 @@ proptest! {
 
     #[test]
     fn every_refusal_offers_queries_that_pass(
-        ask in any_ask(),
+        ask in any_spec(),
         secs in prop_oneof![2..4_000_i64, 4_000..3_000_000_i64],
         policy in "|max_points = [2-9]0?|max_window_hours = [1-9]|stressed = true",
         has_failed in any::<bool>(),
     ) {
         let (source, query) = (configure(&ask, &policy), over(secs, ask));
         // An instant query has no window to narrow.
-        let has_window = !matches!(query.ask, Ask::PromqlInstant { .. });
+        let has_window = !matches!(query.ask, QuerySpec::PromqlInstant { .. });
         let failed = Vec::from_iter((has_failed && has_window).then(|| query.clone()));
         if let Err(rejection) = check(&source, &query, &failed) {
             prop_assert!(!rejection.offers.is_empty(), "{:?}", rejection);

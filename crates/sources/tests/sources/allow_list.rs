@@ -2,12 +2,12 @@
 
 use super::fixture::{Fixture, range, request};
 use super::stub::Stub;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use sources::{CompletionRequest, QueryOutcome, QueryRequest};
 
 const ALLOWED: &str = "allowed_indices = ['logs-*', 'app', 'a*-prod', 'eu:logs-*', '.enrich-geo']";
 
-async fn assert_verdicts(build: fn(&str) -> Ask, allowed: &[&str], refused: &[&str]) {
+async fn assert_verdicts(build: fn(&str) -> QuerySpec, allowed: &[&str], refused: &[&str]) {
     let stub = Stub::with_json("{}").await;
     let fixture = Fixture::with_options("search", &stub.url, ALLOWED).unwrap();
     let query = |text: &str| Query { ask: build(text), ..range("") };
@@ -16,7 +16,7 @@ async fn assert_verdicts(build: fn(&str) -> Ask, allowed: &[&str], refused: &[&s
     }
     for text in refused {
         let outcome = fixture
-            .ask(QueryRequest {
+            .run_query(QueryRequest {
                 source: "search".into(),
                 query: query(text),
                 ..request("E-1", "a", "")
@@ -30,8 +30,8 @@ async fn assert_verdicts(build: fn(&str) -> Ask, allowed: &[&str], refused: &[&s
     assert_eq!(stub.arrived().len(), 0);
 }
 
-fn dsl(index: &str, text: &str) -> Ask {
-    Ask::QueryDsl { index: index.into(), text: text.into(), time_field: "ts".into() }
+fn dsl(index: &str, text: &str) -> QuerySpec {
+    QuerySpec::QueryDsl { index: index.into(), text: text.into(), time_field: "ts".into() }
 }
 
 #[tokio::test]
@@ -120,7 +120,7 @@ async fn every_esql_command_that_reads_an_index_is_checked() {
         "SET a = 1; FROM hr",
     ];
     assert_verdicts(
-        |text| Ask::Esql { text: text.into(), time_field: "ts".into() },
+        |text| QuerySpec::Esql { text: text.into(), time_field: "ts".into() },
         &allowed,
         &refused,
     )

@@ -84,13 +84,18 @@ async fn label_values_are_those_of_the_metric() {
 #[tokio::test]
 async fn a_label_containing_a_path_is_refused() {
     let stub = Stub::with_json(NAMES).await;
-    let ask = CompletionRequest::LabelValues {
+    let request = CompletionRequest::LabelValues {
         label: "../../admin".into(),
         metric: String::new(),
         series: String::new(),
     };
     assert_eq!(
-        Fixture::prometheus(&stub.url, "").sources.complete("metrics", ask).await.unwrap_err().code,
+        Fixture::prometheus(&stub.url, "")
+            .sources
+            .complete("metrics", request)
+            .await
+            .unwrap_err()
+            .code,
         "bad_name"
     );
     assert_eq!(stub.arrived().len(), 0);
@@ -139,9 +144,9 @@ async fn a_stressed_source_gets_no_completion_requests() {
 async fn completion_fails_at_once_on_a_busy_source() {
     let mut gate = Gate::start(ONE_SERIES).await;
     let fixture = Fixture::prometheus(&gate.url, "permits = 1");
-    let (sources, bodies) = (fixture.sources.clone(), fixture.bodies.clone());
+    let (sources, blobs) = (fixture.sources.clone(), fixture.blobs.clone());
     tokio::spawn(async move {
-        sources.ask(request("E-1", "a", "up"), bodies.as_ref(), CancellationToken::new()).await
+        sources.run_query(request("E-1", "a", "up"), blobs.as_ref(), CancellationToken::new()).await
     });
     gate.next_query().await;
     assert_eq!(

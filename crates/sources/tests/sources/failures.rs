@@ -61,7 +61,7 @@ async fn a_stalled_response_is_stored_partially() {
     assert_eq!(reason(&answer).code, "timed_out");
     let raw = answer.raw.unwrap();
     assert!(raw.cut);
-    assert_eq!(fixture.body(&raw).await, b"{\"status\":");
+    assert_eq!(fixture.read_blob(&raw).await, b"{\"status\":");
 }
 
 #[tokio::test]
@@ -74,7 +74,7 @@ async fn html_with_status_200_is_a_failure() {
     let answer = fixture.answer().await;
     assert_eq!(reason(&answer).what, "the response is a web page, not the Prometheus API");
     assert_eq!(
-        fixture.body(&answer.raw.unwrap()).await,
+        fixture.read_blob(&answer.raw.unwrap()).await,
         b"<html><title>Grafana</title><p>hello</html>"
     );
 }
@@ -127,7 +127,7 @@ async fn a_truncated_response_is_reported_as_closed() {
         reason(&answer).what,
         "metrics closed the connection before the response was complete"
     );
-    assert_eq!(fixture.body(&answer.raw.unwrap()).await, b"{\"status\":\"succ");
+    assert_eq!(fixture.read_blob(&answer.raw.unwrap()).await, b"{\"status\":\"succ");
 }
 
 #[tokio::test]

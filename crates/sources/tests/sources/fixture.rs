@@ -1,8 +1,8 @@
 //! Configured sources with a temporary blob store.
 
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};
-use ledger::event::BodyRef;
+use ledger::event::BlobRef;
 use ledger::id::LedgerId;
 use sources::clock::Clock;
 use sources::config::{Config, ConfigError};
@@ -20,7 +20,7 @@ pub const ONE_SERIES: &str = r#"{"status":"success","data":{"resultType":"matrix
 
 pub struct Fixture {
     pub sources: Sources,
-    pub bodies: Arc<FileBlobStore>,
+    pub blobs: Arc<FileBlobStore>,
     pub clock: Clock,
     /// Deleted on drop.
     pub _folder: TempDir,
@@ -38,7 +38,7 @@ impl Fixture {
         let folder = tempfile::tempdir().unwrap();
         Self {
             sources: Sources::new(&config.sources, clock.clone()).unwrap(),
-            bodies: Arc::new(FileBlobStore::new(folder.path().to_owned())),
+            blobs: Arc::new(FileBlobStore::new(folder.path().to_owned())),
             clock,
             _folder: folder,
         }
@@ -70,8 +70,8 @@ impl Fixture {
         ))
     }
 
-    pub async fn ask(&self, request: QueryRequest) -> QueryOutcome {
-        self.sources.ask(request, self.bodies.as_ref(), CancellationToken::new()).await
+    pub async fn run_query(&self, request: QueryRequest) -> QueryOutcome {
+        self.sources.run_query(request, self.blobs.as_ref(), CancellationToken::new()).await
     }
 
     /// Runs `up` on `metrics`.
@@ -81,7 +81,11 @@ impl Fixture {
 
     pub async fn answer_to(&self, source: &str, query: Query) -> Answer {
         match self
-            .ask(QueryRequest { source: source.to_owned(), query, ..request("E-1", "a", "up") })
+            .run_query(QueryRequest {
+                source: source.to_owned(),
+                query,
+                ..request("E-1", "a", "up")
+            })
             .await
         {
             QueryOutcome::Answered(answer) => *answer,
@@ -89,8 +93,8 @@ impl Fixture {
         }
     }
 
-    pub async fn body(&self, raw: &BodyRef) -> Vec<u8> {
-        self.bodies.read(&ledger(), &raw.body).await.unwrap()
+    pub async fn read_blob(&self, raw: &BlobRef) -> Vec<u8> {
+        self.blobs.read(&ledger(), &raw.body).await.unwrap()
     }
 }
 
@@ -106,7 +110,7 @@ fn read_variable(name: &str) -> Option<String> {
 pub fn range(text: &str) -> Query {
     let window = Window::new(START, START.plus_secs(3 * 3_600)).unwrap();
     Query {
-        ask: Ask::PromqlRange { text: text.to_owned(), step_secs: 60, piece_secs: None },
+        ask: QuerySpec::PromqlRange { text: text.to_owned(), step_secs: 60, piece_secs: None },
         window,
     }
 }

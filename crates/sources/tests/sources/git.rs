@@ -43,7 +43,7 @@ impl Code {
     }
 
     async fn store(&self, query: Query) -> Vec<u8> {
-        self.fixture.body(&self.fixture.answer_to("git", query).await.raw.unwrap()).await
+        self.fixture.read_blob(&self.fixture.answer_to("git", query).await.raw.unwrap()).await
     }
 
     async fn read(&self, text: &str) -> Reading {
@@ -63,8 +63,8 @@ impl Code {
 }
 
 fn query(text: &str) -> Query {
-    let ask = CustomQuery { language: "git", text, ..Default::default() }.encode();
-    Query { ask, window: Window { start: START, end: START } }
+    let spec = CustomQuery { language: "git", text, ..Default::default() }.encode();
+    Query { ask: spec, window: Window { start: START, end: START } }
 }
 
 fn parse(body: &[u8]) -> Reading {
@@ -264,9 +264,12 @@ fn only_a_log_without_revisions_has_a_time_range_to_limit() {
     for (text, is_timeless) in [("log -- src", false), ("log HEAD", true), ("show", true)] {
         let language = &descriptor.languages[0];
         let form = QueryForm { language, text, fields: [""; 3], step_secs: None, piece_secs: None };
-        let ask = connector.build_query(source.config(), &form).unwrap();
-        assert_eq!((ask.view(), ask.is_timeless()), (View::Code, is_timeless), "{text}");
-        assert_eq!(code.fixture.sources.check("git", &Query { ask, window }).is_ok(), is_timeless);
+        let spec = connector.build_query(source.config(), &form).unwrap();
+        assert_eq!((spec.view(), spec.is_timeless()), (View::Code, is_timeless), "{text}");
+        assert_eq!(
+            code.fixture.sources.check("git", &Query { ask: spec, window }).is_ok(),
+            is_timeless
+        );
     }
 }
 

@@ -3,7 +3,7 @@
 use super::fixture::{Fixture, ONE_SERIES, START, parse, range};
 use super::stub::{Stub, answer, json};
 use axum::http::{StatusCode, header};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Outcome};
 use sources::{HealthState, parse_response};
 
@@ -85,7 +85,10 @@ async fn retry_after_sets_the_time_to_wait() {
 async fn undeclared_zstd_is_decoded() {
     let stub = Stub::start(|_| json(zstd::encode_all(ONE_SERIES.as_bytes(), 0).unwrap())).await;
     let fixture = Fixture::prometheus(&stub.url, "");
-    assert_eq!(fixture.body(&fixture.answer().await.raw.unwrap()).await, ONE_SERIES.as_bytes());
+    assert_eq!(
+        fixture.read_blob(&fixture.answer().await.raw.unwrap()).await,
+        ONE_SERIES.as_bytes()
+    );
 }
 
 #[tokio::test]
@@ -110,9 +113,13 @@ async fn mimir_without_a_tenant_fails_the_health_check() {
 fn hits_of_opensearch_serverless_are_read_despite_zero_shards() {
     let body = br#"{"_shards":{"total":0,"successful":0},"hits":{"total":{"value":1,"relation":"eq"},"hits":[
         {"_source":{"body":{"text":"boom"},"@timestamp":"2026-09-10T20:30:00Z","event":{"at":"2026-09-10T13:00:00Z"}}}]}}"#;
-    let ask =
-        Ask::QueryDsl { index: "app".into(), text: "{}".into(), time_field: "event.at".into() };
-    let reading = parse_response(&Query { ask, ..range("") }, 200, "application/json", body, 1);
+    let spec = QuerySpec::QueryDsl {
+        index: "app".into(),
+        text: "{}".into(),
+        time_field: "event.at".into(),
+    };
+    let reading =
+        parse_response(&Query { ask: spec, ..range("") }, 200, "application/json", body, 1);
     assert_eq!((reading.outcome, reading.partial()), (Outcome::Value, false));
     let Data::Lines { lines, .. } = reading.data else { panic!("no lines") };
     assert_eq!((lines[0].message.as_str(), lines[0].at), ("boom", Some(START)));

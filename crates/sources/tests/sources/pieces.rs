@@ -3,13 +3,13 @@
 use super::fixture::{Fixture, range};
 use super::stub::{ReceivedRequest, Stub, answer, json};
 use axum::http::StatusCode;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Outcome;
 
 /// Three hours at a 60 s step, in 90-minute pieces.
 fn split_query() -> Query {
     Query {
-        ask: Ask::PromqlRange { text: "up".into(), step_secs: 60, piece_secs: Some(5_400) },
+        ask: QuerySpec::PromqlRange { text: "up".into(), step_secs: 60, piece_secs: Some(5_400) },
         ..range("up")
     }
 }
@@ -40,7 +40,7 @@ async fn pieces_are_fetched_in_order_and_stored_together() {
         (answer.summary.outcome, answer.summary.series, answer.summary.items),
         (Outcome::Value, 1, 2)
     );
-    let body = String::from_utf8(fixture.body(&answer.raw.unwrap()).await).unwrap();
+    let body = String::from_utf8(fixture.read_blob(&answer.raw.unwrap()).await).unwrap();
     assert_eq!(body.lines().count(), 2);
 }
 

@@ -2,7 +2,7 @@
 
 use super::fixture::{Fixture, ONE_SERIES, START, range, request};
 use super::stub::Stub;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};
 use sources::{Offer, QueryOutcome, QueryRejection};
 
@@ -13,17 +13,17 @@ fn refused(fixture: &Fixture, source: &str, query: &Query) -> QueryRejection {
 }
 
 fn dsl(text: &str) -> Query {
-    let ask = Ask::QueryDsl {
+    let spec = QuerySpec::QueryDsl {
         index: "kafka-*".into(),
         text: text.into(),
         time_field: "@timestamp".into(),
     };
-    Query { ask, window: range("").window }
+    Query { ask: spec, window: range("").window }
 }
 
 fn with_step(hours: i64, step_secs: u32) -> Query {
     let window = Window::new(START, START.plus_secs(hours * 3_600)).unwrap();
-    Query { ask: Ask::PromqlRange { text: "up".into(), step_secs, piece_secs: None }, window }
+    Query { ask: QuerySpec::PromqlRange { text: "up".into(), step_secs, piece_secs: None }, window }
 }
 
 #[test]
@@ -63,7 +63,7 @@ fn a_syntax_error_of_the_query_dsl_names_line_and_column() {
 
 #[test]
 fn a_search_without_a_window_does_not_go_to_a_source_with_limits() {
-    let ask = |time_field: &str| Ask::QueryDsl {
+    let ask = |time_field: &str| QuerySpec::QueryDsl {
         index: "kafka-*".into(),
         text: "{}".into(),
         time_field: time_field.into(),
@@ -82,14 +82,17 @@ fn a_search_without_a_window_does_not_go_to_a_source_with_limits() {
 
 #[test]
 fn an_api_path_is_not_a_valid_index() {
-    let ask = Ask::QueryString {
+    let spec = QuerySpec::QueryString {
         index: "_cluster".into(),
         text: "*".into(),
         time_field: String::new(),
         size: 0,
     };
-    let refusal =
-        refused(&Fixture::search(UNUSED_URL), "logs", &Query { ask, window: range("").window });
+    let refusal = refused(
+        &Fixture::search(UNUSED_URL),
+        "logs",
+        &Query { ask: spec, window: range("").window },
+    );
     assert_eq!(refusal.reason.code, "index");
 }
 
@@ -191,7 +194,7 @@ fn every_offer_passes() {
 #[test]
 fn more_than_twelve_pieces_are_refused() {
     let mut query = with_step(3, 60);
-    query.ask = Ask::PromqlRange { text: "up".into(), step_secs: 60, piece_secs: Some(600) };
+    query.ask = QuerySpec::PromqlRange { text: "up".into(), step_secs: 60, piece_secs: Some(600) };
     assert_eq!(
         refused(&Fixture::prometheus(UNUSED_URL, ""), "metrics", &query).reason.code,
         "too_many_pieces"
@@ -238,7 +241,7 @@ fn a_long_search_is_split_into_separate_queries() {
 #[tokio::test]
 async fn an_invalid_query_is_not_sent() {
     let stub = Stub::with_json(ONE_SERIES).await;
-    let asked = Fixture::prometheus(&stub.url, "").ask(request("E-1", "a", "sum(")).await;
+    let asked = Fixture::prometheus(&stub.url, "").run_query(request("E-1", "a", "sum(")).await;
     assert!(matches!(asked, QueryOutcome::Refused(reason) if reason.code == "syntax"));
     assert_eq!(stub.arrived().len(), 0);
 }

@@ -4,8 +4,8 @@ use super::fixture::{Fixture, ONE_SERIES, ledger, request, until};
 use super::stub::{Gate, Stub};
 use async_trait::async_trait;
 use evidence::reading::Outcome;
-use ledger::event::BodyRef;
-use ledger::id::{BodyId, LedgerId};
+use ledger::event::BlobRef;
+use ledger::id::{BlobId, LedgerId};
 use sources::{QueryOutcome, QueryRequest};
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -19,11 +19,11 @@ async fn enqueue(
     fixture: &Fixture,
     request: QueryRequest,
 ) -> (JoinHandle<QueryOutcome>, CancellationToken) {
-    let (sources, bodies, cancel) =
-        (fixture.sources.clone(), fixture.bodies.clone(), CancellationToken::new());
+    let (sources, blobs, cancel) =
+        (fixture.sources.clone(), fixture.blobs.clone(), CancellationToken::new());
     let before = fixture.sources.list_queue("metrics").len();
     let token = cancel.clone();
-    let task = tokio::spawn(async move { sources.ask(request, bodies.as_ref(), token).await });
+    let task = tokio::spawn(async move { sources.run_query(request, blobs.as_ref(), token).await });
     until(|| fixture.sources.list_queue("metrics").len() > before).await;
     (task, cancel)
 }
@@ -110,7 +110,7 @@ async fn the_queue_is_full_at_64() {
     for number in 0..65 {
         enqueue(&fixture, request(&format!("E-{number}"), "a", "up")).await;
     }
-    let QueryOutcome::Refused(reason) = fixture.ask(request("E-65", "b", "up")).await else {
+    let QueryOutcome::Refused(reason) = fixture.run_query(request("E-65", "b", "up")).await else {
         panic!("the query was accepted")
     };
     assert_eq!(reason.what, "64 queries are already queued for metrics");
@@ -132,19 +132,19 @@ impl BlobStore for Broken {
     ) -> Result<BlobWriter, BlobError> {
         panic!("the disk is on fire")
     }
-    async fn read(&self, _: &LedgerId, body: &BodyId) -> Result<Vec<u8>, BlobError> {
-        Err(BlobError::Missing { body: body.clone() })
+    async fn read(&self, _: &LedgerId, blob: &BlobId) -> Result<Vec<u8>, BlobError> {
+        Err(BlobError::Missing { body: blob.clone() })
     }
-    async fn facts(&self, _: &LedgerId, body: &BodyId) -> Result<BlobMetadata, BlobError> {
-        Err(BlobError::Missing { body: body.clone() })
+    async fn facts(&self, _: &LedgerId, blob: &BlobId) -> Result<BlobMetadata, BlobError> {
+        Err(BlobError::Missing { body: blob.clone() })
     }
-    async fn check(&self, _: &LedgerId, raw: &BodyRef) -> Result<(), BlobError> {
+    async fn check(&self, _: &LedgerId, raw: &BlobRef) -> Result<(), BlobError> {
         Err(BlobError::Missing { body: raw.body.clone() })
     }
-    async fn remove(&self, _: &LedgerId, _: &BodyId) -> Result<(), BlobError> {
+    async fn remove(&self, _: &LedgerId, _: &BlobId) -> Result<(), BlobError> {
         Ok(())
     }
-    async fn sweep(&self, _: &HashSet<(LedgerId, BodyId)>) -> Result<u64, BlobError> {
+    async fn sweep(&self, _: &HashSet<(LedgerId, BlobId)>) -> Result<u64, BlobError> {
         Ok(0)
     }
 }
@@ -155,7 +155,7 @@ async fn a_run_that_panics_gives_its_permit_back() {
     let fixture = Fixture::prometheus(&stub.url, "permits = 1");
     let sources = fixture.sources.clone();
     let broken = tokio::spawn(async move {
-        sources.ask(request("E-1", "a", "up"), &Broken, CancellationToken::new()).await
+        sources.run_query(request("E-1", "a", "up"), &Broken, CancellationToken::new()).await
     });
     assert!(broken.await.unwrap_err().is_panic());
     assert_eq!(fixture.answer().await.summary.outcome, Outcome::Value);
@@ -167,7 +167,7 @@ async fn a_storage_error_fails_the_query() {
     let fixture = Fixture::prometheus(&stub.url, "");
     let nowhere = LedgerId("../elsewhere".to_owned());
     let QueryOutcome::Answered(answer) =
-        fixture.ask(QueryRequest { ledger: nowhere, ..request("E-1", "a", "up") }).await
+        fixture.run_query(QueryRequest { ledger: nowhere, ..request("E-1", "a", "up") }).await
     else {
         panic!("no answer")
     };
@@ -203,17 +203,17 @@ async fn shutdown_rejects_new_queries() {
     let stub = Stub::with_json(ONE_SERIES).await;
     let fixture = Fixture::prometheus(&stub.url, "");
     fixture.sources.drain(Duration::ZERO).await;
-    assert_eq!(fixture.ask(request("E-1", "a", "up")).await, QueryOutcome::ServerStopped);
+    assert_eq!(fixture.run_query(request("E-1", "a", "up")).await, QueryOutcome::ServerStopped);
     assert_eq!(stub.arrived().len(), 0);
 }
 
 #[tokio::test]
-async fn a_cancelled_run_leaves_no_body() {
+async fn a_cancelled_run_leaves_no_blob() {
     let mut gate = Gate::start(ONE_SERIES).await;
     let fixture = Fixture::prometheus(&gate.url, "");
     let (running, cancel) = enqueue(&fixture, request("E-1", "a", "up")).await;
     gate.next_query().await;
     cancel.cancel();
     running.await.unwrap();
-    assert_eq!(fixture.bodies.sweep(&HashSet::new()).await.unwrap(), 0, "in {}", ledger());
+    assert_eq!(fixture.blobs.sweep(&HashSet::new()).await.unwrap(), 0, "in {}", ledger());
 }

@@ -36,7 +36,7 @@ async fn a_replay_returns_the_recorded_bytes() {
     let fixture = replay_fixture().await;
     let answer = fixture.answer_to("metrics", range("sum(up)")).await;
     assert_eq!(answer.summary.outcome, Outcome::Value);
-    assert_eq!(fixture.body(&answer.raw.unwrap()).await, ONE_SERIES.as_bytes());
+    assert_eq!(fixture.read_blob(&answer.raw.unwrap()).await, ONE_SERIES.as_bytes());
 }
 
 #[tokio::test]

@@ -4,7 +4,7 @@ use super::fixture::{Fixture, ONE_SERIES, range};
 use super::stub::{Stub, answer, json, serve};
 use axum::Router;
 use axum::http::{Method, StatusCode};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Outcome;
 use sources::parse_response;
 use tower_http::compression::CompressionLayer;
@@ -16,7 +16,7 @@ async fn a_response_is_parsed_and_stored_unchanged() {
     let answer = fixture.answer().await;
     assert_eq!((answer.summary.outcome, answer.summary.series), (Outcome::Value, 1));
     let raw = answer.raw.unwrap();
-    assert_eq!(fixture.body(&raw).await, ONE_SERIES.as_bytes());
+    assert_eq!(fixture.read_blob(&raw).await, ONE_SERIES.as_bytes());
     assert_eq!(
         (raw.cut, raw.media_type.as_str(), answer.status),
         (false, "application/json", Some(200))
@@ -54,12 +54,12 @@ async fn status_405_falls_back_to_get() {
 async fn a_search_is_sent_as_json_with_its_window() {
     let stub = Stub::with_json(r#"{"took":1,"_shards":{"total":1,"successful":1},"hits":{"total":{"value":3,"relation":"eq"}}}"#).await;
     let fixture = Fixture::search(&stub.url);
-    let ask = Ask::QueryDsl {
+    let spec = QuerySpec::QueryDsl {
         index: "kafka-*".into(),
         text: r#"{"size":0}"#.into(),
         time_field: "@timestamp".into(),
     };
-    let answer = fixture.answer_to("logs", Query { ask, window: range("").window }).await;
+    let answer = fixture.answer_to("logs", Query { ask: spec, window: range("").window }).await;
     assert_eq!(
         (answer.summary.outcome, answer.summary.headline.phrase().as_str()),
         (Outcome::Value, "3 hits")

@@ -2,8 +2,8 @@
 
 use super::{BlobError, BlobMetadata, BlobStore};
 use futures::StreamExt;
-use ledger::event::BodyRef;
-use ledger::id::{BodyId, LedgerId};
+use ledger::event::BlobRef;
+use ledger::id::{BlobId, LedgerId};
 use ring::digest::{Context, SHA256};
 
 /// On processors without SHA instructions, `ring` is about twice as fast as `sha2`.
@@ -32,17 +32,17 @@ impl Digests {
         self.size_bytes += bytes.len() as u64;
     }
 
-    pub fn finish(self, body: BodyId, media_type: String, cut: bool) -> (BodyRef, BlobMetadata) {
+    pub fn finish(self, blob: BlobId, media_type: String, cut: bool) -> (BlobRef, BlobMetadata) {
         let (size_bytes, salt) = (self.size_bytes, hex::encode(self.salt));
         let [sha256, digest] = [self.plain, self.salted].map(|hash| hex::encode(hash.finish()));
-        let raw = BodyRef { body, digest, size_bytes, media_type: media_type.clone(), cut };
+        let raw = BlobRef { body: blob, digest, size_bytes, media_type: media_type.clone(), cut };
         (raw, BlobMetadata { sha256, size_bytes, media_type, cut, salt })
     }
 }
 
 /// Checks a blob while it is read.
 pub(super) struct Verifier {
-    body: BodyId,
+    blob: BlobId,
     hash: Context,
     bytes_read: u64,
     size_bytes: u64,
@@ -50,9 +50,9 @@ pub(super) struct Verifier {
 }
 
 impl Verifier {
-    pub fn against_metadata(body: &BodyId, metadata: &BlobMetadata) -> Self {
+    pub fn against_metadata(blob: &BlobId, metadata: &BlobMetadata) -> Self {
         let (size_bytes, digest) = (metadata.size_bytes, metadata.sha256.clone());
-        Self { body: body.clone(), hash: start_sha256(&[]), bytes_read: 0, size_bytes, digest }
+        Self { blob: blob.clone(), hash: start_sha256(&[]), bytes_read: 0, size_bytes, digest }
     }
 
     pub fn update(&mut self, chunk: &[u8]) {
@@ -68,10 +68,10 @@ impl Verifier {
         let Self { size_bytes, bytes_read, .. } = self;
         if bytes_read != size_bytes {
             let what = format!("{size_bytes} bytes were written, {bytes_read} can be read");
-            return Err(damaged(&self.body, what));
+            return Err(damaged(&self.blob, what));
         }
         if hex::encode(self.hash.clone().finish()) != self.digest {
-            return Err(damaged(&self.body, "its SHA-256 does not match"));
+            return Err(damaged(&self.blob, "its SHA-256 does not match"));
         }
         Ok(())
     }
@@ -81,7 +81,7 @@ impl Verifier {
 pub(super) async fn check(
     store: &(impl BlobStore + ?Sized),
     ledger: &LedgerId,
-    raw: &BodyRef,
+    raw: &BlobRef,
 ) -> Result<(), BlobError> {
     let BlobMetadata { salt, size_bytes, .. } = store.facts(ledger, &raw.body).await?;
     let salt = hex::decode(salt)
@@ -102,6 +102,6 @@ pub(super) async fn check(
     Ok(())
 }
 
-pub(super) fn damaged(body: &BodyId, what: impl Into<String>) -> BlobError {
-    BlobError::Damaged { body: body.clone(), what: what.into() }
+pub(super) fn damaged(blob: &BlobId, what: impl Into<String>) -> BlobError {
+    BlobError::Damaged { body: blob.clone(), what: what.into() }
 }

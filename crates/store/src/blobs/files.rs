@@ -10,7 +10,7 @@ use super::{
 use crate::chunks::{CHUNK_BYTES, read_chunk, stream_blocking};
 use async_trait::async_trait;
 use futures::stream::BoxStream;
-use ledger::id::{BodyId, LedgerId};
+use ledger::id::{BlobId, LedgerId};
 use std::collections::{HashMap, HashSet};
 use std::fs::{self, DirEntry, File};
 use std::io::{self, BufReader, Read, Take};
@@ -23,7 +23,7 @@ use zstd::stream::read::Decoder;
 pub struct FileBlobStore {
     folder: PathBuf,
     /// A UUIDv7 that sorts before the ID of every blob this process creates later.
-    pub(super) first: BodyId,
+    pub(super) first: BlobId,
 }
 
 impl FileBlobStore {
@@ -37,13 +37,13 @@ impl FileBlobStore {
     }
 
     /// Runs file I/O on a blocking thread.
-    async fn work<T, W>(&self, ledger: &LedgerId, body: &BodyId, work: W) -> Result<T, BlobError>
+    async fn work<T, W>(&self, ledger: &LedgerId, blob: &BlobId, work: W) -> Result<T, BlobError>
     where
         T: Send + 'static,
         W: FnOnce(&BlobLocation) -> Result<T, BlobError> + Send + 'static,
     {
-        check_id(&body.0)?;
-        let stored = BlobLocation { folder: self.ledger_path(ledger)?, body: body.clone() };
+        check_id(&blob.0)?;
+        let stored = BlobLocation { folder: self.ledger_path(ledger)?, blob: blob.clone() };
         run_blocking(move || work(&stored)).await
     }
 }
@@ -69,25 +69,25 @@ impl BlobStore for FileBlobStore {
         }))
     }
 
-    async fn read(&self, ledger: &LedgerId, body: &BodyId) -> Result<Vec<u8>, BlobError> {
-        self.work(ledger, body, BlobLocation::read).await
+    async fn read(&self, ledger: &LedgerId, blob: &BlobId) -> Result<Vec<u8>, BlobError> {
+        self.work(ledger, blob, BlobLocation::read).await
     }
 
     async fn stream(
         &self,
         ledger: &LedgerId,
-        body: &BodyId,
+        blob: &BlobId,
     ) -> Result<BoxStream<'static, io::Result<Vec<u8>>>, BlobError> {
-        let mut reader = self.work(ledger, body, BlobLocation::open).await?;
+        let mut reader = self.work(ledger, blob, BlobLocation::open).await?;
         Ok(stream_blocking(move || reader.next_chunk().map_err(io::Error::other)))
     }
 
-    async fn facts(&self, ledger: &LedgerId, body: &BodyId) -> Result<BlobMetadata, BlobError> {
-        self.work(ledger, body, BlobLocation::read_metadata).await
+    async fn facts(&self, ledger: &LedgerId, blob: &BlobId) -> Result<BlobMetadata, BlobError> {
+        self.work(ledger, blob, BlobLocation::read_metadata).await
     }
 
-    async fn remove(&self, ledger: &LedgerId, body: &BodyId) -> Result<(), BlobError> {
-        self.work(ledger, body, BlobLocation::remove).await
+    async fn remove(&self, ledger: &LedgerId, blob: &BlobId) -> Result<(), BlobError> {
+        self.work(ledger, blob, BlobLocation::remove).await
     }
 
     async fn remove_all(&self, ledger: &LedgerId) -> Result<(), BlobError> {
@@ -99,11 +99,11 @@ impl BlobStore for FileBlobStore {
         .await
     }
 
-    async fn list_finished(&self, ledger: &LedgerId) -> Result<Vec<BodyId>, BlobError> {
+    async fn list_finished(&self, ledger: &LedgerId) -> Result<Vec<BlobId>, BlobError> {
         let folder = self.ledger_path(ledger)?;
         let entries = run_blocking(move || list_entries(&folder)).await?;
         let to_id = |entry: &DirEntry| {
-            Some(BodyId(entry.file_name().to_str()?.strip_suffix(".zst")?.to_owned()))
+            Some(BlobId(entry.file_name().to_str()?.strip_suffix(".zst")?.to_owned()))
         };
         Ok(entries.iter().filter_map(to_id).collect())
     }
@@ -113,15 +113,15 @@ impl BlobStore for FileBlobStore {
         run_blocking(move || measure_folder(&folder)).await
     }
 
-    async fn sweep(&self, known: &HashSet<(LedgerId, BodyId)>) -> Result<u64, BlobError> {
+    async fn sweep(&self, known: &HashSet<(LedgerId, BlobId)>) -> Result<u64, BlobError> {
         let (folder, first, known) = (self.folder.clone(), self.first.clone(), known.clone());
         run_blocking(move || sweep_folder(&folder, &first, &known)).await
     }
 }
 
-/// Unpacks a body and verifies it before returning its last chunk.
+/// Unpacks a blob and verifies it before returning its last chunk.
 struct BlobReader {
-    body: BodyId,
+    blob: BlobId,
     size_bytes: u64,
     decoder: Take<Decoder<'static, BufReader<File>>>,
     verifier: Verifier,
@@ -131,7 +131,7 @@ impl BlobReader {
     /// Returns an empty chunk at the end.
     fn next_chunk(&mut self) -> Result<Vec<u8>, BlobError> {
         let chunk = read_chunk(&mut self.decoder)
-            .map_err(|error| damaged(&self.body, format!("it cannot be unpacked ({error})")))?;
+            .map_err(|error| damaged(&self.blob, format!("it cannot be unpacked ({error})")))?;
         self.verifier.update(&chunk);
         if chunk.len() < CHUNK_BYTES || self.verifier.is_complete() {
             self.verifier.verify()?;
@@ -143,26 +143,26 @@ impl BlobReader {
 #[derive(Clone)]
 struct BlobLocation {
     folder: PathBuf,
-    body: BodyId,
+    blob: BlobId,
 }
 
 impl BlobLocation {
     fn read_metadata(&self) -> Result<BlobMetadata, BlobError> {
-        let path = self.folder.join(format!("{}.json", self.body));
+        let path = self.folder.join(format!("{}.json", self.blob));
         let bytes = fs::read(&path).map_err(|error| self.unreadable(&path, error))?;
-        BlobMetadata::from_json(&self.body, &bytes)
+        BlobMetadata::from_json(&self.blob, &bytes)
     }
 
     fn open(&self) -> Result<BlobReader, BlobError> {
         let metadata = self.read_metadata()?;
-        let path = self.folder.join(format!("{}.zst", self.body));
+        let path = self.folder.join(format!("{}.zst", self.blob));
         let file = File::open(&path).map_err(|error| self.unreadable(&path, error))?;
         let decoder = Decoder::new(file).map_err(io_error("read", &path))?;
         // A corrupt or replaced file could decompress to any size.
         let decoder = decoder.take(metadata.size_bytes.saturating_add(1));
-        let verifier = Verifier::against_metadata(&self.body, &metadata);
+        let verifier = Verifier::against_metadata(&self.blob, &metadata);
         Ok(BlobReader {
-            body: self.body.clone(),
+            blob: self.blob.clone(),
             size_bytes: metadata.size_bytes,
             decoder,
             verifier,
@@ -186,7 +186,7 @@ impl BlobLocation {
     /// Deletes the content first, so that a crash leaves only metadata.
     fn remove(&self) -> Result<(), BlobError> {
         for extension in ["zst", "json"] {
-            let path = self.folder.join(format!("{}.{extension}", self.body));
+            let path = self.folder.join(format!("{}.{extension}", self.blob));
             match fs::remove_file(&path) {
                 Err(error) if error.kind() != io::ErrorKind::NotFound => {
                     return Err(io_error("remove", &path)(error));
@@ -199,7 +199,7 @@ impl BlobLocation {
 
     fn unreadable(&self, path: &Path, error: io::Error) -> BlobError {
         match error.kind() {
-            io::ErrorKind::NotFound => BlobError::Missing { body: self.body.clone() },
+            io::ErrorKind::NotFound => BlobError::Missing { body: self.blob.clone() },
             _ => io_error("read", path)(error),
         }
     }
@@ -218,8 +218,8 @@ fn measure_folder(folder: &Path) -> Result<HashMap<LedgerId, u64>, BlobError> {
 
 fn sweep_folder(
     folder: &Path,
-    first: &BodyId,
-    known: &HashSet<(LedgerId, BodyId)>,
+    first: &BlobId,
+    known: &HashSet<(LedgerId, BlobId)>,
 ) -> Result<u64, BlobError> {
     let mut removed = 0;
     for ledger_folder in list_entries(folder)? {
@@ -230,9 +230,9 @@ fn sweep_folder(
         for file in list_entries(&ledger_folder.path())? {
             let path = file.path();
             let name = file.file_name().to_string_lossy().into_owned();
-            let body = BodyId(name.split('.').next().unwrap_or_default().to_owned());
-            if body < *first
-                && !known.contains(&(ledger.clone(), body))
+            let blob = BlobId(name.split('.').next().unwrap_or_default().to_owned());
+            if blob < *first
+                && !known.contains(&(ledger.clone(), blob))
                 && is_written_before(&file, first) == Some(true)
             {
                 fs::remove_file(&path).map_err(io_error("remove", &path))?;
@@ -244,7 +244,7 @@ fn sweep_folder(
 }
 
 /// An import writes blobs under their old IDs, so only the file shows that they are recent.
-fn is_written_before(file: &DirEntry, id: &BodyId) -> Option<bool> {
+fn is_written_before(file: &DirEntry, id: &BlobId) -> Option<bool> {
     let (seconds, nanos) = Uuid::parse_str(&id.0).ok()?.get_timestamp()?.to_unix();
     let written = file.metadata().ok()?.modified().ok()?.duration_since(UNIX_EPOCH).ok()?;
     Some(written.as_millis() <= Duration::new(seconds, nanos).as_millis())

@@ -12,7 +12,7 @@ use crate::StoreError;
 use crate::sql::{Database, Statement, sql};
 use async_trait::async_trait;
 use futures::stream::{self, BoxStream};
-use ledger::id::{BodyId, LedgerId};
+use ledger::id::{BlobId, LedgerId};
 use std::collections::{HashMap, HashSet};
 use std::io;
 use tokio::sync::mpsc::Receiver;
@@ -26,10 +26,10 @@ pub(crate) struct LocalBlobStore {
     files: FileBlobStore,
 }
 
-pub(crate) fn delete_row(ledger: &LedgerId, body: &BodyId) -> Statement {
+pub(crate) fn delete_row(ledger: &LedgerId, blob: &BlobId) -> Statement {
     sql("delete a blob", "delete from small_blobs where ledger_id = $1 and body_id = $2")
         .bind(&ledger.0)
-        .bind(&body.0)
+        .bind(&blob.0)
 }
 
 pub(crate) fn delete_all_rows(ledger: &LedgerId) -> Statement {
@@ -52,14 +52,14 @@ impl LocalBlobStore {
     async fn find_row(
         &self,
         ledger: &LedgerId,
-        body: &BodyId,
+        blob: &BlobId,
     ) -> Result<Option<(String, Vec<u8>)>, BlobError> {
         sql(
             "read a blob",
             "select metadata, bytes from small_blobs where ledger_id = $1 and body_id = $2",
         )
         .bind(check_id(&ledger.0)?)
-        .bind(check_id(&body.0)?)
+        .bind(check_id(&blob.0)?)
         .fetch_optional(&self.database)
         .await
         .map_err(database_error)
@@ -68,13 +68,13 @@ impl LocalBlobStore {
     async fn read_row(
         &self,
         ledger: &LedgerId,
-        body: &BodyId,
+        blob: &BlobId,
     ) -> Result<Option<Vec<u8>>, BlobError> {
-        let Some((metadata, packed)) = self.find_row(ledger, body).await? else { return Ok(None) };
-        let metadata = BlobMetadata::from_json(body, metadata.as_bytes())?;
+        let Some((metadata, packed)) = self.find_row(ledger, blob).await? else { return Ok(None) };
+        let metadata = BlobMetadata::from_json(blob, metadata.as_bytes())?;
         let content = zstd::bulk::decompress(&packed, MAX_ROW_BYTES)
-            .map_err(|error| damaged(body, format!("it cannot be unpacked ({error})")))?;
-        let mut verifier = Verifier::against_metadata(body, &metadata);
+            .map_err(|error| damaged(blob, format!("it cannot be unpacked ({error})")))?;
+        let mut verifier = Verifier::against_metadata(blob, &metadata);
         verifier.update(&content);
         verifier.verify().map(|()| Some(content))
     }
@@ -112,37 +112,37 @@ impl BlobStore for LocalBlobStore {
         self.files.begin_known(ledger, known, media_type).await
     }
 
-    async fn read(&self, ledger: &LedgerId, body: &BodyId) -> Result<Vec<u8>, BlobError> {
-        match self.read_row(ledger, body).await? {
+    async fn read(&self, ledger: &LedgerId, blob: &BlobId) -> Result<Vec<u8>, BlobError> {
+        match self.read_row(ledger, blob).await? {
             Some(content) => Ok(content),
-            None => self.files.read(ledger, body).await,
+            None => self.files.read(ledger, blob).await,
         }
     }
 
     async fn stream(
         &self,
         ledger: &LedgerId,
-        body: &BodyId,
+        blob: &BlobId,
     ) -> Result<BoxStream<'static, io::Result<Vec<u8>>>, BlobError> {
-        match self.read_row(ledger, body).await? {
+        match self.read_row(ledger, blob).await? {
             Some(content) => Ok(Box::pin(stream::iter([Ok(content)]))),
-            None => self.files.stream(ledger, body).await,
+            None => self.files.stream(ledger, blob).await,
         }
     }
 
-    async fn facts(&self, ledger: &LedgerId, body: &BodyId) -> Result<BlobMetadata, BlobError> {
-        match self.find_row(ledger, body).await? {
-            Some((metadata, _)) => BlobMetadata::from_json(body, metadata.as_bytes()),
-            None => self.files.facts(ledger, body).await,
+    async fn facts(&self, ledger: &LedgerId, blob: &BlobId) -> Result<BlobMetadata, BlobError> {
+        match self.find_row(ledger, blob).await? {
+            Some((metadata, _)) => BlobMetadata::from_json(blob, metadata.as_bytes()),
+            None => self.files.facts(ledger, blob).await,
         }
     }
 
-    async fn remove(&self, ledger: &LedgerId, body: &BodyId) -> Result<(), BlobError> {
+    async fn remove(&self, ledger: &LedgerId, blob: &BlobId) -> Result<(), BlobError> {
         // Removing a file must not have to wait for the database.
-        if self.find_row(ledger, body).await?.is_some() {
-            delete_row(ledger, body).execute(&self.database).await.map_err(database_error)?;
+        if self.find_row(ledger, blob).await?.is_some() {
+            delete_row(ledger, blob).execute(&self.database).await.map_err(database_error)?;
         }
-        self.files.remove(ledger, body).await
+        self.files.remove(ledger, blob).await
     }
 
     async fn remove_all(&self, ledger: &LedgerId) -> Result<(), BlobError> {
@@ -150,7 +150,7 @@ impl BlobStore for LocalBlobStore {
         delete_all_rows(ledger).execute(&self.database).await.map(drop).map_err(database_error)
     }
 
-    async fn list_finished(&self, ledger: &LedgerId) -> Result<Vec<BodyId>, BlobError> {
+    async fn list_finished(&self, ledger: &LedgerId) -> Result<Vec<BlobId>, BlobError> {
         let rows: Vec<(String,)> =
             sql("list the blobs", "select body_id from small_blobs where ledger_id = $1")
                 .bind(&ledger.0)
@@ -158,7 +158,7 @@ impl BlobStore for LocalBlobStore {
                 .await
                 .map_err(database_error)?;
         let files = self.files.list_finished(ledger).await?;
-        Ok(rows.into_iter().map(|(body,)| BodyId(body)).chain(files).collect())
+        Ok(rows.into_iter().map(|(blob,)| BlobId(blob)).chain(files).collect())
     }
 
     async fn measure(&self) -> Result<HashMap<LedgerId, u64>, BlobError> {
@@ -170,7 +170,7 @@ impl BlobStore for LocalBlobStore {
         Ok(sizes)
     }
 
-    async fn sweep(&self, known: &HashSet<(LedgerId, BodyId)>) -> Result<u64, BlobError> {
+    async fn sweep(&self, known: &HashSet<(LedgerId, BlobId)>) -> Result<u64, BlobError> {
         let old: Vec<(String, String)> =
             sql("list the blobs", "select ledger_id, body_id from small_blobs where body_id < $1")
                 .bind(&self.files.first.0)
@@ -178,8 +178,8 @@ impl BlobStore for LocalBlobStore {
                 .await
                 .map_err(database_error)?;
         let mut removed = self.files.sweep(known).await?;
-        for (ledger, body) in old {
-            let blob = (LedgerId(ledger), BodyId(body));
+        for (ledger, blob_id) in old {
+            let blob = (LedgerId(ledger), BlobId(blob_id));
             if !known.contains(&blob) {
                 let delete = delete_row(&blob.0, &blob.1);
                 removed += delete.execute(&self.database).await.map_err(database_error)?;

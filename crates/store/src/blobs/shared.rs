@@ -22,7 +22,7 @@ use async_trait::async_trait;
 use download::Download;
 use futures::stream::BoxStream;
 use futures::{StreamExt, TryStreamExt};
-use ledger::id::{BodyId, LedgerId};
+use ledger::id::{BlobId, LedgerId};
 use std::collections::{HashMap, HashSet};
 use std::io;
 use std::sync::Arc;
@@ -57,7 +57,7 @@ impl SharedBlobStore {
     async fn find(
         &self,
         ledger: &LedgerId,
-        body: &BodyId,
+        blob: &BlobId,
     ) -> Result<(String, BlobMetadata), BlobError> {
         let found: Option<(String, String)> = sql(
             "look up a blob",
@@ -66,12 +66,12 @@ impl SharedBlobStore {
              order by started_at desc limit 1",
         )
         .bind(check_id(&ledger.0)?)
-        .bind(check_id(&body.0)?)
+        .bind(check_id(&blob.0)?)
         .fetch_optional(&self.database)
         .await
         .map_err(database_error)?;
-        let (upload, metadata) = found.ok_or_else(|| BlobError::Missing { body: body.clone() })?;
-        Ok((upload, BlobMetadata::from_json(body, metadata.as_bytes())?))
+        let (upload, metadata) = found.ok_or_else(|| BlobError::Missing { body: blob.clone() })?;
+        Ok((upload, BlobMetadata::from_json(blob, metadata.as_bytes())?))
     }
 
     /// Deletes the row last, so that the job can be finished after a failure.
@@ -110,31 +110,31 @@ impl BlobStore for SharedBlobStore {
         Ok(BlobWriter::start(|messages| tokio::spawn(upload.run(messages))))
     }
 
-    async fn read(&self, ledger: &LedgerId, body: &BodyId) -> Result<Vec<u8>, BlobError> {
-        Download::start(self, ledger, body).await?.try_concat().await
+    async fn read(&self, ledger: &LedgerId, blob: &BlobId) -> Result<Vec<u8>, BlobError> {
+        Download::start(self, ledger, blob).await?.try_concat().await
     }
 
     async fn stream(
         &self,
         ledger: &LedgerId,
-        body: &BodyId,
+        blob: &BlobId,
     ) -> Result<BoxStream<'static, io::Result<Vec<u8>>>, BlobError> {
-        Ok(Download::start(self, ledger, body).await?.map_err(io::Error::other).boxed())
+        Ok(Download::start(self, ledger, blob).await?.map_err(io::Error::other).boxed())
     }
 
-    async fn facts(&self, ledger: &LedgerId, body: &BodyId) -> Result<BlobMetadata, BlobError> {
-        Ok(self.find(ledger, body).await?.1)
+    async fn facts(&self, ledger: &LedgerId, blob: &BlobId) -> Result<BlobMetadata, BlobError> {
+        Ok(self.find(ledger, blob).await?.1)
     }
 
-    async fn remove(&self, ledger: &LedgerId, body: &BodyId) -> Result<(), BlobError> {
-        self.delete_selected(purge::hide_blob(ledger, body)).await
+    async fn remove(&self, ledger: &LedgerId, blob: &BlobId) -> Result<(), BlobError> {
+        self.delete_selected(purge::hide_blob(ledger, blob)).await
     }
 
     async fn remove_all(&self, ledger: &LedgerId) -> Result<(), BlobError> {
         self.delete_selected(purge::hide_all_blobs(ledger)).await
     }
 
-    async fn list_finished(&self, ledger: &LedgerId) -> Result<Vec<BodyId>, BlobError> {
+    async fn list_finished(&self, ledger: &LedgerId) -> Result<Vec<BlobId>, BlobError> {
         let rows: Vec<(String,)> = sql(
             "list the blobs",
             "select distinct body_id from blobs where ledger_id = $1 and metadata is not null",
@@ -143,7 +143,7 @@ impl BlobStore for SharedBlobStore {
         .fetch_all(&self.database)
         .await
         .map_err(database_error)?;
-        Ok(rows.into_iter().map(|(body,)| BodyId(body)).collect())
+        Ok(rows.into_iter().map(|(blob,)| BlobId(blob)).collect())
     }
 
     async fn abort_unfinished(&self, ledger: &LedgerId) -> Result<(), BlobError> {
@@ -164,7 +164,7 @@ impl BlobStore for SharedBlobStore {
         self.delete_selected(sql("list the removed blobs", hidden)).await
     }
 
-    async fn sweep(&self, known: &HashSet<(LedgerId, BodyId)>) -> Result<u64, BlobError> {
+    async fn sweep(&self, known: &HashSet<(LedgerId, BlobId)>) -> Result<u64, BlobError> {
         // Another server may still be writing a younger blob, or the event that refers to it.
         let old: Vec<(String, String, String, bool)> = sql(
             "list the blobs",
@@ -176,8 +176,8 @@ impl BlobStore for SharedBlobStore {
         .map_err(database_error)?;
         let mut kept = HashSet::new();
         let mut deleted = 0;
-        for (upload, ledger, body, is_finished) in old {
-            let referenced = known.get(&(LedgerId(ledger), BodyId(body)));
+        for (upload, ledger, blob_id, is_finished) in old {
+            let referenced = known.get(&(LedgerId(ledger), BlobId(blob_id)));
             let is_current = is_finished && referenced.is_some_and(|blob| kept.insert(blob));
             if !is_current {
                 self.delete_upload(&upload).await?;

@@ -5,7 +5,7 @@
 use super::writer::{Message, Outcome, WholeBlob, receive_whole};
 use super::{BlobError, BlobIdentity, BlobMetadata, BlobStore, BlobWriter};
 use async_trait::async_trait;
-use ledger::id::{BodyId, LedgerId};
+use ledger::id::{BlobId, LedgerId};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use tokio::sync::{Mutex, mpsc::Receiver};
@@ -14,7 +14,7 @@ use tokio::sync::{Mutex, mpsc::Receiver};
 /// and to hold until it is parsed.
 const MAX_HELD_BYTES: usize = 256 * 1024;
 
-type HeldBlobs = Arc<Mutex<HashMap<BodyId, WholeBlob>>>;
+type HeldBlobs = Arc<Mutex<HashMap<BlobId, WholeBlob>>>;
 
 /// Keeps the small blobs of one request in memory until it is dropped, so no event may refer to them.
 /// Other blobs go to the durable store, from which the caller removes them.
@@ -57,28 +57,28 @@ impl BlobStore for TransientBlobStore {
         self.durable.begin_known(ledger, known, media_type).await
     }
 
-    async fn read(&self, ledger: &LedgerId, body: &BodyId) -> Result<Vec<u8>, BlobError> {
-        if let Some(blob) = self.held.lock().await.get(body) {
+    async fn read(&self, ledger: &LedgerId, blob_id: &BlobId) -> Result<Vec<u8>, BlobError> {
+        if let Some(blob) = self.held.lock().await.get(blob_id) {
             return Ok(blob.content.clone());
         }
-        self.durable.read(ledger, body).await
+        self.durable.read(ledger, blob_id).await
     }
 
-    async fn facts(&self, ledger: &LedgerId, body: &BodyId) -> Result<BlobMetadata, BlobError> {
-        if let Some(blob) = self.held.lock().await.get(body) {
+    async fn facts(&self, ledger: &LedgerId, blob_id: &BlobId) -> Result<BlobMetadata, BlobError> {
+        if let Some(blob) = self.held.lock().await.get(blob_id) {
             return Ok(blob.metadata.clone());
         }
-        self.durable.facts(ledger, body).await
+        self.durable.facts(ledger, blob_id).await
     }
 
-    async fn remove(&self, ledger: &LedgerId, body: &BodyId) -> Result<(), BlobError> {
-        if self.held.lock().await.remove(body).is_some() {
+    async fn remove(&self, ledger: &LedgerId, blob: &BlobId) -> Result<(), BlobError> {
+        if self.held.lock().await.remove(blob).is_some() {
             return Ok(());
         }
-        self.durable.remove(ledger, body).await
+        self.durable.remove(ledger, blob).await
     }
 
-    async fn sweep(&self, known: &HashSet<(LedgerId, BodyId)>) -> Result<u64, BlobError> {
+    async fn sweep(&self, known: &HashSet<(LedgerId, BlobId)>) -> Result<u64, BlobError> {
         self.durable.sweep(known).await
     }
 }

@@ -3,7 +3,7 @@
 use super::digests::Digests;
 use super::{BlobError, BlobIdentity, BlobMetadata};
 use crate::chunks::CHUNK_BYTES;
-use ledger::event::BodyRef;
+use ledger::event::BlobRef;
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 
@@ -11,7 +11,7 @@ const CHANNEL_CAPACITY: usize = 4;
 pub(super) const ZSTD_LEVEL: i32 = 3;
 
 /// A stored blob's reference and hex SHA-256.
-pub(super) type Outcome = Result<(BodyRef, String), BlobError>;
+pub(super) type Outcome = Result<(BlobRef, String), BlobError>;
 
 /// Dropping the writer before [`finish`](Self::finish) discards the blob.
 pub struct BlobWriter {
@@ -44,7 +44,7 @@ impl BlobWriter {
     }
 
     /// Stores the blob and returns its reference and hex SHA-256. `cut` marks it as truncated.
-    pub async fn finish(mut self, cut: bool) -> Result<(BodyRef, String), BlobError> {
+    pub async fn finish(mut self, cut: bool) -> Result<(BlobRef, String), BlobError> {
         if self.sender.send(Message::Finish { cut }).await.is_err() {
             return Err(self.failure().await);
         }
@@ -67,7 +67,7 @@ impl BlobWriter {
 }
 
 pub(super) struct WholeBlob {
-    pub raw: BodyRef,
+    pub raw: BlobRef,
     pub metadata: BlobMetadata,
     pub content: Vec<u8>,
 }
@@ -89,9 +89,9 @@ pub(super) async fn receive_whole(
             _ => return Err(BlobError::GivenUp),
         }
     };
-    let BlobIdentity { body, salt } = BlobIdentity::generate()?;
+    let BlobIdentity { body: blob, salt } = BlobIdentity::generate()?;
     let mut digests = Digests::new(salt);
     digests.update(&content);
-    let (raw, metadata) = digests.finish(body, media_type, cut);
+    let (raw, metadata) = digests.finish(blob, media_type, cut);
     Ok(WholeBlob { raw, metadata, content })
 }

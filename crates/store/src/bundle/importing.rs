@@ -22,7 +22,7 @@ pub fn is_being_imported(slug: &Slug) -> bool {
 /// interrupted import of the same bundle.
 pub async fn import(
     store: &dyn Ledgers,
-    bodies: &dyn BlobStore,
+    blobs: &dyn BlobStore,
     bundle: &Bundle,
     slug: &Slug,
     now: Micros,
@@ -40,7 +40,7 @@ pub async fn import(
     }
     // The ledger comes first, because it tells servers not to sweep the unreferenced blobs.
     let current_slug = prepare_ledger(store, bundle, slug, now).await?;
-    write_blobs(bodies, bundle).await?;
+    write_blobs(blobs, bundle).await?;
     append_events(store, bundle).await?;
     if current_slug != *slug && !store.rename_ledger(&bundle.ledger, slug).await? {
         return Err(BundleError::SlugTaken(slug.clone()));
@@ -75,15 +75,15 @@ async fn prepare_ledger(
     Ok(current)
 }
 
-async fn write_blobs(bodies: &dyn BlobStore, bundle: &Bundle) -> Result<(), BundleError> {
-    for body in &bundle.bodies {
-        let (Some(salt), Ok(bytes)) = (parse_salt(&body.salt), STANDARD.decode(&body.bytes)) else {
-            return Err(BundleError::NotWhole(format!("blob {} cannot be read", body.body)));
+async fn write_blobs(blobs: &dyn BlobStore, bundle: &Bundle) -> Result<(), BundleError> {
+    for blob in &bundle.bodies {
+        let (Some(salt), Ok(bytes)) = (parse_salt(&blob.salt), STANDARD.decode(&blob.bytes)) else {
+            return Err(BundleError::NotWhole(format!("blob {} cannot be read", blob.body)));
         };
-        let known = BlobIdentity { body: body.body.clone(), salt };
-        let mut writer = bodies.begin_known(&bundle.ledger, known, &body.media_type).await?;
+        let known = BlobIdentity { body: blob.body.clone(), salt };
+        let mut writer = blobs.begin_known(&bundle.ledger, known, &blob.media_type).await?;
         writer.write(&bytes).await?;
-        writer.finish(body.cut).await?;
+        writer.finish(blob.cut).await?;
     }
     Ok(())
 }

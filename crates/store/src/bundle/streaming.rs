@@ -1,6 +1,6 @@
 //! Writes a bundle's JSON without holding its bodies in memory.
 
-use super::{Bundle, BundledBody};
+use super::{Bundle, BundledBlob};
 use crate::blobs::BlobStore;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -15,22 +15,22 @@ type JsonStream = BoxStream<'static, io::Result<String>>;
 
 /// Serializes the result of [`load_outline`](super::load_outline), filling in each body as the
 /// reader reaches it.
-pub fn stream_bundle(mut outline: Bundle, bodies: Arc<dyn BlobStore>) -> JsonStream {
+pub fn stream_bundle(mut outline: Bundle, blobs: Arc<dyn BlobStore>) -> JsonStream {
     let ledger = outline.ledger.clone();
     let items = stream::iter(std::mem::take(&mut outline.bodies)).enumerate().flat_map(
-        move |(index, body)| {
+        move |(index, blob)| {
             let separator = (index > 0).then(|| Ok(",".to_owned()));
-            stream::iter(separator).chain(stream_body(bodies.clone(), ledger.clone(), &body))
+            stream::iter(separator).chain(stream_blob(blobs.clone(), ledger.clone(), &blob))
         },
     );
     fill_last_field(&outline, items.boxed(), "]}")
 }
 
-fn stream_body(bodies: Arc<dyn BlobStore>, ledger: LedgerId, body: &BundledBody) -> JsonStream {
-    let id = body.body.clone();
-    let chunks = async move { bodies.stream(&ledger, &id).await.map_err(io::Error::other) }
+fn stream_blob(blobs: Arc<dyn BlobStore>, ledger: LedgerId, blob: &BundledBlob) -> JsonStream {
+    let id = blob.body.clone();
+    let chunks = async move { blobs.stream(&ledger, &id).await.map_err(io::Error::other) }
         .try_flatten_stream();
-    fill_last_field(body, chunks.map_ok(|chunk| STANDARD.encode(chunk)).boxed(), "\"}")
+    fill_last_field(blob, chunks.map_ok(|chunk| STANDARD.encode(chunk)).boxed(), "\"}")
 }
 
 /// Serializes `object`, whose last field is an empty array or string, and inserts `content` before

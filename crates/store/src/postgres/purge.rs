@@ -3,7 +3,7 @@
 use super::{PostgresStore, connection};
 use crate::StoreError;
 use crate::sql::{Database, Statement, sql, within};
-use ledger::id::{BodyId, LedgerId};
+use ledger::id::{BlobId, LedgerId};
 use sqlx::{Connection, Executor};
 use std::time::Duration;
 
@@ -22,14 +22,14 @@ pub(crate) fn schedule() -> Statement {
 }
 
 /// Erases a blob's metadata and marks its uploads for deletion. Returns their IDs.
-pub(crate) fn hide_blob(ledger: &LedgerId, body: &BodyId) -> Statement {
+pub(crate) fn hide_blob(ledger: &LedgerId, blob: &BlobId) -> Statement {
     sql(
         "remove a blob",
         "update blobs set metadata = null, started_at = '-infinity' \
          where ledger_id = $1 and body_id = $2 returning upload_id",
     )
     .bind(&ledger.0)
-    .bind(&body.0)
+    .bind(&blob.0)
 }
 
 /// Like [`hide_blob`], for all blobs of a ledger.

@@ -14,7 +14,7 @@ use std::path::{Component, Path, PathBuf};
 use tar::{Archive, Builder, Entry, Header};
 
 pub(super) const DATABASE: &str = "inquest.db";
-pub(super) const BODIES: &str = "bodies";
+pub(super) const BLOBS: &str = "bodies";
 const PLAYBOOKS: &str = "playbooks";
 const TRAPS: &str = "traps";
 /// In the format of `sha256sum`.
@@ -33,6 +33,7 @@ const MAX_PADDING_BYTES: u64 = 1024 * 1024;
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct ArchiveContents {
+    /// The number of blobs.
     pub bodies: usize,
     /// Custom playbooks and trap files.
     pub definitions: usize,
@@ -42,7 +43,7 @@ pub struct ArchiveContents {
 pub(super) fn pack(
     file: &File,
     database: &Path,
-    bodies: &Path,
+    blob_folder: &Path,
     folder: &Path,
 ) -> io::Result<ArchiveContents> {
     let mut packer = Packer { tar: Builder::new(BufWriter::new(file)), checksums: String::new() };
@@ -50,7 +51,7 @@ pub(super) fn pack(
     let format = format!("{FORMAT_NAME} {FORMAT_VERSION}\n");
     packer.append(Path::new(FORMAT), format.len() as u64, &mut format.as_bytes())?;
     packer.add(database, Path::new(""))?;
-    for ledger in list_folder(bodies)?.iter().filter(|ledger| ledger.is_dir()) {
+    for ledger in list_folder(blob_folder)?.iter().filter(|ledger| ledger.is_dir()) {
         contents.bodies += packer.add_blobs(ledger)?;
     }
     for (kind, path) in list_definitions(folder)? {
@@ -71,7 +72,7 @@ struct Packer<'a> {
 impl Packer<'_> {
     /// Returns the number of blobs, each of which has two files.
     fn add_blobs(&mut self, ledger: &Path) -> io::Result<usize> {
-        let parent = Path::new(BODIES).join(ledger.file_name().unwrap_or_default());
+        let parent = Path::new(BLOBS).join(ledger.file_name().unwrap_or_default());
         let mut count = 0;
         // Other extensions belong to unfinished writes, which no event references yet.
         for path in list_folder(ledger)?.iter().filter(|path| has_extension(path, &["zst", "json"]))
@@ -179,7 +180,7 @@ fn is_expected(name: &Path) -> bool {
     matches!(
         parts.as_slice(),
         [FORMAT | DATABASE | CHECKSUMS | "lock" | crate::reserve::FILE_NAME]
-            | [BODIES, _, _]
+            | [BLOBS, _, _]
             | [PLAYBOOKS | TRAPS, _]
     )
 }

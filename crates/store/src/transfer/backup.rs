@@ -85,8 +85,8 @@ async fn write_archive(
         copy.close().await;
         checked?
     };
-    let bodies = storage.folder().unwrap_or(&snapshot).bodies();
-    let mut contents = pack(archive, &snapshot.database(), &bodies, folder)?;
+    let blob_folder = storage.folder().unwrap_or(&snapshot).blobs();
+    let mut contents = pack(archive, &snapshot.database(), &blob_folder, folder)?;
     contents.bodies += small_blobs;
     Ok(Backup { contents, damage })
 }

@@ -1,6 +1,6 @@
 //! Restores a backup. It is unpacked and verified in a scratch folder before the target gets data.
 
-use super::archive::{BODIES, DATABASE, list_definitions, list_folder, unpack};
+use super::archive::{BLOBS, DATABASE, list_definitions, list_folder, unpack};
 use super::{Progress, TransferError, VerifiedLedger, create_scratch_folder, migrate, verify_all};
 use crate::{DataFolder, Location, Storage};
 use sqlx::sqlite::SqliteConnectOptions;
@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use tempfile::{NamedTempFile, TempDir};
 
 /// The database is moved last, because it is what makes a folder a data folder.
-const DATA_FILES: [&str; 3] = [BODIES, "inquest.db-wal", DATABASE];
+const DATA_FILES: [&str; 3] = [BLOBS, "inquest.db-wal", DATABASE];
 
 #[non_exhaustive]
 pub struct Restored {

@@ -2,7 +2,7 @@
 
 use crate::fixture::{Case, Fixture, cases, run_on_postgres, run_on_sqlite};
 use futures::TryStreamExt;
-use ledger::event::BodyRef;
+use ledger::event::BlobRef;
 use ledger::id::LedgerId;
 use sha2::{Digest, Sha256};
 use std::collections::HashSet;
@@ -61,13 +61,13 @@ fn generate_content(size: usize) -> Vec<u8> {
     (0..251).collect::<Vec<u8>>().repeat(size / 251 + 1)[..size].to_vec()
 }
 
-async fn write(blobs: &dyn BlobStore, content: &[u8]) -> BodyRef {
+async fn write(blobs: &dyn BlobStore, content: &[u8]) -> BlobRef {
     let mut writer = blobs.begin(&ledger(), "").await.unwrap();
     writer.write(content).await.unwrap();
     writer.finish(false).await.unwrap().0
 }
 
-async fn write_sized(blobs: &dyn BlobStore, content: &[u8]) -> BodyRef {
+async fn write_sized(blobs: &dyn BlobStore, content: &[u8]) -> BlobRef {
     let mut writer = blobs.begin_sized(&ledger(), "text/\0", content.len()).await.unwrap();
     writer.write(content).await.unwrap();
     writer.finish(true).await.unwrap().0
@@ -95,7 +95,7 @@ async fn only_a_large_sized_blob_becomes_a_file(fixture: Fixture) {
     let storage = fixture.open_storage().await;
     for (size, is_file) in [(32 * 1024, false), (32 * 1024 + 1, true)] {
         write_sized(&*storage.blobs(), &generate_content(size)).await;
-        assert_eq!(storage.folder().unwrap().bodies().exists(), is_file);
+        assert_eq!(storage.folder().unwrap().blobs().exists(), is_file);
     }
 }
 
@@ -174,7 +174,7 @@ async fn metadata_and_digests_describe_the_content(fixture: Fixture) {
     assert_eq!(raw.digest, hex::encode(Sha256::digest(salted)));
 
     blobs.check(&ledger(), &raw).await.unwrap();
-    for wrong in [BodyRef { digest: sha256, ..raw.clone() }, BodyRef { size_bytes: 4, ..raw }] {
+    for wrong in [BlobRef { digest: sha256, ..raw.clone() }, BlobRef { size_bytes: 4, ..raw }] {
         let checked = blobs.check(&ledger(), &wrong).await;
         assert!(matches!(checked, Err(BlobError::Damaged { .. })), "{checked:?}");
     }
@@ -187,9 +187,9 @@ async fn removed_and_foreign_blobs_are_missing(fixture: Fixture) {
         blobs.remove(&ledger(), &removed).await.unwrap();
     }
     assert_eq!(blobs.read(&ledger(), &kept).await.unwrap(), b"kept");
-    for (ledger, body) in [(ledger(), removed), (ledger(), "new".into()), ("other".into(), kept)] {
-        assert!(matches!(blobs.read(&ledger, &body).await, Err(BlobError::Missing { .. })));
-        assert!(matches!(blobs.facts(&ledger, &body).await, Err(BlobError::Missing { .. })));
+    for (ledger, blob) in [(ledger(), removed), (ledger(), "new".into()), ("other".into(), kept)] {
+        assert!(matches!(blobs.read(&ledger, &blob).await, Err(BlobError::Missing { .. })));
+        assert!(matches!(blobs.facts(&ledger, &blob).await, Err(BlobError::Missing { .. })));
     }
     assert!(matches!(blobs.read(&ledger(), &"../a".into()).await, Err(BlobError::NotAnId(_))));
 }

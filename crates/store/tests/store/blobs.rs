@@ -1,7 +1,7 @@
 //! Atomicity and integrity of blobs in files.
 
-use ledger::event::BodyRef;
-use ledger::id::{BodyId, LedgerId};
+use ledger::event::BlobRef;
+use ledger::id::{BlobId, LedgerId};
 use sha2::{Digest, Sha256};
 use std::collections::HashSet;
 use std::fs;
@@ -15,15 +15,15 @@ const LEDGER: &str = "00000000-0000-7000-8000-000000000001";
 
 struct Fixture {
     folder: TempDir,
-    bodies: FileBlobStore,
+    blobs: FileBlobStore,
     ledger: LedgerId,
 }
 
 impl Fixture {
     fn new() -> Self {
         let folder = tempfile::tempdir().unwrap();
-        let bodies = FileBlobStore::new(folder.path().join("bodies"));
-        Self { folder, bodies, ledger: LedgerId::from(LEDGER) }
+        let blobs = FileBlobStore::new(folder.path().join("bodies"));
+        Self { folder, blobs, ledger: LedgerId::from(LEDGER) }
     }
 
     /// Simulates a restart.
@@ -31,8 +31,8 @@ impl Fixture {
         FileBlobStore::new(self.folder.path().join("bodies"))
     }
 
-    async fn write_blob(&self, pieces: &[&[u8]], cut: bool) -> (BodyRef, String) {
-        let mut writer = self.bodies.begin(&self.ledger, "application/json").await.unwrap();
+    async fn write_blob(&self, pieces: &[&[u8]], cut: bool) -> (BlobRef, String) {
+        let mut writer = self.blobs.begin(&self.ledger, "application/json").await.unwrap();
         for piece in pieces {
             writer.write(piece).await.unwrap();
         }
@@ -53,7 +53,7 @@ impl Fixture {
         files
     }
 
-    fn sidecar(&self, raw: &BodyRef) -> serde_json::Value {
+    fn sidecar(&self, raw: &BlobRef) -> serde_json::Value {
         serde_json::from_slice(&fs::read(self.folder().join(format!("{}.json", raw.body))).unwrap())
             .unwrap()
     }
@@ -75,7 +75,7 @@ async fn a_large_blob_round_trips_and_is_compressed() {
     let line = b"2026-09-10T12:00:00Z produce took 120000 ms\n".repeat(1000);
     let (raw, _) = fixture.write_blob(&[line.as_slice(); 200], false).await;
     assert_eq!(raw.size_bytes, 200 * line.len() as u64);
-    assert_eq!(fixture.bodies.read(&fixture.ledger, &raw.body).await.unwrap(), line.repeat(200));
+    assert_eq!(fixture.blobs.read(&fixture.ledger, &raw.body).await.unwrap(), line.repeat(200));
     assert!(
         fs::metadata(fixture.folder().join(format!("{}.zst", raw.body))).unwrap().len()
             < raw.size_bytes / 100
@@ -103,7 +103,7 @@ async fn identical_blobs_have_different_salted_digests() {
 #[tokio::test]
 async fn a_dropped_writer_leaves_nothing() {
     let fixture = Fixture::new();
-    let mut writer = fixture.bodies.begin(&fixture.ledger, "").await.unwrap();
+    let mut writer = fixture.blobs.begin(&fixture.ledger, "").await.unwrap();
     writer.write(b"half").await.unwrap();
     until(|| fixture.files().len() == 1).await;
     drop(writer);
@@ -113,7 +113,7 @@ async fn a_dropped_writer_leaves_nothing() {
 #[tokio::test]
 async fn a_sweep_removes_unfinished_blobs_of_an_earlier_process() {
     let fixture = Fixture::new();
-    let mut writer = fixture.bodies.begin(&fixture.ledger, "").await.unwrap();
+    let mut writer = fixture.blobs.begin(&fixture.ledger, "").await.unwrap();
     writer.write(b"half").await.unwrap();
     until(|| fixture.files().len() == 1).await;
     // The writer has not been dropped, so its file looks like one left by a crash.
@@ -128,16 +128,16 @@ async fn a_sweep_removes_unreferenced_blobs() {
     let (orphan, _) = fixture.write_blob(&[b"orphan"], false).await;
     let known = HashSet::from([(fixture.ledger.clone(), referenced.body.clone())]);
     assert_eq!(fixture.reopen().sweep(&known).await.unwrap(), 2);
-    assert_eq!(fixture.bodies.read(&fixture.ledger, &referenced.body).await.unwrap(), b"named");
-    let gone = fixture.bodies.read(&fixture.ledger, &orphan.body).await;
+    assert_eq!(fixture.blobs.read(&fixture.ledger, &referenced.body).await.unwrap(), b"named");
+    let gone = fixture.blobs.read(&fixture.ledger, &orphan.body).await;
     assert!(matches!(gone, Err(BlobError::Missing { .. })), "{gone:?}");
 }
 
 #[tokio::test]
-async fn a_sweep_leaves_the_bodies_of_its_own_process_alone() {
+async fn a_sweep_leaves_the_blobs_of_its_own_process_alone() {
     let fixture = Fixture::new();
     fixture.write_blob(&[b"its event is still to come"], false).await;
-    assert_eq!(fixture.bodies.sweep(&HashSet::new()).await.unwrap(), 0);
+    assert_eq!(fixture.blobs.sweep(&HashSet::new()).await.unwrap(), 0);
 }
 
 #[tokio::test]
@@ -156,16 +156,16 @@ async fn a_sweep_spares_a_recently_imported_blob_with_an_old_id() {
 
 #[tokio::test]
 async fn a_sweep_without_a_folder_finds_nothing() {
-    assert_eq!(Fixture::new().bodies.sweep(&HashSet::new()).await.unwrap(), 0);
+    assert_eq!(Fixture::new().blobs.sweep(&HashSet::new()).await.unwrap(), 0);
 }
 
 #[tokio::test]
 async fn an_id_that_leads_out_of_the_folder_is_refused() {
     let fixture = Fixture::new();
     for id in ["../../etc/passwd", "..", "", "a/b", "A", "a.b", &"a".repeat(65)] {
-        let body = fixture.bodies.read(&fixture.ledger, &BodyId::from(id)).await;
-        assert!(matches!(body, Err(BlobError::NotAnId(_))), "body {id:?}: {body:?}");
-        let ledger = fixture.bodies.begin(&LedgerId::from(id), "").await.map(drop);
+        let blob = fixture.blobs.read(&fixture.ledger, &BlobId::from(id)).await;
+        assert!(matches!(blob, Err(BlobError::NotAnId(_))), "body {id:?}: {blob:?}");
+        let ledger = fixture.blobs.begin(&LedgerId::from(id), "").await.map(drop);
         assert!(matches!(ledger, Err(BlobError::NotAnId(_))), "ledger {id:?}: {ledger:?}");
     }
 }
@@ -175,12 +175,12 @@ async fn check_damage(damage: impl Fn(&Path)) {
     let fixture = Fixture::new();
     let (raw, _) = fixture.write_blob(&[b"2026-09-10 ".repeat(500).as_slice()], false).await;
     damage(&fixture.folder().join(format!("{}.zst", raw.body)));
-    let read = fixture.bodies.read(&fixture.ledger, &raw.body).await;
+    let read = fixture.blobs.read(&fixture.ledger, &raw.body).await;
     assert!(matches!(read, Err(BlobError::Damaged { .. })), "{read:?}");
 }
 
 #[tokio::test]
-async fn a_body_cut_short_on_disk_is_damaged() {
+async fn a_blob_cut_short_on_disk_is_damaged() {
     check_damage(|path| {
         let whole = fs::read(path).unwrap();
         fs::write(path, &whole[..whole.len() / 2]).unwrap();
@@ -189,7 +189,7 @@ async fn a_body_cut_short_on_disk_is_damaged() {
 }
 
 #[tokio::test]
-async fn a_body_replaced_on_disk_is_damaged() {
+async fn a_blob_replaced_on_disk_is_damaged() {
     check_damage(|path| {
         fs::write(path, zstd::encode_all(b"2026-09-11 ".repeat(500).as_slice(), 3).unwrap())
             .unwrap()
@@ -198,7 +198,7 @@ async fn a_body_replaced_on_disk_is_damaged() {
 }
 
 #[tokio::test]
-async fn a_body_that_unpacks_to_more_than_was_written_is_damaged() {
+async fn a_blob_that_unpacks_to_more_than_was_written_is_damaged() {
     check_damage(|path| {
         fs::write(path, zstd::encode_all(vec![0; 50_000_000].as_slice(), 3).unwrap()).unwrap()
     })
@@ -209,7 +209,7 @@ async fn a_body_that_unpacks_to_more_than_was_written_is_damaged() {
 async fn a_write_error_includes_the_path() {
     let fixture = Fixture::new();
     fs::write(fixture.folder.path().join("bodies"), b"a file where the folder should be").unwrap();
-    let mut writer = fixture.bodies.begin(&fixture.ledger, "").await.unwrap();
+    let mut writer = fixture.blobs.begin(&fixture.ledger, "").await.unwrap();
     let failed = loop {
         if let Err(error) = writer.write(b"piece").await {
             break error;
@@ -229,7 +229,7 @@ async fn only_a_large_transient_blob_reaches_the_disk() {
         writer.write(&content).await.unwrap();
         let (raw, _) = writer.finish(false).await.unwrap();
         assert_eq!(transient.read(ledger, &raw.body).await.unwrap(), content);
-        assert_eq!(fixture.bodies.read(ledger, &raw.body).await.is_ok(), is_on_disk);
+        assert_eq!(fixture.blobs.read(ledger, &raw.body).await.is_ok(), is_on_disk);
         transient.remove(ledger, &raw.body).await.unwrap();
         assert!(transient.read(ledger, &raw.body).await.is_err());
     }

@@ -43,12 +43,12 @@ async fn acknowledged_writes_survive_a_kill() {
 #[ignore = "run by the test above"]
 async fn write_until_killed() {
     let Some(folder) = setting(FOLDER).map(PathBuf::from) else { return };
-    let (store, bodies) = open(&folder).await;
+    let (store, blobs) = open(&folder).await;
     let ledger = store.find_ledger(&Slug::from(SLUG)).await.unwrap().unwrap();
     for turn in (0..6_u64).cycle() {
         // A row of the database, or a file.
         let max_bytes = if turn.is_multiple_of(2) { 4096 } else { usize::MAX };
-        let mut writer = bodies.begin_sized(&ledger, "text/plain", max_bytes).await.unwrap();
+        let mut writer = blobs.begin_sized(&ledger, "text/plain", max_bytes).await.unwrap();
         writer.write(&[b'x'; 4096]).await.unwrap();
         let (raw, _) = writer.finish(false).await.unwrap();
         let head = store.head(&ledger).await.unwrap();
@@ -106,15 +106,15 @@ fn write_and_kill(folder: &Path, wanted: u64, mut acknowledged: u64) -> u64 {
 
 /// Reopens and verifies the store, and returns its event count.
 async fn check(folder: &Path) -> u64 {
-    let (store, bodies) = open(folder).await;
+    let (store, blobs) = open(folder).await;
     let ledger = store.find_ledger(&Slug::from(SLUG)).await.unwrap().unwrap();
     let records = store.read_after(&ledger, 0, u32::MAX).await.unwrap();
     let head = verify(&records).unwrap();
     let referenced: HashSet<_> =
         records.iter().map(|record| (ledger.clone(), record.command.0.as_str().into())).collect();
-    bodies.sweep(&referenced).await.unwrap();
+    blobs.sweep(&referenced).await.unwrap();
     for (ledger, body) in &referenced {
-        assert_eq!(bodies.read(ledger, body).await.unwrap().len(), 4096);
+        assert_eq!(blobs.read(ledger, body).await.unwrap().len(), 4096);
     }
     for record in &records {
         let (first_seq, last_seq) =

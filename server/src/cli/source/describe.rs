@@ -13,7 +13,7 @@ use api::changes::{Interpretation, Windows};
 use clap::Args;
 use evidence::display::format_count;
 use evidence::promql::are_matchers;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Reason;
 use evidence::time::{Micros, Window, parse_timestamp};
 use ledger::id::{ActorId, LedgerId, StreamKey};
@@ -270,7 +270,7 @@ impl DirectTransport {
 pub(super) fn name_in_queue(source: &str, window: Window) -> QueryRequest {
     QueryRequest {
         source: source.to_owned(),
-        query: Query { ask: Ask::promql_instant(""), window },
+        query: Query { ask: QuerySpec::promql_instant(""), window },
         ledger: LedgerId(String::new()),
         evidence: String::new(),
         stream: StreamKey(String::new()),

@@ -4,7 +4,7 @@ use super::describe::{escape_controls, explain, name_in_queue};
 use crate::cli::error::CliError;
 use analysis::explore::{RoleUse, describe_fields};
 use evidence::display::format_count;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Line;
 use evidence::search::{read_documents, sample::shuffle};
 use evidence::time::{Micros, Window};
@@ -58,7 +58,7 @@ async fn fetch_sample(
     let fail = |reason| explain(context, reason);
     sources.check_scan(name, [window; 2]).map_err(|refused| fail(refused.reason))?;
     let body = json!({ "size": SAMPLE_LINES, "query": shuffle(&json!({ "match_all": {} })) });
-    let query = Query { ask: Ask::dsl(index, body.to_string(), time_field), window };
+    let query = Query { ask: QuerySpec::dsl(index, body.to_string(), time_field), window };
     let request = name_in_queue(name, window);
     let response = sources.send_scan_step(&request, ScanStep::Query(&query)).await.map_err(fail)?;
     let status = response.as_parts().status;

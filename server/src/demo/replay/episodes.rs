@@ -3,7 +3,7 @@
 use super::{Place, ReplayError, Replayer};
 use analysis::tally::{self, Signals, StoredTally};
 use api::tally::NewTally;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::time::Micros;
 use ledger::command::SystemCommand;
 use ledger::decide::decide_system;
@@ -40,7 +40,7 @@ impl Replayer<'_> {
         request.level = Some(query.ask.text().parse().map_err(locate(place))?);
         let stored = tally::compare(self.load_signals(place, input)?, &episodes, &request)
             .map_err(locate(place))?;
-        query.ask = Ask::tally(&tally::describe_query(&stored.tally), &input.to_string());
+        query.ask = QuerySpec::tally(&tally::describe_query(&stored.tally), &input.to_string());
         query.window = stored.tally.covered;
         Ok(stored)
     }

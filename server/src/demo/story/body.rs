@@ -1,7 +1,7 @@
 //! Parses the indented body of an entry: free text, or lines that start with a field name.
 
 use super::header::parse_time;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::time::{Window, parse_duration};
 
 /// Joins lines with spaces, keeping each list item on its own line.
@@ -57,19 +57,19 @@ pub(super) fn parse_query(lines: &[&str]) -> Result<Query, String> {
         }
     };
     let time_field = "@timestamp";
-    let ask = match (value("promql"), value("lucene"), value("dsl")) {
-        (Some(text), None, None) if value("at").is_some() => Ask::promql_instant(text),
+    let spec = match (value("promql"), value("lucene"), value("dsl")) {
+        (Some(text), None, None) if value("at").is_some() => QuerySpec::promql_instant(text),
         (Some(text), None, None) => {
             let step_secs =
                 parse_duration(&required("step")?).map_err(|error| error.to_string())?;
-            Ask::promql_range(text, step_secs)
+            QuerySpec::promql_range(text, step_secs)
         }
         (None, Some(text), None) => {
             let size = required("lines")?.parse().map_err(|_| "the line count is not a number")?;
-            Ask::lucene(required("index")?, text, time_field, size)
+            QuerySpec::lucene(required("index")?, text, time_field, size)
         }
-        (None, None, Some(text)) => Ask::dsl(required("index")?, text, time_field),
+        (None, None, Some(text)) => QuerySpec::dsl(required("index")?, text, time_field),
         _ => return Err("the query needs one of the lines promql, lucene and dsl".to_owned()),
     };
-    Ok(Query { ask, window })
+    Ok(Query { ask: spec, window })
 }

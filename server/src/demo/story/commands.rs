@@ -4,16 +4,16 @@ use super::body::{extract_quoted, find_field, join_lines, parse_query};
 use super::header::{Options, parse_time};
 use super::{Attached, Author, Entry, FileLookup, Place};
 use engine::compare_windows;
-use evidence::query::Ask;
+use evidence::query::QuerySpec;
 use evidence::reading::Reason;
 use evidence::time::parse_duration;
 use ledger::command::{
-    ActionCommand, Command, Expectation, FollowUpCommand, MomentCommand, NewIncident, NewMoment,
-    NewPrediction, NewRefuter, NewStream,
+    ActionCommand, Command, Expectation, FollowUpCommand, NewIncident, NewPrediction, NewRefuter,
+    NewStream, NewTimelineEntry, TimelineEntryCommand,
 };
 use ledger::event::{
-    Amendment, Direction, Effect, IncidentState, Material, MomentKind, Occurred, Precision,
-    QuestionEnd, Role,
+    Amendment, Direction, Effect, IncidentState, Material, Occurred, Precision, QuestionEnd, Role,
+    TimelineEntryKind,
 };
 use ledger::id::{ActorId, AnyId, EvidenceId, HypothesisId, StreamKey};
 use std::collections::BTreeMap;
@@ -434,7 +434,7 @@ impl EntryParser<'_> {
         Ok(Effect {
             stream: stream.into(),
             source: source.to_owned(),
-            ask: Ask::promql_range(metric, step),
+            ask: QuerySpec::promql_range(metric, step),
             direction: parse_variant::<Direction>(self.options.word("to")?)?,
             before_secs: before? * 60,
             settle_secs: settle? * 60,
@@ -481,7 +481,7 @@ impl EntryParser<'_> {
                 bases: Vec::new(),
                 text,
             },
-            "milestone" => Command::Moment(MomentCommand::Name {
+            "milestone" => Command::Moment(TimelineEntryCommand::Name {
                 milestone: parse_variant(text.trim())?,
                 moment: Some(self.options.value("")?),
             }),
@@ -495,7 +495,7 @@ impl EntryParser<'_> {
                     open: self.options.has("open"),
                     precision,
                 };
-                let moment = NewMoment {
+                let entry = NewTimelineEntry {
                     stream: self.options.optional::<String>("of")?.map(StreamKey),
                     evidence: self
                         .options
@@ -506,16 +506,16 @@ impl EntryParser<'_> {
                     kind: if self.options.has("kind") {
                         parse_variant(self.options.word("kind")?)?
                     } else {
-                        MomentKind::Moment
+                        TimelineEntryKind::Moment
                     },
-                    ..NewMoment::at(occurred, text)
+                    ..NewTimelineEntry::at(occurred, text)
                 };
                 if verb == "entry" {
-                    Command::AddMoments { moments: vec![moment] }
+                    Command::AddMoments { moments: vec![entry] }
                 } else {
-                    Command::Moment(MomentCommand::Correct {
+                    Command::Moment(TimelineEntryCommand::Correct {
                         moment: self.options.value("")?,
-                        anew: Box::new(moment),
+                        anew: Box::new(entry),
                     })
                 }
             }

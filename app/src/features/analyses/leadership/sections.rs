@@ -124,12 +124,13 @@ impl Sections {
         let table =
             (section.table.as_ref().map(|table| render_table(table, 0)), self.notes(&section))
                 .into_any();
-        let LeadershipSection { title, about, charts, said, remarks, marked, .. } = section;
+        let LeadershipSection { title, about, charts, said: summary, remarks, marked, .. } =
+            section;
         let draw = |chart| if is_history { self.lanes() } else { self.chart(chart) };
         let body = view! {
             <div class="card-body stack tight">
                 {charts.into_iter().map(draw).collect_view()}
-                <p>{said}</p>
+                <p>{summary}</p>
                 {note_list(remarks)}
             </div>
             {self.markers(marked)}
@@ -153,9 +154,9 @@ impl Sections {
             .into_any()
     }
 
-    fn chart(self, SectionChart { query, said, .. }: SectionChart) -> AnyView {
+    fn chart(self, SectionChart { query, said: summary, .. }: SectionChart) -> AnyView {
         let address = self.page.path("leadership/chart");
-        view! { <div><Chart address query sentence=said dated=true/></div> }.into_any()
+        view! { <div><Chart address query sentence=summary dated=true/></div> }.into_any()
     }
 
     fn notes(self, section: &LeadershipSection) -> AnyView {

@@ -7,7 +7,7 @@ use super::report::Report;
 use super::series::{QueryData, Series};
 use evidence::display::format_size;
 use evidence::prometheus::{self, Endpoint};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Reason;
 use evidence::time::{Micros, Window};
 use serde::de::DeserializeOwned;
@@ -95,14 +95,14 @@ impl Range {
     }
 
     pub fn to_request(self, text: &str) -> Request {
-        let ask = Ask::promql_range(text, u32::try_from(self.step).unwrap_or(u32::MAX));
-        build_request(ask, self.start, self.end)
+        let spec = QuerySpec::promql_range(text, u32::try_from(self.step).unwrap_or(u32::MAX));
+        build_request(spec, self.start, self.end)
     }
 }
 
-fn build_request(ask: Ask, start: i64, end: i64) -> Request {
+fn build_request(spec: QuerySpec, start: i64, end: i64) -> Request {
     let window = Window { start: Micros::from_secs(start), end: Micros::from_secs(end) };
-    Request::Query(Query { ask, window })
+    Request::Query(Query { ask: spec, window })
 }
 
 /// A request that was sent before its turn.
@@ -182,7 +182,7 @@ impl<'a> Client<'a> {
     }
 
     pub fn query_instant(&mut self, subject: &str, text: &str, at: i64) -> Option<Vec<Series>> {
-        self.query(subject, &build_request(Ask::promql_instant(text), at, at))
+        self.query(subject, &build_request(QuerySpec::promql_instant(text), at, at))
     }
 
     /// Like `query_range`, for a query that the caller can divide. Its refusal is then no failure.
@@ -315,6 +315,6 @@ impl<'a> Client<'a> {
 }
 
 pub(in crate::changes) fn explain(code: &str, what: &str, hint: &str) -> Reason {
-    let [code, what, todo] = [code, what, hint].map(str::to_owned);
-    Reason { code, what, detail: String::new(), todo }
+    let [code, what, advice] = [code, what, hint].map(str::to_owned);
+    Reason { code, what, detail: String::new(), todo: advice }
 }

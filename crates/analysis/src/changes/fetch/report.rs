@@ -82,10 +82,10 @@ impl Report {
 
     /// The report as a query result: a table whose rows are cited by position.
     pub fn to_reading(&self) -> Reading {
-        if let Some(Reason { code, what, detail, todo }) =
+        if let Some(Reason { code, what, detail, todo: hint }) =
             self.stopped.clone().filter(|_| self.is_empty())
         {
-            return Reading::failed(&code, what, detail, todo);
+            return Reading::failed(&code, what, detail, hint);
         }
         let text = |text: &str| Cell::Text(text.to_owned());
         let number = |value: Option<f64>| {

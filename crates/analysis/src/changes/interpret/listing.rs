@@ -9,7 +9,7 @@ use crate::changes::fetch::promql::{
 };
 use crate::changes::fetch::series::{Series, round};
 use api::changes::Windows;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Reason;
 use evidence::telemetry::{LabelRole, Roles};
 use evidence::time::Window;
@@ -77,9 +77,9 @@ impl Listing {
         let params = vec![("limit_per_metric".to_owned(), "1".to_owned())];
         let metadata = Request::List { path: "/api/v1/metadata", params };
         let labels = list_within("/api/v1/labels", windows.incident);
-        let ask = Ask::promql_instant(select_all(&["scanned_first", "scanned_second"], ""));
+        let spec = QuerySpec::promql_instant(select_all(&["scanned_first", "scanned_second"], ""));
         let window = Window { start: windows.incident.end, ..windows.incident };
-        let probe = Request::Query(Query { ask, window });
+        let probe = Request::Query(Query { ask: spec, window });
         client.announce([metadata.clone(), labels.clone(), probe.clone()]);
         // Many sources have no metadata.
         let metadata = client.fetch(&metadata);

@@ -5,7 +5,7 @@ use crate::changes::find::titles::list_titles;
 use crate::text::truncate;
 use api::changes::{Event, EventKind};
 use evidence::time::{Micros, Window};
-use ledger::event::{Cite, EntryType, MomentKind};
+use ledger::event::{Cite, EntryType, TimelineEntryKind};
 use ledger::id::AnyId;
 use ledger::state::State;
 use ledger::text::escape_markdown;
@@ -32,7 +32,9 @@ pub(super) fn add_entries(state: &State, window: Window, changes: &mut Vec<Event
         let at = entry.occurred.at;
         let original = state.find_original(entry.id);
         let is_change = (state.entry_type(entry.id))
-            .map_or(entry.kind == MomentKind::Change, |entry_type| entry_type == EntryType::Change);
+            .map_or(entry.kind == TimelineEntryKind::Change, |entry_type| {
+                entry_type == EntryType::Change
+            });
         let earlier = entry.earlier.iter().map(|(_, occurred, text)| (occurred.at, text));
         let versions = earlier.chain([(at, &entry.text)]).collect();
         let record = Record { cites: &entry.cites, versions };

@@ -165,7 +165,7 @@ pub(super) fn write_qualifier(track: &Track<'_>, labels: &[(&str, &str)], route:
     for (label, value) in labels {
         let is_in_route = !route.is_empty() && (entry.is_route(label) || is_method(label));
         let is_number = value.parse::<f64>().is_ok();
-        let is_said = is_in_route
+        let is_mentioned = is_in_route
             // The job of an exporter says nothing about what it describes.
             || *label == "job" && !entry.service.is_empty()
             || is_of_requests(track) && names_either_end(track, label, value)
@@ -178,7 +178,7 @@ pub(super) fn write_qualifier(track: &Track<'_>, labels: &[(&str, &str)], route:
         } else {
             (*value).to_owned()
         };
-        if !is_said && !parts.contains(&part) {
+        if !is_mentioned && !parts.contains(&part) {
             parts.push(part);
         }
     }

@@ -9,7 +9,7 @@ use super::selector::{
 };
 use crate::diagnosis::similar::find_similar;
 use crate::diagnosis::{Cause, Planned, Verdict};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::time::{Window, default_step};
 
 /// The check that counts the selector without some or all of its label matchers.
@@ -164,8 +164,8 @@ fn build_probe(
         start: anchor.plus_secs(-round_up(anchor.secs() - window.start.secs())),
         end: anchor.plus_secs(round_up(window.end.secs() - anchor.secs())),
     };
-    let ask = Ask::promql_range(checks.to_promql(), step_secs);
-    (Query { ask, window }, i64::from(period_secs))
+    let spec = QuerySpec::promql_range(checks.to_promql(), step_secs);
+    (Query { ask: spec, window }, i64::from(period_secs))
 }
 
 fn run<'a>(
@@ -249,6 +249,6 @@ fn move_query(empty: &EmptySelector<'_>, window: Window) -> Option<Query> {
     let offset = original.window.end.secs() - empty.span.end.secs();
     let window =
         Window { start: window.start.plus_secs(offset), end: window.end.plus_secs(offset) };
-    let ask = Ask::promql_range(original.ask.text(), default_step(window, MAX_POINTS));
-    (!empty.metrics.root.to_string().contains(" @ ")).then_some(Query { ask, window })
+    let spec = QuerySpec::promql_range(original.ask.text(), default_step(window, MAX_POINTS));
+    (!empty.metrics.root.to_string().contains(" @ ")).then_some(Query { ask: spec, window })
 }

@@ -6,7 +6,7 @@ use super::{Metrics, history, operators};
 use crate::diagnosis::prober::give_up;
 use crate::diagnosis::similar::find_similar;
 use crate::diagnosis::{Cause, Planned, Verdict};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::time::Window;
 use promql_parser::label::{METRIC_NAME, MatchOp, Matcher, Matchers};
 use promql_parser::parser::{Expr, MatrixSelector, VectorSelector};
@@ -115,7 +115,7 @@ impl<'a> EmptySelector<'a> {
                 checks.list_values(SIMILAR_NAMES, METRIC_NAME, &similar);
             }
         }
-        Query { ask: Ask::promql_instant(checks.to_promql()), window }
+        Query { ask: QuerySpec::promql_instant(checks.to_promql()), window }
     }
 
     /// The matcher that removed the last series, and its position.

@@ -7,7 +7,7 @@ use crate::diagnosis::Planned;
 use crate::diagnosis::prober::{TOO_LARGE, give_up};
 use evidence::kql::Kql;
 use evidence::paste::{build_kql_search, translate_kql};
-use evidence::query::{Ask, MAX_QUERY_CHARS, Query, QueryKind};
+use evidence::query::{MAX_QUERY_CHARS, Query, QueryKind, QuerySpec};
 use serde_json::{Value, json};
 use std::cmp::Reverse;
 use std::fmt::Display;
@@ -88,14 +88,16 @@ impl<'a> Filter<'a> {
 
     pub fn to_query(&self, index: &str, time_field: &str) -> Option<Query> {
         let text = || Some(self.body.pointer(TEXT_POINTER)?.as_str()?.to_owned());
-        let ask = match (self.original.ask.kind(), self.original.ask.kql()) {
+        let spec = match (self.original.ask.kind(), self.original.ask.kql()) {
             (_, Some(kql)) => {
                 build_kql_search(&Kql { text: text()?, ..kql }, index, time_field).ok()?
             }
-            (QueryKind::Lucene { size, .. }, None) => Ask::lucene(index, text()?, time_field, size),
-            _ => Ask::dsl(index, self.body.to_string(), time_field),
+            (QueryKind::Lucene { size, .. }, None) => {
+                QuerySpec::lucene(index, text()?, time_field, size)
+            }
+            _ => QuerySpec::dsl(index, self.body.to_string(), time_field),
         };
-        Some(Query { ask, window: self.original.window })
+        Some(Query { ask: spec, window: self.original.window })
     }
 
     pub fn list_leaves(&self) -> Planned<Vec<Leaf>> {

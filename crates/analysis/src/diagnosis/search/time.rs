@@ -71,7 +71,7 @@ fn explain_extent(search: &Search<'_>, overall: &Counts) -> Verdict {
     let Some(extent @ Window { start: oldest, end: newest }) = read_extent(overall) else {
         return Verdict::new(Cause::Unknown, EMPTY_WINDOW);
     };
-    let Query { ask, window } = search.prober.case.query;
+    let Query { ask: spec, window } = search.prober.case.query;
     let (cause, start) = if window.end < oldest {
         (Cause::OutsideRetention, Some(oldest))
     } else {
@@ -80,7 +80,7 @@ fn explain_extent(search: &Search<'_>, overall: &Counts) -> Verdict {
     let moved = start.map(|start| Window { start, end: start.plus_secs(window.secs()) });
     Verdict::new(cause, EMPTY_WINDOW)
         .with_note(&format!("It covers {}.", extent.text()))
-        .with_correction(moved.map(|window| Query { ask: ask.clone(), window }))
+        .with_correction(moved.map(|window| Query { ask: spec.clone(), window }))
 }
 
 /// Looks for matches that no time range can find, as when indices use different time fields.

@@ -11,7 +11,7 @@ use crate::episodes::survey::RuleMetric;
 use crate::episodes::survey::tests_absence;
 use evidence::paste::FiringAlert;
 use evidence::promql::{BRANCH_LABEL, narrow, parse, quote, selectors};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
 use ledger::episodes::{LabelValues, Shortfall};
@@ -107,8 +107,8 @@ impl LookbackRule {
         let alerts = tag(0, Part::Alerts, &format!("count({})", self.alerts));
         // A notification may give its start without the fraction of a second.
         let at = self.fired.plus_secs(1);
-        let ask = Ask::promql_instant(format!("{inputs}\nor {alerts}"));
-        Query { ask, window: Window { start: at, end: at } }
+        let spec = QuerySpec::promql_instant(format!("{inputs}\nor {alerts}"));
+        Query { ask: spec, window: Window { start: at, end: at } }
     }
 
     /// `None` if the census has no count, or if the source could not afford even an hour.
@@ -204,7 +204,10 @@ impl LookbackPlan {
 }
 
 fn write_range(text: String, window: Window, step_secs: i64) -> Query {
-    Query { ask: Ask::promql_range(text, u32::try_from(step_secs).unwrap_or(u32::MAX)), window }
+    Query {
+        ask: QuerySpec::promql_range(text, u32::try_from(step_secs).unwrap_or(u32::MAX)),
+        window,
+    }
 }
 
 fn collect_labels(labels: &[(String, String)]) -> LabelValues {

@@ -11,7 +11,7 @@ use crate::explore::levels::match_severe;
 use crate::explore::schema::FieldType;
 use crate::explore::values::WildcardValues;
 use api::explore::{Baseline, Filter, Selection, Task};
-use evidence::query::{Ask, Query, QueryKind};
+use evidence::query::{Query, QueryKind, QuerySpec};
 use evidence::search::sample;
 use evidence::telemetry::{FieldRole, ORIGINAL_FIELD};
 use evidence::time::Window;
@@ -149,9 +149,9 @@ pub fn shrink_sample(query: &Query) -> Option<Query> {
     let QueryKind::Dsl(dsl) = query.ask.kind() else { return None };
     let mut body: Value = serde_json::from_str(dsl.text).ok()?;
     sample::edit_hits(&mut body, "size", &json!(SMALL_SLICE_LINES));
-    let ask = Ask::dsl(dsl.index, body.to_string(), dsl.time_field);
-    if ask == query.ask {
+    let spec = QuerySpec::dsl(dsl.index, body.to_string(), dsl.time_field);
+    if spec == query.ask {
         return None;
     }
-    Some(Query { ask, window: query.window })
+    Some(Query { ask: spec, window: query.window })
 }

@@ -103,10 +103,10 @@ fn to_answer(line: &Line) -> Answer {
 }
 
 fn remove_repeats(order: &mut OrderOfEvents, lines: &[Line]) {
-    let is_told = |answer: &Answer| lines.iter().any(|line| replaces(line, answer));
-    order.moved.retain(|answer| !is_told(answer));
-    order.failing.retain(|answer| !is_told(answer));
-    order.other_changes += order.changed.extract_if(.., |answer| is_told(answer)).count();
+    let is_reported = |answer: &Answer| lines.iter().any(|line| replaces(line, answer));
+    order.moved.retain(|answer| !is_reported(answer));
+    order.failing.retain(|answer| !is_reported(answer));
+    order.other_changes += order.changed.extract_if(.., |answer| is_reported(answer)).count();
     // A phrase such as "kafka moved within 20 s" must not point at a line that is gone.
     let charts =
         order.moved.iter().chain(&order.failing).filter_map(|answer| answer.chart.as_ref());

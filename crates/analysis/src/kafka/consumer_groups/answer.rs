@@ -4,7 +4,7 @@
 use super::NAME;
 use super::stalls::{self, Stall};
 use crate::kafka::answers::{Fault, Line, Look};
-use crate::registry::Body;
+use crate::registry::BlobContent;
 use crate::selection::series_of;
 use evidence::display::{format_count, format_value};
 use evidence::reading::Series;
@@ -60,7 +60,7 @@ pub(in crate::kafka) async fn find_line(look: Look<'_>) -> Option<Line> {
 
 async fn list_stalls(look: Look<'_>) -> Option<Vec<Stall>> {
     let end = look.window.end;
-    let read = move |body: Body<'_>| stalls::find(body, end);
+    let read = move |blob: BlobContent<'_>| stalls::find(blob, end);
     look.store.parse(look.find_query(NAME, "offsets")?, read).await.ok()
 }
 

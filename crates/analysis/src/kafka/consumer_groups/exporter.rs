@@ -2,7 +2,7 @@
 
 use super::Reading;
 use crate::readers::groups::{Group, PartitionOffset};
-use crate::registry::Body;
+use crate::registry::BlobContent;
 use crate::selection::{keep_within, query_of, series_of};
 use evidence::promql;
 use evidence::query::QueryKind;
@@ -57,8 +57,11 @@ pub(super) fn is_history(record: &Evidence) -> bool {
 }
 
 /// The group, time and value of the highest lag in a history, during the impact if it covers that.
-pub(super) fn find_peak(body: Body<'_>, impact: Option<Window>) -> Option<(String, Micros, f64)> {
-    let (_, series) = series_of(body)?;
+pub(super) fn find_peak(
+    blob: BlobContent<'_>,
+    impact: Option<Window>,
+) -> Option<(String, Micros, f64)> {
+    let (_, series) = series_of(blob)?;
     find_peak_in(&series, impact)
 }
 
@@ -96,10 +99,10 @@ fn find_worst_time(series: &[Series], lag: &str, impact: Option<Window>) -> Opti
 }
 
 /// Reads the groups at the time of a response that has the most lag during the impact.
-pub(super) fn read(body: Body<'_>, impact: Option<Window>) -> Option<Reading> {
-    let (query, response) = body.response()?;
+pub(super) fn read(blob: BlobContent<'_>, impact: Option<Window>) -> Option<Reading> {
+    let (query, response) = blob.response()?;
     let Data::Series { series } = &response.data else { return None };
-    let (id, text) = (body.record.id, query.ask.text());
+    let (id, text) = (blob.record.id, query.ask.text());
     let exporter = find_lag_exporter(text)
         .or_else(|| promql::metric_names(text).iter().find_map(|name| find_exporter(name)))?;
     let Exported { at, groups, shows_commits, member_caveat, conflict } =

@@ -7,7 +7,7 @@
 //! For example, at a step of 30 s the offsets `410, 463, 498, 498, 498, 498` end at 10:05:00. That
 //! partition has not advanced since 10:03:30.
 
-use crate::registry::Body;
+use crate::registry::BlobContent;
 use crate::selection::{query_of, series_of, step_of};
 use evidence::display::format_count;
 use evidence::reading::{Point, Series};
@@ -56,8 +56,8 @@ pub(super) fn covers(record: &Evidence, at: Micros) -> bool {
 }
 
 /// The groups that have stopped at `at`, those with the most stopped partitions first.
-pub(super) fn find(body: Body<'_>, at: Micros) -> Option<Vec<Stall>> {
-    let (query, series) = series_of(body)?;
+pub(super) fn find(blob: BlobContent<'_>, at: Micros) -> Option<Vec<Stall>> {
+    let (query, series) = series_of(blob)?;
     find_in(&series, step_of(&query)?.into(), at)
 }
 

@@ -6,7 +6,7 @@ use super::kinds::find_unfiltered_source;
 use super::reading::LeadershipReading;
 use super::{Loader, is_active};
 use crate::kafka::clusters::find_other_clusters;
-use crate::registry::Body;
+use crate::registry::BlobContent;
 use api::error::ApiError;
 use evidence::kafka::{KnownBrokers, origin_of};
 use evidence::query::Query;
@@ -116,8 +116,8 @@ impl Loader<'_> {
     /// Older queries padded missing brokers with NaN, so a result without any was recorded as a
     /// value. A response that cannot be read is not known to be empty.
     async fn holds_only_nan(&self, id: EvidenceId) -> bool {
-        let check = |body: Body<'_>| {
-            let (_, reading) = body.measurement()?;
+        let check = |blob: BlobContent<'_>| {
+            let (_, reading) = blob.measurement()?;
             let Data::Series { series } = reading.data else { return None };
             let mut points = series.iter().flat_map(|one| &one.points);
             Some(points.all(|point| point.value.value().is_nan()))

@@ -4,7 +4,7 @@ use super::analysis::invalid_parameter;
 use super::kinds::may_list_groups;
 use super::reading::Topics;
 use super::{Loader, MAX_PASTES};
-use crate::registry::Body;
+use crate::registry::BlobContent;
 use crate::selection::series_of;
 use api::error::ApiError;
 use evidence::kafka::{Subscriptions, subscriptions_in};
@@ -47,11 +47,11 @@ impl Loader<'_> {
     }
 }
 
-fn parse_subscriptions(body: Body<'_>) -> Option<Subscriptions> {
-    match body.record.what {
+fn parse_subscriptions(blob: BlobContent<'_>) -> Option<Subscriptions> {
+    match blob.record.what {
         EvidenceKind::Material { .. } => {
             let groups =
-                crate::readers::groups::parse(std::str::from_utf8(body.bytes).ok()?).groups;
+                crate::readers::groups::parse(std::str::from_utf8(blob.bytes).ok()?).groups;
             let described = groups.into_iter().filter(|group| !group.partitions.is_empty());
             Some(
                 described
@@ -61,6 +61,6 @@ fn parse_subscriptions(body: Body<'_>) -> Option<Subscriptions> {
                     .collect(),
             )
         }
-        EvidenceKind::Run(_) => series_of(body).map(|(_, series)| subscriptions_in(&series)),
+        EvidenceKind::Run(_) => series_of(blob).map(|(_, series)| subscriptions_in(&series)),
     }
 }

@@ -7,7 +7,7 @@ use super::reading::Snapshot;
 use api::records::NOTHING;
 use evidence::kafka::{Broker, Condition, Distribution, Shortfall, Stall, Totals};
 use evidence::time::Micros;
-use ledger::event::MomentKind;
+use ledger::event::TimelineEntryKind;
 use ledger::id::AnyId;
 use ledger::state::State;
 use std::cmp::Reverse;
@@ -227,9 +227,9 @@ pub(super) fn find_changes_at_recovery(state: &State, stalls: &[Stall]) -> Vec<A
             stall.over_at.is_some_and(|over_at| stall.window.end <= at && at <= over_at)
         })
     };
-    let changes = state.moments.values().filter(|moment| moment.kind == MomentKind::Change);
-    let changes = changes
-        .map(|moment| (moment.id.into(), moment.occurred.until.unwrap_or(moment.occurred.at)));
+    let changes = state.moments.values().filter(|entry| entry.kind == TimelineEntryKind::Change);
+    let changes =
+        changes.map(|entry| (entry.id.into(), entry.occurred.until.unwrap_or(entry.occurred.at)));
     let actions = state
         .actions
         .values()

@@ -6,9 +6,9 @@ use crate::selection::step_of;
 use charts::Marker;
 use evidence::entries::of_series;
 use evidence::time::{Micros, Window};
-use ledger::event::MomentKind;
+use ledger::event::TimelineEntryKind;
 use ledger::id::AnyId;
-use ledger::state::{Moment, State};
+use ledger::state::{State, TimelineEntry};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -34,21 +34,22 @@ impl Loader<'_> {
         let completed = self.state.actions.values().filter_map(|action| {
             Some((AnyId::from(action.id), action.done.as_ref()?.at, String::new()))
         });
-        let moments =
-            self.state.timeline_entries().filter(|moment| !self.state.is_retracted(moment.id));
+        let entries =
+            self.state.timeline_entries().filter(|entry| !self.state.is_retracted(entry.id));
         let (important, others): (Vec<_>, Vec<_>) =
-            moments.filter(|moment| within(moment.occurred.at)).partition(|moment| {
-                moment.kind != MomentKind::Moment || self.state.pinned.contains(&moment.id.into())
+            entries.filter(|entry| within(entry.occurred.at)).partition(|entry| {
+                entry.kind != TimelineEntryKind::Moment
+                    || self.state.pinned.contains(&entry.id.into())
             });
         let mut marks: Vec<Annotation> = completed.filter(|(_, at, _)| within(*at)).collect();
         let annotate =
-            |moment: &Moment| (AnyId::from(moment.id), moment.occurred.at, String::new());
-        marks.extend(important.iter().map(|moment| annotate(moment)));
+            |entry: &TimelineEntry| (AnyId::from(entry.id), entry.occurred.at, String::new());
+        marks.extend(important.iter().map(|entry| annotate(entry)));
         marks.extend(self.list_moves(window).await.unwrap_or_default());
         let all = marks.len() + others.len();
         // Mark all or none, because a subset would be arbitrary.
         if important.len() + others.len() <= MAX_MARKS {
-            marks.extend(others.iter().map(|moment| annotate(moment)));
+            marks.extend(others.iter().map(|entry| annotate(entry)));
         }
         marks.truncate(MAX_MARKS);
         marks.sort_by_key(|(_, at, _)| *at);
@@ -59,9 +60,16 @@ impl Loader<'_> {
     /// Leadership moves measured in a window. Imported moves appear as timeline entries instead.
     async fn list_moves(&self, window: Window) -> Option<Vec<Annotation>> {
         let id = *self.list_closest(window.start, is_leader_moves).first()?;
-        let cites = |moment: &&Arc<Moment>| moment.cites.iter().any(|cite| cite.id == id.into());
-        let imported_times: BTreeSet<Micros> =
-            self.state.moments.values().filter(cites).map(|moment| moment.occurred.at).collect();
+        let cites = |timeline_entry: &&Arc<TimelineEntry>| {
+            timeline_entry.cites.iter().any(|cite| cite.id == id.into())
+        };
+        let imported_times: BTreeSet<Micros> = self
+            .state
+            .moments
+            .values()
+            .filter(cites)
+            .map(|timeline_entry| timeline_entry.occurred.at)
+            .collect();
         let (query, series) = self.load_series(id).await?;
         let entries = of_series(&series, step_of(&query)?, None).entries.into_iter();
         Some(

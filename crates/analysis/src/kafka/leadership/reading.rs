@@ -1,7 +1,7 @@
 //! Leadership parsed from one piece of evidence: a Prometheus response, or the output of
 //! `kafka-topics --describe` or rpk.
 
-use crate::registry::Body;
+use crate::registry::BlobContent;
 use crate::selection::step_of;
 use evidence::kafka::{Distribution, KnownBrokers, LeadershipSeries, Listing, Origin, Partition};
 use evidence::time::{Micros, Window};
@@ -43,10 +43,10 @@ enum Content {
 }
 
 impl LeadershipReading {
-    pub fn read(body: Body<'_>, taken_at: Option<Micros>) -> Option<Self> {
-        let (record, id) = (body.record, body.record.id);
+    pub fn read(blob: BlobContent<'_>, taken_at: Option<Micros>) -> Option<Self> {
+        let (record, id) = (blob.record, blob.record.id);
         if let EvidenceKind::Material { .. } = &record.what {
-            let listing = Listing::parse(&String::from_utf8_lossy(body.bytes))?;
+            let listing = Listing::parse(&String::from_utf8_lossy(blob.bytes))?;
             let description = format!(
                 "from output of {}{}",
                 listing.tool(),
@@ -55,7 +55,7 @@ impl LeadershipReading {
             let content = Content::Listing(listing, taken_at.unwrap_or(record.recorded.at));
             return Some(Self { id, description, omitted: String::new(), range: None, content });
         }
-        let (query, reading) = body.response()?;
+        let (query, reading) = blob.response()?;
         let led = LeadershipSeries::from_reading(query, &reading)?;
         let omitted =
             reading.truncated.into_iter().chain(reading.missing).collect::<Vec<_>>().join("; ");

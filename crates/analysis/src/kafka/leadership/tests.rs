@@ -4,11 +4,13 @@
 use super::*;
 use crate::kafka::test_store::TestStore;
 use api::records::{MissingMinute, NOTHING};
-use evidence::query::Ask;
+use evidence::query::QuerySpec;
 use evidence::reading::Cell;
-use ledger::event::{Attribute, BodyRef, Material, MomentKind, Occurred, Precision, Provenance};
-use ledger::id::{ActionId, ActorId, LedgerId, MomentId, StreamKey};
-use ledger::state::{Action, Answered, AuthoredText, Done, Moment, Progress, Run, Stamp};
+use ledger::event::{
+    Attribute, BlobRef, Material, Occurred, Precision, Provenance, TimelineEntryKind,
+};
+use ledger::id::{ActionId, ActorId, LedgerId, StreamKey, TimelineEntryId};
+use ledger::state::{Action, Answered, AuthoredText, Done, Progress, Run, Stamp, TimelineEntry};
 use serde_json::{Value, json};
 use sources::parse_response;
 use store::blobs::{BlobStore, FileBlobStore};
@@ -24,7 +26,7 @@ const AFTER: &str =
 
 struct Fixture {
     state: State,
-    bodies: FileBlobStore,
+    blobs: FileBlobStore,
     ledger: LedgerId,
     /// Deleted when the fixture is dropped.
     _folder: TempDir,
@@ -33,17 +35,17 @@ struct Fixture {
 impl Fixture {
     fn new() -> Self {
         let folder = tempfile::tempdir().unwrap();
-        let bodies = FileBlobStore::new(folder.path().to_owned());
+        let blobs = FileBlobStore::new(folder.path().to_owned());
         Self {
             state: State::default(),
-            bodies,
+            blobs,
             ledger: LedgerId("0199-test".to_owned()),
             _folder: folder,
         }
     }
 
-    async fn body(&self, media_type: &str, bytes: &[u8]) -> BodyRef {
-        let mut writer = self.bodies.begin(&self.ledger, media_type).await.unwrap();
+    async fn write_blob(&self, media_type: &str, bytes: &[u8]) -> BlobRef {
+        let mut writer = self.blobs.begin(&self.ledger, media_type).await.unwrap();
         writer.write(bytes).await.unwrap();
         writer.finish(false).await.unwrap().0
     }
@@ -64,7 +66,7 @@ impl Fixture {
     }
 
     async fn paste(&mut self, text: &str, at: Micros) -> EvidenceId {
-        let raw = Some(self.body("text/plain", text.as_bytes()).await);
+        let raw = Some(self.write_blob("text/plain", text.as_bytes()).await);
         self.add(
             EvidenceKind::Material { title: "a paste".to_owned(), material: Material::Paste, raw },
             at,
@@ -73,7 +75,7 @@ impl Fixture {
 
     async fn add_result(&mut self, query: Query, answer: Value) -> EvidenceId {
         let bytes = serde_json::to_vec(&answer).unwrap();
-        let raw = Some(self.body("application/json", &bytes).await);
+        let raw = Some(self.write_blob("application/json", &bytes).await);
         let summary = parse_response(&query, 200, "application/json", &bytes, usize::MAX).summary();
         let end = query.window.end;
         let answered = Answered {
@@ -109,17 +111,18 @@ impl Fixture {
                 .collect();
             json!({ "metric": metric, "values": values })
         });
-        let ask = Ask::PromqlRange { text: text.to_owned(), step_secs: 300, piece_secs: None };
+        let spec =
+            QuerySpec::PromqlRange { text: text.to_owned(), step_secs: 300, piece_secs: None };
         self.add_result(
-            Query { ask, window },
+            Query { ask: spec, window },
             json!({ "status": "success", "data": { "resultType": "matrix", "result": result.collect::<Vec<_>>() } }),
         )
         .await
     }
 
-    async fn view(&self, ask: LeadershipParams) -> (LeadershipPage, View) {
+    async fn view(&self, params: LeadershipParams) -> (LeadershipPage, View) {
         let (page, view) =
-            page(&TestStore(&self.bodies, &self.ledger, &self.state), ask, START).await.unwrap();
+            page(&TestStore(&self.blobs, &self.ledger, &self.state), params, START).await.unwrap();
         (page, view.unwrap())
     }
 
@@ -527,7 +530,7 @@ async fn every_partition_of_a_large_cluster_is_counted() {
     let series = |number: usize| json!({ "metric": partition("t", &number.to_string()), "value": [START.secs(), "1"] });
     let result: Vec<Value> = (0..20_500).map(series).collect();
     let query = Query {
-        ask: Ask::PromqlInstant { text: LEADERS.to_owned() },
+        ask: QuerySpec::PromqlInstant { text: LEADERS.to_owned() },
         window: Window { start: START, end: START },
     };
     let of = fixture
@@ -544,7 +547,7 @@ async fn truncated_counts_are_flagged() {
     let mut fixture = Fixture::new();
     let series = |number: usize| json!({ "metric": partition("t", &number.to_string()), "value": [START.secs(), "1"] });
     let query = Query {
-        ask: Ask::PromqlInstant { text: LEADERS.to_owned() },
+        ask: QuerySpec::PromqlInstant { text: LEADERS.to_owned() },
         window: Window { start: START, end: START },
     };
     let answer = json!({
@@ -652,19 +655,19 @@ async fn many_changes_hide_no_action_and_are_counted() {
     let mut fixture = Fixture::new();
     let (of, _) = add_even_leadership(&mut fixture).await;
     for number in 1..=25 {
-        let moment = Moment {
-            id: MomentId(number),
+        let entry = TimelineEntry {
+            id: TimelineEntryId(number),
             occurred: Occurred::point(START.plus_secs(60), Precision::Minute),
             text: "Deployed.".to_owned(),
             cites: Vec::new(),
             stream: None,
-            kind: MomentKind::Change,
+            kind: TimelineEntryKind::Change,
             told: Provenance::default(),
             recorded: stamp(START),
             earlier: Vec::new(),
             corrected: None,
         };
-        fixture.state.moments.insert(moment.id, Arc::new(moment));
+        fixture.state.moments.insert(entry.id, Arc::new(entry));
     }
     let at = START.plus_secs(120);
     let action = Action {
@@ -811,7 +814,7 @@ async fn stored_evidence_with_nan_padding_opens_at_its_last_complete_time() {
         .add_range_result(&text, &[(broker("1"), &["NaN"; 3]), (broker("2"), &["NaN"; 3])])
         .await;
     let (page, view) = super::page(
-        &TestStore(&fixture.bodies, &fixture.ledger, &fixture.state),
+        &TestStore(&fixture.blobs, &fixture.ledger, &fixture.state),
         LeadershipParams::default(),
         START,
     )

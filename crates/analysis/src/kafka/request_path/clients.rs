@@ -2,7 +2,7 @@
 
 use super::PAGE;
 use super::loader::Loader;
-use crate::registry::Body;
+use crate::registry::BlobContent;
 use crate::selection::{invalid_parameter, parse_evidence_id, query_of, within};
 use api::error::ApiError;
 use api::records::QueueMapParams;
@@ -61,8 +61,8 @@ pub(super) fn may_be_client_latency(record: &Evidence) -> bool {
     }
 }
 
-fn parse_series(body: Body<'_>) -> Option<Latency> {
-    let (_, reading) = body.measurement()?;
+fn parse_series(blob: BlobContent<'_>) -> Option<Latency> {
+    let (_, reading) = blob.measurement()?;
     let series = match reading.data {
         Data::Series { series } => series,
         Data::Table(table) => table_to_series(&table),

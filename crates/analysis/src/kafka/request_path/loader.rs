@@ -3,7 +3,7 @@
 use super::PAGE;
 use super::runs::{AnalysisRun, list_runs};
 use crate::kafka::clusters::find_other_clusters;
-use crate::registry::{Body, EvidenceStore};
+use crate::registry::{BlobContent, EvidenceStore};
 use crate::selection::{invalid_parameter, parse_evidence_id, query_of, series_of};
 use api::error::ApiError;
 use api::records::{NOTHING, QueueMapParams};
@@ -260,7 +260,8 @@ impl Loader<'_> {
                 && RequestQueryKind::classify(query) == Some(RequestQueryKind::Scrapes))
             .then_some((record.id, step_secs))
         })?;
-        let parse = move |body: Body<'_>| Some(ScrapeTimes::read(&series_of(body)?.1, step_secs));
+        let parse =
+            move |blob: BlobContent<'_>| Some(ScrapeTimes::read(&series_of(blob)?.1, step_secs));
         self.store.parse(id, parse).await.ok()
     }
 }

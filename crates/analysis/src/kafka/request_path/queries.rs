@@ -120,8 +120,8 @@ pub(super) fn merge_refusals(runs: Vec<RunStarted>) -> Vec<RunStarted> {
     else {
         return runs;
     };
-    let (what, todo) = (describe_runs(&runs).said.join(" "), "Shorten the window.".to_owned());
-    let reason = Reason { code: reason.code.clone(), what, detail: String::new(), todo };
+    let (what, hint) = (describe_runs(&runs).said.join(" "), "Shorten the window.".to_owned());
+    let reason = Reason { code: reason.code.clone(), what, detail: String::new(), todo: hint };
     vec![RunStarted::NotSent { reason, offers: Vec::new() }]
 }
 

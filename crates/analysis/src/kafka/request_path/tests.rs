@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::kafka::test_store::TestStore;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use ledger::apply::{Content, Entry, apply};
 use ledger::event::{Event, Material};
 use ledger::id::LedgerId;
@@ -20,18 +20,18 @@ const STALLED_MS: f64 = 900.0;
 struct Fixture {
     state: State,
     ledger: LedgerId,
-    bodies: FileBlobStore,
+    blobs: FileBlobStore,
     _folder: TempDir,
 }
 
 impl Fixture {
     fn new(onset: Option<Micros>) -> Self {
         let folder = tempfile::tempdir().unwrap();
-        let bodies = FileBlobStore::new(folder.path().to_owned());
+        let blobs = FileBlobStore::new(folder.path().to_owned());
         let mut fixture = Self {
             state: State::default(),
             ledger: LedgerId("0199-test".to_owned()),
-            bodies,
+            blobs,
             _folder: folder,
         };
         let (title, description, labels) =
@@ -61,7 +61,7 @@ impl Fixture {
     fn start_query(&mut self, text: &str, window: Window) -> (EvidenceId, Query) {
         let evidence = EvidenceId::next(&self.state.evidence);
         let query = Query {
-            ask: Ask::PromqlRange { text: text.to_owned(), step_secs: 600, piece_secs: None },
+            ask: QuerySpec::PromqlRange { text: text.to_owned(), step_secs: 600, piece_secs: None },
             window,
         };
         self.apply_event(Event::QueryAsked {
@@ -91,7 +91,7 @@ impl Fixture {
             r#"{{"status":"success","data":{{"resultType":"matrix","result":[{}]}}}}"#,
             series.join(",")
         );
-        let mut writer = self.bodies.begin(&self.ledger, "application/json").await.unwrap();
+        let mut writer = self.blobs.begin(&self.ledger, "application/json").await.unwrap();
         writer.write(body.as_bytes()).await.unwrap();
         let (raw, _) = writer.finish(false).await.unwrap();
         self.apply_event(Event::QueryAnswered {
@@ -132,7 +132,7 @@ impl Fixture {
     }
 
     async fn add_dump(&mut self, name: &str) -> EvidenceId {
-        let mut writer = self.bodies.begin(&self.ledger, "text/plain").await.unwrap();
+        let mut writer = self.blobs.begin(&self.ledger, "text/plain").await.unwrap();
         let dump = concat!(
             "Full thread dump OpenJDK 64-Bit Server VM:\n\n",
             "\"main\" #1 prio=5 tid=0x1 nid=0x2 runnable\n",
@@ -156,12 +156,12 @@ impl Fixture {
     }
 
     async fn page(&self, of: &str, healthy: &str) -> QueueMapPage {
-        let ask = QueueMapParams {
+        let params = QueueMapParams {
             of: of.to_owned(),
             healthy: healthy.to_owned(),
             ..QueueMapParams::default()
         };
-        analyze(&TestStore(&self.bodies, &self.ledger, &self.state), ask).await.unwrap().0
+        analyze(&TestStore(&self.blobs, &self.ledger, &self.state), params).await.unwrap().0
     }
 }
 

@@ -310,15 +310,15 @@ impl<'s, 'a> Rater<'s, 'a> {
         if wording.word_after != "of" {
             return (wording.word_before == "of" && column == "episodes").then_some(Doubt::None);
         }
-        let is_said =
+        let is_mentioned =
             |phrase: &str| wording.clauses.first().is_some_and(|near| near.contains(phrase));
         match column.strip_suffix("_in") {
-            Some(side @ ("raised" | "lowered")) if is_said(&format!("not {side}")) => {
+            Some(side @ ("raised" | "lowered")) if is_mentioned(&format!("not {side}")) => {
                 Some(Doubt::Unproven)
             }
             // A sentence need not name the only series.
             Some("raised" | "lowered") => (self.column.values.len() == 1).then_some(Doubt::None),
-            Some(other) => (!is_said(&other.replace('_', " "))).then_some(Doubt::Unproven),
+            Some(other) => (!is_mentioned(&other.replace('_', " "))).then_some(Doubt::Unproven),
             None => Some(Doubt::Contradicted),
         }
     }

@@ -6,7 +6,7 @@ use super::{cite, index_file, index_response};
 use crate::load_text;
 use analysis::numbers::{Check, Cited};
 use api::numbers::NumberStatus;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use serde::Deserialize;
@@ -30,10 +30,10 @@ struct Recording {
 impl Recording {
     fn cite(&self) -> Cited {
         let (id, text) = (EvidenceId(1), self.query.clone());
-        let ask = match self.kind.as_str() {
-            "range" => Ask::PromqlRange { text, step_secs: self.step, piece_secs: None },
-            "instant" => Ask::PromqlInstant { text },
-            "search" => Ask::QueryDsl {
+        let spec = match self.kind.as_str() {
+            "range" => QuerySpec::PromqlRange { text, step_secs: self.step, piece_secs: None },
+            "instant" => QuerySpec::PromqlInstant { text },
+            "search" => QuerySpec::QueryDsl {
                 index: "logs".to_owned(),
                 text,
                 time_field: "@timestamp".to_owned(),
@@ -41,7 +41,7 @@ impl Recording {
             _ => return cite([index_file(id, self.body.as_bytes())]),
         };
         let [start, end] = [self.start, self.end].map(Micros::from_secs);
-        let query = Query { ask, window: Window { start, end } };
+        let query = Query { ask: spec, window: Window { start, end } };
         cite([index_response(id, &query, self.body.as_bytes())])
     }
 

@@ -5,7 +5,7 @@ use super::rates::{QUOTED, Rates, WRONG, find_outcome};
 use super::{cite, index_file, index_response};
 use crate::load_text;
 use analysis::numbers::Cited;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window, parse_timestamp};
 use lab::prometheus::Prometheus;
 use ledger::id::EvidenceId;
@@ -65,8 +65,8 @@ fn score_series(
     let archive = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/samples").join(archive);
     let server = Prometheus::unpack(folder.path(), &archive).expect("Prometheus starts");
     let [start, end] = window.map(|text| parse_timestamp(text, crate::NOW).expect("a time"));
-    let ask = Ask::PromqlRange { text: query.to_owned(), step_secs, piece_secs: None };
-    let query = Query { ask, window: Window { start, end } };
+    let spec = QuerySpec::PromqlRange { text: query.to_owned(), step_secs, piece_secs: None };
+    let query = Query { ask: spec, window: Window { start, end } };
     let (path, params) = evidence::promql::request(&query.ask, query.window).expect("PromQL");
     let agent: ureq::Agent = ureq::Agent::config_builder().proxy(None).build().into();
     let mut response =

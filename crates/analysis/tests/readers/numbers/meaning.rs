@@ -4,7 +4,7 @@ use super::{cite, index_file, index_response, index_series};
 use crate::load;
 use analysis::numbers::{Check, Cited};
 use api::numbers::{NumberStatus, Reason, TracedNumber};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use serde_json::json;
@@ -262,12 +262,12 @@ fn choosing_a_candidate_confirms_an_ambiguous_number() {
     let values: Vec<f64> = (10..99).map(f64::from).collect();
     let log: String = (10..99).map(|ms| format!("served in {ms} ms\n")).collect();
     let rows = (10..99).map(|ms| json!({"key": format!("host{ms}"), "doc_count": ms}));
-    let ask = Ask::QueryDsl {
+    let spec = QuerySpec::QueryDsl {
         index: "logs".to_owned(),
         text: "{}".to_owned(),
         time_field: "@timestamp".to_owned(),
     };
-    let query = Query { ask, window: Window { start: Micros(0), end: Micros(1_000_000) } };
+    let query = Query { ask: spec, window: Window { start: Micros(0), end: Micros(1_000_000) } };
     let body = json!({"took": 1, "timed_out": false, "_shards": {"total": 1, "successful": 1, "failed": 0}, "hits": {"total": {"value": 4806, "relation": "eq"}, "hits": []}, "aggregations": {"hosts": {"buckets": rows.collect::<Vec<_>>()}}});
     for (index, number, citation) in [
         (

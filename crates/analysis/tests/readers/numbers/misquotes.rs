@@ -3,7 +3,7 @@
 use super::meaning::{assert_outcomes, cite_text};
 use super::{cite, index_response, index_series, origin_of};
 use analysis::numbers::{Check, Cited};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use serde_json::json;
@@ -107,8 +107,9 @@ fn cite_hosts(label: &str, values: [u32; 2]) -> Cited {
     let series = |(host, value): (&str, u32)| json!({"metric": {label: format!("{host}.prod.example")}, "value": [1, value.to_string()]});
     let result: Vec<_> = ["rating-01", "rating-02"].into_iter().zip(values).map(series).collect();
     let body = json!({"status": "success", "data": {"resultType": "vector", "result": result}});
-    let ask = Ask::PromqlInstant { text: "errors".to_owned() };
-    let query = Query { ask, window: Window { start: Micros(1_000_000), end: Micros(1_000_000) } };
+    let spec = QuerySpec::PromqlInstant { text: "errors".to_owned() };
+    let query =
+        Query { ask: spec, window: Window { start: Micros(1_000_000), end: Micros(1_000_000) } };
     cite([index_response(EvidenceId(1), &query, body.to_string().as_bytes())])
 }
 
@@ -186,8 +187,8 @@ fn a_negative_subject_reverses_a_bound() {
 #[test]
 fn a_nested_aggregation_does_not_take_the_unit_of_its_buckets() {
     let (index, time_field) = ("logs".to_owned(), "@timestamp".to_owned());
-    let ask = Ask::QueryDsl { index, text: "{}".to_owned(), time_field };
-    let query = Query { ask, window: Window { start: Micros(0), end: Micros(1_000_000) } };
+    let spec = QuerySpec::QueryDsl { index, text: "{}".to_owned(), time_field };
+    let query = Query { ask: spec, window: Window { start: Micros(0), end: Micros(1_000_000) } };
     let bucket = json!({"key": 120_000, "doc_count": 1_850, "failed": {"value": 2_470_000.0}});
     let body = json!({
         "took": 1, "timed_out": false, "_shards": {"total": 1, "successful": 1, "failed": 0},

@@ -5,7 +5,7 @@ use crate::context::{Context, non_empty};
 use api::alerts::{AlertReport, Alerts, Firing, Present};
 use api::services::Services;
 use evidence::time::Micros;
-use ledger::alert::PassStatus;
+use ledger::alert::FirstLookStatus;
 use ledger::episodes::{Lane, Lanes, RuleStatus};
 use serde::Serialize;
 use utoipa::ToSchema;
@@ -45,19 +45,20 @@ pub(super) struct OpeningAlert {
 /// Inquest's own scans after an alert. One that is `stopped` ended early.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum FirstPass {
+#[schema(as = FirstPass)]
+pub(super) enum FirstLookProgress {
     NotRun,
     Running,
     Finished,
     Stopped,
 }
 
-impl FirstPass {
+impl FirstLookProgress {
     pub fn of(context: &Context) -> Self {
-        match context.state.find_pass_status(context.engine().now()) {
-            None | Some(PassStatus::LeftOut) => Self::NotRun,
-            Some(PassStatus::Running) => Self::Running,
-            Some(PassStatus::Finished) => Self::Finished,
+        match context.state.find_first_look_status(context.engine().now()) {
+            None | Some(FirstLookStatus::LeftOut) => Self::NotRun,
+            Some(FirstLookStatus::Running) => Self::Running,
+            Some(FirstLookStatus::Finished) => Self::Finished,
             Some(_) => Self::Stopped,
         }
     }

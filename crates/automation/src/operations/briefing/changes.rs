@@ -193,7 +193,7 @@ fn is_listed_before(changes: &[LoadedChange], deploy: &Event, list: &CommitList)
 pub(in crate::operations) async fn fetch_commits(
     context: &mut Context,
 ) -> Result<Option<Box<LatestScans>>, Problem> {
-    context.wait_until(MAX_WAIT_SECS, &|state| !state.has_running_pass()).await?;
+    context.wait_until(MAX_WAIT_SECS, &|state| !state.is_first_look_running()).await?;
     if !is_ongoing(&context.state)
         || choose_code_stream(context, "").is_none()
         || ledger::rules::root_cause(&context.state).is_some()

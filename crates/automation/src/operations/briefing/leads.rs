@@ -3,7 +3,7 @@
 //! For example, `web` is the second lead and `db` the first. If `web` sent more calls from 10:00 and
 //! `db` slowed down at 10:02, the services are `db, web` and the signals `web, db`.
 
-use super::alert::FirstPass;
+use super::alert::FirstLookProgress;
 use crate::context::{Context, non_empty, to_strings};
 use crate::operations::analyses::changes::{EventOrder, LatestScans};
 use api::changes::{Sentence, Service, ServiceState};
@@ -23,7 +23,7 @@ const MORE_HINT: &str = "analyze_changes has the rest, and with `service` all si
 
 #[derive(Serialize, ToSchema)]
 pub(super) struct Leads {
-    first_pass: FirstPass,
+    first_pass: FirstLookProgress,
     /// The end of the scanned time. The leads say nothing about any later time.
     as_of: Option<String>,
     summary: String,
@@ -71,19 +71,19 @@ struct LeadSignal {
 
 impl Leads {
     /// For scans that could not be read.
-    pub fn unreadable(first_pass: FirstPass, skipped: &[String]) -> Self {
+    pub fn unreadable(first_look: FirstLookProgress, skipped: &[String]) -> Self {
         let summary = "The scans could not be read just now.";
-        Self::without_scan(first_pass, summary, "Call analyze_changes.", skipped)
+        Self::without_scan(first_look, summary, "Call analyze_changes.", skipped)
     }
 
     fn without_scan(
-        first_pass: FirstPass,
+        first_look: FirstLookProgress,
         summary: &str,
         hint: &'static str,
         skipped: &[String],
     ) -> Self {
         Self {
-            first_pass,
+            first_pass: first_look,
             as_of: None,
             summary: summary.to_owned(),
             second_line: None,
@@ -106,16 +106,18 @@ impl Leads {
         max_services: usize,
     ) -> Self {
         let state = &context.state;
-        let first_pass = FirstPass::of(context);
+        let first_look = FirstLookProgress::of(context);
         let Some(mut summary) = scans.summarize(state) else {
-            let (summary, hint) = match first_pass {
-                FirstPass::Running => {
+            let (summary, hint) = match first_look {
+                FirstLookProgress::Running => {
                     ("The first look is still running, and has no leads yet.", WAIT_HINT)
                 }
-                FirstPass::NotRun => ("No first look ran, and there is no scan.", SCAN_HINT),
+                FirstLookProgress::NotRun => {
+                    ("No first look ran, and there is no scan.", SCAN_HINT)
+                }
                 _ => ("There is no scan to take leads from.", SCAN_HINT),
             };
-            return Self::without_scan(first_pass, summary, hint, skipped);
+            return Self::without_scan(first_look, summary, hint, skipped);
         };
         let scan = scans.view.scans.first();
         let doubt = scan.and_then(|scan| state.doubt_baseline(scan.windows.baseline.end));
@@ -129,10 +131,10 @@ impl Leads {
                 && shown.iter().all(|row| row.key != service.key)
         };
         let others = to_strings(view.services.iter().filter(is_other).map(|service| &service.name));
-        let is_running = first_pass == FirstPass::Running || scans.result.is_pending;
+        let is_running = first_look == FirstLookProgress::Running || scans.result.is_pending;
         let is_noise = shown.first().is_some_and(|row| row.state == ServiceState::WithinNoise);
         Self {
-            first_pass,
+            first_pass: first_look,
             as_of: scan.map(|scan| scan.windows.incident.end.rfc3339()),
             summary,
             second_line: scans.find_second_line(state),

@@ -4,7 +4,7 @@
 //! So a new incident has all of it, and one with many findings only its summary and first lead.
 
 use self::OrderDetail::{Omitted, Titles, Whole};
-use super::alert::{FirstPass, OpeningAlert, describe_alert};
+use super::alert::{FirstLookProgress, OpeningAlert, describe_alert};
 use super::changes::{MAX_CHANGES, RecentChange, describe_changes, load_changes, rank_changes};
 use super::history::{FaultHistory, describe_history};
 use super::leads::Leads;
@@ -89,7 +89,7 @@ pub(super) async fn build_opening(
     };
     // The rest of the briefing needs no scan, so it must not fail with them.
     let Some(Ok(scans)) = scans else {
-        opening.leads = Some(Leads::unreadable(FirstPass::of(context), &report.skipped));
+        opening.leads = Some(Leads::unreadable(FirstLookProgress::of(context), &report.skipped));
         return Ok(opening);
     };
     let change_count = rank_changes(state, &scans).len();

@@ -391,7 +391,7 @@ fn describe_action(context: &Context, action: &state::Action) -> Item {
     }
 }
 
-fn describe_timeline_entry(context: &Context, entry: &state::Moment) -> Item {
+fn describe_timeline_entry(context: &Context, entry: &state::TimelineEntry) -> Item {
     let original = context.state.find_original(entry.id);
     Item {
         status: original.map_or(Status::Active, |_| Status::Merged),

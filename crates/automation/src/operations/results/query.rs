@@ -55,7 +55,8 @@ impl From<Window> for TimeRange {
 
 /// The arguments of run_query that repeat a query.
 #[derive(Serialize, ToSchema)]
-pub(crate) struct QuerySpec {
+#[schema(as = QuerySpec)]
+pub(crate) struct RepeatArguments {
     pub query: String,
     #[schema(value_type = RecordedLanguage)]
     pub language: Language,
@@ -81,26 +82,26 @@ impl PartialSchema for RecordedLanguage {
 
 impl ToSchema for RecordedLanguage {}
 
-impl From<&Query> for QuerySpec {
+impl From<&Query> for RepeatArguments {
     fn from(query: &Query) -> Self {
-        let ask = &query.ask;
-        let step = match ask.kind() {
+        let spec = &query.ask;
+        let step = match spec.kind() {
             QueryKind::PromqlRange { step_secs, piece_secs, .. } => {
                 let pieces = piece_secs.map(|secs| format!("{IN_PIECES}{secs}s"));
                 Some(format!("{step_secs}s{}", pieces.unwrap_or_default()))
             }
             _ => None,
         };
-        let has_start = !ask.is_timeless() && !ask.is_instant();
+        let has_start = !spec.is_timeless() && !spec.is_instant();
         Self {
-            query: ask.entered_text().into_owned(),
-            language: Language(ask.language_key().to_owned()),
+            query: spec.entered_text().into_owned(),
+            language: Language(spec.language_key().to_owned()),
             from: has_start.then(|| query.window.start.rfc3339()),
             to: query.window.end.rfc3339(),
             step,
-            index: ask.find_field(FieldName::Index).filter(|_| !ask.is_calculation()),
-            time_field: ask.find_field(FieldName::TimeField),
-            size: ask.find_field(FieldName::Size).and_then(|size| size.parse().ok()),
+            index: spec.find_field(FieldName::Index).filter(|_| !spec.is_calculation()),
+            time_field: spec.find_field(FieldName::TimeField),
+            size: spec.find_field(FieldName::Size).and_then(|size| size.parse().ok()),
         }
     }
 }

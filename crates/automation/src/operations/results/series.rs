@@ -365,14 +365,15 @@ impl Interval {
 mod tests {
     use super::*;
     use evidence::number::Number;
-    use evidence::query::Ask;
+    use evidence::query::QuerySpec;
     use evidence::time::Window;
     use serde_json::json;
 
     #[test]
     fn gaps_and_nan_are_neither_zero_nor_part_of_the_statistics() {
-        let ask = Ask::PromqlRange { text: "up".to_owned(), step_secs: 5, piece_secs: None };
-        let query = Query { ask, window: Window { start: Micros(0), end: Micros::from_secs(40) } };
+        let spec = QuerySpec::PromqlRange { text: "up".to_owned(), step_secs: 5, piece_secs: None };
+        let query =
+            Query { ask: spec, window: Window { start: Micros(0), end: Micros::from_secs(40) } };
         let points =
             [(5, "4"), (10, "4"), (20, "4"), (25, "NaN"), (30, "8")].map(|(secs, text)| Point {
                 at: Micros::from_secs(secs),
@@ -402,8 +403,9 @@ mod tests {
 
     /// `large` is constant, and `small` rises at 20 s. Neither has a point at the first step.
     fn read_page(selection: &SeriesSelection) -> Value {
-        let ask = Ask::PromqlRange { text: "up".to_owned(), step_secs: 5, piece_secs: None };
-        let query = Query { ask, window: Window { start: Micros(0), end: Micros::from_secs(40) } };
+        let spec = QuerySpec::PromqlRange { text: "up".to_owned(), step_secs: 5, piece_secs: None };
+        let query =
+            Query { ask: spec, window: Window { start: Micros(0), end: Micros::from_secs(40) } };
         let series = |pod: &str, before: &str, after: &str| {
             let point = |step: i64| Point {
                 at: Micros::from_secs(5 * step),

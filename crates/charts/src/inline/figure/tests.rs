@@ -1,7 +1,7 @@
 use super::*;
 use crate::inline::Tone;
 use evidence::number::Number;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Point;
 use evidence::time::Window;
 use ledger::proof::ChartProof;
@@ -34,7 +34,7 @@ fn claim(text: &str) -> FigureOptions {
 fn draw(text: &str, unit: &str, all: &[Series], options: &FigureOptions) -> Figure {
     let end = all.iter().filter_map(|one| one.points.last()).map(|last| last.at).max().unwrap();
     let query = Query {
-        ask: Ask::PromqlRange { text: text.into(), step_secs: 10, piece_secs: None },
+        ask: QuerySpec::PromqlRange { text: text.into(), step_secs: 10, piece_secs: None },
         window: Window { start: at(0), end },
     };
     let params = ChartParams {

@@ -3,7 +3,7 @@
 //! Most sources lack the metrics of some analysis, whose page then says how to get the data. The first
 //! look therefore reports only a query that failed, or that no analysis could run at all.
 
-use super::{FirstPass, Skip};
+use super::{FirstLook, Skip};
 use crate::alerts::lanes::Lane;
 use crate::alerts::scans::Target;
 use crate::commands::execute::system_actor;
@@ -41,7 +41,7 @@ impl Step {
     }
 }
 
-impl FirstPass {
+impl FirstLook {
     /// Runs the steps that suit the alert, on the source of its chart. Without a chart, it takes the
     /// first source of metrics on which one of them can run.
     pub(super) async fn analyze_kafka(&self, windows: Windows) {
@@ -81,7 +81,7 @@ impl FirstPass {
     pub(super) async fn compare_requests_again(&self, windows: Windows) -> Result<(), Skip> {
         let state = self.engine.state(&self.ledger).await?;
         let is_comparison = |id: EvidenceId| {
-            state.is_from_first_pass(id)
+            state.is_from_first_look(id)
                 && state.find_analysis_run(id).is_some_and(|run| run.analysis == request_path::NAME)
         };
         let Some(earlier) = state.evidence.values().rfind(|record| is_comparison(record.id)) else {
@@ -174,5 +174,5 @@ fn list_queries(state: &State, known: Option<EvidenceId>) -> Vec<EvidenceId> {
         state.find_analysis_run(id).is_some_and(|run| analyses.contains(&run.analysis.as_str()))
     };
     let later = state.evidence.keys().copied().filter(|id| Some(*id) > known);
-    later.filter(|id| state.is_from_first_pass(*id) && is_of_step(*id)).collect()
+    later.filter(|id| state.is_from_first_look(*id) && is_of_step(*id)).collect()
 }

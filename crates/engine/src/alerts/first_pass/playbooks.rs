@@ -1,6 +1,6 @@
 //! Runs the checks of Kafka's playbooks in a first look, one query at a time.
 
-use super::{FirstPass, Skip};
+use super::{FirstLook, Skip};
 use crate::alerts::lanes::Lane;
 use crate::alerts::scans::Target;
 use crate::commands::execute::system_actor;
@@ -13,7 +13,7 @@ use evidence::time::Window;
 use ledger::event::{Attribute, Event};
 use ledger::kafka::{KafkaPage, choose_filter};
 
-impl FirstPass {
+impl FirstLook {
     /// Stops at the first check that fails. `window` has no baseline, which may hold an earlier fault.
     pub(super) async fn run_playbooks(&self, metrics: &Target, window: Window) -> Result<(), Skip> {
         let mut playbooks = Vec::from_iter(self.engine.playbooks());

@@ -13,7 +13,7 @@ use evidence::reading::Reason;
 use evidence::time::{Micros, Window};
 use ledger::alert::Alert;
 use ledger::command::{Command, NewIncident, NewStream};
-use ledger::event::MomentKind;
+use ledger::event::TimelineEntryKind;
 use ledger::id::Slug;
 use ledger::state::State;
 use ledger::text::printable;
@@ -130,7 +130,7 @@ impl ChosenAlert {
         let has_entry = || {
             let mut entries = state.timeline_entries();
             entries.any(|entry| {
-                entry.kind == MomentKind::Alert && entry.occurred.at.secs() == start.secs()
+                entry.kind == TimelineEntryKind::Alert && entry.occurred.at.secs() == start.secs()
             })
         };
         !incident.labels.iter().any(contradicts) && (began_with_it || has_entry())

@@ -5,43 +5,43 @@
 
 use evidence::entries::{Entries, Entry};
 use evidence::time::Micros;
-use ledger::state::{Moment, State};
+use ledger::state::{State, TimelineEntry};
 use std::collections::BTreeMap;
 
 /// Timeline entries by time and author; `None` marks an ambiguous key.
-pub(super) struct Messages<'a>(BTreeMap<(Micros, &'a str), Option<&'a Moment>>);
+pub(super) struct Messages<'a>(BTreeMap<(Micros, &'a str), Option<&'a TimelineEntry>>);
 
 impl<'a> Messages<'a> {
     pub fn new(state: &'a State, include_retracted: bool) -> Self {
-        let mut messages: BTreeMap<(Micros, &str), Option<&Moment>> = BTreeMap::new();
-        for moment in state
+        let mut messages: BTreeMap<(Micros, &str), Option<&TimelineEntry>> = BTreeMap::new();
+        for entry in state
             .moments
             .values()
-            .filter(|moment| include_retracted || !state.is_retracted(moment.id))
+            .filter(|entry| include_retracted || !state.is_retracted(entry.id))
         {
-            let sent = moment.earlier.first().map_or(moment.occurred, |(_, occurred, _)| *occurred);
+            let sent = entry.earlier.first().map_or(entry.occurred, |(_, occurred, _)| *occurred);
             messages
-                .entry((sent.at, moment.told.who.as_str()))
+                .entry((sent.at, entry.told.who.as_str()))
                 .and_modify(|known| *known = None)
-                .or_insert(Some(moment));
+                .or_insert(Some(entry));
         }
         Self(messages)
     }
 
     /// Finds the timeline entry that holds an earlier version of this message.
-    pub fn find_original(&self, entry: &Entry, found: &Entries) -> Option<&'a Moment> {
+    pub fn find_original(&self, entry: &Entry, found: &Entries) -> Option<&'a TimelineEntry> {
         let edited = entry.edited.filter(|_| !entry.local && !entry.who.is_empty())?;
-        let moment = self.0.get(&(entry.at, entry.who.as_str())).copied().flatten()?;
+        let timeline_entry = self.0.get(&(entry.at, entry.who.as_str())).copied().flatten()?;
         let simultaneous = found
             .entries
             .iter()
             .filter(|other| other.at == entry.at && other.who == entry.who)
             .count();
-        (simultaneous == 1 && Some(edited) > moment.told.edited).then_some(moment)
+        (simultaneous == 1 && Some(edited) > timeline_entry.told.edited).then_some(timeline_entry)
     }
 }
 
 /// Whether the message was edited after the last correction of its timeline entry.
-pub(super) fn is_newer(entry: &Entry, moment: &Moment) -> bool {
-    moment.corrected.as_ref().is_none_or(|corrected| entry.edited > Some(corrected.at))
+pub(super) fn is_newer(entry: &Entry, timeline_entry: &TimelineEntry) -> bool {
+    timeline_entry.corrected.as_ref().is_none_or(|corrected| entry.edited > Some(corrected.at))
 }

@@ -14,7 +14,7 @@ use evidence::time::Micros;
 use ledger::alert::{UNKNOWN_START, record_reported_start};
 use ledger::event::{Event, Occurred, Precision};
 use ledger::id::AnyId;
-use ledger::state::{Moment, State};
+use ledger::state::{State, TimelineEntry};
 use std::collections::BTreeMap;
 
 /// As many as other imported entries have. The evidence keeps the rest.
@@ -97,7 +97,7 @@ impl Notification {
     }
 
     /// The new span of an alert that is on the timeline, if it has changed.
-    pub fn update(&self, state: &State, known: &Moment, entry: &Entry) -> Option<Occurred> {
+    pub fn update(&self, state: &State, known: &TimelineEntry, entry: &Entry) -> Option<Occurred> {
         // Each repetition arrives later, and would move that end again.
         if !entry.open && ends_at_arrival(state, known) {
             return None;
@@ -111,16 +111,18 @@ impl Notification {
     /// Adds the sender's start to each new entry among `events` that begins at another time.
     pub fn keep_reported_starts(&self, events: &mut Vec<Event>) {
         let keep = |event: &Event| {
-            let Event::MomentAdded { moment, occurred, cites, .. } = event else { return None };
+            let Event::MomentAdded { moment: entry, occurred, cites, .. } = event else {
+                return None;
+            };
             let reported = *self.starts.get(&cites.first()?.line?)?;
-            (reported != occurred.at).then(|| record_reported_start(*moment, reported))
+            (reported != occurred.at).then(|| record_reported_start(*entry, reported))
         };
         let kept: Vec<Event> = events.iter().filter_map(keep).collect();
         events.extend(kept);
     }
 }
 
-fn ends_at_arrival(state: &State, entry: &Moment) -> bool {
+fn ends_at_arrival(state: &State, entry: &TimelineEntry) -> bool {
     entry.cites.iter().any(|cite| {
         let AnyId::EvidenceId(id) = cite.id else { return false };
         state

@@ -2,19 +2,19 @@
 
 use crate::ids;
 use ledger::event::Occurred;
-use ledger::state::{Moment, Stamp};
+use ledger::state::{Stamp, TimelineEntry};
 
 /// Returns the new span if an ongoing entry has ended or a closed one lasted longer. A manually
 /// corrected end is kept, and so is one that was read from the rule, unless its alert still fires.
-pub(super) fn update_span(moment: &Moment, reported: Occurred) -> Option<Occurred> {
-    let (known, end) = (moment.occurred, reported.until.unwrap_or(reported.at));
+pub(super) fn update_span(entry: &TimelineEntry, reported: Occurred) -> Option<Occurred> {
+    let (known, end) = (entry.occurred, reported.until.unwrap_or(reported.at));
     let known_end = known.until.unwrap_or(known.at);
     // A report that starts after the known end was read in a different time zone.
     let is_longer = reported.at <= known_end
         && (reported.open
-            || known_end < end && !moment.corrected.as_ref().is_some_and(is_by_inquest));
+            || known_end < end && !entry.corrected.as_ref().is_some_and(is_by_inquest));
     let has_changed =
-        if known.open { !reported.open } else { is_longer && !is_manually_corrected(moment) };
+        if known.open { !reported.open } else { is_longer && !is_manually_corrected(entry) };
     has_changed.then_some(Occurred {
         until: Some(end).filter(|end| !reported.open && *end > known.at),
         open: reported.open,
@@ -23,9 +23,9 @@ pub(super) fn update_span(moment: &Moment, reported: Occurred) -> Option<Occurre
 }
 
 /// Every reported update cites one more line, so a person's version without one is a correction.
-pub(crate) fn is_manually_corrected(moment: &Moment) -> bool {
-    let lines = moment.cites.iter().filter(|cite| cite.line.is_some()).count();
-    let stamps = moment.earlier.iter().skip(1).map(|(stamp, ..)| stamp).chain(&moment.corrected);
+pub(crate) fn is_manually_corrected(entry: &TimelineEntry) -> bool {
+    let lines = entry.cites.iter().filter(|cite| cite.line.is_some()).count();
+    let stamps = entry.earlier.iter().skip(1).map(|(stamp, ..)| stamp).chain(&entry.corrected);
     let updates = stamps.filter(|stamp| !is_by_inquest(stamp)).count();
     updates > 0 && lines <= updates
 }
@@ -38,8 +38,8 @@ fn is_by_inquest(stamp: &Stamp) -> bool {
 mod tests {
     use super::*;
     use evidence::time::Micros;
-    use ledger::event::{CitationKind, Cite, MomentKind, Precision, Provenance};
-    use ledger::id::{EvidenceId, MomentId};
+    use ledger::event::{CitationKind, Cite, Precision, Provenance, TimelineEntryKind};
+    use ledger::id::{EvidenceId, TimelineEntryId};
 
     /// A span from minute 10 to minute `end`; ongoing if `end` is `None`.
     fn until(end: Option<i64>) -> Occurred {
@@ -51,14 +51,14 @@ mod tests {
         }
     }
 
-    fn moment(occurred: Occurred) -> Moment {
-        Moment {
-            id: MomentId(1),
+    fn build_entry(occurred: Occurred) -> TimelineEntry {
+        TimelineEntry {
+            id: TimelineEntryId(1),
             occurred,
             text: "Alert QueueFull firing".to_owned(),
             cites: Vec::new(),
             stream: None,
-            kind: MomentKind::Alert,
+            kind: TimelineEntryKind::Alert,
             told: Provenance::default(),
             recorded: Stamp { seq: 1, at: Micros(0), by: "max".into() },
             earlier: Vec::new(),
@@ -68,14 +68,21 @@ mod tests {
 
     #[test]
     fn a_span_is_closed_or_extended() {
-        assert_eq!(update_span(&moment(until(None)), until(Some(40))), Some(until(Some(40))));
-        assert_eq!(update_span(&moment(until(Some(30))), until(Some(40))), Some(until(Some(40))));
-        assert_eq!(update_span(&moment(until(Some(30))), until(None)), Some(until(None)));
+        assert_eq!(update_span(&build_entry(until(None)), until(Some(40))), Some(until(Some(40))));
+        assert_eq!(
+            update_span(&build_entry(until(Some(30))), until(Some(40))),
+            Some(until(Some(40)))
+        );
+        assert_eq!(update_span(&build_entry(until(Some(30))), until(None)), Some(until(None)));
         for known in [None, Some(40)] {
-            assert_eq!(update_span(&moment(until(known)), until(known)), None, "nothing new");
+            assert_eq!(update_span(&build_entry(until(known)), until(known)), None, "nothing new");
         }
         let later = Occurred::point(Micros::from_secs(7_800), Precision::Second);
-        assert_eq!(update_span(&moment(until(Some(30))), later), None, "read in another time zone");
+        assert_eq!(
+            update_span(&build_entry(until(Some(30))), later),
+            None,
+            "read in another time zone"
+        );
     }
 
     #[test]
@@ -85,9 +92,9 @@ mod tests {
             line: Some(1),
             how: CitationKind::RestsOn,
         };
-        let known = moment(until(Some(30)));
+        let known = build_entry(until(Some(30)));
         let earlier = vec![(known.recorded.clone(), until(Some(20)), known.text.clone())];
-        let updated = Moment {
+        let updated = TimelineEntry {
             cites: vec![line(1), line(2)],
             earlier,
             corrected: Some(known.recorded.clone()),
@@ -98,12 +105,13 @@ mod tests {
 
     #[test]
     fn a_manually_corrected_end_is_kept() {
-        let known = moment(until(Some(30)));
+        let known = build_entry(until(Some(30)));
         let line = |line| Cite { id: EvidenceId(1).into(), line, how: CitationKind::RestsOn };
         let earlier = vec![(known.recorded.clone(), until(None), known.text.clone())];
         // The correction cites evidence, but no line.
         let cites = vec![line(Some(1)), line(None)];
-        let corrected = Moment { corrected: Some(known.recorded.clone()), earlier, cites, ..known };
+        let corrected =
+            TimelineEntry { corrected: Some(known.recorded.clone()), earlier, cites, ..known };
         assert_eq!(update_span(&corrected, until(Some(40))), None);
     }
 }

@@ -79,7 +79,7 @@ impl Engine {
     fn clear_derived_caches(&self, ledger: &LedgerId) {
         self.0.renderer.clear_cache();
         self.0.analysis_results.clear();
-        self.0.parsed_bodies.clear();
+        self.0.parsed_blobs.clear();
         self.0.files.clear();
         self.0.file_layouts.clear();
         self.0.file_spans.clear();

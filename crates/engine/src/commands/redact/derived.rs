@@ -121,6 +121,6 @@ fn has_secret(state: &State, id: EvidenceId, secret: &Secret) -> bool {
 fn gives_leads(state: &State, id: EvidenceId) -> bool {
     let Some(run) = state.find_run(id) else { return false };
     ScanRequest::from_query(&run.query).is_some()
-        || state.is_from_first_pass(id) && state.find_analysis_run(id).is_some()
+        || state.is_from_first_look(id) && state.find_analysis_run(id).is_some()
         || run.query.ask.exploration().is_some_and(|label| label.kind == "patterns")
 }

@@ -4,7 +4,7 @@
 use crate::Engine;
 use api::backend::Session;
 use api::error::ApiError;
-use ledger::id::{BodyId, LedgerId};
+use ledger::id::{BlobId, LedgerId};
 use ledger::may::{Act, may};
 use ledger::refusal::{Refusal, RefusalKind};
 use ledger::state::State;
@@ -29,7 +29,7 @@ pub(crate) struct PurgeStatus {
     /// Held during a purge, so that an earlier success cannot overwrite a later failure.
     running: Mutex<()>,
     /// Redacted blobs that could not be removed. After a restart, the sweep finds them.
-    unremoved: Mutex<Vec<(LedgerId, BodyId)>>,
+    unremoved: Mutex<Vec<(LedgerId, BlobId)>>,
 }
 
 impl PurgeStatus {
@@ -37,7 +37,7 @@ impl PurgeStatus {
         self.requested.store(true, Ordering::Relaxed);
     }
 
-    pub(super) async fn retry_removal(&self, ledger: &LedgerId, blob: &BodyId) {
+    pub(super) async fn retry_removal(&self, ledger: &LedgerId, blob: &BlobId) {
         self.unremoved.lock().await.push((ledger.clone(), blob.clone()));
     }
 }

@@ -1,6 +1,6 @@
 //! Finds the files in which a redaction could miss its text.
 
-use super::list_bodies;
+use super::list_blobs;
 use crate::Engine;
 use crate::parsing::scan_for_redaction;
 use analysis::input::Decoder;
@@ -18,7 +18,7 @@ impl Engine {
         state: &State,
     ) -> Result<Vec<EvidenceId>, ApiError> {
         let mut files = Vec::new();
-        for (id, body) in list_bodies(state).collect::<Vec<_>>() {
+        for (id, blob) in list_blobs(state).collect::<Vec<_>>() {
             let kind = state.evidence.get(&id).map(|record| &record.what);
             let Some(EvidenceKind::Material { material, .. }) = kind else { continue };
             let scan = |source: &mut dyn Read| Decoder::can_read_whole(source);
@@ -26,7 +26,7 @@ impl Engine {
                 files.push(id);
                 continue;
             }
-            match scan_for_redaction(self.bodies.as_ref(), ledger, body, scan).await {
+            match scan_for_redaction(self.bodies.as_ref(), ledger, blob, scan).await {
                 Ok(true) => {}
                 Err(error) if error == ApiError::unavailable() => return Err(error),
                 // A damaged file must not keep anyone from redacting it whole.

@@ -16,7 +16,7 @@ use api::error::ApiError;
 use ledger::actor::Names;
 use ledger::apply::fold;
 use ledger::evidence_title::title_evidence;
-use ledger::id::{BodyId, LedgerId};
+use ledger::id::{BlobId, LedgerId};
 use ledger::post_mortem::published::{StoredVersion, build_version, list_appendices};
 use ledger::post_mortem::report::{Content, Tag, TagTone};
 use ledger::post_mortem::{Block, NumberPoints};
@@ -49,7 +49,7 @@ const STRUCTURE: [&str; 14] = [
 
 #[derive(Default)]
 pub(super) struct RewrittenVersions {
-    pub deleted: Vec<BodyId>,
+    pub deleted: Vec<BlobId>,
     pub copies: Vec<StoredVersion>,
 }
 
@@ -91,7 +91,7 @@ impl Engine {
         ledger: &LedgerId,
         stored: &mut StoredVersion,
         eraser: &Eraser<'_>,
-    ) -> Result<Option<BodyId>, ApiError> {
+    ) -> Result<Option<BlobId>, ApiError> {
         let mut content = self.read_version(ledger, stored).await?;
         let original = json!(content);
         eraser.erase(&mut content).map_err(failed)?;

@@ -210,7 +210,7 @@ impl CardBuilder<'_> {
         card.links.svg.clear();
         card.links.csv.clear();
         match (&record.what, record.summary()) {
-            _ if is_body_redacted(self.state, record) => {}
+            _ if is_blob_redacted(self.state, record) => {}
             (EvidenceKind::Material { material: Material::Picture { shows }, .. }, _) => {
                 card.html = format!(
                     "<img src=\"/i/{}/{id}/raw\" alt=\"{}\">",
@@ -267,7 +267,7 @@ fn list_actions(
 }
 
 fn find_warning(state: &State, record: &Evidence) -> Option<&'static str> {
-    if is_body_redacted(state, record) {
+    if is_blob_redacted(state, record) {
         return Some("Redacted");
     }
     let summary = record.summary()?;
@@ -280,6 +280,6 @@ fn find_warning(state: &State, record: &Evidence) -> Option<&'static str> {
     }
 }
 
-fn is_body_redacted(state: &State, record: &Evidence) -> bool {
+fn is_blob_redacted(state: &State, record: &Evidence) -> bool {
     raw_of(record).is_some_and(|raw| is_redacted(state, &raw.body))
 }

@@ -20,7 +20,7 @@ impl Engine {
 }
 
 pub(super) async fn load_palette(
-    bodies: &dyn BlobStore,
+    blobs: &dyn BlobStore,
     ledger: &LedgerId,
     state: &State,
     cache: &ParseCache<(), Vec<String>>,
@@ -37,7 +37,7 @@ pub(super) async fn load_palette(
     let ids: Vec<_> = records.map(|record| record.id).collect();
     let mut palette = Palette::default();
     for id in ids {
-        let parse = parse_evidence(bodies, ledger, state, id, list_names);
+        let parse = parse_evidence(blobs, ledger, state, id, list_names);
         // A result that cannot be read has no chart either.
         palette.add(&cache.get_or_parse(ledger, state, id, (), parse).await.unwrap_or_default());
     }

@@ -19,7 +19,7 @@ use store::blobs::BlobStore;
 /// Renders every chart of a document. A chart that fails is omitted, leaving only its caption.
 pub async fn draw_all(
     renderer: &ChartRenderer,
-    bodies: &dyn BlobStore,
+    blobs: &dyn BlobStore,
     ledger: &LedgerId,
     state: &State,
     document: &Document,
@@ -31,8 +31,8 @@ pub async fn draw_all(
         return charts;
     }
     let source = DocumentCharts {
-        stored: StoredEvidence { bodies, ledger, state },
-        palette: load_palette(bodies, ledger, state, &ParseCache::new()).await,
+        stored: StoredEvidence { blobs, ledger, state },
+        palette: load_palette(blobs, ledger, state, &ParseCache::new()).await,
         is_internal: is_internal(document),
     };
     for id in ids {
@@ -54,7 +54,7 @@ impl Engine {
         state: &'a State,
         is_internal: bool,
     ) -> DocumentCharts<'a> {
-        let stored = StoredEvidence { bodies: self.bodies.as_ref(), ledger, state };
+        let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger, state };
         DocumentCharts { stored, palette: self.load_palette(ledger, state).await, is_internal }
     }
 }
@@ -81,13 +81,13 @@ impl DocumentCharts<'_> {
     }
 
     pub async fn build_chart(&self, id: AnyId) -> Result<Chart, ApiError> {
-        let StoredEvidence { bodies, ledger, state } = self.stored;
+        let StoredEvidence { blobs, ledger, state } = self.stored;
         if let AnyId::EvidenceId(id) = id
             && let Some(chart) = analysis::build_document_chart(&self.stored, id).await
         {
             return Ok(chart);
         }
-        let chart = self.palette.paint(build_chart(bodies, ledger, state, id, None).await?);
+        let chart = self.palette.paint(build_chart(blobs, ledger, state, id, None).await?);
         let AnyId::EvidenceId(id) = id else { return Ok(chart) };
         let (markers, omitted) = self.list_markers(id);
         Ok(chart.with_markers(&markers, omitted).fit_to_data())

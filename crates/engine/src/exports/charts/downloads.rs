@@ -62,7 +62,7 @@ impl Engine {
             && (request.file || request.document)
         {
             let stored =
-                StoredEvidence { bodies: self.bodies.as_ref(), ledger: &ledger, state: &state };
+                StoredEvidence { blobs: self.bodies.as_ref(), ledger: &ledger, state: &state };
             let zoom = to_window(request.from, request.to);
             if let Some(mixed) = Box::pin(draw_mixed_result(stored, id, zoom)).await {
                 return Ok(caption_drawing(&mixed.svg, &mixed.description, caption));
@@ -110,8 +110,8 @@ impl Engine {
                 self.open_document_charts(ledger, state, false).await.build_chart(id).await?
             }
             AnyId::ActionId(id) if !request.series.is_empty() => {
-                let (bodies, series) = (self.bodies.as_ref(), Some(request.series.as_str()));
-                effect_chart(bodies, ledger, state, id, series).await?.with_time_range(zoom)
+                let (blobs, series) = (self.bodies.as_ref(), Some(request.series.as_str()));
+                effect_chart(blobs, ledger, state, id, series).await?.with_time_range(zoom)
             }
             _ => self.load_chart(ledger, state, id, request.alone, zoom).await?,
         };

@@ -32,7 +32,7 @@ pub(crate) async fn prove_effect(
     stored: StoredEvidence<'_>,
     id: ActionId,
 ) -> Result<Proof, ApiError> {
-    let StoredEvidence { bodies, ledger, state } = stored;
+    let StoredEvidence { blobs, ledger, state } = stored;
     let action = state.actions.get(&id).ok_or(ApiError::Missing)?;
     let (Some(done), Some((_, effect)), Some((_, before, after))) =
         (&action.done, &action.expects, &action.measured)
@@ -40,7 +40,7 @@ pub(crate) async fn prove_effect(
         return Err(ApiError::Missing);
     };
     let record = state.evidence.get(&after.evidence).ok_or(ApiError::Missing)?;
-    let [first, second] = load_sides(bodies, ledger, state, action).await?;
+    let [first, second] = load_sides(blobs, ledger, state, action).await?;
     let assessment = state.find_assessment(action);
 
     let name_of = series_namer(&first.series, &second.series);
@@ -155,13 +155,13 @@ fn judge(state: &State, action: &Action) -> (String, Tone) {
 
 /// The metric of a measured action in the window before it, and in the window after it.
 pub(super) async fn load_sides(
-    bodies: &dyn BlobStore,
+    blobs: &dyn BlobStore,
     ledger: &LedgerId,
     state: &State,
     action: &Action,
 ) -> Result<[SeriesResult; 2], ApiError> {
     let (_, before, after) = action.measured.as_ref().ok_or(ApiError::Missing)?;
-    let load = |id| parse_evidence(bodies, ledger, state, id, parse_series_result);
+    let load = |id| parse_evidence(blobs, ledger, state, id, parse_series_result);
     let mut sides = [load(before.evidence).await?, load(after.evidence).await?];
     // An assessment has one result for both windows.
     if let Some(found) = state.find_assessment(action) {

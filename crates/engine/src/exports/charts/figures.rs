@@ -21,9 +21,9 @@ pub(crate) async fn load_figure(
     id: EvidenceId,
     options: FigureOptions,
 ) -> Result<Figure, ApiError> {
-    let StoredEvidence { bodies, ledger, state } = stored;
+    let StoredEvidence { blobs, ledger, state } = stored;
     let unit = state.find_unit(id).map(str::to_owned);
-    parse_evidence(bodies, ledger, state, id, move |record, bytes| {
+    parse_evidence(blobs, ledger, state, id, move |record, bytes| {
         if let EvidenceKind::Material { .. } = record.what {
             return preview::build_chart(bytes)?.to_figure(&options);
         }
@@ -54,12 +54,12 @@ pub(super) async fn draw_mixed_result(
     id: EvidenceId,
     zoom: Option<Window>,
 ) -> Option<ChartProof> {
-    let StoredEvidence { bodies, ledger, state } = stored;
-    let ask = &state.find_run(id)?.query.ask;
+    let StoredEvidence { blobs, ledger, state } = stored;
+    let spec = &state.find_run(id)?.query.ask;
     // This saves parsing the response of most queries a second time.
     let has_alternatives =
-        ask.text().split(|letter: char| !letter.is_alphabetic()).any(|word| word == "or");
-    if !ask.is_promql() || (metric_names(ask.text()).len() == 1 && !has_alternatives) {
+        spec.text().split(|letter: char| !letter.is_alphabetic()).any(|word| word == "or");
+    if !spec.is_promql() || (metric_names(spec.text()).len() == 1 && !has_alternatives) {
         return None;
     }
     let draw = move |data: &Data, params: &ChartParams<'_>| {
@@ -70,7 +70,7 @@ pub(super) async fn draw_mixed_result(
         let visible = within(series, zoom.unwrap_or(params.query.window));
         Figure::of_series(&visible, params, &FigureOptions::default())
     };
-    let parsed = parse_evidence(bodies, ledger, state, id, move |record, bytes| {
+    let parsed = parse_evidence(blobs, ledger, state, id, move |record, bytes| {
         let (query, reading) = parse_response(record, bytes)?;
         read_for_chart(query, reading, None, None, draw)
     });

@@ -5,7 +5,7 @@
 
 use super::markers::list_markers;
 use super::result_chart;
-use crate::parsing::parse_body;
+use crate::parsing::parse_blob;
 use crate::{Engine, failed};
 use api::charts::{ChartCard, ChartLinks};
 use api::error::ApiError;
@@ -56,7 +56,7 @@ impl Engine {
             let chart = palette.paint(result_chart(&query, reading, None, unit.as_deref())?);
             chart.with_markers(&markers, omitted).with_episodes(episodes).fit_to_data().summarize()
         };
-        let drawn = parse_body(blobs, ledger, raw.into(), draw).await?;
+        let drawn = parse_blob(blobs, ledger, raw.into(), draw).await?;
         let chart = drawn.map(|ChartSummary { figure, detail, html }| LiveChart {
             executed_at: answer.executed_at,
             redactions: state.redactions.len(),

@@ -2,7 +2,7 @@
 
 use charts::{Annotation, Marker};
 use evidence::time::{Micros, Window};
-use ledger::event::MomentKind;
+use ledger::event::TimelineEntryKind;
 use ledger::id::{AnyId, EvidenceId};
 use ledger::rules::{explanations, milestone_times};
 use ledger::state::State;
@@ -25,9 +25,9 @@ pub(super) fn list_markers(
     let is_active = |id: AnyId| !state.is_retracted(id);
     let cited_by = state.cited_by.get(&id.into());
     let cites = |id: AnyId| cited_by.is_some_and(|by| by.contains(&id));
-    let changes = state
-        .timeline_entries()
-        .filter(|moment| moment.kind == MomentKind::Change && !cites(moment.id.into()));
+    let changes = state.timeline_entries().filter(|timeline_entry| {
+        timeline_entry.kind == TimelineEntryKind::Change && !cites(timeline_entry.id.into())
+    });
     let mark = |id: AnyId, at, until| Annotation { id, at, until, series: String::new() };
     let actions = state.actions.values().filter_map(|action| {
         let at = action.done.as_ref()?.at;
@@ -39,25 +39,26 @@ pub(super) fn list_markers(
             .filter(|secs| *secs > 0);
         Some(mark(action.id.into(), at, settle_secs.map(|secs| at.plus_secs(secs))))
     });
-    let changes = changes.map(|moment| mark(moment.id.into(), moment.occurred.at, None));
+    let changes = changes
+        .map(|timeline_entry| mark(timeline_entry.id.into(), timeline_entry.occurred.at, None));
     let is_shown = |mark: &Annotation| inside(mark.at) && is_active(mark.id);
     let (shown, omitted) = limit_changes(actions.filter(is_shown), changes.filter(is_shown));
-    let moments = cited_by
+    let entries = cited_by
         .into_iter()
         .flatten()
         .filter_map(|id| if let AnyId::MomentId(id) = id { state.moments.get(id) } else { None })
-        .filter(|moment| state.find_original(moment.id).is_none());
-    let moments = moments.map(|moment| Annotation {
-        id: moment.id.into(),
-        at: moment.occurred.at,
-        until: moment.occurred.until,
-        series: moment.told.series.clone(),
+        .filter(|timeline_entry| state.find_original(timeline_entry.id).is_none());
+    let entries = entries.map(|timeline_entry| Annotation {
+        id: timeline_entry.id.into(),
+        at: timeline_entry.occurred.at,
+        until: timeline_entry.occurred.until,
+        series: timeline_entry.told.series.clone(),
     });
     let [_, detected, ..] = milestone_times(state);
     let alert = detected.moment.map(AnyId::from).zip(detected.at);
     let alert = alert.filter(|it| state.find_alert_chart() == Some(id) && !cites(it.0));
     let alert = alert.map(|(entry, at)| mark(entry, at, None));
-    let places = moments.filter(|mark| is_active(mark.id)).chain(alert).chain(shown);
+    let places = entries.filter(|mark| is_active(mark.id)).chain(alert).chain(shown);
     let mut markers: Vec<Marker> = places.map(|place| Marker::new(state, place)).collect();
     // A change that is unrelated to the explanation must not become the label of a cluster of
     // markers.
@@ -108,7 +109,7 @@ pub(super) fn generalize(state: &State, marker: &mut Marker) {
         AnyId::MomentId(entry) => (
             state.pinned.contains(&id) || !state.list_milestones(entry).is_empty(),
             match state.moments.get(&entry).map(|entry| entry.kind) {
-                Some(MomentKind::Change) => "Change",
+                Some(TimelineEntryKind::Change) => "Change",
                 _ => "Event",
             },
         ),
@@ -123,13 +124,13 @@ pub(super) fn generalize(state: &State, marker: &mut Marker) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use ledger::id::{ActionId, MomentId};
+    use ledger::id::{ActionId, TimelineEntryId};
 
     #[test]
     fn actions_take_priority_and_omitted_changes_are_counted() {
         let mark = |id: AnyId| Annotation { id, at: Micros(0), until: None, series: String::new() };
         let actions = (1..=3).map(|number| mark(ActionId(number).into()));
-        let deploys = (1..=25).map(|number| mark(MomentId(number).into()));
+        let deploys = (1..=25).map(|number| mark(TimelineEntryId(number).into()));
         let (shown, omitted) = limit_changes(actions, deploys);
         assert_eq!(shown.iter().filter(|mark| matches!(mark.id, AnyId::ActionId(_))).count(), 3);
         assert_eq!((shown.len(), omitted), (20, 8));

@@ -9,7 +9,7 @@ use api::error::ApiError;
 use charts::inline::FigureOptions;
 use evidence::display::format_duration;
 use evidence::promql::{measure_lookback, parse};
-use evidence::query::{Ask, QueryKind};
+use evidence::query::{QueryKind, QuerySpec};
 use evidence::time::Micros;
 use ledger::id::{ActionId, EvidenceId};
 use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent, ProofRequest, Proofs};
@@ -40,7 +40,7 @@ pub(super) async fn prove_with_chart(
 pub(super) async fn draw_key_chart(context: ProofContext<'_>, id: EvidenceId) -> Option<Proof> {
     let state = context.stored.state;
     let record = state.evidence.get(&id)?;
-    let ask = record.run().map(|run| &run.query.ask);
+    let spec = record.run().map(|run| &run.query.ask);
     let mut options = FigureOptions::for_key_chart(state);
     let title = context.engine.title_proof(state, record, context.options);
     options.measure = context.engine.name_axis(state, record, &title, context.options);
@@ -55,7 +55,7 @@ pub(super) async fn draw_key_chart(context: ProofContext<'_>, id: EvidenceId) ->
         }
     }
     let mut proof = load_figure(context.stored, id, options).await.ok()?.into_proof(id, title);
-    if let Some(lookback) = ask.and_then(describe_lookback) {
+    if let Some(lookback) = spec.and_then(describe_lookback) {
         let separator = if proof.detail.is_empty() { "" } else { ". " };
         proof.detail = format!("{lookback}{separator}{}", proof.detail);
     }
@@ -80,8 +80,8 @@ pub(super) fn remove_repeated_key_chart(state: &State, proofs: &mut Proofs) {
 }
 
 /// Explains why a line goes on after the fix.
-fn describe_lookback(ask: &Ask) -> Option<String> {
-    let QueryKind::PromqlRange { text, .. } = ask.kind() else { return None };
+fn describe_lookback(spec: &QuerySpec) -> Option<String> {
+    let QueryKind::PromqlRange { text, .. } = spec.kind() else { return None };
     let mut words = text.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
     // These modifiers move the range away from its point.
     if text.contains('@') || words.any(|word| word.eq_ignore_ascii_case("offset")) {
@@ -130,7 +130,7 @@ mod tests {
 
     #[test]
     fn a_shifted_range_is_not_said_to_end_at_its_point() {
-        let describe = |text: &str| describe_lookback(&Ask::promql_range(text, 15));
+        let describe = |text: &str| describe_lookback(&QuerySpec::promql_range(text, 15));
         let plain = describe("rate(current_offset[1m])");
         assert_eq!(plain.as_deref(), Some("Each point covers the minute before it"));
         assert_eq!(describe("rate(errors[1m] offset 1d)"), None);

@@ -105,8 +105,8 @@ async fn quote(stored: StoredEvidence<'_>, id: EvidenceId, numbers: Vec<u32>) ->
 }
 
 async fn read_hits(stored: StoredEvidence<'_>, id: EvidenceId, numbers: Vec<u32>) -> Vec<Line> {
-    let StoredEvidence { bodies, ledger, state } = stored;
-    let hits = parse_evidence(bodies, ledger, state, id, move |record, bytes| {
+    let StoredEvidence { blobs, ledger, state } = stored;
+    let hits = parse_evidence(blobs, ledger, state, id, move |record, bytes| {
         let (_, reading) = parse_response(record, bytes)?;
         let mut reading = parse_hidden_hits(record, bytes, &reading.data).unwrap_or(reading);
         mask_data(&mut reading.data);

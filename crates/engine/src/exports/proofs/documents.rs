@@ -11,12 +11,12 @@ use store::blobs::BlobStore;
 
 /// The text of each quote in a document.
 pub(in crate::exports) async fn load_excerpts(
-    bodies: &dyn BlobStore,
+    blobs: &dyn BlobStore,
     ledger: &LedgerId,
     state: &State,
     document: &Document,
 ) -> BTreeMap<AnyId, String> {
-    let stored = StoredEvidence { bodies, ledger, state };
+    let stored = StoredEvidence { blobs, ledger, state };
     let mut excerpts = BTreeMap::<AnyId, String>::new();
     for (item, quote) in document.list_quotes(state) {
         let finding = match item {

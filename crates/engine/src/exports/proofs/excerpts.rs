@@ -2,8 +2,8 @@
 
 use crate::files::StoredFile;
 use crate::parsing::{
-    LimitedBody, StoredEvidence, apply_roles, compute, parse_evidence, parse_hidden_hits,
-    parse_response, scan_body,
+    LimitedBlob, StoredEvidence, apply_roles, compute, parse_evidence, parse_hidden_hits,
+    parse_response, scan_blob,
 };
 use analysis::excerpts::{
     Excerpt, Selection, excerpt_git, excerpt_hits, excerpt_list, excerpt_log_file, excerpt_rows,
@@ -47,13 +47,13 @@ pub(super) async fn prove_with_lines(
 ) -> Option<LinesProof> {
     let state = stored.state;
     let record = state.evidence.get(&id)?;
-    let is_redacted = record.body().is_some() && state.find_body(id).is_none();
+    let is_redacted = record.blob().is_some() && state.find_blob(id).is_none();
     if is_redacted {
         return None;
     }
     let loaded = match &record.what {
         EvidenceKind::Material { material: Material::Picture { .. }, .. } => {
-            state.find_body(id)?;
+            state.find_blob(id)?;
             Ok(Excerpt::new(String::new(), ProofContent::Picture).into())
         }
         EvidenceKind::Material { title, material: Material::Statement { .. }, raw: None } => {
@@ -85,7 +85,7 @@ pub(super) fn prove_with_outcome(
     is_readable: bool,
 ) -> Option<Proof> {
     let record = state.evidence.get(&id)?;
-    state.find_body(id)?;
+    state.find_blob(id)?;
     let excerpt = if is_readable {
         describe_outcome(state, record)?
     } else {
@@ -121,20 +121,20 @@ async fn read_file(
     selection: Selection,
     is_reported: bool,
 ) -> Result<Excerpt, ApiError> {
-    let StoredEvidence { bodies, ledger, state } = stored;
+    let StoredEvidence { blobs, ledger, state } = stored;
     let file = StoredFile::find(state, id)?;
-    let raw = LimitedBody::find(state, id).ok_or(ApiError::Missing)?;
-    let as_log = scan_body(bodies, ledger, raw, {
+    let raw = LimitedBlob::find(state, id).ok_or(ApiError::Missing)?;
+    let as_log = scan_blob(blobs, ledger, raw, {
         let options = file.build_options(state);
         let selection = selection.clone();
-        move |body| excerpt_log_file(body, &options, &selection)
+        move |blob| excerpt_log_file(blob, &options, &selection)
     });
     if let Some(excerpt) = as_log.await? {
         return Ok(excerpt);
     }
     let options = file.build_options(state);
-    let as_text = scan_body(bodies, ledger, raw, move |body| {
-        excerpt_text_file(body, &options, &selection, is_reported)
+    let as_text = scan_blob(blobs, ledger, raw, move |blob| {
+        excerpt_text_file(blob, &options, &selection, is_reported)
     });
     as_text.await?.ok_or(ApiError::Missing)
 }
@@ -145,7 +145,7 @@ async fn read_result(
     record: &Evidence,
     selection: Selection,
 ) -> Result<Found, ApiError> {
-    let StoredEvidence { bodies, ledger, state } = stored;
+    let StoredEvidence { blobs, ledger, state } = stored;
     let view = View::find(state, record.id);
     let is_code = view.is_some_and(|view| view.name == CODE);
     if !is_code && let Some(excerpt) = read_view(stored, view, &selection).await? {
@@ -159,7 +159,7 @@ async fn read_result(
         return Ok(outcome.into());
     }
     let is_lost = !selection.is_whole() && view.is_some_and(|view| view.rows == Rows::Unstored);
-    let parsed = parse_evidence(bodies, ledger, state, record.id, move |record, bytes| {
+    let parsed = parse_evidence(blobs, ledger, state, record.id, move |record, bytes| {
         let (_, mut reading) = parse_response(record, bytes)?;
         if is_code {
             mask_data(&mut reading.data);
@@ -247,13 +247,13 @@ fn read_data(
     mut reading: Reading,
     selection: &Selection,
 ) -> Option<Found> {
-    let ask = &record.run()?.query.ask;
+    let spec = &record.run()?.query.ask;
     let is_document = record.is_tool_reply() && is_indented_document(&reading.data);
     // The excerpt of hits says itself how many were fetched.
     let is_truncated =
         reading.truncated.is_some() && (is_document || !matches!(reading.data, Data::Lines { .. }));
     let mut is_over_time = false;
-    let roles = ask.roles();
+    let roles = spec.roles();
     if let Data::Lines { lines, .. } = &mut reading.data {
         apply_roles(lines, record, bytes, &roles);
     }
@@ -266,7 +266,7 @@ fn read_data(
         Data::Table(table) => {
             let starts_with_time = |row: &Vec<Cell>| matches!(row.first(), Some(Cell::Time(_)));
             // A calculation stays a table, because that is what its author saw.
-            is_over_time = !ask.is_calculation() && table.rows.iter().all(starts_with_time);
+            is_over_time = !spec.is_calculation() && table.rows.iter().all(starts_with_time);
             excerpt_table(table, selection)
         }
         Data::Names { names } => excerpt_list(names.iter().map(String::as_str), selection),

@@ -15,7 +15,7 @@ use api::leaders::Leaders;
 use async_trait::async_trait;
 use evidence::kafka::PresentQueries;
 use evidence::promql;
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Series;
 use evidence::telemetry::LabelRole;
 use evidence::time::{Micros, Window};
@@ -196,8 +196,9 @@ impl Attempt<'_> {
             return Ok(continue_leaders(&counts, previous, self.at));
         }
         let Steps { window, secs } = self.plan_steps().map_err(|error| error.to_string())?;
-        let ask = Ask::promql_range(queries.write_history(&counts, window.start, secs), secs);
-        Ok(start_leaders(&counts, &self.send(Query { ask, window }).await?, self.at))
+        let spec =
+            QuerySpec::promql_range(queries.write_history(&counts, window.start, secs), secs);
+        Ok(start_leaders(&counts, &self.send(Query { ask: spec, window }).await?, self.at))
     }
 
     async fn read_groups(&mut self) -> Result<PageReading, String> {
@@ -206,7 +207,7 @@ impl Attempt<'_> {
         let snapshot = self.send_snapshot(queries.write_snapshot()).await?;
         self.check_one_cluster(&snapshot, |_| true)?;
         let Steps { window, secs } = self.plan_steps().map_err(|error| error.to_string())?;
-        let query = Query { ask: Ask::promql_range(queries.write_history(), secs), window };
+        let query = Query { ask: QuerySpec::promql_range(queries.write_history(), secs), window };
         let (history, onset) = (self.send(query.clone()).await?, self.cluster.onset);
         let draw = move || queries.draw_reading(&snapshot, &query, history, onset);
         let reading = compute(self.reader.ledger, draw).await.map_err(|error| error.to_string())?;
@@ -234,7 +235,7 @@ impl Attempt<'_> {
     async fn send_snapshot(&mut self, text: String) -> Result<Vec<Series>, String> {
         self.reading.names.retain(|name| text.contains(name));
         let window = Window { start: self.at, end: self.at };
-        self.send(Query { ask: Ask::promql_instant(text), window }).await
+        self.send(Query { ask: QuerySpec::promql_instant(text), window }).await
     }
 
     async fn send(&self, query: Query) -> Result<Vec<Series>, String> {

@@ -8,7 +8,7 @@ use crate::Engine;
 use api::error::ApiError;
 use api::plan::{DEFAULT_POINTS, Plan, Step, align_window, is_long_range};
 use api::records::{RunForm, RunStarted};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Data;
 use evidence::time::default_step;
 use ledger::actor::Actor;
@@ -74,8 +74,8 @@ impl Engine {
 async fn count_series(source: &Source, query: &Query) -> Option<u64> {
     // The line break ends a comment.
     let text = format!("count({}\n)", query.ask.text());
-    let ask = Ask::promql_range(text, default_step(query.window, COUNTED_POINTS));
-    let reading = source.look_up(Query { ask, window: query.window }).await?;
+    let spec = QuerySpec::promql_range(text, default_step(query.window, COUNTED_POINTS));
+    let reading = source.look_up(Query { ask: spec, window: query.window }).await?;
     let Data::Series { series } = reading.data else { return None };
     series.first()?.points.iter().filter_map(|point| point.value.text().parse().ok()).max()
 }

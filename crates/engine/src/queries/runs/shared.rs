@@ -9,8 +9,8 @@ use evidence::dsl;
 use evidence::query::Query;
 use evidence::reading::Remark;
 use futures::StreamExt;
-use ledger::alert::MAX_PASS_SECS;
-use ledger::event::BodyRef;
+use ledger::alert::MAX_FIRST_LOOK_SECS;
+use ledger::event::BlobRef;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::Run;
 use serde::{Deserialize, Serialize};
@@ -21,7 +21,8 @@ use std::time::Duration;
 use store::coordination::{Retention, ServerId};
 
 /// Covers every first look that was waiting when the response arrived.
-const RETENTION: Retention = Retention::Expiring(Duration::from_secs(MAX_PASS_SECS.unsigned_abs()));
+const RETENTION: Retention =
+    Retention::Expiring(Duration::from_secs(MAX_FIRST_LOOK_SECS.unsigned_abs()));
 const REMARK: &str =
     "This is a copy of the response that a first look received for the same request.";
 
@@ -40,11 +41,11 @@ impl ScanKey {
         if request.who.0 != ids::SYSTEM {
             return None;
         }
-        let Query { ask, window } = &request.query;
-        let sent = match ask.exploration() {
+        let Query { ask: spec, window } = &request.query;
+        let sent = match spec.exploration() {
             // The explorer's annotation is not sent, so patterns and fields share their samples.
-            Some(_) => json!(dsl::build_search(ask, *window).ok()?),
-            None if ask.statement().is_some() => json!(request.query),
+            Some(_) => json!(dsl::build_search(spec, *window).ok()?),
+            None if spec.statement().is_some() => json!(request.query),
             None => return None,
         };
         let digest = Sha256::digest(json!([request.source, sent]).to_string());
@@ -76,7 +77,7 @@ impl Engine {
             return None;
         }
         let answered = state.find_run(original.evidence).and_then(Run::answer)?;
-        let raw = self.copy_body(&original.ledger, answered.raw.as_ref()?, ledger).await.ok()?;
+        let raw = self.copy_blob(&original.ledger, answered.raw.as_ref()?, ledger).await.ok()?;
         let mut summary = answered.summary.clone();
         summary.remarks.push(Remark::info(REMARK));
         Some(Answer {
@@ -90,12 +91,12 @@ impl Engine {
         })
     }
 
-    async fn copy_body(
+    async fn copy_blob(
         &self,
         from: &LedgerId,
-        raw: &BodyRef,
+        raw: &BlobRef,
         to: &LedgerId,
-    ) -> Result<BodyRef, ApiError> {
+    ) -> Result<BlobRef, ApiError> {
         let mut chunks = self.bodies.stream(from, &raw.body).await.map_err(failed)?;
         let size_bytes = usize::try_from(raw.size_bytes).unwrap_or(usize::MAX);
         let writer = self.bodies.begin_sized(to, &raw.media_type, size_bytes).await;

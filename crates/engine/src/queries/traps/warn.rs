@@ -1,7 +1,7 @@
 //! Finds the warnings for a query that is being edited, has just been answered, or is stored.
 
 use super::known::KnownTrap;
-use crate::parsing::parse_body;
+use crate::parsing::parse_blob;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
@@ -124,7 +124,7 @@ impl Engine {
             return Ok(by_outcome);
         };
         let media_type = raw.media_type.clone();
-        let by_data = parse_body(self.bodies.as_ref(), ledger, raw.into(), move |bytes| {
+        let by_data = parse_blob(self.bodies.as_ref(), ledger, raw.into(), move |bytes| {
             let query = &candidates.query;
             let reading = sources::parse_response(query, status, &media_type, bytes, usize::MAX);
             candidates.confirm(QueryResult::Known(outcome, &reading.data))

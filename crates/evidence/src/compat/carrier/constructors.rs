@@ -1,9 +1,9 @@
-//! Builds and edits queries, so that no other module names a variant of [`Ask`].
+//! Builds and edits queries, so that no other module names a variant of [`QuerySpec`].
 
 use super::MARK;
-use crate::query::{Ask, QueryKind};
+use crate::query::{QueryKind, QuerySpec};
 
-impl Ask {
+impl QuerySpec {
     /// PromQL over the window, in a single request.
     pub fn promql_range(text: impl Into<String>, step_secs: u32) -> Self {
         Self::PromqlRange { text: text.into(), step_secs, piece_secs: None }

@@ -3,7 +3,7 @@
 use super::RequestMetrics;
 use super::coverage::MAX_POINTS;
 use crate::promql;
-use crate::query::{Ask, Query, QueryKind};
+use crate::query::{Query, QueryKind, QuerySpec};
 use crate::reading::Series;
 use crate::telemetry::LabelRole;
 use crate::time::{Window, default_step};
@@ -99,7 +99,7 @@ impl RequestSelection {
             )
         };
         let parts: Vec<String> = self.names.iter().enumerate().map(select).collect();
-        Query { ask: Ask::promql_range(parts.join(" or "), step_secs), window }
+        Query { ask: QuerySpec::promql_range(parts.join(" or "), step_secs), window }
     }
 
     /// Lists the successful scrapes in and around `window`, as one series per broker.
@@ -117,7 +117,7 @@ impl RequestSelection {
             self.main_metric,
             self.matchers
         );
-        Query { ask: Ask::promql_range(text, step_secs), window }
+        Query { ask: QuerySpec::promql_range(text, step_secs), window }
     }
 }
 

@@ -244,8 +244,8 @@ mod tests {
     #[test]
     fn there_is_no_suspect_if_all_wait_or_only_one_does() {
         for brokers in [[WAITING, WAITING, (900.0, 600.0)], [WAITING, NORMAL, NORMAL]] {
-            let QueueMap { said, advice, .. } = compare(&brokers);
-            assert!(!format!("{said} {advice}").contains("replication"), "{said} {advice}");
+            let QueueMap { said: summary, advice, .. } = compare(&brokers);
+            assert!(!format!("{summary} {advice}").contains("replication"), "{summary} {advice}");
         }
     }
 
@@ -256,8 +256,8 @@ mod tests {
             (vec![WAITING, WAITING, (20.0, 0.0)], "c, which took almost no"),
             (vec![WAITING, WAITING, (0.0, 600.0)], "c, which took almost no"),
         ] {
-            let QueueMap { said, advice, .. } = compare(&brokers);
-            assert!(!said.contains("suspect") && advice.contains(reason), "{said} {advice}");
+            let QueueMap { said: summary, advice, .. } = compare(&brokers);
+            assert!(!summary.contains("suspect") && advice.contains(reason), "{summary} {advice}");
         }
     }
 }

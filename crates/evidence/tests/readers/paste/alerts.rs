@@ -3,7 +3,7 @@
 
 use super::{NOW, sources};
 use evidence::paste::{Context, FiringAlert, read_alert, remove_raw_values, title_alerts};
-use evidence::query::{Ask, query_title, title_line};
+use evidence::query::{QuerySpec, query_title, title_line};
 use evidence::telemetry::POD_SUFFIX;
 use evidence::time::Micros;
 use serde_json::{Value, json};
@@ -110,7 +110,7 @@ fn a_summary_with_a_passing_value_gives_way_to_the_name() {
 }
 
 #[test]
-fn the_most_severe_firing_alert_gives_the_title_and_the_first_pass() {
+fn the_most_severe_firing_alert_gives_the_title_and_the_first_look() {
     let mut resolved = since("09:00", alert("Gone", "", "severity=critical"));
     resolved["status"] = json!("resolved");
     let alerts = [
@@ -198,14 +198,16 @@ fn the_title_of_a_line_has_its_subject_in_place_of_its_labels() {
         ),
         (r#"sum by (zone) (calls{code="200"})"#, "", r#"calls{code="200"}"#),
     ] {
-        assert_eq!(title_line(&Ask::promql_instant(query), &parse_labels(labels)), expected);
+        assert_eq!(title_line(&QuerySpec::promql_instant(query), &parse_labels(labels)), expected);
     }
 }
 
 #[test]
 fn a_title_names_a_workload_and_a_cluster_without_their_patterns() {
     let select = |workload: &str| {
-        Ask::promql_instant(format!(r#"depth{{pod=~"{workload}{POD_SUFFIX}",cluster=~"eu|"}}"#))
+        QuerySpec::promql_instant(format!(
+            r#"depth{{pod=~"{workload}{POD_SUFFIX}",cluster=~"eu|"}}"#
+        ))
     };
     assert_eq!(query_title(&select("desk")), r#"depth{pod=~"desk.*", cluster=~"eu"}"#);
     for (workload, labels, expected) in [

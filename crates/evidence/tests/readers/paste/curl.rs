@@ -23,7 +23,11 @@ fn every_spelling_of_a_command_keeps_its_body() {
             .replace("BODY", &format!("'{text}'"));
         assert_eq!(
             query(&command).1.ask,
-            Ask::QueryDsl { index: "app".into(), text: text.into(), time_field: String::new() },
+            QuerySpec::QueryDsl {
+                index: "app".into(),
+                text: text.into(),
+                time_field: String::new()
+            },
             "{command}"
         );
     }
@@ -99,7 +103,7 @@ fn an_esql_filter_is_applied_or_refused() {
     let minute =
         json!({"range": {"ts": {"gte": "2026-09-10T13:00:00Z", "lt": "2026-09-10T13:01:00Z"}}});
     let (_, query, _) = query(&command("filter", minute.clone()));
-    assert_eq!(query.ask, Ask::Esql { text: "FROM app".into(), time_field: "ts".into() });
+    assert_eq!(query.ask, QuerySpec::Esql { text: "FROM app".into(), time_field: "ts".into() });
     assert_eq!(window(&query), times("13:00:00", "13:00:59.999"));
     for occurrence in ["must", "must_not"] {
         assert_refused(

@@ -81,7 +81,7 @@ fn esql_mode_keeps_its_query() {
     ));
     assert_eq!(
         query.ask,
-        Ask::Esql {
+        QuerySpec::Esql {
             text: "FROM app | WHERE level == \"fatal\"".into(),
             time_field: "@timestamp".into()
         }
@@ -120,7 +120,9 @@ fn the_source_supplies_the_time_field_and_the_user_the_zone() {
     let url = "http://kibana.example/app/discover#/?_g=(time:(from:now%2Fd,to:now))&_a=(query:(language:kuery,query:'due%3E2026-09-01'))";
     let Pasted::Query { query, .. } = read_with(url, &context) else { panic!("expected a query") };
     assert_eq!(window(&query), times("04:00:00", "13:30:00"));
-    let Ask::QueryDsl { text, time_field, .. } = query.ask else { panic!("expected Query DSL") };
+    let QuerySpec::QueryDsl { text, time_field, .. } = query.ask else {
+        panic!("expected Query DSL")
+    };
     assert_eq!(time_field, "ts");
     assert!(text.contains(r#"{"gt":"2026-09-01","time_zone":"America/New_York"}"#), "{text}");
 }

@@ -14,7 +14,10 @@ fn min_step_is_a_lower_bound_and_replaces_the_scrape_interval() {
     ] {
         let (_, query, _) =
             query(&build_url(from, json!([{ "expr": expr, "interval": min_step }])));
-        assert_eq!(query.ask, Ask::PromqlRange { text: text.into(), step_secs, piece_secs: None });
+        assert_eq!(
+            query.ask,
+            QuerySpec::PromqlRange { text: text.into(), step_secs, piece_secs: None }
+        );
     }
 }
 
@@ -30,7 +33,7 @@ fn the_first_visible_query_keeps_its_type() {
         "now-1h",
         json!([{ "expr": "hidden", "hide": true }, { "expr": "up", "instant": true, "range": false }]),
     );
-    assert_eq!(query(&url).1.ask, Ask::PromqlInstant { text: "up".into() });
+    assert_eq!(query(&url).1.ask, QuerySpec::PromqlInstant { text: "up".into() });
     assert_refused(&build_url("now-1h", json!([{ "expr": "hidden", "hide": true }])), "no visible");
 }
 
@@ -62,7 +65,7 @@ fn the_data_source_type_selects_the_language() {
     );
     assert_eq!(
         query(&url).1.ask,
-        Ask::QueryString {
+        QuerySpec::QueryString {
             index: String::new(),
             text: "level:error".into(),
             time_field: "ts".into(),

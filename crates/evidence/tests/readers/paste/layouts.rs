@@ -57,7 +57,7 @@ fn older_discover_queries_are_lucene() {
     ] {
         let url = discover(&format!("(index:'ferry-*',query:{written})"));
         let (_, query, _) = query(&url.replace("/app/discover#/", "/app/kibana#/discover"));
-        assert!(matches!(query.ask, Ask::QueryString { .. }), "{written}");
+        assert!(matches!(query.ask, QuerySpec::QueryString { .. }), "{written}");
         assert_eq!((query.ask.text(), query.ask.index()), (expected, Some("ferry-*")));
     }
 }

@@ -8,11 +8,11 @@ use crate::post_mortem::account::quote_step;
 use crate::post_mortem::format::DEPENDENCY_FLAG;
 use crate::post_mortem::report::{Placement, ReportSection};
 use crate::post_mortem::sections::{prose, section, table};
-use crate::post_mortem::timeline::{active_entries, format_moment, is_pinned, sort_rows};
+use crate::post_mortem::timeline::{active_entries, format_minute, is_pinned, sort_rows};
 use crate::post_mortem::{Appendix, Block};
 use crate::publication::section_text;
 use crate::rules::{explanations, milestone_times, state_since};
-use crate::state::{Incident, Moment, State};
+use crate::state::{Incident, State, TimelineEntry};
 use crate::steps::rows::list_steps;
 use crate::text::{escape_markdown, single_line};
 use crate::timeline::format_occurred;
@@ -149,14 +149,14 @@ fn list_written_steps(state: &State) -> Vec<Block> {
 fn list_public_entries(state: &State) -> Vec<String> {
     let chosen =
         active_entries(state).filter(|entry| is_pinned(state, entry) || is_milestone(state, entry));
-    let describe = |entry: &Moment| {
+    let describe = |entry: &TimelineEntry| {
         let time = format_occurred(state, entry.occurred);
         format!("- {time}: {} ({})", single_line(&entry.text), entry.id)
     };
     let mut rows: Vec<_> = chosen.map(|entry| (entry.occurred.at, describe(entry))).collect();
     for time in milestone_times(state).iter().filter(|time| time.moment.is_none()) {
         let label = time.milestone.label();
-        rows.extend(time.at.map(|at| (at, format!("- {}: {label}", format_moment(at)))));
+        rows.extend(time.at.map(|at| (at, format!("- {}: {label}", format_minute(at)))));
     }
     sort_rows(rows)
 }
@@ -173,7 +173,7 @@ fn list_key_times(state: &State) -> Vec<Block> {
     };
     let reached = milestones.iter().filter_map(|time| {
         let entry = time.moment.and_then(|id| state.moments.get(&id));
-        let text = entry.map_or(format_moment(time.at?), |entry| {
+        let text = entry.map_or(format_minute(time.at?), |entry| {
             Occurred { open: false, ..entry.occurred }.short()
         });
         Some(row(time.at?, text, format!("**{}**", time.milestone.label())))
@@ -215,6 +215,6 @@ fn list_durations(state: &State) -> Vec<Block> {
     table(["Measure", "Value"], wanted.into_iter().skip(skipped).filter_map(duration).collect())
 }
 
-fn is_milestone(state: &State, entry: &Moment) -> bool {
+fn is_milestone(state: &State, entry: &TimelineEntry) -> bool {
     state.milestones.values().any(|id| *id == entry.id)
 }

@@ -61,7 +61,7 @@ pub(in crate::post_mortem) fn build_reference(
     // The origin already says that it was supplied.
     let supply = tag_supply(state, names, record);
     let supply = supply.filter(|tag| tag.tone != TagTone::Neutral || record.run().is_some());
-    let digest = record.body().and_then(|raw| raw.digest.get(..HASH_CHARS));
+    let digest = record.blob().and_then(|raw| raw.digest.get(..HASH_CHARS));
     Reference {
         evidence: record.id,
         title,
@@ -100,7 +100,7 @@ fn tag_result(state: &State, record: &Evidence) -> Vec<Tag> {
     } else if state.list_origins(record.id).into_iter().any(is_retracted) {
         tags.push(Tag::new("From retracted data", TagTone::Bad));
     }
-    if record.body().is_some() && state.find_body(record.id).is_none() {
+    if record.blob().is_some() && state.find_blob(record.id).is_none() {
         tags.push(Tag::new("Redacted", TagTone::Neutral));
     }
     let doubt = match result.sign {
@@ -122,11 +122,11 @@ fn describe_supply(state: &State, names: &Names, record: &Evidence) -> Option<St
     let supplier = name_supplier(state, names, &supply);
     let verb = match material {
         _ if is_notification(state, record.id) => "Sent",
-        Material::Statement { who, said_at, first_hand } => {
+        Material::Statement { who, said_at: stated_at, first_hand } => {
             let member = names.0.iter().find(|(_, name)| name.name.eq_ignore_ascii_case(who));
             let speaker = member.map_or_else(|| who.clone(), |(id, _)| name_role(state, names, id));
             let remark = if *first_hand { "" } else { ", not at first hand" };
-            let statement = format!("Stated by {speaker} on {}{remark}", format_time(*said_at));
+            let statement = format!("Stated by {speaker} on {}{remark}", format_time(*stated_at));
             if member.is_some_and(|(id, _)| *id == supply.by) {
                 return Some(statement);
             }
@@ -156,15 +156,15 @@ fn describe_run(record: &Evidence, run: &Run) -> String {
     if record.is_calculation() {
         return format!("Calculated from {}", join_ids(record.inputs()));
     }
-    let ask = &run.query.ask;
+    let spec = &run.query.ask;
     let mut parts = vec![run.source.clone()];
-    parts.extend(ask.index().map(|index| format!("index {index}")));
-    if ask.is_tool_call() {
-        parts.push(format!("tool {}", ToolCall::split(ask.text()).0));
+    parts.extend(spec.index().map(|index| format!("index {index}")));
+    if spec.is_tool_call() {
+        parts.push(format!("tool {}", ToolCall::split(spec.text()).0));
         parts.extend(record.executed_at().map(|at| format!("called {}", format_time(at))));
-    } else if ask.is_instant() {
+    } else if spec.is_instant() {
         parts.push(format!("at {}", format_time(run.query.window.end)));
-    } else if !ask.is_timeless() {
+    } else if !spec.is_timeless() {
         parts.push(format_window(run.query.window));
     }
     parts.join(", ")

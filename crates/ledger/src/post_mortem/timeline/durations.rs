@@ -16,7 +16,7 @@ use crate::rules::{
     ImpactPeriod, MilestoneTime, are_fixes_drafted, find_key_times, list_fixes,
     list_impact_periods, milestone_times,
 };
-use crate::state::{Moment, State};
+use crate::state::{State, TimelineEntry};
 use crate::text::Prose;
 use evidence::display::{capitalize, format_duration};
 use evidence::time::Micros;
@@ -169,7 +169,7 @@ fn is_only_a_day(state: &State, at: Micros) -> bool {
 fn is_exact(state: &State, at: Micros) -> bool {
     let [onset, ..] = milestone_times(state);
     let is_estimated_onset = onset.at == Some(at) && state.qualify_onset().is_some();
-    let is_vague = |entry: &Moment| {
+    let is_vague = |entry: &TimelineEntry| {
         let is_precise = matches!(entry.occurred.precision, Precision::Second | Precision::Minute);
         entry.occurred.at == at && !is_precise
     };

@@ -6,7 +6,9 @@
 
 use super::times::TimeFormat;
 use crate::actor::Names;
-use crate::event::{EntryType, IncidentState, Milestone, MomentKind, Occurred, Precision, Profile};
+use crate::event::{
+    EntryType, IncidentState, Milestone, Occurred, Precision, Profile, TimelineEntryKind,
+};
 use crate::id::{AnyId, FindingId};
 use crate::post_mortem::account::{quote_step, tag_dispute};
 use crate::post_mortem::format::with_citations;
@@ -20,7 +22,7 @@ use crate::rules::{
     are_alike, are_fixes_drafted, explanations, find_key_times, incident_start, is_change,
     list_done_actions, list_fixes, list_impact_periods, milestone_times, root_causes, ruled_out_at,
 };
-use crate::state::{Action, LifecycleChange, Moment, State};
+use crate::state::{Action, LifecycleChange, State, TimelineEntry};
 use crate::steps::StepRole;
 use crate::steps::rows::list_steps;
 use crate::steps::trigger::{Trigger, list_triggers};
@@ -103,13 +105,13 @@ fn list_undated_triggers(state: &State) -> Vec<TimelineRow> {
 }
 
 struct Selection<'a> {
-    entries: Vec<&'a Moment>,
+    entries: Vec<&'a TimelineEntry>,
     omitted: usize,
 }
 
 fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
     let periods = list_impact_periods(state);
-    let is_required = |entry: &&Moment| {
+    let is_required = |entry: &&TimelineEntry| {
         state.pinned.contains(&entry.id.into())
             || !state.list_milestones(entry.id).is_empty()
             || periods.iter().skip(1).any(|period| period.began == entry.occurred.at)
@@ -120,20 +122,21 @@ fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
     let current = state.timeline_entries().filter(|entry| !state.is_retracted(entry.id));
     let actions = list_done_actions(state);
     let distinct = current.filter(|entry| !repeats_an_action(state, &actions, entry));
-    let (mut entries, mut others): (Vec<&Moment>, Vec<&Moment>) = distinct.partition(is_required);
+    let (mut entries, mut others): (Vec<&TimelineEntry>, Vec<&TimelineEntry>) =
+        distinct.partition(is_required);
     let total = entries.len() + others.len();
 
     // Imported chat messages and log lines are left out until someone pins them or sets their entry
     // type.
     others.retain(|entry| {
         entry.told.is_empty()
-            || entry.kind != MomentKind::Moment
+            || entry.kind != TimelineEntryKind::Moment
             || state.entry_type(entry.id).is_some()
     });
     let start = incident_start(state);
     others.sort_by_key(|entry| {
         let distance = entry.occurred.at.0.abs_diff(start.0);
-        (!is_change(state, entry), entry.kind != MomentKind::Alert, distance)
+        (!is_change(state, entry), entry.kind != TimelineEntryKind::Alert, distance)
     });
     let room = MAX_ENTRIES.saturating_sub(entries.len());
     // Counting a single entry would take as much room as showing it.
@@ -145,7 +148,7 @@ fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
 }
 
 /// A milestone's entry keeps its row, so that the milestone has one.
-fn repeats_an_action(state: &State, actions: &[&Action], entry: &Moment) -> bool {
+fn repeats_an_action(state: &State, actions: &[&Action], entry: &TimelineEntry) -> bool {
     let is_same = |action: &&Action| {
         action.done.as_ref().is_some_and(|done| done.at.secs() == entry.occurred.at.secs())
             && are_alike(&action.text, &entry.text)
@@ -153,7 +156,7 @@ fn repeats_an_action(state: &State, actions: &[&Action], entry: &Moment) -> bool
     state.list_milestones(entry.id).is_empty() && actions.iter().any(is_same)
 }
 
-fn describe_entry(state: &State, triggers: &[Trigger], entry: &Moment) -> Row {
+fn describe_entry(state: &State, triggers: &[Trigger], entry: &TimelineEntry) -> Row {
     let mut tags = Vec::new();
     let trigger = triggers.iter().find(|trigger| trigger.entry == Some(entry.id));
     if let Some(trigger) = trigger {
@@ -178,7 +181,7 @@ fn describe_entry(state: &State, triggers: &[Trigger], entry: &Moment) -> Row {
 }
 
 /// The webhook's entries end with the alert's labels, which its summary makes redundant.
-fn word_entry(state: &State, entry: &Moment) -> String {
+fn word_entry(state: &State, entry: &TimelineEntry) -> String {
     let is_from_webhook = entry
         .cites
         .iter()
@@ -198,7 +201,7 @@ fn word_entry(state: &State, entry: &Moment) -> String {
 }
 
 /// Whether it is a change, and all the hypotheses that cite it were ruled out.
-fn is_ruled_out(state: &State, entry: &Moment) -> bool {
+fn is_ruled_out(state: &State, entry: &TimelineEntry) -> bool {
     let id = AnyId::from(entry.id);
     let mut citing = (state.hypotheses.values())
         .filter(|hypothesis| hypothesis.cites.iter().any(|cite| cite.id == id))

@@ -3,11 +3,11 @@
 use crate::fixture::{Fixture, START, names, open_incident, person};
 use crate::steps::investigated;
 use evidence::time::{Micros, Window};
-use ledger::command::{ActionCommand, Command, DocumentCommand, NewMoment};
+use ledger::command::{ActionCommand, Command, DocumentCommand, NewTimelineEntry};
 use ledger::event::{
-    Attribute, IncidentState, Milestone, MomentKind, Occurred, Precision, Profile,
+    Attribute, IncidentState, Milestone, Occurred, Precision, Profile, TimelineEntryKind,
 };
-use ledger::id::{HypothesisId, MomentId};
+use ledger::id::{HypothesisId, TimelineEntryId};
 use ledger::post_mortem::report::Content;
 use ledger::post_mortem::{Appendix, NumberPoints, build_report, draft_for_customers};
 use ledger::publication::restore_edition;
@@ -23,13 +23,13 @@ fn after_trigger(secs: i64) -> Micros {
     START.plus_secs(secs - 600)
 }
 
-fn add_entry(fixture: &mut Fixture, entry: NewMoment) -> MomentId {
+fn add_entry(fixture: &mut Fixture, entry: NewTimelineEntry) -> TimelineEntryId {
     fixture.execute(&person("carla"), Command::AddMoments { moments: vec![entry] });
     *fixture.state.moments.last_key_value().expect("an entry was added").0
 }
 
-fn entry_at(secs: i64, text: &str) -> NewMoment {
-    NewMoment::at(Occurred::point(after_trigger(secs), Precision::Second), text)
+fn entry_at(secs: i64, text: &str) -> NewTimelineEntry {
+    NewTimelineEntry::at(Occurred::point(after_trigger(secs), Precision::Second), text)
 }
 
 fn log_action(fixture: &mut Fixture, secs: i64, text: &str) {
@@ -53,9 +53,13 @@ fn rolled_back(onset_precision: Precision) -> Fixture {
     let finding = fixture.record_finding("Release 4.2 went out");
     let step = Step::new(StepRole::Trigger, Some(after_trigger(0)), Some(finding), "");
     fixture.execute(&person("max"), Command::add_step(HypothesisId(1), step));
-    let onset = NewMoment::at(Occurred::point(after_trigger(242), onset_precision), "Errors begin");
-    add_entry(&mut fixture, NewMoment { milestone: Some(Milestone::Onset), ..onset });
-    add_entry(&mut fixture, NewMoment { kind: MomentKind::Alert, ..entry_at(370, "HighErrors") });
+    let onset =
+        NewTimelineEntry::at(Occurred::point(after_trigger(242), onset_precision), "Errors begin");
+    add_entry(&mut fixture, NewTimelineEntry { milestone: Some(Milestone::Onset), ..onset });
+    add_entry(
+        &mut fixture,
+        NewTimelineEntry { kind: TimelineEntryKind::Alert, ..entry_at(370, "HighErrors") },
+    );
     log_action(&mut fixture, 435, "Roll back to 4.1");
     fixture.now = after_trigger(1_442);
     set_status(&mut fixture, IncidentState::Resolved);
@@ -162,9 +166,12 @@ fn entries_that_do_not_fit_are_counted_and_changes_come_first() {
     fixture.advance_secs(86_400);
     for index in 0..20 {
         let alert = entry_at(600 + index, &format!("Alert number {index}"));
-        add_entry(&mut fixture, NewMoment { kind: MomentKind::Alert, ..alert });
+        add_entry(&mut fixture, NewTimelineEntry { kind: TimelineEntryKind::Alert, ..alert });
     }
-    add_entry(&mut fixture, NewMoment { kind: MomentKind::Change, ..entry_at(0, "Deploy") });
+    add_entry(
+        &mut fixture,
+        NewTimelineEntry { kind: TimelineEntryKind::Change, ..entry_at(0, "Deploy") },
+    );
     let rows = list_rows(&fixture);
     assert_eq!(rows.len(), 13);
     assert_eq!([&rows[0], &rows[12]], ["Deploy", "9 more entries are on record."]);
@@ -223,12 +230,18 @@ fn add_recovery(fixture: &mut Fixture, secs: i64) {
     fixture.execute(&person("carla"), set_type);
 }
 
-fn add_onset(fixture: &mut Fixture, secs: i64) -> MomentId {
-    add_entry(fixture, NewMoment { milestone: Some(Milestone::Onset), ..entry_at(secs, "Errors") })
+fn add_onset(fixture: &mut Fixture, secs: i64) -> TimelineEntryId {
+    add_entry(
+        fixture,
+        NewTimelineEntry { milestone: Some(Milestone::Onset), ..entry_at(secs, "Errors") },
+    )
 }
 
 fn add_alert(fixture: &mut Fixture, secs: i64) {
-    add_entry(fixture, NewMoment { kind: MomentKind::Alert, ..entry_at(secs, "HighErrors") });
+    add_entry(
+        fixture,
+        NewTimelineEntry { kind: TimelineEntryKind::Alert, ..entry_at(secs, "HighErrors") },
+    );
 }
 
 fn period(began: i64, ended: Option<i64>) -> ImpactPeriod {
@@ -344,7 +357,7 @@ fn an_onset_of_which_only_the_day_is_known_starts_no_duration() {
 fn customers_learn_when_a_person_detected_the_problem() {
     let mut fixture = Fixture::open();
     let call = entry_at(0, "A customer calls");
-    add_entry(&mut fixture, NewMoment { milestone: Some(Milestone::Detected), ..call });
+    add_entry(&mut fixture, NewTimelineEntry { milestone: Some(Milestone::Detected), ..call });
     let draft = draft_for_customers(&fixture.state);
     assert!(draft.contains("was detected on 10 Sep 2026 at 12:50 UTC."), "{draft}");
 }
@@ -365,7 +378,7 @@ fn a_range_is_written_compactly() {
         fixture.advance_secs(86_400);
         let start = Occurred::point(START.plus_secs(from), precision);
         let range = Occurred { until: Some(START.plus_secs(until)), ..start };
-        add_entry(&mut fixture, NewMoment::at(range, "Errors"));
+        add_entry(&mut fixture, NewTimelineEntry::at(range, "Errors"));
         let time = list_content(&fixture).into_iter().find_map(|content| match content {
             Content::Timeline(rows) => rows.into_iter().find(|row| row.text.0 == "Errors"),
             _ => None,
@@ -379,7 +392,7 @@ fn an_approximate_time_keeps_the_seconds_that_were_recorded() {
     let mut fixture = Fixture::open();
     for secs in [90, 120] {
         let occurred = Occurred::point(after_trigger(secs), Precision::About);
-        add_entry(&mut fixture, NewMoment::at(occurred, "The pool drains"));
+        add_entry(&mut fixture, NewTimelineEntry::at(occurred, "The pool drains"));
     }
     let mut times = Vec::new();
     for content in list_content(&fixture) {

@@ -3,7 +3,7 @@
 use crate::fixture::{Fixture, START, names, person};
 use crate::steps::investigated;
 use evidence::time::Micros;
-use ledger::command::{Command, NewMoment};
+use ledger::command::{Command, NewTimelineEntry};
 use ledger::event::{Attribute, Occurred, Precision};
 use ledger::id::{EvidenceId, FindingId, HypothesisId, Slug};
 use ledger::steps::{Step, StepRole};
@@ -56,7 +56,7 @@ fn a_trigger_without_a_time_has_no_mark() {
 fn a_trigger_takes_the_time_and_the_place_of_the_entry_that_it_cites() {
     let mut fixture = investigated();
     let at = START.plus_secs(-300);
-    let entry = NewMoment::at(Occurred::point(at, Precision::Second), "Deploy of 4.2");
+    let entry = NewTimelineEntry::at(Occurred::point(at, Precision::Second), "Deploy of 4.2");
     fixture.execute(&person("max"), Command::AddMoments { moments: vec![entry] });
     add_trigger(&mut fixture, "Release 4.2 went out (M-1)", None);
     assert_eq!(list_marks(&fixture), [(at, "Trigger: Release 4.2 went out".to_owned())]);

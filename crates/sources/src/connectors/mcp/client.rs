@@ -91,7 +91,9 @@ impl McpClient {
 #[async_trait]
 impl Client for McpClient {
     async fn fetch(&self, source: &Source, query: &Query) -> Response {
-        let Some(call) = ToolCall::from_ask(&query.ask) else { return Response::invalid_request() };
+        let Some(call) = ToolCall::from_spec(&query.ask) else {
+            return Response::invalid_request();
+        };
         // Checked again where the call is sent, so that no new caller can forget it.
         if let Err(rejection) = self.allowlist.check(&call.name) {
             return Response::refused(rejection.reason);
@@ -101,7 +103,7 @@ impl Client for McpClient {
 
     /// A query that is not a call is refused by the check of its language or syntax.
     fn check_access(&self, query: &Query) -> Result<(), QueryRejection> {
-        ToolCall::from_ask(&query.ask).map_or(Ok(()), |call| self.allowlist.check(&call.name))
+        ToolCall::from_spec(&query.ask).map_or(Ok(()), |call| self.allowlist.check(&call.name))
     }
 
     fn describe_limits(&self) -> Vec<(String, String)> {

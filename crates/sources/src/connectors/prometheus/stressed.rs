@@ -2,7 +2,7 @@
 
 use crate::stressed::{MAX_SECS, Rewrite};
 use evidence::promql::{measure_lookback, parse};
-use evidence::query::Ask;
+use evidence::query::QuerySpec;
 use promql_parser::parser::value::ValueType;
 use promql_parser::parser::{Expr, LabelModifier};
 use std::time::Duration;
@@ -21,9 +21,9 @@ pub(super) fn find_violation(text: &str) -> Option<&'static str> {
     (!is_aggregated(&mut expr)).then_some("the query is not an aggregation")
 }
 
-pub(super) fn rewrite(ask: &Ask) -> Vec<Rewrite> {
-    let Ok(mut expr) = parse(ask.text()) else { return Vec::new() };
-    let mut base = Rewrite { ask: ask.clone(), changes: Vec::new() };
+pub(super) fn rewrite(spec: &QuerySpec) -> Vec<Rewrite> {
+    let Ok(mut expr) = parse(spec.text()) else { return Vec::new() };
+    let mut base = Rewrite { ask: spec.clone(), changes: Vec::new() };
     if measure_lookback(&expr) > MAX_LOOKBACK {
         shorten_ranges(&mut expr, MAX_LOOKBACK);
         base = replace_text(base, expr.to_string(), "shorter ranges".to_owned());

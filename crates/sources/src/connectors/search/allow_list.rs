@@ -7,7 +7,7 @@ mod lookups;
 
 use super::esql;
 use crate::QueryRejection;
-use evidence::query::{Ask, QueryKind};
+use evidence::query::{QueryKind, QuerySpec};
 
 #[derive(Clone, Debug)]
 pub(super) struct AllowList(Vec<String>);
@@ -30,8 +30,8 @@ impl AllowList {
         self.0.join(",")
     }
 
-    pub fn check_query(&self, ask: &Ask) -> Result<(), QueryRejection> {
-        let named_in_text = match ask.kind() {
+    pub fn check_query(&self, spec: &QuerySpec) -> Result<(), QueryRejection> {
+        let named_in_text = match spec.kind() {
             QueryKind::Dsl(dsl) => lookups::list_indices(dsl.text),
             QueryKind::Esql { text, .. } => esql::list_indices(text),
             QueryKind::Lucene { .. }
@@ -44,7 +44,7 @@ impl AllowList {
             self.refuse(format!("{part} cannot be checked against the allowed indices"))
         })?;
         let mut expressions =
-            ask.index().into_iter().chain(named_in_text.iter().map(String::as_str));
+            spec.index().into_iter().chain(named_in_text.iter().map(String::as_str));
         expressions.try_for_each(|expression| self.check_index(expression))
     }
 

@@ -4,11 +4,14 @@ use crate::config::SourceConfig;
 use crate::connectors::{FieldName, FormError, QueryForm};
 use evidence::kql::Kql;
 use evidence::paste::build_kql_search;
-use evidence::query::Ask;
+use evidence::query::QuerySpec;
 
 const DEFAULT_SIZE: u32 = 20;
 
-pub(super) fn build_query(source: &SourceConfig, form: &QueryForm<'_>) -> Result<Ask, FormError> {
+pub(super) fn build_query(
+    source: &SourceConfig,
+    form: &QueryForm<'_>,
+) -> Result<QuerySpec, FormError> {
     let index = match form.field(FieldName::Index) {
         "" => source.index.clone(),
         own => own.to_owned(),
@@ -23,31 +26,31 @@ pub(super) fn build_query(source: &SourceConfig, form: &QueryForm<'_>) -> Result
     match form.language.key.as_str() {
         "dsl" => build_dsl(text, &index, &time_field),
         "kql" => build_kql(&Kql { text, size }, &index, &time_field),
-        "esql" => Ok(Ask::esql(text, &time_field)),
-        _ => Ok(Ask::lucene(index, text, time_field, size)),
+        "esql" => Ok(QuerySpec::esql(text, &time_field)),
+        _ => Ok(QuerySpec::lucene(index, text, time_field, size)),
     }
 }
 
-fn build_kql(kql: &Kql, index: &str, time_field: &str) -> Result<Ask, FormError> {
+fn build_kql(kql: &Kql, index: &str, time_field: &str) -> Result<QuerySpec, FormError> {
     build_kql_search(kql, index, time_field)
         .map_err(|cause| FormError::new("could not read the KQL", cause))
 }
 
 /// Refuses a body that would be displayed as KQL which it is not the translation of, or as a search
 /// of the log explorer.
-fn build_dsl(text: String, index: &str, time_field: &str) -> Result<Ask, FormError> {
-    let ask = Ask::dsl(index, text, time_field);
-    if ask.exploration().is_some() {
+fn build_dsl(text: String, index: &str, time_field: &str) -> Result<QuerySpec, FormError> {
+    let spec = QuerySpec::dsl(index, text, time_field);
+    if spec.exploration().is_some() {
         return Err(FormError {
             hint: Some("Remove that key."),
             ..FormError::new("could not run the query", "Query DSL has no key \"explore\"")
         });
     }
-    match ask.kql() {
-        Some(kql) if build_kql(&kql, index, time_field)? != ask => Err(FormError {
+    match spec.kql() {
+        Some(kql) if build_kql(&kql, index, time_field)? != spec => Err(FormError {
             hint: Some("Choose the language KQL."),
             ..FormError::new("could not run the query", "Query DSL has no key \"kql\"")
         }),
-        _ => Ok(ask),
+        _ => Ok(spec),
     }
 }

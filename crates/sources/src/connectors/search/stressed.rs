@@ -2,7 +2,7 @@
 
 use super::esql::split_commands;
 use crate::stressed::Rewrite;
-use evidence::query::{Ask, DslQuery, QueryKind};
+use evidence::query::{DslQuery, QueryKind, QuerySpec};
 use serde_json::{Map, Value};
 
 const AGGREGATION_KEYS: [&str; 2] = ["aggs", "aggregations"];
@@ -14,45 +14,45 @@ const UNFILTERED_KEYS: [&str; 3] = ["knn", "retriever", "suggest"];
 /// Parts of a search that only concern its hits.
 const HIT_KEYS: [&str; 6] = ["collapse", "from", "highlight", "rescore", "search_after", "sort"];
 
-pub(super) fn find_violation(ask: &Ask) -> Option<&'static str> {
-    if ask.time_field() == Some("") {
+pub(super) fn find_violation(spec: &QuerySpec) -> Option<&'static str> {
+    if spec.time_field() == Some("") {
         return Some("the search has no time filter");
     }
-    (!is_aggregation(ask)).then_some("the search is not just a count or aggregation of its window")
+    (!is_aggregation(spec)).then_some("the search is not just a count or aggregation of its window")
 }
 
-pub(super) fn rewrite(ask: &Ask, default_time_field: &str) -> Option<Rewrite> {
-    let mut ask = ask.clone();
+pub(super) fn rewrite(spec: &QuerySpec, default_time_field: &str) -> Option<Rewrite> {
+    let mut spec = spec.clone();
     let mut changes = Vec::new();
-    if !is_aggregation(&ask) {
-        ask = to_count(&ask)?;
+    if !is_aggregation(&spec) {
+        spec = to_count(&spec)?;
         changes.push("a count without documents".to_owned());
     }
-    if ask.time_field() == Some("") {
-        ask = ask.with_time_field(default_time_field);
+    if spec.time_field() == Some("") {
+        spec = spec.with_time_field(default_time_field);
         changes.push(format!("limited to the window by {default_time_field}"));
     }
-    Some(Rewrite { ask, changes })
+    Some(Rewrite { ask: spec, changes })
 }
 
 /// The same search without its documents.
-fn to_count(ask: &Ask) -> Option<Ask> {
-    match ask.kind() {
+fn to_count(spec: &QuerySpec) -> Option<QuerySpec> {
+    match spec.kind() {
         QueryKind::Lucene { index, text, time_field, .. } => {
-            Some(Ask::lucene(index, text, time_field, 0))
+            Some(QuerySpec::lucene(index, text, time_field, 0))
         }
         QueryKind::Dsl(DslQuery { index, text, time_field, .. }) => {
-            Some(Ask::dsl(index, count_dsl(serde_json::from_str(text).ok()?)?, time_field))
+            Some(QuerySpec::dsl(index, count_dsl(serde_json::from_str(text).ok()?)?, time_field))
         }
         QueryKind::Esql { text, time_field, .. } => {
-            Some(Ask::esql(count_esql(split_commands(text).ok()?), time_field))
+            Some(QuerySpec::esql(count_esql(split_commands(text).ok()?), time_field))
         }
         _ => None,
     }
 }
 
-fn is_aggregation(ask: &Ask) -> bool {
-    match ask.kind() {
+fn is_aggregation(spec: &QuerySpec) -> bool {
+    match spec.kind() {
         QueryKind::Lucene { size, .. } => size == 0,
         QueryKind::Dsl(DslQuery { text, .. }) => {
             serde_json::from_str(text).is_ok_and(|body: Map<_, _>| {

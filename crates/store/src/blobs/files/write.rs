@@ -3,7 +3,7 @@
 use crate::blobs::digests::Digests;
 use crate::blobs::writer::{Message, Outcome, ZSTD_LEVEL};
 use crate::blobs::{BlobError, BlobIdentity, io_error};
-use ledger::id::BodyId;
+use ledger::id::BlobId;
 use std::fs::File;
 use std::io::{self, Write};
 use std::panic::resume_unwind;
@@ -18,12 +18,12 @@ const BUFFER_BYTES: usize = 256 * 1024;
 
 pub(super) fn write_blob(
     folder: &Path,
-    BlobIdentity { body, salt }: BlobIdentity,
+    BlobIdentity { body: blob, salt }: BlobIdentity,
     media_type: String,
     mut receiver: mpsc::Receiver<Message>,
 ) -> Outcome {
     create_durably(folder)?;
-    let mut encoder = Compressor::new(create_temp_file(&body, folder)?)
+    let mut encoder = Compressor::new(create_temp_file(&blob, folder)?)
         .map_err(io_error("compress into", folder))?;
     let mut digests = Digests::new(salt);
     let cut = loop {
@@ -38,13 +38,13 @@ pub(super) fn write_blob(
         }
     };
     let finished = encoder.finish().map_err(io_error("write a blob into", folder))?;
-    let (raw, metadata) = digests.finish(body.clone(), media_type, cut);
-    let mut sidecar_file = create_temp_file(&body, folder)?;
+    let (raw, metadata) = digests.finish(blob.clone(), media_type, cut);
+    let mut sidecar_file = create_temp_file(&blob, folder)?;
     sidecar_file
         .write_all(metadata.to_json().as_bytes())
         .map_err(io_error("write metadata in", folder))?;
     // Rename the sidecar first, so that a visible blob is always readable.
-    let path = |extension| folder.join(format!("{body}.{extension}"));
+    let path = |extension| folder.join(format!("{blob}.{extension}"));
     publish([(sidecar_file, path("json")), (finished, path("zst"))], folder)?;
     Ok((raw, metadata.sha256))
 }
@@ -82,9 +82,9 @@ impl Compressor {
 }
 
 /// The name starts with the blob's ID, which the sweep relies on.
-fn create_temp_file(body: &BodyId, folder: &Path) -> Result<NamedTempFile, BlobError> {
+fn create_temp_file(blob: &BlobId, folder: &Path) -> Result<NamedTempFile, BlobError> {
     tempfile::Builder::new()
-        .prefix(&format!("{body}."))
+        .prefix(&format!("{blob}."))
         .suffix(".tmp")
         .tempfile_in(folder)
         .map_err(io_error("create a file in", folder))

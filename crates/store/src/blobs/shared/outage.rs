@@ -4,7 +4,7 @@ use super::{ChunkStore, S3Config};
 use crate::blobs::BlobError;
 use crate::is_unavailable;
 use async_trait::async_trait;
-use ledger::id::BodyId;
+use ledger::id::BlobId;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -95,7 +95,7 @@ impl ChunkStore for ProbedBucket {
     }
 
     async fn check_bucket(&self) -> Option<Result<(), BlobError>> {
-        let missing = || BlobError::Missing { body: BodyId(self.marker.to_string()) };
+        let missing = || BlobError::Missing { body: BlobId(self.marker.to_string()) };
         Some(self.probe().await.and_then(|is_found| is_found.then_some(()).ok_or_else(missing)))
     }
 }

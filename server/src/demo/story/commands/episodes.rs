@@ -1,7 +1,7 @@
 //! Entries that set a level, and compare a result with its episodes. The replay computes both.
 
 use super::{EntryParser, find_field, parse_variant};
-use evidence::query::{Ask, Query};
+use evidence::query::{Query, QuerySpec};
 use evidence::time::Window;
 use ledger::command::Command;
 use ledger::episodes::LevelChoice;
@@ -26,7 +26,7 @@ impl EntryParser<'_> {
             stream: self.author.stream.clone().ok_or("a comparison needs a stream")?,
             source: evidence::calculation::SOURCE.to_owned(),
             query: Query {
-                ask: Ask::tally(self.options.word("at")?, self.options.word("on")?),
+                ask: QuerySpec::tally(self.options.word("at")?, self.options.word("on")?),
                 window: Window::default(),
             },
             policy: String::new(),

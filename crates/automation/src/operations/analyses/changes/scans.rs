@@ -28,13 +28,13 @@ impl LatestScans {
     /// Waits for running scans, until the call's deadline.
     pub async fn wait_for_end(context: &mut Context) -> Result<Self, Problem> {
         // An event marks the end of a first look, so that wait needs no analysis.
-        if context.state.has_running_pass() {
-            context.wait_until(u64::MAX, &|state| !state.has_running_pass()).await?;
+        if context.state.is_first_look_running() {
+            context.wait_until(u64::MAX, &|state| !state.is_first_look_running()).await?;
             context.refresh().await?;
         }
         loop {
             let result = analyze(context).await?;
-            let is_running = result.is_pending || context.state.has_running_pass();
+            let is_running = result.is_pending || context.state.is_first_look_running();
             let pause = tokio::time::sleep(POLL_INTERVAL);
             if !is_running || context.limit_to_deadline(pause).await.is_none() {
                 return Self::read(context, result).await;
