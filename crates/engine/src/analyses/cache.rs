@@ -2,49 +2,46 @@
 
 use analysis::registry::Shared;
 use ledger::id::LedgerId;
-use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use moka::policy::EvictionPolicy;
+use moka::sync::Cache;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use tokio::sync::OnceCell;
 
-const MAX_VALUES: usize = 8;
+const MAX_VALUES: u64 = 8;
 
 /// A ledger, its sequence number and the analysis's own key.
 type Key = (LedgerId, u64, String);
 /// Empty until the value is built. Concurrent requests wait for it.
 type Slot = Arc<OnceCell<Shared>>;
 
-#[derive(Default)]
-pub(crate) struct ResultCache(Mutex<Slots>);
+pub(crate) struct ResultCache {
+    slots: Cache<(u64, Key), Slot>,
+    /// How often the cache has been cleared. It is part of every key.
+    generation: AtomicU64,
+}
 
-#[derive(Default)]
-struct Slots {
-    /// Oldest first.
-    slots: VecDeque<(Key, Slot)>,
-    /// How often the cache has been cleared.
-    generation: u64,
+impl Default for ResultCache {
+    fn default() -> Self {
+        let slots = Cache::builder()
+            .max_capacity(MAX_VALUES)
+            .eviction_policy(EvictionPolicy::lru())
+            .build();
+        Self { slots, generation: AtomicU64::new(0) }
+    }
 }
 
 impl ResultCache {
-    fn cache(&self) -> MutexGuard<'_, Slots> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     pub(super) fn slot(&self, key: Key) -> Slot {
-        let mut cache = self.cache();
-        if let Some((_, slot)) = cache.slots.iter().find(|(other, _)| *other == key) {
-            return slot.clone();
-        }
-        if cache.slots.len() == MAX_VALUES {
-            cache.slots.pop_front();
-        }
-        let slot = Slot::default();
-        cache.slots.push_back((key, slot.clone()));
+        let slot = self.slots.get_with((self.generation(), key), Slot::default);
+        // Values can be large, so their eviction must not wait for later requests.
+        self.slots.run_pending_tasks();
         slot
     }
 
     /// Read before building a value, so that [`Self::insert`] can detect a redaction in between.
     pub(super) fn generation(&self) -> u64 {
-        self.cache().generation
+        self.generation.load(Ordering::SeqCst)
     }
 
     /// Caches a value unless the cache was cleared while it was built: it may contain redacted text.
@@ -59,9 +56,9 @@ impl ResultCache {
 
     /// Must be called after a redaction, because cached values may contain the redacted text.
     pub fn clear(&self) {
-        let mut cache = self.cache();
-        cache.slots.clear();
-        cache.generation += 1;
+        self.generation.fetch_add(1, Ordering::SeqCst);
+        self.slots.invalidate_all();
+        self.slots.run_pending_tasks();
     }
 }
 
@@ -71,6 +68,17 @@ mod tests {
 
     fn key() -> Key {
         (LedgerId("0199-test".to_owned()), 7, String::new())
+    }
+
+    #[test]
+    fn a_new_value_evicts_the_oldest() {
+        let cache = ResultCache::default();
+        let key_at = |seq: u64| (key().0, seq, String::new());
+        for seq in 0..=MAX_VALUES {
+            cache.insert(cache.generation(), key_at(seq), Arc::new(()));
+        }
+        assert!(cache.slot(key_at(MAX_VALUES)).initialized());
+        assert!(!cache.slot(key_at(0)).initialized());
     }
 
     #[test]
