@@ -9,7 +9,7 @@ use axum::http::header::SET_COOKIE;
 use axum::http::request::Parts;
 use evidence::display::capitalize;
 use evidence::time::{Micros, TimeContext, Window, parse_timestamp, read_zone};
-use evidence::timeline::{PastedEntry, parse_paste};
+use evidence::import::timeline::{PastedEntry, parse_paste};
 use ledger::command::{CommandResult, Expectation, NewRefuter, NewTimelineEntry};
 use ledger::event::{Direction, Observed, Occurred, Precision, Provenance};
 use ledger::id::{AnyId, CommandId, EvidenceId, Slug, StreamKey};

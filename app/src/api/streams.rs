@@ -4,7 +4,7 @@ use super::codec::Text;
 use api::error::ApiError;
 use api::records::Page;
 use api::results::ResultLinks;
-use evidence::mcp::ToolCall;
+use evidence::query::mcp::ToolCall;
 use evidence::query::{Query, query_title};
 use evidence::time::Micros;
 use ledger::actor::Names;

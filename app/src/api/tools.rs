@@ -62,7 +62,7 @@ pub async fn call_tool(
 
 #[cfg(feature = "ssr")]
 fn build_run_form(stream: StreamKey) -> api::records::RunForm {
-    api::records::RunForm::new(stream, evidence::mcp::LANGUAGE.to_owned(), String::new())
+    api::records::RunForm::new(stream, evidence::query::mcp::LANGUAGE.to_owned(), String::new())
 }
 
 /// Without JavaScript the page loads again, so its URL has to carry what was typed.

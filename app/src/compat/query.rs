@@ -10,7 +10,7 @@ impl Fields {
 
     #[must_use]
     pub fn settled(self, kind: evidence::query::SourceKind) -> Self {
-        self.for_source(&evidence::connector::Descriptor::decode(kind, ""))
+        self.for_source(&evidence::query::connector::Descriptor::decode(kind, ""))
     }
 
     pub fn address(&self, question: Option<ledger::id::QuestionId>) -> String {

@@ -1,7 +1,7 @@
 //! Converts between a query, its form fields and its URL parameters.
 
 use api::plan::{IN_PIECES, INSTANT};
-use evidence::connector::{Descriptor, FieldName};
+use evidence::query::connector::{Descriptor, FieldName};
 use evidence::query::{Query, QueryKind};
 use evidence::time::{Micros, Window};
 use ledger::id::QuestionId;

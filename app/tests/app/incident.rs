@@ -1,6 +1,6 @@
 //! A small incident fixture with every kind of evidence.
 
-use evidence::number::Number;
+use evidence::values::number::Number;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Headline, Outcome, Point, Reading, Reason, Remark, Series};
 use evidence::time::{Micros, Window};

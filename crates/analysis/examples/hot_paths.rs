@@ -176,7 +176,7 @@ fn fetch(url: &str, request: &Request) -> Vec<u8> {
     let sent = match request {
         Request::Query(query) => {
             let (path, params) =
-                evidence::promql::request(&query.ask, query.window).expect("PromQL");
+                evidence::query::promql::request(&query.ask, query.window).expect("PromQL");
             agent.post(format!("{url}{path}")).send_form(params)
         }
         Request::List { path, params } => {

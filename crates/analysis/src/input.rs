@@ -12,8 +12,8 @@ pub(crate) use framing::{Prefix, is_docker_log, strip_framing, strip_runtime_pre
 pub use options::{FileKind, Options};
 
 use crate::time::TimeReader;
-use evidence::entries::{LogRecord, Timestamp};
-use evidence::skipped::Skipped;
+use evidence::logs::entries::{LogRecord, Timestamp};
+use evidence::formats::skipped::Skipped;
 use evidence::time::Micros;
 use framing::{is_framing, unwrap_docker};
 use serde::Serialize;

@@ -74,7 +74,7 @@ fn list_built_in_views() -> Vec<Entry> {
         Entry::of::<views::code::Code>(ledger::result_views::CODE),
         Entry::of::<api::explore::Exploration>(ledger::result_views::LOGS),
         Entry::of::<changes::Report>(evidence::query::SCAN),
-        Entry::of::<api::tally::Tally>(evidence::calculation::TALLY),
+        Entry::of::<api::tally::Tally>(evidence::query::calculation::TALLY),
         Entry::of::<traces::TracesView>(api::traces::NAME),
     ]
 }

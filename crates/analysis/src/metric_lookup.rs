@@ -2,7 +2,7 @@
 
 use crate::registry::{Source, refuse};
 use api::error::ApiError;
-use evidence::promql;
+use evidence::query::promql;
 use evidence::reading::Reason;
 
 /// The operation named in refusals.

@@ -24,7 +24,7 @@ use crate::dumps::Dump;
 use crate::input::{Decoder, FileKind, Input, Sample};
 use crate::patterns::{Miner, Patterns, mine_while_reading};
 use crate::report::{Content, FileAnalysis, Report};
-use evidence::entries::Entries;
+use evidence::logs::entries::Entries;
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
 use serde::{Serialize, Serializer};

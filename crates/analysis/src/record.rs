@@ -43,7 +43,7 @@ use crate::patterns::header::Header;
 use crate::readers::log::level::Level;
 use crate::text::{before, truncate};
 use api::explore::{Condition, Filter, LineRef, LogLine, Severity};
-use evidence::entries::{compose_message, find_message, is_json_object};
+use evidence::logs::entries::{compose_message, find_message, is_json_object};
 use evidence::reading::Line;
 use evidence::telemetry::{FieldRole, Roles, name_level, workload_of_pod};
 use evidence::time::Micros;

@@ -6,7 +6,7 @@ use api::analyses::QueryRequest;
 use api::changes::Windows;
 use api::error::ApiError;
 use api::explore::Baseline;
-use evidence::promql::are_matchers;
+use evidence::query::promql::are_matchers;
 use evidence::time::{Micros, Window};
 use ledger::state::State;
 

@@ -1,18 +1,17 @@
 //! Selects and reads evidence for analyses.
 
 use crate::registry::{BlobContent, refuse};
-use api::error::ApiError;
-use evidence::dsl::bucket_secs;
+use api::error::ApiError ;
+use evidence::query::dsl::{bucket_secs};
 use evidence::kafka::{has_context, reduce_to_measurement};
-use evidence::query::{Query, QueryKind, QuerySpec, query_title};
-use evidence::reading::{Data, Outcome, Reading, Series};
-use evidence::time::{Micros, Window};
-use evidence::{capture_time, promql, reduce};
-use ledger::event::Milestone;
-use ledger::id::EvidenceId;
-use ledger::rules::milestone_times;
-use ledger::state::{Evidence, EvidenceKind, State};
-use serde_json::Value;
+use evidence::query::{Query, QueryKind, QuerySpec, query_title, promql};
+use evidence::reading::{Data, Outcome, Reading, Series, reduce};
+use evidence::time::{Micros, Window, capture_time};
+use ledger::event::Milestone ;
+use ledger::id::EvidenceId ;
+use ledger::rules::milestone_times ;
+use ledger::state::{Evidence, EvidenceKind, State} ;
+use serde_json::Value ;
 
 /// The query and series count of a PromQL run that returned data. To pass over the derived values
 /// of playbooks, take records from [`State::primary_evidence_except_checks`].

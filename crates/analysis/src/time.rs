@@ -1,7 +1,7 @@
 //! Reads the times of a file in its zone.
 
 use crate::input::Options;
-use evidence::entries::{LogTimeParser, Timestamp};
+use evidence::logs::entries::{LogTimeParser, Timestamp};
 use evidence::time::{Micros, Window, Zone};
 use serde::{Serialize, Serializer};
 use std::cell::{Cell, OnceCell};

@@ -4,7 +4,7 @@ use crate::input::{Input, Line, Options, Prefix};
 use crate::readers::log::level::Level;
 use crate::record::{Layout, Part, PartKind, Splitter, may_report_crash};
 use crate::text::truncate;
-use evidence::entries::LogTimeParser;
+use evidence::logs::entries::LogTimeParser;
 use evidence::time::Micros;
 use std::collections::VecDeque;
 use std::io::{self, Read};

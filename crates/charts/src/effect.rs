@@ -8,7 +8,7 @@ use super::model::{
 };
 use super::{WIDTH, describe_window, distinguishing_names};
 use evidence::reading::Series;
-use evidence::reduce::{is_single_series, reduce};
+use evidence::reading::reduce::{is_single_series, reduce};
 use evidence::time::{Micros, Window};
 use ledger::event::Direction;
 

@@ -9,9 +9,9 @@ use super::names::name_only_series;
 use super::{
     COLOURS, ChartParams, MAX_POINTS, MAX_SERIES, WIDTH, describe_window, distinguishing_names,
 };
-use evidence::promql;
+use evidence::query::promql;
 use evidence::reading::{Point, Series};
-use evidence::reduce::{Segment, reduce, reduce_near, within};
+use evidence::reading::reduce::{Segment, reduce, reduce_near, within};
 use evidence::time::Window;
 
 /// Dash patterns in pixels, starting with solid. They keep lines distinguishable in greyscale.

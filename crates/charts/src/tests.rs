@@ -2,7 +2,7 @@ mod fitting;
 
 use super::*;
 use evidence::kafka::{Judgement, Stall};
-use evidence::number::Number;
+use evidence::values::number::Number;
 use evidence::query::QuerySpec;
 use evidence::reading::{Cell, Column, ColumnRole, Point, Table};
 use evidence::time::Micros;

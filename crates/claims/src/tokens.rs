@@ -10,7 +10,7 @@
 
 use super::unit::{Dimension, Unit};
 use evidence::time::Micros;
-use evidence::units;
+use evidence::values::units;
 
 pub const SECS_PER_DAY: i64 = 86_400;
 const GROUP_SEPARATORS: [char; 5] = [',', '_', '\u{a0}', '\u{2009}', '\u{202f}'];

@@ -1,13 +1,13 @@
 //! Units of measurement, as written after a number or in the name of a field.
 //!
-//! Spellings and factors come from [`evidence::units`]. This module adds what checking needs: counts,
+//! Spellings and factors come from [`evidence::values::units`]. This module adds what checking needs: counts,
 //! ratios and multiples, and the unit that a name implies.
 //!
 //! For example, `waitMillis` is split into `wait` and `millis`, and its last unit is taken. Its values
 //! are multiplied by 0.001 / 1 to compare them with a sentence that says `2.3 s`.
 
 use super::words::split_camel_case;
-use evidence::units::{self, NANOS_PER_SEC};
+use evidence::values::units::{self, NANOS_PER_SEC};
 
 /// The last word of a name whose numbers measure nothing.
 const IDENTIFIERS: [&str; 43] = [
@@ -123,7 +123,7 @@ impl Unit {
         Self { dimension, scale, symbol }
     }
 
-    /// Reads the word after a number: a unit of [`evidence::units`], or a word that compares values.
+    /// Reads the word after a number: a unit of [`evidence::values::units`], or a word that compares values.
     pub fn parse(word: &str) -> Option<Self> {
         match word {
             "pp" => return Some(Self::POINT),

@@ -20,7 +20,7 @@ use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::{Me, SourceCard};
-use evidence::paste::KnownSource;
+use evidence::import::paste::KnownSource;
 use ledger::actor::{Actor, ActorKind, AuthMethod, Name, Names};
 use ledger::agents::{SeatRole, find_seat};
 use ledger::event::Role;

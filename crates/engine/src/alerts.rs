@@ -35,7 +35,7 @@ use api::alerts::{
 use api::backend::Session;
 use api::error::ApiError;
 use async_trait::async_trait;
-use evidence::paste::{Context, read_alert};
+use evidence::import::paste::{Context, read_alert};
 use first_pass::FirstLook;
 use ledger::alert::{Alert, FirstLookStatus, MAX_FIRST_LOOK_SECS};
 use ledger::command::{CommandResult, NewStream};

@@ -26,7 +26,7 @@ use api::records::RunStarted;
 use api::services::Calculations;
 use api::tally::{NewTally, Tally};
 use async_trait::async_trait;
-use evidence::calculation::SOURCE;
+use evidence::query::calculation::SOURCE;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Reading;
 use evidence::time::{Micros, Window};

@@ -7,7 +7,7 @@ use crate::{Engine, failed};
 use analysis::readers::log::visit_entries;
 use analysis::{Options, Report};
 use api::error::ApiError;
-use evidence::entries::scan_entries;
+use evidence::logs::entries::scan_entries;
 use evidence::reading::{Cell, Data, Line, Series, Table};
 use evidence::time::Micros;
 use futures::stream::BoxStream;
@@ -178,7 +178,7 @@ pub fn escape_formula(value: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use evidence::number::Number;
+    use evidence::values::number::Number;
     use evidence::reading::Point;
 
     fn series(pod: &str, points: &[(i64, &str)]) -> Series {

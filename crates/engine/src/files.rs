@@ -18,7 +18,7 @@ use analysis::readers::{analyze_capture, list_entries};
 use analysis::selection::captured_at;
 use analysis::{FileAnalysis, Options};
 use api::error::ApiError;
-use evidence::entries::Entries;
+use evidence::logs::entries::Entries;
 use evidence::time::{Micros, read_zone};
 use futures::stream::BoxStream;
 use ledger::event::{Attribute, Material};

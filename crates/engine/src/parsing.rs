@@ -27,7 +27,7 @@ use crate::failed;
 use crate::refusal::refuse;
 use analysis::input::{MAX_DOCUMENT_BYTES, decode_document, find_json};
 use api::error::ApiError;
-use evidence::limits::SizeLimits;
+use evidence::formats::limits::SizeLimits;
 use ledger::event::BlobRef;
 use ledger::id::{BlobId, EvidenceId, LedgerId};
 use ledger::state::State;

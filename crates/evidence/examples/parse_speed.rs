@@ -1,7 +1,7 @@
 //! `parse_speed inquest|value FILE` parses a range response once, and prints the milliseconds taken
 //! and the growth of peak memory in KiB. `tools/bench/parsing.mjs` runs it. Linux only.
 
-use evidence::prometheus::{self, Endpoint};
+use evidence::responses::prometheus::{self, Endpoint};
 use std::error::Error;
 use std::hint::black_box;
 use std::time::Instant;

@@ -1,5 +1,6 @@
 //! Released items that have since been renamed or replaced. Do not use them in new code.
 
+pub(crate) mod modules;
 pub(crate) mod carrier;
 pub(crate) mod telemetry;
 
@@ -12,7 +13,7 @@ pub(crate) mod display {
 
 #[cfg(feature = "readers")]
 pub(crate) mod entries {
-    pub use crate::entries::EntriesError as Unread;
+    pub use crate::logs::entries::EntriesError as Unread;
     pub use crate::telemetry::{FieldRole, name_level};
 
     #[doc(hidden)]
@@ -137,9 +138,7 @@ pub(crate) mod kafka {
 }
 
 pub mod moments {
-    pub use crate::timeline::{
-        BadLine, PastedEntry as PastedMoment, parse_entries as read_moments,
-    };
+    pub use crate::import::timeline::{BadLine, PastedEntry as PastedMoment, parse_entries as read_moments};
 }
 
 pub(crate) mod number {
@@ -148,26 +147,26 @@ pub(crate) mod number {
 
 #[cfg(feature = "readers")]
 pub(crate) mod prometheus {
-    pub use crate::prometheus::{apply_query_context as advise, read_version as build};
+    pub use crate::responses::prometheus::{apply_query_context as advise, read_version as build};
 }
 
 #[cfg(feature = "readers")]
 pub(crate) mod promql {
-    pub use crate::promql::{filters_result as leaves_out, has_matcher_on as chooses_by};
+    pub use crate::query::promql::{filters_result as leaves_out, has_matcher_on as chooses_by};
 }
 
 pub(crate) mod reduce {
-    pub use crate::reduce::{MIN_POINTS as LEAST_POINTS, is_single_series as is_one};
+    pub use crate::reading::reduce::{MIN_POINTS as LEAST_POINTS, is_single_series as is_one};
 }
 
 #[cfg(feature = "readers")]
 pub(crate) mod request {
-    pub use crate::request::build_source_link as link_out;
+    pub use crate::query::request::build_source_link as link_out;
 }
 
 #[cfg(feature = "readers")]
 pub(crate) mod search {
-    pub use crate::search::read_version as build;
+    pub use crate::responses::elasticsearch::read_version as build;
 }
 
 pub(crate) mod time {
@@ -223,7 +222,7 @@ pub(crate) mod query {
     pub use crate::query::QuerySpec as Ask;
 }
 
-impl crate::mcp::ToolCall {
+impl crate::query::mcp::ToolCall {
     #[doc(hidden)]
     pub fn from_ask(spec: &crate::query::QuerySpec) -> Option<Self> {
         Self::from_spec(spec)

@@ -7,7 +7,6 @@ mod number;
 mod share;
 mod text;
 mod ticks;
-pub(crate) mod title;
 mod value;
 
 pub use duration::{format_duration, format_duration_with, format_latency};

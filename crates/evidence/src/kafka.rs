@@ -53,7 +53,7 @@ mod topics;
 #[doc(hidden)]
 pub use crate::compat::kafka::*;
 #[cfg(feature = "readers")]
-pub use crate::promql::context::has_context;
+pub use crate::query::promql::context::has_context;
 #[cfg(feature = "readers")]
 pub use brokers::{KnownBrokers, called};
 #[cfg(feature = "readers")]

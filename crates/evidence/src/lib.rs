@@ -7,68 +7,46 @@
 //! names. Every reader therefore distinguishes four outcomes: value, zero, no data and query
 //! failed. The last two must never be reported as zero.
 //!
+//! Each module imports only those above it.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `values` | Exact numbers, units and statistics |
+//! | `time` | Timestamps, windows and zones, and their parsers |
+//! | `display` | Numbers, durations and axes, formatted for people |
+//! | `telemetry` | The conventional names of labels, fields and metrics |
+//! | `formats` | JSON, text tables, and the limits of all parsers |
+//! | `reading` | The parsed form of a response, its summary, and the changes in its series |
+//! | `secrets` | The masking of likely passwords and tokens |
+//! | `logs` | Timestamped entries of logs and chats, and stack traces |
+//! | `query` | Queries, their languages, their titles and their requests |
+//! | `responses` | The readers for Prometheus, Elasticsearch and MCP tools |
+//! | `traces` | Distributed traces |
+//! | `kafka` | Kafka's tool output and metrics |
+//! | `import` | Pasted URLs, commands, alerts and timelines |
+//!
 //! Without the `readers` feature, only the parts that the browser needs remain: record types, time,
-//! numbers, summaries, [`reduce`], [`timeline`] and the queue map.
+//! numbers, summaries, [`reading::reduce`], [`import::timeline`] and the queue map.
 
-#[cfg(feature = "readers")]
-mod body;
-pub mod calculation;
-pub mod capture_time;
-pub mod code;
+pub mod logs;
+pub mod responses;
+pub mod values;
+pub mod formats;
+pub mod import;
 mod compat;
-pub mod connector;
-#[cfg(feature = "readers")]
-pub mod data_end;
 pub mod display;
-#[cfg(feature = "readers")]
-pub mod dsl;
-#[cfg(feature = "readers")]
-pub mod entries;
-pub mod explore;
-pub mod headline;
-#[cfg(feature = "readers")]
-mod json;
 pub mod kafka;
-#[cfg(feature = "readers")]
-pub mod kind;
-pub mod kql;
-pub mod limits;
-pub mod mcp;
-pub mod number;
-pub mod onset;
-#[cfg(feature = "readers")]
-pub mod paste;
-#[cfg(feature = "readers")]
-pub mod prometheus;
-#[cfg(feature = "readers")]
-pub mod promql;
 pub mod query;
 pub mod reading;
-pub mod reduce;
-#[cfg(feature = "readers")]
-pub mod reply;
-#[cfg(feature = "readers")]
-pub mod request;
-pub mod scanner;
-#[cfg(feature = "readers")]
-pub mod search;
 pub mod secrets;
-mod shape;
-pub mod skipped;
-pub mod stack_trace;
-pub mod statistics;
 pub mod telemetry;
-#[cfg(feature = "readers")]
-pub mod text_table;
 pub mod time;
-pub mod timeline;
 #[cfg(feature = "readers")]
 pub mod traces;
-pub mod transport;
-pub mod units;
-pub mod zero_fill;
 
 #[doc(hidden)]
 pub use crate::compat::moments;
+#[doc(hidden)]
+pub use crate::compat::modules::root::*;
 
-pub use shape::collapse_whitespace;
+pub use query::shape::collapse_whitespace;

@@ -5,10 +5,26 @@
 //! are released: they cannot grow, so a statement travels packed inside the one for ES|QL.
 //! `compat/carrier.rs` shows how.
 
+pub(crate) mod title;
+pub mod zero_fill;
+pub(crate) mod shape;
+pub mod scanner;
+#[cfg(feature = "readers")]
+pub mod request;
+#[cfg(feature = "readers")]
+pub mod promql;
+pub mod mcp;
+pub mod kql;
+pub mod explore;
+#[cfg(feature = "readers")]
+pub mod dsl;
+pub mod connector;
+pub mod code;
+pub mod calculation;
 mod kind;
 mod statement;
 
-pub use crate::display::title::{query_title, title_line, title_line_with};
+pub use crate::query::title::{query_title, title_line, title_line_with};
 pub use kind::{DslOrigin, DslQuery, QueryKind, StatementRef};
 pub use statement::{SCAN, SettingError, Statement};
 
@@ -18,7 +34,7 @@ use serde::{Deserialize, Serialize};
 #[doc(hidden)]
 pub use crate::compat::query::*;
 
-/// The stored kind of a source. Ask its [`Descriptor`](crate::connector::Descriptor) what it can do.
+/// The stored kind of a source. Ask its [`Descriptor`](crate::query::connector::Descriptor) what it can do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum SourceKind {

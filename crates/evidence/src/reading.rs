@@ -1,5 +1,8 @@
-//! The parsed, source-independent form of a response.
+//! The parsed, source-independent form of a response, and what is derived from it: its summary, the
+//! changes in its series, and fewer points for a chart.
 
+pub mod reduce;
+pub mod onset;
 mod build;
 mod changes;
 mod export;
@@ -17,12 +20,12 @@ pub use changes::{rank_changes, rank_changes_in, rank_changes_with};
 pub use shift::{Shift, ShiftKind};
 pub use summary::MAX_SUMMARY_BYTES;
 
-use crate::number::Number;
+use crate::values::number::Number;
 use crate::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 
 /// Recorded in every summary. Stored summaries are not recomputed when the readers change.
-/// From version 2 on, a result was read within the [current limits](crate::limits::SizeLimits).
+/// From version 2 on, a result was read within the [current limits](crate::formats::limits::SizeLimits).
 pub const READER_VERSION: u16 = 2;
 
 /// The classification of a response. Confirming a zero requires a control query, which is outside

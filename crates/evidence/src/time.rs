@@ -1,5 +1,6 @@
 //! UTC timestamps and windows, with parsing and formatting.
 
+pub mod capture_time;
 mod mentioned;
 mod parse;
 mod typed;

@@ -11,7 +11,7 @@ mod reader;
 mod search;
 mod tree;
 
-pub use crate::limits::MAX_SPANS;
+pub use crate::formats::limits::MAX_SPANS;
 pub use attributes::SpanAttributes;
 pub use detect::{is_trace_json, resembles_traces};
 pub use probes::is_probe_name;

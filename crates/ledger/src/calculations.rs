@@ -2,7 +2,7 @@
 
 use crate::id::EvidenceId;
 use crate::state::{Evidence, State};
-use evidence::calculation::MAX_PAGE_SIZE;
+use evidence::query::calculation::MAX_PAGE_SIZE;
 use evidence::query::QuerySpec;
 use evidence::time::Micros;
 use std::collections::BTreeSet;

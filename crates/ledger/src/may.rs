@@ -15,7 +15,7 @@ use crate::solo::was_replaced;
 use crate::state::{EvidenceKind, State};
 use crate::trap::TrapCommand;
 use crate::webhook::WEBHOOK_STREAM;
-use evidence::calculation::SOURCE;
+use evidence::query::calculation::SOURCE;
 use seat::Seat;
 
 mod audience;

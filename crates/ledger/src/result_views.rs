@@ -4,12 +4,11 @@
 //! [`STORED_ROWS`]. Being evidence, they are verified, exported and redacted like any other.
 
 use crate::event::{Attribute, Event, Material};
-use crate::id::EvidenceId;
-use crate::linked_runs::RunLink;
+use crate::id::{EvidenceId};
+use crate::linked_runs::{RunLink};
 use crate::state::{Evidence, EvidenceKind, State};
-use evidence::mcp;
-use evidence::query::QuerySpec;
-use serde_json::{Value, json};
+use evidence::query::{mcp, QuerySpec};
+use serde_json::{Value, json} ;
 
 /// Commits, diffs and files.
 pub const CODE: &str = "code";

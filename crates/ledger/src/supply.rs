@@ -6,7 +6,7 @@ use crate::id::{ActorId, AnyId, EvidenceId};
 use crate::rules::evidence_behind;
 use crate::state::{Evidence, EvidenceKind, State};
 use crate::webhook::{MOVED_NOTIFICATION_TITLE, is_notification};
-use evidence::limits::SizeLimits;
+use evidence::formats::limits::SizeLimits;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 

@@ -6,7 +6,7 @@ use crate::clock::{Clock, is_recent};
 use crate::offload::offload_response;
 use evidence::reading::{Cell, Data, Outcome, Reading, Reason};
 use evidence::time::{Micros, Window};
-use evidence::transport;
+use evidence::responses::transport;
 use serde::{Deserialize, Serialize};
 
 const CACHE_TTL_SECS: i64 = 60;
@@ -31,7 +31,7 @@ pub enum CompletionRequest {
         label: String,
         /// Empty matches any metric.
         metric: String,
-        /// Label matchers, see [`evidence::promql::are_matchers`]; may be empty.
+        /// Label matchers, see [`evidence::query::promql::are_matchers`]; may be empty.
         series: String,
     },
     /// Metric types and descriptions.

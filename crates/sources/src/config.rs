@@ -19,7 +19,7 @@ pub use crate::compat::config::*;
 
 use crate::connectors::find_by_kind;
 use crate::recording::{Recording, RecordingError};
-use evidence::connector::Descriptor;
+use evidence::query::connector::Descriptor;
 use evidence::query::SourceKind;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

@@ -10,7 +10,7 @@ use super::{Inner, QueryRejection, Source, health, pieces};
 use evidence::query::Query;
 use evidence::reading::{Outcome, Reading, Reason, Remark, Summary};
 use evidence::time::Micros;
-use evidence::transport::{self, Failure};
+use evidence::responses::transport::{self, Failure};
 use ledger::event::{BlobRef, Replayed, SourceMode};
 use ledger::id::{ActorId, LedgerId, StreamKey};
 use std::time::Instant;

@@ -20,7 +20,7 @@ use crate::config::{ConfigError, Live, SourceConfig};
 use annotations::Annotations;
 use credentials::SentSecrets;
 use evidence::reading::Reason;
-use evidence::transport::Failure;
+use evidence::responses::transport::Failure;
 use futures::future::BoxFuture;
 use reqwest::header::{CONTENT_TYPE, DATE, HeaderMap, LOCATION};
 use reqwest::{Client, RequestBuilder};

@@ -5,7 +5,7 @@ use super::fetch::Response;
 use crate::clock::Clock;
 use evidence::reading::Reason;
 use evidence::time::Micros;
-use evidence::transport;
+use evidence::responses::transport;
 use serde::{Deserialize, Serialize};
 use std::time::{Instant, UNIX_EPOCH};
 

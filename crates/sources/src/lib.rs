@@ -71,7 +71,7 @@ use crate::config::{ConfigError, Connection, SourceConfig, SourceOptionsMap};
 use admission::AdmissionControl;
 use completion::{CacheEntry, CacheKey};
 use connectors::{Client, Connector, Descriptor, Progress, SourceKeys, find_by_kind};
-use evidence::paste::KnownSource;
+use evidence::import::paste::KnownSource;
 use evidence::query::{Query, SourceKind};
 use evidence::reading::Reason;
 use evidence::telemetry::Roles;

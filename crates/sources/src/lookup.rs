@@ -6,7 +6,7 @@ use crate::offload::offload_response;
 use crate::{Source, parse_response};
 use evidence::query::Query;
 use evidence::reading::{Reading, Reason};
-use evidence::transport;
+use evidence::responses::transport;
 
 impl Source {
     /// Runs a query in the background. Returns `None` if it is refused or gets no complete

@@ -7,7 +7,7 @@ use super::execute::{
 };
 use super::fetch::Response;
 use evidence::reading::{Outcome, Remark, Summary};
-use evidence::transport::{self, Failure};
+use evidence::responses::transport::{self, Failure};
 use std::time::Instant;
 use store::blobs::{BlobError, BlobStore};
 

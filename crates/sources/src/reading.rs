@@ -3,10 +3,10 @@
 use crate::connectors::{ResponseRef, find_for_query};
 use crate::fetch::Response;
 use evidence::kafka::reduce_to_measurement;
-use evidence::promql::{infer_share_unit, mark_counters, measure_shortest_range, parse};
+use evidence::query::promql::{infer_share_unit, mark_counters, measure_shortest_range, parse};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Reading, Remark, Summary};
-use evidence::reply::fit_query;
+use evidence::responses::tool_reply::fit_query;
 use evidence::time::{Window, duration_text};
 
 /// A result must show a spike of this length, or else say that it may not.
@@ -83,7 +83,7 @@ fn write_headline(reading: &mut Reading, query: &Query) {
 
 fn parse_untruncated(query: &Query, status: u16, media_type: &str, body: &[u8]) -> Reading {
     if query.ask.is_calculation() {
-        return evidence::calculation::read(body);
+        return evidence::query::calculation::read(body);
     }
     let media_type = (!media_type.is_empty()).then_some(media_type);
     find_for_query(&query.ask).parse_response(query, ResponseRef { status, media_type, body })
@@ -105,7 +105,7 @@ fn note_truncation(reading: &mut Reading, max_series: usize) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use evidence::number::Number;
+    use evidence::values::number::Number;
     use evidence::reading::{Headline, Outcome, Point, Series};
     use evidence::time::Micros;
 

@@ -5,7 +5,7 @@ use crate::Source;
 use crate::config::options::{DynamicAuth, SourceOptions};
 use crate::config::{Auth, Connection, Live, Secret};
 use evidence::query::Query;
-use evidence::request::{Payload, build_source_link, curl};
+use evidence::query::request::{Payload, build_source_link, curl};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RequestPreview {

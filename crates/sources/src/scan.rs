@@ -9,7 +9,7 @@ use crate::{QueryRejection, QueryRequest, Source, Sources};
 use evidence::query::Query;
 use evidence::reading::Reason;
 use evidence::time::Window;
-use evidence::transport::Failure;
+use evidence::responses::transport::Failure;
 use futures::future::{join, join_all};
 use ledger::event::SourceMode;
 use std::time::{Duration, Instant};

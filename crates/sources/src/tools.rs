@@ -1,7 +1,7 @@
 //! The tools of a source whose queries are tool calls.
 
 use crate::{Source, Sources};
-use evidence::mcp::ToolDescription;
+use evidence::query::mcp::ToolDescription;
 use evidence::reading::Reason;
 
 /// What a server offers. All of it is untrusted text.

@@ -7,7 +7,7 @@ use analysis::patterns::{Miner, Patterns, list_pattern_ids};
 use analysis::readers::{analyze_with_patterns, list_names, log};
 use analysis::{FileAnalysis, Options, Reader, analyze_as};
 use clap::Args;
-use evidence::kind::{Kind, read_any};
+use evidence::responses::saved::{Kind, read_any};
 use evidence::time::{Zone, read_zone};
 use serde::Serialize;
 use sources::clock::Clock;

@@ -78,7 +78,7 @@ impl Warnings {
                 && let Some(text) = section.lines().find(|line| line.starts_with('{'))
                 && name.starts_with("search_")
                 // The list abbreviates long requests.
-                && evidence::dsl::check(text).is_ok()
+                && evidence::query::dsl::check(text).is_ok()
             {
                 let (index, time_field) = Default::default();
                 let spec = QuerySpec::QueryDsl { index, text: text.to_owned(), time_field };

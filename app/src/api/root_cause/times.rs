@@ -4,7 +4,7 @@ use super::CauseTimes;
 use crate::api::request::{invalid, now, request_context, time_context};
 use api::error::ApiError;
 use api::records::ResultContent;
-use evidence::code::LineKind;
+use evidence::query::code::LineKind;
 use evidence::time::Micros;
 use ledger::id::{AnyId, HypothesisId, Slug};
 use ledger::result_views::CODE;

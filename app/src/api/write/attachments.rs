@@ -62,7 +62,7 @@ pub async fn add_dated_paste(
     #[server(default)] taken_at: String,
 ) -> Result<CommandResult, ApiError> {
     let taken_at = parse_event_time("taken_at", &taken_at, &incident_times(&slug).await?)?;
-    let title = evidence::capture_time::append(title, taken_at);
+    let title = evidence::time::capture_time::append(title, taken_at);
     let (backend, session) = request_context().await?;
     let command = Command::AddEvidence {
         stream,

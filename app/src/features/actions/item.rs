@@ -21,7 +21,7 @@ use crate::ui::prose::InlineProse;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use crate::ui::time::short_time;
-use evidence::zero_fill::strip_zero_fill;
+use evidence::query::zero_fill::strip_zero_fill;
 use ledger::id::ActionId;
 use ledger::rules::effect_title;
 use ledger::text::one_line;

@@ -11,7 +11,7 @@ use crate::ui::list::CollectView;
 use crate::ui::reactive::effect;
 use api::changes::{Event, keep_own_commits, write_configuration_query};
 use api::records::{ResultContent, ResultView};
-use evidence::code::{abbreviate, field};
+use evidence::query::code::{abbreviate, field};
 use evidence::display::format_count;
 use evidence::time::{Micros, Window};
 use ledger::id::{EvidenceId, StreamKey};

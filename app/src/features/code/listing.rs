@@ -6,7 +6,7 @@ use crate::ui::item::context::{is_in_drawer, use_cited_lines};
 use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
 use api::records::{ResultContent, ResultView};
-use evidence::code::{LineKind, abbreviate, field, format_file_query};
+use evidence::query::code::{LineKind, abbreviate, field, format_file_query};
 use evidence::reading::Line;
 use ledger::id::{EvidenceId, StreamKey};
 use leptos::ev::MouseEvent;

@@ -6,7 +6,7 @@ use crate::ui::chip::id_chip;
 use crate::ui::count::{grouped, grouped_len};
 use crate::ui::external_link::external_link;
 use crate::ui::item::details::{Properties, stream_link};
-use evidence::connector::FieldName;
+use evidence::query::connector::FieldName;
 use evidence::query::{Query, QueryKind};
 use ledger::calculations::list_inputs;
 use ledger::event::Material;

@@ -5,7 +5,7 @@ use crate::ui::count::{format_portion, grouped_len};
 use crate::ui::item::context::{reveal_cited_line, use_cited_line};
 use crate::ui::item::details::Properties;
 use crate::ui::reactive::effect;
-use evidence::headline::summarize;
+use evidence::logs::headline::summarize;
 use evidence::reading::{Line, Total};
 use ledger::id::EvidenceId;
 use leptos::html;

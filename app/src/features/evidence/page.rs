@@ -25,8 +25,8 @@ pub(crate) fn EvidenceDetails(
         let has_sql = query.ask.find_sql().is_some();
         let heading = match query.ask.language_key() {
             _ if has_sql => "SQL",
-            evidence::mcp::LANGUAGE => "Tool call",
-            evidence::calculation::TALLY => "Method",
+            evidence::query::mcp::LANGUAGE => "Tool call",
+            evidence::query::calculation::TALLY => "Method",
             _ => "Query",
         };
         let edit = (has_sql && untrack(can_write)).then(|| {

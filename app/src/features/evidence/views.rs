@@ -6,7 +6,7 @@ use crate::features::analyses::traces;
 use crate::features::code::listing::render_code_result;
 use crate::features::logs::{SearchResult, is_comparison, lists_lines, render_comparison};
 use api::records::{ResultContent, ResultView};
-use evidence::calculation::TALLY;
+use evidence::query::calculation::TALLY;
 use ledger::id::EvidenceId;
 use ledger::result_views::{CODE, LOGS, name_material_view, name_query_view};
 use ledger::view::evidence::{EvidenceBody, EvidencePage};

@@ -13,7 +13,7 @@ use crate::ui::reactive::{Show, effect};
 use crate::ui::time::format_local;
 use api::explore::{Condition, Content, Filter, LineRef, LogLine, Severity, Task};
 use api::traces;
-use evidence::headline::summarize;
+use evidence::logs::headline::summarize;
 use evidence::telemetry::is_trace_id;
 use evidence::time::{Micros, Window, Zone};
 use ledger::state::State;

@@ -5,7 +5,7 @@ use crate::ui::list::CollectView;
 use crate::ui::menu::{MenuItem, button_menu};
 use crate::ui::query_fields::Draft;
 use crate::ui::reactive::{Show, effect};
-use evidence::connector::{Input, Language, Suggestions};
+use evidence::query::connector::{Input, Language, Suggestions};
 use leptos::prelude::*;
 
 const MENU_LABEL: &str = "Build a query";

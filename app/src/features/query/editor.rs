@@ -23,7 +23,7 @@ use crate::ui::submission::Submission;
 use crate::ui::time::{use_clock, use_time_context};
 use api::plan::plan_query;
 use api::records::{RunStarted, SourceDescription};
-use evidence::connector::Language;
+use evidence::query::connector::Language;
 use evidence::time::{Micros, Window};
 use ledger::id::{QuestionId, Slug};
 use ledger::view::describe_result;

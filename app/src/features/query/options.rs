@@ -6,7 +6,7 @@ use crate::ui::field::hidden;
 use crate::ui::query_fields::Draft;
 use api::plan::INSTANT;
 use api::records::SourceDescription;
-use evidence::connector::{Field, FieldName, Language};
+use evidence::query::connector::{Field, FieldName, Language};
 use ledger::text::one_line;
 use leptos::prelude::*;
 

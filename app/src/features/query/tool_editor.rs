@@ -23,7 +23,7 @@ use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use api::records::{RunStarted, SourceDescription};
 use api::tools::ToolForm;
-use evidence::mcp::LANGUAGE;
+use evidence::query::mcp::LANGUAGE;
 use ledger::id::Slug;
 use leptos::html;
 use leptos::prelude::*;

@@ -6,7 +6,7 @@
 use api::alerts::{AlertChart, Present};
 use api::changes::{OrderOfEvents, Signal};
 use evidence::display::format_value;
-use evidence::scanner;
+use evidence::query::scanner;
 use evidence::telemetry::POD_SUFFIX;
 use ledger::state::State;
 

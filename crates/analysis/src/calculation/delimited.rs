@@ -13,7 +13,7 @@ use crate::text::starts_with_any;
 use csv::StringRecord;
 use evidence::display::format_count;
 use evidence::reading::Cell;
-use evidence::text_table::{FirstRow, Row, is_row_count};
+use evidence::formats::text_table::{FirstRow, Row, is_row_count};
 use layout::find_line;
 use ledger::id::EvidenceId;
 use std::io;

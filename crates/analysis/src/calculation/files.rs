@@ -11,7 +11,7 @@ use crate::record::visit_entries;
 use crate::report::{FileAnalysis, Report, row};
 use crate::spans::read_traces;
 use crate::traces::rows::{SPAN_COLUMNS, list_span_rows};
-use evidence::entries::scan_entries;
+use evidence::logs::entries::scan_entries;
 use evidence::kafka::KnownBrokers;
 use ledger::id::EvidenceId;
 use std::cell::Cell;

@@ -4,7 +4,7 @@ use super::column::looks_numeric;
 use super::quantity::looks_like_quantity;
 use super::times;
 use evidence::kafka::spearman;
-use evidence::statistics::{median, percentile, standard_deviation};
+use evidence::values::statistics::{median, percentile, standard_deviation};
 use evidence::time::Micros;
 use regex::bytes::{Regex, RegexBuilder};
 use rusqlite::functions::{Aggregate, Context, FunctionFlags};

@@ -6,8 +6,8 @@
 //! For example, with a decimal comma, `1.234,5 ms` is the number `1234.5` in `ms`. `1h 5m` is added up
 //! in its last unit, to `65` in `m`. Numbers stay text, so that plain ones keep all their digits.
 
-use evidence::statistics::to_number;
-use evidence::units::{self, Dimension};
+use evidence::values::statistics::to_number;
+use evidence::values::units::{self, Dimension};
 
 /// Longer text is no number, which spares reading it.
 const MAX_BYTES: usize = 40;
@@ -15,7 +15,7 @@ const MAX_BYTES: usize = 40;
 const GROUP_MARKS: [char; 7] = [' ', '\u{a0}', '\u{2009}', '\u{202f}', '\'', '’', '_'];
 const CURRENCIES: [char; 5] = ['$', '€', '£', '¥', '₹'];
 
-/// A unit of [`evidence::units`], as a column shows it.
+/// A unit of [`evidence::values::units`], as a column shows it.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Unit {
     pub dimension: Dimension,

@@ -9,8 +9,8 @@ use api::explore::LogLine;
 use evidence::display::format_grouped;
 use evidence::query::Query;
 use evidence::reading::{Cell, ColumnRole, Data, RemarkLevel, Series, Summary, Table, Total};
-use evidence::reply::{MAY_BE_INCOMPLETE, read_legacy_rows};
-use evidence::search::sample::{self, Slice};
+use evidence::responses::tool_reply::{MAY_BE_INCOMPLETE, read_legacy_rows};
+use evidence::responses::elasticsearch::sample::{self, Slice};
 use evidence::telemetry::Roles;
 use ledger::id::EvidenceId;
 

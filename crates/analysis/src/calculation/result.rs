@@ -7,11 +7,11 @@ use super::table::{LINE, Marks};
 use super::{CalculationError, times};
 use crate::text::copy_field;
 use evidence::display::format_count;
-use evidence::number::Number;
+use evidence::values::number::Number;
 use evidence::reading::{
     Cell, Column, ColumnRole, Data, Headline, Outcome, Reading, Remark, Table,
 };
-use evidence::statistics::to_number;
+use evidence::values::statistics::to_number;
 use evidence::telemetry::is_identifier;
 use rusqlite::Statement;
 use rusqlite::types::ValueRef;

@@ -19,8 +19,8 @@ use api::changes::{
     ServicesView, Signal, Target, Windows,
 };
 use api::error::ApiError;
-use evidence::code::quote;
-use evidence::promql::metric_names;
+use evidence::query::code::quote;
+use evidence::query::promql::metric_names;
 use evidence::secrets::mask_in_place;
 use ledger::state::{Evidence, Progress, State};
 use serde::Serialize;

@@ -6,7 +6,7 @@ use std::convert::Infallible;
 
 /// Whether an `@` modifier has a timestamp. `@ start()` and `@ end()` follow the window.
 pub fn has_fixed_time(promql: &str) -> bool {
-    evidence::promql::parse(promql)
+    evidence::query::promql::parse(promql)
         .is_ok_and(|expr| walk_expr(&mut UntilFixedTime, &expr) == Ok(false))
 }
 

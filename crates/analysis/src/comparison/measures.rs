@@ -1,10 +1,10 @@
 //! Reduces series, aggregations and hit counts to named numbers.
 
-use evidence::dsl::bucket_secs;
-use evidence::promql::infer_share_unit;
+use evidence::query::dsl::bucket_secs;
+use evidence::query::promql::infer_share_unit;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Cell, ColumnRole, Data, Reading, Series, Table, Total};
-use evidence::search::histogram::MatchHistogram;
+use evidence::responses::elasticsearch::histogram::MatchHistogram;
 use evidence::time::{Micros, Window, duration_text};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,5 +1,5 @@
 use super::*;
-use evidence::number::Number;
+use evidence::values::number::Number;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Headline, Outcome, Point, Reading, Series, Total};
 use evidence::time::{Micros, Window};

@@ -4,7 +4,7 @@ use super::plan::{FIRING, Form, LATEST, PART_LABEL, Plan, SCRAPED, TRAFFIC};
 use super::trend::{measure_level, select};
 use api::alerts::Firing;
 use evidence::reading::Series;
-use evidence::statistics::median;
+use evidence::values::statistics::median;
 use evidence::time::{Micros, Window};
 use ledger::episodes::Episode;
 use ledger::event::Direction;

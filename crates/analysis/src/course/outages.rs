@@ -6,8 +6,8 @@
 use super::lines::{Course, Line, Sample};
 use super::trend::{list_levels, measure_level, select};
 use api::alerts::Outage;
-use evidence::onset::measure_noise;
-use evidence::statistics::median;
+use evidence::reading::onset::measure_noise;
+use evidence::values::statistics::median;
 use evidence::time::Micros;
 
 /// A level within this share of the way from normal to the worst one is healthy.

@@ -1,7 +1,7 @@
 //! Writes the two queries from which the course of a metric is read.
 
-use evidence::promql::{measure_lookback, parse, quote, selectors};
-use evidence::zero_fill::{add_zero_fill, strip_zero_fill};
+use evidence::query::promql::{measure_lookback, parse, quote, selectors};
+use evidence::query::zero_fill::{add_zero_fill, strip_zero_fill};
 use promql_parser::label::{MatchOp, Matcher};
 use promql_parser::parser::token::{T_COUNT, T_DIV, T_LOR, T_MUL, T_SUB, T_SUM};
 use promql_parser::parser::{BinaryExpr, Call, Expr, LabelModifier, VectorSelector};

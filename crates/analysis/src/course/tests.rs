@@ -40,5 +40,5 @@ fn an_absent_measurement_is_no_zero() {
 fn the_text_of_an_alert_stays_text_in_the_checks() {
     let labels = [("job".to_owned(), r#"a"} or secret{b=""#.to_owned())];
     let checks = Plan::new("up", Some((r#"Down"}"#, &labels))).checks.unwrap();
-    assert_eq!(evidence::promql::metric_names(&checks), ["up", "ALERTS"]);
+    assert_eq!(evidence::query::promql::metric_names(&checks), ["up", "ALERTS"]);
 }

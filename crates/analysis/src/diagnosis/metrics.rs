@@ -22,7 +22,7 @@ struct Metrics<'a> {
 }
 
 pub(super) fn diagnose(prober: Prober<'_>) -> Planned<Verdict> {
-    let root = evidence::promql::parse(prober.case.query.ask.text())
+    let root = evidence::query::promql::parse(prober.case.query.ask.text())
         .map_err(|_| give_up("Only standard PromQL can be diagnosed."))?;
     let metrics = Metrics { prober, root: &root };
     let nodes = tree::list_required(&root, metrics.window());

@@ -13,9 +13,9 @@ mod plan;
 
 pub use plan::{LookbackPlan, LookbackRule};
 
-use evidence::onset::is_drifting;
+use evidence::reading::onset::is_drifting;
 use evidence::reading::Series;
-use evidence::statistics::median;
+use evidence::values::statistics::median;
 use evidence::time::{Micros, Window};
 use ledger::episodes::{Episode, Lookback, Shortfall};
 use ledger::event::Direction;

@@ -5,7 +5,7 @@ use super::ranges::write_quick_condition;
 use super::scope::{Scope, write_names, write_selector};
 use super::steps::Reading;
 use crate::course::write_request_rate;
-use evidence::promql::{check_structure, parse, selectors};
+use evidence::query::promql::{check_structure, parse, selectors};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};

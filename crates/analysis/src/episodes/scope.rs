@@ -3,7 +3,7 @@
 //! A fix often replaces a pod, and a fault often moves to a sibling. A pod therefore stands for its
 //! workload, and the labels that change with it select nothing.
 
-use evidence::promql::{parse, quote, selectors};
+use evidence::query::promql::{parse, quote, selectors};
 use evidence::reading::Series;
 use evidence::telemetry::{LabelRole, POD_SUFFIX, workload_of_pod};
 use ledger::episodes::LabelValues;

@@ -3,7 +3,7 @@
 use super::query::{Part, write_failing};
 use super::scope::Scope;
 use evidence::reading::Series;
-use evidence::statistics::{median, percentile};
+use evidence::values::statistics::{median, percentile};
 use evidence::time::{Micros, Window};
 use ledger::episodes::{AlertRule, RuleQuery};
 use std::collections::BTreeMap;

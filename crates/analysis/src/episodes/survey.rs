@@ -10,10 +10,7 @@ use super::ranges::{
 };
 use super::scope::{Scope, is_place_label, write_names, write_selector};
 use crate::course::{choose_live_sibling, fill_absent_errors, is_error_rate};
-use evidence::promql::{
-    Threshold, check_structure, edit_selectors, find_threshold, infer_firing_side, narrow, parse,
-    remove_threshold, selectors,
-};
+use evidence::query::promql::{Threshold, check_structure, edit_selectors, find_threshold, infer_firing_side, narrow, parse, remove_threshold, selectors};
 use evidence::reading::Series;
 use ledger::episodes::{LabelValues, RuleQuery, Symptom};
 use ledger::event::Direction;

@@ -3,7 +3,7 @@
 use super::code::{Row, excerpt_items, excerpt_passage};
 use super::tables::{Candidate, choose_from_table};
 use super::{Excerpt, Selection, join_details};
-use evidence::code::{LineKind, field};
+use evidence::query::code::{LineKind, field};
 use evidence::display::shorten;
 use evidence::reading::{Line, Reading};
 use evidence::time::Micros;

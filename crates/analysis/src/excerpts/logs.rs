@@ -14,7 +14,7 @@ use crate::record::{self, EntryReader, Layout};
 use crate::views::exceptions::find_root_exception;
 use api::explore::LogLine;
 use evidence::display::{format_grouped, shorten};
-use evidence::headline::{self, find_detail, find_subject};
+use evidence::logs::headline::{self, find_detail, find_subject};
 use evidence::reading::{Data, Line, Reading, Total};
 use evidence::secrets::mask;
 use evidence::telemetry::{self, FieldRole, Roles};

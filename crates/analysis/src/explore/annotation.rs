@@ -7,7 +7,7 @@ use super::cluster::Topic;
 use super::filter::is_whole_index;
 use crate::patterns::Grouping;
 use api::explore::{Baseline, Filter, Language, LineRef, LogSearch, Selection, Sort, Task};
-use evidence::explore::ANNOTATION_KEY;
+use evidence::query::explore::ANNOTATION_KEY;
 use evidence::query::{Query, QueryKind};
 use evidence::telemetry::Roles;
 use evidence::time::Window;

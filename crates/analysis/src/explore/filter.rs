@@ -6,7 +6,7 @@
 
 use super::schema::{FieldType, Schema};
 use api::explore::{Condition, Filter, Language, LogLine, LogSearch};
-use evidence::paste::translate_kql;
+use evidence::import::paste::translate_kql;
 use evidence::telemetry::logfmt::TRACE_ID_KEYS;
 use evidence::telemetry::{FieldRole, TIME_FIELDS};
 use evidence::time::parse_timestamp;

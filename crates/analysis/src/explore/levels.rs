@@ -18,7 +18,7 @@ use api::explore::{Bar, LevelHistogram, Severity};
 use evidence::display::capitalize;
 use evidence::query::Query;
 use evidence::reading::Reading;
-use evidence::search::histogram::{self, MatchHistogram};
+use evidence::responses::elasticsearch::histogram::{self, MatchHistogram};
 use evidence::telemetry::{FieldRole, find_unset_level, name_level};
 use serde_json::{Map, Value, json};
 use std::ops::RangeInclusive;

@@ -12,7 +12,7 @@ use crate::record;
 use crate::registry::EvidenceStore;
 use api::explore::{LogLine, PatternRow, Severity};
 use error_text::ErrorText;
-use evidence::stack_trace::{find_class, find_root_cause, is_exception};
+use evidence::logs::stack_trace::{find_class, find_root_cause, is_exception};
 use evidence::telemetry::{FieldRole, Roles};
 use evidence::time::Window;
 use ledger::id::EvidenceId;

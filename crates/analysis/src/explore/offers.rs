@@ -9,7 +9,7 @@
 use super::filter::fits_keyword_form;
 use super::schema::{FieldType, Schema};
 use api::explore::{Condition, Filter, Language, LogSearch};
-use evidence::paste::is_distinctly_kql;
+use evidence::import::paste::is_distinctly_kql;
 use evidence::telemetry::FieldRole;
 
 /// What an unquoted value of KQL has to escape.

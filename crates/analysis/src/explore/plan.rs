@@ -28,7 +28,7 @@ use crate::registry::{EvidenceStore, refuse};
 use api::error::ApiError;
 use api::explore::{Language, LogLine, LogSearch, Task};
 use context::{Position, load_position};
-use evidence::explore::ANNOTATION_KEY;
+use evidence::query::explore::ANNOTATION_KEY;
 use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};
 use serde_json::{Map, Value, json};
@@ -175,7 +175,7 @@ impl Planner<'_> {
         // A search that is nothing but KQL is shown, checked for traps and diagnosed as KQL.
         let is_kql = *language == Language::Kql && filters.is_empty() && !text.trim().is_empty();
         if is_kql && annotation.task == Task::Lines {
-            entries.insert(evidence::kql::TEXT_KEY.to_owned(), json!(text));
+            entries.insert(evidence::query::kql::TEXT_KEY.to_owned(), json!(text));
         }
         if let Value::Object(body) = body {
             entries.extend(body);

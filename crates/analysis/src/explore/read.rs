@@ -15,7 +15,7 @@ use crate::registry::EvidenceStore;
 use crate::views::read_stored;
 use api::error::ApiError;
 use api::explore::{Content, Exploration, Status, Task};
-use evidence::search::fields::describe_unknown;
+use evidence::responses::elasticsearch::fields::describe_unknown;
 use evidence::time::Window;
 use ledger::id::EvidenceId;
 use ledger::linked_runs::RunLink;

@@ -5,7 +5,7 @@
 
 use crate::record::{identify_fragments, is_trace_fragment, read_document};
 use api::explore::{LogLine, SampleSize};
-use evidence::search::sample::Slice;
+use evidence::responses::elasticsearch::sample::Slice;
 use evidence::telemetry::Roles;
 use evidence::time::Window;
 use ledger::id::EvidenceId;

@@ -1,6 +1,6 @@
 //! What the mapping of an index says about its fields.
 
-use evidence::search::fields;
+use evidence::responses::elasticsearch::fields;
 use evidence::telemetry::{FieldRole, Roles};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -120,7 +120,7 @@ mod tests {
         let fields = [("log.level", "keyword"), ("labels", "flattened")];
         let schema = Schema::new(fields.map(|(name, kind)| (name.to_owned(), kind.to_owned())));
         let kql = "log.level:error or (log.levle:warn and labels.team:a and log:*)";
-        let clause = evidence::paste::translate_kql(kql, "@timestamp").unwrap();
+        let clause = evidence::import::paste::translate_kql(kql, "@timestamp").unwrap();
         assert_eq!(schema.list_unknown_fields(&clause), ["log.levle"]);
         assert!(Schema::default().list_unknown_fields(&clause).is_empty());
     }

@@ -15,7 +15,7 @@ use super::filter::list_values;
 use crate::patterns::{Pattern, PatternId, find_field_code};
 use crate::record;
 use api::explore::{Condition, Filter, LogLine};
-use evidence::stack_trace::find_root_cause;
+use evidence::logs::stack_trace::find_root_cause;
 use evidence::telemetry::{FieldRole, Roles};
 use phrases::{find_longest_in_message, find_source_field, list_phrase_filters};
 use std::collections::{BTreeSet, HashMap};

@@ -8,7 +8,7 @@ use api::error::ApiError;
 use api::explore::{LineRef, LogLine, Status, Task};
 use evidence::query::Query;
 use evidence::reading::{Data, Line, Reading, Total};
-use evidence::search::{read_documents, sample};
+use evidence::responses::elasticsearch::{read_documents, sample};
 use ledger::id::EvidenceId;
 use ledger::linked_runs::RunLink;
 use ledger::state::{Progress, Run, State};

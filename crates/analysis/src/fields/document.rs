@@ -2,7 +2,7 @@
 
 use crate::record::to_text;
 use crate::significance::clamp_weight;
-use evidence::entries::list_fields;
+use evidence::logs::entries::list_fields;
 use serde_json::Value;
 
 /// The fields of a log entry, with dotted names.

@@ -2,7 +2,7 @@
 
 use super::{clean_text, split_lines};
 use crate::text::{after, starts_with_any, truncate};
-use evidence::entries::BORDERS;
+use evidence::logs::entries::BORDERS;
 use serde::Deserialize;
 
 const MAX_PREFIX_BYTES: usize = 160;

@@ -4,7 +4,7 @@
 //! count its lines, so its entries follow the last of them.
 
 use super::{Decoder, append_bounded, split_lines, strip_framing};
-use evidence::entries::LokiExport;
+use evidence::logs::entries::LokiExport;
 use std::io;
 
 const CHUNK_BYTES: usize = 256 * 1024;

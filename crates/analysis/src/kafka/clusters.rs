@@ -6,7 +6,7 @@ use crate::registry::{Lookup, Source, refuse};
 use crate::selection::query_of;
 use api::error::ApiError;
 use evidence::kafka::has_leader_counts;
-use evidence::promql;
+use evidence::query::promql;
 use evidence::telemetry::LabelRole;
 use ledger::id::EvidenceId;
 use ledger::state::State;

@@ -56,7 +56,7 @@ use evidence::kafka::{
     Conditions, KnownBrokers, Leadership, Listing, Missing, Row, Signal, Stall, has_context, join,
     largest, origin_of, stalls, worst_per_broker,
 };
-use evidence::number::Number;
+use evidence::values::number::Number;
 use evidence::query::Query;
 use evidence::reading::Series;
 use evidence::time::{Micros, TimeContext, Window};

@@ -11,7 +11,7 @@ use claims::measurement::{self, Measurement};
 use claims::tokens::{Clock, Quantity, Token, tokenize};
 use claims::unit::Dimension;
 use claims::words::{Numerals, split_camel_case, visit_words};
-use evidence::code::is_hash;
+use evidence::query::code::is_hash;
 use evidence::telemetry::is_identifier;
 use evidence::time::Micros;
 use ledger::text::one_line;

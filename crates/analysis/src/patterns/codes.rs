@@ -6,7 +6,7 @@
 use super::words::{Kind, Words};
 use crate::http::is_status;
 use crate::text::word_after;
-use evidence::headline::{DETAIL_MARK, ends_with_name};
+use evidence::logs::headline::{DETAIL_MARK, ends_with_name};
 use evidence::telemetry::FieldRole;
 
 /// Stands between a template and a code that is not in its message.

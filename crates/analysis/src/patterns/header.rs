@@ -11,7 +11,7 @@ use super::bytes::{
 };
 use crate::http::{has_method, is_method, is_status};
 use crate::readers::log::level::Level;
-use evidence::stack_trace::find_exception;
+use evidence::logs::stack_trace::find_exception;
 use evidence::time::is_zone_name;
 use std::ops::ControlFlow;
 

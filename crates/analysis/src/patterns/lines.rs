@@ -7,7 +7,7 @@ use crate::readers::log::level::Level;
 use crate::record;
 use crate::text::before;
 use api::explore::LogLine;
-use evidence::headline::{find_detail, is_detail_field};
+use evidence::logs::headline::{find_detail, is_detail_field};
 use evidence::telemetry::{FieldRole, Roles};
 use ledger::id::EvidenceId;
 

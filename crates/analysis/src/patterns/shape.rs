@@ -4,7 +4,7 @@ use super::stats::Stats;
 use super::trace::{self, Signature};
 use super::words::Words;
 use crate::readers::log::level::Level;
-use evidence::stack_trace::RootCause;
+use evidence::logs::stack_trace::RootCause;
 
 /// Keys are polynomials in this base, so that leaving out any one word takes constant time.
 const BASE: u64 = 0x9e37_79b9_7f4a_7c15;

@@ -5,7 +5,7 @@ use super::codes::strip_code;
 use super::miner::Entry;
 use super::shape::Shape;
 use super::words::Word;
-use evidence::headline::DETAIL_MARK;
+use evidence::logs::headline::DETAIL_MARK;
 
 pub(super) const WILDCARD: &str = "<*>";
 

@@ -2,7 +2,7 @@
 
 use super::bytes;
 use crate::text::truncate;
-use evidence::stack_trace::RootCause;
+use evidence::logs::stack_trace::RootCause;
 
 /// Longer than any real class or function. It bounds the memory of a shape.
 const MAX_NAME_BYTES: usize = 200;

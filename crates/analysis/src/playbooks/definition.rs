@@ -2,7 +2,7 @@
 
 use super::query::expand_variables;
 use super::version::{Version, parse_version};
-use evidence::promql;
+use evidence::query::promql;
 use serde::Deserialize;
 use std::collections::BTreeSet;
 

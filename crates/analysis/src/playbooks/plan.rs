@@ -1,16 +1,15 @@
 //! Writes the queries of playbook checks for the metrics that a source has.
 
 use super::{Playbook, metric_pattern};
-use crate::kafka::clusters::check_one_cluster;
+use crate::kafka::clusters::{check_one_cluster};
 use crate::metric_lookup::{parse_matchers, refuse_failed_lookup};
 use crate::registry::{Lookup, Source, refuse};
-use api::error::ApiError;
-use api::playbooks::RunChecksRequest;
-use evidence::promql;
-use evidence::query::Query;
-use evidence::time::default_step;
-use ledger::linked_runs::PlaybookCheck;
-use ledger::text::one_line;
+use api::error::ApiError ;
+use api::playbooks::RunChecksRequest ;
+use evidence::query::{promql, Query};
+use evidence::time::{default_step};
+use ledger::linked_runs::PlaybookCheck ;
+use ledger::text::one_line ;
 
 pub(super) const MAX_TITLE_CHARS: usize = 59;
 const MAX_POINTS: u32 = 1_000;

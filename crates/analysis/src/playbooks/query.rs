@@ -1,7 +1,7 @@
 //! Adapts the queries of a check to the metric names that a source has.
 
 use super::{Check, Playbook};
-use evidence::promql;
+use evidence::query::promql;
 use evidence::telemetry::LabelRole;
 use ledger::linked_runs::PlaybookCheck;
 use regex::{Captures, Regex};

@@ -5,7 +5,7 @@ use crate::input::{Input, Sample, find_json};
 use crate::report::{Content, Present, Report, Section, row};
 use crate::time::{describe_span, extend_span};
 use evidence::display::format_count;
-use evidence::entries::{EntriesError, Entry, scan_entries};
+use evidence::logs::entries::{EntriesError, Entry, scan_entries};
 use evidence::time::Micros;
 use serde::de::IgnoredAny;
 use serde::{Serialize, Serializer};

@@ -7,7 +7,7 @@ use crate::input::{Input, Line, LineResult, Sample};
 use crate::report::{Content, Present, Section, row};
 use crate::text::{after, before, copy_field, starts_with_any};
 use clock::Clock;
-use evidence::code::find_frame;
+use evidence::query::code::find_frame;
 use evidence::time::Micros;
 use serde::Serialize;
 use std::io;

@@ -20,7 +20,7 @@ use crate::input::{Input, Sample};
 use crate::report::{Content, Present, Section, build_table, row};
 use crate::text::{copy_field, starts_with_any};
 use evidence::display::{format_count, shorten};
-use evidence::entries::Entry;
+use evidence::logs::entries::Entry;
 use evidence::reading::Table;
 use evidence::time::Micros;
 use pod::{Container, Pod, Termination};

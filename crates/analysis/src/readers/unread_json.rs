@@ -6,7 +6,7 @@
 use super::log::Level;
 use crate::input::{Sample, find_json};
 use crate::record::find_record_indentation;
-use evidence::entries::scan_entries;
+use evidence::logs::entries::scan_entries;
 use serde::de::IgnoredAny;
 
 /// Below more lines than a command and its warnings take, the text quotes the JSON.

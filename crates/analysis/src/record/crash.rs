@@ -4,7 +4,7 @@
 //! if the entry above cannot own it, which `split` and `entries` decide.
 
 use crate::text::{after, before, starts_with_any};
-use evidence::stack_trace::{find_exception, starts_traceback};
+use evidence::logs::stack_trace::{find_exception, starts_traceback};
 
 /// How command-line programs introduce their last line, besides `Error: `.
 const LABELS: &[&str] = &["error: ", "fatal: ", "Fatal: "];

@@ -15,7 +15,7 @@ use crate::input::{Input, Line};
 use crate::patterns::PatternFields;
 use crate::readers::log::level::Level;
 use api::explore::LogLine;
-use evidence::entries::LogRecord;
+use evidence::logs::entries::LogRecord;
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
 use std::io;

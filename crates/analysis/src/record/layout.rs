@@ -15,7 +15,7 @@ use crate::input::{Input, Prefix, is_docker_log};
 use crate::patterns::header::{Header, Notation};
 use crate::readers::log::level::Level;
 use crate::text::before;
-use evidence::entries::LogTimeParser;
+use evidence::logs::entries::LogTimeParser;
 use std::io;
 use survey::Survey;
 

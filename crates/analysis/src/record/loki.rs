@@ -4,7 +4,7 @@ use super::text::is_whole_line;
 use crate::input::{clean_text, strip_runtime_prefix};
 use crate::patterns::header::Header;
 use crate::text::{before, copy_field};
-use evidence::entries::is_json_object;
+use evidence::logs::entries::is_json_object;
 
 /// A line above the entries of Grafana's text download, other than the common labels.
 pub(super) enum GrafanaNote {

@@ -6,7 +6,7 @@
 use super::entry::Entry;
 use super::traces::{MAX_JOINED_BYTES, is_near};
 use crate::text::{after, truncate};
-use evidence::stack_trace::is_trace_line;
+use evidence::logs::stack_trace::is_trace_line;
 use ledger::id::EvidenceId;
 use std::hash::{DefaultHasher, Hash, Hasher};
 

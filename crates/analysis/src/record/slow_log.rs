@@ -4,7 +4,7 @@
 //! may contain any time or level.
 
 use crate::patterns::header::Header;
-use evidence::headline::{is_slow_query, precedes_statement};
+use evidence::logs::headline::{is_slow_query, precedes_statement};
 
 /// How much of an entry has been read.
 #[derive(Clone, Copy, PartialEq)]

@@ -20,8 +20,8 @@ use crate::patterns::header::Header;
 use crate::readers::log::level::Level;
 use crate::text::{after, before, contains_any, starts_with_any, truncate};
 use evidence::display::format_count;
-use evidence::entries::{BORDERS, LogRecord, Timestamp, is_json_object, parse_loki_heading};
-use evidence::stack_trace::{Progress, find_exception, is_trace_line, starts_traceback};
+use evidence::logs::entries::{BORDERS, LogRecord, Timestamp, is_json_object, parse_loki_heading};
+use evidence::logs::stack_trace::{Progress, find_exception, is_trace_line, starts_traceback};
 use evidence::time::Micros;
 use std::sync::Arc;
 

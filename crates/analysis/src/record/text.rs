@@ -8,8 +8,8 @@ use super::logfmt::{self, Pairs};
 use crate::patterns::header::Header;
 use crate::readers::log::level::Level;
 use crate::text::before;
-use evidence::entries::FieldFilter;
-use evidence::headline::is_slow_query;
+use evidence::logs::entries::FieldFilter;
+use evidence::logs::headline::is_slow_query;
 use evidence::telemetry::logfmt::{MESSAGE_KEYS, TIME_KEYS};
 use evidence::telemetry::{FieldRole, Roles};
 

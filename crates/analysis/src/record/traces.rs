@@ -4,7 +4,7 @@ use crate::patterns::header::Header;
 use crate::readers::log::level::Level;
 use crate::text::before;
 use api::explore::{LogLine, Severity};
-use evidence::stack_trace::{Progress, find_class, is_exception, is_trace_line, starts_traceback};
+use evidence::logs::stack_trace::{Progress, find_class, is_exception, is_trace_line, starts_traceback};
 use evidence::telemetry::{FieldRole, Roles};
 use evidence::time::Micros;
 use std::collections::{HashMap, HashSet};

@@ -4,7 +4,7 @@ use super::signals::{Sample, Signal, Signals};
 use super::{MAX_EPISODES, MAX_SERIES, TallyError};
 use evidence::display::format_value;
 use evidence::time::{Micros, Window, parse_duration};
-use evidence::units::{Dimension, Unit};
+use evidence::values::units::{Dimension, Unit};
 use ledger::episodes::{Crossings, Episode, LevelChoice, Side};
 
 /// Missing data does not end an episode, unless it lasts longer than this. A series that exists only

@@ -2,7 +2,7 @@
 
 use super::marks::{Between, Judge};
 use super::signals::Signal;
-use evidence::statistics::{median, percentile};
+use evidence::values::statistics::{median, percentile};
 use std::ops::Range;
 
 /// A cause may start a little before its episode, so the extreme values between episodes are not usual.

@@ -4,7 +4,7 @@ use super::marks::intersect;
 use crate::selection::step_of;
 use evidence::query::{Query, QueryKind, QuerySpec};
 use evidence::reading::Summary;
-use evidence::search::histogram::choose_interval;
+use evidence::responses::elasticsearch::histogram::choose_interval;
 use evidence::time::{Micros, Window, default_step};
 use serde_json::{Map, Value, json};
 

@@ -19,7 +19,7 @@ use super::calls::{Call, Calls, Measure, Outcome, Sides, Target};
 use super::compare::MIN_TRACES;
 use crate::significance::{compare_ranks, compare_shares};
 use api::traces::Change;
-use evidence::statistics::mean;
+use evidence::values::statistics::mean;
 
 /// As for metrics: healthy windows often differ by a factor of two.
 pub(super) const MIN_RATIO: f64 = 3.0;

@@ -22,7 +22,7 @@ use crate::significance::SIGNIFICANT;
 use api::changes::{Instance, Messages};
 use api::traces::{Change, Operation, Timing};
 use evidence::display::{format_count, format_grouped};
-use evidence::statistics::median;
+use evidence::values::statistics::median;
 use ledger::id::EvidenceId;
 use std::cell::LazyCell;
 use std::collections::BTreeSet;

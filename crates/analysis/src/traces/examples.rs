@@ -8,7 +8,7 @@ use super::calls::{Call, Calls, Sides};
 use crate::fields::{Condition, Document, find_differences};
 use api::traces::Example;
 use evidence::display::shorten;
-use evidence::statistics::percentile;
+use evidence::values::statistics::percentile;
 use evidence::telemetry::{ERROR_KEYS, FieldRole};
 use ledger::id::EvidenceId;
 

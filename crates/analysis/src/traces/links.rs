@@ -9,7 +9,7 @@
 
 use super::assessment::{MIN_RATIO, find_ratio};
 use super::calls::{Calls, Measure, OperationKey, Side, Sides, Target};
-use evidence::statistics::mean;
+use evidence::values::statistics::mean;
 use std::collections::BTreeMap;
 
 /// The share of a caller's other links that must have slowed.

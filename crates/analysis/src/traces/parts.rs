@@ -13,7 +13,7 @@ use super::compare::{MIN_TRACES, summarize_calls};
 use super::hosts::Hosts;
 use crate::significance::{SIGNIFICANT, compare_shares};
 use api::traces::Timing;
-use evidence::statistics::mean;
+use evidence::values::statistics::mean;
 use evidence::time::Micros;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -4,7 +4,7 @@ use super::{ResultView, to_line};
 use crate::registry::EvidenceStore;
 use api::error::ApiError;
 use async_trait::async_trait;
-use evidence::code::{LineKind, abbreviate, field};
+use evidence::query::code::{LineKind, abbreviate, field};
 use evidence::reading::{Data, Line};
 use ledger::id::EvidenceId;
 use ledger::state::Evidence;

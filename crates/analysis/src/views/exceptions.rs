@@ -4,7 +4,7 @@ use crate::record;
 use crate::text::before;
 use api::explore::{LogLine, Severity};
 use evidence::display::shorten;
-use evidence::stack_trace::{RootCause, describe_briefly, find_root_cause};
+use evidence::logs::stack_trace::{RootCause, describe_briefly, find_root_cause};
 use evidence::telemetry::{FieldRole, Roles};
 use ledger::proof::RootException;
 

@@ -6,7 +6,8 @@ use crate::excerpts::is_context_field;
 use crate::record;
 use crate::text::before;
 use evidence::reading::Line;
-use evidence::{stack_trace, telemetry};
+use evidence::logs::stack_trace;
+use evidence::telemetry;
 use ledger::state::Evidence;
 
 /// A log record as the explorer lists it: the level, the service and the message. Of its fields, it

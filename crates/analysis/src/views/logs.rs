@@ -12,7 +12,7 @@ use api::error::ApiError;
 use api::explore::{Content, Exploration, FieldValue, PatternRow, Status, Tally};
 use async_trait::async_trait;
 use evidence::reading::Line;
-use evidence::stack_trace;
+use evidence::logs::stack_trace;
 use ledger::id::EvidenceId;
 use ledger::proof::{CitedEvidence, Claim, Proof};
 use ledger::state::Evidence;

@@ -9,7 +9,7 @@ use analysis::calculation::{
 };
 use analysis::{Options, analyze};
 use api::calculations::Statistic;
-use evidence::kind::{Kind, read_any};
+use evidence::responses::saved::{Kind, read_any};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Cell, Data, Outcome, Reading};
 use evidence::time::Window;

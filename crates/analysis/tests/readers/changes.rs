@@ -31,8 +31,8 @@ impl Transport for Http<'_> {
         let sent = match request {
             Request::Query(query) => {
                 let (path, params) =
-                    evidence::promql::request(&query.ask, query.window).expect("PromQL");
-                evidence::promql::check_structure(query.ask.text()).expect("within the limits");
+                    evidence::query::promql::request(&query.ask, query.window).expect("PromQL");
+                evidence::query::promql::check_structure(query.ask.text()).expect("within the limits");
                 agent.post(format!("{}{path}", self.url)).send_form(params)
             }
             Request::List { path, params } => {

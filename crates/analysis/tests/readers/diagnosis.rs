@@ -2,8 +2,8 @@
 
 use crate::NOW;
 use analysis::diagnosis::{Case, Step, plan};
-use evidence::kql::Kql;
-use evidence::paste::build_kql_search;
+use evidence::query::kql::Kql;
+use evidence::import::paste::build_kql_search;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Headline, Outcome, Reading};
 use evidence::time::Window;

@@ -4,7 +4,7 @@ use analysis::explore::{
     Planner, Sample, Schema, choose_windows, find_patterns, find_search, passes, to_log_line,
 };
 use api::explore::{Baseline, Change, Condition, Filter, LogLine, LogSearch, Severity, Task};
-use evidence::dsl::build_search;
+use evidence::query::dsl::build_search;
 use evidence::query::Query;
 use evidence::reading::Line;
 use evidence::time::{Micros, Window};

@@ -4,7 +4,7 @@ use crate::{NOW, assert_warns, load_text, pick, read};
 use analysis::log::Level;
 use analysis::viewer::{Filter, read_page};
 use analysis::{Options, Report, analyze};
-use evidence::entries::entries;
+use evidence::logs::entries::entries;
 use evidence::time::Micros;
 use serde_json::json;
 

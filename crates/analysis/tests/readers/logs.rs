@@ -3,7 +3,7 @@ use analysis::Options;
 use analysis::input::decode_document;
 use analysis::log::Level;
 use analysis::viewer::{FileLayout, Filter, read_page};
-use evidence::entries::entries;
+use evidence::logs::entries::entries;
 use evidence::time::{Micros, Zone};
 use serde_json::json;
 

@@ -1,8 +1,8 @@
 //! Onsets of generated series, one sample a minute, whose alert starts at minute 50.
 
 use analysis::changes::{Onset, estimate_onset};
-use evidence::number::Number;
-use evidence::promql::{find_threshold, parse};
+use evidence::values::number::Number;
+use evidence::query::promql::{find_threshold, parse};
 use evidence::reading::{Outcome, Point, Series};
 use evidence::time::{Micros, Window};
 

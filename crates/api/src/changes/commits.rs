@@ -1,7 +1,7 @@
 //! The commits between the two versions of a deploy, and those to a service's configuration.
 
 use super::Event;
-use evidence::code::{field, quote};
+use evidence::query::code::{field, quote};
 use evidence::reading::Line;
 use ledger::id::EvidenceId;
 use ledger::state::State;

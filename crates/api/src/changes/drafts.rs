@@ -2,7 +2,7 @@
 
 use super::{Event, EventKind, FieldLead, MetricShift, PatternLead, Signal};
 use evidence::display::{format_share, shorten};
-use evidence::stack_trace;
+use evidence::logs::stack_trace;
 use evidence::time::Micros;
 
 const MAX_NAME_CHARS: usize = 200;

@@ -1,7 +1,7 @@
 //! Deploys, restarts and other discrete changes.
 
 use super::{Change, ChangeKind, LabelChange, cite};
-use evidence::code::{find_revision, is_hash, name_release};
+use evidence::query::code::{find_revision, is_hash, name_release};
 use evidence::time::Micros;
 use ledger::id::{ActionId, EvidenceId, TimelineEntryId};
 use serde::{Deserialize, Serialize};

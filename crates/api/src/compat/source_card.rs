@@ -5,7 +5,7 @@
 //! `SourceKind` cannot name is encoded in `time_field`, by [`Descriptor::encode`].
 
 use crate::records::{SourceCard, SourceDescription};
-use evidence::connector::Descriptor;
+use evidence::query::connector::Descriptor;
 
 /// The label of the long work that a source is busy with.
 pub const ACTIVITY: &str = "activity";
@@ -94,7 +94,7 @@ impl SourceCard {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use evidence::connector::Language;
+    use evidence::query::connector::Language;
     use evidence::query::SourceKind;
 
     #[test]

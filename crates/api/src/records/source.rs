@@ -1,7 +1,7 @@
 //! A configured source, as the engine and the pages know it.
 
 use super::{Health, QueuedQuery};
-use evidence::connector::{Descriptor, Language};
+use evidence::query::connector::{Descriptor, Language};
 
 /// A configured source, without secrets.
 ///

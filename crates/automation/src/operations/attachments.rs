@@ -6,7 +6,7 @@ use crate::problem::Problem;
 use crate::streams::StreamClue;
 use api::services::Uploads;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use evidence::capture_time;
+use evidence::time::capture_time;
 use ledger::command::Command;
 use ledger::event::Material;
 use ledger::id::QuestionId;

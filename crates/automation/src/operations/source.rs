@@ -167,7 +167,7 @@ async fn describe_tools(
         None => Err("the source has not answered yet".to_owned()),
     };
     let allowed = engine.sources.find(&description.name).map(sources::Source::allowed_tools);
-    let languages = vec![evidence::mcp::LANGUAGE.to_owned()];
+    let languages = vec![evidence::query::mcp::LANGUAGE.to_owned()];
     let restriction = Restriction::load(context, stream).await?;
     let mut source = Source::new(description, languages, restriction, "tools");
     source.names = allowed.unwrap_or_default().to_vec();

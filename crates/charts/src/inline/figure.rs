@@ -30,7 +30,7 @@ use crate::{ChartParams, distinguishing_names};
 use claim::ClaimText;
 use course::draw_courses;
 use evidence::display::{format_count, format_grouped};
-use evidence::promql::split_by_metric;
+use evidence::query::promql::split_by_metric;
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
 use ledger::episodes::Episode;

@@ -5,7 +5,7 @@ use super::shapes::escape_text;
 use crate::model::{Line, Sample};
 use evidence::display::geometry::{Position, ValueRange};
 use evidence::display::{format_rounded, format_tick};
-use evidence::units::Unit;
+use evidence::values::units::Unit;
 
 /// The space between the label of a value and the plot, in pixels.
 const TICK_PADDING: f64 = 6.0;

@@ -1,7 +1,7 @@
 //! Reduces the chart of an alert to one line and one figure.
 //!
 //! The line is the worst series at each time, or the one that moved most if they cannot be ranked.
-//! Each series ends where its own [data ends](evidence::data_end). The figure is the worst value since
+//! Each series ends where its own [data ends](evidence::responses::data_end). The figure is the worst value since
 //! the onset, and it is compared with the median before the onset. If the alert's history shows an
 //! older fault, it is compared with the level from before that.
 //!
@@ -16,13 +16,13 @@ use analysis::changes::find_metric_title;
 use analysis::registry::EvidenceStore;
 use api::alerts::AlertChart;
 use api::error::ApiError;
-use evidence::data_end::Tail;
+use evidence::responses::data_end::Tail;
 use evidence::display::format_value;
-use evidence::onset::is_drifting;
-use evidence::promql::BRANCH_LABEL;
+use evidence::reading::onset::is_drifting;
+use evidence::query::promql::BRANCH_LABEL;
 use evidence::query::title_line_with;
 use evidence::reading::Series;
-use evidence::statistics::median;
+use evidence::values::statistics::median;
 use evidence::time::Micros;
 use futures::FutureExt;
 use ledger::alert::Alert;

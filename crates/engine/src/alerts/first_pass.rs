@@ -23,7 +23,7 @@ use super::windows::RecentWindows;
 use crate::{Engine, failed, ids};
 use api::changes::Windows;
 use api::error::ApiError;
-use evidence::paste::FiringAlert;
+use evidence::import::paste::FiringAlert;
 use futures::FutureExt;
 use futures::future::{join, join_all, ready};
 use ledger::alert::{Alert, FirstLookStatus, MAX_FIRST_LOOK_SECS};

@@ -9,7 +9,7 @@ use crate::{Engine, failed, ids};
 use api::backend::Session;
 use api::changes::{Start, Windows};
 use api::error::ApiError;
-use evidence::paste::{Context, FiringAlert, read_alert};
+use evidence::import::paste::{Context, FiringAlert, read_alert};
 use ledger::actor::Actor;
 use ledger::alert::{FirstLookStatus, MAX_FIRST_LOOK_SECS};
 use ledger::id::{LedgerId, Slug};

@@ -10,7 +10,7 @@ use super::scans::Target;
 use crate::failed;
 use crate::following::{Reader, describe_rule, fit_event, write_survey};
 use analysis::episodes::{RuleMetric, Survey, add_labels, is_place_label};
-use evidence::paste::FiringAlert;
+use evidence::import::paste::FiringAlert;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use ledger::episodes::LabelValues;

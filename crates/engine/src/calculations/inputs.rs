@@ -10,7 +10,7 @@ use crate::queries::runs::RunRequest;
 use crate::refusal::refuse;
 use analysis::calculation::{CalculationError, InputTable, read_response};
 use api::error::ApiError;
-use evidence::calculation::MAX_PAGE_SIZE;
+use evidence::query::calculation::MAX_PAGE_SIZE;
 use evidence::query::Query;
 use evidence::reading::Data;
 use ledger::actor::Actor;

@@ -16,7 +16,7 @@ use analysis::views::{self, ResultView, Rows, View};
 use api::batch::CitedEvidence;
 use api::changes::Event;
 use api::error::ApiError;
-use evidence::code::LineKind;
+use evidence::query::code::LineKind;
 use evidence::query::SCAN;
 use evidence::reading::{Data, Line};
 use evidence::time::Micros;

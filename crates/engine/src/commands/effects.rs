@@ -13,7 +13,7 @@ use api::services::Effects;
 use async_trait::async_trait;
 use evidence::query::QuerySpec;
 use evidence::reading::{Data, Series};
-use evidence::reduce::{Spread, is_single_series, spread, spread_without_range};
+use evidence::reading::reduce::{Spread, is_single_series, spread, spread_without_range};
 use evidence::time::Window;
 use ledger::command::{ActionCommand, Command, CommandResult};
 use ledger::event::{Effect, Measurement};
@@ -256,7 +256,7 @@ fn parse_window_length(minutes: &str) -> Result<u32, ApiError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use evidence::number::Number;
+    use evidence::values::number::Number;
     use evidence::reading::Point;
     use evidence::time::Micros;
 

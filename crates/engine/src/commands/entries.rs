@@ -5,35 +5,31 @@ mod notification;
 mod service;
 pub(crate) mod spans;
 
-use crate::Engine;
-use crate::files::preview::MAX_IMPORTED_ALERTS;
+use crate::{Engine, ids};
+use crate::files::preview::{MAX_IMPORTED_ALERTS};
 use crate::files::{Corrections, StoredFile};
-use crate::ids;
 use crate::parsing::{parse_evidence, parse_measurement};
-use crate::refusal::refuse;
-use crate::zones::zone;
-use analysis::selection::step_of;
-use api::error::ApiError;
-use api::records::{TimelineImportForm, TimestampedEntries, TimestampedRow};
-use edits::{Messages, is_newer};
-use evidence::entries::{
-    Entries, EntriesError, Entry, Overview, of_lines, of_sentence, of_series, of_table,
-    scan_entries, slack_channel,
-};
+use crate::refusal::{refuse};
+use crate::zones::{zone};
+use analysis::selection::step_of ;
+use api::error::ApiError ;
+use api::records::{TimelineImportForm, TimestampedEntries, TimestampedRow} ;
+use edits::{Messages, is_newer} ;
+use evidence::logs::entries::{Entries, EntriesError, Entry, Overview, of_lines, of_sentence, of_series, of_table, scan_entries, slack_channel};
 use evidence::reading::{Data, Outcome};
 use evidence::time::{LocalError, Micros, Zone, read_zone};
-use ledger::actor::Actor;
+use ledger::actor::Actor ;
 use ledger::command::{
     Command, CommandResult, MAX_TIMELINE_ENTRIES, NewTimelineEntry, TimelineEntryCommand,
-};
-use ledger::event::{CitationKind, Event, Occurred, Precision, Provenance, TimelineEntryKind};
-use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId};
-use ledger::may::{Act, may};
-use ledger::state::{Evidence, EvidenceKind, Progress, State, TimelineEntry};
-use ledger::text::quote_unknown_ids;
-use notification::{Notification, collect_alerts};
-use spans::{is_manually_corrected, update_span};
-use std::collections::{BTreeMap, BTreeSet};
+} ;
+use ledger::event::{CitationKind, Event, Occurred, Precision, Provenance, TimelineEntryKind} ;
+use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId} ;
+use ledger::may::{Act, may} ;
+use ledger::state::{Evidence, EvidenceKind, Progress, State, TimelineEntry} ;
+use ledger::text::quote_unknown_ids ;
+use notification::{Notification, collect_alerts} ;
+use spans::{is_manually_corrected, update_span} ;
+use std::collections::{BTreeMap, BTreeSet} ;
 
 impl Engine {
     /// Lists the timestamped entries that contain `filter`, ignoring case.
@@ -422,7 +418,7 @@ fn visit_entries(
         }
         EntrySource::Body(record, bytes) => {
             let (query, reading) = parse_measurement(record, bytes)?;
-            let query = &*evidence::reply::fit_query(query, &reading.data);
+            let query = &*evidence::responses::tool_reply::fit_query(query, &reading.data);
             match reading.data {
                 Data::Lines { lines, .. } => of_lines(&lines),
                 Data::Table(table) => of_table(&table),

@@ -1,30 +1,29 @@
 //! Stores an uploaded file as evidence, and optionally imports it into the timeline.
 
 use crate::audit::{AuditAction, Entry};
-use crate::backend::signed_in;
-use crate::commands::execute::Executed;
-use crate::files::ByteStream;
+use crate::backend::{signed_in};
+use crate::commands::execute::{Executed};
+use crate::files::{ByteStream};
 use crate::images::{SIGNATURE_BYTES, detect_image_type};
 use crate::parsing::{is_redacted, raw_of};
 use crate::refusal::{forbid, refuse};
 use crate::{Engine, failed, ids};
-use analysis::readers::find_view;
-use api::backend::Session;
-use api::error::ApiError;
-use api::records::{TimelineImportForm, UploadToken};
-use api::services::Uploads;
-use async_trait::async_trait;
-use evidence::capture_time;
-use evidence::time::{Micros, TimeError, TimeFieldError};
-use futures::StreamExt;
-use ledger::actor::{Actor, ActorKind};
-use ledger::command::{Command, CommandResult};
-use ledger::event::{BlobRef, Event, Material, TimelineEntryKind};
-use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, Slug, StreamKey};
-use ledger::may::{Act, may};
-use ledger::result_views::assign_file_view;
-use ledger::supply::{Delivery, record_supplies};
-use store::blobs::BlobError;
+use analysis::readers::find_view ;
+use api::backend::Session ;
+use api::error::ApiError ;
+use api::records::{TimelineImportForm, UploadToken} ;
+use api::services::Uploads ;
+use async_trait::async_trait ;
+use evidence::time::{capture_time, Micros, TimeError, TimeFieldError};
+use futures::StreamExt ;
+use ledger::actor::{Actor, ActorKind} ;
+use ledger::command::{Command, CommandResult} ;
+use ledger::event::{BlobRef, Event, Material, TimelineEntryKind} ;
+use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, Slug, StreamKey} ;
+use ledger::may::{Act, may} ;
+use ledger::result_views::assign_file_view ;
+use ledger::supply::{Delivery, record_supplies} ;
+use store::blobs::BlobError ;
 
 pub const DEFAULT_MAX_FILE_MIB: u32 = 256;
 /// Incidents can last weeks, and pipelines should report every deployment during that time.

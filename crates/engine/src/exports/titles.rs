@@ -5,10 +5,10 @@ use super::proofs::ProofOptions;
 use crate::Engine;
 use crate::queries::results::title_of;
 use analysis::changes::find_catalog_title;
-use evidence::promql::metric_names;
+use evidence::query::promql::metric_names;
 use evidence::query::{QueryKind, query_title};
 use evidence::secrets::mask;
-use evidence::zero_fill::strip_zero_fill;
+use evidence::query::zero_fill::strip_zero_fill;
 use ledger::evidence_title::{
     find_given_title, is_named_by_response, title_evidence, title_without_query,
 };

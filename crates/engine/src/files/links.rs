@@ -10,7 +10,7 @@ use api::analyses::{Analyses, Params};
 use api::backend::Session;
 use api::changes::{self, ChangesView};
 use api::files::FileLinks;
-use evidence::code::find_frame;
+use evidence::query::code::find_frame;
 use evidence::reading::Cell;
 use ledger::id::{EvidenceId, Slug};
 use ledger::state::State;

@@ -3,7 +3,7 @@
 use analysis::{FileAnalysis, Options, Report, SectionContent, analyze};
 use api::records::ResultContent;
 use charts::Chart;
-use evidence::entries::Entry;
+use evidence::logs::entries::Entry;
 use evidence::reading::{Table, Total};
 use ledger::command::MAX_TIMELINE_ENTRIES;
 

@@ -10,7 +10,7 @@ use crate::related::payload::Payload;
 use crate::{Engine, ids};
 use analysis::episodes::{RuleMetric, Survey, add_labels, identify_rule};
 use api::error::ApiError;
-use evidence::paste::{Context, FiringAlert, read_alert};
+use evidence::import::paste::{Context, FiringAlert, read_alert};
 use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};
 use ledger::alert::describe_alert_metric;

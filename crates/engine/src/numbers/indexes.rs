@@ -1,22 +1,19 @@
 //! Builds and caches the index of each piece of evidence.
 
-use super::Checker;
-use super::analyses::Settings;
+use super::{Checker};
+use super::analyses::{Settings};
 use crate::files::{Corrections, StoredFile};
-use crate::parsing::replies::Parsable;
-use crate::parsing::{
-    LimitedBlob, ParseCache, StoredEvidence, parse_blob, parse_measurement, scan_blob,
-};
-use analysis::explore;
-use analysis::numbers::{Index, Typed};
-use analysis::views::{self, View};
-use api::error::ApiError;
-use evidence::promql;
-use evidence::query::QuerySpec;
-use ledger::id::EvidenceId;
-use ledger::state::{Evidence, State};
-use std::collections::BTreeMap;
-use std::sync::Arc;
+use crate::parsing::replies::{Parsable};
+use crate::parsing::{LimitedBlob, ParseCache, StoredEvidence, parse_blob, parse_measurement, scan_blob};
+use analysis::explore ;
+use analysis::numbers::{Index, Typed} ;
+use analysis::views::{self, View} ;
+use api::error::ApiError ;
+use evidence::query::{promql, QuerySpec};
+use ledger::id::EvidenceId ;
+use ledger::state::{Evidence, State} ;
+use std::collections::BTreeMap ;
+use std::sync::Arc ;
 
 /// Holds the indexes of two texts at their limit.
 const CACHE_BYTES: u64 = 64 * 1024 * 1024;

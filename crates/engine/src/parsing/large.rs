@@ -10,7 +10,7 @@
 use super::FairQueue;
 use crate::failed;
 use api::error::ApiError;
-use evidence::limits::SizeLimits;
+use evidence::formats::limits::SizeLimits;
 use ledger::id::LedgerId;
 use sources::memory::{self, Permits};
 use std::sync::{Arc, OnceLock, Weak};

@@ -7,7 +7,7 @@
 use super::{LimitedBlob, StoredEvidence, parse_evidence, parse_response};
 use crate::failed;
 use api::error::ApiError;
-use evidence::mcp;
+use evidence::query::mcp;
 use evidence::reading::{Data, Reading};
 use ledger::id::EvidenceId;
 use ledger::state::{Evidence, EvidenceKind, State};

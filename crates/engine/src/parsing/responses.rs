@@ -2,10 +2,10 @@
 
 use super::replies;
 use analysis::selection::drop_context_series;
-use evidence::entries::find_message;
+use evidence::logs::entries::find_message;
 use evidence::query::Query;
 use evidence::reading::{Data, Line, Reading};
-use evidence::search::read_documents;
+use evidence::responses::elasticsearch::read_documents;
 use evidence::telemetry::Roles;
 use ledger::state::Evidence;
 

@@ -6,7 +6,7 @@
 use crate::Engine;
 use api::backend::Session;
 use api::error::ApiError;
-use evidence::code::{format_file_query, is_hash};
+use evidence::query::code::{format_file_query, is_hash};
 use evidence::query::{Query, Statement};
 use evidence::reading::{Data, Reading};
 use evidence::time::Window;

@@ -5,7 +5,7 @@ use crate::backend::signed_in;
 use api::backend::Session;
 use api::error::ApiError;
 use api::metrics::{MetricEntry, MetricListing, MetricSearch};
-use evidence::mcp::ToolDescription;
+use evidence::query::mcp::ToolDescription;
 use evidence::reading::Reason;
 use evidence::time::Window;
 use ledger::id::{Slug, StreamKey};

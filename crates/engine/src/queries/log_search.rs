@@ -7,7 +7,7 @@ use api::results::{Figure, HistogramView};
 use charts::inline::draw_histogram;
 use evidence::display::format_grouped;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
-use evidence::search::histogram::{self, MatchHistogram};
+use evidence::responses::elasticsearch::histogram::{self, MatchHistogram};
 use evidence::time::duration_text;
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::state::{Evidence, Progress, State};

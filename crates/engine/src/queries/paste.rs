@@ -1,10 +1,9 @@
 //! Reads pasted text with the user's sources and time zone.
 
-use crate::zones;
-use crate::{Engine, failed};
-use api::backend::Session;
-use api::error::ApiError;
-use evidence::paste::{Context, Pasted, SearchDefaults, read_with};
+use crate::{zones, Engine, failed};
+use api::backend::Session ;
+use api::error::ApiError ;
+use evidence::import::paste::{Context, Pasted, SearchDefaults, read_with};
 
 impl Engine {
     /// Parses on a blocking thread, because the text can be large.

@@ -15,10 +15,10 @@ use analysis::views::{Rows, View};
 use api::error::ApiError;
 use api::records::{ResultContent, ResultView, SeriesRow};
 use charts::{distinguishing_names, has_chart};
-use evidence::number::Number;
+use evidence::values::number::Number;
 use evidence::query::{Query, SCAN, query_title};
 use evidence::reading::{Cell, Column, ColumnRole, Data, Series, Table, Total};
-use evidence::reply::fit_query;
+use evidence::responses::tool_reply::fit_query;
 use evidence::telemetry::Roles;
 use evidence::time::Micros;
 use ledger::event::Material;
@@ -141,7 +141,7 @@ fn parse_result(record: &Evidence, bytes: &[u8], image_url: String) -> ResultVie
         }
         EvidenceKind::Material { .. } => ResultContent::Text,
     };
-    let text = if evidence::transport::is_binary(bytes) { &[] } else { bytes };
+    let text = if evidence::responses::transport::is_binary(bytes) { &[] } else { bytes };
     let (raw_head, raw_bytes) = (text_head(text, RAW_PREVIEW_BYTES), bytes.len() as u64);
     ResultView { raw_head, raw_bytes, ..without_blob(record.id, holds) }
 }
@@ -244,7 +244,7 @@ fn series_row(series: &Series, query: &Query) -> SeriesRow {
         highest: text(finite().max_by(by_value)),
         last: text(series.points.last().map(|point| &point.value)),
         odd: series.points.iter().filter(|point| !point.value.value().is_finite()).count() as u64,
-        gaps: (evidence::reduce::reduce(series, usize::MAX, step_secs).len() as u64)
+        gaps: (evidence::reading::reduce::reduce(series, usize::MAX, step_secs).len() as u64)
             .saturating_sub(1),
     }
 }

@@ -11,7 +11,7 @@ use api::services::{Queries, Results, Traps};
 use api::tools::{ToolForm, TypedArgument};
 use api::traps::{DraftQuery, TrapList, TrapSuggestion, TrapWarning};
 use async_trait::async_trait;
-use evidence::paste::Pasted;
+use evidence::import::paste::Pasted;
 use evidence::query::Query;
 use evidence::reading::Data;
 use ledger::id::{CommandId, EvidenceId, RetractionId, Slug, StreamKey};

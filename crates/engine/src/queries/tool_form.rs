@@ -12,7 +12,7 @@ use api::backend::Session;
 use api::error::ApiError;
 use api::tools::{ToolForm, TypedArgument};
 use arguments::{describe_field, parse_arguments, write_value};
-use evidence::mcp::{ToolCall, ToolDescription};
+use evidence::query::mcp::{ToolCall, ToolDescription};
 use ledger::id::{Slug, StreamKey};
 use schema::{Parameter, fits_form, list_parameters};
 use serde_json::{Map, Value};

@@ -1,27 +1,25 @@
 //! Loads the payloads of result views, and stores those whose rows Inquest computes.
 
-use super::backoff::Backoff;
-use crate::commands::execute::system_actor;
-use crate::parsing::{StoredEvidence, raw_of, replies};
-use crate::parsing::{hold_memory, require_reads};
+use super::backoff::{Backoff};
+use crate::commands::execute::{system_actor};
+use crate::parsing::{StoredEvidence, raw_of, replies, hold_memory, require_reads};
 use crate::{Engine, failed};
-use analysis::views::{self, Payload, Rows, View};
-use api::error::ApiError;
-use evidence::calculation::SOURCE;
-use evidence::mcp;
-use evidence::query::{Query, Statement};
+use analysis::views::{self, Payload, Rows, View} ;
+use api::error::ApiError ;
+use evidence::query::calculation::{SOURCE};
+use evidence::query::{mcp, Query, Statement};
 use evidence::reading::{Data, Headline, Outcome, Reading};
-use evidence::time::Window;
-use ledger::apply::{Content, Entry, apply};
-use ledger::command::SystemCommand;
-use ledger::decide::decide_system;
-use ledger::event::{BlobRef, Event};
-use ledger::id::{EvidenceId, LedgerId};
-use ledger::linked_runs::RunLink;
-use ledger::result_views::STORED_ROWS;
-use ledger::state::State;
-use std::sync::Arc;
-use std::time::Duration;
+use evidence::time::{Window};
+use ledger::apply::{Content, Entry, apply} ;
+use ledger::command::SystemCommand ;
+use ledger::decide::decide_system ;
+use ledger::event::{BlobRef, Event} ;
+use ledger::id::{EvidenceId, LedgerId} ;
+use ledger::linked_runs::RunLink ;
+use ledger::result_views::STORED_ROWS ;
+use ledger::state::State ;
+use std::sync::Arc ;
+use std::time::Duration ;
 
 /// Longer than for recording a result, because each attempt parses the result again.
 const FIRST_RETRY_DELAY: Duration = Duration::from_millis(500);

@@ -7,7 +7,7 @@
 use crate::{Engine, failed};
 use analysis::course::fill_absent_errors;
 use api::error::ApiError;
-use evidence::mcp::ToolCall;
+use evidence::query::mcp::ToolCall;
 use evidence::query::{Query, QueryKind, QuerySpec};
 use evidence::reading::{Reading, Reason, Summary};
 use evidence::time::{Micros, Window};

@@ -11,7 +11,7 @@ use crate::{Engine, failed, ids};
 use api::alerts::Alerts;
 use api::backend::Session;
 use api::error::ApiError;
-use evidence::paste::{parse_severity, title_alerts};
+use evidence::import::paste::{parse_severity, title_alerts};
 use ledger::actor::Actor;
 use ledger::alert::plan_gap_start;
 use ledger::command::{Command, NewIncident, NewStream};

@@ -1,7 +1,7 @@
 //! The queue map's verdict on the lab's faults when scrapes fail at random.
 
 use evidence::kafka::{Conclusion, RequestMetrics, Stage, queue_map};
-use evidence::number::Number;
+use evidence::values::number::Number;
 use evidence::reading::{Point, Series};
 use evidence::time::{Micros, Window};
 use lab::data::noise::noise;

@@ -36,9 +36,9 @@
 
 mod constructors;
 
-use crate::calculation::{INPUTS, has_inputs};
-use crate::connector::{Descriptor, FieldName, Language, View};
-use crate::explore::{ANNOTATION_KEY, Label};
+use crate::query::calculation::{INPUTS, has_inputs};
+use crate::query::connector::{Descriptor, FieldName, Language, View};
+use crate::query::explore::{ANNOTATION_KEY, Label};
 use crate::query::{DslQuery, QueryKind, QuerySpec, SCAN, SourceKind, Statement, StatementRef};
 use crate::time::{Micros, Window};
 use chrono::DateTime;

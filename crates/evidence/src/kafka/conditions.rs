@@ -4,7 +4,7 @@ use super::brokers::{broker_label, is_same_broker};
 use super::context::Context;
 use super::roles::{Role, is_context};
 use super::{Broker, Judgement, KnownBrokers, Signal};
-use crate::number::Number;
+use crate::values::number::Number;
 use crate::reading::Series;
 use crate::time::Micros;
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,7 +1,7 @@
 //! The context series of a response, indexed by time and broker.
 
 use super::roles::Role;
-use crate::number::Number;
+use crate::values::number::Number;
 use crate::reading::Series;
 use crate::time::Micros;
 use std::collections::BTreeMap;

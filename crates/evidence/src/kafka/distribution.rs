@@ -6,7 +6,7 @@ use super::ranking::rank;
 use super::{
     Broker, Coverage, KnownBrokers, Leadership, Ranking, Shortfall, Signal, Unavailability,
 };
-use crate::number::Number;
+use crate::values::number::Number;
 use std::cmp::Reverse;
 
 /// The multiple of an even share from which leadership counts as skewed.

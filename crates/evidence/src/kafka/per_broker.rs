@@ -4,7 +4,7 @@ use super::brokers::has_address;
 use super::queries::{COUNTS_LABEL, REPLICAS};
 use super::roles::is_context;
 use super::{KnownBrokers, LeadershipSeries, origin_of};
-use crate::number::Number;
+use crate::values::number::Number;
 use crate::reading::{Data, Headline, Outcome, Point, Reading, Series};
 use std::collections::BTreeMap;
 

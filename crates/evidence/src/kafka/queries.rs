@@ -4,8 +4,8 @@ pub(super) mod present;
 
 use super::conditions::{MIN_BASELINE_SAMPLES, MIN_DECREASES, WARM_UP_SECS};
 use super::roles::Role;
-use crate::entries::CHANGE_LABEL;
-use crate::promql::quote;
+use crate::logs::entries::CHANGE_LABEL;
+use crate::query::promql::quote;
 use crate::telemetry::spellings::{GroupExporter, spell_bean};
 
 /// The label that distinguishes replica counts from leader counts.
@@ -82,7 +82,7 @@ pub struct QueryFilter<'a> {
     /// A consumer group whose subscription is the set of topics.
     pub group: &'a str,
     /// Matchers that every series has to fit, such as `strimzi_io_cluster="prod"`; see
-    /// [`crate::promql::are_matchers`].
+    /// [`crate::query::promql::are_matchers`].
     pub series: &'a str,
 }
 

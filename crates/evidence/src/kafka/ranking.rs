@@ -4,7 +4,7 @@ use super::brokers::is_same_broker;
 use super::conditions::BASELINE_FACTOR;
 use super::{KnownBrokers, Leadership, Signal};
 use crate::display::format_share;
-use crate::number::Number;
+use crate::values::number::Number;
 
 /// FetchFollower local time up to this is never a stall, in ms.
 pub(super) const SLOW_FOLLOWER_MS: f64 = 10.0;

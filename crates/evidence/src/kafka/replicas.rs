@@ -1,8 +1,8 @@
 //! Metrics for offline and under-replicated partitions.
 
 use super::has_context;
-use crate::number::Number;
-use crate::promql;
+use crate::values::number::Number;
+use crate::query::promql;
 use crate::reading::Series;
 use crate::time::Micros;
 use std::collections::BTreeSet;

@@ -2,7 +2,7 @@
 
 use super::{Broker, Distribution, Remedy, Samples, Shortfall, Totals, Unavailability};
 use crate::display::format_share;
-use crate::number::Number;
+use crate::values::number::Number;
 use crate::reading::{Cell, Column, ColumnRole, Table};
 use std::collections::BTreeMap;
 

@@ -5,7 +5,7 @@
 //! nothing.
 
 use crate::reading::{Cell, Column, ColumnRole, Table};
-use crate::statistics::{percentile, to_number};
+use crate::values::statistics::{percentile, to_number};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 

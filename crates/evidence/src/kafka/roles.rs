@@ -2,7 +2,7 @@
 //! judge it.
 
 use super::queries::add_label;
-use crate::promql::context::LABEL;
+use crate::query::promql::context::LABEL;
 use crate::reading::Series;
 
 /// What a context series holds. The label values are stored in evidence and must not change.

@@ -5,7 +5,7 @@
 
 use crate::query::Query;
 use crate::reading::Series;
-use crate::statistics::median;
+use crate::values::statistics::median;
 use crate::time::{Micros, Window};
 use std::collections::BTreeMap;
 

@@ -3,8 +3,8 @@
 use super::brokers::broker_label;
 use super::roles::is_context;
 use super::{MAX_PROCESSOR_IDLE, share_unit};
-use crate::number::Number;
-use crate::promql;
+use crate::values::number::Number;
+use crate::query::promql;
 use crate::reading::Series;
 use crate::time::Micros;
 use std::collections::{BTreeMap, BTreeSet};

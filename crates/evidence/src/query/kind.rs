@@ -1,9 +1,9 @@
 //! The typed view of a [`QuerySpec`](super::QuerySpec), which
 //! [`QuerySpec::kind`](super::QuerySpec::kind) returns.
 
-use crate::connector::FieldName;
-use crate::explore::Label;
-use crate::kql::Kql;
+use crate::query::connector::FieldName;
+use crate::query::explore::Label;
+use crate::query::kql::Kql;
 
 /// What a query is. Making this view allocates nothing and parses no JSON.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,7 +70,7 @@ impl DslQuery<'_> {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct StatementRef<'a> {
-    /// A [`Language::key`](crate::connector::Language::key).
+    /// A [`Language::key`](crate::query::connector::Language::key).
     pub language: &'a str,
     pub text: &'a str,
     /// The name of the result's view; empty for the default.

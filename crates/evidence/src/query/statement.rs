@@ -1,8 +1,8 @@
 //! A query in any language other than PromQL and those of Elasticsearch.
 
 use super::{QueryKind, QuerySpec};
-use crate::connector::FieldName;
-use crate::mcp;
+use crate::query::connector::FieldName;
+use crate::query::mcp;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -16,7 +16,7 @@ pub const SCAN: &str = "changes";
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Statement {
-    /// A [`Language::key`](crate::connector::Language::key).
+    /// A [`Language::key`](crate::query::connector::Language::key).
     pub language: String,
     pub text: String,
     /// The name of the result's view; empty for the default.

@@ -4,7 +4,7 @@ use super::{
     Cell, Column, ColumnRole, Data, Headline, Outcome, Reading, Reason, Remark, RemarkLevel, Table,
 };
 use crate::display::shorten;
-use crate::number::Number;
+use crate::values::number::Number;
 
 /// Maximum length of [`Reason::detail`], in characters.
 const MAX_DETAIL: usize = 2_000;

@@ -4,7 +4,7 @@
 //! no numbers yield `NoData`. Multiple series combine with the same precedence.
 
 use super::{Cell, Column, ColumnRole, Outcome, Series, Table};
-use crate::number::Number;
+use crate::values::number::Number;
 
 impl Outcome {
     pub fn of_numbers<'a>(numbers: impl IntoIterator<Item = &'a Number>) -> Self {

@@ -47,7 +47,7 @@ impl<'a> Range<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::number::Number;
+    use crate::values::number::Number;
     use crate::time::Micros;
     use proptest::prelude::*;
 

@@ -12,14 +12,14 @@
 //! the other side of the first level, or the first is only a climb at the very start of the data.
 //! That includes a second change that goes on in the same direction, however briefly it lasts.
 //!
-//! [`crate::onset`] then finds the start, and tells a step from a ramp.
+//! [`crate::reading::onset`] then finds the start, and tells a step from a ramp.
 //!
 //! For example, 1, 1, 1, 1, 9, 9 has the mean 3.67. The running sum falls to -10.67 at the fourth
 //! sample and then rises, so the series is cut there. The two sides have the medians 1 and 9 and no
 //! noise, which makes it a step at the fifth sample.
 
 use super::{Point, Series};
-use crate::onset::{self, Levels, Shape};
+use crate::reading::onset::{self, Levels, Shape};
 use crate::time::Micros;
 use std::ops::Range;
 

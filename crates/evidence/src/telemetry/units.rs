@@ -1,6 +1,6 @@
 //! The units and types that the names of metrics and fields imply.
 
-use crate::units::{Dimension, Unit};
+use crate::values::units::{Dimension, Unit};
 
 /// What the series of a histogram, a summary or a counter add to the name of their family.
 pub const FAMILY_SUFFIXES: &[&str] = &["_bucket", "_count", "_sum", "_total"];

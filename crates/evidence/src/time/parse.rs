@@ -2,7 +2,7 @@
 //! For a time that a user types, use [`super::TimeContext`].
 
 use super::{Micros, Window};
-use crate::units::parse_micros;
+use crate::values::units::parse_micros;
 use chrono::{
     DateTime, Datelike, Days, FixedOffset, Months, NaiveDate, NaiveDateTime, NaiveTime, TimeDelta,
     Timelike, Utc,

@@ -7,7 +7,7 @@ use super::{
     shorten_value,
 };
 use crate::display::{format_count, format_grouped, shorten};
-use crate::limits::SizeLimits;
+use crate::formats::limits::SizeLimits;
 use crate::telemetry::is_name_key;
 use serde::de::DeserializeSeed;
 use std::borrow::Cow;

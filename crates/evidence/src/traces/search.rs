@@ -9,8 +9,8 @@ mod report;
 pub use report::SearchReport;
 
 use super::{Span, Trace, shorten_name, shorten_value};
-use crate::code::quote;
-use crate::units;
+use crate::query::code::quote;
+use crate::values::units;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use std::fmt;

@@ -1,10 +1,10 @@
 //! Real inputs that naive readers get wrong, one test each.
 
 use crate::support::load;
-use evidence::prometheus::{self, Endpoint};
+use evidence::responses::prometheus::{self, Endpoint};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Outcome, Reading, RemarkLevel, Total};
-use evidence::search;
+use evidence::responses::elasticsearch;
 use evidence::time::{Micros, Window};
 
 fn query(status: u16, body: &str) -> Reading {
@@ -12,7 +12,7 @@ fn query(status: u16, body: &str) -> Reading {
 }
 
 fn search(status: u16, body: &str) -> Reading {
-    search::read(search::Endpoint::Search, status, Some("application/json"), body.as_bytes())
+    elasticsearch::read(elasticsearch::Endpoint::Search, status, Some("application/json"), body.as_bytes())
 }
 
 fn code(reading: &Reading) -> &str {
@@ -151,7 +151,7 @@ fn login_page_is_recognized() {
 fn proxy_error_is_recognized() {
     let page = b"<html><head><title>502 Bad Gateway</title></head><body></body></html>";
     assert_eq!(
-        code(&search::read(search::Endpoint::Search, 502, Some("text/html"), page)),
+        code(&elasticsearch::read(elasticsearch::Endpoint::Search, 502, Some("text/html"), page)),
         "proxy_error"
     );
 }
@@ -241,8 +241,8 @@ fn unallocated_shards_are_reported_missing() {
 
 #[test]
 fn failed_shards_are_reported_with_their_index() {
-    let reading = search::read(
-        search::Endpoint::Search,
+    let reading = elasticsearch::read(
+        elasticsearch::Endpoint::Search,
         200,
         None,
         &load("search/es8/search_partial_shards.json"),
@@ -266,8 +266,8 @@ fn total_with_failed_shards_is_a_lower_bound() {
 
 #[test]
 fn fielddata_error_suggests_the_keyword_field() {
-    let reading = search::read(
-        search::Endpoint::Search,
+    let reading = elasticsearch::read(
+        elasticsearch::Endpoint::Search,
         400,
         None,
         &load("search/es8/text_terms_agg_400.json"),
@@ -291,14 +291,14 @@ fn permanent_circuit_breaker_advises_against_waiting() {
 
 #[test]
 fn missing_index_and_unmatched_pattern_fail_alike() {
-    let name = search::read(
-        search::Endpoint::Search,
+    let name = elasticsearch::read(
+        elasticsearch::Endpoint::Search,
         404,
         None,
         &load("search/es9/search_missing_index_404.json"),
     );
-    let pattern = search::read(
-        search::Endpoint::Search,
+    let pattern = elasticsearch::read(
+        elasticsearch::Endpoint::Search,
         200,
         None,
         &load("search/es9/search_wildcard_no_index.json"),
@@ -309,7 +309,7 @@ fn missing_index_and_unmatched_pattern_fail_alike() {
 #[test]
 fn partial_esql_response_is_reported() {
     let body = br#"{"is_running":false,"is_partial":true,"took":6,"columns":[{"name":"c","type":"long"}],"values":[],"_clusters":{"total":2,"successful":1,"skipped":1,"details":{"far":{"status":"skipped"}}}}"#;
-    let reading = search::read(search::Endpoint::Esql, 200, None, body);
+    let reading = elasticsearch::read(elasticsearch::Endpoint::Esql, 200, None, body);
     assert_eq!(
         reading.missing,
         ["the source reported a partial response", "1 of 2 clusters skipped (far)"]
@@ -351,8 +351,8 @@ fn ignored_fields_produce_a_warning() {
 
 #[test]
 fn zero_from_an_unknown_field_is_unproven() {
-    let reading = search::read(
-        search::Endpoint::Search,
+    let reading = elasticsearch::read(
+        elasticsearch::Endpoint::Search,
         200,
         None,
         &load("search/es8/search_query_string_unknown_field.json"),

@@ -1,6 +1,6 @@
 //! Headlines that name the largest change, and the order of series.
 
-use evidence::number::Number;
+use evidence::values::number::Number;
 use evidence::reading::{Data, Headline, Outcome, Point, Reading, Series};
 use evidence::time::{Micros, Window};
 use proptest::prelude::*;
@@ -289,7 +289,7 @@ fn the_query_shows_that_a_series_without_a_name_is_a_counter() {
         ("sum by (job, pod) (queue_depth)", false),
     ] {
         let mut reading = read(all.clone());
-        reading.describe_change_with(None, &evidence::promql::mark_counters(query, &all));
+        reading.describe_change_with(None, &evidence::query::promql::mark_counters(query, &all));
         assert_eq!(reading.headline.text.contains("was reset at 00:30:00"), is_reset, "{query}");
     }
 }

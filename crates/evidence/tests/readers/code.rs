@@ -2,7 +2,7 @@
 
 mod traces;
 
-use evidence::code::{find_frame, find_revision};
+use evidence::query::code::{find_frame, find_revision};
 use evidence::telemetry::FieldRole;
 
 #[test]

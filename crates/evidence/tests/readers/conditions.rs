@@ -1,7 +1,7 @@
 //! Judging brokers by hand-written queries, which carry neither a baseline nor an uptime.
 
 use evidence::kafka::{Broker, Condition, Conditions, KnownBrokers, Signal};
-use evidence::number::Number;
+use evidence::values::number::Number;
 use evidence::reading::{Point, Series};
 use evidence::time::Micros;
 

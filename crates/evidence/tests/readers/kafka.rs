@@ -73,7 +73,7 @@ fn case_32_every_spelling_of_no_leader_is_recognised() {
     );
     assert_eq!(
         found.table().rows.last().expect("rows")[..2],
-        [Cell::Text("no leader".into()), Cell::Number(evidence::number::Number::count(3))]
+        [Cell::Text("no leader".into()), Cell::Number(evidence::values::number::Number::count(3))]
     );
 }
 

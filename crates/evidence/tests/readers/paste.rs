@@ -6,7 +6,7 @@ mod discover;
 mod grafana;
 mod layouts;
 
-use evidence::paste::{Context, KnownSource, Pasted, SearchDefaults, read, read_with};
+use evidence::import::paste::{Context, KnownSource, Pasted, SearchDefaults, read, read_with};
 use evidence::query::{Query, QuerySpec, SourceKind};
 use evidence::time::{Micros, Zone};
 use serde_json::{Value, json};

@@ -1,6 +1,6 @@
 //! Range queries split into several requests.
 
-use evidence::prometheus::{Endpoint, read, read_pieces};
+use evidence::responses::prometheus::{Endpoint, read, read_pieces};
 use evidence::query::{MAX_PIECES, Query, QuerySpec};
 use evidence::reading::{Data, Outcome, Reading};
 use evidence::time::{Micros, Window};

@@ -1,5 +1,5 @@
 use crate::support::{list, load};
-use evidence::prometheus::{Endpoint, apply_query_context, read};
+use evidence::responses::prometheus::{Endpoint, apply_query_context, read};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};

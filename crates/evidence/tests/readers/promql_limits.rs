@@ -1,6 +1,6 @@
 //! No PromQL text can cause a panic, or exhaust the stack or the memory.
 
-use evidence::promql;
+use evidence::query::promql;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 

@@ -1,17 +1,15 @@
 //! Invariants that hold for arbitrary input.
 
-use crate::support::load;
-use evidence::entries::{entries, of_sentence};
-use evidence::kind::{Kind, read_any};
-use evidence::paste::{KnownSource, read as read_paste};
-use evidence::prometheus;
-use evidence::promql;
-use evidence::query::SourceKind;
+use crate::support::{load};
+use evidence::logs::entries::{entries, of_sentence};
+use evidence::responses::saved::{Kind, read_any};
+use evidence::import::paste::{KnownSource, read as read_paste};
+use evidence::responses::{prometheus, elasticsearch};
+use evidence::query::{promql, SourceKind};
 use evidence::reading::{MAX_SUMMARY_BYTES, Outcome, Reading};
-use evidence::search;
 use evidence::time::{Micros, Zone, parse_duration, parse_timestamp};
-use evidence::timeline::parse_entries;
-use proptest::prelude::*;
+use evidence::import::timeline::{parse_entries};
+use proptest::prelude::* ;
 
 const PROMETHEUS: [prometheus::Endpoint; 8] = [
     prometheus::Endpoint::Query,
@@ -24,14 +22,14 @@ const PROMETHEUS: [prometheus::Endpoint; 8] = [
     prometheus::Endpoint::BuildInfo,
 ];
 
-const SEARCH: [search::Endpoint; 7] = [
-    search::Endpoint::Search,
-    search::Endpoint::Count,
-    search::Endpoint::FieldCaps,
-    search::Endpoint::Mapping,
-    search::Endpoint::CatIndices,
-    search::Endpoint::Esql,
-    search::Endpoint::Root,
+const SEARCH: [elasticsearch::Endpoint; 7] = [
+    elasticsearch::Endpoint::Search,
+    elasticsearch::Endpoint::Count,
+    elasticsearch::Endpoint::FieldCaps,
+    elasticsearch::Endpoint::Mapping,
+    elasticsearch::Endpoint::CatIndices,
+    elasticsearch::Endpoint::Esql,
+    elasticsearch::Endpoint::Root,
 ];
 
 /// Responses of every shape, used as seeds for corruption.
@@ -55,7 +53,7 @@ const SEEDS: [&str; 14] = [
 fn read_with_all_endpoints(status: u16, body: &[u8]) -> Vec<Reading> {
     let prometheus =
         PROMETHEUS.into_iter().map(|endpoint| prometheus::read(endpoint, status, None, body));
-    let search = SEARCH.into_iter().map(|endpoint| search::read(endpoint, status, None, body));
+    let search = SEARCH.into_iter().map(|endpoint| elasticsearch::read(endpoint, status, None, body));
     let guessed =
         [Kind::Prometheus, Kind::Search].into_iter().map(|kind| read_any(kind, status, None, body));
     prometheus.chain(search).chain(guessed).collect()
@@ -167,7 +165,7 @@ proptest! {
         let prometheus = serde_json::json!({"status": "error", "errorType": kind, "error": message, "data": {"resultType": "vector", "result": [{"metric": {}, "value": [1, "0"]}]}});
         prop_assert_eq!(prometheus::read(prometheus::Endpoint::Query, status, None, prometheus.to_string().as_bytes()).outcome, Outcome::CouldNotAsk);
         let search = serde_json::json!({"error": {"type": kind, "reason": message}, "status": status, "_shards": {"total": 1, "successful": 1}, "hits": {"total": 0, "hits": []}});
-        prop_assert_eq!(search::read(search::Endpoint::Search, status, None, search.to_string().as_bytes()).outcome, Outcome::CouldNotAsk);
+        prop_assert_eq!(elasticsearch::read(elasticsearch::Endpoint::Search, status, None, search.to_string().as_bytes()).outcome, Outcome::CouldNotAsk);
     }
 
     #[test]
@@ -175,7 +173,7 @@ proptest! {
         let body = serde_json::json!({"_shards": {"total": total, "successful": 0, "failed": total}, "hits": {"total": {"value": hits, "relation": "eq"}, "hits": []}});
         // Amazon OpenSearch Serverless reports matches beside zero shards.
         let expected = if total == 0 && hits > 0 { Outcome::Value } else { Outcome::CouldNotAsk };
-        prop_assert_eq!(search::read(search::Endpoint::Search, 200, None, body.to_string().as_bytes()).outcome, expected);
+        prop_assert_eq!(elasticsearch::read(elasticsearch::Endpoint::Search, 200, None, body.to_string().as_bytes()).outcome, expected);
     }
 
     #[test]

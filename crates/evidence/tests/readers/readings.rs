@@ -1,13 +1,13 @@
 //! Summaries, text alternatives, transport failures and saved responses.
 
 use crate::support::load;
-use evidence::kind::{Kind, read_any};
-use evidence::number::Number;
-use evidence::prometheus::{self, Endpoint, read};
+use evidence::responses::saved::{Kind, read_any};
+use evidence::values::number::Number;
+use evidence::responses::prometheus::{self, Endpoint, read};
 use evidence::reading::{Data, MAX_SUMMARY_BYTES, Outcome, Point, Reading, Remark, Series};
-use evidence::search;
+use evidence::responses::elasticsearch;
 use evidence::time::Micros;
-use evidence::transport::{self, Failure};
+use evidence::responses::transport::{self, Failure};
 
 fn code(reading: &Reading) -> &str {
     reading.reason.as_ref().map_or("", |reason| &reason.code)
@@ -41,7 +41,7 @@ fn sentence_describes_zeros() {
 #[test]
 fn sentence_describes_lines() {
     let reading =
-        search::read(search::Endpoint::Search, 200, None, &load("search/es8/search_two_hits.json"));
+        elasticsearch::read(elasticsearch::Endpoint::Search, 200, None, &load("search/es8/search_two_hits.json"));
     assert_eq!(
         reading.sentence(),
         "2 of 10000 or more lines on 30 Nov 2026 from 00:00:00 to 00:00:00 UTC."
@@ -50,8 +50,8 @@ fn sentence_describes_lines() {
 
 #[test]
 fn sentence_reports_missing_parts() {
-    let reading = search::read(
-        search::Endpoint::Search,
+    let reading = elasticsearch::read(
+        elasticsearch::Endpoint::Search,
         200,
         None,
         &load("search/es8/search_partial_shards.json"),
@@ -205,7 +205,7 @@ fn reads_product_and_version() {
     );
     assert_eq!(prometheus::read_version(&load("prometheus3/buildinfo.json")), None);
     assert_eq!(
-        search::read_version(&load("search/os2/root.json")).as_deref(),
+        elasticsearch::read_version(&load("search/os2/root.json")).as_deref(),
         Some("OpenSearch 2.19.6")
     );
 }

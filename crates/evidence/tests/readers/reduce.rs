@@ -1,8 +1,8 @@
 //! Downsampling and summary statistics.
 
-use evidence::number::Number;
+use evidence::values::number::Number;
 use evidence::reading::{Outcome, Point, Series};
-use evidence::reduce::{Spread, reduce, spread};
+use evidence::reading::reduce::{Spread, reduce, spread};
 use evidence::time::Micros;
 use proptest::prelude::*;
 

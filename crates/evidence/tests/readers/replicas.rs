@@ -1,11 +1,11 @@
 //! Metrics for offline partitions, under-replicated partitions and leadership moves.
 
-use evidence::entries::of_series;
+use evidence::logs::entries::of_series;
 use evidence::kafka::{
     LeadershipMetric, Missing, QueryFilter, is_moves_query, largest, origin_of, query_for,
 };
-use evidence::number::Number;
-use evidence::promql;
+use evidence::values::number::Number;
+use evidence::query::promql;
 use evidence::reading::{Point, Series};
 use evidence::time::Micros;
 

@@ -1,6 +1,6 @@
 //! The scanners of the query languages.
 
-use evidence::scanner::{TokenKind, Tokens, esql, kql, lucene, promql};
+use evidence::query::scanner::{TokenKind, Tokens, esql, kql, lucene, promql};
 use proptest::prelude::*;
 
 /// Any Unicode, with much of the languages' syntax.

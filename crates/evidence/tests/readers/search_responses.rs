@@ -1,7 +1,7 @@
 //! `top_metrics` and `_ignored`, in the shapes that Elasticsearch documents.
 
 use evidence::reading::{Cell, Data, Outcome, Reading};
-use evidence::search::{self, Endpoint};
+use evidence::responses::elasticsearch::{self, Endpoint};
 use serde_json::{Value, json};
 
 fn read(hits: &Value, aggregations: &Value) -> Reading {
@@ -10,7 +10,7 @@ fn read(hits: &Value, aggregations: &Value) -> Reading {
         "hits": { "total": { "value": 3, "relation": "eq" }, "hits": hits },
         "aggregations": aggregations,
     });
-    search::read(Endpoint::Search, 200, Some("application/json"), body.to_string().as_bytes())
+    elasticsearch::read(Endpoint::Search, 200, Some("application/json"), body.to_string().as_bytes())
 }
 
 fn build_top(values: &[Value]) -> Value {
@@ -63,10 +63,10 @@ fn the_histogram_completes_a_count_that_the_search_stopped() {
             "timed_out": timed_out,
             "_shards": { "total": 1, "successful": 1 },
             "hits": { "total": { "value": 10_000, "relation": "gte" }, "hits": [] },
-            "aggregations": { evidence::search::histogram::AGGREGATION: { "buckets": buckets } },
+            "aggregations": { evidence::responses::elasticsearch::histogram::AGGREGATION: { "buckets": buckets } },
         });
-        let endpoint = evidence::search::Endpoint::Search;
-        evidence::search::read(endpoint, 200, None, body.to_string().as_bytes()).headline.phrase()
+        let endpoint = evidence::responses::elasticsearch::Endpoint::Search;
+        evidence::responses::elasticsearch::read(endpoint, 200, None, body.to_string().as_bytes()).headline.phrase()
     };
     assert_eq!([headline(false), headline(true)], ["25815 hits", "25815 hits or more"]);
 }

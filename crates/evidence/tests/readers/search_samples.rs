@@ -1,5 +1,5 @@
 use crate::support::{list, load};
-use evidence::kind::{Kind, read_any};
+use evidence::responses::saved::{Kind, read_any};
 use evidence::reading::Outcome::{self, CouldNotAsk, NoData, Value, Zero};
 
 const ALL: &[&str] = &["es7", "es8", "es9", "os2"];

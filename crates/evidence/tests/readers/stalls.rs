@@ -1,7 +1,7 @@
 //! Stall detection. Times and states come from the incident report.
 
 use evidence::kafka::{Signal, Stall, describe_stalls, stalls};
-use evidence::number::Number;
+use evidence::values::number::Number;
 use evidence::reading::{Point, Series};
 use evidence::time::Micros;
 

@@ -1,6 +1,6 @@
 //! Nothing becomes a statement, or a setting of one, by accident.
 
-use evidence::paste::{Pasted, read};
+use evidence::import::paste::{Pasted, read};
 use evidence::query::Statement;
 use evidence::time::Micros;
 use serde_json::json;

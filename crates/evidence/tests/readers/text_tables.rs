@@ -1,6 +1,6 @@
 //! Delimited and aligned text, with and without a header.
 
-use evidence::entries::entries;
+use evidence::logs::entries::entries;
 use evidence::query::{Query, Statement};
 use evidence::reading::Data;
 use evidence::time::{Micros, Window};
@@ -11,7 +11,7 @@ fn read_reply(text: &str) -> Data {
     let query = Query { ask: Statement::new("mcp", "list {}").into(), window };
     let result = json!({ "content": [{ "type": "text", "text": text }] });
     let body = json!({ "jsonrpc": "2.0", "id": 1, "result": result });
-    evidence::reply::read(&query, 200, body.to_string().as_bytes()).data
+    evidence::responses::tool_reply::read(&query, 200, body.to_string().as_bytes()).data
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use chrono::NaiveDate;
 use evidence::time::{Micros, Zone, parse_timestamp, read_offset, read_zone};
-use evidence::timeline::{BadLine, PastedEntry, parse_entries, parse_paste};
+use evidence::import::timeline::{BadLine, PastedEntry, parse_entries, parse_paste};
 
 fn at(text: &str) -> Micros {
     parse_timestamp(text, Micros(0)).expect("a valid timestamp")

@@ -1,6 +1,6 @@
 //! A name of a service or a pod means the same to every feature.
 
-use evidence::promql;
+use evidence::query::promql;
 use evidence::telemetry::{FieldRole, LabelRole, is_instance_label};
 
 #[test]

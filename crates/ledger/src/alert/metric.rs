@@ -6,7 +6,7 @@ use crate::rules::{incident_start, requested_windows};
 use crate::state::{Action, Evidence, State};
 use evidence::query::QuerySpec;
 use evidence::time::{Micros, Window};
-use evidence::zero_fill::strip_zero_fill;
+use evidence::query::zero_fill::strip_zero_fill;
 
 /// The length of each window of an action whose metric Inquest chooses.
 const WINDOW_SECS: u32 = 600;

@@ -9,7 +9,7 @@ use crate::id::{EvidenceId, QuestionId, StreamKey};
 use crate::refusal::Refusal;
 use crate::rules::{Absence, absence_of};
 use crate::state::{EvidenceKind, Progress};
-use evidence::calculation::SOURCE;
+use evidence::query::calculation::SOURCE;
 use evidence::query::{DslQuery, Query, QueryKind};
 use evidence::reading::Reason;
 

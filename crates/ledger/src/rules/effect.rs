@@ -11,7 +11,7 @@ use crate::view::action_list::{
     ActionStatus, OutcomeCaveat, action_status, find_current_assessment,
 };
 use evidence::display::{format_relative_change, format_rounded, format_significant};
-use evidence::reduce::MIN_POINTS;
+use evidence::reading::reduce::MIN_POINTS;
 use evidence::secrets::mask;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};

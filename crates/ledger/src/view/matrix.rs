@@ -12,7 +12,7 @@ use crate::state::{Hypothesis, State};
 use crate::text::one_line;
 use crate::view::context::evidence_title;
 use crate::view::parts::count;
-use evidence::statistics::{self, standard_deviation};
+use evidence::values::statistics::{self, standard_deviation};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 

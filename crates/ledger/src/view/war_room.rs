@@ -179,5 +179,5 @@ pub(super) fn version_view(
 #[expect(clippy::cast_possible_truncation, reason = "it lies between two of the values")]
 pub(crate) fn median(values: Vec<i64>) -> Option<i64> {
     let mut values: Vec<f64> = values.into_iter().map(|value| value as f64).collect();
-    evidence::statistics::median(&mut values).map(|median| median as i64)
+    evidence::values::statistics::median(&mut values).map(|median| median as i64)
 }

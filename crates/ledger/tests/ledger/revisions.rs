@@ -1,7 +1,7 @@
 //! Tests with earlier evidence, disputes, the roles of hypotheses, and merged timeline entries.
 
 use crate::fixture::{Fixture, START, by_link, names, person};
-use evidence::calculation::SOURCE;
+use evidence::query::calculation::SOURCE;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Outcome;
 use evidence::time::Window;

@@ -2,7 +2,7 @@
 
 use super::{AlertLabels, RULE_LABEL};
 use crate::Source;
-use evidence::promql::quote;
+use evidence::query::promql::quote;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Reason, Series};
 use evidence::time::{Micros, Window};

@@ -7,7 +7,7 @@ use super::queries::{SILENCE_SECS, Session, read_labels, select};
 use super::{AlertLabels, AlertTrack, RULE_LABEL};
 use crate::Sources;
 use crate::completion::reason;
-use evidence::promql::quote;
+use evidence::query::promql::quote;
 use evidence::reading::Reason;
 use evidence::time::{Micros, Window};
 

@@ -21,7 +21,7 @@ use crate::QueryRejection;
 use crate::config::{ConfigError, SourceConfig};
 use allowlist::Allowlist;
 use client::McpClient;
-use evidence::mcp::{LANGUAGE, ToolCall};
+use evidence::query::mcp::{LANGUAGE, ToolCall};
 use evidence::query::{Query, QuerySpec, Statement};
 use evidence::reading::Reading;
 use std::sync::Arc;

@@ -17,10 +17,10 @@ use crate::config::{ConfigError, SourceConfig};
 use crate::{CompletionRequest, Offer, QueryRejection};
 use allow_list::AllowList;
 use client::SearchClient;
-use evidence::dsl::{self, DslError};
+use evidence::query::dsl::{self, DslError};
 use evidence::query::{DslQuery, Query, QueryKind, QuerySpec};
 use evidence::reading::{Reading, Reason, Remark};
-use evidence::search::{self, Endpoint};
+use evidence::responses::elasticsearch::{self, Endpoint};
 use evidence::time::{Micros, Window};
 use serde::Deserialize;
 use serde_json::Value;
@@ -78,7 +78,7 @@ impl Connector for SearchConnector {
         let (time_fields, known_fields, has_esql) = Default::default();
         let changes = keys.get::<String>("changes")?.filter(|query| !query.trim().is_empty());
         if let Some(query) = &changes {
-            evidence::paste::translate_kql(query, &config.time_field)
+            evidence::import::paste::translate_kql(query, &config.time_field)
                 .map_err(|why| keys.invalid("changes", format!("is not valid KQL: {why}")))?;
         }
         Ok(Arc::new(SearchClient {
@@ -106,7 +106,7 @@ impl Connector for SearchConnector {
     fn detect_language(&self, text: &str) -> Option<&'static str> {
         if text.trim_start().starts_with('{') {
             Some("dsl")
-        } else if evidence::paste::is_distinctly_kql(text) {
+        } else if evidence::import::paste::is_distinctly_kql(text) {
             Some("kql")
         } else {
             None
@@ -145,9 +145,9 @@ impl Connector for SearchConnector {
                 let ResponseRef { status, media_type, body } = response;
                 let endpoint = Endpoint::Search;
                 let mut reading =
-                    search::read_with_time_field(endpoint, status, media_type, body, time_field);
-                search::series::add_to_reading(&mut reading, query, body);
-                search::drop_unrelated_warnings(&mut reading.remarks, query.ask.text());
+                    elasticsearch::read_with_time_field(endpoint, status, media_type, body, time_field);
+                elasticsearch::series::add_to_reading(&mut reading, query, body);
+                elasticsearch::drop_unrelated_warnings(&mut reading.remarks, query.ask.text());
                 reading
             }
             _ => parse(Endpoint::Search, response),
@@ -169,7 +169,7 @@ impl Connector for SearchConnector {
 }
 
 fn parse(endpoint: Endpoint, response: ResponseRef<'_>) -> Reading {
-    search::read(endpoint, response.status, response.media_type, response.body)
+    elasticsearch::read(endpoint, response.status, response.media_type, response.body)
 }
 
 fn reports_aggregation_error(body: &[u8]) -> bool {

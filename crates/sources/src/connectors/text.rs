@@ -3,7 +3,7 @@
 use super::{Response, ResponseRef};
 use crate::Source;
 use evidence::reading::{Data, Headline, Line, Outcome, Reading, Total};
-use evidence::transport::{Failure, is_binary};
+use evidence::responses::transport::{Failure, is_binary};
 use tokio::io::{AsyncRead, AsyncReadExt};
 
 impl Source {

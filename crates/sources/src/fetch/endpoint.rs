@@ -3,7 +3,7 @@
 use super::credentials::SentSecrets;
 use super::{Fetcher, Response};
 use crate::Source;
-use evidence::transport::Failure;
+use evidence::responses::transport::Failure;
 use reqwest::Method;
 use reqwest::header::HeaderMap;
 

@@ -1,7 +1,7 @@
 //! Finds the commands of an ES|QL query, and their comparisons of a field with a string.
 
 use crate::tree::{Attribute, Tree};
-use evidence::scanner::{self, TokenKind};
+use evidence::query::scanner::{self, TokenKind};
 
 const OPERATORS: [&str; 7] = ["==", "!=", ":", "LIKE", "RLIKE", "NOT LIKE", "NOT RLIKE"];
 /// ` NOT LIKE "a"`, with its spaces.

@@ -15,7 +15,7 @@ const SCALE_PRESERVING: [&str; 8] =
     ["min", "max", "avg", "last", "topk", "bottomk", "sort", "sort_desc"];
 
 pub(crate) fn parse(tree: &mut Tree, text: &str) -> Option<()> {
-    write_expr(tree, &evidence::promql::parse(text).ok()?, None, true).map(drop)
+    write_expr(tree, &evidence::query::promql::parse(text).ok()?, None, true).map(drop)
 }
 
 fn preserves_scale(name: &str) -> bool {

@@ -4,7 +4,7 @@
 
 use super::escape;
 use crate::tree::{Attribute, Language, MAX_NODES, Tree};
-use evidence::scanner::{self, Token, TokenKind, unquote};
+use evidence::query::scanner::{self, Token, TokenKind, unquote};
 
 const MAX_DEPTH: usize = 32;
 

@@ -12,7 +12,7 @@ use analysis::changes::{
 use api::changes::{Interpretation, Windows};
 use clap::Args;
 use evidence::display::format_count;
-use evidence::promql::are_matchers;
+use evidence::query::promql::are_matchers;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Reason;
 use evidence::time::{Micros, Window, parse_timestamp};
@@ -286,7 +286,7 @@ impl Transport for DirectTransport {
         };
         let send = self.sources.send_scan_step(&self.request, step);
         let response = self.runtime.block_on(send).map_err(Interruption::Stopped)?;
-        let explain = |failure| evidence::transport::reading(&self.request.source, failure).reason;
+        let explain = |failure| evidence::responses::transport::reading(&self.request.source, failure).reason;
         match response.failure.as_ref().and_then(explain) {
             Some(reason) => Err(Interruption::Failed(reason)),
             None => Ok(Reply { status: response.as_parts().status, body: response.body }),

@@ -6,7 +6,8 @@ use analysis::explore::{RoleUse, describe_fields};
 use evidence::display::format_count;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Line;
-use evidence::search::{read_documents, sample::shuffle};
+use evidence::responses::elasticsearch::read_documents;
+use evidence::responses::elasticsearch::sample::shuffle;
 use evidence::time::{Micros, Window};
 use serde_json::json;
 use sources::config::SourceConfig;
@@ -63,7 +64,7 @@ async fn fetch_sample(
     let response = sources.send_scan_step(&request, ScanStep::Query(&query)).await.map_err(fail)?;
     let status = response.as_parts().status;
     let reading = match &response.failure {
-        Some(failure) => evidence::transport::reading(name, failure),
+        Some(failure) => evidence::responses::transport::reading(name, failure),
         None => {
             parse_response(&query, status, &response.media_type, &response.body, policy.max_series)
         }

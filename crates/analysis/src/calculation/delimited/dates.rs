@@ -3,7 +3,7 @@
 use crate::calculation::column::{Column, is_placeholder};
 use crate::calculation::times;
 use crate::input::Input;
-use evidence::entries::LogTimeParser;
+use evidence::logs::entries::LogTimeParser;
 use evidence::reading::Remark;
 
 const DAY_SECS: u32 = 86_400;

@@ -11,7 +11,7 @@ use crate::calculation::column::{Column, is_mostly, is_placeholder, looks_numeri
 use crate::calculation::quantity::{Quantity, Unit};
 use crate::calculation::table::InputTable;
 use evidence::reading::Remark;
-use evidence::text_table::Format;
+use evidence::formats::text_table::Format;
 
 /// How the values of a column are written.
 #[derive(Default)]

@@ -7,7 +7,7 @@ use crate::input::{Input, strip_framing};
 use crate::patterns::header::Header;
 use crate::report::{FileAnalysis, Report};
 use crate::text::{starts_with_any, truncate};
-use evidence::text_table::{Alignment, Format, Row, list_rows};
+use evidence::formats::text_table::{Alignment, Format, Row, list_rows};
 
 /// Among equally good separators, the last wins.
 const SEPARATORS: &[u8] = b"|,;\t";

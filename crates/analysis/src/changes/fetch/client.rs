@@ -6,7 +6,7 @@
 use super::report::Report;
 use super::series::{QueryData, Series};
 use evidence::display::format_size;
-use evidence::prometheus::{self, Endpoint};
+use evidence::responses::prometheus::{self, Endpoint};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Reason;
 use evidence::time::{Micros, Window};

@@ -1,7 +1,7 @@
 //! Writes PromQL from names and label values that a source supplied.
 
 use super::labels::Labels;
-use evidence::promql::{check_structure, quote};
+use evidence::query::promql::{check_structure, quote};
 use evidence::telemetry::POD_SUFFIX;
 use std::collections::BTreeSet;
 
@@ -120,7 +120,7 @@ pub(in crate::changes) fn join_first(parts: &[String]) -> (String, usize) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use evidence::promql::check;
+    use evidence::query::promql::check;
 
     #[test]
     fn a_filter_does_not_repeat_a_label() {

@@ -3,7 +3,7 @@
 use super::request::ScanRequest;
 use api::changes::{Change, Event, Instance, Interpretation, MetricShift, Signal};
 use evidence::display::format_count;
-use evidence::number::Number;
+use evidence::values::number::Number;
 use evidence::query::Query;
 use evidence::reading::{Cell, Headline, Reading, Reason, Remark};
 use evidence::time::Micros;

@@ -6,7 +6,7 @@ use crate::scan_scope::{OPERATION, check_matchers, resolve_windows};
 use api::analyses::QueryRequest;
 use api::changes::Windows;
 use api::error::ApiError;
-use evidence::promql::quote;
+use evidence::query::promql::quote;
 use evidence::query::{Query, SCAN, SettingError, Statement};
 use evidence::telemetry::LabelRole;
 use evidence::time::Window;

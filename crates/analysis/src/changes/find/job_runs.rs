@@ -2,7 +2,7 @@
 
 use crate::changes::fetch::labels::Labels;
 use crate::changes::fetch::promql::{join_matchers, match_labels, select};
-use evidence::promql::quote;
+use evidence::query::promql::quote;
 use evidence::telemetry::{POD_SUFFIX, is_instance_label, workload_of_pod};
 
 pub(super) const JOB_ACTIVE: &str = "kube_job_status_active";

@@ -15,7 +15,7 @@ use crate::changes::fetch::series::Series;
 use crate::changes::interpret::listing::{BulkQuery, Listing};
 use api::changes::{Event, EventKind};
 use evidence::display::{format_count, format_value};
-use evidence::promql::quote;
+use evidence::query::promql::quote;
 use evidence::time::Micros;
 use std::collections::BTreeSet;
 

@@ -11,7 +11,7 @@ use crate::changes::fetch::samples::Grid;
 use crate::changes::fetch::series::Points;
 use crate::changes::interpret::member::{Measure, Values};
 use crate::changes::interpret::track::{Track, combine};
-use evidence::statistics::median;
+use evidence::values::statistics::median;
 use std::collections::BTreeSet;
 use std::ops::Range;
 

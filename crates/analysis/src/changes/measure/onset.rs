@@ -1,16 +1,16 @@
 //! Estimates when the series behind an alert left its normal level.
 //!
 //! This module chooses the normal level, and decides whether the change is clear.
-//! [`evidence::onset`] dates it. It also finds a healthy time to compare with: the latest stretch
+//! [`evidence::reading::onset`] dates it. It also finds a healthy time to compare with: the latest stretch
 //! before the onset in which the series was normal, and no more alerts fired than usual.
 //!
 //! For example, a latency is normal from 13:10 and rises at 14:00. Three other alerts fired from 13:52
 //! to 13:56. The stretch after them is too short, so the healthy time is 13:40 to 13:50.
 
-use evidence::onset::{Levels, MIN_RECOVERY_SECS, Sample};
-use evidence::promql::Threshold;
+use evidence::reading::onset::{Levels, MIN_RECOVERY_SECS, Sample};
+use evidence::query::promql::Threshold;
 use evidence::reading::{Point, Series};
-use evidence::statistics::median;
+use evidence::values::statistics::median;
 use evidence::time::{Micros, Window};
 
 /// A longer gap divides a series into runs. Prometheus forgets a series after this time.

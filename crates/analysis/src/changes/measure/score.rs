@@ -22,7 +22,7 @@ use crate::changes::fetch::samples::{Grid, Slots};
 use crate::changes::interpret::member::{Measure, Member, Values};
 use crate::changes::interpret::track::{Track, combine};
 use api::changes::SignalKind;
-use evidence::onset::{self, Levels};
+use evidence::reading::onset::{self, Levels};
 use evidence::time::Micros;
 use floor::SharedFloors;
 use std::collections::BTreeMap;

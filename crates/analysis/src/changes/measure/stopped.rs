@@ -13,7 +13,7 @@ use crate::changes::interpret::catalog::{Meaning, Unit, guess};
 use crate::changes::interpret::member::Measure;
 use crate::changes::interpret::track::Track;
 use api::changes::{Messages, SignalKind};
-use evidence::statistics::median;
+use evidence::values::statistics::median;
 use std::ops::Range;
 
 /// Work is judged steady by the minute, and a shorter pause is no stop.

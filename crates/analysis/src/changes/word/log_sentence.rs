@@ -8,7 +8,7 @@ use crate::changes::find::trend::has_ended_early;
 use crate::text::shorten_quotation;
 use api::changes::{PatternLead, Sentence};
 use api::explore::{Change, PatternRow, Severity};
-use evidence::stack_trace::describe_briefly;
+use evidence::logs::stack_trace::describe_briefly;
 use evidence::time::Window;
 
 pub(crate) fn describe(lead: &PatternLead, scanned: Window) -> Sentence {

@@ -11,7 +11,7 @@ use crate::changes::interpret::identity::is_address;
 use crate::changes::interpret::member::Measure;
 use crate::changes::interpret::track::{Key, Track};
 use api::changes::{Messages, SignalKind};
-use evidence::promql::unit_of;
+use evidence::query::promql::unit_of;
 use evidence::telemetry::normalize_service;
 
 /// More values make a sentence hard to read. The query has them all.

@@ -2,7 +2,7 @@
 
 use crate::diagnosis::Response;
 use evidence::display::format_count;
-use evidence::entries::list_fields;
+use evidence::logs::entries::list_fields;
 use serde_json::{Map, Value, json};
 
 const SAMPLE_SIZE: usize = 5;

@@ -1,7 +1,7 @@
 //! Locates the conditions in a query string or KQL, so that one can be replaced in the user's text.
 
 use super::condition::{Condition, Dialect, Operator};
-use evidence::scanner::{self, Token, TokenKind, unquote};
+use evidence::query::scanner::{self, Token, TokenKind, unquote};
 use std::ops::Range;
 
 /// The position of a condition in the text.

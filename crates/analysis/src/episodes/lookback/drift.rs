@@ -7,7 +7,7 @@
 //! line, treats a climb, a step and the sawtooth of restarts alike.
 
 use super::{DAY_SECS, HOUR_SECS, STEP_SECS, Sample, find_median, list_values, select};
-use evidence::statistics::{median, percentile};
+use evidence::values::statistics::{median, percentile};
 use std::collections::BTreeMap;
 
 /// A week has every part of the usual cycles.

@@ -3,22 +3,21 @@
 //! The source reduces each result to one or two series, however many the rule reads.
 
 use super::{FULL_SECS, HOUR_SECS, STEP_SECS, span_secs};
-use crate::course::fill_absent_errors;
+use crate::course::{fill_absent_errors};
 use crate::episodes::query::{Limits, Part, tag};
-use crate::episodes::ranges::measure_range;
+use crate::episodes::ranges::{measure_range};
 use crate::episodes::scope::{Scope, add_labels, write_names, write_selector};
-use crate::episodes::survey::RuleMetric;
-use crate::episodes::survey::tests_absence;
-use evidence::paste::FiringAlert;
-use evidence::promql::{BRANCH_LABEL, narrow, parse, quote, selectors};
+use crate::episodes::survey::{RuleMetric, tests_absence};
+use evidence::import::paste::{FiringAlert};
+use evidence::query::promql::{BRANCH_LABEL, narrow, parse, quote, selectors};
 use evidence::query::{Query, QuerySpec};
-use evidence::reading::Series;
+use evidence::reading::{Series};
 use evidence::time::{Micros, Window};
-use ledger::episodes::{LabelValues, Shortfall};
-use ledger::event::Direction;
-use promql_parser::label::{MatchOp, Matcher};
-use promql_parser::parser::Expr;
-use std::collections::BTreeSet;
+use ledger::episodes::{LabelValues, Shortfall} ;
+use ledger::event::Direction ;
+use promql_parser::label::{MatchOp, Matcher} ;
+use promql_parser::parser::Expr ;
+use std::collections::BTreeSet ;
 
 /// Prometheus evaluates its rules this often by default.
 const EVALUATION_SECS: i64 = 60;

@@ -7,7 +7,7 @@ use crate::text::{before, truncate};
 use crate::time::extend_span;
 use crate::viewer::FileLayout;
 use api::explore::{LineRef, LogLine};
-use evidence::stack_trace::fold_library_frames;
+use evidence::logs::stack_trace::fold_library_frames;
 use evidence::time::{Micros, Window};
 use std::io::{self, Read};
 
@@ -159,7 +159,7 @@ pub(super) fn weigh(line: &LogLine) -> usize {
 #[cfg(test)]
 mod tests {
     use super::shorten;
-    use evidence::stack_trace::find_root_cause;
+    use evidence::logs::stack_trace::find_root_cause;
 
     #[test]
     fn a_shortened_trace_keeps_its_root_cause() {

@@ -7,7 +7,7 @@
 //! finds `Cart`, but not `cart-db`.
 
 use api::explore::LogLine;
-use evidence::paste::translate_kql;
+use evidence::import::paste::translate_kql;
 use evidence::telemetry::FieldRole;
 use evidence::time::{Micros, parse_timestamp};
 use serde_json::Value;

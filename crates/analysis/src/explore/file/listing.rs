@@ -11,7 +11,7 @@ use crate::explore::plan::{MAX_LINES, PAGE_LINES};
 use crate::text::copy_field;
 use api::explore::{Bar, Content, LevelHistogram, LinesView, LogLine, Severity, Sort};
 use evidence::reading::Total;
-use evidence::search::histogram::choose_interval;
+use evidence::responses::elasticsearch::histogram::choose_interval;
 use evidence::time::{Micros, Window};
 use std::cmp::Ordering;
 

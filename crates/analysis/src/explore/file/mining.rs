@@ -14,7 +14,7 @@ use crate::text::truncate;
 use api::explore::{
     Content, Filter, LogLine, PatternRow, PatternsView, SampleSize, Severity, Tally,
 };
-use evidence::headline::find_detail;
+use evidence::logs::headline::find_detail;
 use evidence::telemetry::{FieldRole, Roles};
 use evidence::time::Window;
 use std::collections::HashMap;

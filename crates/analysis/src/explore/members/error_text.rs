@@ -4,8 +4,8 @@
 
 use crate::record;
 use api::explore::LogLine;
-use evidence::headline::find_detail;
-use evidence::stack_trace::find_root_cause;
+use evidence::logs::headline::find_detail;
+use evidence::logs::stack_trace::find_root_cause;
 use evidence::telemetry::{FieldRole, Roles};
 
 #[derive(Clone, Debug)]

@@ -11,7 +11,7 @@ use crate::patterns::strip_code;
 use crate::record;
 use crate::text::before;
 use api::explore::{Change, Condition, Filter, LogLine, PatternRow, Tally};
-use evidence::headline::{DETAIL_MARK, find_subject};
+use evidence::logs::headline::{DETAIL_MARK, find_subject};
 use evidence::telemetry::{FieldRole, Roles};
 use evidence::time::{Micros, Window};
 use std::collections::BTreeMap;

@@ -6,8 +6,8 @@ use crate::explore::filter::all_of;
 use crate::explore::schema::FieldType;
 use crate::explore::values::VALUES;
 use api::explore::Task;
-use evidence::search::fields;
-use evidence::search::series::{self, Grouping};
+use evidence::responses::elasticsearch::fields;
+use evidence::responses::elasticsearch::series::{self, Grouping};
 use serde_json::{Value, json};
 
 /// Daily and rolled-over indices are grouped only after they arrive, so a short list needs many.

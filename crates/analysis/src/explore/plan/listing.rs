@@ -5,7 +5,7 @@ use crate::explore::annotation::Part;
 use crate::explore::levels::count_levels;
 use crate::explore::schema::FieldType;
 use api::explore::{LogSearch, Task};
-use evidence::search::histogram;
+use evidence::responses::elasticsearch::histogram;
 use serde_json::{Value, json};
 
 #[derive(Clone, Copy)]

@@ -12,7 +12,7 @@ use crate::explore::schema::FieldType;
 use crate::explore::values::WildcardValues;
 use api::explore::{Baseline, Filter, Selection, Task};
 use evidence::query::{Query, QueryKind, QuerySpec};
-use evidence::search::sample;
+use evidence::responses::elasticsearch::sample;
 use evidence::telemetry::{FieldRole, ORIGINAL_FIELD};
 use evidence::time::Window;
 use serde_json::{Value, json};

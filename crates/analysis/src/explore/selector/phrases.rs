@@ -6,8 +6,8 @@
 use crate::patterns::Pattern;
 use crate::record;
 use api::explore::{Condition, Filter, LogLine};
-use evidence::entries::list_request_fields;
-use evidence::headline::find_detail;
+use evidence::logs::entries::list_request_fields;
+use evidence::logs::headline::find_detail;
 use std::cmp::Reverse;
 
 /// Keeps a request that counts many patterns short enough to record.

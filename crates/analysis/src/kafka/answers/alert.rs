@@ -1,6 +1,6 @@
 //! Tells which part of Kafka an incident's alert is about, if any.
 
-use evidence::promql::metric_names;
+use evidence::query::promql::metric_names;
 use evidence::telemetry::normalize_service;
 use ledger::state::State;
 

@@ -10,7 +10,7 @@ use api::error::ApiError;
 use api::records::RunStarted;
 use evidence::display::format_count;
 use evidence::kafka::select_under_min_isr;
-use evidence::promql::metric_names;
+use evidence::query::promql::metric_names;
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
 

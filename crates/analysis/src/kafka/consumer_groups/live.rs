@@ -11,7 +11,7 @@ use api::kafka_readings::{DrawnChart, PageReading};
 use charts::inline::BarChart;
 use charts::{Chart, ChartParams};
 use evidence::display::format_value;
-use evidence::promql::has_matcher_on;
+use evidence::query::promql::has_matcher_on;
 use evidence::query::Query;
 use evidence::reading::{Data, Series};
 use evidence::time::{Micros, Window};

@@ -6,7 +6,7 @@ use api::charts::{ChartCard, ChartLinks};
 use api::consumer_groups::{GroupsSnapshot, GroupsTable};
 use charts::inline::{Bar, BarChart, Status, Tone};
 use evidence::display::format_value;
-use evidence::number::Number;
+use evidence::values::number::Number;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use ledger::event::Pin;
 use ledger::id::StreamKey;

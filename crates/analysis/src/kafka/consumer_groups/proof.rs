@@ -5,7 +5,7 @@ use super::{NAME, Reading, exporter, read_groups};
 use crate::proofs::{MAX_CITED_ROWS, TitledTable, Wording, find_settings, list_cited};
 use crate::registry::Context;
 use api::consumer_groups::GroupsTable;
-use evidence::promql;
+use evidence::query::promql;
 use ledger::proof::{Claim, Proof, ProofContent, TableProof};
 use ledger::state::{Evidence, State};
 

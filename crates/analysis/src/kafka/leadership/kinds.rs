@@ -5,7 +5,7 @@ use evidence::kafka::{
     Missing, Origin, RequestQueryKind, Signal, has_context, is_moves_query, is_scrapes_query,
     origin_of,
 };
-use evidence::promql;
+use evidence::query::promql;
 use ledger::event::Material;
 use ledger::id::EvidenceId;
 use ledger::state::{Evidence, EvidenceKind, State};

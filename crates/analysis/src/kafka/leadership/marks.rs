@@ -4,7 +4,7 @@ use super::Loader;
 use super::kinds::is_leader_moves;
 use crate::selection::step_of;
 use charts::Marker;
-use evidence::entries::of_series;
+use evidence::logs::entries::of_series;
 use evidence::time::{Micros, Window};
 use ledger::event::TimelineEntryKind;
 use ledger::id::AnyId;

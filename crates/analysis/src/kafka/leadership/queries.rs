@@ -8,7 +8,7 @@ use api::error::ApiError;
 use api::plan::{INSTANT, Step, plan_query};
 use api::records::{LeadershipQueryForm, RunStarted};
 use evidence::kafka::{LeadershipMetric, QueryFilter, build_queries, has_leader_counts};
-use evidence::promql;
+use evidence::query::promql;
 use evidence::time::Window;
 use ledger::state::State;
 

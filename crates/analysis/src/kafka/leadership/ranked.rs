@@ -4,7 +4,7 @@ use super::is_close;
 use evidence::kafka::{
     Broker, Condition, Conditions, Distribution, KnownBrokers, Ranking, Signal, Unavailability,
 };
-use evidence::number::Number;
+use evidence::values::number::Number;
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
 

@@ -1,7 +1,7 @@
 //! Counts the failed scrapes of each broker and exporter.
 
 use evidence::kafka::{Target, scrapes};
-use evidence::number::Number;
+use evidence::values::number::Number;
 use evidence::query::Query;
 use evidence::reading::{Cell, Column, ColumnRole, Series, Table};
 use std::collections::BTreeMap;

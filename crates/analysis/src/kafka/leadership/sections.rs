@@ -14,7 +14,7 @@ use api::records::{LeadershipSection, SectionChart};
 use evidence::kafka::{
     Broker, Condition, Distribution, Judgement, Totals, describe_stalls, moved, steps,
 };
-use evidence::number::Number;
+use evidence::values::number::Number;
 use evidence::query::QueryKind;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::duration_text;

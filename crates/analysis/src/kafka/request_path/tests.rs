@@ -299,7 +299,7 @@ async fn the_worst_broker_is_looked_for_in_each_window_until_one_is_chosen() {
 
 #[test]
 fn a_date_histogram_is_a_series_for_each_key_and_each_measured_column() {
-    use evidence::number::Number;
+    use evidence::values::number::Number;
     use evidence::reading::{Cell, Column, ColumnRole, Table};
     let column = |name: &str, role| Column { name: name.to_owned(), role };
     let row = |secs, host: &str, p99| {

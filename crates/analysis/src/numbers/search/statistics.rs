@@ -13,7 +13,7 @@ use claims::measurement::Measurement;
 use claims::unit::Unit;
 use claims::wording::{Role, SUM_WORDS};
 use claims::words::{MEAN, MEDIAN};
-use evidence::statistics::median;
+use evidence::values::statistics::median;
 use std::collections::BTreeMap;
 
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -6,7 +6,7 @@ use super::MAX_ITEMS;
 use crate::input::strip_framing;
 use crate::report::ToCell;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
-use evidence::text_table::Alignment;
+use evidence::formats::text_table::Alignment;
 
 const RESTARTS: &str = "RESTARTS";
 

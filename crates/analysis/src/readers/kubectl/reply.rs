@@ -7,7 +7,7 @@ use super::{Objects, PodTable, READER, detect, read_objects};
 use crate::input::Input;
 use crate::readers::{self, Options};
 use evidence::reading::{Cell, Remark, Table};
-use evidence::reply::KubernetesOutput;
+use evidence::responses::tool_reply::KubernetesOutput;
 use evidence::time::Micros;
 use std::collections::HashMap;
 

@@ -7,7 +7,7 @@ use super::{Container, Event, MAX_ITEMS, Objects, Pod, Seen, Termination, copy_m
 use crate::input::{Input, Line, LineResult, OVER_LIMIT, Sample};
 use crate::text::{after, before, contains_any, copy_field, starts_with_any};
 use evidence::display::format_count;
-use evidence::text_table::Alignment;
+use evidence::formats::text_table::Alignment;
 use evidence::time::Micros;
 use std::io;
 use std::mem::take;

@@ -4,8 +4,8 @@ use super::Level;
 use crate::input::{Line, Sample, find_json};
 use crate::readers::READERS;
 use crate::record::{find_record_indentation, is_untimed_entry};
-use evidence::entries::{LogRecord, scan_entries};
-use evidence::stack_trace::is_trace_line;
+use evidence::logs::entries::{LogRecord, scan_entries};
+use evidence::logs::stack_trace::is_trace_line;
 use serde_json::Value;
 
 /// Messages of several lines can leave this few lines with a time.

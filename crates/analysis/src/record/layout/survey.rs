@@ -8,8 +8,8 @@ use crate::record::loki::{clean_carried_text, may_be_from_logcli};
 use crate::record::split::{is_indented, is_untimed_entry};
 use crate::text::before;
 use evidence::display::format_count;
-use evidence::entries::{LogRecord, is_json_object};
-use evidence::stack_trace::{is_exception, is_trace_line, starts_traceback};
+use evidence::logs::entries::{LogRecord, is_json_object};
+use evidence::logs::stack_trace::{is_exception, is_trace_line, starts_traceback};
 use evidence::time::{Micros, duration_text};
 
 /// Messages of several lines can leave this few lines with a header.

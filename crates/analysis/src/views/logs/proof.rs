@@ -5,7 +5,7 @@ use crate::proofs::{Wording, build_proof_table, report_no_match};
 use crate::registry::EvidenceStore;
 use api::explore::{FieldValue, FieldsView, PatternRow, PatternsView, Severity, Tally};
 use evidence::display::{format_count, format_share};
-use evidence::stack_trace::{describe_briefly, find_root_cause};
+use evidence::logs::stack_trace::{describe_briefly, find_root_cause};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
 use ledger::proof::{CitedEvidence, LogEntry, Proof, ProofContent, RootException, TableRow};

@@ -3,7 +3,7 @@
 use super::{explore, list_lines, list_patterns, load_input};
 use analysis::explore::passes;
 use api::explore::{Baseline, Content, Task};
-use evidence::headline::summarize;
+use evidence::logs::headline::summarize;
 use serde_json::{Value, json};
 
 /// Writes an error `call failed` for each set of fields, one second apart.

@@ -175,7 +175,7 @@ async fn run(
     let describe = |id: EvidenceId| {
         let run = context.state.find_run(id)?;
         let kind = RequestQueryKind::classify(&run.query);
-        let metric = evidence::promql::metric_names(run.query.ask.text()).into_iter().next();
+        let metric = evidence::query::promql::metric_names(run.query.ask.text()).into_iter().next();
         let metric = metric.filter(|_| kind != Some(RequestQueryKind::Complete));
         let title = query_title(&run.query.ask);
         Some(CollectedRun { id: id.into(), title, metric, outcome: Outcome::of(run) })

@@ -6,7 +6,7 @@ use crate::problem::Problem;
 use api::changes::{Event, EventKind, keep_own_commits};
 use api::records::{RunForm, RunStarted};
 use engine::hold_memory;
-use evidence::code::{abbreviate, field};
+use evidence::query::code::{abbreviate, field};
 use evidence::display::shorten;
 use evidence::reading::{Data, Line};
 use ledger::event::IncidentState;

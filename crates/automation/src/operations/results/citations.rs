@@ -2,7 +2,7 @@
 
 use analysis::selection::may_have_hits;
 use analysis::views::View;
-use evidence::calculation::TALLY;
+use evidence::query::calculation::TALLY;
 use evidence::query::SCAN;
 use ledger::id::EvidenceId;
 use ledger::state::State;

@@ -19,7 +19,7 @@ use api::error::ApiError;
 use api::records::TextFilter;
 use engine::hold_memory;
 use evidence::reading::{Data, Line, Total};
-use evidence::reply::fit_query;
+use evidence::responses::tool_reply::fit_query;
 use ledger::event::Material;
 use ledger::id::EvidenceId;
 use ledger::state::EvidenceKind;

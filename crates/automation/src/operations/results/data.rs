@@ -9,7 +9,7 @@ use super::text::{fill_text, write_code, write_line};
 use crate::paging::Pager;
 use crate::problem::{Problem, ProblemCode};
 use analysis::views::View;
-use evidence::number::Number;
+use evidence::values::number::Number;
 use evidence::query::Query;
 use evidence::reading::{self, Cell, Data, Total};
 use evidence::time::Micros;

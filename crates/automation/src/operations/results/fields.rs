@@ -2,7 +2,7 @@
 
 use evidence::display::shorten;
 use evidence::reading::{Data, Line};
-use evidence::stack_trace::find_root_cause;
+use evidence::logs::stack_trace::find_root_cause;
 use evidence::telemetry::is_shipper_metadata;
 use std::collections::BTreeMap;
 

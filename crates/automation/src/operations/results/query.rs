@@ -2,7 +2,7 @@
 
 use crate::operations::queries::Language;
 use api::plan::IN_PIECES;
-use evidence::connector::FieldName;
+use evidence::query::connector::FieldName;
 use evidence::query::{Query, QueryKind};
 use evidence::reading;
 use evidence::time::Window;

@@ -7,9 +7,9 @@ use super::text::fill_text;
 use crate::paging::Pager;
 use crate::problem::Problem;
 use engine::align_series;
-use evidence::data_end::DataEnd;
-use evidence::number::Number;
-use evidence::promql::mark_counters;
+use evidence::responses::data_end::DataEnd;
+use evidence::values::number::Number;
+use evidence::query::promql::mark_counters;
 use evidence::query::Query;
 use evidence::reading::{Cell, Point, Series, Shift, rank_changes_with};
 use evidence::time::{Micros, Window};
@@ -364,7 +364,7 @@ impl Interval {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use evidence::number::Number;
+    use evidence::values::number::Number;
     use evidence::query::QuerySpec;
     use evidence::time::Window;
     use serde_json::json;

@@ -13,7 +13,7 @@
 use super::citations::Citer;
 use super::data::{DataPage, Paged};
 use crate::paging::Pager;
-use evidence::code::{LineKind, abbreviate, field};
+use evidence::query::code::{LineKind, abbreviate, field};
 use evidence::reading::Line;
 use std::collections::BTreeSet;
 

@@ -1,7 +1,7 @@
 //! The tools of an MCP source. Their texts come from its server, so they appear only as data.
 
 use crate::shorten::size_of_json;
-use evidence::mcp::{ToolCall, ToolDescription};
+use evidence::query::mcp::{ToolCall, ToolDescription};
 use serde::Serialize;
 use serde_json::Value;
 use utoipa::ToSchema;

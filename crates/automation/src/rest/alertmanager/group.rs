@@ -3,7 +3,7 @@
 use crate::json_text::normalize_object;
 use crate::problem::Problem;
 use crate::rest::idempotency::digest;
-use evidence::paste::{parse_severity, rank_severity, remove_raw_values, title_alerts};
+use evidence::import::paste::{parse_severity, rank_severity, remove_raw_values, title_alerts};
 use evidence::secrets::mask;
 use evidence::time::{Micros, parse_timestamp};
 use ledger::text::printable;

@@ -10,7 +10,7 @@ use crate::inline::{Tone, escape};
 use crate::lines::build_line;
 use evidence::display::{format_duration, format_value};
 use evidence::reading::Series;
-use evidence::reduce::reduce;
+use evidence::reading::reduce::reduce;
 use evidence::time::{Micros, Window};
 use ledger::proof::ChartProof;
 

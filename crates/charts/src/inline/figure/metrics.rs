@@ -6,11 +6,11 @@ use crate::lines::build_line;
 use crate::model::{Line, LineKind, TimePlot, normalize_unit};
 use crate::{ChartParams, distinguishing_names};
 use evidence::display::capitalize;
-use evidence::promql::{self, Metric};
+use evidence::query::promql::{self, Metric};
 use evidence::reading::Series;
-use evidence::reduce::reduce;
+use evidence::reading::reduce::reduce;
 use evidence::time::{Micros, Window};
-use evidence::units::Unit;
+use evidence::values::units::Unit;
 use std::collections::BTreeSet;
 
 /// A step must stay small enough to share its page.

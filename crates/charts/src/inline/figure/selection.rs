@@ -10,7 +10,7 @@ use super::claim::{Cited, ClaimText};
 use super::metrics::MetricLines;
 use crate::model::{Line, LineKind, Sample};
 use crate::{COLOURS, colour};
-use evidence::number::Number;
+use evidence::values::number::Number;
 use evidence::reading::{Point, Series, ShiftKind, rank_changes};
 use evidence::time::Micros;
 use std::collections::BTreeMap;

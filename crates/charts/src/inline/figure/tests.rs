@@ -1,6 +1,6 @@
 use super::*;
 use crate::inline::Tone;
-use evidence::number::Number;
+use evidence::values::number::Number;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Point;
 use evidence::time::Window;

@@ -8,7 +8,7 @@ use api::alerts::Alerts;
 use api::backend::Session;
 use api::error::ApiError;
 use api::services::Commands;
-use evidence::paste::{FiringAlert, parse_severity, title_alerts};
+use evidence::import::paste::{FiringAlert, parse_severity, title_alerts};
 use evidence::reading::Reason;
 use evidence::time::{Micros, Window};
 use ledger::alert::Alert;

@@ -3,7 +3,7 @@
 //! Some exports and older timeline entries have no message IDs, so a message is identified by time
 //! and author, if that is unambiguous.
 
-use evidence::entries::{Entries, Entry};
+use evidence::logs::entries::{Entries, Entry};
 use evidence::time::Micros;
 use ledger::state::{State, TimelineEntry};
 use std::collections::BTreeMap;

@@ -8,7 +8,7 @@ use super::spans::update_span;
 use super::{EntrySource, Found, collect_entries};
 use crate::related::payload::{Identity, Payload};
 use evidence::display::shorten;
-use evidence::entries::{Entries, EntriesError, Entry};
+use evidence::logs::entries::{Entries, EntriesError, Entry};
 use evidence::secrets::mask;
 use evidence::time::Micros;
 use ledger::alert::{UNKNOWN_START, record_reported_start};

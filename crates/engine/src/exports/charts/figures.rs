@@ -7,7 +7,7 @@ use analysis::selection::within;
 use api::error::ApiError;
 use charts::inline::{Figure, FigureOptions};
 use charts::{Chart, ChartParams};
-use evidence::promql::{metric_names, split_by_metric};
+use evidence::query::promql::{metric_names, split_by_metric};
 use evidence::reading::Data;
 use evidence::secrets::mask_data;
 use evidence::time::Window;

@@ -8,7 +8,7 @@ use analysis::proofs::add_detail;
 use api::error::ApiError;
 use charts::inline::FigureOptions;
 use evidence::display::format_duration;
-use evidence::promql::{measure_lookback, parse};
+use evidence::query::promql::{measure_lookback, parse};
 use evidence::query::{QueryKind, QuerySpec};
 use evidence::time::Micros;
 use ledger::id::{ActionId, EvidenceId};

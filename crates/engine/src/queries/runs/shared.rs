@@ -4,21 +4,20 @@
 //! redacted, exported and deleted alone. Servers share only where the original is.
 
 use crate::{Engine, failed, ids};
-use api::error::ApiError;
-use evidence::dsl;
-use evidence::query::Query;
-use evidence::reading::Remark;
-use futures::StreamExt;
-use ledger::alert::MAX_FIRST_LOOK_SECS;
-use ledger::event::BlobRef;
-use ledger::id::{EvidenceId, LedgerId};
-use ledger::state::Run;
-use serde::{Deserialize, Serialize};
-use serde_json::json;
-use sha2::{Digest, Sha256};
-use sources::{Answer, QueryRequest};
-use std::time::Duration;
-use store::coordination::{Retention, ServerId};
+use api::error::ApiError ;
+use evidence::query::{dsl, Query};
+use evidence::reading::{Remark};
+use futures::StreamExt ;
+use ledger::alert::MAX_FIRST_LOOK_SECS ;
+use ledger::event::BlobRef ;
+use ledger::id::{EvidenceId, LedgerId} ;
+use ledger::state::Run ;
+use serde::{Deserialize, Serialize} ;
+use serde_json::json ;
+use sha2::{Digest, Sha256} ;
+use sources::{Answer, QueryRequest} ;
+use std::time::Duration ;
+use store::coordination::{Retention, ServerId} ;
 
 /// Covers every first look that was waiting when the response arrived.
 const RETENTION: Retention =

@@ -1,7 +1,7 @@
 //! Summarizes the samples of a window, and decides whether another window differs from them.
 
 use super::readings::Percentiles;
-use crate::statistics::weighted_median;
+use crate::values::statistics::weighted_median;
 use serde::{Deserialize, Serialize};
 
 /// Kafka records whole milliseconds, so a change of one may be rounding.

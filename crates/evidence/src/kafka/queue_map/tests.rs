@@ -1,5 +1,5 @@
 use super::*;
-use crate::number::Number;
+use crate::values::number::Number;
 use crate::reading::{Outcome, Point, Series};
 use crate::time::Micros;
 
@@ -930,8 +930,8 @@ fn the_default_format_is_narrowed_to_its_beans() {
         "kafka_network_RequestMetrics_Mean",
     ];
     let query = build_query(&names, "").unwrap();
-    assert_eq!(crate::promql::metric_names(&query), names[..2]);
-    let beans = crate::promql::listed(&query, "name");
+    assert_eq!(crate::query::promql::metric_names(&query), names[..2]);
+    let beans = crate::query::promql::listed(&query, "name");
     assert!(
         ["LocalTimeMs", "RequestQueueSize"].iter().all(|bean| beans.iter().any(|one| one == bean)),
         "{beans:?}"
@@ -945,7 +945,7 @@ fn buckets_are_selected_only_for_timers_without_percentiles() {
         "kafka_network_requestmetrics_remotetimems_bucket",
     );
     assert_eq!(
-        crate::promql::metric_names(
+        crate::query::promql::metric_names(
             &build_query(&[local, &format!("{local}_bucket"), remote], "").unwrap()
         ),
         [local, remote]
@@ -959,7 +959,7 @@ fn every_metric_of_the_suggested_rules_is_selected() {
         name.replace("$1", if name.contains("timems") { "local" } else { "request" })
     });
     assert_eq!(
-        crate::promql::metric_names(
+        crate::query::promql::metric_names(
             &build_query(&names.each_ref().map(String::as_str), "").unwrap()
         ),
         names

@@ -1,7 +1,7 @@
 //! Reads the attributes of spans, events and processes.
 
 use super::values::Plain;
-use crate::limits::SizeLimits;
+use crate::formats::limits::SizeLimits;
 use crate::telemetry::SERVICE_KEY;
 use crate::traces::{Extent, TraceReader};
 use serde::Deserialize;

@@ -1,7 +1,7 @@
 //! Root causes and application frames. The expected values follow from the programs that failed.
 
 use crate::support::load;
-use evidence::stack_trace::{Progress, find_root_cause, fold_library_frames};
+use evidence::logs::stack_trace::{Progress, find_root_cause, fold_library_frames};
 use proptest::prelude::*;
 
 const SAMPLES: [(&str, &str); 13] = [

@@ -2,7 +2,7 @@
 //! exporters give, and the annotations have the forms of common collections of rules.
 
 use super::{NOW, sources};
-use evidence::paste::{Context, FiringAlert, read_alert, remove_raw_values, title_alerts};
+use evidence::import::paste::{Context, FiringAlert, read_alert, remove_raw_values, title_alerts};
 use evidence::query::{QuerySpec, query_title, title_line};
 use evidence::telemetry::POD_SUFFIX;
 use evidence::time::Micros;

@@ -15,7 +15,7 @@ use crate::view::context::describe_result;
 use crate::view::parts::ResultKind;
 use crate::webhook::is_notification;
 use evidence::display::shorten;
-use evidence::mcp::ToolCall;
+use evidence::query::mcp::ToolCall;
 
 /// Generated queries can fill a page. The findings file and the bundle have them in full.
 const MAX_QUERY_CHARS: usize = 300;

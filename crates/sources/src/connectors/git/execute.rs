@@ -11,7 +11,7 @@ use super::mirror::Snapshot;
 use super::problem::{Cause, Problem};
 use super::program::Repository;
 use super::record::{self, Record};
-use evidence::code::abbreviate;
+use evidence::query::code::abbreviate;
 use evidence::display::format_count;
 use evidence::time::Window;
 use large_files::LISTING_OPTIONS;

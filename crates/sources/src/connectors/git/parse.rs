@@ -1,4 +1,4 @@
-//! Parses a stored [record](super::record) into the lines that [`evidence::code`] describes.
+//! Parses a stored [record](super::record) into the lines that [`evidence::query::code`] describes.
 
 mod files;
 mod history;
@@ -6,7 +6,7 @@ mod history;
 use super::links::Site;
 use super::problem::{Cause, explain};
 use super::record::{self, Stored};
-use evidence::code::field;
+use evidence::query::code::field;
 use evidence::display::{format_count, format_grouped};
 use evidence::reading::{Data, Headline, Line, Outcome, Reading, Remark, Total};
 

@@ -11,7 +11,7 @@ use crate::{CompletionRequest, Source};
 use evidence::query::Query;
 use evidence::reading::Reason;
 use evidence::traces::SearchReport;
-use evidence::transport::Failure;
+use evidence::responses::transport::Failure;
 use futures::future::BoxFuture;
 
 #[derive(Debug)]

@@ -8,7 +8,7 @@ use crate::connectors::Response;
 use evidence::display::{format_count, shorten};
 use evidence::time::Window;
 use evidence::traces::{RESOURCE_PREFIX, Search, SearchReport, Slice, is_probe_name};
-use evidence::transport::{self, Failure};
+use evidence::responses::transport::{self, Failure};
 use serde_json::json;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashSet, VecDeque};

@@ -5,7 +5,7 @@ mod events;
 use super::message::Message;
 use crate::Source;
 use crate::fetch::{Endpoint, Response};
-use evidence::transport::Failure;
+use evidence::responses::transport::Failure;
 use reqwest::header::{ACCEPT, CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue};
 use reqwest::{Method, StatusCode};
 use rmcp::model::ClientJsonRpcMessage;

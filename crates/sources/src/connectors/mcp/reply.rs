@@ -1,9 +1,9 @@
-//! Passes the stored replies of MCP tools to [`evidence::reply`].
+//! Passes the stored replies of MCP tools to [`evidence::responses::tool_reply`].
 
 use crate::connectors::ResponseRef;
 use evidence::query::Query;
 use evidence::reading::Reading;
-use evidence::reply::{self, KubernetesReader};
+use evidence::responses::tool_reply::{self, KubernetesReader};
 use std::sync::OnceLock;
 
 /// Global like the list of connectors, since a stored reply is read without its source.
@@ -16,12 +16,12 @@ pub fn register_kubernetes_reader(reader: KubernetesReader) {
 }
 
 pub(super) fn parse(query: &Query, response: ResponseRef<'_>) -> Reading {
-    reply::read_with(query, response.status, response.body, |text, called_at| {
+    tool_reply::read_with(query, response.status, response.body, |text, called_at| {
         KUBERNETES_READER.get()?(text, called_at)
     })
 }
 
 /// `None` if the response is the result of a JSON-RPC request.
 pub(super) fn find_failure(response: ResponseRef<'_>) -> Option<Reading> {
-    reply::find_failure(response.status, response.body)
+    tool_reply::find_failure(response.status, response.body)
 }

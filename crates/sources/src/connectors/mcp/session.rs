@@ -7,9 +7,9 @@ use crate::completion::reason;
 use crate::fetch::Response;
 use crate::{Source, ToolList};
 use evidence::display::format_grouped;
-use evidence::mcp::{ToolCall, ToolDescription};
-use evidence::reply::replace_lone_surrogates;
-use evidence::transport::Failure;
+use evidence::query::mcp::{ToolCall, ToolDescription};
+use evidence::responses::tool_reply::replace_lone_surrogates;
+use evidence::responses::transport::Failure;
 use rmcp::model::{
     CallToolRequest, CallToolRequestParams, ClientCapabilities, ClientConfig, ClientRequest,
     Implementation, ListToolsRequest, PaginatedRequestParams, ProtocolVersion,

@@ -9,7 +9,7 @@ use crate::restriction::admit_in;
 use crate::{Source, Sources};
 use evidence::reading::{Data, Outcome, Reason};
 use evidence::time::Window;
-use evidence::{prometheus, transport};
+use evidence::responses::{prometheus, transport};
 use ledger::event::SourceMode;
 use ledger::id::{LedgerId, StreamKey};
 

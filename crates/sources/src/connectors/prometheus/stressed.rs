@@ -1,7 +1,7 @@
 //! Limits PromQL to aggregations over short ranges.
 
 use crate::stressed::{MAX_SECS, Rewrite};
-use evidence::promql::{measure_lookback, parse};
+use evidence::query::promql::{measure_lookback, parse};
 use evidence::query::QuerySpec;
 use promql_parser::parser::value::ValueType;
 use promql_parser::parser::{Expr, LabelModifier};

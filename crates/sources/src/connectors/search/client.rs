@@ -1,20 +1,17 @@
 //! The requests to a search source.
 
-use super::allow_list::AllowList;
-use super::time_field::VerifiedFields;
-use super::{
-    field_caps_path, msearch, parse, reports_aggregation_error, search_path, unknown_fields,
-};
-use crate::completion::unsupported;
+use super::allow_list::{AllowList};
+use super::time_field::{VerifiedFields};
+use super::{field_caps_path, msearch, parse, reports_aggregation_error, search_path, unknown_fields};
+use crate::completion::{unsupported};
 use crate::connectors::{Client, Request, Response, async_trait};
 use crate::{CompletionRequest, QueryRejection, RequestPreview, Source};
-use evidence::dsl;
-use evidence::query::Query;
-use evidence::reading::Reason;
-use evidence::search::{self, Endpoint};
-use futures::future::BoxFuture;
-use serde_json::{Value, json};
-use std::sync::OnceLock;
+use evidence::query::{dsl, Query};
+use evidence::reading::{Reason};
+use evidence::responses::elasticsearch::{self, Endpoint};
+use futures::future::BoxFuture ;
+use serde_json::{Value, json} ;
+use std::sync::OnceLock ;
 
 /// A pattern that matches nothing, because restricted credentials may not search all indices.
 const PROBE_WITHOUT_INDEX: &str = "/inquest-health-check-*/_search";
@@ -39,9 +36,9 @@ impl Client for SearchClient {
         let Ok((path, mut body)) = dsl::build_search(&query.ask, query.window) else {
             return Response::invalid_request();
         };
-        search::histogram::add_to_request(&mut body, query);
+        elasticsearch::histogram::add_to_request(&mut body, query);
         let mut plain = body.clone();
-        let has_histogram = search::histogram::remove_from_request(&mut plain);
+        let has_histogram = elasticsearch::histogram::remove_from_request(&mut plain);
         let response = self.post(source, &path, body).await;
         if has_histogram && reports_aggregation_error(&response.body) {
             return self.post(source, &path, plain).await;
@@ -75,7 +72,7 @@ impl Client for SearchClient {
 
     fn preview(&self, source: &Source, query: &Query) -> Option<RequestPreview> {
         let (path, mut body) = dsl::build_search(&query.ask, query.window).ok()?;
-        search::histogram::add_to_request(&mut body, query);
+        elasticsearch::histogram::add_to_request(&mut body, query);
         source.preview_requests(query, &[self.build_post(source, &path, body)], None)
     }
 
@@ -97,7 +94,7 @@ impl Client for SearchClient {
 
     async fn fetch_version(&self, source: &Source) -> Option<String> {
         let request = Request::Get { path: "/".to_owned(), params: Vec::new() };
-        search::read_version(&source.send(&request).await.body)
+        elasticsearch::read_version(&source.send(&request).await.body)
     }
 
     /// ES|QL depends on the product, its version and its modules, so only a query can tell.

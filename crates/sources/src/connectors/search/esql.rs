@@ -2,7 +2,7 @@
 //! understood.
 
 use evidence::reading::Reading;
-use evidence::scanner::{self, TokenKind};
+use evidence::query::scanner::{self, TokenKind};
 
 const DEFAULT_ROW_LIMIT: u64 = 1_000;
 const MAX_ROW_LIMIT: u64 = 10_000;

@@ -2,8 +2,8 @@
 
 use crate::config::SourceConfig;
 use crate::connectors::{FieldName, FormError, QueryForm};
-use evidence::kql::Kql;
-use evidence::paste::build_kql_search;
+use evidence::query::kql::Kql;
+use evidence::import::paste::build_kql_search;
 use evidence::query::QuerySpec;
 
 const DEFAULT_SIZE: u32 = 20;

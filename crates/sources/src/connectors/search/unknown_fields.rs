@@ -1,14 +1,13 @@
 //! Warns about the fields that a search names and its index lacks.
 
-use super::field_caps_path;
+use super::{field_caps_path};
 use super::time_field::{FieldCaps, VerifiedFields};
-use crate::Source;
-use crate::fetch::Request;
-use evidence::dsl;
-use evidence::query::Query;
-use evidence::search::fields::{accounts_for, describe_unknown, list_named};
-use std::collections::BTreeSet;
-use std::time::Instant;
+use crate::{Source};
+use crate::fetch::{Request};
+use evidence::query::{dsl, Query};
+use evidence::responses::elasticsearch::fields::{accounts_for, describe_unknown, list_named};
+use std::collections::BTreeSet ;
+use std::time::Instant ;
 
 /// The types of fields that hold only other fields.
 const CONTAINERS: [&str; 2] = ["object", "nested"];

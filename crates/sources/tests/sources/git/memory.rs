@@ -1,7 +1,7 @@
 //! Files that git cannot handle within its memory limit.
 
 use super::{Code, commit, run_git};
-use evidence::code::field;
+use evidence::query::code::field;
 use evidence::reading::Outcome;
 use tempfile::TempDir;
 

@@ -24,7 +24,7 @@ impl EntryParser<'_> {
     pub(super) fn parse_comparison(&self) -> Result<Command, String> {
         Ok(Command::AskQuery {
             stream: self.author.stream.clone().ok_or("a comparison needs a stream")?,
-            source: evidence::calculation::SOURCE.to_owned(),
+            source: evidence::query::calculation::SOURCE.to_owned(),
             query: Query {
                 ask: QuerySpec::tally(self.options.word("at")?, self.options.word("on")?),
                 window: Window::default(),

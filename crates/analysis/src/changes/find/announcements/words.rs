@@ -1,7 +1,7 @@
 //! Reads what one line says about a change: its kind, the names in it and its revision.
 
 use crate::explore::cluster::{DEPLOY_PHRASES, EXIT_PHRASES};
-use evidence::code::is_hash;
+use evidence::query::code::is_hash;
 use evidence::telemetry::normalize_service;
 
 /// They show that nothing was deployed, or that a database speaks.

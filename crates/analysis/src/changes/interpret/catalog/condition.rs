@@ -2,7 +2,7 @@
 
 use crate::changes::fetch::labels::{Labels, find_first, is_named};
 use crate::changes::fetch::promql::write_label;
-use evidence::promql::quote;
+use evidence::query::promql::quote;
 use promql_parser::label::{MatchOp, Matcher};
 use promql_parser::parser::{Expr, parse};
 use serde::{Deserialize, Serialize};

@@ -3,7 +3,7 @@
 use super::{Entry, Meaning};
 use crate::changes::fetch::labels::{Labels, find_first, is_named};
 use crate::changes::fetch::promql::write_label;
-use evidence::promql::quote;
+use evidence::query::promql::quote;
 use regex::Regex;
 use serde::Deserialize;
 use std::sync::LazyLock;

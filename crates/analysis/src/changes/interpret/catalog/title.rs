@@ -2,7 +2,7 @@
 //! counter. The query may sum its series and select labels by equality, since the title repeats both.
 
 use super::{Catalog, CustomEntries, Entry, Meaning, MetricType};
-use evidence::promql::parse;
+use evidence::query::promql::parse;
 use promql_parser::label::MatchOp;
 use promql_parser::parser::token::T_SUM;
 use promql_parser::parser::{Expr, LabelModifier};

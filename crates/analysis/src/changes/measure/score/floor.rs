@@ -12,7 +12,7 @@ use crate::changes::interpret::catalog::{Unit, guess};
 use crate::changes::interpret::member::Measure;
 use crate::changes::interpret::track::{Key, Track};
 use api::changes::SignalKind;
-use evidence::statistics::median;
+use evidence::values::statistics::median;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Nobody notices a request that is this much slower.

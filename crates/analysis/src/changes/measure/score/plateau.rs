@@ -3,8 +3,8 @@
 //! For example, a share goes from 10% to 20% at 19:01, and to 100% at 19:04. "Rose to 100%" began at
 //! 19:04. Had it climbed steadily from 19:01, that would be its start.
 
-use evidence::onset::{Levels, Sample};
-use evidence::statistics::median;
+use evidence::reading::onset::{Levels, Sample};
+use evidence::values::statistics::median;
 
 /// A shorter stretch can be the lag of a one-minute rate.
 const MIN_SECS: i64 = 90;

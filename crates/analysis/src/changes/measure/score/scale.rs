@@ -13,7 +13,7 @@ use crate::changes::interpret::catalog::Meaning;
 use crate::changes::interpret::member::{Measure, Values};
 use crate::changes::interpret::track::Track;
 use api::changes::SignalKind;
-use evidence::statistics::median;
+use evidence::values::statistics::median;
 use std::ops::Range;
 
 /// A level is measured over this time, and at least three samples.

@@ -7,7 +7,7 @@
 
 use super::row::has_moved;
 use api::changes::{Event, EventKind, MetricShift, Signal, SignalKind};
-use evidence::promql::{measure_lookback, parse};
+use evidence::query::promql::{measure_lookback, parse};
 use evidence::time::Micros;
 
 /// What is left of a change once it is over, allowing for noise.

@@ -16,7 +16,7 @@ use api::numbers::Origin;
 use claims::measurement::Measurement;
 use claims::unit::{Dimension, Unit};
 use evidence::display::format_rounded;
-use evidence::statistics::median;
+use evidence::values::statistics::median;
 use std::collections::BTreeMap;
 
 /// An author reads the levels of a series off a chart, so a result may be off by this share.

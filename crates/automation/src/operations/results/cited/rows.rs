@@ -9,7 +9,7 @@ use crate::operations::results::reference::{Part, write_rows};
 use crate::paging::{Pager, measure};
 use crate::problem::Problem;
 use analysis::numbers::Pin;
-use evidence::code::{LineKind, field};
+use evidence::query::code::{LineKind, field};
 use evidence::reading::{Cell, Line, Table};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;

@@ -5,7 +5,7 @@
 
 use crate::connectors::git::problem::{Cause, Problem};
 use crate::connectors::git::program::{Object, Repository};
-use evidence::code::abbreviate;
+use evidence::query::code::abbreviate;
 use std::collections::HashSet;
 
 /// Files that mark a folder from which a program is built.

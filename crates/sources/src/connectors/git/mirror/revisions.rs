@@ -2,7 +2,7 @@
 
 use crate::connectors::git::problem::{Cause, Problem};
 use crate::connectors::git::program::Repository;
-use evidence::code::is_hash;
+use evidence::query::code::is_hash;
 
 pub(in crate::connectors::git) struct Commit {
     pub hash: String,

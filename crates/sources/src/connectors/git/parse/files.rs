@@ -1,7 +1,7 @@
 //! Parses files, folders, blame and searches.
 
 use super::{Listing, add_field, count, unquote};
-use evidence::code::{field, is_hash};
+use evidence::query::code::{field, is_hash};
 use evidence::reading::Headline;
 use evidence::time::Micros;
 use std::collections::HashMap;

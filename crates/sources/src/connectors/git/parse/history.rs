@@ -1,7 +1,7 @@
 //! Parses logs, commits and diffs.
 
 use super::{Listing, add_field, count, unquote};
-use evidence::code::field;
+use evidence::query::code::field;
 use evidence::display::format_count;
 use evidence::reading::{Headline, Line};
 use evidence::time::Micros;

@@ -3,7 +3,7 @@
 use super::{Exchange, JSON};
 use crate::connectors::mcp::message::Message;
 use crate::fetch::{MAX_PARTIAL_BYTES, Response};
-use evidence::transport::Failure;
+use evidence::responses::transport::Failure;
 use futures::{Stream, StreamExt};
 use reqwest::header::{CONTENT_TYPE, HeaderMap};
 use serde_json::Value;

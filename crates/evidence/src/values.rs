@@ -1,0 +1,6 @@
+//! Numbers as sources write them, their units, and the statistics that all features share.
+
+pub mod statistics;
+pub mod units;
+pub mod number;
+
