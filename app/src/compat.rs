@@ -94,7 +94,7 @@ impl crate::ui::stream_context::StreamContext {
     }
 }
 
-impl crate::ui::submission::Submission<ledger::command::CommandResult> {
+impl crate::ui::submission::Submission<ledger::model::command::CommandResult> {
     #[doc(hidden)]
     pub fn made(self) -> Option<ledger::id::AnyId> {
         self.created_id()

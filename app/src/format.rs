@@ -3,7 +3,7 @@
 
 use evidence::display::{format_duration_with, format_latency};
 use evidence::time::Micros;
-use ledger::event::{IncidentState, QueryEnd, Role};
+use ledger::model::event::{IncidentState, QueryEnd, Role};
 
 #[doc(hidden)]
 pub use crate::compat::widgets::format::*;

@@ -25,9 +25,9 @@ pub(crate) mod export {
     pub use crate::http::export::ExportParams as Wanted;
     use crate::http::export::Format;
     use engine::exports::ExportContent;
-    use ledger::event::Profile;
+    use ledger::model::event::Profile;
     use ledger::post_mortem::{Appendix, Charts, Document, build};
-    use ledger::state::State;
+    use ledger::model::state::State;
 
     pub fn document(state: &State, profile: Profile) -> Option<Document> {
         build(state, profile, &Appendix::defaults())

@@ -22,7 +22,7 @@ use engine::auth::NewPerson;
 use evidence::query::Query;
 use evidence::time::Micros;
 use futures::future::try_join_all;
-use ledger::command::Command;
+use ledger::model::command::Command;
 use ledger::id::{ActorId, LedgerId, Slug};
 use sources::Sources;
 use sources::clock::Clock;

@@ -11,8 +11,8 @@ use crate::markup::fragments::{AlertList, AlertScreen};
 use api::alerts::AlertView;
 use api::error::ApiError;
 use evidence::time::Micros;
-use ledger::command::CommandResult;
-use ledger::episodes::Side;
+use ledger::model::command::CommandResult;
+use ledger::rules::episodes::Side;
 use ledger::id::{ActorId, CommandId, EvidenceId, Slug};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
@@ -32,7 +32,7 @@ pub async fn open_past_alert(alert: String) -> Result<Slug, ApiError> {
     let (backend, session) = request_context().await?;
     let site = backend.load_site_frame(&session).await?;
     let live = site.sources.into_iter().filter(|source| !source.recording);
-    let streams = live.map(|source| ledger::command::NewStream {
+    let streams = live.map(|source| ledger::model::command::NewStream {
         name: stream_name(&source.name),
         source: Some(source.name),
         owner: Some(site.me.actor.id.clone()),
@@ -71,7 +71,7 @@ pub async fn set_level(
     level: String,
 ) -> Result<CommandResult, ApiError> {
     let (backend, session) = request_context().await?;
-    let choice = ledger::episodes::LevelChoice::new(evidence, &name, side, &level);
+    let choice = ledger::rules::episodes::LevelChoice::new(evidence, &name, side, &level);
     backend.alerts()?.set_level(&session, &slug, choice).await
 }
 
@@ -86,7 +86,8 @@ pub async fn set_alerts_aside(
     #[server(default)] unrelated: Vec<String>,
     #[server(default)] earlier: Vec<String>,
 ) -> Result<CommandResult, ApiError> {
-    use ledger::{command::Command, event::Attribute};
+    use ledger::model::command::Command;
+    use ledger::model::event::Attribute;
 
     let (mut chosen, earlier) = (group_by_rule(&unrelated)?, group_by_rule(&earlier)?);
     for rule in earlier.keys() {
@@ -184,7 +185,7 @@ pub async fn load_alert_screen(
 #[cfg(feature = "ssr")]
 fn draw_shared(
     slug: &Slug,
-    state: &ledger::state::State,
+    state: &ledger::model::state::State,
     report: api::alerts::AlertReport,
     chart: Option<api::alerts::AlertChart>,
     present: api::alerts::Present,
@@ -201,7 +202,7 @@ pub(super) async fn draw_alert_screen(
     alerts: &dyn api::alerts::Alerts,
     session: &api::backend::Session,
     slug: &Slug,
-    state: &ledger::state::State,
+    state: &ledger::model::state::State,
     at: Option<Micros>,
     report: api::alerts::AlertReport,
 ) -> AlertScreen {
@@ -223,7 +224,7 @@ pub(super) async fn read_present(
     alerts: &dyn api::alerts::Alerts,
     session: &api::backend::Session,
     slug: &Slug,
-    state: &ledger::state::State,
+    state: &ledger::model::state::State,
     at: Option<Micros>,
 ) -> Option<api::alerts::Present> {
     match at {

@@ -10,17 +10,23 @@ use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
-use {
-    super::request::{non_blank, parse_id, redirect_locally, request_context},
-    super::streams::choose_title,
-    api::calculations::{Formula, NewCalculation},
-    api::records::RunStarted,
-    ledger::event::Material,
-    ledger::may::{Act, may},
-    ledger::refusal::{Refusal, RefusalKind},
-    ledger::state::{Evidence, EvidenceKind, State},
-    std::sync::Arc,
-};
+use super::request::{non_blank, parse_id, redirect_locally, request_context};
+#[cfg(feature = "ssr")]
+use super::streams::choose_title;
+#[cfg(feature = "ssr")]
+use api::calculations::{Formula, NewCalculation};
+#[cfg(feature = "ssr")]
+use api::records::RunStarted;
+#[cfg(feature = "ssr")]
+use ledger::model::event::Material;
+#[cfg(feature = "ssr")]
+use ledger::access::authorization::{Act, may};
+#[cfg(feature = "ssr")]
+use ledger::model::refusal::{Refusal, RefusalKind};
+#[cfg(feature = "ssr")]
+use ledger::model::state::{Evidence, EvidenceKind, State};
+#[cfg(feature = "ssr")]
+use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct CalculationData {
@@ -67,7 +73,7 @@ pub async fn read_calculation(
         let actor = &snapshot.frame.me.actor;
         record.is_page()
             && (may(&now, actor, Act::GetHelp(&record.stream)).is_ok()
-                || !ledger::solo::plan_taking(&now, actor, &record.stream).is_empty())
+                || !ledger::access::solo::plan_taking(&now, actor, &record.stream).is_empty())
     };
     let pages = inputs.iter().filter_map(|id| now.evidence.get(id)).filter(can_fetch);
     let view = CalculationData {

@@ -8,25 +8,29 @@ use api::changes::{ChangesView, NAME, ServicesView};
 use api::error::ApiError;
 use api::records::{Page, SourceCard};
 use evidence::time::{Micros, Window};
-use ledger::command::CommandResult;
-use ledger::event::Attribute;
+use ledger::model::command::CommandResult;
+use ledger::model::event::Attribute;
 use ledger::id::{CommandId, EvidenceId, QuestionId, Slug, StreamKey};
-use ledger::state::{Progress, State};
+use ledger::model::state::{Progress, State};
 use ledger::view::header::Me;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
-use {
-    super::request::{execute, incident_times, invalid, parse_optional_window, request_context},
-    api::analyses::{Params, QueryRequest},
-    api::batch::Batch,
-    api::records::RunStarted,
-    ledger::command::Command,
-    ledger::linked_runs::AnalysisRequest,
-    ledger::refusal::{Refusal, RefusalKind},
-};
+use super::request::{execute, incident_times, invalid, parse_optional_window, request_context};
+#[cfg(feature = "ssr")]
+use api::analyses::{Params, QueryRequest};
+#[cfg(feature = "ssr")]
+use api::batch::Batch;
+#[cfg(feature = "ssr")]
+use api::records::RunStarted;
+#[cfg(feature = "ssr")]
+use ledger::model::command::Command;
+#[cfg(feature = "ssr")]
+use ledger::model::linked_runs::AnalysisRequest;
+#[cfg(feature = "ssr")]
+use ledger::model::refusal::{Refusal, RefusalKind};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ChangesPage {
@@ -94,7 +98,7 @@ impl SharedState {
             streams: streams.collect(),
             code_streams: list_code_streams(state, sources),
             dismissed: dismissed.map(|(_, key)| key.text.clone()).collect(),
-            can_start_solo: ledger::rules::team::can_start_solo(state),
+            can_start_solo: ledger::access::team::can_start_solo(state),
             pending_queries: pending.map(|record| record.id).collect(),
         }
     }

@@ -4,10 +4,10 @@ use super::codec::Text;
 use api::charts::ChartCards;
 use api::error::ApiError;
 use evidence::time::Micros;
-use ledger::command::CommandResult;
-use ledger::event::Pin;
+use ledger::model::command::CommandResult;
+use ledger::model::event::Pin;
 use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
-use ledger::state::State;
+use ledger::model::state::State;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
@@ -59,7 +59,8 @@ pub async fn set_unit(
     evidence: EvidenceId,
     #[server(default)] unit: String,
 ) -> Result<CommandResult, ApiError> {
-    use ledger::{command::Command, event::Attribute};
+    use ledger::model::command::Command;
+    use ledger::model::event::Attribute;
     let command = Command::set_attribute(Some(evidence.into()), Attribute::Unit, unit);
     super::request::execute(slug, command_id, command).await
 }

@@ -17,7 +17,7 @@ pub struct CheckDefaults {
 
 #[server(prefix = "/rpc", endpoint = "check-defaults", input = GetUrl, output = Text)]
 pub async fn read_check_defaults(slug: Slug) -> Result<CheckDefaults, ApiError> {
-    use ledger::kafka::{KafkaPage, choose_filter, find_first_look_windows};
+    use ledger::rules::kafka_defaults::{KafkaPage, choose_filter, find_first_look_windows};
     let state = super::load_snapshot(&slug, None).await?.state;
     Ok(CheckDefaults {
         window: find_first_look_windows(&state).map(|windows| windows.incident),

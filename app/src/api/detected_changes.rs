@@ -11,15 +11,19 @@ use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
-use {
-    super::codec::from_json,
-    super::request::request_context,
-    api::analyses::Params,
-    api::changes::{ChangesView, NAME, ScanKind, ScanStatus, ServicesView},
-    ledger::rules::{find_key_times, milestone_times},
-    ledger::state::State,
-    ledger::timeline::is_row_cited,
-};
+use super::codec::from_json;
+#[cfg(feature = "ssr")]
+use super::request::request_context;
+#[cfg(feature = "ssr")]
+use api::analyses::Params;
+#[cfg(feature = "ssr")]
+use api::changes::{ChangesView, NAME, ScanKind, ScanStatus, ServicesView};
+#[cfg(feature = "ssr")]
+use ledger::rules::{find_key_times, milestone_times};
+#[cfg(feature = "ssr")]
+use ledger::model::state::State;
+#[cfg(feature = "ssr")]
+use ledger::timeline::is_row_cited;
 
 /// A large system deploys all the time, and What changed has the whole list.
 #[cfg(feature = "ssr")]

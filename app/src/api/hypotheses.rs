@@ -9,8 +9,8 @@ use super::codec::Text;
 use api::error::ApiError;
 use api::records::Page;
 use evidence::time::Micros;
-use ledger::command::CommandResult;
-use ledger::event::{Attribute, Observed, Rating, Relation};
+use ledger::model::command::CommandResult;
+use ledger::model::event::{Attribute, Observed, Rating, Relation};
 use ledger::id::{AnyId, CommandId, EvidenceId, HypothesisId, QuestionId, Slug, StreamKey};
 use ledger::view::finding_uses::OtherFinding;
 use ledger::view::hypothesis_board::HypothesisBoard;
@@ -26,7 +26,7 @@ use super::request::{
 #[cfg(feature = "ssr")]
 use api::batch::Batch;
 #[cfg(feature = "ssr")]
-use ledger::command::Command;
+use ledger::model::command::Command;
 
 /// Records an idea that has no refuter yet.
 #[server(prefix = "/rpc", endpoint = "note-hunch")]

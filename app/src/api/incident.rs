@@ -1,16 +1,16 @@
 //! Endpoints for an incident's details and its overview.
 
 use api::error::ApiError;
-use ledger::command::CommandResult;
+use ledger::model::command::CommandResult;
 use ledger::id::{AnyId, CommandId, EvidenceId, Slug};
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
 use crate::api::request::{execute, incident_times, parse_event_time};
 #[cfg(feature = "ssr")]
-use ledger::command::Command;
+use ledger::model::command::Command;
 #[cfg(feature = "ssr")]
-use ledger::event::{Attribute, Pin};
+use ledger::model::event::{Attribute, Pin};
 
 /// Replaces the incident's details. An empty `onset` keeps the current one.
 #[server(prefix = "/rpc", endpoint = "edit-incident")]

@@ -49,7 +49,7 @@ pub(super) async fn list_points(
     backend: &dyn api::services::Services,
     session: &api::backend::Session,
     slug: &Slug,
-    state: &ledger::state::State,
+    state: &ledger::model::state::State,
 ) -> Result<NumberPoints, ApiError> {
     let Ok(numbers) = backend.numbers() else { return Ok(NumberPoints::default()) };
     numbers.list_number_points(session, slug, state).await

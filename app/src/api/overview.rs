@@ -10,9 +10,9 @@ use api::charts::ChartCards;
 use api::error::ApiError;
 use api::records::Page;
 use evidence::time::Micros;
-use ledger::event::Pin;
+use ledger::model::event::Pin;
 use ledger::id::{FindingId, HypothesisId, Slug};
-use ledger::view::drafts::Drafts;
+use ledger::rules::drafts::Drafts;
 use ledger::view::overview::Overview;
 use ledger::view::steps::StepsView;
 use ledger::view::work::Work;
@@ -85,7 +85,7 @@ pub async fn load_overview_page(
         alert_screen,
         chart_statuses: pins.map(|pin| (pin.clone(), ChartStatus::of(state, pin))).collect(),
         chat_text: ledger::view::chat::chat_copy(state, &slug, ORIGIN_PLACEHOLDER),
-        drafts: ledger::view::drafts::draft_summary(state),
+        drafts: ledger::rules::drafts::draft_summary(state),
         verdicts: ledger::view::note_feed::list_verdicts(state, notes),
         work: ledger::view::work::list_work(state, &snapshot.names),
         dashboard: Dashboard { overview, charts },
@@ -122,8 +122,8 @@ async fn draw_steps(
     backend: &dyn api::services::Services,
     session: &api::backend::Session,
     slug: &Slug,
-    state: &ledger::state::State,
+    state: &ledger::model::state::State,
 ) -> Option<StepsView> {
-    let id = ledger::steps::rows::explanation_with_steps(state)?;
+    let id = ledger::rules::steps::rows::explanation_with_steps(state)?;
     backend.draw_steps(session, slug, state, id, api::charts::ProofSize::Line).await.ok()
 }

@@ -13,10 +13,10 @@ use api::error::ApiError;
 use api::records::{AgentRole, NewToken, TokenScope};
 use api::records::{Colleague, IssuedToken, Page, Roster, TokenInfo};
 use evidence::time::Micros;
-use ledger::command::CommandResult;
+use ledger::model::command::CommandResult;
 #[cfg(feature = "ssr")]
-use ledger::command::{Command, NewIncident, NewStream};
-use ledger::event::Role;
+use ledger::model::command::{Command, NewIncident, NewStream};
+use ledger::model::event::Role;
 use ledger::id::{ActorId, CommandId, Slug};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;

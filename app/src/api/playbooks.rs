@@ -5,7 +5,7 @@ use api::error::ApiError;
 use api::playbooks::PlaybookReport;
 use api::records::Page;
 use evidence::time::Micros;
-use ledger::command::CommandResult;
+use ledger::model::command::CommandResult;
 use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;

@@ -4,10 +4,10 @@ use super::codec::Text;
 use api::error::ApiError;
 use api::records::Page;
 use evidence::time::Micros;
-use ledger::command::CommandResult;
-use ledger::event::{Part, Profile};
+use ledger::model::command::CommandResult;
+use ledger::model::event::{Part, Profile};
 use ledger::id::{AnyId, CommandId, FollowUpId, Slug};
-use ledger::view::post_mortem::{PostMortemEditor, PostMortemPreview};
+use ledger::post_mortem::pages::{PostMortemEditor, PostMortemPreview};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
@@ -17,15 +17,17 @@ use super::request::{execute, invalid, now, parse_due_time, parse_id, request_co
 #[cfg(feature = "ssr")]
 use api::batch::Batch;
 #[cfg(feature = "ssr")]
-use ledger::command::{Command, DocumentCommand, FollowUpCommand};
+use ledger::model::command::{Command, DocumentCommand, FollowUpCommand};
 #[cfg(feature = "ssr")]
 use ledger::post_mortem::SectionTemplate;
 #[cfg(feature = "ssr")]
-use ledger::publication::{Appendix, attribute_for, encode_appendices, section_text};
+use ledger::model::publication::{Appendix, attribute_for, encode_appendices, section_text};
 #[cfg(feature = "ssr")]
-use ledger::view::post_mortem::{PendingPreview, build_post_mortem_editor};
+use ledger::post_mortem::pages::{PendingPreview, build_post_mortem_editor};
 #[cfg(feature = "ssr")]
-use ledger::{event::Attribute, state::State};
+use ledger::model::event::Attribute;
+#[cfg(feature = "ssr")]
+use ledger::model::state::State;
 
 /// `appendices` has their names, separated by commas.
 #[server(prefix = "/rpc", endpoint = "post-mortem-preview", input = GetUrl, output = Text)]

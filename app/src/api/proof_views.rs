@@ -3,27 +3,30 @@
 
 use super::codec::Text;
 use api::error::ApiError;
-use ledger::command::CommandResult;
+use ledger::model::command::CommandResult;
 use ledger::id::{AnyId, CommandId, EvidenceId, Slug};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 #[cfg(feature = "ssr")]
-use {
-    super::load_snapshot,
-    super::request::{
-        execute, invalid, now, parse_evidence_ids, parse_lines, parse_optional_window,
-        request_context, time_context,
-    },
-    api::batch::Batch,
-    evidence::time::Window,
-    ledger::command::Command,
-    ledger::linked_runs::AnalysisRequest,
-    ledger::proof::{Claim, ProofView, draft_claim, find_claim},
-    ledger::state::State,
-    std::collections::BTreeSet,
-};
+use super::load_snapshot;
+#[cfg(feature = "ssr")]
+use super::request::{execute, invalid, now, parse_evidence_ids, parse_lines, parse_optional_window, request_context, time_context};
+#[cfg(feature = "ssr")]
+use api::batch::Batch;
+#[cfg(feature = "ssr")]
+use evidence::time::Window;
+#[cfg(feature = "ssr")]
+use ledger::model::command::Command;
+#[cfg(feature = "ssr")]
+use ledger::model::linked_runs::AnalysisRequest;
+#[cfg(feature = "ssr")]
+use ledger::proof::{Claim, ProofView, draft_claim, find_claim};
+#[cfg(feature = "ssr")]
+use ledger::model::state::State;
+#[cfg(feature = "ssr")]
+use std::collections::BTreeSet;
 
 /// No finding is this long, and each word is compared with every line of the evidence.
 #[cfg(feature = "ssr")]

@@ -5,15 +5,15 @@
 pub use crate::compat::endpoints::{ExplainContradiction, explain_contradiction};
 
 use api::error::ApiError;
-use ledger::command::CommandResult;
-use ledger::event::Score;
+use ledger::model::command::CommandResult;
+use ledger::model::event::Score;
 use ledger::id::{CommandId, EvidenceId, PredictionId, Slug, StreamKey};
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
 use super::request::{execute, parse_any_ids, parse_evidence_ids, parse_expectation};
 #[cfg(feature = "ssr")]
-use ledger::command::{Command, NewPrediction};
+use ledger::model::command::{Command, NewPrediction};
 
 /// Records that no control query is possible, because no matching event is known.
 #[server(prefix = "/rpc", endpoint = "excuse-absence")]

@@ -14,11 +14,11 @@ use api::records::{
     ResultView,
 };
 use evidence::time::Micros;
-use ledger::event::Profile;
+use ledger::model::event::Profile;
 use ledger::id::{EvidenceId, Slug};
 use ledger::post_mortem::Difference;
-use ledger::ratings::Ratings;
-use ledger::view::post_mortem::{BriefPage, PostMortemPage};
+use ledger::replay::ratings::Ratings;
+use ledger::post_mortem::pages::{BriefPage, PostMortemPage};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
@@ -82,7 +82,7 @@ pub async fn post_mortem(
     #[server(default)] at: Option<Micros>,
 ) -> Result<Page<PostMortemPage>, ApiError> {
     let snapshot = super::load_snapshot(&slug, at).await?;
-    let view = ledger::view::post_mortem::post_mortem_page(
+    let view = ledger::post_mortem::pages::post_mortem_page(
         &snapshot.state,
         &snapshot.names,
         &snapshot.frame.me.actor.id,
@@ -129,7 +129,7 @@ pub async fn brief(
     let (backend, session) = super::request::request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let numbers = super::numbers::list_points(&*backend, &session, &slug, &snapshot.state).await?;
-    let view = ledger::view::post_mortem::brief_page_as_of(
+    let view = ledger::post_mortem::pages::brief_page_as_of(
         &numbers.mark(&snapshot.state),
         &snapshot.names,
         &snapshot.frame.me.actor.id,

@@ -6,7 +6,7 @@ use super::request::request_context;
 use crate::markup::fragments::RelatedScreen;
 use api::error::ApiError;
 use evidence::time::Micros;
-use ledger::command::CommandResult;
+use ledger::model::command::CommandResult;
 use ledger::id::{Slug, TimelineEntryId};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;

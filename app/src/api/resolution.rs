@@ -1,16 +1,19 @@
 //! Resolving an incident together with its fixes and its periods of impact.
 
 use api::error::ApiError;
-use ledger::command::CommandResult;
+use ledger::model::command::CommandResult;
 use ledger::id::{CommandId, Slug};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 
 #[cfg(feature = "ssr")]
-use {
-    super::request::{execute, incident_times, parse_event_time},
-    ledger::{command::Command, event::Attribute, resolution::NO_FIX},
-};
+use super::request::{execute, incident_times, parse_event_time};
+#[cfg(feature = "ssr")]
+use ledger::model::command::Command;
+#[cfg(feature = "ssr")]
+use ledger::model::event::Attribute;
+#[cfg(feature = "ssr")]
+use ledger::rules::resolution::NO_FIX;
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]

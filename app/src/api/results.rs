@@ -9,11 +9,13 @@ use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
-use {
-    super::request::request_context,
-    api::{records::RunStarted, results::BaselineWindow},
-    ledger::refusal::{Refusal, RefusalKind},
-};
+use super::request::request_context;
+#[cfg(feature = "ssr")]
+use api::records::RunStarted;
+#[cfg(feature = "ssr")]
+use api::results::BaselineWindow;
+#[cfg(feature = "ssr")]
+use ledger::model::refusal::{Refusal, RefusalKind};
 
 /// Returns once the diagnosis is recorded.
 #[server(prefix = "/rpc", endpoint = "diagnose-empty")]

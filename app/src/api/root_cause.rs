@@ -5,14 +5,20 @@
 use super::codec::Text;
 use api::error::ApiError;
 use evidence::time::Micros;
-use ledger::command::CommandResult;
+use ledger::model::command::CommandResult;
 use ledger::id::{CommandId, HypothesisId, Slug};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
-use ledger::{command::Command, event::Attribute, rules::root_causes, state::State};
+use ledger::model::command::Command;
+#[cfg(feature = "ssr")]
+use ledger::model::event::Attribute;
+#[cfg(feature = "ssr")]
+use ledger::rules::root_causes;
+#[cfg(feature = "ssr")]
+use ledger::model::state::State;
 
 #[cfg(feature = "ssr")]
 mod times;

@@ -4,9 +4,9 @@ use super::codec::Text;
 use api::error::ApiError;
 use api::records::Page;
 use evidence::time::Micros;
-use ledger::command::CommandResult;
+use ledger::model::command::CommandResult;
 use ledger::id::{CommandId, HypothesisId, Slug};
-use ledger::steps::StepRole;
+use ledger::rules::steps::StepRole;
 use ledger::view::steps::StepsView;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
@@ -17,11 +17,11 @@ use super::request::{execute, incident_times, parse_id, request_context};
 #[cfg(feature = "ssr")]
 use api::charts::ProofSize;
 #[cfg(feature = "ssr")]
-use ledger::{
-    command::Command,
-    steps::Step,
-    view::steps::{main_hypothesis, steps_view},
-};
+use ledger::model::command::Command;
+#[cfg(feature = "ssr")]
+use ledger::rules::steps::Step;
+#[cfg(feature = "ssr")]
+use ledger::view::steps::{main_hypothesis, steps_view};
 
 /// Like [`read_steps`]. An empty `id` stands for the main hypothesis, which may not exist.
 #[server(prefix = "/rpc", endpoint = "steps-of-explanation", input = GetUrl, output = Text)]

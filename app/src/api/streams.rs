@@ -7,11 +7,11 @@ use api::results::ResultLinks;
 use evidence::query::mcp::ToolCall;
 use evidence::query::{Query, query_title};
 use evidence::time::Micros;
-use ledger::actor::Names;
-use ledger::command::CommandResult;
+use ledger::model::actor::Names;
+use ledger::model::command::CommandResult;
 use ledger::id::{ActorId, AnyId, CommandId, ContradictionId, EvidenceId, Slug, StreamKey};
-use ledger::rules::team::can_start_solo;
-use ledger::state::{EvidenceKind, State};
+use ledger::access::team::can_start_solo;
+use ledger::model::state::{EvidenceKind, State};
 use ledger::view::discussion::{Discussion, build_discussion};
 use ledger::view::evidence::{EvidencePage, evidence_card};
 use ledger::view::hypothesis_review::{HypothesisReview, review_hypothesis};
@@ -194,6 +194,6 @@ pub async fn explain_with_evidence(
     let ids: Vec<_> = parse_any_ids(&evidence)?.iter().map(AnyId::to_string).collect();
     let is_incomplete = ids.is_empty() || text.trim().is_empty();
     let text = if is_incomplete { text } else { format!("{text}\n\nSee {}.", ids.join(", ")) };
-    let command = ledger::command::Command::ExplainContradiction { contradiction, text };
+    let command = ledger::model::command::Command::ExplainContradiction { contradiction, text };
     super::request::execute(slug, command_id, command).await
 }

@@ -8,13 +8,15 @@ use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
-use {
-    super::request::{redirect_locally, request_context},
-    super::streams::choose_title,
-    crate::markup,
-    api::tally::NewTally,
-    ledger::refusal::{Refusal, RefusalKind},
-};
+use super::request::{redirect_locally, request_context};
+#[cfg(feature = "ssr")]
+use super::streams::choose_title;
+#[cfg(feature = "ssr")]
+use crate::markup;
+#[cfg(feature = "ssr")]
+use api::tally::NewTally;
+#[cfg(feature = "ssr")]
+use ledger::model::refusal::{Refusal, RefusalKind};
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct LevelField {

@@ -6,22 +6,26 @@
 
 use api::error::ApiError;
 use api::records::JoinLink;
-use ledger::command::CommandResult;
-use ledger::event::Role;
+use ledger::model::command::CommandResult;
+use ledger::model::event::Role;
 use ledger::id::{ActorId, CommandId, Slug, StreamKey};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 
 #[cfg(feature = "ssr")]
-use {
-    super::load_snapshot,
-    super::request::{execute, invalid, non_blank, request_context},
-    ledger::command::Command,
-    ledger::may::{Act, may},
-    ledger::refusal::{Refusal, RefusalKind},
-    ledger::state::{State, Stream},
-    std::collections::{BTreeMap, BTreeSet},
-};
+use super::load_snapshot;
+#[cfg(feature = "ssr")]
+use super::request::{execute, invalid, non_blank, request_context};
+#[cfg(feature = "ssr")]
+use ledger::model::command::Command;
+#[cfg(feature = "ssr")]
+use ledger::access::authorization::{Act, may};
+#[cfg(feature = "ssr")]
+use ledger::model::refusal::{Refusal, RefusalKind};
+#[cfg(feature = "ssr")]
+use ledger::model::state::{State, Stream};
+#[cfg(feature = "ssr")]
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The links that one submission of the form created.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -131,7 +135,7 @@ pub async fn undo_solo(slug: Slug, command_id: CommandId) -> Result<CommandResul
     let snapshot = load_snapshot(&slug, None).await?;
     let end = Command::EndSolo { streams_to: None };
     may(&snapshot.state, &snapshot.frame.me.actor, Act::Write(&end))?;
-    let commands = ledger::solo::plan_undo(&snapshot.state).ok_or_else(|| {
+    let commands = ledger::access::solo::plan_undo(&snapshot.state).ok_or_else(|| {
         let why = "no query has just started it";
         let hint = "End solo mode on the People page.";
         Refusal::new(RefusalKind::Conflict, "could not undo solo mode", why, hint)

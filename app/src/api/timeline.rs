@@ -9,8 +9,8 @@ use super::codec::Text;
 use api::error::ApiError;
 use api::records::{Page, TimestampedEntries};
 use evidence::time::Micros;
-use ledger::command::CommandResult;
-use ledger::event::{EntryType, Milestone, Precision, TimelineEntryKind};
+use ledger::model::command::CommandResult;
+use ledger::model::event::{EntryType, Milestone, Precision, TimelineEntryKind};
 use ledger::id::{CommandId, EvidenceId, Slug, StreamKey, TimelineEntryId};
 use ledger::view::timeline::{TimelinePage, TimelineParams};
 use ledger::view::timeline_list::TimelineView;
@@ -27,9 +27,9 @@ use api::batch::Batch;
 #[cfg(feature = "ssr")]
 use api::records::TimelineImportForm;
 #[cfg(feature = "ssr")]
-use ledger::command::{Command, NewTimelineEntry, TimelineEntryCommand};
+use ledger::model::command::{Command, NewTimelineEntry, TimelineEntryCommand};
 #[cfg(feature = "ssr")]
-use ledger::event::{Attribute, Occurred};
+use ledger::model::event::{Attribute, Occurred};
 
 /// The timeline as of `at`, or the current one.
 #[server(name = ReadTimeline, prefix = "/rpc", endpoint = "timeline", input = GetUrl, output = Text)]

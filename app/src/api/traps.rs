@@ -8,18 +8,19 @@ use api::records::Page;
 use api::traps::{TrapList, TrapSuggestion, TrapWarning};
 use evidence::query::SourceKind;
 use evidence::time::Micros;
-use ledger::command::CommandResult;
+use ledger::model::command::CommandResult;
 use ledger::id::{CommandId, EvidenceId, RetractionId, Slug};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
-use {
-    super::request::{execute, request_context},
-    api::traps::DraftQuery,
-    ledger::command::Command,
-    ledger::trap::{SavedTrap, TrapCommand},
-};
+use super::request::{execute, request_context};
+#[cfg(feature = "ssr")]
+use api::traps::DraftQuery;
+#[cfg(feature = "ssr")]
+use ledger::model::command::Command;
+#[cfg(feature = "ssr")]
+use ledger::model::trap::{SavedTrap, TrapCommand};
 
 #[server(prefix = "/rpc", endpoint = "traps", input = GetUrl, output = Text)]
 pub async fn read_traps(

@@ -9,16 +9,21 @@ use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 #[cfg(feature = "ssr")]
-use {
-    crate::markup::fragments::AlertScreen,
-    crate::markup::overview::first_screen::Scene,
-    crate::markup::wall::Screen,
-    api::alerts::{AlertReport, Alerts},
-    api::backend::Session,
-    api::charts::ChartCards,
-    ledger::state::State,
-    ledger::view::wall::Wall,
-};
+use crate::markup::fragments::AlertScreen;
+#[cfg(feature = "ssr")]
+use crate::markup::overview::first_screen::Scene;
+#[cfg(feature = "ssr")]
+use crate::markup::wall::Screen;
+#[cfg(feature = "ssr")]
+use api::alerts::{AlertReport, Alerts};
+#[cfg(feature = "ssr")]
+use api::backend::Session;
+#[cfg(feature = "ssr")]
+use api::charts::ChartCards;
+#[cfg(feature = "ssr")]
+use ledger::model::state::State;
+#[cfg(feature = "ssr")]
+use ledger::view::wall::Wall;
 
 #[derive(Clone, Serialize, Deserialize)]
 pub struct WallScreen {

@@ -5,7 +5,7 @@ use crate::live::Live;
 use crate::ui::dialog::dialog_button;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
-use ledger::command::CommandResult;
+use ledger::model::command::CommandResult;
 use ledger::id::{AnyId, EvidenceId, Slug};
 use leptos::prelude::*;
 

@@ -6,8 +6,8 @@ use crate::api::codec::Text;
 use api::error::ApiError;
 use api::records::{ActiveLink, Frame, Incidents, Page, RedactionScope};
 use evidence::time::Micros;
-use ledger::command::CommandResult;
-use ledger::event::{Part, Precision, TimelineEntryKind};
+use ledger::model::command::CommandResult;
+use ledger::model::event::{Part, Precision, TimelineEntryKind};
 use ledger::id::{
     ActionId, AnyId, CommandId, ContradictionId, EvidenceId, FollowUpId, HypothesisId, Slug,
     StreamKey, TimelineEntryId,
@@ -21,29 +21,29 @@ use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
 #[cfg(feature = "ssr")]
-use {
-    crate::api::actions::{parse_done, parse_effect},
-    crate::api::request::{
-        add_recorded_dates, execute, incident_times, invalid, non_blank, now, parse_due_time,
-        parse_event_time, parse_evidence_ids, parse_id, parse_timeline_entry, request_context,
-    },
-    crate::api::{
-        people::create_incident,
-        redaction::{apply_redaction, preview_redaction},
-        streams::explain_with_evidence,
-        write::{add_dated_paste, save_finding},
-    },
-    api::batch::Batch,
-    ledger::command::{
-        ActionCommand, Command, DocumentCommand, FollowUpCommand, NewRefuter, NewTimelineEntry,
-        TimelineEntryCommand,
-    },
-    ledger::view::{paging::PageRequest, stream::paginate_stream},
-    ledger::{
-        event::{Attribute, Observed},
-        id::{ActorId, QuestionId},
-    },
-};
+use crate::api::actions::{parse_done, parse_effect};
+#[cfg(feature = "ssr")]
+use crate::api::request::{add_recorded_dates, execute, incident_times, invalid, non_blank, now, parse_due_time, parse_event_time, parse_evidence_ids, parse_id, parse_timeline_entry, request_context};
+#[cfg(feature = "ssr")]
+use crate::api::people::create_incident;
+#[cfg(feature = "ssr")]
+use crate::api::redaction::{apply_redaction, preview_redaction};
+#[cfg(feature = "ssr")]
+use crate::api::streams::explain_with_evidence;
+#[cfg(feature = "ssr")]
+use crate::api::write::{add_dated_paste, save_finding};
+#[cfg(feature = "ssr")]
+use api::batch::Batch;
+#[cfg(feature = "ssr")]
+use ledger::model::command::{ActionCommand, Command, DocumentCommand, FollowUpCommand, NewRefuter, NewTimelineEntry, TimelineEntryCommand};
+#[cfg(feature = "ssr")]
+use ledger::view::paging::PageRequest;
+#[cfg(feature = "ssr")]
+use ledger::view::stream::paginate_stream;
+#[cfg(feature = "ssr")]
+use ledger::model::event::{Attribute, Observed};
+#[cfg(feature = "ssr")]
+use ledger::id::{ActorId, QuestionId};
 
 #[server(prefix = "/rpc", endpoint = "list-join-links")]
 pub async fn list_join_links(slug: Slug) -> Result<Vec<ActiveLink>, ApiError> {
@@ -206,7 +206,7 @@ pub async fn stream(
 ) -> Result<Page<StreamPage>, ApiError> {
     let (backend, session) = request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let page_of = |state: &ledger::state::State| {
+    let page_of = |state: &ledger::model::state::State| {
         ledger::view::stream::stream_page(
             state,
             &snapshot.names,
@@ -257,7 +257,7 @@ pub async fn thing(
 ) -> Result<Page<ItemPage>, ApiError> {
     let (backend, session) = request_context().await?;
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
-    let page_of = |state: &ledger::state::State| {
+    let page_of = |state: &ledger::model::state::State| {
         ledger::view::item::item_page(state, &snapshot.names, &snapshot.frame.me.actor.id, id)
     };
     let view =

@@ -35,7 +35,7 @@ mod wrappers {
     use crate::ui::prose::InlineProse;
     use crate::ui::reactive::effect;
     use ledger::id::AnyId;
-    use ledger::view::drafts::Drafts;
+    use ledger::rules::drafts::Drafts;
     use ledger::view::overview::StatusSummary;
     use ledger::view::room::InvestigationView;
     use leptos::prelude::*;

@@ -30,7 +30,7 @@ pub mod panels {
         };
         use crate::features::post_mortem::versions::render_versions;
         use ledger::post_mortem::Appendix;
-        use ledger::view::post_mortem::PostMortemPage;
+        use ledger::post_mortem::pages::PostMortemPage;
         use leptos::prelude::*;
 
         #[component]

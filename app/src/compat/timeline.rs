@@ -9,11 +9,11 @@ use crate::ui::dialog::{dialog_button, dialog_url};
 use crate::ui::page::PageContext;
 use crate::ui::prose::InlineProse;
 use crate::ui::reactive::Show;
-use ledger::event::TimelineEntryKind;
+use ledger::model::event::TimelineEntryKind;
 use ledger::id::{EvidenceId, Slug};
 use ledger::rules::MilestoneTime;
 use ledger::view::chip::Chips;
-use ledger::view::moment::TimelineEntryView;
+use ledger::view::timeline_entry::TimelineEntryView;
 use ledger::view::timeline::{TimelinePage, TimelineParams};
 use leptos::prelude::*;
 

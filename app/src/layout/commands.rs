@@ -5,7 +5,7 @@ use crate::api::incident::ShowKafkaViews;
 use crate::format::state_word;
 use crate::ui::menu::MenuItem;
 use crate::ui::page::PageContext;
-use ledger::event::IncidentState;
+use ledger::model::event::IncidentState;
 use leptos::prelude::*;
 use server_fn::ServerFn;
 

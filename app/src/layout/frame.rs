@@ -19,7 +19,7 @@ use api::error::ApiError;
 use api::records::{Frame, Page};
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use ledger::apply::Touched;
+use ledger::replay::apply::Touched;
 use ledger::id::StreamKey;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;

@@ -18,7 +18,7 @@ use crate::ui::raw_text::PageTitle;
 use crate::ui::status::{Tone, badge, notice, status};
 use crate::ui::time::use_clock;
 use evidence::time::Micros;
-use ledger::event::IncidentState;
+use ledger::model::event::IncidentState;
 use ledger::view::header::Header;
 use leptos::prelude::*;
 

@@ -15,7 +15,7 @@ use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, notice, status};
 use crate::ui::time::{TimeFormat, Timestamp, use_time_context, use_wall_clock};
 use evidence::time::Micros;
-use ledger::history::retracted_since;
+use ledger::replay::history::retracted_since;
 use leptos::ev::{Event, KeyboardEvent, MouseEvent, SubmitEvent};
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;

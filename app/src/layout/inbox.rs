@@ -15,7 +15,7 @@ pub(super) use unread::Inbox;
 use crate::ui::dialog::dialog_url;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::page::PageContext;
-use ledger::event::Role;
+use ledger::model::event::Role;
 use ledger::view::header::Header;
 use leptos::prelude::*;
 

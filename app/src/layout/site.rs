@@ -11,7 +11,7 @@ use crate::ui::reactive::effect;
 use crate::ui::toast::ToastRegion;
 use api::error::ApiError;
 use api::records::{DemoPerson, Me};
-use ledger::actor::AuthMethod;
+use ledger::model::actor::AuthMethod;
 use leptos::prelude::*;
 
 /// For signed-in users.

@@ -12,7 +12,7 @@ use crate::ui::submission::Submission;
 use crate::ui::time::use_clock;
 use evidence::reading::Outcome;
 use ledger::id::EvidenceId;
-use ledger::state::WatchReading;
+use ledger::model::state::WatchReading;
 use leptos::prelude::*;
 use server_fn::ServerFn;
 

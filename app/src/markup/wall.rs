@@ -17,9 +17,9 @@ use api::alerts::Present;
 use api::charts::ChartCards;
 use api::leaders::Leaders;
 use evidence::time::Micros;
-use ledger::actor::Names;
+use ledger::model::actor::Names;
 use ledger::id::ActorId;
-use ledger::state::State;
+use ledger::model::state::State;
 use ledger::view::cautions::Cautions;
 use ledger::view::wall::build_wall;
 

@@ -2,9 +2,9 @@
 
 use super::icon::Icon;
 use super::status::Tone;
-use ledger::event::EntryType;
+use ledger::model::event::EntryType;
 use ledger::timeline::Category;
-use ledger::view::action_list::ActionStatus;
+use ledger::rules::action_status::ActionStatus;
 use ledger::view::hypothesis_board::HypothesisStatus;
 
 pub(crate) fn of_hypothesis(value: HypothesisStatus) -> (Tone, Icon) {

@@ -10,7 +10,7 @@ use super::toast::Toasts;
 use crate::glue::{keep_typed, mark_quoted};
 use api::error::ApiError;
 use api::records::{JoinLink, QueueMapSubmission, RunStarted, UploadToken};
-use ledger::command::CommandResult;
+use ledger::model::command::CommandResult;
 use ledger::id::{AnyId, CommandId, Slug};
 use leptos::ev::SubmitEvent;
 use leptos::html;

@@ -2,8 +2,8 @@
 
 use crate::live::Live;
 use api::records::{Frame, SourceCard};
-use ledger::actor::AuthMethod;
-use ledger::event::Role;
+use ledger::model::actor::AuthMethod;
+use ledger::model::event::Role;
 use ledger::id::{ActorId, Slug, StreamKey};
 use ledger::view::header::Header;
 use leptos::prelude::*;

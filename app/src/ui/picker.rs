@@ -7,7 +7,7 @@ use super::list::CollectView;
 use crate::live::Live;
 use evidence::query::{Query, query_title};
 use ledger::id::AnyId;
-use ledger::state::State;
+use ledger::model::state::State;
 use ledger::view::chip::{Chip, find_items};
 use leptos::prelude::*;
 

@@ -11,7 +11,7 @@ use crate::api::codec::from_json;
 use crate::live::{Live, Past};
 use api::error::ApiError;
 use futures::future::{AbortHandle, abortable};
-use ledger::command::CommandResult;
+use ledger::model::command::CommandResult;
 use ledger::id::AnyId;
 use leptos::ev::SubmitEvent;
 use leptos::prelude::*;

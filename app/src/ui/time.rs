@@ -4,7 +4,7 @@ use super::page::PageContext;
 use super::reactive::effect;
 use crate::{format, glue};
 use evidence::time::{Micros, TimeContext, Zone};
-use ledger::event::IncidentState;
+use ledger::model::event::IncidentState;
 use ledger::view::header::Header;
 use leptos::prelude::*;
 use std::time::Duration;
@@ -40,7 +40,7 @@ pub(crate) fn use_time_context() -> impl Fn(Micros) -> TimeContext + Copy + Send
     }
 }
 
-/// Matches [`ledger::state::State::past_onset`].
+/// Matches [`ledger::model::state::State::past_onset`].
 fn past_onset(header: &Header) -> Option<Micros> {
     let is_over = header.state == IncidentState::Resolved || header.closed.is_some();
     is_over.then(|| header.onset.unwrap_or(header.opened.at))

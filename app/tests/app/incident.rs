@@ -4,13 +4,13 @@ use evidence::values::number::Number;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Headline, Outcome, Point, Reading, Reason, Remark, Series};
 use evidence::time::{Micros, Window};
-use ledger::apply::{Content, Entry, fold};
-use ledger::event::{CitationKind, Cite, Event, Material, QueryEnd, Role, TimelineEntryKind};
+use ledger::replay::apply::{Content, Entry, fold};
+use ledger::model::event::{CitationKind, Cite, Event, Material, QueryEnd, Role, TimelineEntryKind};
 use ledger::id::{
     ActorId, EvidenceId, FindingId, ParagraphId, QuestionId, RetractionId, StreamKey,
     TimelineEntryId,
 };
-use ledger::state::State;
+use ledger::model::state::State;
 use std::collections::BTreeMap;
 
 /// 10 Sep 2026 17:00:00 UTC.
@@ -234,15 +234,15 @@ impl IncidentBuilder {
         self.append("cora", paragraph);
         let entry = Event::MomentAdded {
             moment: TimelineEntryId(1),
-            occurred: ledger::event::Occurred::point(
+            occurred: ledger::model::event::Occurred::point(
                 WINDOW.start,
-                ledger::event::Precision::Minute,
+                ledger::model::event::Precision::Minute,
             ),
             text: "Broker A blocks completely".into(),
             cites: Vec::new(),
             stream: Some(StreamKey("metrics".into())),
             kind: TimelineEntryKind::Moment,
-            told: ledger::event::Provenance::default(),
+            told: ledger::model::event::Provenance::default(),
         };
         self.append("ana", entry);
     }

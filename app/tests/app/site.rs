@@ -18,11 +18,11 @@ use axum::http::{Request, StatusCode};
 use evidence::query::{Query, QuerySpec, SourceKind};
 use evidence::reading::{Line, Total};
 use evidence::time::{Micros, Window, Zone};
-use ledger::actor::{Actor, ActorKind, AuthMethod, Name, Names};
-use ledger::command::{Command, CommandResult};
-use ledger::event::{Effect, Role};
+use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name, Names};
+use ledger::model::command::{Command, CommandResult};
+use ledger::model::event::{Effect, Role};
 use ledger::id::{ActionId, ActorId, CommandId, EvidenceId, Slug, StreamKey};
-use ledger::ratings::Ratings;
+use ledger::replay::ratings::Ratings;
 use leptos::config::LeptosOptions;
 use leptos::prelude::provide_context;
 use leptos_axum::{LeptosRoutes, generate_route_list_with_exclusions_and_ssg_and_context};
@@ -202,7 +202,7 @@ impl Backend for FixedBackend {
         _: &Session,
         _: &Slug,
         _: u64,
-    ) -> Result<ledger::state::State, ApiError> {
+    ) -> Result<ledger::model::state::State, ApiError> {
         Err(ApiError::Missing)
     }
 
@@ -233,7 +233,7 @@ impl Backend for FixedBackend {
         &self,
         _: &Session,
         _: &Slug,
-        _: &ledger::state::State,
+        _: &ledger::model::state::State,
         _: LeadershipParams,
     ) -> Result<LeadershipPage, ApiError> {
         Err(ApiError::Missing)
@@ -253,7 +253,7 @@ impl Backend for FixedBackend {
         &self,
         _: &Session,
         _: &Slug,
-        _: &ledger::state::State,
+        _: &ledger::model::state::State,
         _: QueueMapParams,
     ) -> Result<QueueMapPage, ApiError> {
         Err(ApiError::Missing)

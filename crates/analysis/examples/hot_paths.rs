@@ -18,7 +18,7 @@ use evidence::query::{Query, Statement};
 use evidence::time::Micros;
 use evidence::traces::BASELINE_SETTING;
 use ledger::id::EvidenceId;
-use ledger::state::{Evidence, EvidenceKind, Progress, Run, Stamp, State};
+use ledger::model::state::{Evidence, EvidenceKind, Progress, Run, Stamp, State};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::error::Error;

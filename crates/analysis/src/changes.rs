@@ -55,7 +55,7 @@ use api::records::RunStarted;
 use async_trait::async_trait;
 use interpret::interpretation;
 use ledger::proof::Claim;
-use ledger::state::{Evidence, State};
+use ledger::model::state::{Evidence, State};
 
 pub(crate) struct ChangesAnalysis;
 

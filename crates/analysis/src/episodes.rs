@@ -1,4 +1,4 @@
-//! Reads the [episodes](ledger::episodes) of alert rules from a Prometheus source.
+//! Reads the [episodes](ledger::rules::episodes) of alert rules from a Prometheus source.
 //!
 //! # Method
 //!

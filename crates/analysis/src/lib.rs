@@ -71,8 +71,8 @@ fn list_built_in() -> Vec<Arc<dyn registry::Analysis>> {
 /// The result views that every server has, each under the key of its query language.
 fn list_built_in_views() -> Vec<Entry> {
     vec![
-        Entry::of::<views::code::Code>(ledger::result_views::CODE),
-        Entry::of::<api::explore::Exploration>(ledger::result_views::LOGS),
+        Entry::of::<views::code::Code>(ledger::model::result_views::CODE),
+        Entry::of::<api::explore::Exploration>(ledger::model::result_views::LOGS),
         Entry::of::<changes::Report>(evidence::query::SCAN),
         Entry::of::<api::tally::Tally>(evidence::query::calculation::TALLY),
         Entry::of::<traces::TracesView>(api::traces::NAME),

@@ -15,10 +15,10 @@ use api::charts::ChartCard;
 use api::error::ApiError;
 use api::records::RunStarted;
 use async_trait::async_trait;
-use ledger::event::Pin;
+use ledger::model::event::Pin;
 use ledger::proof::{Claim, Proof};
-use ledger::refusal::{Refusal, RefusalKind};
-use ledger::state::{Evidence, State};
+use ledger::model::refusal::{Refusal, RefusalKind};
+use ledger::model::state::{Evidence, State};
 use serde::Serialize;
 use std::sync::Arc;
 

@@ -8,7 +8,7 @@ use api::error::ApiError;
 use api::explore::Baseline;
 use evidence::query::promql::are_matchers;
 use evidence::time::{Micros, Window};
-use ledger::state::State;
+use ledger::model::state::State;
 
 /// The operation named in refusals.
 pub(crate) const OPERATION: &str = "scan for changes";

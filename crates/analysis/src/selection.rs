@@ -7,10 +7,10 @@ use evidence::kafka::{has_context, reduce_to_measurement};
 use evidence::query::{Query, QueryKind, QuerySpec, query_title, promql};
 use evidence::reading::{Data, Outcome, Reading, Series, reduce};
 use evidence::time::{Micros, Window, capture_time};
-use ledger::event::Milestone ;
+use ledger::model::event::Milestone;
 use ledger::id::EvidenceId ;
 use ledger::rules::milestone_times ;
-use ledger::state::{Evidence, EvidenceKind, State} ;
+use ledger::model::state::{Evidence, EvidenceKind, State};
 use serde_json::Value ;
 
 /// The query and series count of a PromQL run that returned data. To pass over the derived values

@@ -19,7 +19,7 @@ pub use stored::{StoredTally, describe_query};
 
 use api::tally::{Mark, NewTally, Row, Tally};
 use evidence::time::{Micros, Window};
-use ledger::state::State;
+use ledger::model::state::State;
 use marks::Judge;
 use signals::Signal;
 use std::cmp::Reverse;

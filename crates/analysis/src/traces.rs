@@ -59,7 +59,7 @@ use evidence::traces::{BASELINE_SETTING, MAX_SPANS, Search, Trace};
 use explanation::Explanation;
 use ledger::id::EvidenceId;
 use ledger::proof::{Claim, Proof};
-use ledger::state::{Evidence, Progress, State};
+use ledger::model::state::{Evidence, Progress, State};
 use overview::Selection;
 use serde::Serialize;
 use waterfall::{Focus, Layout};

@@ -16,7 +16,7 @@ use async_trait::async_trait;
 use evidence::reading::{Line, Table};
 use ledger::id::EvidenceId;
 use ledger::proof::{CitedEvidence, Claim, Proof};
-use ledger::state::{Evidence, State};
+use ledger::model::state::{Evidence, State};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;

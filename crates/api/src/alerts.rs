@@ -11,16 +11,21 @@ use evidence::time::Micros;
 use ledger::id::EvidenceId;
 use serde::{Deserialize, Serialize};
 #[cfg(feature = "backend")]
-use {
-    crate::{backend::Session, error::ApiError},
-    ledger::{
-        command::{CommandResult, NewStream},
-        episodes::LevelChoice,
-        id::Slug,
-        state::State,
-    },
-    std::{any::Any, sync::Arc},
-};
+use crate::backend::Session;
+#[cfg(feature = "backend")]
+use crate::error::ApiError;
+#[cfg(feature = "backend")]
+use ledger::model::command::{CommandResult, NewStream};
+#[cfg(feature = "backend")]
+use ledger::rules::episodes::LevelChoice;
+#[cfg(feature = "backend")]
+use ledger::id::Slug;
+#[cfg(feature = "backend")]
+use ledger::model::state::State;
+#[cfg(feature = "backend")]
+use std::any::Any;
+#[cfg(feature = "backend")]
+use std::sync::Arc;
 
 /// What a page has drawn of an alert. Only the page knows its type.
 #[cfg(feature = "backend")]

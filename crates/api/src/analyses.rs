@@ -7,11 +7,15 @@ use ledger::view::chip::Chips;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 #[cfg(feature = "backend")]
-use {
-    crate::{backend::Session, error::ApiError, records::RunStarted},
-    ledger::id::{CommandId, Slug},
-    ledger::state::State,
-};
+use crate::backend::Session;
+#[cfg(feature = "backend")]
+use crate::error::ApiError;
+#[cfg(feature = "backend")]
+use crate::records::RunStarted;
+#[cfg(feature = "backend")]
+use ledger::id::{CommandId, Slug};
+#[cfg(feature = "backend")]
+use ledger::model::state::State;
 
 /// Runs the registered analyses. An unknown name is `Missing`.
 #[cfg(feature = "backend")]

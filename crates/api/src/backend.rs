@@ -5,9 +5,9 @@ pub use crate::compat::backend::*;
 
 use crate::records::{Frame, Me};
 use http::{HeaderMap, header};
-use ledger::actor::{AuthMethod, Names};
+use ledger::model::actor::{AuthMethod, Names};
 use ledger::id::Slug;
-use ledger::state::State;
+use ledger::model::state::State;
 use std::sync::Arc;
 
 /// The caller, as authenticated by the session layer. Never trust identity claimed in a request.

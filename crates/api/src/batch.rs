@@ -1,8 +1,8 @@
 //! The commands of one request, which are saved together or not at all.
 
 use evidence::time::Micros;
-use ledger::command::Command;
-use ledger::event::Attribute;
+use ledger::model::command::Command;
+use ledger::model::event::Attribute;
 use ledger::id::{AnyId, EvidenceId};
 
 /// Takes the created IDs, and the time found in [`Batch::undated`].

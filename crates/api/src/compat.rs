@@ -4,7 +4,7 @@
 mod facade;
 mod source_card;
 
-pub const QUERY_MARKER: &str = ledger::linked_runs::PlaybookCheck::OLD_MARKER;
+pub const QUERY_MARKER: &str = ledger::model::linked_runs::PlaybookCheck::OLD_MARKER;
 
 #[cfg(feature = "backend")]
 pub mod backend {
@@ -20,8 +20,8 @@ pub(crate) async fn execute_separately(
     slug: &ledger::id::Slug,
     command_id: ledger::id::CommandId,
     batch: crate::batch::Batch,
-) -> Result<ledger::command::CommandResult, crate::error::ApiError> {
-    let mut all = ledger::command::CommandResult::default();
+) -> Result<ledger::model::command::CommandResult, crate::error::ApiError> {
+    let mut all = ledger::model::command::CommandResult::default();
     let (mut commands, mut index) = (batch.commands().to_vec(), 0);
     while let Some(command) = commands.get(index).cloned() {
         let id = match index {

@@ -7,7 +7,7 @@ use crate::error::ApiError;
 #[cfg(feature = "backend")]
 use async_trait::async_trait;
 use evidence::time::Micros;
-use ledger::agents::SeatRole;
+use ledger::access::agents::SeatRole;
 use ledger::id::ActorId;
 #[cfg(feature = "backend")]
 use ledger::id::Slug;

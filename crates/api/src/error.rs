@@ -1,7 +1,7 @@
 //! The error type of all API calls.
 
 use evidence::time::TimeFieldError;
-use ledger::refusal::{Refusal, RefusalKind};
+use ledger::model::refusal::{Refusal, RefusalKind};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]

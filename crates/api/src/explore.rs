@@ -14,11 +14,15 @@ pub use result::{
 };
 
 #[cfg(feature = "backend")]
-use {
-    crate::{backend::Session, error::ApiError, records::RunStarted},
-    ledger::id::{CommandId, EvidenceId, QuestionId, Slug},
-    ledger::state::State,
-};
+use crate::backend::Session;
+#[cfg(feature = "backend")]
+use crate::error::ApiError;
+#[cfg(feature = "backend")]
+use crate::records::RunStarted;
+#[cfg(feature = "backend")]
+use ledger::id::{CommandId, EvidenceId, QuestionId, Slug};
+#[cfg(feature = "backend")]
+use ledger::model::state::State;
 
 /// Explores the logs of search sources and of uploaded files.
 #[cfg(feature = "backend")]

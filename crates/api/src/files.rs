@@ -4,15 +4,19 @@ use evidence::reading::Table;
 use serde::{Deserialize, Serialize};
 
 #[cfg(feature = "backend")]
-use {
-    crate::backend::Session,
-    crate::error::ApiError,
-    crate::records::{TextFilter, TextPage},
-    crate::thread_dumps::DumpComparison,
-    ledger::command::CommandResult,
-    ledger::id::{CommandId, EvidenceId, Slug},
-    ledger::state::State,
-};
+use crate::backend::Session;
+#[cfg(feature = "backend")]
+use crate::error::ApiError;
+#[cfg(feature = "backend")]
+use crate::records::{TextFilter, TextPage};
+#[cfg(feature = "backend")]
+use crate::thread_dumps::DumpComparison;
+#[cfg(feature = "backend")]
+use ledger::model::command::CommandResult;
+#[cfg(feature = "backend")]
+use ledger::id::{CommandId, EvidenceId, Slug};
+#[cfg(feature = "backend")]
+use ledger::model::state::State;
 
 /// Each `state` is the incident at the displayed time.
 #[cfg(feature = "backend")]

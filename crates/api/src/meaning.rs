@@ -3,13 +3,13 @@
 use crate::batch::{Batch, CitedEvidence};
 use crate::error::ApiError;
 use evidence::time::{Micros, TimeContext};
-use ledger::command::Command;
-use ledger::event::{Attribute, Observed};
+use ledger::model::command::Command;
+use ledger::model::event::{Attribute, Observed};
 use ledger::id::{ActorId, AnyId, FindingId, HypothesisId};
-use ledger::refusal::{Refusal, RefusalKind};
-use ledger::state::State;
-use ledger::steps::rows::{find_own_hypothesis, main_hypothesis};
-use ledger::steps::{Step, StepRole};
+use ledger::model::refusal::{Refusal, RefusalKind};
+use ledger::model::state::State;
+use ledger::rules::steps::rows::{find_own_hypothesis, main_hypothesis};
+use ledger::rules::steps::{Step, StepRole};
 use ledger::text::{citations, skip_cited_lines};
 
 /// A meaning as a client enters it. Every part may be blank.

@@ -4,14 +4,15 @@ use evidence::time::Micros;
 use ledger::id::{AnyId, EvidenceId};
 use serde::{Deserialize, Serialize};
 #[cfg(feature = "backend")]
-use {
-    crate::{backend::Session, error::ApiError},
-    ledger::{
-        id::Slug,
-        post_mortem::{NumberPoints, UnmatchedNumbers},
-        state::State,
-    },
-};
+use crate::backend::Session;
+#[cfg(feature = "backend")]
+use crate::error::ApiError;
+#[cfg(feature = "backend")]
+use ledger::id::Slug;
+#[cfg(feature = "backend")]
+use ledger::post_mortem::{NumberPoints, UnmatchedNumbers};
+#[cfg(feature = "backend")]
+use ledger::model::state::State;
 
 #[cfg(feature = "backend")]
 #[async_trait::async_trait]

@@ -1,6 +1,6 @@
 //! Stressed and paused sources.
 
-use ledger::event::SourceMode;
+use ledger::model::event::SourceMode;
 use ledger::id::Slug;
 use serde::{Deserialize, Serialize};
 

@@ -3,8 +3,8 @@
 use evidence::query::{DslQuery, Query, QueryKind};
 use evidence::reading::{Outcome, Summary, Table};
 use ledger::id::EvidenceId;
-use ledger::linked_runs::{Diagnosis, RunLink};
-use ledger::state::{Progress, State};
+use ledger::model::linked_runs::{Diagnosis, RunLink};
+use ledger::model::state::{Progress, State};
 use serde::{Deserialize, Serialize};
 
 /// Whether a result is empty, and in a language that can be diagnosed.

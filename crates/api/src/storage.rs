@@ -1,6 +1,6 @@
 //! The space that incidents take, as shown to administrators.
 
-use ledger::view::row::IncidentRow;
+use ledger::view::incident_row::IncidentRow;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

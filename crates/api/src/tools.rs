@@ -1,6 +1,6 @@
 //! The form that calls a tool of an MCP source. The server derives it from the tool's schema.
 
-use ledger::refusal::{Refusal, RefusalKind};
+use ledger::model::refusal::{Refusal, RefusalKind};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,7 +1,7 @@
 //! Known traps and their warnings.
 
 use ledger::id::{RetractionId, Slug};
-use ledger::trap::SavedTrap;
+use ledger::model::trap::SavedTrap;
 use serde::{Deserialize, Serialize};
 
 /// A trap that one query raised.

@@ -10,7 +10,7 @@ use api::error::ApiError;
 use api::records::{AgentRole, TokenScope};
 use engine::{Bearer, Caller, CredentialCaller, Engine, Seat};
 use evidence::time::Micros;
-use ledger::agents::SeatRole;
+use ledger::access::agents::SeatRole;
 use ledger::id::{Slug, StreamKey};
 use std::time::Duration;
 use tokio::sync::watch;

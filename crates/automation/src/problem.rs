@@ -6,7 +6,7 @@ use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use engine::UploadError;
 use evidence::time::TimeFieldError;
-use ledger::refusal::RefusalKind;
+use ledger::model::refusal::RefusalKind;
 use serde::Serialize;
 use std::fmt::Display;
 use utoipa::ToSchema;

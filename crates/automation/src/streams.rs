@@ -8,7 +8,7 @@
 use crate::context::{Context, to_strings};
 use crate::problem::{Problem, ProblemCode};
 use ledger::id::{EvidenceId, QuestionId, StreamKey};
-use ledger::state::Stream;
+use ledger::model::state::Stream;
 use sources::Source;
 use std::sync::Arc;
 

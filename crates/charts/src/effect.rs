@@ -10,7 +10,7 @@ use super::{WIDTH, describe_window, distinguishing_names};
 use evidence::reading::Series;
 use evidence::reading::reduce::{is_single_series, reduce};
 use evidence::time::{Micros, Window};
-use ledger::event::Direction;
+use ledger::model::event::Direction;
 
 /// More bands than this would hide each other.
 const MAX_BANDED_LINES: usize = 3;

@@ -2,10 +2,10 @@
 
 use super::model::{Chart, Line, MarkerKind, Plot, TimeMarker};
 use evidence::time::Micros;
-use ledger::event::TimelineEntryKind;
+use ledger::model::event::TimelineEntryKind;
 use ledger::id::AnyId;
-use ledger::state::State;
-use ledger::steps::trigger::Trigger;
+use ledger::model::state::State;
+use ledger::rules::steps::trigger::Trigger;
 use ledger::text::headline;
 
 const MAX_LABEL_CHARS: usize = 80;

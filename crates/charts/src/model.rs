@@ -3,7 +3,7 @@
 use crate::colour;
 use evidence::display::format_count;
 use evidence::time::{Micros, Window};
-use ledger::episodes::Episode;
+use ledger::rules::episodes::Episode;
 use serde::{Deserialize, Serialize};
 
 /// A time in Unix milliseconds and a value.

@@ -2,7 +2,7 @@
 
 use crate::model::{Chart, Plot};
 use evidence::time::Window;
-use ledger::episodes::Episode;
+use ledger::rules::episodes::Episode;
 
 /// The fill is opaque, so that an outline of the same colour only widens the shade.
 pub(crate) const EPISODE_FILL: &str = "var(--episode)";

@@ -6,7 +6,7 @@ use evidence::values::number::Number;
 use evidence::query::QuerySpec;
 use evidence::reading::{Cell, Column, ColumnRole, Point, Table};
 use evidence::time::Micros;
-use ledger::event::Direction;
+use ledger::model::event::Direction;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 

@@ -21,12 +21,12 @@ use api::backend::Session;
 use api::error::ApiError;
 use api::records::{Me, SourceCard};
 use evidence::import::paste::KnownSource;
-use ledger::actor::{Actor, ActorKind, AuthMethod, Name, Names};
-use ledger::agents::{SeatRole, find_seat};
-use ledger::event::Role;
+use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name, Names};
+use ledger::access::agents::{SeatRole, find_seat};
+use ledger::model::event::Role;
 use ledger::id::{ActorId, LedgerId, Slug};
-use ledger::may::{Act, Audience, may};
-use ledger::state::State;
+use ledger::access::authorization::{Act, Audience, may};
+use ledger::model::state::State;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

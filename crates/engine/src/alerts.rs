@@ -37,12 +37,12 @@ use api::error::ApiError;
 use async_trait::async_trait;
 use evidence::import::paste::{Context, read_alert};
 use first_pass::FirstLook;
-use ledger::alert::{Alert, FirstLookStatus, MAX_FIRST_LOOK_SECS};
-use ledger::command::{CommandResult, NewStream};
-use ledger::episodes::LevelChoice;
+use ledger::rules::alert::{Alert, FirstLookStatus, MAX_FIRST_LOOK_SECS};
+use ledger::model::command::{CommandResult, NewStream};
+use ledger::rules::episodes::LevelChoice;
 use ledger::id::Slug;
 use ledger::rules::root_cause;
-use ledger::state::State;
+use ledger::model::state::State;
 use ledger::view::timeline;
 use serde_json::json;
 

@@ -18,7 +18,7 @@ use api::error::ApiError;
 use api::records::RunStarted;
 use async_trait::async_trait;
 use ledger::id::{CommandId, Slug};
-use ledger::state::State;
+use ledger::model::state::State;
 use std::sync::{Arc, PoisonError};
 
 impl Engine {

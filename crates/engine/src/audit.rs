@@ -13,7 +13,7 @@ use crate::backend::signed_in;
 use api::backend::Session;
 use api::error::ApiError;
 use evidence::time::Micros;
-use ledger::event::{Event, Role};
+use ledger::model::event::{Event, Role};
 use ledger::id::{ActorId, LedgerId, Slug};
 use sha2::{Digest, Sha256};
 use store::audit::AuditRow;

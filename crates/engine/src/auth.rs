@@ -1,5 +1,5 @@
 //! Authentication: passwords, sessions, join links and tokens. Permissions are in
-//! `ledger::may`.
+//! `ledger::access::authorization`.
 //!
 //! No credential may be readable on disk. Secrets are random and returned once; the store keeps
 //! only their SHA-256.
@@ -26,8 +26,8 @@ pub(crate) use token::sha256_of;
 
 use backoff::Backoff;
 use evidence::time::Micros;
-use ledger::actor::{Actor, ActorKind, AuthMethod, Name, Names};
-use ledger::event::Role;
+use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name, Names};
+use ledger::model::event::Role;
 use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
 use password::Passwords;
 use sources::config::SignInConfig;

@@ -3,7 +3,7 @@
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::Me;
-use ledger::actor::Names;
+use ledger::model::actor::Names;
 use ledger::id::ActorId;
 
 pub(super) fn signed_in(session: &Session) -> Result<&Me, ApiError> {

@@ -31,13 +31,13 @@ use evidence::query::{Query, QuerySpec};
 use evidence::reading::Reading;
 use evidence::time::{Micros, Window};
 use lane::Lane;
-use ledger::actor::Actor;
-use ledger::command::Command;
+use ledger::model::actor::Actor;
+use ledger::model::command::Command;
 use ledger::decide::decide;
-use ledger::event::Event;
+use ledger::model::event::Event;
 use ledger::id::{CommandId, EvidenceId, LedgerId, Slug, StreamKey};
-use ledger::may::{Act, may};
-use ledger::state::State;
+use ledger::access::authorization::{Act, may};
+use ledger::model::state::State;
 use std::time::Duration;
 
 const FAILED: &str = "could not calculate";

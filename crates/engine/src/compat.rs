@@ -9,11 +9,11 @@ use api::error::ApiError;
 use api::records::{SourceCard, TimelineImportForm, TimestampedEntries};
 use evidence::time::{Micros, Window};
 use futures::TryStreamExt;
-use ledger::actor::{Actor, Names};
-use ledger::command::CommandResult;
+use ledger::model::actor::{Actor, Names};
+use ledger::model::command::CommandResult;
 use ledger::id::{ActionId, ActorId, AnyId, CommandId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::post_mortem::{Charts, Document};
-use ledger::state::State;
+use ledger::model::state::State;
 use std::sync::Arc;
 
 impl Engine {

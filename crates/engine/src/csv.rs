@@ -12,7 +12,7 @@ use evidence::reading::{Cell, Data, Line, Series, Table};
 use evidence::time::Micros;
 use futures::stream::BoxStream;
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::state::{Evidence, EvidenceKind, State};
+use ledger::model::state::{Evidence, EvidenceKind, State};
 use std::io::{self, Seek};
 use store::chunks::{read_chunk, stream_blocking};
 use tempfile::SpooledTempFile;

@@ -22,8 +22,8 @@ use api::charts::{ChartCards, ProofSize};
 use api::error::ApiError;
 use api::services::Exports;
 use async_trait::async_trait;
-use ledger::actor::Names;
-use ledger::event::Profile;
+use ledger::model::actor::Names;
+use ledger::model::event::Profile;
 use ledger::id::{AnyId, HypothesisId, LedgerId, Slug, StreamKey};
 use ledger::post_mortem::report::Report;
 use ledger::post_mortem::{
@@ -31,7 +31,7 @@ use ledger::post_mortem::{
     findings_file_with_names, markdown, running_note_with_names,
 };
 use ledger::proof::{Claim, Proof, Proofs};
-use ledger::state::State;
+use ledger::model::state::State;
 use ledger::view::steps::StepsView;
 use proofs::ProofOptions;
 use std::collections::BTreeMap;

@@ -21,9 +21,9 @@ use api::error::ApiError;
 use evidence::logs::entries::Entries;
 use evidence::time::{Micros, read_zone};
 use futures::stream::BoxStream;
-use ledger::event::{Attribute, Material};
+use ledger::model::event::{Attribute, Material};
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::state::{Evidence, EvidenceKind, State};
+use ledger::model::state::{Evidence, EvidenceKind, State};
 use std::io;
 use std::sync::Arc;
 

@@ -28,9 +28,9 @@ pub(crate) use rules::{describe_rule, fit_event, write_survey};
 
 use crate::{Engine, failed};
 use api::error::ApiError;
-use ledger::event::IncidentState;
+use ledger::model::event::IncidentState;
 use ledger::id::{ActionId, LedgerId};
-use ledger::state::State;
+use ledger::model::state::State;
 use std::collections::HashMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;

@@ -15,9 +15,9 @@ use api::error::ApiError;
 use api::playbooks::{PlaybookReport, RunChecksRequest, RunSelection};
 use api::services::Playbooks;
 use async_trait::async_trait;
-use ledger::command::CommandResult;
+use ledger::model::command::CommandResult;
 use ledger::id::{CommandId, EvidenceId, Slug};
-use ledger::state::State;
+use ledger::model::state::State;
 
 #[async_trait]
 impl Playbooks for Engine {

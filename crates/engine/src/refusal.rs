@@ -1,7 +1,7 @@
 //! The errors for invalid input and missing permission.
 
 use api::error::ApiError;
-use ledger::refusal::{Refusal, RefusalKind};
+use ledger::model::refusal::{Refusal, RefusalKind};
 
 /// The user sees "`operation`: `reason`", followed by the hint.
 pub(crate) fn refuse(

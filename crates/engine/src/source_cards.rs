@@ -3,7 +3,7 @@
 use crate::Engine;
 use api::records::{Health, QueuedQuery, SourceCard, SourceDescription};
 use ledger::id::{LedgerId, Slug};
-use ledger::state::State;
+use ledger::model::state::State;
 use sources::{HealthState, Source};
 
 impl Engine {

@@ -3,7 +3,7 @@
 use crate::system_ledger::append;
 use crate::{Engine, failed};
 use api::error::ApiError;
-use ledger::system::SystemEvent;
+use ledger::model::system_event::SystemEvent;
 
 impl Engine {
     /// Records that the server came up, with the digest of its configuration.

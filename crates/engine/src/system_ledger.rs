@@ -3,8 +3,8 @@
 
 use evidence::time::Micros;
 use ledger::id::{ActorId, LedgerId, Slug};
-use ledger::record::{Envelope, TooLarge, seal};
-use ledger::system::SystemEvent;
+use ledger::model::record::{Envelope, TooLarge, seal};
+use ledger::model::system_event::SystemEvent;
 use store::{Appended, LedgerKind, Ledgers, StoreError};
 
 #[doc(hidden)]

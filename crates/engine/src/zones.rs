@@ -6,7 +6,7 @@ use api::error::ApiError;
 use chrono::{DateTime, Offset, TimeDelta, TimeZone, Utc};
 use chrono_tz::Tz;
 use evidence::time::{Micros, TimeContext, Zone};
-use ledger::state::State;
+use ledger::model::state::State;
 
 /// Offset transitions are computed for ten years in each direction.
 const WEEKS: i64 = 520;

@@ -7,10 +7,10 @@
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Headline, Outcome, READER_VERSION, Summary};
 use evidence::time::{Micros, Window};
-use ledger::apply::{Content, Entry, apply};
-use ledger::event::{CitationKind, Cite, Event};
+use ledger::replay::apply::{Content, Entry, apply};
+use ledger::model::event::{CitationKind, Cite, Event};
 use ledger::id::{ActorId, EvidenceId, FindingId, ParagraphId, QuestionId, RetractionId};
-use ledger::state::State;
+use ledger::model::state::State;
 use std::collections::BTreeMap;
 use std::time::Instant;
 

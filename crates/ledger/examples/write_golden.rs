@@ -8,7 +8,7 @@ mod every_kind;
 
 use evidence::time::Micros;
 use ledger::id::{ActorId, CommandId, LedgerId};
-use ledger::record::{Envelope, GENESIS, LedgerEvent, Record, seal};
+use ledger::model::record::{Envelope, GENESIS, LedgerEvent, Record, seal};
 use serde::{Deserialize, Serialize};
 use std::error::Error;
 use std::fs::OpenOptions;

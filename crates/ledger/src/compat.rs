@@ -1,29 +1,26 @@
 //! Aliases that keep previously released paths compiling. Do not use them in new code.
 
+pub(crate) mod modules;
 mod attributes;
 mod documents;
 mod markup;
 
 pub(crate) mod root {
     pub mod docs {
-        pub use crate::search::{SearchDocument as Doc, extract_document as doc};
+        pub use crate::model::search::{SearchDocument as Doc, extract_document as doc};
     }
 
     pub mod house {
-        pub use crate::system::SystemEvent as HouseEvent;
+        pub use crate::model::system_event::SystemEvent as HouseEvent;
     }
 }
 
 pub(crate) mod actor {
-    pub use crate::actor::{ActorKind as Nature, AuthMethod as Via};
+    pub use crate::model::actor::{ActorKind as Nature, AuthMethod as Via};
 }
 
 pub(crate) mod command {
-    pub use crate::command::{
-        CommandResult as Made, Expectation as Expecting, FixCommand as MendCommand,
-        MAX_TIMELINE_ENTRIES as MAX_MOMENTS, MAX_TIMELINE_ENTRIES as MOST_MOMENTS,
-        NewTimelineEntry as NewMoment, TimelineEntryCommand as MomentCommand,
-    };
+    pub use crate::model::command::{CommandResult as Made, Expectation as Expecting, FixCommand as MendCommand, MAX_TIMELINE_ENTRIES as MAX_MOMENTS, MAX_TIMELINE_ENTRIES as MOST_MOMENTS, NewTimelineEntry as NewMoment, TimelineEntryCommand as MomentCommand};
 }
 
 pub(crate) mod decide {
@@ -31,23 +28,19 @@ pub(crate) mod decide {
 }
 
 pub(crate) mod event {
-    pub use crate::event::{
-        AffirmedClaim as Affirmed, BlobRef as BodyRef, CitationKind as Weight,
-        Measurement as Measured, PredictedQuery as Concerned, Provenance as Told,
-        RewrittenEvent as Rewritten, TimelineEntryKind as MomentKind, format_time_range as between,
-    };
+    pub use crate::model::event::{AffirmedClaim as Affirmed, BlobRef as BodyRef, CitationKind as Weight, Measurement as Measured, PredictedQuery as Concerned, Provenance as Told, RewrittenEvent as Rewritten, TimelineEntryKind as MomentKind, format_time_range as between};
 }
 
 pub(crate) mod history {
-    pub use crate::history::{redaction_count as redactions, retracted_since as fell_since};
+    pub use crate::replay::history::{redaction_count as redactions, retracted_since as fell_since};
 }
 
 pub(crate) mod record {
-    pub use crate::record::{ChainError as Broken, LedgerEvent as Kinded, RedactionError as Unfit};
+    pub use crate::model::record::{ChainError as Broken, LedgerEvent as Kinded, RedactionError as Unfit};
 }
 
 pub(crate) mod rules {
-    pub use crate::rules::team::{can_start_solo, streams_to_release};
+    pub use crate::access::team::{can_start_solo, streams_to_release};
     pub use crate::rules::{
         MilestoneTime as Turn, SeriesChange as Move, TestOutcome as Look, compare_series as moves,
         could_detect as could_show, describe_change as moved, describe_effect as effect_words,
@@ -57,11 +50,7 @@ pub(crate) mod rules {
 }
 
 pub(crate) mod state {
-    pub use crate::state::{
-        AuthoredText as Written, EvidenceKind as What, Explanation as Explained, Fix as Mended,
-        MAX_WATCH_READINGS as READINGS, PredictionScore as Scored, RefuterTest as LookedFor,
-        TimelineEntry as Moment, UnsentQuery as Try,
-    };
+    pub use crate::model::state::{AuthoredText as Written, EvidenceKind as What, Explanation as Explained, Fix as Mended, MAX_WATCH_READINGS as READINGS, PredictionScore as Scored, RefuterTest as LookedFor, TimelineEntry as Moment, UnsentQuery as Try};
 }
 
 pub(crate) mod text {
@@ -69,7 +58,7 @@ pub(crate) mod text {
     pub use crate::text::{escape_html as escaped, quote_unknown_ids as taken_over};
 }
 
-impl crate::apply::Touched {
+impl crate::replay::apply::Touched {
     #[doc(hidden)]
     pub const MOMENTS: Self = Self::TIMELINE;
 
@@ -82,35 +71,35 @@ impl crate::apply::Touched {
     }
 }
 
-impl crate::command::NewTimelineEntry {
+impl crate::model::command::NewTimelineEntry {
     #[doc(hidden)]
     pub fn added(moments: &[Self]) -> String {
         Self::format_confirmation(moments)
     }
 }
 
-impl crate::event::Cite {
+impl crate::model::event::Cite {
     #[doc(hidden)]
     pub fn shows(&self) -> bool {
         self.is_evidential()
     }
 }
 
-impl crate::event::Milestone {
+impl crate::model::event::Milestone {
     #[doc(hidden)]
     pub fn word(self) -> &'static str {
         self.as_str()
     }
 }
 
-impl crate::event::TimelineEntryKind {
+impl crate::model::event::TimelineEntryKind {
     #[doc(hidden)]
     pub fn word(self) -> &'static str {
         self.as_str()
     }
 }
 
-impl crate::event::Precision {
+impl crate::model::event::Precision {
     #[doc(hidden)]
     pub fn word(self) -> &'static str {
         self.as_str()
@@ -124,23 +113,23 @@ impl crate::rules::Verdict {
     }
 }
 
-impl crate::state::Done {
+impl crate::model::state::Done {
     #[doc(hidden)]
-    pub fn said(&self) -> &crate::state::Stamp {
+    pub fn said(&self) -> &crate::model::state::Stamp {
         self.latest_stamp()
     }
 }
 
-impl crate::state::RefuterTest {
+impl crate::model::state::RefuterTest {
     #[doc(hidden)]
-    pub fn stands(&self, state: &crate::state::State) -> bool {
+    pub fn stands(&self, state: &crate::model::state::State) -> bool {
         self.is_active(state)
     }
 }
 
-impl crate::state::State {
+impl crate::model::state::State {
     #[doc(hidden)]
-    pub fn first_pass(&self) -> Option<crate::alert::FirstLookStatus> {
+    pub fn first_pass(&self) -> Option<crate::rules::alert::FirstLookStatus> {
         self.first_look_status()
     }
 
@@ -150,7 +139,7 @@ impl crate::state::State {
     }
 
     #[doc(hidden)]
-    pub fn find_pass_interruption(&self) -> Option<crate::alert::FirstLookStatus> {
+    pub fn find_pass_interruption(&self) -> Option<crate::rules::alert::FirstLookStatus> {
         self.find_first_look_interruption()
     }
 
@@ -168,12 +157,12 @@ impl crate::state::State {
     pub fn find_pass_status(
         &self,
         now: evidence::time::Micros,
-    ) -> Option<crate::alert::FirstLookStatus> {
+    ) -> Option<crate::rules::alert::FirstLookStatus> {
         self.find_first_look_status(now)
     }
 
     #[doc(hidden)]
-    pub fn find_body(&self, id: crate::id::EvidenceId) -> Option<&crate::event::BlobRef> {
+    pub fn find_body(&self, id: crate::id::EvidenceId) -> Option<&crate::model::event::BlobRef> {
         self.find_blob(id)
     }
 
@@ -181,7 +170,7 @@ impl crate::state::State {
     pub fn fall_of(
         &self,
         claim: impl Into<crate::id::AnyId>,
-    ) -> Option<&std::sync::Arc<crate::state::Retraction>> {
+    ) -> Option<&std::sync::Arc<crate::model::state::Retraction>> {
         self.retraction_of(claim)
     }
 
@@ -195,17 +184,17 @@ pub(crate) mod post_mortem {
     pub use super::documents::{accept_published_draft, brief, build_with_open_points};
     pub use crate::post_mortem::{ExportOptions as Imprint, diff as since};
     pub use crate::proof::CELL_SEPARATOR;
-    pub use crate::publication::{attribute_for, section_text};
+    pub use crate::model::publication::{attribute_for, section_text};
     pub use crate::view::pass_summary::{PassDraft, pass_draft};
 }
 
 pub(crate) mod timeline {
-    pub use crate::steps::trigger::{Trigger, list_triggers};
+    pub use crate::rules::steps::trigger::{Trigger, list_triggers};
     pub use crate::timeline::{Revision as Said, extent as whole, lane_width as lanes_within};
 }
 
 pub(crate) mod view {
-    pub use crate::view::{describe_result as shown, item as thing, war_room as room};
+    pub use crate::view::{describe_result as shown, item as thing, investigation as room};
 }
 
 pub(crate) mod view_changes {
@@ -259,25 +248,20 @@ pub(crate) mod view_action_list {
 }
 
 pub(crate) mod view_steps {
-    pub use crate::steps::claims::claim_of_finding;
-    pub use crate::steps::rows::{
-        draft_steps, explanation_with_steps, find_own_hypothesis, main_hypothesis,
-    };
+    pub use crate::rules::steps::claims::claim_of_finding;
+    pub use crate::rules::steps::rows::{draft_steps, explanation_with_steps, find_own_hypothesis, main_hypothesis};
 }
 
 pub(crate) mod proof {
-    pub use crate::steps::claims::{draft_claim, find_claim};
+    pub use crate::rules::steps::claims::{draft_claim, find_claim};
 }
 
 pub(crate) mod solo {
-    pub use crate::webhook::{
-        MOVED_NOTIFICATION_TITLE, NOTIFICATION_TITLE, WEBHOOK_LABEL, WEBHOOK_STREAM,
-        is_notification,
-    };
+    pub use crate::model::webhook::{MOVED_NOTIFICATION_TITLE, NOTIFICATION_TITLE, WEBHOOK_LABEL, WEBHOOK_STREAM, is_notification};
 }
 
 pub(crate) mod agents {
-    pub use crate::agents::joining::{Wanted, plan_joining};
+    pub use crate::decide::joining::{Wanted, plan_joining};
 }
 
 pub(crate) mod transfers {
@@ -288,7 +272,7 @@ pub(crate) mod transfers {
 }
 
 pub(crate) mod post_mortem_published {
-    pub use crate::publication::{encode_appendices, restore_edition};
+    pub use crate::model::publication::{encode_appendices, restore_edition};
 }
 
 impl crate::post_mortem::Lint {
@@ -327,23 +311,20 @@ pub(crate) mod id {
 }
 
 pub(crate) mod alert {
-    pub use crate::alert::{FirstLookStatus as PassStatus, MAX_FIRST_LOOK_SECS as MAX_PASS_SECS};
+    pub use crate::rules::alert::{FirstLookStatus as PassStatus, MAX_FIRST_LOOK_SECS as MAX_PASS_SECS};
 }
 
 pub(crate) mod view_moment {
-    pub use crate::view::moment::{
-        TimelineEntryPage as MomentPage, TimelineEntryView as MomentView,
-        list_timeline_entries as moments, timeline_entry_page as moment_page,
-    };
+    pub use crate::view::timeline_entry::{TimelineEntryPage as MomentPage, TimelineEntryView as MomentView, list_timeline_entries as moments, timeline_entry_page as moment_page};
 }
 
 pub(crate) mod view_war_room {
-    pub use crate::view::war_room::{InvestigationView as WarRoom, investigation_view as war_room};
+    pub use crate::view::investigation::{InvestigationView as WarRoom, investigation_view as war_room};
 }
 
-impl crate::state::Evidence {
+impl crate::model::state::Evidence {
     #[doc(hidden)]
-    pub fn body(&self) -> Option<&crate::event::BlobRef> {
+    pub fn body(&self) -> Option<&crate::model::event::BlobRef> {
         self.blob()
     }
 }

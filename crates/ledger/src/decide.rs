@@ -1,28 +1,31 @@
 //! Validates a command against the state and returns events or a refusal.
 //!
 //! Deciding is pure: the same state, permit, command and time give the same events. Authorization
-//! happens earlier, in [`may`](crate::may::may).
+//! happens earlier, in [`may`](crate::access::authorization::may).
 //!
 //! A closed incident accepts no new claims or questions. It still accepts data that must not be
 //! lost, such as evidence and late query results, and corrections, such as retractions and
 //! amendments.
 
-use crate::actor::{ActorKind, AuthMethod};
-use crate::agents::gives_too_many_streams;
-use crate::command::{ActionCommand, Command, CommandResult, SystemCommand};
-use crate::event::{Cite, Event};
+use crate::model::actor::{ActorKind, AuthMethod};
+use crate::access::agents::gives_too_many_streams;
+use crate::model::command::{ActionCommand, Command, CommandResult, SystemCommand};
+use crate::model::event::{Cite, Event};
 use crate::id::{AnyId, EvidenceId};
-use crate::may::{Act, Permit, describe_act};
-use crate::refusal::{Refusal, RefusalKind};
-use crate::state::{Progress, State};
+use crate::access::authorization::{Act, Permit, describe_act};
+use crate::model::refusal::{Refusal, RefusalKind};
+use crate::model::state::{Progress, State};
 use evidence::time::Micros;
 use std::collections::BTreeSet;
 
+mod duplicates;
+mod finding;
+mod finding_links;
+pub mod joining;
 mod action;
 mod assignee;
 mod broad_question;
 mod check;
-mod claim;
 mod conclusion;
 mod contradiction;
 mod document;
@@ -30,9 +33,7 @@ mod edit;
 mod hypothesis;
 mod incident;
 mod marked_cause;
-mod meaning;
 mod member;
-mod merge;
 mod note;
 mod onset;
 mod prediction;
@@ -298,9 +299,9 @@ fn decide_command(context: &Context<'_>, command: &Command) -> Result<Decision, 
             source::add(context, stream, title, material, raw.as_ref(), *question)
         }
         Command::RecordFinding { stream, text, evidence, question, severity, observed } => {
-            claim::record(
+            finding::record(
                 context,
-                &claim::NewFinding {
+                &finding::NewFinding {
                     stream,
                     text,
                     evidence,
@@ -311,14 +312,14 @@ fn decide_command(context: &Context<'_>, command: &Command) -> Result<Decision, 
             )
         }
         Command::CompleteFinding { finding, reasoning, ruled_out, could_not_check } => {
-            claim::complete(
+            finding::complete(
                 context,
                 *finding,
                 [reasoning.as_deref(), ruled_out.as_deref(), could_not_check.as_deref()],
             )
         }
-        Command::AmendFinding { finding, text, why } => claim::amend(context, *finding, text, *why),
-        Command::Mend(command) => claim::decide_fix(context, command),
+        Command::AmendFinding { finding, text, why } => finding::amend(context, *finding, text, *why),
+        Command::Mend(command) => finding::decide_fix(context, command),
         Command::RetractClaim { claim, killed_by: refuted_by, why, believed } => {
             retraction::retract(context, *claim, refuted_by, why, believed)
         }

@@ -1,50 +1,38 @@
-//! The domain model of an investigation: events, authorization ([`may`](may::may)), validation
-//! ([`decide`](decide::decide)), the fold ([`apply`](apply::apply)) and views.
+//! The domain model of an investigation.
 //!
 //! The crate uses no I/O, clock or randomness, and runs on both the server and wasm32. The ledger
 //! is append-only: every correction is a new event, and the fold accepts any events in any order.
+//!
+//! Each module imports only those that are listed before it.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | [`id`] | Identifiers, such as `E-17` |
+//! | [`text`] | Markdown with citations |
+//! | [`model`] | Commands, events, their stored form and the state |
+//! | [`access`] | Who may do what |
+//! | [`proof`] | The part of the evidence that is shown beneath a claim |
+//! | [`rules`] | What follows from the state, such as the status of a hypothesis, an alert or an action |
+//! | [`replay`] | The fold of events into the present state or a past one |
+//! | [`decide`] | The validation that turns a command into events |
+//! | [`timeline`] | The timeline's items, layout and drawing |
+//! | [`view`] | The data of each page |
+//! | [`post_mortem`] | The post-mortem, the handover brief and their exports |
 
-pub mod actor;
-pub mod agents;
-pub mod alert;
-pub mod apply;
-pub mod assessment;
-pub mod calculations;
-pub mod command;
+pub mod replay;
+pub mod model;
+pub mod access;
 mod compat;
 pub mod decide;
-pub mod episodes;
-pub mod event;
-pub mod evidence_title;
-pub mod history;
 pub mod id;
-pub mod invitations;
-pub mod kafka;
-pub mod linked_runs;
-pub mod may;
 pub mod post_mortem;
 pub mod proof;
-pub mod publication;
-pub mod ratings;
-pub mod record;
-pub mod refusal;
-pub mod resolution;
-pub mod result_views;
-mod retraction_impact;
 pub mod rules;
-pub mod search;
-pub mod solo;
-pub mod stale;
-pub mod state;
-pub mod steps;
-pub mod supply;
-pub mod system;
 pub mod text;
 pub mod timeline;
-pub mod transfers;
-pub mod trap;
 pub mod view;
-pub mod webhook;
 
 #[doc(hidden)]
 pub use crate::compat::root::*;
+#[doc(hidden)]
+pub use crate::compat::modules::root::*;

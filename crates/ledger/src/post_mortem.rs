@@ -4,14 +4,16 @@
 //! [`build_report`] makes the [`report::Report`] that the web page and every export render. The
 //! handover brief, the note and findings files are a plainer [`Document`].
 
-use crate::event::{Material, Profile};
+use crate::model::event::{Material, Profile};
 use crate::id::{AnyId, EvidenceId};
-use crate::state::{EvidenceKind, Published, State};
+use crate::model::state::{EvidenceKind, Published, State};
 use crate::text::{Prose, citations, images};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+pub mod evidence_title;
+pub mod pages;
 mod account;
 mod aliases;
 mod appendix;
@@ -44,7 +46,7 @@ mod unmatched;
 mod verdicts;
 mod wording;
 
-pub use crate::publication::Appendix;
+pub use crate::model::publication::Appendix;
 pub use brief::{brief_as_of, brief_with_names};
 pub use customer::{CustomerDraft, CustomerStatus, draft_for_customers};
 pub use diff::{Difference, diff};

@@ -3,14 +3,28 @@
 //! For example, the state of a hypothesis is computed from its tests rather than entered, so it
 //! changes as soon as evidence is retracted.
 
-use crate::event::Observed;
+use crate::model::event::Observed;
 use crate::id::{AnyId, EvidenceId, FindingId, HypothesisId};
-use crate::retraction_impact::{RetractionImpact, RetractionWarning};
-use crate::state::{Answered, Finding, Hypothesis, RefuterTest, State};
+use crate::rules::retraction_impact::{RetractionImpact, RetractionWarning};
+use crate::model::state::{Answered, Finding, Hypothesis, RefuterTest, State};
 use evidence::reading::Outcome;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
+pub mod drafts;
+pub mod titles;
+pub mod action_status;
+mod finding_links;
+mod kafka_pages;
+pub mod kafka_defaults;
+pub mod supplier;
+pub mod steps;
+pub mod stale;
+pub(crate) mod retraction_impact;
+pub mod resolution;
+pub mod episodes;
+pub mod assessment;
+pub mod alert;
 mod absence;
 mod corroboration;
 mod dispute;
@@ -20,16 +34,13 @@ mod effect_windows;
 mod feed;
 mod fixes;
 pub(crate) mod impact;
-mod kafka;
 mod key_times;
 mod leading;
-mod meaning;
 mod milestone;
 mod prediction;
 mod relevance;
 mod ruling;
 mod support;
-pub mod team;
 mod test_result;
 
 pub use absence::{Absence, absence_of, absence_of_finding};
@@ -54,7 +65,7 @@ pub(crate) use fixes::{has_lost_hypothesis, list_done_actions};
 pub use impact::{
     ImpactPeriod, find_impact_span, find_onset_of, list_further_onset_events, list_impact_periods,
 };
-pub use kafka::{shows_kafka_views, uses_kafka};
+pub use kafka_pages::{shows_kafka_views, uses_kafka};
 pub use key_times::{KeyTimes, find_key_times};
 pub(crate) use key_times::{find_past_end, find_relapse};
 pub use leading::{
@@ -62,10 +73,8 @@ pub use leading::{
     root_causes,
 };
 pub(crate) use leading::{describe_objections, list_open_contradictions};
-pub(crate) use meaning::{FindingLink, list_links};
-pub use meaning::{
-    backing_findings, explain_ruling_out, find_flaw, linked_findings, ruling_findings,
-};
+pub(crate) use finding_links::{FindingLink, list_links};
+pub use finding_links::{backing_findings, explain_ruling_out, find_flaw, linked_findings, ruling_findings};
 pub use milestone::{
     MilestoneTime, may_be_mitigated, milestone_times, missing_milestones, onset, state_since,
 };
@@ -162,7 +171,7 @@ pub fn state_of(state: &State, hypothesis: &Hypothesis) -> HypothesisState {
         HypothesisState::Surviving(u32::try_from(survived).unwrap_or(u32::MAX))
     } else if outcomes.iter().any(|outcome| *outcome != TestOutcome::Fallen) {
         HypothesisState::Inconclusive
-    } else if meaning::repeats_retracted_finding(state, hypothesis) {
+    } else if finding_links::repeats_retracted_finding(state, hypothesis) {
         HypothesisState::Retracted
     } else {
         HypothesisState::Untested

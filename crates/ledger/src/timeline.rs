@@ -17,10 +17,10 @@ pub use draw::{LEGEND, Links, lane_width, svg, svg_for};
 pub use evidence::display::Tick;
 pub use layout::{Lane, Layout, Mark, layout};
 
-use crate::actor::Names;
-use crate::event::{IncidentState, Occurred, Precision, TimelineEntryKind};
+use crate::model::actor::Names;
+use crate::model::event::{IncidentState, Occurred, Precision, TimelineEntryKind};
 use crate::id::AnyId;
-use crate::state::{Retraction, Stamp, State};
+use crate::model::state::{Retraction, Stamp, State};
 use evidence::time::{Micros, Window};
 pub use lane::is_from_stream;
 use lane::{LaneInput, lane_of, stream_of};

@@ -4,8 +4,10 @@
 //! [`Prose`](crate::text::Prose) and parsed when rendered. The server and the browser compute the
 //! same views from the same folded state.
 
+pub mod incident_row;
+pub mod investigation;
+pub mod timeline_entry;
 pub mod action;
-pub mod action_list;
 pub mod action_summary;
 pub mod activity;
 pub mod arrival;
@@ -17,7 +19,6 @@ pub mod claim_context;
 pub(crate) mod context;
 pub mod contradiction;
 pub mod discussion;
-pub mod drafts;
 pub mod evidence;
 pub mod finding;
 pub mod finding_uses;
@@ -29,26 +30,21 @@ pub mod hypothesis_review;
 pub mod inbox;
 pub mod item;
 pub mod matrix;
-pub mod moment;
 pub mod note;
 pub mod note_feed;
 pub mod overview;
 pub mod paging;
 pub mod parts;
 pub mod pass_summary;
-pub mod post_mortem;
 pub mod prediction;
 pub mod question;
 pub mod question_status;
 pub mod resolution;
-pub mod row;
 pub mod steps;
 pub mod stream;
 pub mod timeline;
 pub mod timeline_list;
-pub mod titles;
 pub mod wall;
-pub mod war_room;
 pub(crate) mod wording;
 pub mod work;
 pub mod workspace;
@@ -57,3 +53,5 @@ pub use context::describe_result;
 
 #[doc(hidden)]
 pub use crate::compat::view::*;
+#[doc(hidden)]
+pub use crate::compat::modules::view::*;

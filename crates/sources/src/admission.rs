@@ -1,7 +1,7 @@
 //! Backpressure that keeps part of each source's queue free for people.
 
 use crate::queue::MAX_WAITING;
-use ledger::actor::ActorKind;
+use ledger::model::actor::ActorKind;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// Agents are refused once the queue is 80% full.

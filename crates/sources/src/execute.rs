@@ -11,7 +11,7 @@ use evidence::query::Query;
 use evidence::reading::{Outcome, Reading, Reason, Remark, Summary};
 use evidence::time::Micros;
 use evidence::responses::transport::{self, Failure};
-use ledger::event::{BlobRef, Replayed, SourceMode};
+use ledger::model::event::{BlobRef, Replayed, SourceMode};
 use ledger::id::{ActorId, LedgerId, StreamKey};
 use std::time::Instant;
 use store::blobs::{BlobError, BlobStore, BlobWriter};

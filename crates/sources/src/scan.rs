@@ -11,7 +11,7 @@ use evidence::reading::Reason;
 use evidence::time::Window;
 use evidence::responses::transport::Failure;
 use futures::future::{join, join_all};
-use ledger::event::SourceMode;
+use ledger::model::event::SourceMode;
 use std::time::{Duration, Instant};
 use tokio::sync::MutexGuard;
 

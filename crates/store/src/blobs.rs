@@ -24,7 +24,7 @@ pub use crate::compat::blobs::*;
 use crate::StoreError;
 use async_trait::async_trait;
 use futures::stream::{self, BoxStream};
-use ledger::event::{BlobRef, Event};
+use ledger::model::event::{BlobRef, Event};
 use ledger::id::{BlobId, LedgerId};
 use ledger::post_mortem::published::StoredVersion;
 use serde::{Deserialize, Serialize};

@@ -5,7 +5,7 @@ use crate::audit::{self, AuditRow};
 use crate::events::Dialect;
 use crate::sql::{Database, sql};
 use ledger::id::LedgerId;
-use ledger::may::Audience;
+use ledger::access::authorization::Audience;
 use uuid::Uuid;
 
 const ATTEMPTED: &str = "delete an incident";

@@ -67,7 +67,7 @@ pub use crate::compat::root::*;
 use async_trait::async_trait;
 use evidence::time::Micros;
 use ledger::id::{AnyId, CommandId, LedgerId, Slug};
-use ledger::record::Record;
+use ledger::model::record::Record;
 use std::collections::HashMap;
 
 /// The event store. Every implementation must pass the same contract tests.

@@ -3,7 +3,7 @@
 use super::{People, StoreError};
 use crate::sql::sql;
 use evidence::time::Micros;
-use ledger::event::Role;
+use ledger::model::event::Role;
 use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
 
 /// A join link.

@@ -3,7 +3,7 @@
 use super::StoreError;
 use crate::sql::{Database, Statement, sql};
 use evidence::time::Micros;
-use ledger::actor::{Name, Names};
+use ledger::model::actor::{Name, Names};
 use ledger::id::ActorId;
 use std::fmt;
 

@@ -2,10 +2,10 @@
 
 use crate::sql::{Statement, replace_nul};
 use crate::{StoreError, rows};
-use ledger::apply::Content;
-use ledger::event::Event;
+use ledger::replay::apply::Content;
+use ledger::model::event::Event;
 use ledger::id::LedgerId;
-use ledger::record::{Record, decode};
+use ledger::model::record::{Record, decode};
 use std::collections::BTreeMap;
 
 /// The ledgers that a search covers.
@@ -44,7 +44,7 @@ pub(crate) fn extract_documents(records: &[Record]) -> Result<Vec<Document>, Sto
     let mut documents = Vec::new();
     for record in records {
         if let Content::Event(event) = decode::<Event>(record).event
-            && let Some(found) = ledger::search::extract_document(&event)
+            && let Some(found) = ledger::model::search::extract_document(&event)
         {
             documents.push(Document {
                 seq: rows::to_column(record.seq)?,

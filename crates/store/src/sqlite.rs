@@ -10,7 +10,7 @@ use crate::sql::{Database, SqliteConnections, Statement, sql};
 use crate::{DataFolder, LedgerRow, People, StoreError, WriterLock, migrations, rows};
 use async_trait::async_trait;
 use ledger::id::LedgerId;
-use ledger::record::Record;
+use ledger::model::record::Record;
 use sqlx::error::ErrorKind;
 use sqlx::sqlite::{SqliteConnectOptions, SqliteJournalMode, SqliteSynchronous};
 use std::sync::Arc;

@@ -20,7 +20,7 @@ use crate::bundle::is_being_imported;
 use crate::integrity::{Report, check_ledger};
 use crate::{LedgerRow, Storage, StoreError};
 use futures::{StreamExt, TryStreamExt, stream};
-use ledger::event::BlobRef;
+use ledger::model::event::BlobRef;
 use ledger::id::{LedgerId, Slug};
 use std::fs::Permissions;
 use std::io;

@@ -9,7 +9,7 @@ use clap::{Args, Subcommand};
 use engine::{Engine, command_line_session};
 use evidence::display::format_size;
 use ledger::id::Slug;
-use ledger::refusal::RefusalKind;
+use ledger::model::refusal::RefusalKind;
 use std::io;
 use store::DataFolder;
 

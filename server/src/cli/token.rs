@@ -14,7 +14,7 @@ use clap::{ArgGroup, Args, Subcommand, ValueEnum};
 use engine::auth::Auth;
 use engine::{Engine, Parts, command_line_session};
 use evidence::time::Micros;
-use ledger::actor::Names;
+use ledger::model::actor::Names;
 use ledger::id::{Slug, StreamKey};
 use sources::Sources;
 use sources::clock::Clock;

@@ -11,7 +11,7 @@ use engine::auth::{Auth, AuthError, NewPerson};
 use engine::system_ledger::append;
 use evidence::time::Micros;
 use ledger::id::ActorId;
-use ledger::system::SystemEvent;
+use ledger::model::system_event::SystemEvent;
 use sources::clock::Clock;
 use std::io::{self, IsTerminal, Write};
 use std::path::{Path, PathBuf};

@@ -8,7 +8,7 @@ mod commands;
 mod header;
 
 use evidence::time::Micros;
-use ledger::command::Command;
+use ledger::model::command::Command;
 use ledger::id::{ActorId, AnyId, StreamKey};
 
 /// One entry of a script.

@@ -12,7 +12,7 @@ use axum::response::{IntoResponse, Response};
 use engine::drawing::{to_standalone_svg, to_themed_svg};
 use futures::{Stream, StreamExt, TryStreamExt, stream};
 use ledger::id::{AnyId, EvidenceId, Slug};
-use ledger::refusal::RefusalKind;
+use ledger::model::refusal::RefusalKind;
 use std::io;
 
 /// Serves a stored body. Everything but images is sandboxed plain text, so HTML cannot run.

@@ -11,7 +11,7 @@ use axum::extract::{Path, Query, State};
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use engine::exports::{ExportFormat, ExportRequest, ExportedFile};
-use ledger::event::Profile;
+use ledger::model::event::Profile;
 use ledger::id::{Slug, StreamKey};
 use ledger::post_mortem::Appendix;
 use serde::{Deserialize, Deserializer, de};

@@ -11,7 +11,7 @@ use axum::response::{IntoResponse, Response};
 use axum::{Extension, Json};
 use engine::{Subscription, SubscriptionEnd};
 use futures::Stream;
-use ledger::actor::Names;
+use ledger::model::actor::Names;
 use ledger::id::Slug;
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
@@ -34,7 +34,7 @@ const SEND_TIMEOUT: Duration = Duration::from_secs(20);
 struct Snapshot<'a> {
     seq: u64,
     build: &'a str,
-    state: &'a ledger::state::State,
+    state: &'a ledger::model::state::State,
     names: &'a Names,
 }
 

@@ -9,7 +9,7 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use engine::{NewUpload, UploadError, UploadReceipt};
 use futures::{StreamExt, TryStreamExt};
-use ledger::event::TimelineEntryKind;
+use ledger::model::event::TimelineEntryKind;
 use ledger::id::{CommandId, Slug, StreamKey};
 use serde::Deserialize;
 

@@ -1,11 +1,11 @@
 //! Bundle round trips and detection of corruption.
 
 use evidence::time::Micros;
-use ledger::apply::fold;
+use ledger::replay::apply::fold;
 use ledger::id::Slug;
 use ledger::post_mortem::post_mortem;
-use ledger::record::decode;
-use ledger::state::State;
+use ledger::model::record::decode;
+use ledger::model::state::State;
 use server::demo;
 use store::blobs::{BlobIdentity, BlobStore, FileBlobStore};
 use store::bundle::{Bundle, BundleError, bundle, find_problems, import, read_all};

@@ -9,7 +9,7 @@ use engine::{Engine, Parts, ids};
 use evidence::query::{Query, Statement};
 use evidence::reading::Data;
 use evidence::time::{Micros, Window};
-use ledger::command::{Command, NewIncident, NewStream};
+use ledger::model::command::{Command, NewIncident, NewStream};
 use ledger::id::Slug;
 use reqwest::RequestBuilder;
 use serde_json::{Value, json};

@@ -2,21 +2,28 @@
 //! released ones.
 
 use api::error::ApiError;
-use ledger::command::CommandResult;
+use ledger::model::command::CommandResult;
 use ledger::id::{ActionId, CommandId, Slug};
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
-use {
-    super::{choose_metric, parse_effect, record_action},
-    crate::api::load_snapshot,
-    crate::api::request::{execute, invalid, non_blank, parse_id},
-    api::{actions::cite_hypothesis, batch::Batch},
-    ledger::command::{ActionCommand, Command},
-    ledger::event::{Attribute, Direction},
-    ledger::id::{AnyId, EvidenceId},
-    ledger::state::State,
-};
+use super::{choose_metric, parse_effect, record_action};
+#[cfg(feature = "ssr")]
+use crate::api::load_snapshot;
+#[cfg(feature = "ssr")]
+use crate::api::request::{execute, invalid, non_blank, parse_id};
+#[cfg(feature = "ssr")]
+use api::actions::cite_hypothesis;
+#[cfg(feature = "ssr")]
+use api::batch::Batch;
+#[cfg(feature = "ssr")]
+use ledger::model::command::{ActionCommand, Command};
+#[cfg(feature = "ssr")]
+use ledger::model::event::{Attribute, Direction};
+#[cfg(feature = "ssr")]
+use ledger::id::{AnyId, EvidenceId};
+#[cfg(feature = "ssr")]
+use ledger::model::state::State;
 
 /// The `chart` that stands for the alert's chart, with the direction in which the alert recovers.
 pub(crate) const ALERT_CHART: &str = "alert";

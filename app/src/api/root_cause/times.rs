@@ -7,9 +7,9 @@ use api::records::ResultContent;
 use evidence::query::code::LineKind;
 use evidence::time::Micros;
 use ledger::id::{AnyId, HypothesisId, Slug};
-use ledger::result_views::CODE;
-use ledger::state::{Finding, State};
-use ledger::steps::Step;
+use ledger::model::result_views::CODE;
+use ledger::model::state::{Finding, State};
+use ledger::rules::steps::Step;
 
 /// The steps, with the typed times on the first undated trigger and cause. `None` if both are blank.
 pub(super) fn date_steps(

@@ -10,11 +10,11 @@ use api::changes::{Event, EventKind};
 use api::error::ApiError;
 use api::meaning::Meaning;
 use evidence::time::Micros;
-use ledger::command::Command;
+use ledger::model::command::Command;
 use ledger::id::{EvidenceId, HypothesisId, Slug, StreamKey, TimelineEntryId};
 use ledger::rules::is_change;
-use ledger::state::State;
-use ledger::steps::{Step, StepRole};
+use ledger::model::state::State;
+use ledger::rules::steps::{Step, StepRole};
 use ledger::text::{escape_markdown, one_line};
 use std::cmp::Reverse;
 

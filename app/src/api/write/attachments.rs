@@ -1,7 +1,7 @@
 //! Evidence other than query results.
 
 use api::error::ApiError;
-use ledger::command::CommandResult;
+use ledger::model::command::CommandResult;
 use ledger::id::{CommandId, Slug, StreamKey};
 use leptos::prelude::*;
 
@@ -10,9 +10,9 @@ use crate::api::request::{
     execute, incident_times, parse_event_time, parse_id, parse_lines, request_context,
 };
 #[cfg(feature = "ssr")]
-use ledger::command::Command;
+use ledger::model::command::Command;
 #[cfg(feature = "ssr")]
-use ledger::event::Material;
+use ledger::model::event::Material;
 
 /// Adds a link, code reference or statement as evidence. `is` selects the kind.
 #[server(prefix = "/rpc", endpoint = "add-material")]

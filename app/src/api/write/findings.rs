@@ -1,8 +1,8 @@
 //! Findings and retractions.
 
 use api::error::ApiError;
-use ledger::command::CommandResult;
-use ledger::event::Amendment;
+use ledger::model::command::CommandResult;
+use ledger::model::event::Amendment;
 use ledger::id::{AnyId, CommandId, FindingId, Slug, StreamKey};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
@@ -14,14 +14,17 @@ use crate::api::request::{
     parse_rank, time_context,
 };
 #[cfg(feature = "ssr")]
-use {
-    api::batch::Batch,
-    api::meaning::{Meaning, add_impact},
-    ledger::command::Command,
-    ledger::id::QuestionId,
-    ledger::linked_runs::AnalysisRequest,
-    ledger::steps::StepRole,
-};
+use api::batch::Batch;
+#[cfg(feature = "ssr")]
+use api::meaning::{Meaning, add_impact};
+#[cfg(feature = "ssr")]
+use ledger::model::command::Command;
+#[cfg(feature = "ssr")]
+use ledger::id::QuestionId;
+#[cfg(feature = "ssr")]
+use ledger::model::linked_runs::AnalysisRequest;
+#[cfg(feature = "ssr")]
+use ledger::rules::steps::StepRole;
 
 /// The value of the list of hypotheses while it waits for a choice.
 pub(crate) const UNCHOSEN_HYPOTHESIS: &str = "unchosen";

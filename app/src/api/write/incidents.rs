@@ -2,15 +2,15 @@
 
 use api::error::ApiError;
 use api::records::JoinLink;
-use ledger::command::CommandResult;
-use ledger::event::{IncidentState, Role};
+use ledger::model::command::CommandResult;
+use ledger::model::event::{IncidentState, Role};
 use ledger::id::{CommandId, Slug};
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
 use crate::api::request::{execute, non_blank, request_context};
 #[cfg(feature = "ssr")]
-use ledger::command::Command;
+use ledger::model::command::Command;
 #[cfg(feature = "ssr")]
 use ledger::id::ActorId;
 

@@ -1,8 +1,8 @@
 //! The status, the running note and timeline entries.
 
 use api::error::ApiError;
-use ledger::command::CommandResult;
-use ledger::event::{Milestone, Precision, TimelineEntryKind};
+use ledger::model::command::CommandResult;
+use ledger::model::event::{Milestone, Precision, TimelineEntryKind};
 use ledger::id::{CommandId, ParagraphId, Slug};
 use leptos::prelude::*;
 
@@ -11,9 +11,9 @@ use crate::api::request::{
     execute, incident_times, non_blank, now, parse_due_time, parse_timeline_entry,
 };
 #[cfg(feature = "ssr")]
-use ledger::command::{Command, NewTimelineEntry};
+use ledger::model::command::{Command, NewTimelineEntry};
 #[cfg(feature = "ssr")]
-use ledger::event::Provenance;
+use ledger::model::event::Provenance;
 #[cfg(feature = "ssr")]
 use ledger::id::StreamKey;
 

@@ -1,8 +1,8 @@
 //! Questions to streams.
 
 use api::error::ApiError;
-use ledger::command::CommandResult;
-use ledger::event::QuestionEnd;
+use ledger::model::command::CommandResult;
+use ledger::model::event::QuestionEnd;
 use ledger::id::{CommandId, QuestionId, Slug, StreamKey};
 use leptos::prelude::*;
 
@@ -11,7 +11,7 @@ use crate::api::request::{
     execute, incident_times, non_blank, parse_evidence_ids, parse_optional_window,
 };
 #[cfg(feature = "ssr")]
-use ledger::command::Command;
+use ledger::model::command::Command;
 
 /// Sends a question to a stream.
 #[server(prefix = "/rpc", endpoint = "ask-question")]

@@ -1,17 +1,24 @@
 //! Ruling out hypotheses, alone or together with the retraction of their cause.
 
 use api::error::ApiError;
-use ledger::command::CommandResult;
+use ledger::model::command::CommandResult;
 use ledger::id::{AnyId, CommandId, HypothesisId, Slug};
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
-use {
-    crate::api::load_snapshot,
-    crate::api::request::{execute, invalid, parse_any_ids},
-    api::batch::Batch,
-    ledger::{command::Command, event::Attribute, state::State, text::citations},
-};
+use crate::api::load_snapshot;
+#[cfg(feature = "ssr")]
+use crate::api::request::{execute, invalid, parse_any_ids};
+#[cfg(feature = "ssr")]
+use api::batch::Batch;
+#[cfg(feature = "ssr")]
+use ledger::model::command::Command;
+#[cfg(feature = "ssr")]
+use ledger::model::event::Attribute;
+#[cfg(feature = "ssr")]
+use ledger::model::state::State;
+#[cfg(feature = "ssr")]
+use ledger::text::citations;
 
 /// Records `why` as a finding that cites `refuted_by` and rules out the hypothesis. If only findings
 /// refute it, `why` may be blank, and they rule it out themselves.

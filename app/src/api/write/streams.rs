@@ -2,7 +2,7 @@
 
 use api::error::ApiError;
 use api::records::RunStarted;
-use ledger::command::CommandResult;
+use ledger::model::command::CommandResult;
 use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
 use leptos::prelude::*;
 
@@ -11,7 +11,7 @@ use crate::api::request::{execute, non_blank, parse_expectation, parse_id, reque
 #[cfg(feature = "ssr")]
 use api::records::RunForm;
 #[cfg(feature = "ssr")]
-use ledger::command::{Command, NewStream};
+use ledger::model::command::{Command, NewStream};
 #[cfg(feature = "ssr")]
 use ledger::id::ActorId;
 

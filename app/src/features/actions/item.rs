@@ -26,7 +26,7 @@ use ledger::id::ActionId;
 use ledger::rules::effect_title;
 use ledger::text::one_line;
 use ledger::view::action::{ActionPage, ActionRow, DoneRow};
-use ledger::view::action_list::ActionStatus;
+use ledger::rules::action_status::ActionStatus;
 use ledger::view::action_summary::{ActionSummary, action_summaries};
 use ledger::view::chip::Chips;
 use ledger::view::parts::Attribution;

@@ -8,9 +8,9 @@ use crate::ui::dialog::DialogRequest;
 use crate::ui::field::{SelectField, TextField, hidden, options};
 use evidence::query::query_title;
 use evidence::reading::Outcome;
-use ledger::event::{Direction, Effect};
+use ledger::model::event::{Direction, Effect};
 use ledger::id::{EvidenceId, StreamKey};
-use ledger::state::State;
+use ledger::model::state::State;
 use leptos::prelude::*;
 
 /// A longer list is slower to read than the query is to paste.

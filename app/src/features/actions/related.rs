@@ -13,7 +13,7 @@ use crate::ui::reactive::{For, Show, effect};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::use_clock;
 use evidence::time::{Micros, Window};
-use ledger::event::Score;
+use ledger::model::event::Score;
 use ledger::id::{ActionId, AnyId, PredictionId, Slug};
 use ledger::text::Prose;
 use ledger::view::action::EffectRow;

@@ -11,7 +11,7 @@ use crate::ui::menu::{MenuItem, menu};
 use crate::ui::page::PageContext;
 use crate::ui::status::{self, empty_state};
 use crate::ui::time::short_time;
-use ledger::view::action_list::{ActionStatus, OutcomeCaveat};
+use ledger::rules::action_status::{ActionStatus, OutcomeCaveat};
 use ledger::view::action_summary::ActionSummary;
 use leptos::prelude::*;
 

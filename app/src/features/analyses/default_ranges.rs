@@ -5,7 +5,7 @@ use crate::features::charts::time_range::{Range, format_ongoing_range, format_ra
 use crate::ui::dialog::DialogRequest;
 use crate::ui::time::use_wall_clock;
 use evidence::time::Window;
-use ledger::kafka::{FirstLookWindows, find_first_look_windows};
+use ledger::rules::kafka_defaults::{FirstLookWindows, find_first_look_windows};
 use leptos::prelude::*;
 
 /// As in the first look: the first minutes show the cause best.

@@ -16,7 +16,7 @@ use crate::ui::chip::id_chip;
 use crate::ui::dialog::dialog_url;
 use crate::ui::reactive::{For, Show};
 use api::changes::{Event, EventKind, Scan, ScanKind, ScanStatus, Target};
-use ledger::event::EntryType;
+use ledger::model::event::EntryType;
 use leptos::prelude::*;
 
 pub(super) fn render_changes(leads: Leads) -> AnyView {

@@ -4,10 +4,10 @@ use crate::glue;
 use crate::live::Live;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
-use ledger::episodes::Episode;
-use ledger::event::{Attribute, TimelineEntryKind};
+use ledger::rules::episodes::Episode;
+use ledger::model::event::{Attribute, TimelineEntryKind};
 use ledger::id::{AnyId, Slug};
-use ledger::steps::trigger::list_triggers;
+use ledger::rules::steps::trigger::list_triggers;
 use leptos::html;
 use leptos::prelude::*;
 
@@ -70,7 +70,7 @@ pub fn Chart(
 struct Inputs {
     /// The number of entries and actions.
     marked: usize,
-    triggers: Vec<ledger::steps::trigger::Trigger>,
+    triggers: Vec<ledger::rules::steps::trigger::Trigger>,
     episodes: Vec<Episode>,
     unit: Option<String>,
 }

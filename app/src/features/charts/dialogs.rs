@@ -5,7 +5,7 @@ use crate::api::write::AddMoment;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::field::{SelectField, TextField, hidden, options};
 use crate::ui::submission::Submission;
-use ledger::event::Attribute;
+use ledger::model::event::Attribute;
 use ledger::id::EvidenceId;
 use leptos::prelude::*;
 

@@ -9,7 +9,7 @@ use crate::ui::page::PageContext;
 use crate::ui::reactive::spawn_local;
 use crate::ui::toast::Toasts;
 use api::charts::{ACTION_VIEW, ChartLinks};
-use ledger::event::Pin;
+use ledger::model::event::Pin;
 use ledger::id::{AnyId, StreamKey};
 use leptos::prelude::*;
 use server_fn::ServerFn;

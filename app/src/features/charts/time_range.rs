@@ -8,7 +8,7 @@ use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
 use crate::ui::time::use_wall_clock;
 use evidence::time::{Micros, Window, parse_timestamp};
-use ledger::event::IncidentState;
+use ledger::model::event::IncidentState;
 use ledger::view::header::Header;
 use leptos::prelude::*;
 

@@ -13,7 +13,7 @@ use crate::ui::toast::Toasts;
 use api::records::RunStarted;
 use evidence::time::Window;
 use ledger::id::{EvidenceId, StreamKey};
-use ledger::state::{Progress, State};
+use ledger::model::state::{Progress, State};
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 use leptos_router::location::Url;

@@ -11,7 +11,7 @@ use crate::ui::submission::Submission;
 use crate::ui::tabs::{TabPanel, Tabs};
 use api::results::ComparisonView;
 use ledger::id::{EvidenceId, Slug};
-use ledger::state::State;
+use ledger::model::state::State;
 use leptos::prelude::*;
 
 const PERIODS: [(&str, &str); 4] = [

@@ -18,7 +18,7 @@ use crate::ui::submission::Submission;
 use api::results::{ResultLinks, can_diagnose};
 use evidence::query::Query;
 use ledger::id::EvidenceId;
-use ledger::linked_runs::{Diagnosis, RunLink};
+use ledger::model::linked_runs::{Diagnosis, RunLink};
 use ledger::view::evidence::EvidencePage;
 use leptos::prelude::*;
 

@@ -13,7 +13,7 @@ use crate::ui::submission::Submission;
 use crate::ui::toast::Toasts;
 use api::records::RunStarted;
 use ledger::id::EvidenceId;
-use ledger::state::{EvidenceKind, State};
+use ledger::model::state::{EvidenceKind, State};
 use leptos::prelude::*;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {

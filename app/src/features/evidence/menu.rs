@@ -19,7 +19,7 @@ use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use api::records::{ResultContent, ResultView};
 use evidence::query::Query;
-use ledger::event::{Material, Pin};
+use ledger::model::event::{Material, Pin};
 use ledger::id::{EvidenceId, QuestionId, Slug, StreamKey};
 use ledger::view::evidence::{EvidenceBody, EvidencePage};
 use ledger::view::parts::ResultKind;

@@ -13,7 +13,7 @@ use crate::ui::status::{Tone, notice};
 use crate::ui::stream_context::StreamContext;
 use evidence::query::{QuerySpec, SCAN};
 use evidence::reading::RemarkLevel;
-use ledger::linked_runs::RunLink;
+use ledger::model::linked_runs::RunLink;
 use ledger::rules::Absence;
 use ledger::view::chip::Chips;
 use ledger::view::evidence::{AnswerRecord, EvidencePage};

@@ -8,7 +8,7 @@ use crate::features::logs::{SearchResult, is_comparison, lists_lines, render_com
 use api::records::{ResultContent, ResultView};
 use evidence::query::calculation::TALLY;
 use ledger::id::EvidenceId;
-use ledger::result_views::{CODE, LOGS, name_material_view, name_query_view};
+use ledger::model::result_views::{CODE, LOGS, name_material_view, name_query_view};
 use ledger::view::evidence::{EvidenceBody, EvidencePage};
 use ledger::view::parts::ResultKind;
 use leptos::prelude::*;

@@ -14,7 +14,7 @@ use crate::ui::status::empty_state;
 use crate::ui::stream_context::StreamContext;
 use ledger::id::HypothesisId;
 use ledger::rules::TestResult;
-use ledger::steps::rows::main_hypothesis;
+use ledger::rules::steps::rows::main_hypothesis;
 use ledger::view::finding_uses::OtherFinding;
 use ledger::view::hypothesis::NextQuestion;
 use ledger::view::hypothesis_board::{HypothesisCard, HypothesisStatus};

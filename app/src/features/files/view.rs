@@ -17,7 +17,7 @@ use crate::ui::submission::Submission;
 use api::error::ApiError;
 use api::files::{FileLinks, FileReport, FileSettings};
 use evidence::time::Micros;
-use ledger::event::Attribute;
+use ledger::model::event::Attribute;
 use ledger::id::EvidenceId;
 use leptos::prelude::*;
 

@@ -3,7 +3,7 @@
 use super::meaning::render_fields;
 use crate::features::questions::dialogs::render_verdict;
 use crate::ui::field::{SelectField, options};
-use ledger::state::State;
+use ledger::model::state::State;
 use ledger::text::one_line;
 use leptos::prelude::*;
 use std::collections::BTreeMap;

@@ -22,7 +22,7 @@ use crate::ui::prose::Prose;
 use crate::ui::status::{Tone, status};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;
-use ledger::event::Amendment;
+use ledger::model::event::Amendment;
 use ledger::rules::Absence;
 use ledger::view::chip::Chips;
 use ledger::view::finding::{EarlierText, FindingPage, FindingView, FixView};

@@ -13,8 +13,8 @@ use ledger::id::HypothesisId;
 use ledger::rules::{
     HypothesisState, find_dispute, has_tested_rival, passed_tests, root_causes, state_of,
 };
-use ledger::state::{Hypothesis, State};
-use ledger::view::drafts::{ConclusionDraft, draft_conclusion};
+use ledger::model::state::{Hypothesis, State};
+use ledger::rules::drafts::{ConclusionDraft, draft_conclusion};
 use leptos::prelude::*;
 
 /// Whether the hypothesis is a root cause whose text is a person's conclusion.

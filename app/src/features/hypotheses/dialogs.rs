@@ -17,7 +17,7 @@ use crate::ui::picker::ItemPicker;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use ledger::id::{AnyId, HypothesisId, PredictionId, QuestionId};
-use ledger::state::{Hypothesis, State};
+use ledger::model::state::{Hypothesis, State};
 use ledger::text::one_line;
 use ledger::view::hypothesis_board::hypothesis_summaries;
 use leptos::prelude::*;

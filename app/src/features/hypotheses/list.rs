@@ -19,7 +19,7 @@ use crate::ui::reactive::For;
 use crate::ui::status::{Tone, status};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;
-use ledger::event::Relation;
+use ledger::model::event::Relation;
 use ledger::id::HypothesisId;
 use ledger::rules::{CausalRole, HypothesisState};
 use ledger::text::{self, one_line};

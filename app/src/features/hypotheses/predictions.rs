@@ -10,7 +10,7 @@ use crate::ui::reactive::Show;
 use crate::ui::status::{Tone, badge, empty_state, status};
 use crate::ui::stream_context::StreamContext;
 use crate::ui::time::short_time;
-use ledger::event::Score;
+use ledger::model::event::Score;
 use ledger::id::{EvidenceId, PredictionId};
 use ledger::rules::HitRate;
 use ledger::view::chip::Chips;

@@ -2,7 +2,7 @@
 
 use crate::ui::icon::Icon;
 use crate::ui::status::{Tone, status};
-use ledger::event::Rating;
+use ledger::model::event::Rating;
 use leptos::prelude::*;
 
 /// Each rating with its form value. The index is its keyboard shortcut.

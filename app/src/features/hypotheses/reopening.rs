@@ -9,7 +9,7 @@ use crate::ui::submission::Submission;
 use ledger::rules::{
     DismissalKind, TestOutcome, evaluate_test, find_dismissal, find_support_conflict,
 };
-use ledger::state::{Hypothesis, State};
+use ledger::model::state::{Hypothesis, State};
 use ledger::text::one_line;
 use ledger::view::claim_context::{ConflictRow, name_reopening};
 use leptos::prelude::*;

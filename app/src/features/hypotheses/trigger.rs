@@ -7,7 +7,7 @@ use crate::ui::field::{SelectField, TextField};
 use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, notice};
 use ledger::id::HypothesisId;
-use ledger::steps::StepRole;
+use ledger::rules::steps::StepRole;
 use leptos::prelude::*;
 
 /// `None` if the hypothesis has a Trigger step with a time.

@@ -11,7 +11,7 @@ use crate::ui::stream_context::StreamContext;
 use api::explore::{Content, Exploration, Filter, LinesView, LogQuery, Status, Task};
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, Slug};
-use ledger::state::{Progress, State};
+use ledger::model::state::{Progress, State};
 use ledger::view::evidence::EvidencePage;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};

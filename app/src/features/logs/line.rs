@@ -16,7 +16,7 @@ use api::traces;
 use evidence::logs::headline::summarize;
 use evidence::telemetry::is_trace_id;
 use evidence::time::{Micros, Window, Zone};
-use ledger::state::State;
+use ledger::model::state::State;
 use leptos::html;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;

@@ -7,7 +7,7 @@ use crate::ui::icon::{Icon, icon};
 use crate::ui::numbers::number_hints;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::spawn_local;
-use ledger::state::State;
+use ledger::model::state::State;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::{ev, html};

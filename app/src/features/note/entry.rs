@@ -13,7 +13,7 @@ use crate::ui::page::PageContext;
 use crate::ui::prose::{InlineProse, Prose};
 use crate::ui::status::{Tone, notice, status};
 use crate::ui::time::short_time;
-use ledger::event::Score;
+use ledger::model::event::Score;
 use ledger::id::{AnyId, FindingId};
 use ledger::view::chip::Chips;
 use ledger::view::note::{Author, NoteEntry, PassView};

@@ -1,7 +1,7 @@
 //! Completes `#` to a citation and `@` to a member's name.
 
-use ledger::actor::Names;
-use ledger::state::State;
+use ledger::model::actor::Names;
+use ledger::model::state::State;
 use ledger::view::chip::find_items;
 
 const MAX_SUGGESTIONS: usize = 6;

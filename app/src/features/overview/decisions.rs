@@ -9,7 +9,7 @@ use crate::ui::item::retraction::render_reaffirm_link;
 use crate::ui::list::CollectView;
 use crate::ui::markdown::render_one_line;
 use crate::ui::page::PageContext;
-use ledger::view::action_list::{ActionStatus, ActionSummary};
+use ledger::rules::action_status::{ActionStatus, ActionSummary};
 use leptos::prelude::*;
 
 const MAX_ROWS: usize = 2;

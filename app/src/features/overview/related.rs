@@ -7,7 +7,7 @@ use crate::markup::fragments::RelatedScreen;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
 use crate::ui::status::{Tone, notice};
-use ledger::event::Attribute;
+use ledger::model::event::Attribute;
 use leptos::prelude::*;
 use std::time::Duration;
 

@@ -13,9 +13,9 @@ use crate::ui::field::{RadioGroup, SelectField, hidden, options};
 use crate::ui::icon::Icon;
 use crate::ui::status::empty_state;
 use crate::ui::submission::Submission;
-use ledger::event::Role;
+use ledger::model::event::Role;
 use ledger::id::ActorId;
-use ledger::state::Stream;
+use ledger::model::state::Stream;
 use leptos::prelude::*;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {

@@ -10,11 +10,11 @@ use crate::ui::icon::Icon;
 use crate::ui::reactive::For;
 use crate::ui::status::empty_state;
 use crate::ui::submission::Submission;
-use ledger::event::Role;
+use ledger::model::event::Role;
 use ledger::id::ActorId;
-use ledger::rules::team::streams_to_release;
-use ledger::solo::is_idle_opener;
-use ledger::state::{Incident, Stream};
+use ledger::access::team::streams_to_release;
+use ledger::access::solo::is_idle_opener;
+use ledger::model::state::{Incident, Stream};
 use leptos::prelude::*;
 use std::collections::BTreeMap;
 

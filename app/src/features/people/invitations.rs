@@ -14,9 +14,9 @@ use crate::ui::page::PageContext;
 use crate::ui::reactive::{For, Show};
 use crate::ui::submission::Submission;
 use api::records::ActiveLink;
-use ledger::event::Role;
-use ledger::invitations::list_streams;
-use ledger::state::Stream;
+use ledger::model::event::Role;
+use ledger::access::invitations::list_streams;
+use ledger::model::state::Stream;
 use leptos::html;
 use leptos::prelude::*;
 

@@ -5,10 +5,10 @@ use crate::format::count;
 use crate::ui::dialog::DialogRequest;
 use crate::ui::field::{render_options, with_label};
 use crate::ui::list::CollectView;
-use ledger::event::Role;
+use ledger::model::event::Role;
 use ledger::id::ActorId;
-use ledger::solo::is_idle_opener;
-use ledger::state::Stream;
+use ledger::access::solo::is_idle_opener;
+use ledger::model::state::Stream;
 use leptos::prelude::*;
 
 /// The choice of a new owner for one stream.

@@ -12,8 +12,8 @@ use crate::ui::table::action_table;
 use crate::ui::time::Age;
 use api::credentials::MemberAgent;
 use api::records::{AgentRole, MemberKind, Roster, RosterMember, TokenInfo, TokenScope};
-use ledger::agents::SeatRole;
-use ledger::event::Role;
+use ledger::access::agents::SeatRole;
+use ledger::model::event::Role;
 use ledger::id::ActorId;
 use leptos::prelude::*;
 

@@ -20,7 +20,7 @@ use api::records::Page;
 use evidence::time::Micros;
 use ledger::id::Slug;
 use ledger::post_mortem::NumberPoints;
-use ledger::view::post_mortem::{BriefPage, brief_page_as_of};
+use ledger::post_mortem::pages::{BriefPage, brief_page_as_of};
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 use serde::{Deserialize, Serialize};

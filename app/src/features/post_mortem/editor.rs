@@ -10,9 +10,9 @@ use crate::ui::icon::{Icon, icon};
 use crate::ui::menu::{MenuItem, button_menu, menu};
 use crate::ui::page::PageContext;
 use crate::ui::toast::Toasts;
-use ledger::event::{Part, Profile};
+use ledger::model::event::{Part, Profile};
 use ledger::post_mortem::Appendix;
-use ledger::view::post_mortem::PostMortemPage;
+use ledger::post_mortem::pages::PostMortemPage;
 use leptos::prelude::*;
 use server_fn::ServerFn;
 

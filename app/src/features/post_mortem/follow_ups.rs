@@ -14,7 +14,7 @@ use crate::ui::time::use_clock;
 use ledger::id::Slug;
 use ledger::view::chip::Chips;
 use ledger::view::follow_up::{FollowUpPage, FollowUpRow, is_overdue};
-use ledger::view::post_mortem::PostMortemPage;
+use ledger::post_mortem::pages::PostMortemPage;
 use leptos::prelude::*;
 use server_fn::ServerFn;
 

@@ -5,10 +5,10 @@ use crate::ui::dialog::dialog_url;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::page::PageContext;
 use crate::ui::reactive::For;
-use ledger::event::Part;
+use ledger::model::event::Part;
 use ledger::id::AnyId;
 use ledger::post_mortem::{IMPACT_GAP, Lint, NumberPoints, Place, UNRESOLVED_GAP};
-use ledger::view::post_mortem::PostMortemPage;
+use ledger::post_mortem::pages::PostMortemPage;
 use leptos::prelude::*;
 use std::collections::BTreeSet;
 

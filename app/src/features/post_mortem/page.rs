@@ -20,10 +20,10 @@ use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{Show, effect, resource};
 use crate::ui::reload::reloading;
 use crate::ui::status::{Tone, badge, notice};
-use ledger::event::Profile;
+use ledger::model::event::Profile;
 use ledger::id::{EvidenceId, Slug};
 use ledger::post_mortem::Appendix;
-use ledger::view::post_mortem::{PostMortemPage, PostMortemPreview};
+use ledger::post_mortem::pages::{PostMortemPage, PostMortemPreview};
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 

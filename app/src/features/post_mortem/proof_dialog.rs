@@ -6,11 +6,11 @@ use crate::ui::field::{Checkbox, SelectField, TextAreaField, TextField, hidden};
 use crate::ui::proof_preview::render_proof_preview;
 use crate::ui::submission::Submission;
 use evidence::time::Micros;
-use ledger::evidence_title::title_evidence;
+use ledger::post_mortem::evidence_title::title_evidence;
 use ledger::id::AnyId;
 use ledger::proof::{CitedEvidence, ProofView};
-use ledger::state::State;
-use ledger::steps::claims::find_claim;
+use ledger::model::state::State;
+use ledger::rules::steps::claims::find_claim;
 use leptos::prelude::*;
 use server_fn::ServerFn;
 

@@ -5,12 +5,12 @@ use crate::live::live_view;
 use crate::ui::dialog::dialog_button;
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, notice};
-use ledger::event::{IncidentState, Part};
+use ledger::model::event::{IncidentState, Part};
 use ledger::id::HypothesisId;
 use ledger::post_mortem::{IMPACT_GAP, UNRESOLVED_GAP};
-use ledger::publication::section_text;
+use ledger::model::publication::section_text;
 use ledger::rules::{explanations, may_be_mitigated};
-use ledger::state::State;
+use ledger::model::state::State;
 use leptos::prelude::*;
 
 #[derive(Clone, Copy, PartialEq, Eq)]

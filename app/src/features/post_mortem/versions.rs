@@ -6,7 +6,7 @@ use crate::ui::dialog::dialog_button;
 use crate::ui::menu::{MenuItem, menu};
 use ledger::id::Slug;
 use ledger::post_mortem::Appendix;
-use ledger::view::post_mortem::{PostMortemPage, VersionRow};
+use ledger::post_mortem::pages::{PostMortemPage, VersionRow};
 use leptos::prelude::*;
 use server_fn::ServerFn;
 

@@ -10,7 +10,7 @@ use crate::ui::page::PageContext;
 use crate::ui::prose::InlineProse;
 use crate::ui::status::{Tone, status};
 use crate::ui::time::use_clock;
-use ledger::event::QuestionEnd;
+use ledger::model::event::QuestionEnd;
 use ledger::view::chip::Chips;
 use ledger::view::question::{QuestionRow, QuestionState};
 use ledger::view::question_status::{QuestionStatus, StatusKind};

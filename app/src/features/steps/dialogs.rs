@@ -7,9 +7,9 @@ use crate::ui::list::CollectView;
 use crate::ui::submission::Submission;
 use evidence::time::Micros;
 use ledger::id::HypothesisId;
-use ledger::state::State;
-use ledger::steps::rows::draft_steps;
-use ledger::steps::{Step, StepRole};
+use ledger::model::state::State;
+use ledger::rules::steps::rows::draft_steps;
+use ledger::rules::steps::{Step, StepRole};
 use ledger::text::headline;
 use leptos::prelude::*;
 

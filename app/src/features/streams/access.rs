@@ -8,7 +8,7 @@ use crate::ui::page::PageContext;
 use crate::ui::query_fields::Fields;
 use crate::ui::query_string::find_param;
 use crate::ui::status::{Tone, notice};
-use ledger::event::Role;
+use ledger::model::event::Role;
 use ledger::view::header::Me;
 use ledger::view::stream::StreamCard;
 use leptos::prelude::*;

@@ -8,9 +8,9 @@ use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::field::{SelectField, TextField, hidden};
 use crate::ui::page::PageContext;
 use crate::ui::submission::Submission;
-use ledger::event::Role;
+use ledger::model::event::Role;
 use ledger::id::StreamKey;
-use ledger::state::Stream;
+use ledger::model::state::Stream;
 use leptos::prelude::*;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {

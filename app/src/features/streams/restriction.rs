@@ -10,9 +10,9 @@ use crate::ui::reload::reloading;
 use crate::ui::submission::Submission;
 use api::records::SourceDescription;
 use api::restrictions::SourceRestriction;
-use ledger::event::SourceMode;
+use ledger::model::event::SourceMode;
 use ledger::id::StreamKey;
-use ledger::state::State;
+use ledger::model::state::State;
 use leptos::prelude::*;
 
 /// Reloads when this incident changes the mode, or another one changes the source's limits.

@@ -13,7 +13,7 @@ use crate::ui::submission::Submission;
 use crate::ui::time::{local_zone_name, use_wall_clock};
 use evidence::time::{Micros, Window, Zone, read_zone};
 use evidence::import::timeline::parse_paste;
-use ledger::event::TimelineEntryKind;
+use ledger::model::event::TimelineEntryKind;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::{Element, Event, FormData};

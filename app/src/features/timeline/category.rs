@@ -4,7 +4,7 @@ use crate::ui::appearance;
 use crate::ui::field::options;
 use crate::ui::icon::Icon;
 use crate::ui::status::{Tone, badge, status};
-use ledger::event::{EntryType, Milestone};
+use ledger::model::event::{EntryType, Milestone};
 use ledger::timeline::Category;
 use leptos::prelude::*;
 

@@ -5,7 +5,7 @@ use crate::glue;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::reactive::effect;
 use evidence::time::{Micros, Window};
-use ledger::event::format_time_range;
+use ledger::model::event::format_time_range;
 use ledger::timeline::lane_width;
 use ledger::view::timeline::TimelineParams;
 use leptos::html;

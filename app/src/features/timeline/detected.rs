@@ -9,8 +9,8 @@ use crate::ui::page::PageContext;
 use crate::ui::reactive::{For, Show, effect, spawn_local};
 use crate::ui::submission::Submission;
 use crate::ui::time::short_time;
-use ledger::event::{Attribute, EntryType};
-use ledger::state::{Progress, State};
+use ledger::model::event::{Attribute, EntryType};
+use ledger::model::state::{Progress, State};
 use leptos::prelude::*;
 
 /// A card with a button for each change. Empty if there is none, or if the viewer cannot write.

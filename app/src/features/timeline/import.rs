@@ -10,7 +10,7 @@ use crate::ui::list::CollectView;
 use crate::ui::reactive::{Show, effect};
 use crate::ui::submission::Submission;
 use api::records::{TimestampedEntries, TimestampedRow};
-use ledger::event::TimelineEntryKind;
+use ledger::model::event::TimelineEntryKind;
 use ledger::id::{EvidenceId, Slug, StreamKey};
 use leptos::prelude::*;
 use std::collections::BTreeSet;

@@ -21,7 +21,7 @@ use crate::ui::time::short_time;
 use ledger::id::{AnyId, TimelineEntryId};
 use ledger::timeline::{Category, Kind};
 use ledger::view::chip::Chips;
-use ledger::view::moment::{TimelineEntryPage, TimelineEntryView};
+use ledger::view::timeline_entry::{TimelineEntryPage, TimelineEntryView};
 use ledger::view::parts::Attribution;
 use leptos::prelude::*;
 use server_fn::ServerFn;

@@ -15,7 +15,7 @@ use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
 use crate::ui::time::short_time;
 use evidence::time::Window;
-use ledger::event::format_time_range;
+use ledger::model::event::format_time_range;
 use ledger::id::{AnyId, Slug};
 use ledger::rules::{Feed, MilestoneTime};
 use ledger::timeline::Axis;

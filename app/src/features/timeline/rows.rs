@@ -17,7 +17,7 @@ use crate::ui::status::empty_state;
 use crate::ui::submission::Submission;
 use crate::ui::time::format_local;
 use evidence::time::Zone;
-use ledger::event::{EntryType, Milestone, Precision};
+use ledger::model::event::{EntryType, Milestone, Precision};
 use ledger::id::{AnyId, Slug, TimelineEntryId};
 use ledger::timeline::{Axis, Category, Revision};
 use ledger::view::chip::Chips;

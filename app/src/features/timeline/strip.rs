@@ -5,7 +5,7 @@ use crate::ui::appearance;
 use crate::ui::icon::icon;
 use crate::ui::time::use_clock;
 use evidence::time::Micros;
-use ledger::event::{Occurred, Precision};
+use ledger::model::event::{Occurred, Precision};
 use ledger::id::Slug;
 use ledger::view::timeline_list::StripEntry;
 use leptos::prelude::*;

@@ -38,7 +38,7 @@ pub(crate) fn draw_alert_chart(
 pub(crate) fn draw_drift_chart(
     axis: Axis,
     chart: &AlertChart,
-    drift: ledger::episodes::Drift,
+    drift: ledger::rules::episodes::Drift,
     height: f64,
 ) -> String {
     let plot = fit_plot(axis, chart, height);

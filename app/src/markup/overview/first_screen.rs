@@ -22,7 +22,7 @@ use evidence::display::format_count;
 use evidence::time::{Micros, Window};
 use ledger::id::Slug;
 use ledger::rules::{find_onset_of, list_impact_periods};
-use ledger::state::State;
+use ledger::model::state::State;
 use ledger::text::{escape_html, one_line};
 use ledger::view::timeline;
 

@@ -7,7 +7,7 @@ use api::services::Services;
 use evidence::display::format_value;
 use evidence::time::Micros;
 use ledger::id::Slug;
-use ledger::state::State;
+use ledger::model::state::State;
 use ledger::text::escape_html;
 
 /// As many names as fit beside the hypotheses.

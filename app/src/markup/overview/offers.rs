@@ -8,9 +8,9 @@ use crate::ui::dialog::dialog_url;
 use api::alerts::{FirstLeads, KnownFix, Present};
 use api::changes::{Event, EventKind, Start, StartKind};
 use evidence::time::Micros;
-use ledger::event::IncidentState;
+use ledger::model::event::IncidentState;
 use ledger::rules::{incident_start, list_impact_periods, may_be_mitigated};
-use ledger::state::State;
+use ledger::model::state::State;
 
 /// The recorded time of an action may be off by this much.
 const SAME_ACTION_SECS: i64 = 120;

@@ -8,7 +8,7 @@ use api::changes::{OrderOfEvents, Signal};
 use evidence::display::format_value;
 use evidence::query::scanner;
 use evidence::telemetry::POD_SUFFIX;
-use ledger::state::State;
+use ledger::model::state::State;
 
 const REFERENCE: &str = "as in the alert above";
 

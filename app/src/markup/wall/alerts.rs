@@ -8,7 +8,7 @@ use crate::markup::overview::lanes::{
 use evidence::display::format_count;
 use evidence::telemetry::shorten_instance;
 use evidence::time::{Micros, Window};
-use ledger::episodes::Lane;
+use ledger::rules::episodes::Lane;
 use ledger::text::escape_html;
 
 /// In percent of the axis: the room around the subject within its bar.

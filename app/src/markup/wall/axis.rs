@@ -5,7 +5,7 @@ use super::parts::draw_icon;
 use crate::ui::icon::Icon;
 use evidence::display::list_ticks;
 use evidence::time::{Micros, Window};
-use ledger::state::State;
+use ledger::model::state::State;
 use ledger::text::{escape_html, one_line};
 use ledger::view::timeline;
 use std::cmp::Reverse;

@@ -13,8 +13,8 @@ use crate::markup::overview::lanes::{ShownLanes, list_episodes};
 use api::alerts::Present;
 use api::charts::ChartCard;
 use evidence::time::{Micros, Window};
-use ledger::alert::UNKNOWN_ALERTS_WARNING;
-use ledger::episodes::Lane;
+use ledger::rules::alert::UNKNOWN_ALERTS_WARNING;
+use ledger::rules::episodes::Lane;
 use ledger::rules::incident_start;
 use ledger::text::escape_html;
 

@@ -11,12 +11,9 @@ use crate::markup::overview::present::{Verdict, draw_label, find_last_action, fi
 use crate::ui::appearance;
 use crate::ui::icon::Icon;
 use evidence::time::Micros;
-use ledger::state::{Action, State};
+use ledger::model::state::{Action, State};
 use ledger::text::escape_html;
-use ledger::view::action_list::{
-    ActionStatus, action_status, describe_measurement, is_better_but_failing, list_outcome_notes,
-    name_outcome,
-};
+use ledger::rules::action_status::{ActionStatus, action_status, describe_measurement, is_better_but_failing, list_outcome_notes, name_outcome};
 use ledger::view::cautions::Cautions;
 use ledger::view::wall::{Statement, Wall};
 

@@ -5,7 +5,7 @@ use crate::proofs::{Shift, Wording, build_proof_table, report_no_match, tabulate
 use api::changes::Event;
 use evidence::display::format_count;
 use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent, TableRow};
-use ledger::state::State;
+use ledger::model::state::State;
 use ledger::text::cited_lines;
 
 const TITLE: &str = "What changed";

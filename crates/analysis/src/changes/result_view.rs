@@ -12,7 +12,7 @@ use evidence::reading::Line;
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
 use ledger::proof::{CitedEvidence, Claim, Proof};
-use ledger::state::Evidence;
+use ledger::model::state::Evidence;
 
 #[async_trait]
 impl ResultView for Report {

@@ -22,7 +22,7 @@ use api::error::ApiError;
 use evidence::query::code::quote;
 use evidence::query::promql::metric_names;
 use evidence::secrets::mask_in_place;
-use ledger::state::{Evidence, Progress, State};
+use ledger::model::state::{Evidence, Progress, State};
 use serde::Serialize;
 
 /// The JSON of this struct can be deserialized as either of its two views.

@@ -6,8 +6,8 @@ use api::alerts::Firing;
 use evidence::reading::Series;
 use evidence::values::statistics::median;
 use evidence::time::{Micros, Window};
-use ledger::episodes::Episode;
-use ledger::event::Direction;
+use ledger::rules::episodes::Episode;
+use ledger::model::event::Direction;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 

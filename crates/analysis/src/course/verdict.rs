@@ -21,8 +21,8 @@ use super::trend::{
     find_largest_fall, find_slope, list_levels, measure_jitter, measure_level, select,
 };
 use evidence::time::{Micros, Window};
-use ledger::assessment::{Assessment, Judgement, Level};
-use ledger::episodes::{Episode, Lane, RuleFindings};
+use ledger::rules::assessment::{Assessment, Judgement, Level};
+use ledger::rules::episodes::{Episode, Lane, RuleFindings};
 
 /// The course before an action covers this many periods of `hold_secs`, or about five minutes.
 const EARLIER_HOLDS: i64 = 5;
@@ -105,7 +105,7 @@ impl Course {
     }
 
     /// Like [`Self::assess`], for the metric of an alert rule, whose episodes say when it was failing.
-    /// The result is only the metric's movement, until [`ledger::episodes::Lanes::judge`] has seen it.
+    /// The result is only the metric's movement, until [`ledger::rules::episodes::Lanes::judge`] has seen it.
     pub fn assess_for_rule(
         &self,
         blank: &Assessment,

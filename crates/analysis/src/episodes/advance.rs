@@ -6,7 +6,7 @@
 use super::query::MAX_GAP_SECS;
 use super::steps::{Observation, Reading};
 use evidence::time::Micros;
-use ledger::episodes::{AlertRule, Episode, History, Progress, RuleQuery, RuleStatus};
+use ledger::rules::episodes::{AlertRule, Episode, History, Progress, RuleQuery, RuleStatus};
 
 /// A rule must be clear for this many scrapes, so that a restart's pause does not end an episode.
 const CONFIRMING_SCRAPES: i64 = 4;

@@ -17,8 +17,8 @@ use evidence::reading::onset::is_drifting;
 use evidence::reading::Series;
 use evidence::values::statistics::median;
 use evidence::time::{Micros, Window};
-use ledger::episodes::{Episode, Lookback, Shortfall};
-use ledger::event::Direction;
+use ledger::rules::episodes::{Episode, Lookback, Shortfall};
+use ledger::model::event::Direction;
 
 const HOUR_SECS: i64 = 3_600;
 const DAY_SECS: i64 = 24 * HOUR_SECS;

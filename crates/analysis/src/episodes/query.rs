@@ -9,8 +9,8 @@ use evidence::query::promql::{check_structure, parse, selectors};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
-use ledger::episodes::{AlertRule, Histories, History, RuleQuery, RuleStatus};
-use ledger::event::Direction;
+use ledger::rules::episodes::{AlertRule, Histories, History, RuleQuery, RuleStatus};
+use ledger::model::event::Direction;
 use ledger::id::TimelineEntryId;
 
 /// The label that says to which rule and part a series belongs.

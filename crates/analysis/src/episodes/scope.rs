@@ -6,7 +6,7 @@
 use evidence::query::promql::{parse, quote, selectors};
 use evidence::reading::Series;
 use evidence::telemetry::{LabelRole, POD_SUFFIX, workload_of_pod};
-use ledger::episodes::LabelValues;
+use ledger::rules::episodes::LabelValues;
 use promql_parser::label::{MatchOp, Matcher};
 use std::collections::BTreeSet;
 

@@ -5,7 +5,7 @@ use super::scope::Scope;
 use evidence::reading::Series;
 use evidence::values::statistics::{median, percentile};
 use evidence::time::{Micros, Window};
-use ledger::episodes::{AlertRule, RuleQuery};
+use ledger::rules::episodes::{AlertRule, RuleQuery};
 use std::collections::BTreeMap;
 
 /// One scrape may be lost and the next one late. Data that is older than that has ended.

@@ -25,7 +25,7 @@ use evidence::query::Query;
 use evidence::telemetry::{FieldRole, Roles};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
-use ledger::linked_runs::RunLink;
+use ledger::model::linked_runs::RunLink;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 

@@ -18,8 +18,8 @@ use api::explore::{Content, Exploration, Status, Task};
 use evidence::responses::elasticsearch::fields::describe_unknown;
 use evidence::time::Window;
 use ledger::id::EvidenceId;
-use ledger::linked_runs::RunLink;
-use ledger::state::{Progress, State};
+use ledger::model::linked_runs::RunLink;
+use ledger::model::state::{Progress, State};
 
 /// Reads the result that a request of the explorer belongs to.
 ///

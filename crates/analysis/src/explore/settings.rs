@@ -36,7 +36,7 @@ use evidence::query::{MAX_QUERY_CHARS, Query};
 use evidence::telemetry::{FieldRole, MESSAGE_FIELDS, Roles};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
-use ledger::linked_runs::RunLink;
+use ledger::model::linked_runs::RunLink;
 use serde_json::json;
 use std::collections::BTreeMap;
 use words::{

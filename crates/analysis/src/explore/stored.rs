@@ -10,8 +10,8 @@ use evidence::query::Query;
 use evidence::reading::{Data, Line, Reading, Total};
 use evidence::responses::elasticsearch::{read_documents, sample};
 use ledger::id::EvidenceId;
-use ledger::linked_runs::RunLink;
-use ledger::state::{Progress, Run, State};
+use ledger::model::linked_runs::RunLink;
+use ledger::model::state::{Progress, Run, State};
 use std::sync::Arc;
 
 /// A response, or why there is none. The status is never `Complete`.

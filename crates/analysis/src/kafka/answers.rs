@@ -16,7 +16,7 @@ use super::{consumer_groups, leadership};
 use crate::registry::{Context, EvidenceStore};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
-use ledger::state::State;
+use ledger::model::state::State;
 
 /// A fault shows in one metric up to this much earlier or later than in the alert's.
 const ONSET_ERROR_SECS: i64 = 120;

@@ -9,7 +9,7 @@ use evidence::kafka::has_leader_counts;
 use evidence::query::promql;
 use evidence::telemetry::LabelRole;
 use ledger::id::EvidenceId;
-use ledger::state::State;
+use ledger::model::state::State;
 use promql_parser::label::{MatchOp, Matcher};
 use std::collections::BTreeSet;
 

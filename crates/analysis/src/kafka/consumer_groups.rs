@@ -24,10 +24,10 @@ use api::records::{Choice, RunStarted};
 use async_trait::async_trait;
 use evidence::display::format_value;
 use evidence::time::Micros;
-use ledger::event::Pin;
+use ledger::model::event::Pin;
 use ledger::id::{AnyId, EvidenceId};
 use ledger::proof::{Claim, Proof};
-use ledger::state::{Evidence, EvidenceKind, Progress, State};
+use ledger::model::state::{Evidence, EvidenceKind, Progress, State};
 use ledger::view::chip::chip;
 use std::cmp::Reverse;
 

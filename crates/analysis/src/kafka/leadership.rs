@@ -60,10 +60,10 @@ use evidence::values::number::Number;
 use evidence::query::Query;
 use evidence::reading::Series;
 use evidence::time::{Micros, TimeContext, Window};
-use ledger::event::Pin;
+use ledger::model::event::Pin;
 use ledger::id::{AnyId, EvidenceId};
 use ledger::proof::{Claim, Proof};
-use ledger::state::{Evidence, EvidenceKind, State};
+use ledger::model::state::{Evidence, EvidenceKind, State};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -6,7 +6,7 @@ use async_trait::async_trait;
 use evidence::query::Query;
 use evidence::reading::Reading;
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::state::{Evidence, EvidenceKind, Progress, State};
+use ledger::model::state::{Evidence, EvidenceKind, Progress, State};
 use store::blobs::BlobStore;
 
 pub(super) struct TestStore<'a>(pub &'a dyn BlobStore, pub &'a LedgerId, pub &'a State);

@@ -1,5 +1,5 @@
 //! The released functions that name a check in a comment at the end of its PromQL. Inquest itself
-//! records a [`PlaybookCheck`](ledger::linked_runs::PlaybookCheck) instead, and does not use them.
+//! records a [`PlaybookCheck`](ledger::model::linked_runs::PlaybookCheck) instead, and does not use them.
 
 use super::{CheckQuery, Playbook, plan_check_queries};
 use crate::registry::Source;

@@ -10,7 +10,7 @@ use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Line, Reading, Total};
 use evidence::telemetry::MESSAGE_FIELDS;
 use evidence::time::{Micros, Window};
-use ledger::linked_runs::PlaybookCheck;
+use ledger::model::linked_runs::PlaybookCheck;
 use ledger::text::one_line;
 use serde_json::json;
 use std::collections::BTreeMap;

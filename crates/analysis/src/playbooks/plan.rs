@@ -8,7 +8,7 @@ use api::error::ApiError ;
 use api::playbooks::RunChecksRequest ;
 use evidence::query::{promql, Query};
 use evidence::time::{default_step};
-use ledger::linked_runs::PlaybookCheck ;
+use ledger::model::linked_runs::PlaybookCheck;
 use ledger::text::one_line ;
 
 pub(super) const MAX_TITLE_CHARS: usize = 59;

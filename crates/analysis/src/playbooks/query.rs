@@ -3,7 +3,7 @@
 use super::{Check, Playbook};
 use evidence::query::promql;
 use evidence::telemetry::LabelRole;
-use ledger::linked_runs::PlaybookCheck;
+use ledger::model::linked_runs::PlaybookCheck;
 use regex::{Captures, Regex};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;

@@ -7,7 +7,7 @@ use crate::registry::Context;
 use crate::report::FileAnalysis;
 use api::thread_dumps::{Activity, DumpCard, LockSummary, MarkedStack, StackRow, name_frame};
 use evidence::display::{format_count, format_grouped};
-use ledger::evidence_title::title_evidence;
+use ledger::post_mortem::evidence_title::title_evidence;
 use ledger::id::EvidenceId;
 use ledger::proof::{Claim, Proof, ProofContent, TableRow};
 use std::cmp::Reverse;

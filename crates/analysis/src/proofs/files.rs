@@ -5,7 +5,7 @@ use super::{TitledTable, Wording};
 use crate::readers::{entries, list_dumps, log};
 use crate::registry::Context;
 use crate::report::{FileAnalysis, SectionContent};
-use ledger::evidence_title::title_evidence;
+use ledger::post_mortem::evidence_title::title_evidence;
 use ledger::id::EvidenceId;
 use ledger::proof::{Claim, Proof, ProofContent};
 

@@ -5,7 +5,7 @@ use crate::excerpts::{ClaimTerms, crop_table};
 use crate::numbers::pin::has_measurements;
 use claims::names::find_name;
 use ledger::proof::{Claim, TableProof};
-use ledger::state::State;
+use ledger::model::state::State;
 
 /// The text of a claim, and then that of its finding. A step often sums up a finding, and leaves out
 /// the names and numbers that tell its row.

@@ -8,7 +8,7 @@ use evidence::query::Query;
 use evidence::reading::Reading;
 use evidence::time::{Micros, TimeContext};
 use ledger::id::{EvidenceId, StreamKey};
-use ledger::state::{Evidence, State};
+use ledger::model::state::{Evidence, State};
 use std::any::Any;
 use std::io::{self, Read};
 use std::pin::Pin;

@@ -8,7 +8,7 @@ use evidence::query::Query;
 use evidence::reading::Reason;
 use evidence::telemetry::Roles;
 use evidence::time::{Micros, TimeContext, Window};
-use ledger::state::State;
+use ledger::model::state::State;
 
 /// The source of a stream that the caller may query. Its policy and queue apply to every call.
 #[async_trait]

@@ -5,7 +5,7 @@ use super::{MAX_EPISODES, MAX_SERIES, TallyError};
 use evidence::display::format_value;
 use evidence::time::{Micros, Window, parse_duration};
 use evidence::values::units::{Dimension, Unit};
-use ledger::episodes::{Crossings, Episode, LevelChoice, Side};
+use ledger::rules::episodes::{Crossings, Episode, LevelChoice, Side};
 
 /// Missing data does not end an episode, unless it lasts longer than this. A series that exists only
 /// during its fault would otherwise give one episode of several days.

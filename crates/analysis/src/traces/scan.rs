@@ -12,7 +12,7 @@ use crate::registry::{Builder, Context, Shared};
 use api::changes::{Comparison, Instance, ScanStatus, Signal, Windows};
 use api::error::ApiError;
 use api::traces::{Change, NAME};
-use ledger::state::{Evidence, Progress, Run};
+use ledger::model::state::{Evidence, Progress, Run};
 use std::sync::{Arc, OnceLock};
 
 /// Comparisons with conditions of their own are not scans.

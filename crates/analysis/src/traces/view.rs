@@ -19,7 +19,7 @@ use evidence::reading::{Line, Table};
 use evidence::traces::{Span, Trace};
 use ledger::id::EvidenceId;
 use ledger::proof::{CitedEvidence, Claim, Proof};
-use ledger::state::Evidence;
+use ledger::model::state::Evidence;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::cmp::Reverse;

@@ -7,7 +7,7 @@ use async_trait::async_trait;
 use evidence::query::code::{LineKind, abbreviate, field};
 use evidence::reading::{Data, Line};
 use ledger::id::EvidenceId;
-use ledger::state::Evidence;
+use ledger::model::state::Evidence;
 use serde::{Deserialize, Serialize};
 
 /// A longer file says nothing until its lines are cited.

@@ -8,7 +8,7 @@ use crate::text::before;
 use evidence::reading::Line;
 use evidence::logs::stack_trace;
 use evidence::telemetry;
-use ledger::state::Evidence;
+use ledger::model::state::Evidence;
 
 /// A log record as the explorer lists it: the level, the service and the message. Of its fields, it
 /// keeps those that say what happened and, if it is cited, the IDs. A stack trace is replaced by its

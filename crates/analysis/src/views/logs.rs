@@ -15,7 +15,7 @@ use evidence::reading::Line;
 use evidence::logs::stack_trace;
 use ledger::id::EvidenceId;
 use ledger::proof::{CitedEvidence, Claim, Proof};
-use ledger::state::Evidence;
+use ledger::model::state::Evidence;
 use serde_json::json;
 
 #[async_trait]

@@ -4,7 +4,7 @@ use super::Event;
 use evidence::query::code::{field, quote};
 use evidence::reading::Line;
 use ledger::id::EvidenceId;
-use ledger::state::State;
+use ledger::model::state::State;
 
 /// The endings of manifests, Helm values, Terraform and settings. Most JSON files list dependencies.
 const CONFIGURATION_ENDINGS: [&str; 7] = ["yaml", "yml", "toml", "tf", "conf", "properties", "env"];

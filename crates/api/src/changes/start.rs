@@ -3,7 +3,7 @@
 use super::{Event, Windows};
 use evidence::display::format_duration;
 use evidence::time::{Micros, Window};
-use ledger::state::State;
+use ledger::model::state::State;
 use serde::{Deserialize, Serialize};
 
 const HOUR_SECS: i64 = 3_600;

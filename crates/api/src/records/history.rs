@@ -1,9 +1,9 @@
 //! Viewing an incident's past state.
 
 use evidence::time::Micros;
-use ledger::history::retracted_since;
+use ledger::replay::history::retracted_since;
 use ledger::id::AnyId;
-use ledger::state::State;
+use ledger::model::state::State;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,7 +2,7 @@
 
 use super::{ActiveLink, SourceCard, TokenInfo};
 use evidence::time::Micros;
-use ledger::event::Role;
+use ledger::model::event::Role;
 use ledger::id::{ActorId, StreamKey};
 use serde::{Deserialize, Serialize};
 

@@ -1,7 +1,7 @@
 //! Join links and upload tokens. Their secrets are shown only once.
 
 use evidence::time::Micros;
-use ledger::event::Role;
+use ledger::model::event::Role;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,6 +1,6 @@
 //! Importing timestamped entries from evidence into the timeline.
 
-use ledger::event::{Occurred, TimelineEntryKind};
+use ledger::model::event::{Occurred, TimelineEntryKind};
 use ledger::id::{EvidenceId, StreamKey, TimelineEntryId};
 use serde::{Deserialize, Serialize};
 

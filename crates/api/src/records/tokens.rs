@@ -1,7 +1,7 @@
 //! API tokens of agents and scripts.
 
 use evidence::time::Micros;
-use ledger::event::Role;
+use ledger::model::event::Role;
 use ledger::id::{ActorId, Slug, StreamKey};
 use serde::{Deserialize, Serialize};
 

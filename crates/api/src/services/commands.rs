@@ -4,7 +4,7 @@ use crate::backend::Session;
 use crate::batch::Batch;
 use crate::error::ApiError;
 use async_trait::async_trait;
-use ledger::command::{Command, CommandResult};
+use ledger::model::command::{Command, CommandResult};
 use ledger::id::{CommandId, Slug};
 
 #[async_trait]

@@ -5,8 +5,8 @@ use crate::error::ApiError;
 use crate::records::EffectForm;
 use async_trait::async_trait;
 use evidence::time::Window;
-use ledger::command::CommandResult;
-use ledger::event::Effect;
+use ledger::model::command::CommandResult;
+use ledger::model::event::Effect;
 use ledger::id::{ActionId, CommandId, EvidenceId, Slug};
 
 #[async_trait]

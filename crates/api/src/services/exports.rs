@@ -7,7 +7,7 @@ use async_trait::async_trait;
 use ledger::id::{AnyId, HypothesisId, Slug};
 use ledger::post_mortem::report::Report;
 use ledger::proof::{Claim, Proof, Proofs};
-use ledger::state::State;
+use ledger::model::state::State;
 use ledger::view::steps::StepsView;
 
 #[async_trait]

@@ -4,7 +4,7 @@ use crate::backend::Session;
 use crate::error::ApiError;
 use crate::records::{ActiveLink, JoinLink};
 use async_trait::async_trait;
-use ledger::event::Role;
+use ledger::model::event::Role;
 use ledger::id::{Slug, StreamKey};
 
 #[async_trait]

@@ -14,7 +14,7 @@ use crate::records::{
 use async_trait::async_trait;
 use evidence::time::Micros;
 use ledger::id::{CommandId, Slug, StreamKey};
-use ledger::state::State;
+use ledger::model::state::State;
 
 #[async_trait]
 pub trait Kafka {

@@ -4,7 +4,7 @@ use crate::backend::Session;
 use crate::error::ApiError;
 use crate::records::{TimelineImportForm, TimestampedEntries};
 use async_trait::async_trait;
-use ledger::command::CommandResult;
+use ledger::model::command::CommandResult;
 use ledger::id::{CommandId, EvidenceId, Slug};
 
 #[async_trait]

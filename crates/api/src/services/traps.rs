@@ -5,7 +5,7 @@ use crate::error::ApiError;
 use crate::traps::{DraftQuery, TrapList, TrapSuggestion, TrapWarning};
 use async_trait::async_trait;
 use ledger::id::{EvidenceId, RetractionId, Slug};
-use ledger::state::State;
+use ledger::model::state::State;
 
 #[async_trait]
 pub trait Traps {

@@ -4,7 +4,7 @@ use crate::backend::Session;
 use crate::error::ApiError;
 use crate::records::UploadToken;
 use async_trait::async_trait;
-use ledger::command::{Command, CommandResult};
+use ledger::model::command::{Command, CommandResult};
 use ledger::id::{CommandId, Slug, StreamKey};
 
 #[async_trait]

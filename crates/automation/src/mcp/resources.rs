@@ -3,7 +3,7 @@
 use crate::context::Context;
 use crate::problem::Problem;
 use engine::exports::{ExportFormat, ExportRequest};
-use ledger::event::Profile;
+use ledger::model::event::Profile;
 use ledger::id::{Slug, StreamKey};
 use rmcp::ErrorData;
 use rmcp::model::{ReadResourceResult, Resource, ResourceContents};

@@ -1,12 +1,12 @@
 //! The chat messages during an incident: the state of its alerts, and the verdicts on its actions.
 
-use ledger::alert::{FiringChange, STEADY_SECS};
-use ledger::assessment::Assessment;
-use ledger::event::{Attribute, Event, TimelineEntryKind};
+use ledger::rules::alert::{FiringChange, STEADY_SECS};
+use ledger::rules::assessment::Assessment;
+use ledger::model::event::{Attribute, Event, TimelineEntryKind};
 use ledger::id::{ActionId, AnyId};
-use ledger::state::State;
+use ledger::model::state::State;
 use ledger::text::one_line;
-use ledger::view::action_list::{describe_status, find_current_assessment};
+use ledger::rules::action_status::{describe_status, find_current_assessment};
 
 const MAX_TEXT_CHARS: usize = 200;
 

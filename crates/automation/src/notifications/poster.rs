@@ -4,7 +4,7 @@ use super::webhook::Webhook;
 use super::{POLL_INTERVAL, course};
 use api::error::ApiError;
 use engine::{Change, ChangeFeed, Engine};
-use ledger::alert::{FiringChange, STEADY_SECS};
+use ledger::rules::alert::{FiringChange, STEADY_SECS};
 use ledger::id::{LedgerId, Slug};
 use std::time::Duration;
 use tokio::sync::RwLock;

@@ -9,7 +9,7 @@ use crate::streams::StreamClue;
 use api::calculations::{Formula, NewCalculation, Statistic};
 use api::services::Calculations;
 use ledger::id::EvidenceId;
-use ledger::state::State;
+use ledger::model::state::State;
 use serde::Deserialize;
 use utoipa::ToSchema;
 

@@ -39,8 +39,8 @@ pub(super) struct Diagnosis {
     probes: Vec<String>,
 }
 
-impl From<&ledger::linked_runs::Diagnosis> for Diagnosis {
-    fn from(diagnosis: &ledger::linked_runs::Diagnosis) -> Self {
+impl From<&ledger::model::linked_runs::Diagnosis> for Diagnosis {
+    fn from(diagnosis: &ledger::model::linked_runs::Diagnosis) -> Self {
         Self {
             cause: diagnosis.cause.clone(),
             explanation: diagnosis.explanation.clone(),

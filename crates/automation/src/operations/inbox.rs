@@ -7,10 +7,10 @@ use crate::context::{Context, Receipt, to_strings};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
 use api::error::ApiError;
-use ledger::command::Command;
-use ledger::event::Attribute;
+use ledger::model::command::Command;
+use ledger::model::event::Attribute;
 use ledger::id::{ActorId, AnyId, StreamKey};
-use ledger::state::{Stamp, State};
+use ledger::model::state::{Stamp, State};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

@@ -8,12 +8,12 @@ use crate::problem::{Problem, ProblemCode};
 use api::error::ApiError;
 use engine::Engine;
 use evidence::time::Micros;
-use ledger::command::{Command, NewStream, NewTimelineEntry};
-use ledger::event::{IncidentState, Milestone, Occurred, Precision};
+use ledger::model::command::{Command, NewStream, NewTimelineEntry};
+use ledger::model::event::{IncidentState, Milestone, Occurred, Precision};
 use ledger::id::Slug;
 use ledger::rules::milestone_times;
-use ledger::state::State;
-use ledger::view::row::{IncidentRow, incident_row};
+use ledger::model::state::State;
+use ledger::view::incident_row::{IncidentRow, incident_row};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -133,7 +133,7 @@ impl Incident {
 
     pub fn from_state(engine: &Engine, slug: &Slug, state: &State) -> Result<Self, Problem> {
         let row = incident_row(slug, state).ok_or(ApiError::Missing)?;
-        let summary_warning = ledger::stale::check_live_summary(state).status;
+        let summary_warning = ledger::rules::stale::check_live_summary(state).status;
         Ok(Self { summary_warning, ..Self::new(engine, row, state.is_private()) })
     }
 }

@@ -14,7 +14,7 @@ use crate::problem::Problem;
 use api::backend::Session;
 use api::services::Search as _;
 use ledger::id::AnyId;
-use ledger::state::State;
+use ledger::model::state::State;
 use ledger::view::hypothesis_board::hypothesis_summaries;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

@@ -10,7 +10,7 @@ use api::explore::{
     Baseline, ExploreRequest, Explorer, LogQuery, LogSearch, Scope, Selection, Task,
 };
 use ledger::id::{EvidenceId, StreamKey};
-use ledger::state::State;
+use ledger::model::state::State;
 use serde::Deserialize;
 use utoipa::ToSchema;
 

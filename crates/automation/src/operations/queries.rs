@@ -11,7 +11,7 @@ use api::plan::INSTANT;
 use api::records::{Offer, RunForm, RunStarted, SourceDescription};
 use evidence::query::connector::{self, FieldName};
 use evidence::query::mcp::{self, ToolCall};
-use ledger::command::Expectation;
+use ledger::model::command::Expectation;
 use ledger::id::{EvidenceId, QuestionId, StreamKey};
 use serde::{Deserialize, Serialize};
 use serde_json::json;

@@ -6,10 +6,10 @@ use super::results::deserialize_evidence;
 use crate::context::{Context, Receipt, to_strings};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::{Problem, ProblemCode};
-use ledger::command::{Command, CommandResult};
-use ledger::event::QuestionEnd;
+use ledger::model::command::{Command, CommandResult};
+use ledger::model::event::QuestionEnd;
 use ledger::id::{AnyId, EvidenceId, QuestionId, StreamKey};
-use ledger::state::State;
+use ledger::model::state::State;
 use serde::Deserialize;
 use utoipa::ToSchema;
 

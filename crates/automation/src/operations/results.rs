@@ -37,7 +37,7 @@ use evidence::time::Micros;
 use fields::{select_compact_fields, select_fields};
 use ledger::id::{AnyId, EvidenceId};
 use ledger::rules::{Absence, absence_of};
-use ledger::state::{Progress, Run, State};
+use ledger::model::state::{Progress, Run, State};
 use serde::{Deserialize, Serialize};
 use series::SeriesSelection;
 use utoipa::ToSchema;

@@ -5,9 +5,9 @@ use crate::operation::{Access, Operation, Route};
 use crate::problem::{Problem, ProblemCode};
 use api::traps::{TrapEntry, TrapOrigin};
 use evidence::query::SourceKind;
-use ledger::command::Command;
+use ledger::model::command::Command;
 use ledger::id::{EvidenceId, RetractionId};
-use ledger::trap::{SavedTrap, TrapCommand};
+use ledger::model::trap::{SavedTrap, TrapCommand};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

@@ -9,7 +9,7 @@ use api::records::AgentRole;
 use axum::{Extension, Json};
 use engine::{Caller, ConnectedAgent, NewAgent};
 use ledger::id::{AnyId, CommandId, Slug, StreamKey};
-use ledger::state::{Stamp, State};
+use ledger::model::state::{Stamp, State};
 use ledger::view::chip::chip;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};

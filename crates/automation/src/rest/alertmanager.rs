@@ -13,16 +13,16 @@ use axum::extract::rejection::BytesRejection;
 use axum::{Extension, Json};
 use engine::{Caller, Engine, Episode, SENDER_LABEL};
 use group::{AlertGroup, clip_label};
-use ledger::command::{Command, NewIncident};
+use ledger::model::command::{Command, NewIncident};
 use ledger::id::{AnyId, EvidenceId, Slug};
-use ledger::state::{LifecycleChange, State};
+use ledger::model::state::{LifecycleChange, State};
 use ledger::text::one_line;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use utoipa::ToSchema;
 
 /// The incident label that holds a digest of the group key and the sender.
-const GROUP_LABEL: &str = ledger::webhook::WEBHOOK_LABEL;
+const GROUP_LABEL: &str = ledger::model::webhook::WEBHOOK_LABEL;
 const MAX_LOGGED_CHARS: usize = 300;
 
 #[derive(Deserialize)]

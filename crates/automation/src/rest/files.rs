@@ -13,7 +13,7 @@ use axum::{Extension, Json, Router};
 use engine::NewUpload;
 use engine::exports::{ExportFormat, ExportRequest, ExportedFile};
 use futures::{StreamExt, TryStreamExt};
-use ledger::event::{Profile, TimelineEntryKind};
+use ledger::model::event::{Profile, TimelineEntryKind};
 use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
 use ledger::post_mortem::Appendix;
 use serde::Deserialize;

@@ -12,7 +12,7 @@ use axum::http::StatusCode;
 use axum::{Extension, Json};
 use engine::{Caller, Engine};
 use evidence::time::TimeContext;
-use ledger::command::{Command, NewIncident, NewStream};
+use ledger::model::command::{Command, NewIncident, NewStream};
 use ledger::id::CommandId;
 use serde::Deserialize;
 use std::collections::BTreeMap;

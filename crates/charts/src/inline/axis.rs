@@ -5,7 +5,7 @@ use crate::model::{MarkerKind, TimeMarker};
 use crate::shading::{EPISODE_FILL, EPISODE_OUTLINE, EpisodeShade, list_shades};
 use evidence::display::{Tick, list_ticks};
 use evidence::time::{Micros, Window};
-use ledger::episodes::Episode;
+use ledger::rules::episodes::Episode;
 use std::collections::BTreeSet;
 
 /// The least distance between ticks, in pixels.

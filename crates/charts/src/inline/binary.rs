@@ -6,7 +6,7 @@ use super::shapes::{stretch_paths, trace_rectangle};
 use super::{draw_svg, escape, wrap_legend};
 use crate::binary::{KEY, is_set};
 use crate::model::{Line, TimeMarker};
-use ledger::episodes::Episode;
+use ledger::rules::episodes::Episode;
 
 /// In pixels.
 const HEIGHT: f64 = 16.0;

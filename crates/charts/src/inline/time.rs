@@ -7,7 +7,7 @@ use super::values::list_values;
 use super::{draw_svg, escape, wrap_legend};
 use crate::model::{Line, LineKind, TimeMarker};
 use evidence::display::geometry::{ValueRange, trace_area, trace_line};
-use ledger::episodes::Episode;
+use ledger::rules::episodes::Episode;
 
 /// The top of the plot leaves room for one line of marker labels.
 const TOP: f64 = 24.0;

@@ -19,12 +19,12 @@ use api::storage::StoredIncident;
 use async_trait::async_trait;
 use evidence::time::Micros;
 use futures::future::join_all;
-use ledger::command::CommandResult;
-use ledger::event::Role;
+use ledger::model::command::CommandResult;
+use ledger::model::event::Role;
 use ledger::id::{ActorId, CommandId, Slug, StreamKey};
-use ledger::may::{Act, may};
-use ledger::state::State;
-use ledger::system::SystemEvent;
+use ledger::access::authorization::{Act, may};
+use ledger::model::state::State;
+use ledger::model::system_event::SystemEvent;
 
 #[async_trait]
 impl Administration for Engine {

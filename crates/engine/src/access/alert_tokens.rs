@@ -13,10 +13,10 @@ use api::backend::Session;
 use api::error::ApiError;
 use api::records::{AlertTokenInfo, IssuedAlertToken, TokenInfo, TokenScope};
 use evidence::time::Micros;
-use ledger::actor::AuthMethod;
+use ledger::model::actor::AuthMethod;
 use ledger::id::ActorId;
-use ledger::may::{Act, may};
-use ledger::state::State;
+use ledger::access::authorization::{Act, may};
+use ledger::model::state::State;
 
 const CREATE: &str = "could not create the token";
 

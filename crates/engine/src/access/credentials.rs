@@ -9,11 +9,11 @@ use api::backend::Session;
 use api::credentials::{CredentialInfo, Credentials, IssuedCredential, MemberAgent, NewCredential};
 use api::error::ApiError;
 use async_trait::async_trait;
-use ledger::actor::{ActorKind, AuthMethod};
-use ledger::agents::{find_seat, plan_leaving};
+use ledger::model::actor::{ActorKind, AuthMethod};
+use ledger::access::agents::{find_seat, plan_leaving};
 use ledger::id::{ActorId, Slug};
-use ledger::may::{Act, may};
-use ledger::state::State;
+use ledger::access::authorization::{Act, may};
+use ledger::model::state::State;
 use sources::clock::Clock;
 
 const CREATE: &str = "could not create the credential";

@@ -2,9 +2,9 @@
 
 use crate::{Engine, failed};
 use api::error::ApiError;
-use ledger::agents::plan_leaving;
+use ledger::access::agents::plan_leaving;
 use ledger::id::ActorId;
-use ledger::state::State;
+use ledger::model::state::State;
 use store::StoreError;
 
 impl Engine {

@@ -9,14 +9,14 @@ use api::error::ApiError;
 use api::records::{Colleague, MemberKind, Roster, RosterMember, TokenInfo};
 use api::services::JoinLinks;
 use evidence::time::Micros;
-use ledger::actor::Names;
-use ledger::agents::list_removed;
-use ledger::command::{Command, CommandResult};
-use ledger::event::{Event, Role};
+use ledger::model::actor::Names;
+use ledger::access::agents::list_removed;
+use ledger::model::command::{Command, CommandResult};
+use ledger::model::event::{Event, Role};
 use ledger::id::{ActorId, CommandId, LedgerId, Slug};
-use ledger::may::{Act, may};
-use ledger::rules::team::streams_to_release;
-use ledger::state::{Member, State};
+use ledger::access::authorization::{Act, may};
+use ledger::access::team::streams_to_release;
+use ledger::model::state::{Member, State};
 use std::sync::Arc;
 
 impl Engine {

@@ -1,4 +1,4 @@
-//! Exchanges an agent credential for its seat in one incident. [`ledger::agents`] has the rules;
+//! Exchanges an agent credential for its seat in one incident. [`ledger::access::agents`] has the rules;
 //! this adds those of sources, which the ledger does not know.
 
 use super::tokens::Caller;
@@ -8,12 +8,12 @@ use api::backend::Session;
 use api::credentials::CredentialInfo;
 use api::error::ApiError;
 use api::records::Me;
-use ledger::actor::{Actor, ActorKind, AuthMethod, Name};
-use ledger::agents::joining::{Wanted, plan_joining};
-use ledger::agents::{SeatRole, find_seat, list_queryable, list_takeable, may_open_stream};
-use ledger::event::Role;
+use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name};
+use ledger::decide::joining::{Wanted, plan_joining};
+use ledger::access::agents::{SeatRole, find_seat, list_queryable, list_takeable, may_open_stream};
+use ledger::model::event::Role;
 use ledger::id::{Slug, StreamKey};
-use ledger::state::State;
+use ledger::model::state::State;
 use std::sync::Arc;
 
 /// Whoever sent a secret to the API.

@@ -7,13 +7,13 @@ use crate::refusal::{forbid, refuse};
 use crate::{Engine, failed, ids};
 use api::backend::Session;
 use api::error::ApiError;
-use ledger::actor::Actor;
-use ledger::command::{Command, NewTimelineEntry, WatchCommand};
-use ledger::event::{Event, Occurred, Precision};
+use ledger::model::actor::Actor;
+use ledger::model::command::{Command, NewTimelineEntry, WatchCommand};
+use ledger::model::event::{Event, Occurred, Precision};
 use ledger::id::{ActorId, Slug, StreamKey};
-use ledger::may::{Act, may};
-use ledger::solo::plan_taking;
-use ledger::state::{EvidenceKind, State};
+use ledger::access::authorization::{Act, may};
+use ledger::access::solo::plan_taking;
+use ledger::model::state::{EvidenceKind, State};
 
 impl Engine {
     /// Must precede every request to a source on somebody's behalf. Guests and agents have the

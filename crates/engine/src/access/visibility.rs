@@ -3,11 +3,11 @@
 use crate::{Engine, ids};
 use api::backend::Session;
 use api::error::ApiError;
-use ledger::actor::{Actor, AuthMethod};
-use ledger::command::Command;
+use ledger::model::actor::{Actor, AuthMethod};
+use ledger::model::command::Command;
 use ledger::id::{LedgerId, Slug};
-use ledger::may::Audience;
-use ledger::state::State;
+use ledger::access::authorization::Audience;
+use ledger::model::state::State;
 
 impl Engine {
     /// If this is false, the caller must be answered as if the incident did not exist.

@@ -3,9 +3,9 @@
 use crate::Engine;
 use api::alerts::AlertChart;
 use evidence::time::Micros;
-use ledger::event::Direction;
+use ledger::model::event::Direction;
 use ledger::id::LedgerId;
-use ledger::state::State;
+use ledger::model::state::State;
 
 /// The drawing is sent with every reading, so it has only one point for every few pixels.
 const MAX_POINTS: i64 = 200;

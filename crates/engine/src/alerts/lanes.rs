@@ -13,7 +13,7 @@ use api::records::RunStarted;
 use evidence::reading::Reason;
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
-use ledger::state::{Answered, Progress, State};
+use ledger::model::state::{Answered, Progress, State};
 use serde::{Deserialize, Serialize};
 use sources::clock::is_recent;
 use std::collections::HashMap;

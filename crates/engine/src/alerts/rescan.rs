@@ -10,11 +10,11 @@ use api::backend::Session;
 use api::changes::{Start, Windows};
 use api::error::ApiError;
 use evidence::import::paste::{Context, FiringAlert, read_alert};
-use ledger::actor::Actor;
-use ledger::alert::{FirstLookStatus, MAX_FIRST_LOOK_SECS};
+use ledger::model::actor::Actor;
+use ledger::rules::alert::{FirstLookStatus, MAX_FIRST_LOOK_SECS};
 use ledger::id::{LedgerId, Slug};
-use ledger::state::State;
-use ledger::webhook::is_notification;
+use ledger::model::state::State;
+use ledger::model::webhook::is_notification;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 const OPERATION: &str = "could not scan";

@@ -19,7 +19,7 @@ use api::error::ApiError;
 use api::records::RunStarted;
 use futures::future::{BoxFuture, Shared};
 use ledger::id::StreamKey;
-use ledger::state::State;
+use ledger::model::state::State;
 use std::time::Duration;
 use tokio::time::error::Elapsed;
 use tokio::time::{sleep, timeout};

@@ -14,7 +14,7 @@ use api::error::ApiError;
 use async_trait::async_trait;
 use evidence::time::{Micros, TimeContext};
 use ledger::id::{EvidenceId, LedgerId, StreamKey};
-use ledger::state::State;
+use ledger::model::state::State;
 use sources::memory::MAX_ORDINARY_BODY_BYTES;
 use std::sync::Arc;
 

@@ -18,9 +18,9 @@ use api::services::Kafka;
 use async_trait::async_trait;
 use evidence::kafka::Episode;
 use evidence::time::Micros;
-use ledger::actor::Actor;
+use ledger::model::actor::Actor;
 use ledger::id::{CommandId, LedgerId, Slug, StreamKey};
-use ledger::state::State;
+use ledger::model::state::State;
 
 #[async_trait]
 impl Kafka for Engine {

@@ -14,11 +14,11 @@ use evidence::query::Query;
 use evidence::reading::Reason;
 use evidence::telemetry::Roles;
 use evidence::time::{Micros, TimeContext};
-use ledger::actor::Actor;
+use ledger::model::actor::Actor;
 use ledger::id::{CommandId, EvidenceId, LedgerId, StreamKey};
-use ledger::kafka::KafkaPage;
-use ledger::linked_runs::{AnalysisRun, PlaybookCheck};
-use ledger::state::State;
+use ledger::rules::kafka_defaults::KafkaPage;
+use ledger::model::linked_runs::{AnalysisRun, PlaybookCheck};
+use ledger::model::state::State;
 use sources::LookupScope;
 use tokio::sync::Mutex;
 

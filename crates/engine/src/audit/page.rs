@@ -8,7 +8,7 @@ use api::audit::{AuditEntry, AuditFilter, AuditPage};
 use api::backend::Session;
 use api::error::ApiError;
 use evidence::time::{Micros, parse_timestamp};
-use ledger::actor::Names;
+use ledger::model::actor::Names;
 use ledger::id::{ActorId, LedgerId, Slug};
 use std::collections::{HashMap, HashSet};
 use store::audit::{AuditQuery, AuditRow};

@@ -10,7 +10,7 @@ use api::error::ApiError;
 use api::sign_in::SsoFailure;
 use evidence::time::Micros;
 use ledger::id::ActorId;
-use ledger::system::SystemEvent;
+use ledger::model::system_event::SystemEvent;
 use sources::clock::is_recent;
 use store::StoreError;
 use store::identities::Identity;

@@ -13,9 +13,9 @@ use api::error::ApiError;
 use evidence::query::calculation::MAX_PAGE_SIZE;
 use evidence::query::Query;
 use evidence::reading::Data;
-use ledger::actor::Actor;
+use ledger::model::actor::Actor;
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::state::{Evidence, State};
+use ledger::model::state::{Evidence, State};
 
 /// The table of a body up to this size takes a few MiB at most.
 pub(super) const SMALL_INPUT_BYTES: u64 = 1024 * 1024;

@@ -6,7 +6,7 @@ use crate::parsing::{FairQueue, LargeShare};
 use analysis::calculation::MEMORY_LIMIT;
 use api::error::ApiError;
 use ledger::id::LedgerId;
-use ledger::refusal::{Refusal, RefusalKind};
+use ledger::model::refusal::{Refusal, RefusalKind};
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -10,7 +10,7 @@ use analysis::calculation::{
 };
 use api::error::ApiError;
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::state::State;
+use ledger::model::state::State;
 
 /// Whether reading this evidence again needs the large lane. The raw reply of a tool can be far
 /// larger than its stored rows, by which the lane was chosen.

@@ -15,12 +15,12 @@ use api::records::RunStarted;
 use api::tally::NewTally;
 use evidence::query::{Query, QuerySpec};
 use evidence::time::Window;
-use ledger::actor::Actor;
+use ledger::model::actor::Actor;
 use ledger::decide::decide;
-use ledger::episodes::RuleStatus;
+use ledger::rules::episodes::RuleStatus;
 use ledger::id::{CommandId, EvidenceId, LedgerId, Slug};
-use ledger::may::{Act, may};
-use ledger::state::{Evidence, State};
+use ledger::access::authorization::{Act, may};
+use ledger::model::state::{Evidence, State};
 
 const FAILED: &str = "could not compare with the episodes";
 const UNREAD_WARNING: &str = "The last episode is taken to go on until now, but no reading of its \

@@ -21,8 +21,8 @@ use evidence::query::SCAN;
 use evidence::reading::{Data, Line};
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::result_views::CODE;
-use ledger::state::State;
+use ledger::model::result_views::CODE;
+use ledger::model::state::State;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// One change reaches the instances of a service within about this time.

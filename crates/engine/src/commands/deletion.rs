@@ -13,7 +13,7 @@ use api::backend::Session;
 use api::error::ApiError;
 use api::storage::StoredIncident;
 use ledger::id::{LedgerId, Slug};
-use ledger::may::Audience;
+use ledger::access::authorization::Audience;
 use std::collections::HashSet;
 use store::deletion::Deletion;
 use tokio::sync::Mutex;

@@ -15,12 +15,12 @@ use evidence::query::QuerySpec;
 use evidence::reading::{Data, Series};
 use evidence::reading::reduce::{Spread, is_single_series, spread, spread_without_range};
 use evidence::time::Window;
-use ledger::command::{ActionCommand, Command, CommandResult};
-use ledger::event::{Effect, Measurement};
+use ledger::model::command::{ActionCommand, Command, CommandResult};
+use ledger::model::event::{Effect, Measurement};
 use ledger::id::{ActionId, CommandId, EvidenceId, LedgerId, Slug};
-use ledger::record::MAX_BODY_BYTES;
+use ledger::model::record::MAX_BODY_BYTES;
 use ledger::rules::describe_change;
-use ledger::state::{Evidence, State};
+use ledger::model::state::{Evidence, State};
 use std::collections::BTreeMap;
 
 /// The coarsest query step. Short windows are measured with a finer one.

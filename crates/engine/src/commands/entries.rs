@@ -18,14 +18,12 @@ use edits::{Messages, is_newer} ;
 use evidence::logs::entries::{Entries, EntriesError, Entry, Overview, of_lines, of_sentence, of_series, of_table, scan_entries, slack_channel};
 use evidence::reading::{Data, Outcome};
 use evidence::time::{LocalError, Micros, Zone, read_zone};
-use ledger::actor::Actor ;
-use ledger::command::{
-    Command, CommandResult, MAX_TIMELINE_ENTRIES, NewTimelineEntry, TimelineEntryCommand,
-} ;
-use ledger::event::{CitationKind, Event, Occurred, Precision, Provenance, TimelineEntryKind} ;
+use ledger::model::actor::Actor;
+use ledger::model::command::{Command, CommandResult, MAX_TIMELINE_ENTRIES, NewTimelineEntry, TimelineEntryCommand};
+use ledger::model::event::{CitationKind, Event, Occurred, Precision, Provenance, TimelineEntryKind};
 use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId} ;
-use ledger::may::{Act, may} ;
-use ledger::state::{Evidence, EvidenceKind, Progress, State, TimelineEntry} ;
+use ledger::access::authorization::{Act, may};
+use ledger::model::state::{Evidence, EvidenceKind, Progress, State, TimelineEntry};
 use ledger::text::quote_unknown_ids ;
 use notification::{Notification, collect_alerts} ;
 use spans::{is_manually_corrected, update_span} ;

@@ -1,21 +1,20 @@
 //! Refreshes the queries that feed the timeline.
 
-use crate::Engine;
-use crate::ids;
-use crate::queries::runs::RunRequest;
-use crate::refusal::refuse;
-use api::error::ApiError;
-use api::records::{RunStarted, TimelineImportForm};
-use evidence::query::{Query, QueryKind};
-use evidence::time::Window;
-use ledger::actor::Actor;
-use ledger::command::CommandResult;
-use ledger::event::TimelineEntryKind;
+use crate::{Engine, ids};
+use crate::queries::runs::{RunRequest};
+use crate::refusal::{refuse};
+use api::error::ApiError ;
+use api::records::{RunStarted, TimelineImportForm} ;
+use evidence::query::{Query, QueryKind} ;
+use evidence::time::Window ;
+use ledger::model::actor::{Actor};
+use ledger::model::command::{CommandResult};
+use ledger::model::event::{TimelineEntryKind};
 use ledger::id::{CommandId, EvidenceId, LedgerId, StreamKey};
-use ledger::rules::feeds;
-use ledger::state::State;
-use std::time::Duration;
-use tokio::sync::oneshot;
+use ledger::rules::{feeds};
+use ledger::model::state::{State};
+use std::time::Duration ;
+use tokio::sync::oneshot ;
 
 /// Proxies typically time out after a minute.
 const REPLY_TIMEOUT: Duration = Duration::from_secs(50);

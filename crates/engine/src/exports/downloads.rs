@@ -5,11 +5,11 @@ use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use futures::stream::BoxStream;
-use ledger::apply::Entry;
-use ledger::history::redaction_count;
+use ledger::replay::apply::Entry;
+use ledger::replay::history::redaction_count;
 use ledger::id::{EvidenceId, LedgerId, Slug};
-use ledger::ratings::without_rating;
-use ledger::record::decode;
+use ledger::replay::ratings::without_rating;
+use ledger::model::record::decode;
 use std::io;
 use store::bundle::{load_outline, stream_bundle};
 

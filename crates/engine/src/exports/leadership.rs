@@ -11,7 +11,7 @@ use api::error::ApiError;
 use api::records::LeadershipParams;
 use charts::Chart;
 use ledger::id::{LedgerId, Slug};
-use ledger::state::State;
+use ledger::model::state::State;
 use std::sync::Arc;
 
 /// The data behind the charts and tables of the Leadership page.

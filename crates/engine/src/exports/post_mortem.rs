@@ -10,14 +10,14 @@ use crate::parsing::{StoredEvidence, require_reads};
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
-use ledger::event::Profile;
+use ledger::model::event::Profile;
 use ledger::id::{LedgerId, Slug};
 use ledger::post_mortem::report::Report;
 use ledger::post_mortem::{Appendix, NumberPoints, build_report, published};
 use ledger::proof::Proofs;
-use ledger::publication::{encode_appendices, restore_edition};
+use ledger::model::publication::{encode_appendices, restore_edition};
 use ledger::rules::milestone_times;
-use ledger::state::{Published, State};
+use ledger::model::state::{Published, State};
 use std::sync::Arc;
 
 const REBUILT: &str = "Rebuilt from the record, so it may differ from what was published";

@@ -17,7 +17,7 @@ use ledger::post_mortem::{
     chart_file, drawings_of, html_with_attachments, markdown_with_attachments,
 };
 use ledger::proof::{ProofContent, Proofs};
-use ledger::state::State;
+use ledger::model::state::State;
 use sources::memory::MAX_ORDINARY_BODY_BYTES;
 use std::collections::BTreeSet;
 use std::io;

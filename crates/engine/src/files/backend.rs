@@ -14,10 +14,10 @@ use api::thread_dumps::DumpComparison;
 use async_trait::async_trait;
 use evidence::time::{Micros, read_zone};
 use futures::FutureExt;
-use ledger::command::{Command, CommandResult};
-use ledger::event::Attribute;
+use ledger::model::command::{Command, CommandResult};
+use ledger::model::event::Attribute;
 use ledger::id::{CommandId, EvidenceId, Slug};
-use ledger::state::State;
+use ledger::model::state::State;
 
 #[async_trait]
 impl Files for Engine {

@@ -8,7 +8,7 @@ use api::analyses::Draft;
 use api::thread_dumps::{DumpCard, DumpComparison, DumpDetails, FramePrediction};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
-use ledger::state::{Evidence, State};
+use ledger::model::state::{Evidence, State};
 use std::sync::Arc;
 
 const MAX_SERIES_LENGTH: usize = 12;

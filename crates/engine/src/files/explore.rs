@@ -12,7 +12,7 @@ use api::explore::{Exploration, LogQuery, Task};
 use evidence::reading::{Data, Line};
 use evidence::time::{Micros, Window};
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::state::State;
+use ledger::model::state::State;
 use serde_json::json;
 use std::io;
 use std::time::{Duration, Instant};

@@ -13,7 +13,7 @@ use api::files::FileLinks;
 use evidence::query::code::find_frame;
 use evidence::reading::Cell;
 use ledger::id::{EvidenceId, Slug};
-use ledger::state::State;
+use ledger::model::state::State;
 use std::collections::BTreeSet;
 
 impl Engine {

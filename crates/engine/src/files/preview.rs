@@ -5,7 +5,7 @@ use api::records::ResultContent;
 use charts::Chart;
 use evidence::logs::entries::Entry;
 use evidence::reading::{Table, Total};
-use ledger::command::MAX_TIMELINE_ENTRIES;
+use ledger::model::command::MAX_TIMELINE_ENTRIES;
 
 /// Rows in a preview. Downloads are complete.
 pub(crate) const MAX_PREVIEW_ROWS: usize = 200;

@@ -5,7 +5,7 @@ use analysis::readers::READERS;
 use analysis::{FileAnalysis, Histogram, Section};
 use api::files::{BarChart, FileReport, FileSection, FileSettings, SectionContent};
 use evidence::time::{Micros, duration_text};
-use ledger::state::{Evidence, State};
+use ledger::model::state::{Evidence, State};
 use std::collections::BTreeMap;
 
 const MAX_ROWS: usize = 500;

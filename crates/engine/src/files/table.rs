@@ -7,7 +7,7 @@ use crate::parsing::scan_blob;
 use analysis::calculation::{CalculationError, InputTable, read_file, read_legacy_file};
 use api::error::ApiError;
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::state::State;
+use ledger::model::state::State;
 
 impl Engine {
     pub(crate) async fn read_file_table(

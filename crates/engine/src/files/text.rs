@@ -10,7 +10,7 @@ use api::error::ApiError;
 use api::records::{TextFilter, TextLine, TextPage};
 use evidence::time::{Micros, TimeContext};
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::state::State;
+use ledger::model::state::State;
 
 /// A time of day up to this long after the end of a log does not mean the previous day.
 const END_MARGIN_SECS: i64 = 6 * 3_600;

@@ -10,12 +10,12 @@ use crate::commands::execute::system_actor;
 use crate::{Engine, ids};
 use api::error::ApiError;
 use evidence::time::{Micros, Window};
-use ledger::alert::AFTERMATH_SECS;
-use ledger::episodes::Episode;
-use ledger::event::{Attribute, CitationKind, Cite, Effect, EntryType, Event, IncidentState};
+use ledger::rules::alert::AFTERMATH_SECS;
+use ledger::rules::episodes::Episode;
+use ledger::model::event::{Attribute, CitationKind, Cite, Effect, EntryType, Event, IncidentState};
 use ledger::id::{EvidenceId, LedgerId};
 use ledger::rules::{incident_start, list_further_onset_events, list_impact_periods};
-use ledger::state::{LifecycleChange, Stamp, State};
+use ledger::model::state::{LifecycleChange, Stamp, State};
 
 /// An alert can fire on its first failing sample, and the start of an outage shows only after several.
 const RELAPSE_SECS: i64 = 30;

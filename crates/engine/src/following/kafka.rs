@@ -20,11 +20,11 @@ use api::kafka_readings::{FollowedPage, PageReading, ReadingTime, ShownReading, 
 use api::leaders::Leaders;
 use api::records::RunStarted;
 use evidence::time::Micros;
-use ledger::event::IncidentState;
+use ledger::model::event::IncidentState;
 use ledger::id::{CommandId, EvidenceId, LedgerId, Slug, StreamKey};
-use ledger::kafka::{KafkaPage, choose_filter};
+use ledger::rules::kafka_defaults::{KafkaPage, choose_filter};
 use ledger::rules::shows_kafka_views;
-use ledger::state::State;
+use ledger::model::state::State;
 use ledger::view::timeline;
 use reading::{Cluster, Content, MAX_LEADERS_SECS, Topic};
 use std::sync::Arc;

@@ -13,12 +13,12 @@ use api::error::ApiError;
 use evidence::import::paste::{Context, FiringAlert, read_alert};
 use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};
-use ledger::alert::describe_alert_metric;
-use ledger::episodes::{AlertRule, RuleQuery, UnassignedAlert};
-use ledger::event::Event;
+use ledger::rules::alert::describe_alert_metric;
+use ledger::rules::episodes::{AlertRule, RuleQuery, UnassignedAlert};
+use ledger::model::event::Event;
 use ledger::id::{ActorId, EvidenceId, LedgerId, TimelineEntryId};
-use ledger::record::MAX_BODY_BYTES;
-use ledger::state::State;
+use ledger::model::record::MAX_BODY_BYTES;
+use ledger::model::state::State;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Nobody can follow more lanes than this. Further rules are not read, and so stay unknown.

@@ -2,7 +2,7 @@
 
 use api::alerts::AlertDrawing;
 use evidence::time::Micros;
-use ledger::episodes::Lanes;
+use ledger::rules::episodes::Lanes;
 use ledger::id::Slug;
 
 #[derive(Clone)]

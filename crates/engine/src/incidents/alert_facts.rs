@@ -4,10 +4,10 @@ use crate::ids;
 use crate::related::payload::Identity;
 use evidence::telemetry::LabelRole;
 use evidence::time::Micros;
-use ledger::alert::KnownFirings;
-use ledger::solo::is_unattended;
-use ledger::state::State;
-use ledger::transfers::Transfers;
+use ledger::rules::alert::KnownFirings;
+use ledger::access::solo::is_unattended;
+use ledger::model::state::State;
+use ledger::model::transfers::Transfers;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 

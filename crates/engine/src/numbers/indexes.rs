@@ -11,7 +11,7 @@ use analysis::views::{self, View} ;
 use api::error::ApiError ;
 use evidence::query::{promql, QuerySpec};
 use ledger::id::EvidenceId ;
-use ledger::state::{Evidence, State} ;
+use ledger::model::state::{Evidence, State};
 use std::collections::BTreeMap ;
 use std::sync::Arc ;
 

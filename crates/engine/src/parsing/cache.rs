@@ -4,7 +4,7 @@ use super::large::{LargeShare, hold_memory};
 use super::outage::{check_reads, has_read_all, note_failure, note_gap, track_reads};
 use api::error::ApiError;
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::state::State;
+use ledger::model::state::State;
 use moka::future::Cache;
 use moka::policy::EvictionPolicy;
 use serde::Serialize;

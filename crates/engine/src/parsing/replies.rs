@@ -10,7 +10,7 @@ use api::error::ApiError;
 use evidence::query::mcp;
 use evidence::reading::{Data, Reading};
 use ledger::id::EvidenceId;
-use ledger::state::{Evidence, EvidenceKind, State};
+use ledger::model::state::{Evidence, EvidenceKind, State};
 
 /// What to pass to [`parse_response`].
 pub(crate) struct Parsable<'a> {

@@ -7,7 +7,7 @@ use evidence::query::Query;
 use evidence::reading::{Data, Line, Reading};
 use evidence::responses::elasticsearch::read_documents;
 use evidence::telemetry::Roles;
-use ledger::state::Evidence;
+use ledger::model::state::Evidence;
 
 /// Parses a stored response; `None` unless the evidence is an answered query.
 pub(crate) fn parse_response<'a>(

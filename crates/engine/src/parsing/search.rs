@@ -9,7 +9,7 @@ use super::stream::OpenBlob;
 use crate::failed;
 use crate::refusal::refuse;
 use api::error::ApiError;
-use ledger::event::BlobRef;
+use ledger::model::event::BlobRef;
 use ledger::id::LedgerId;
 use sources::memory::{self, MAX_LIGHT_MIB};
 use std::io::{self, Read};

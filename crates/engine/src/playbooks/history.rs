@@ -3,8 +3,8 @@
 use api::playbooks::{CheckRun, RunSelection};
 use evidence::time::Window;
 use ledger::id::EvidenceId;
-use ledger::linked_runs::PlaybookCheck;
-use ledger::state::{EvidenceKind, Progress, State};
+use ledger::model::linked_runs::PlaybookCheck;
+use ledger::model::state::{EvidenceKind, Progress, State};
 
 pub(super) struct RecordedRun<'a> {
     pub summary: CheckRun,

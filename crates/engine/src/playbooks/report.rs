@@ -13,11 +13,11 @@ use api::backend::Session;
 use api::error::ApiError;
 use api::playbooks::{CheckResult, CheckStatus, PlaybookReport, PlaybookResult, RunSelection};
 use futures::FutureExt;
-use ledger::actor::Actor;
-use ledger::command::Command;
+use ledger::model::actor::Actor;
+use ledger::model::command::Command;
 use ledger::id::{AnyId, EvidenceId, LedgerId, Slug, StreamKey};
-use ledger::may::{Act, may};
-use ledger::state::{Progress, State};
+use ledger::access::authorization::{Act, may};
+use ledger::model::state::{Progress, State};
 use ledger::view::chip::{Chips, chip};
 use std::collections::BTreeMap;
 

@@ -11,11 +11,11 @@ use api::error::ApiError;
 use api::playbooks::RunChecksRequest;
 use api::records::RunStarted;
 use evidence::time::Window;
-use ledger::actor::Actor;
-use ledger::command::Command;
-use ledger::event::Attribute;
+use ledger::model::actor::Actor;
+use ledger::model::command::Command;
+use ledger::model::event::Attribute;
 use ledger::id::{CommandId, EvidenceId, LedgerId, Slug};
-use ledger::may::{Act, may};
+use ledger::access::authorization::{Act, may};
 use std::collections::BTreeSet;
 
 impl Engine {

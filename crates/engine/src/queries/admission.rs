@@ -3,8 +3,8 @@
 use super::runs::no_source;
 use crate::Engine;
 use api::error::ApiError;
-use ledger::actor::Actor;
-use ledger::refusal::{Refusal, RefusalKind};
+use ledger::model::actor::Actor;
+use ledger::model::refusal::{Refusal, RefusalKind};
 use sources::Admission;
 
 const QUEUE_BUSY: &str = "the source's queue is nearly full, and the rest is reserved for people";

@@ -6,7 +6,7 @@ use crate::parsing::{apply_roles, parse_blob, parse_hidden_hits, parse_measureme
 use api::error::ApiError;
 use evidence::reading::Data;
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::state::State;
+use ledger::model::state::State;
 
 impl Engine {
     /// Like [`reduce_response`](Self::reduce_response). If a search returned documents beside its

@@ -10,11 +10,11 @@ use evidence::query::code::{format_file_query, is_hash};
 use evidence::query::{Query, Statement};
 use evidence::reading::{Data, Reading};
 use evidence::time::Window;
-use ledger::actor::{Actor, ActorKind, AuthMethod};
-use ledger::event::Material;
+use ledger::model::actor::{Actor, ActorKind, AuthMethod};
+use ledger::model::event::Material;
 use ledger::id::{ActorId, EvidenceId};
-use ledger::may::{Act, may};
-use ledger::state::{EvidenceKind, State};
+use ledger::access::authorization::{Act, may};
+use ledger::model::state::{EvidenceKind, State};
 use std::time::Duration;
 
 /// A page waits for the lookup. A fetch that takes longer continues without it.

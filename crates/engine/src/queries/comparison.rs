@@ -18,8 +18,8 @@ use evidence::responses::tool_reply::{MAY_BE_INCOMPLETE, fit_query};
 use evidence::responses::elasticsearch::histogram;
 use evidence::time::{Micros, TimeContext, Window};
 use ledger::id::{CommandId, EvidenceId, LedgerId, Slug};
-use ledger::linked_runs::RunLink;
-use ledger::state::{Progress, Run, State};
+use ledger::model::linked_runs::RunLink;
+use ledger::model::state::{Progress, Run, State};
 
 const OPERATION: &str = "could not compare the results";
 const DAY_SECS: i64 = 86_400;

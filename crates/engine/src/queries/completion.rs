@@ -9,7 +9,7 @@ use evidence::query::mcp::ToolDescription;
 use evidence::reading::Reason;
 use evidence::time::Window;
 use ledger::id::{Slug, StreamKey};
-use ledger::refusal::{Refusal, RefusalKind};
+use ledger::model::refusal::{Refusal, RefusalKind};
 use sources::{CompletionItem, CompletionRequest};
 
 const MAX_LISTED_METRICS: usize = 100;

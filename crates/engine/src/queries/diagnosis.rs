@@ -13,11 +13,11 @@ use api::results::can_diagnose;
 use evidence::query::Query;
 use evidence::reading::Summary;
 use evidence::time::Micros;
-use ledger::actor::Actor;
-use ledger::event::Event;
+use ledger::model::actor::Actor;
+use ledger::model::event::Event;
 use ledger::id::{CommandId, EvidenceId, LedgerId, Slug};
-use ledger::linked_runs::{Diagnosis, RunLink};
-use ledger::state::{Progress, Run, State};
+use ledger::model::linked_runs::{Diagnosis, RunLink};
+use ledger::model::state::{Progress, Run, State};
 use std::sync::Arc;
 use std::time::Duration;
 

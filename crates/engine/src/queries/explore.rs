@@ -19,7 +19,7 @@ use async_trait::async_trait;
 use evidence::time::Window;
 use job::{Job, TaskRequest};
 use ledger::id::{CommandId, EvidenceId, QuestionId, Slug};
-use ledger::state::State;
+use ledger::model::state::State;
 
 const OPERATION: &str = "could not search the logs";
 const CORRECT_AND_RETRY: &str = "Correct it and run again; nothing was sent.";

@@ -10,7 +10,7 @@ use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::responses::elasticsearch::histogram::{self, MatchHistogram};
 use evidence::time::duration_text;
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::state::{Evidence, Progress, State};
+use ledger::model::state::{Evidence, Progress, State};
 
 impl Engine {
     /// `None` unless the stored response accounts for all matches.

@@ -6,7 +6,7 @@ use crate::parsing::{apply_roles, parse_blob, parse_measurement};
 use api::error::ApiError;
 use evidence::reading::Data;
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::state::State;
+use ledger::model::state::State;
 
 impl Engine {
     /// Parses a response and reduces it on a blocking thread. Returns `None` if no response is

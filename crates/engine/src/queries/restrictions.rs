@@ -6,10 +6,10 @@ use api::error::ApiError;
 use api::restrictions::{RestrictionReason, SourceRestriction};
 use evidence::query::Query;
 use evidence::reading::Outcome;
-use ledger::event::{Event, SourceMode};
+use ledger::model::event::{Event, SourceMode};
 use ledger::id::ActorId;
-use ledger::may::Audience;
-use ledger::state::{EvidenceKind, Progress, State};
+use ledger::access::authorization::Audience;
+use ledger::model::state::{EvidenceKind, Progress, State};
 use sources::Restrictions;
 use sources::clock::is_recent;
 

@@ -21,9 +21,9 @@ use evidence::reading::{Cell, Column, ColumnRole, Data, Series, Table, Total};
 use evidence::responses::tool_reply::fit_query;
 use evidence::telemetry::Roles;
 use evidence::time::Micros;
-use ledger::event::Material;
+use ledger::model::event::Material;
 use ledger::id::{EvidenceId, LedgerId, Slug};
-use ledger::state::{Evidence, EvidenceKind, State};
+use ledger::model::state::{Evidence, EvidenceKind, State};
 use std::collections::BTreeSet;
 
 /// A document in a reply gets more lines, because its status often comes last.

@@ -15,7 +15,7 @@ use evidence::import::paste::Pasted;
 use evidence::query::Query;
 use evidence::reading::Data;
 use ledger::id::{CommandId, EvidenceId, RetractionId, Slug, StreamKey};
-use ledger::state::State;
+use ledger::model::state::State;
 
 #[async_trait]
 impl Queries for Engine {

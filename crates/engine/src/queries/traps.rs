@@ -15,11 +15,11 @@ use api::backend::Session;
 use api::error::ApiError;
 use api::traps::{TrapEntry, TrapList, TrapOrigin};
 use known::KnownTrap;
-use ledger::command::Command;
+use ledger::model::command::Command;
 use ledger::id::{RetractionId, Slug};
-use ledger::may::{Act, may};
-use ledger::state::State;
-use ledger::trap::TrapCommand;
+use ledger::access::authorization::{Act, may};
+use ledger::model::state::State;
+use ledger::model::trap::TrapCommand;
 
 impl Engine {
     /// Lists the traps that apply to an incident in `state`, including muted ones.

@@ -5,14 +5,14 @@ use crate::{Engine, failed, ids};
 use api::error::ApiError;
 use evidence::display::format_duration;
 use evidence::time::Micros;
-use ledger::apply::Content;
+use ledger::replay::apply::Content;
 use ledger::decide::list_closing_events;
-use ledger::event::{Attribute, Event, TimelineEntryKind};
+use ledger::model::event::{Attribute, Event, TimelineEntryKind};
 use ledger::id::{AnyId, LedgerId};
-use ledger::record::{Record, decode};
-use ledger::state::State;
+use ledger::model::record::{Record, decode};
+use ledger::model::state::State;
 use ledger::text::citations;
-use ledger::webhook::is_notification;
+use ledger::model::webhook::is_notification;
 use store::bundle::read_all;
 
 pub(super) enum Outcome {

@@ -9,8 +9,8 @@ use crate::incidents::listing::Summary;
 use crate::{Engine, ids};
 use api::backend::Session;
 use api::error::ApiError;
-use ledger::alert::{plan_gap_end, plan_gap_start};
-use ledger::state::State;
+use ledger::rules::alert::{plan_gap_end, plan_gap_start};
+use ledger::model::state::State;
 
 impl Engine {
     /// Compares a notification with what has been recorded of it, and notes whether its group has

@@ -12,19 +12,19 @@ use api::alerts::Alerts;
 use api::backend::Session;
 use api::error::ApiError;
 use evidence::import::paste::{parse_severity, title_alerts};
-use ledger::actor::Actor;
-use ledger::alert::plan_gap_start;
-use ledger::command::{Command, NewIncident, NewStream};
+use ledger::model::actor::Actor;
+use ledger::rules::alert::plan_gap_start;
+use ledger::model::command::{Command, NewIncident, NewStream};
 use ledger::decide::transfers::{
     check_merge, list_last_reports, plan_arrival, plan_completion, plan_merge, plan_move,
     plan_return,
 };
-use ledger::event::{Event, Role};
+use ledger::model::event::{Event, Role};
 use ledger::id::{EvidenceId, LedgerId, TimelineEntryId};
-use ledger::refusal::Refusal;
-use ledger::state::State;
-use ledger::transfers::Departure;
-use ledger::webhook::{MOVED_NOTIFICATION_TITLE, WEBHOOK_STREAM};
+use ledger::model::refusal::Refusal;
+use ledger::model::state::State;
+use ledger::model::transfers::Departure;
+use ledger::model::webhook::{MOVED_NOTIFICATION_TITLE, WEBHOOK_STREAM};
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 use store::coordination::Lease;

@@ -5,13 +5,13 @@ use crate::Engine;
 use crate::incidents::listing::Summary;
 use api::alerts::KnownFix;
 use api::related::PreviousIncident;
-use ledger::may::Audience;
+use ledger::access::authorization::Audience;
 use ledger::rules::{HypothesisState, list_fixes, root_cause, state_of};
-use ledger::state::State;
+use ledger::model::state::State;
 use ledger::text::one_line;
-use ledger::view::action_list::describe_status;
+use ledger::rules::action_status::describe_status;
 use ledger::view::chip::{ItemStatus, chip};
-use ledger::view::titles::derive_title;
+use ledger::rules::titles::derive_title;
 use std::sync::Arc;
 
 /// About one line of the overview. The link leads to the rest.

@@ -3,8 +3,8 @@
 use crate::support::{START, empty_ledger};
 use engine::auth::{Auth, AuthError, NewPerson, SignIn};
 use evidence::time::Micros;
-use ledger::actor::{Actor, ActorKind, AuthMethod, Name};
-use ledger::event::Role;
+use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name};
+use ledger::model::event::Role;
 use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
 use std::fs;
 use store::{DataFolder, SqliteStore};

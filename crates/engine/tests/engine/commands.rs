@@ -7,12 +7,12 @@ use api::services::{Queries, Redactions, TimelineImports, Uploads};
 use engine::auth::{Auth, NewPerson};
 use engine::{Engine, NewUpload, Parts, SubscriptionEnd, UploadError, ids, raw_of};
 use futures::{FutureExt, StreamExt};
-use ledger::actor::{Actor, ActorKind, AuthMethod, Name};
-use ledger::command::{Command, CommandResult, NewIncident, NewStream, WatchCommand};
-use ledger::event::{Material, QueryEnd, TimelineEntryKind};
+use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name};
+use ledger::model::command::{Command, CommandResult, NewIncident, NewStream, WatchCommand};
+use ledger::model::event::{Material, QueryEnd, TimelineEntryKind};
 use ledger::id::{ActorId, EvidenceId, LedgerId, Slug, StreamKey};
-use ledger::may::{Act, may};
-use ledger::state::{EvidenceKind, Progress, State};
+use ledger::access::authorization::{Act, may};
+use ledger::model::state::{EvidenceKind, Progress, State};
 use sources::clock::Clock;
 use sources::config::{Config, SignInConfig};
 use sources::{CompletionRequest, Sources};
@@ -495,7 +495,8 @@ async fn an_interrupted_import_stays_hidden_keeps_its_blobs_and_can_be_repeated(
 
 #[tokio::test]
 async fn a_sweep_keeps_the_content_of_a_published_version() {
-    use ledger::{command::DocumentCommand, event::Profile};
+    use ledger::model::command::DocumentCommand;
+    use ledger::model::event::Profile;
     let fixture = Fixture::new().await;
     let publish = Command::Document(DocumentCommand::Publish {
         profile: Profile::Internal,

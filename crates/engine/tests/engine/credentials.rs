@@ -11,11 +11,11 @@ use engine::auth::{Auth, NewPerson, ProviderUser};
 use engine::{
     Bearer, CredentialCaller, Engine, Parts, Seat, command_line_session, ids, is_budget_exhausted,
 };
-use ledger::agents::SeatRole;
-use ledger::command::{Command, NewIncident, NewStream};
-use ledger::event::Role;
+use ledger::access::agents::SeatRole;
+use ledger::model::command::{Command, NewIncident, NewStream};
+use ledger::model::event::Role;
 use ledger::id::{ActorId, Slug};
-use ledger::state::State;
+use ledger::model::state::State;
 use sources::Sources;
 use sources::clock::Clock;
 use sources::config::{Config, SignInConfig};

@@ -5,11 +5,11 @@
 //! except for steps. Those keep the form of version 1, which commands still accept: one line of
 //! `role | time | finding | text` each.
 
-use crate::alert::{Alert, FirstLookStatus};
-use crate::event::{Attribute, Event};
-use crate::linked_runs::{AnalysisRequest, PlaybookCheck};
-use crate::state::{Evidence, State};
-use crate::steps::{Step, StepRole};
+use crate::rules::alert::{Alert, FirstLookStatus};
+use crate::model::event::{Attribute, Event};
+use crate::model::linked_runs::{AnalysisRequest, PlaybookCheck};
+use crate::model::state::{Evidence, State};
+use crate::rules::steps::{Step, StepRole};
 use evidence::time::{Micros, parse_timestamp};
 use serde::Deserialize;
 use serde_json::{Value, json};

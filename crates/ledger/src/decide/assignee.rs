@@ -2,10 +2,10 @@
 //! the engine refuses those.
 
 use super::Context;
-use crate::actor::ActorKind;
-use crate::event::{Attribute, Event, Role};
+use crate::model::actor::ActorKind;
+use crate::model::event::{Attribute, Event, Role};
 use crate::id::{ActionId, ActorId};
-use crate::refusal::Refusal;
+use crate::model::refusal::Refusal;
 
 /// An empty `person` leaves the action unassigned. Returns no event if nothing would change.
 pub(super) fn assign(

@@ -2,10 +2,10 @@
 
 use super::check::MAX_SENTENCE_CHARS;
 use super::{Context, Decision};
-use crate::actor::ActorKind;
-use crate::event::{Attribute, CitationKind, Event};
+use crate::model::actor::ActorKind;
+use crate::model::event::{Attribute, CitationKind, Event};
 use crate::id::{AnyId, ContradictionId, FindingId};
-use crate::refusal::Refusal;
+use crate::model::refusal::Refusal;
 use crate::rules::{find_dismissal, find_dispute, find_support_conflict};
 
 const MAX_SIDES: usize = 12;

@@ -2,12 +2,12 @@
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{Context, Decision};
-use crate::command::{DocumentCommand, FollowUpCommand};
-use crate::event::{Attribute, Event, Part, Profile};
+use crate::model::command::{DocumentCommand, FollowUpCommand};
+use crate::model::event::{Attribute, Event, Part, Profile};
 use crate::id::{AnyId, FollowUpId};
-use crate::publication::{Appendix, EDITION, encode_appendices};
-use crate::refusal::Refusal;
-use crate::state::FollowUp;
+use crate::model::publication::{Appendix, EDITION, encode_appendices};
+use crate::model::refusal::Refusal;
+use crate::model::state::FollowUp;
 use evidence::time::Micros;
 
 /// A shorter name would match inside too many words.

@@ -1,19 +1,16 @@
 //! Decides changes to optional fields, texts and overview pins.
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
-use super::{
-    Context, Decision, assignee, conclusion, incident, meaning, merge, onset, question, reopening,
-    resolution, revision, set_aside, steps,
-};
-use crate::command::{ActionCommand, Command};
-use crate::event::{Attribute, EntryType, Event, Pin, StatedOutcome};
+use super::{Context, Decision, assignee, conclusion, incident, finding_links, duplicates, onset, question, reopening, resolution, revision, set_aside, steps};
+use crate::model::command::{ActionCommand, Command};
+use crate::model::event::{Attribute, EntryType, Event, Pin, StatedOutcome};
 use crate::id::AnyId;
-use crate::linked_runs::AnalysisRequest;
-use crate::may::{Act, may};
+use crate::model::linked_runs::AnalysisRequest;
+use crate::access::authorization::{Act, may};
 use crate::proof::ProofView;
-use crate::refusal::{Refusal, RefusalKind};
+use crate::model::refusal::{Refusal, RefusalKind};
 use crate::rules::impact::FURTHER_ONSET;
-use crate::state::{is_web_url, parse_key_figure};
+use crate::model::state::{is_web_url, parse_key_figure};
 use evidence::time::parse_timestamp;
 
 const MAX_KEY_FIGURES: usize = 4;
@@ -37,10 +34,10 @@ pub(super) fn set_attributes(
         };
         let events = match (*attribute, item) {
             (Attribute::AddedStep, Some(AnyId::HypothesisId(id))) => {
-                keep_hint(meaning::add_step(context, id, steps::read_one(context, value)?)?)
+                keep_hint(finding_links::add_step(context, id, steps::read_one(context, value)?)?)
             }
             (attribute, Some(AnyId::HypothesisId(id))) if attribute.links_finding() => {
-                keep_hint(meaning::link(context, id, attribute, value)?)
+                keep_hint(finding_links::link(context, id, attribute, value)?)
             }
             (Attribute::Dispute, Some(AnyId::QuestionId(test))) => {
                 vec![revision::dispute(context, test, value)?]
@@ -63,7 +60,7 @@ pub(super) fn set_attributes(
             (Attribute::Withdrawn, Some(AnyId::QuestionId(id))) => {
                 question::withdraw(context, id, value)?
             }
-            (Attribute::MergedInto, Some(AnyId::MomentId(id))) => merge::merge(context, id, value)?,
+            (Attribute::MergedInto, Some(AnyId::MomentId(id))) => duplicates::merge(context, id, value)?,
             (Attribute::FurtherOnset, Some(AnyId::MomentId(id))) if value.trim().is_empty() => {
                 onset::withdraw(context.state, id)
             }
@@ -75,7 +72,7 @@ pub(super) fn set_attributes(
             (Attribute::DismissedStreams, None) => vec![incident::dismiss(context, value)?],
             (Attribute::Steps, Some(AnyId::HypothesisId(id))) => {
                 context.active_hypothesis(id)?;
-                keep_hint(meaning::replace_steps(context, id, &steps::read(context, value)?)?)
+                keep_hint(finding_links::replace_steps(context, id, &steps::read(context, value)?)?)
             }
             _ => Vec::from_iter(set_attribute(context, item, *attribute, value)?),
         };
@@ -165,7 +162,7 @@ fn check_format(context: &Context<'_>, attribute: Attribute, value: &str) -> Res
             "Give a JSON object with the fields of a view.".to_owned(),
         ),
         Attribute::Appendices => (
-            serde_json::from_str::<Vec<crate::publication::Appendix>>(value).is_ok(),
+            serde_json::from_str::<Vec<crate::model::publication::Appendix>>(value).is_ok(),
             "Give a JSON array of the appendices' names.".to_owned(),
         ),
         Attribute::CaptureTime => (

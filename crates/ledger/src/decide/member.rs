@@ -1,11 +1,11 @@
 //! Decides who takes part in an incident and who coordinates it.
 
 use super::{Context, Decision};
-use crate::event::{Event, Role};
+use crate::model::event::{Event, Role};
 use crate::id::ActorId;
-use crate::refusal::Refusal;
-use crate::rules::team::{can_start_solo, streams_to_release};
-use crate::state::Stream;
+use crate::model::refusal::Refusal;
+use crate::access::team::{can_start_solo, streams_to_release};
+use crate::model::state::Stream;
 
 pub(super) fn set_member(
     context: &Context<'_>,

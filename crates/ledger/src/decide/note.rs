@@ -2,10 +2,10 @@
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_TITLE_CHARS};
 use super::{Context, Decision};
-use crate::command::PassEnd;
-use crate::event::{Cite, Event};
+use crate::model::command::PassEnd;
+use crate::model::event::{Cite, Event};
 use crate::id::ParagraphId;
-use crate::refusal::Refusal;
+use crate::model::refusal::Refusal;
 
 pub(super) fn write_impact(context: &Context<'_>, text: &str) -> Result<Decision, Refusal> {
     let text = context.text("the impact", text, MAX_PARAGRAPH_CHARS)?;

@@ -2,12 +2,12 @@
 
 use super::check::{MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{Context, Decision, broad_question};
-use crate::command::Command;
-use crate::event::{Attribute, Event, QuestionEnd};
+use crate::model::command::Command;
+use crate::model::event::{Attribute, Event, QuestionEnd};
 use crate::id::{EvidenceId, QuestionId, StreamKey};
-use crate::may::{Act, may};
-use crate::refusal::{Refusal, RefusalKind};
-use crate::state::{Question, State};
+use crate::access::authorization::{Act, may};
+use crate::model::refusal::{Refusal, RefusalKind};
+use crate::model::state::{Question, State};
 use evidence::time::Window;
 
 /// `concerns` holds the optional component and metric.

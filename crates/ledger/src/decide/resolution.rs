@@ -1,10 +1,10 @@
-//! Decides the answers that [`crate::resolution`] reads. An empty value withdraws an answer.
+//! Decides the answers that [`crate::rules::resolution`] reads. An empty value withdraws an answer.
 
 use super::Context;
 use super::check::MAX_PARAGRAPH_CHARS;
-use crate::event::{Attribute, Event};
-use crate::refusal::Refusal;
-use crate::resolution::{NO_FIX, encode_period, parse_fixes, parse_periods};
+use crate::model::event::{Attribute, Event};
+use crate::model::refusal::Refusal;
+use crate::rules::resolution::{NO_FIX, encode_period, parse_fixes, parse_periods};
 use crate::rules::incident_start;
 
 /// Bounds the size of one event. More than a thousand periods fit.

@@ -2,10 +2,10 @@
 
 use super::check::MAX_SENTENCE_CHARS;
 use super::{Context, Decision};
-use crate::event::{AffirmedClaim, Event};
+use crate::model::event::{AffirmedClaim, Event};
 use crate::id::{AnyId, EvidenceId, RetractionId};
-use crate::refusal::Refusal;
-use crate::retraction_impact::RetractionImpact;
+use crate::model::refusal::Refusal;
+use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::{needs_second_review, underlying_evidence};
 use crate::text::citations;
 

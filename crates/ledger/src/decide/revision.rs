@@ -3,10 +3,10 @@
 use super::Context;
 use super::check::MAX_SENTENCE_CHARS;
 use super::edit::set_attribute;
-use crate::actor::ActorKind;
-use crate::event::{Attribute, Event};
+use crate::model::actor::ActorKind;
+use crate::model::event::{Attribute, Event};
 use crate::id::{HypothesisId, QuestionId};
-use crate::refusal::{Refusal, RefusalKind};
+use crate::model::refusal::{Refusal, RefusalKind};
 use crate::rules::{HypothesisState, state_of};
 
 /// A dispute cannot be withdrawn: the test is answered again instead.

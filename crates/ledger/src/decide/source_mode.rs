@@ -2,9 +2,9 @@
 
 use super::check::MAX_SENTENCE_CHARS;
 use super::{Context, Decision};
-use crate::event::{Event, IncidentState, SourceMode};
-use crate::refusal::Refusal;
-use crate::state::{Incident, State};
+use crate::model::event::{Event, IncidentState, SourceMode};
+use crate::model::refusal::Refusal;
+use crate::model::state::{Incident, State};
 use std::collections::BTreeSet;
 
 pub(super) fn set(

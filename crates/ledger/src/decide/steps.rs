@@ -2,10 +2,10 @@
 
 use super::Context;
 use super::edit::set_attribute;
-use crate::event::{Attribute, Event};
+use crate::model::event::{Attribute, Event};
 use crate::id::HypothesisId;
-use crate::refusal::{Refusal, RefusalKind};
-use crate::steps::{MAX_STEP_CHARS, Step, StepRole};
+use crate::model::refusal::{Refusal, RefusalKind};
+use crate::rules::steps::{MAX_STEP_CHARS, Step, StepRole};
 
 /// Reads the steps of a command, which can hold only text.
 pub(super) fn read(context: &Context<'_>, value: &str) -> Result<Vec<Step>, Refusal> {

@@ -3,10 +3,10 @@
 use super::check::MAX_SENTENCE_CHARS;
 use super::onset::{Candidate, name_onsets};
 use super::{Context, Decision};
-use crate::command::{MAX_TIMELINE_ENTRIES, NewTimelineEntry, TimelineEntryCommand};
-use crate::event::{CitationKind, Cite, Event, Milestone, Precision};
+use crate::model::command::{MAX_TIMELINE_ENTRIES, NewTimelineEntry, TimelineEntryCommand};
+use crate::model::event::{CitationKind, Cite, Event, Milestone, Precision};
 use crate::id::TimelineEntryId;
-use crate::refusal::Refusal;
+use crate::model::refusal::Refusal;
 use crate::rules::find_similar;
 use crate::text::one_line;
 

@@ -1,18 +1,16 @@
-//! Decides the merging of incidents and the moving of alerts. [`crate::transfers`] has their record.
+//! Decides the merging of incidents and the moving of alerts. [`crate::model::transfers`] has their record.
 
 use super::list_closing_events;
-use crate::actor::Actor;
-use crate::command::Command;
-use crate::event::{
-    CitationKind, Cite, Event, IncidentState, Occurred, Precision, Provenance, TimelineEntryKind,
-};
+use crate::model::actor::Actor;
+use crate::model::command::Command;
+use crate::model::event::{CitationKind, Cite, Event, IncidentState, Occurred, Precision, Provenance, TimelineEntryKind};
 use crate::id::{ActorId, AnyId, CommandId, LedgerId, TimelineEntryId};
-use crate::may::{Act, Audience, may};
-use crate::refusal::{Refusal, RefusalKind};
-use crate::solo::is_unattended;
-use crate::state::{State, TimelineEntry};
-use crate::transfers::{Arrival, Departure, LastReport, Transfers};
-use crate::webhook::{WEBHOOK_LABEL, is_notification};
+use crate::access::authorization::{Act, Audience, may};
+use crate::model::refusal::{Refusal, RefusalKind};
+use crate::access::solo::is_unattended;
+use crate::model::state::{State, TimelineEntry};
+use crate::model::transfers::{Arrival, Departure, LastReport, Transfers};
+use crate::model::webhook::{WEBHOOK_LABEL, is_notification};
 use evidence::time::Micros;
 
 const MERGE: &str = "could not merge the incidents";

@@ -2,10 +2,10 @@
 
 use super::check::{MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{Context, Decision};
-use crate::event::Event;
+use crate::model::event::Event;
 use crate::id::RetractionId;
-use crate::refusal::Refusal;
-use crate::trap::{SavedTrap, TrapCommand};
+use crate::model::refusal::Refusal;
+use crate::model::trap::{SavedTrap, TrapCommand};
 
 pub(super) fn decide(context: &Context<'_>, command: &TrapCommand) -> Result<Decision, Refusal> {
     let event = match command {

@@ -1,10 +1,10 @@
 //! Decides whether an incident is private.
 
 use super::{Context, Decision, incident};
-use crate::command::NewIncident;
-use crate::event::{Event, Role};
+use crate::model::command::NewIncident;
+use crate::model::event::{Event, Role};
 use crate::id::ActorId;
-use crate::refusal::Refusal;
+use crate::model::refusal::Refusal;
 use std::collections::BTreeSet;
 
 pub(super) fn open_private(context: &Context<'_>, new: &NewIncident) -> Result<Decision, Refusal> {

@@ -2,10 +2,10 @@
 
 use super::check::MAX_SENTENCE_CHARS;
 use super::{Context, Decision};
-use crate::command::WatchCommand;
-use crate::event::Event;
+use crate::model::command::WatchCommand;
+use crate::model::event::Event;
 use crate::id::EvidenceId;
-use crate::refusal::Refusal;
+use crate::model::refusal::Refusal;
 
 const INTERVAL_RANGE_SECS: std::ops::RangeInclusive<u32> = 15..=3_600;
 

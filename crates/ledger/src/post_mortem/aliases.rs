@@ -1,7 +1,7 @@
 //! Replaces internal names in documents that leave the team.
 
 use super::report::Report;
-use crate::state::State;
+use crate::model::state::State;
 use crate::text::{Prose, escape_markdown};
 use pulldown_cmark::{Event, Parser, Tag};
 use std::ops::Range;

@@ -3,12 +3,12 @@
 use super::Block;
 use super::format::{cite, format_time};
 use super::sections::table;
-use crate::event::{Attribute, Profile, QuestionEnd, Role};
+use crate::model::event::{Attribute, Profile, QuestionEnd, Role};
 use crate::id::{ActorId, AnyId, EvidenceId};
 use crate::rules::{Absence, absence_of, hit_rate};
-use crate::state::{FollowUp, State};
+use crate::model::state::{FollowUp, State};
 use crate::text::{escape_markdown, single_line};
-use crate::view::war_room::median;
+use crate::view::investigation::median;
 use evidence::display::format_duration;
 use std::collections::BTreeSet;
 

@@ -1,10 +1,10 @@
 //! Phrases that several documents share.
 
-use crate::actor::Names;
-use crate::event::{Cite, Role};
+use crate::model::actor::Names;
+use crate::model::event::{Cite, Role};
 use crate::id::{ActorId, StreamKey};
 use crate::rules::Absence;
-use crate::state::{Retraction, State};
+use crate::model::state::{Retraction, State};
 use crate::text::{citations, single_line};
 use evidence::time::Micros;
 

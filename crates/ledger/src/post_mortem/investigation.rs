@@ -3,17 +3,17 @@
 use super::Block;
 use super::format::{cite, format_time, join_ids, stream_name};
 use super::sections::{prose, table};
-use crate::event::{Attribute, Score};
+use crate::model::event::{Attribute, Score};
 use crate::rules::{
     CausalRole, already_seen, backing_findings, causal_role, describe_objections, ruling_findings,
     score_of, test_result,
 };
-use crate::state::{Action, Hypothesis, Refuter, State};
+use crate::model::state::{Action, Hypothesis, Refuter, State};
 use crate::text::{code_span, escape_markdown, single_line};
-use crate::view::action_list::{describe_measurement, describe_status};
+use crate::rules::action_status::{describe_measurement, describe_status};
 use crate::view::context::claim_text;
 use crate::view::hypothesis_board::hypothesis_summaries;
-use crate::view::war_room::median;
+use crate::view::investigation::median;
 use evidence::display::format_duration;
 
 pub(super) fn list_hypotheses(state: &State) -> Vec<Block> {

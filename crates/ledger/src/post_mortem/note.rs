@@ -5,8 +5,8 @@ use super::format::{describe_retraction, format_time};
 use super::references::add_cautions;
 use super::sections::{prose, section};
 use super::{Block, Document};
-use crate::actor::Names;
-use crate::state::{Paragraph, State};
+use crate::model::actor::Names;
+use crate::model::state::{Paragraph, State};
 use crate::text::escape_markdown;
 
 /// The note as a document of its own; `None` before the incident is opened.

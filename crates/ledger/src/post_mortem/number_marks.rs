@@ -4,11 +4,11 @@
 
 use super::report::Report;
 use super::{Doubt, NumberMark, NumberPoints, Place};
-use crate::event::Attribute;
+use crate::model::event::Attribute;
 use crate::id::AnyId;
-use crate::publication::attribute_for;
-use crate::state::{Attributes, AuthoredText, State};
-use crate::steps::Step;
+use crate::model::publication::attribute_for;
+use crate::model::state::{Attributes, AuthoredText, State};
+use crate::rules::steps::Step;
 use crate::text::{Prose, skip_cited_lines};
 use std::borrow::Cow;
 use std::cmp::Reverse;

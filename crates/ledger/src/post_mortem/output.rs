@@ -5,7 +5,7 @@ mod marks;
 use super::customer::DEFAULT_TITLE;
 use super::report::{Content, EvidenceCaution, PlacedProof, Report, ReportSection};
 use super::{Block, RETRACTIONS, chart_file, drawing_file};
-use crate::event::Profile;
+use crate::model::event::Profile;
 use crate::id::{AnyId, EvidenceId};
 use crate::proof::{Proof, ProofContent, ProofRequest, Proofs};
 use std::borrow::Cow;

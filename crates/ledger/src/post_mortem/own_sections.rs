@@ -6,8 +6,8 @@
 
 use super::report::{Placement, ReportSection};
 use super::sections::{heading, prose, section};
-use crate::event::Part;
-use crate::state::State;
+use crate::model::event::Part;
+use crate::model::state::State;
 use crate::text::{citations, one_line};
 use pulldown_cmark::{Event, Parser, Tag};
 

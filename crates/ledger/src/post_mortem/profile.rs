@@ -8,13 +8,13 @@ use super::{
     Appendix, Block, DRAFT, Document, NumberPoints, account, aliases, closing, customer,
     evidence_list, lint, number_marks, references, summary,
 };
-use crate::actor::Names;
-use crate::event::{Attribute, Profile};
+use crate::model::actor::Names;
+use crate::model::event::{Attribute, Profile};
 use crate::rules::incident_start;
-use crate::state::{Incident, State};
+use crate::model::state::{Incident, State};
 use crate::text::tokens::{Token, tokenize};
 use crate::text::{Prose, images, to_source};
-use crate::view::titles::find_report_title;
+use crate::rules::titles::find_report_title;
 use crate::view::wording::status_label;
 
 /// Builds the post-mortem; `None` before the incident is opened. Only the internal version has

@@ -14,14 +14,14 @@ mod earlier_evidence;
 mod earlier_proofs;
 mod stored;
 
-pub use crate::publication::StoredVersion;
+pub use crate::model::publication::StoredVersion;
 pub use earlier_proofs::restore_proofs;
 
 use super::report::Report;
 use super::{Appendix, CustomerDraft, NumberPoints, profile};
-use crate::actor::Names;
-use crate::event::{Attribute, Profile};
-use crate::state::{Published, State};
+use crate::model::actor::Names;
+use crate::model::event::{Attribute, Profile};
+use crate::model::state::{Published, State};
 
 #[doc(hidden)]
 pub use crate::compat::post_mortem_published::*;

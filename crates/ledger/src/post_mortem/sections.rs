@@ -1,8 +1,8 @@
 //! Building blocks for sections.
 
 use super::{Block, Section};
-use crate::event::Part;
-use crate::state::AuthoredText;
+use crate::model::event::Part;
+use crate::model::state::AuthoredText;
 use crate::text::Prose;
 use std::sync::Arc;
 

@@ -14,18 +14,18 @@ use super::report::{Content, KeyFigure, Placement, ReportSection, Statement, Sum
 use super::sections::{heading, prose, prose_blocks};
 use super::timeline::TimeFormat;
 use super::{KEY_FIGURES, LEAD_CHART, closing, figures, references, timeline};
-use crate::actor::Names;
-use crate::event::{IncidentState, Milestone, Occurred, Part, Precision, Profile};
+use crate::model::actor::Names;
+use crate::model::event::{IncidentState, Milestone, Occurred, Part, Precision, Profile};
 use crate::rules::impact::has_held;
 use crate::rules::{
     find_past_end, find_relapse, list_fixes, list_impact_periods, milestone_times, root_cause,
     state_since,
 };
-use crate::stale::check_summary;
-use crate::state::{AuthoredText, Incident, State};
-use crate::steps::StepRole;
+use crate::rules::stale::check_summary;
+use crate::model::state::{AuthoredText, Incident, State};
+use crate::rules::steps::StepRole;
 use crate::text::{Prose, escape_markdown};
-use crate::view::drafts::{is_unedited_draft, quote_impact_findings, quote_root_causes};
+use crate::rules::drafts::{is_unedited_draft, quote_impact_findings, quote_root_causes};
 use crate::view::wording::status_label;
 use evidence::time::Micros;
 use std::collections::BTreeSet;

@@ -11,7 +11,7 @@ use crate::rules::{
     CausalRole, HypothesisState, TestResult, causal_role, evidence_behind, explanations,
     find_dispute, ruling_findings, state_of, supporting_findings, test_result,
 };
-use crate::state::{Finding, Hypothesis, Refuter, RefuterTest, State};
+use crate::model::state::{Finding, Hypothesis, Refuter, RefuterTest, State};
 use crate::text::{Prose, single_line};
 use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
 use std::collections::BTreeSet;

@@ -1,10 +1,10 @@
 //! The part of the evidence that a person had on the screen, or chose for the report.
 
 use super::{CitedEvidence, Claim};
-use crate::command::Command;
-use crate::event::Attribute;
+use crate::model::command::Command;
+use crate::model::event::Attribute;
 use crate::id::{AnyId, EvidenceId};
-use crate::state::State;
+use crate::model::state::State;
 use crate::text::cited_lines;
 use evidence::secrets::mask_in_place;
 use evidence::time::{Micros, Window};

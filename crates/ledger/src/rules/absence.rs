@@ -1,9 +1,9 @@
 //! Decides whether a zero or no-data result can be trusted. The same query must first find a known
 //! event.
 
-use crate::event::CitationKind;
+use crate::model::event::CitationKind;
 use crate::id::{AnyId, EvidenceId};
-use crate::state::{Answered, EvidenceKind, Finding, Run, State};
+use crate::model::state::{Answered, EvidenceKind, Finding, Run, State};
 use evidence::reading::Outcome;
 use serde::{Deserialize, Serialize};
 

@@ -1,11 +1,11 @@
 //! Counts the independent sources for and against a claim.
 
-use crate::actor::Names;
-use crate::event::CitationKind;
+use crate::model::actor::Names;
+use crate::model::event::CitationKind;
 use crate::id::{AnyId, EvidenceId, StreamKey};
 use crate::rules::{TestOutcome, evaluate_test};
-use crate::state::{EvidenceKind, State};
-use crate::supply::Supplier;
+use crate::model::state::{EvidenceKind, State};
+use crate::rules::supplier::Supplier;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -83,7 +83,7 @@ fn collect_support(state: &State, claim: AnyId, found: &mut BTreeSet<EvidenceId>
             }
             _ if visited.insert(id) => {
                 pending.extend(
-                    crate::retraction_impact::cites(state, id)
+                    crate::rules::retraction_impact::cites(state, id)
                         .iter()
                         .filter(|cite| cite.how == CitationKind::RestsOn)
                         .map(|cite| cite.id),

@@ -5,9 +5,9 @@
 //! finding still counts, but it is marked, and so is each hypothesis that it supports.
 
 use super::supporting_findings;
-use crate::event::Attribute;
+use crate::model::event::Attribute;
 use crate::id::{AnyId, FindingId};
-use crate::state::{Contradiction, Stamp, State};
+use crate::model::state::{Contradiction, Stamp, State};
 
 pub(crate) const DISPUTED_BASIS: &str = "based on a disputed finding";
 

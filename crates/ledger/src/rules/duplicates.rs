@@ -1,8 +1,8 @@
 //! Finds timeline entries that probably describe the same event.
 
-use crate::event::{Occurred, Precision, TimelineEntryKind};
+use crate::model::event::{Occurred, Precision, TimelineEntryKind};
 use crate::id::{AnyId, TimelineEntryId};
-use crate::state::{State, TimelineEntry};
+use crate::model::state::{State, TimelineEntry};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 

@@ -1,15 +1,13 @@
 //! Evaluates the effect of an action by its medians, for a measurement that has no
-//! [assessment](crate::assessment): one of results that a person ran, or of an earlier release.
+//! [assessment](crate::rules::assessment): one of results that a person ran, or of an earlier release.
 
 use super::{
     MeasurementStage, lookback_secs, measured_windows, measurement_stage, milestone_times,
 };
-use crate::assessment::Judgement;
-use crate::event::{Direction, Measurement};
-use crate::state::{Action, State};
-use crate::view::action_list::{
-    ActionStatus, OutcomeCaveat, action_status, find_current_assessment,
-};
+use crate::rules::assessment::Judgement;
+use crate::model::event::{Direction, Measurement};
+use crate::model::state::{Action, State};
+use crate::rules::action_status::{ActionStatus, OutcomeCaveat, action_status, find_current_assessment};
 use evidence::display::{format_relative_change, format_rounded, format_significant};
 use evidence::reading::reduce::MIN_POINTS;
 use evidence::secrets::mask;

@@ -2,9 +2,9 @@
 
 use super::effect::latest_possible_time;
 use super::onset;
-use crate::event::{Effect, Measurement, TimelineEntryKind};
+use crate::model::event::{Effect, Measurement, TimelineEntryKind};
 use crate::id::ActionId;
-use crate::state::{Action, State};
+use crate::model::state::{Action, State};
 use evidence::time::{Micros, Window, parse_duration};
 
 /// The length of each window of an action that has no metric.

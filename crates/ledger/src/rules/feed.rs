@@ -1,8 +1,8 @@
 //! Finds the queries that feed the timeline, such as alerts, deploys or partition reassignments.
 
-use crate::event::{Cite, Occurred, TimelineEntryKind};
+use crate::model::event::{Cite, Occurred, TimelineEntryKind};
 use crate::id::{AnyId, EvidenceId, StreamKey};
-use crate::state::{Answered, EvidenceKind, Progress, Run, State, TimelineEntry};
+use crate::model::state::{Answered, EvidenceKind, Progress, Run, State, TimelineEntry};
 use evidence::query::{QueryKind, QuerySpec};
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
@@ -220,9 +220,9 @@ fn original_run(state: &State, id: EvidenceId) -> EvidenceId {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::event::{CitationKind, Precision, Provenance};
+    use crate::model::event::{CitationKind, Precision, Provenance};
     use crate::id::TimelineEntryId;
-    use crate::state::{Evidence, Stamp};
+    use crate::model::state::{Evidence, Stamp};
     use evidence::query::Query;
     use evidence::reading::{Data, Headline, Reading, Summary};
     use std::sync::Arc;

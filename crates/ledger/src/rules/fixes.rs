@@ -3,12 +3,10 @@
 use super::{
     DismissalKind, ImpactPeriod, find_dismissal, find_relapse, list_impact_periods, milestone_times,
 };
-use crate::event::IncidentState;
+use crate::model::event::IncidentState;
 use crate::id::AnyId;
-use crate::state::{Action, State};
-use crate::view::action_list::{
-    ActionStatus, action_status, has_helped_for_a_time, is_better_but_failing,
-};
+use crate::model::state::{Action, State};
+use crate::rules::action_status::{ActionStatus, action_status, has_helped_for_a_time, is_better_but_failing};
 use evidence::time::Micros;
 
 /// The actions that a person has [named](State::find_named_fixes), oldest first. Until then, these are

@@ -8,16 +8,13 @@
 //! another Recovery entry is at 11:25. The periods are 10:00 to 10:10 and 11:02 to 11:25. With a
 //! further onset at 11:00, the second one starts then.
 //!
-//! The periods that a person has [chosen](crate::resolution) replace all that began before that choice.
+//! The periods that a person has [chosen](crate::rules::resolution) replace all that began before that choice.
 
 use super::{find_relapse, milestone_times};
-use crate::alert::MIN_SCAN_SECS;
-use crate::event::{
-    Attribute, Cite, EntryType, Event, Milestone, Occurred, Precision, Provenance,
-    TimelineEntryKind,
-};
+use crate::rules::alert::MIN_SCAN_SECS;
+use crate::model::event::{Attribute, Cite, EntryType, Event, Milestone, Occurred, Precision, Provenance, TimelineEntryKind};
 use crate::id::TimelineEntryId;
-use crate::state::{State, TimelineEntry};
+use crate::model::state::{State, TimelineEntry};
 use evidence::time::{Micros, Window};
 
 /// A rule with a range of five minutes that must hold for another five fires this late, which can

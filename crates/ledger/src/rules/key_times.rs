@@ -9,9 +9,9 @@
 
 use super::impact::{has_held, is_alert, list_recoveries};
 use super::{list_fixes, list_impact_periods, milestone_times};
-use crate::event::IncidentState;
-use crate::state::{LifecycleChange, LifecycleEntry, State};
-use crate::steps::trigger::list_triggers;
+use crate::model::event::IncidentState;
+use crate::model::state::{LifecycleChange, LifecycleEntry, State};
+use crate::rules::steps::trigger::list_triggers;
 use evidence::time::Micros;
 
 /// A team may open an incident some hours after a short impact and then work on it as usual. One

@@ -1,9 +1,9 @@
 //! Picks the best-supported hypotheses.
 
 use super::{HypothesisState, count_tests, state_of};
-use crate::event::Attribute;
+use crate::model::event::Attribute;
 use crate::id::HypothesisId;
-use crate::state::{Contradiction, Hypothesis, State};
+use crate::model::state::{Contradiction, Hypothesis, State};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 

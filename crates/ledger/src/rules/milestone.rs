@@ -1,11 +1,11 @@
 //! Computes the times of incident milestones.
 
 use super::{find_past_end, incident_start};
-use crate::event::{IncidentState, Milestone, TimelineEntryKind};
+use crate::model::event::{IncidentState, Milestone, TimelineEntryKind};
 use crate::id::TimelineEntryId;
-use crate::solo::find_first_manual_write;
-use crate::state::{LifecycleChange, State};
-use crate::webhook::WEBHOOK_LABEL;
+use crate::access::solo::find_first_manual_write;
+use crate::model::state::{LifecycleChange, State};
+use crate::model::webhook::WEBHOOK_LABEL;
 use evidence::time::{Micros, TimeContext};
 use serde::{Deserialize, Serialize};
 

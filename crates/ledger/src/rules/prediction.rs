@@ -1,8 +1,8 @@
 //! Evaluates predictions. Only those sealed before the result was available count.
 
-use crate::event::Score;
+use crate::model::event::Score;
 use crate::id::{EvidenceId, HypothesisId};
-use crate::state::{Prediction, PredictionScore, Progress, State};
+use crate::model::state::{Prediction, PredictionScore, Progress, State};
 
 /// Finds a run that revealed the result before sealing: same source and shape, overlapping window.
 /// Such a prediction is excluded from the hit rate.

@@ -5,9 +5,9 @@
 
 use super::support::{evidence_behind, supporting_evidence};
 use super::{HypothesisState, milestone_times, state_of};
-use crate::event::{EntryType, TimelineEntryKind};
+use crate::model::event::{EntryType, TimelineEntryKind};
 use crate::id::EvidenceId;
-use crate::state::{Hypothesis, State, TimelineEntry};
+use crate::model::state::{Hypothesis, State, TimelineEntry};
 use evidence::time::Micros;
 
 /// Only this many entries, those nearest to the onset, are compared.

@@ -15,14 +15,14 @@
 //! For example, F-1 supports H-2 at event 10, a test rules H-2 out at event 20, and F-4 becomes its
 //! Cause at event 30. Only F-4 conflicts.
 
-use super::meaning::{list_links, list_rulings};
+use super::finding_links::{list_links, list_rulings};
 use super::{
     CausalRole, HypothesisState, TestOutcome, causal_role, evaluate_test, find_flaw, state_of,
 };
-use crate::event::{Attribute, Observed, Role};
+use crate::model::event::{Attribute, Observed, Role};
 use crate::id::{ActorId, AnyId};
-use crate::state::{AuthoredText, Finding, Hypothesis, LifecycleChange, Refuter, Stamp, State};
-use crate::steps::StepRole;
+use crate::model::state::{AuthoredText, Finding, Hypothesis, LifecycleChange, Refuter, Stamp, State};
+use crate::rules::steps::StepRole;
 
 /// How a hypothesis stopped being a possible cause.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

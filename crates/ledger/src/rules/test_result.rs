@@ -2,7 +2,7 @@
 
 use super::{TestOutcome, backing_findings, could_detect, evaluate_test};
 use crate::id::{AnyId, EvidenceId, QuestionId};
-use crate::state::{Hypothesis, Refuter, RefuterTest, State};
+use crate::model::state::{Hypothesis, Refuter, RefuterTest, State};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 

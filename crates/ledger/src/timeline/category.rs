@@ -1,9 +1,9 @@
 //! The category that decides an item's label, colour and default lane.
 
 use super::Kind;
-use crate::event::EntryType;
+use crate::model::event::EntryType;
 use crate::id::AnyId;
-use crate::state::State;
+use crate::model::state::State;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,10 +1,10 @@
 //! Assigns timeline items to lanes.
 
 use super::{Category, Kind, Lanes};
-use crate::actor::Names;
-use crate::event::Cite;
+use crate::model::actor::Names;
+use crate::model::event::Cite;
 use crate::id::{ActorId, AnyId, StreamKey};
-use crate::state::State;
+use crate::model::state::State;
 
 pub(super) struct LaneInput<'a> {
     pub id: AnyId,

@@ -1,10 +1,10 @@
 //! Turns a trigger into an item of the timeline.
 
 use super::{Item, Kind, Revision};
-use crate::event::Precision;
+use crate::model::event::Precision;
 use crate::id::AnyId;
-use crate::steps::StepRole;
-use crate::steps::trigger::Trigger;
+use crate::rules::steps::StepRole;
+use crate::rules::steps::trigger::Trigger;
 use crate::text::escape_markdown;
 
 impl Trigger {

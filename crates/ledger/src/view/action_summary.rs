@@ -1,11 +1,11 @@
 //! The actions as rows of a list.
 
-use crate::actor::Names;
-use crate::event::Attribute;
+use crate::model::actor::Names;
+use crate::model::event::Attribute;
 use crate::id::{ActionId, ActorId};
-use crate::state::{Action, State};
+use crate::model::state::{Action, State};
 use crate::text::Prose;
-use crate::view::action_list::{ActionStatus, OutcomeCaveat, action_status};
+use crate::rules::action_status::{ActionStatus, OutcomeCaveat, action_status};
 use crate::view::hypothesis_board::{earlier_texts, short_title};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};

@@ -1,7 +1,7 @@
 //! The latest additions to an incident.
 
 use crate::id::AnyId;
-use crate::state::{EvidenceKind, Progress, Stamp};
+use crate::model::state::{EvidenceKind, Progress, Stamp};
 use crate::view::context::ViewContext;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};

@@ -1,16 +1,14 @@
 //! What every page must say about an item, wherever it shows or cites it.
 
-use crate::actor::Names;
-use crate::assessment::{Assessment, Level};
+use crate::model::actor::Names;
+use crate::rules::assessment::{Assessment, Level};
 use crate::id::{ActionId, AnyId};
-use crate::retraction_impact::RetractionImpact;
+use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::{list_disputes, list_disputes_of};
-use crate::stale::check_pending_action;
-use crate::state::State;
+use crate::rules::stale::check_pending_action;
+use crate::model::state::State;
 use crate::text::one_line;
-use crate::view::action_list::{
-    describe_measurement, is_better_but_failing, list_outcome_notes, name_outcome, pending_actions,
-};
+use crate::rules::action_status::{describe_measurement, is_better_but_failing, list_outcome_notes, name_outcome, pending_actions};
 use crate::view::work::PendingAction;
 use evidence::display::format_value;
 use evidence::time::Window;

@@ -1,8 +1,8 @@
 //! Views of contradictions. A contradiction stays open until it is explained.
 
-use crate::actor::Names;
+use crate::model::actor::Names;
 use crate::id::{ActorId, AnyId, ContradictionId};
-use crate::state::{Contradiction, State};
+use crate::model::state::{Contradiction, State};
 use crate::text::Prose;
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext, claim_text};

@@ -1,8 +1,8 @@
 //! The comments on an item.
 
-use crate::actor::Names;
+use crate::model::actor::Names;
 use crate::id::{ActorId, AnyId};
-use crate::state::State;
+use crate::model::state::State;
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::note::{CommentView, comments_on};

@@ -2,8 +2,8 @@
 
 use crate::id::FindingId;
 use crate::rules::{self, list_links};
-use crate::state::State;
-use crate::steps::rows::list_shown_steps;
+use crate::model::state::State;
+use crate::rules::steps::rows::list_shown_steps;
 use crate::text::{headline, skip_cited_lines};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;

@@ -1,8 +1,8 @@
 //! Views of follow-up tasks.
 
-use crate::actor::Names;
+use crate::model::actor::Names;
 use crate::id::{ActorId, AnyId, FollowUpId};
-use crate::state::{FollowUp, State};
+use crate::model::state::{FollowUp, State};
 use crate::text::{Prose, headline, one_line};
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};

@@ -1,10 +1,10 @@
 //! Views of hypotheses and their refuters.
 
-use crate::actor::Names;
-use crate::event::{Observed, Relation};
+use crate::model::actor::Names;
+use crate::model::event::{Observed, Relation};
 use crate::id::{ActorId, AnyId, EvidenceId, HypothesisId, QuestionId};
 use crate::rules::{self, HypothesisState};
-use crate::state::{Hypothesis, Question, Refuter, State};
+use crate::model::state::{Hypothesis, Question, Refuter, State};
 use crate::text::Prose;
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};
@@ -13,7 +13,7 @@ use crate::view::parts::{
     CorroborationView, RetractionRow, RetractionSummary, RetractionWarning, StreamLink, count,
 };
 use crate::view::prediction::{self, Predictions, predictions};
-use crate::view::war_room::median;
+use crate::view::investigation::median;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 

@@ -1,20 +1,20 @@
 //! Hypotheses ordered by status, for the hypotheses page and the overview.
 
-use crate::actor::Names;
+use crate::model::actor::Names;
 use crate::id::{ActorId, AnyId, HypothesisId, QuestionId};
 use crate::rules::{self, CausalRole, HypothesisState};
-use crate::state::{Hypothesis, State};
+use crate::model::state::{Hypothesis, State};
 use crate::text::Prose;
 use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::hypothesis::{HypothesesPage, HypothesisRow, hypotheses_page};
 use crate::view::hypothesis_review::review_hypotheses;
 use crate::view::parts::count;
-use crate::view::titles::derive_title;
+use crate::rules::titles::derive_title;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 
-pub(crate) use crate::view::titles::short_title;
+pub(crate) use crate::rules::titles::short_title;
 
 /// The state of a hypothesis and its rank among the others, in display order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -77,7 +77,7 @@ impl From<HypothesisState> for HypothesisStatus {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HypothesisSummary {
     pub id: HypothesisId,
-    /// Its [`explanation_title`](crate::view::titles::explanation_title).
+    /// Its [`explanation_title`](crate::rules::titles::explanation_title).
     pub title: String,
     pub status: HypothesisStatus,
     /// A test that was repeated counts once.

@@ -1,8 +1,8 @@
 //! The running note: paragraphs and findings, grouped by pass.
 
-use crate::actor::Names;
+use crate::model::actor::Names;
 use crate::id::{ActorId, AnyId, FindingId, ParagraphId};
-use crate::state::{Finding, Paragraph, State, Version};
+use crate::model::state::{Finding, Paragraph, State, Version};
 use crate::text::Prose;
 use crate::view::chip::{Chips, newest_head};
 use crate::view::context::{ReferencedIds, ViewContext};

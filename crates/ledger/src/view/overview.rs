@@ -1,10 +1,10 @@
 //! The dashboard of an incident.
 
-use crate::actor::Names;
-use crate::event::{Attribute, IncidentState};
+use crate::model::actor::Names;
+use crate::model::event::{Attribute, IncidentState};
 use crate::id::{ActorId, StreamKey};
-use crate::rules::team::can_start_solo;
-use crate::state::{LifecycleChange, State};
+use crate::access::team::can_start_solo;
+use crate::model::state::{LifecycleChange, State};
 use crate::text::Prose;
 use crate::view::action_summary::{ActionSummary, action_summaries};
 use crate::view::activity::{Activity, recent_activity};
@@ -16,7 +16,7 @@ use crate::view::note_feed::{NoteFeed, build_feed};
 use crate::view::parts::Attribution;
 use crate::view::question::{QuestionRow, question_row};
 use crate::view::timeline_list::{StripEntry, timeline_strip};
-use crate::view::war_room::{WrittenView, version_view, written_view};
+use crate::view::investigation::{WrittenView, version_view, written_view};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

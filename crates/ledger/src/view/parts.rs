@@ -1,6 +1,6 @@
 //! Types shared by several views.
 
-use crate::event::QueryEnd;
+use crate::model::event::QueryEnd;
 use crate::id::{ActorId, AnyId, EvidenceId, RetractionId, StreamKey};
 use crate::rules::Absence;
 use crate::text::Prose;
@@ -8,7 +8,7 @@ use evidence::reading::{Headline, Reason};
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 
-pub use crate::retraction_impact::{RetractedDependency, RetractionWarning};
+pub use crate::rules::retraction_impact::{RetractedDependency, RetractionWarning};
 
 #[doc(hidden)]
 pub use crate::compat::view_parts::*;

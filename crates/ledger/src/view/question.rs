@@ -1,9 +1,9 @@
 //! Views of questions and their answers.
 
-use crate::actor::Names;
-use crate::event::QuestionEnd;
+use crate::model::actor::Names;
+use crate::model::event::QuestionEnd;
 use crate::id::{ActorId, FindingId, HypothesisId, QuestionId};
-use crate::state::{Question, State};
+use crate::model::state::{Question, State};
 use crate::text::Prose;
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};

@@ -1,14 +1,12 @@
-//! The choices that resolving an incident offers. [`crate::resolution`] reads the answers.
+//! The choices that resolving an incident offers. [`crate::rules::resolution`] reads the answers.
 
-use crate::episodes::Quiet;
+use crate::rules::episodes::Quiet;
 use crate::id::ActionId;
 use crate::rules::impact::{list_onsets, list_recoveries};
 use crate::rules::{find_key_times, has_lost_hypothesis, list_done_actions, list_fixes};
-use crate::state::{Action, State};
+use crate::model::state::{Action, State};
 use crate::text::headline;
-use crate::view::action_list::{
-    ActionStatus, action_status, find_current_assessment, is_better_but_failing, name_outcome,
-};
+use crate::rules::action_status::{ActionStatus, action_status, find_current_assessment, is_better_but_failing, name_outcome};
 use evidence::display::format_duration;
 use evidence::time::{Micros, Window};
 

@@ -1,15 +1,15 @@
 //! The view of a hypothesis and its steps.
 
 use crate::id::{AnyId, HypothesisId};
-use crate::retraction_impact::RetractionImpact;
-use crate::state::State;
-use crate::steps::rows::list_steps;
+use crate::rules::retraction_impact::RetractionImpact;
+use crate::model::state::State;
+use crate::rules::steps::rows::list_steps;
 use crate::text::citations;
 use crate::view::chip::{Chips, chip_of};
 use crate::view::hypothesis_board::{HypothesisSummary, hypothesis_summaries};
 use serde::{Deserialize, Serialize};
 
-pub use crate::steps::rows::StepRow;
+pub use crate::rules::steps::rows::StepRow;
 
 #[doc(hidden)]
 pub use crate::compat::view_steps::*;

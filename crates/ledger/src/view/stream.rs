@@ -1,8 +1,8 @@
 //! A stream: its card in the war room, and its page.
 
-use crate::actor::Names;
+use crate::model::actor::Names;
 use crate::id::{ActorId, EvidenceId, QuestionId, StreamKey};
-use crate::state::{Evidence, EvidenceKind, Progress, Run, State, Stream, UnsentQuery};
+use crate::model::state::{Evidence, EvidenceKind, Progress, Run, State, Stream, UnsentQuery};
 use crate::view::chip::Chips;
 use crate::view::context::{
     ReferencedIds, ViewContext, chart_title, describe_result, evidence_title, without_answer,

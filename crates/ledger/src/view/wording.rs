@@ -1,7 +1,7 @@
 //! Phrases that pages and documents share.
 
-use crate::event::IncidentState;
-use crate::state::{Incident, Question};
+use crate::model::event::IncidentState;
+use crate::model::state::{Incident, Question};
 use crate::text::single_line;
 
 pub(crate) const RESOLVED: &str = "Resolved";

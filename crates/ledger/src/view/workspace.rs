@@ -1,8 +1,8 @@
 //! The stream page: questions, one page of findings and one page of query history.
 
-use crate::actor::Names;
+use crate::model::actor::Names;
 use crate::id::{ActorId, EvidenceId, StreamKey};
-use crate::state::State;
+use crate::model::state::State;
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::finding::{FindingView, collect_ids, finding_view};

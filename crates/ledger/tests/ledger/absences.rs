@@ -2,10 +2,10 @@
 
 use crate::fixture::{Fixture, names, person, record};
 use evidence::reading::Outcome;
-use ledger::command::Command;
+use ledger::model::command::Command;
 use ledger::id::EvidenceId;
 use ledger::post_mortem::{findings_file, lint};
-use ledger::refusal::RefusalKind;
+use ledger::model::refusal::RefusalKind;
 use ledger::rules::{Absence, HypothesisState, absence_of, absence_of_finding, state_of};
 use ledger::view::evidence::evidence_page;
 use ledger::view::parts::ResultKind;
@@ -160,7 +160,7 @@ fn finding_reports_the_worst_absence_of_its_evidence() {
 #[test]
 fn an_attempt_to_refute_counts_once_a_control_has_passed() {
     let mut fixture = Fixture::open();
-    let refuter = ledger::command::NewRefuter::Ask {
+    let refuter = ledger::model::command::NewRefuter::Ask {
         observation: "Broker A reports errors before the stall.".into(),
         stream: "metrics".into(),
         component: None,
@@ -176,7 +176,7 @@ fn an_attempt_to_refute_counts_once_a_control_has_passed() {
     let question = *fixture.state.questions.last_key_value().expect("the refuter's question").0;
     let looked = Command::LookFor {
         question,
-        observed: ledger::event::Observed::No,
+        observed: ledger::model::event::Observed::No,
         evidence: vec![zero],
         text: String::new(),
     };

@@ -2,9 +2,9 @@
 
 use crate::fixture::{Fixture, names, person, record};
 use evidence::reading::Outcome;
-use ledger::actor::{Actor, ActorKind};
-use ledger::command::{Command, DocumentCommand, NewRefuter};
-use ledger::event::{Attribute, IncidentState, Part, Profile};
+use ledger::model::actor::{Actor, ActorKind};
+use ledger::model::command::{Command, DocumentCommand, NewRefuter};
+use ledger::model::event::{Attribute, IncidentState, Part, Profile};
 use ledger::id::{EvidenceId, FindingId};
 use ledger::post_mortem::{
     Appendix, Charts, Document, ExportOptions, accept_published_draft, brief_with_names, build,

@@ -2,14 +2,11 @@
 
 use crate::every_kind::events;
 use evidence::time::Micros;
-use ledger::apply::Content;
-use ledger::event::{Event, RewrittenEvent};
+use ledger::replay::apply::Content;
+use ledger::model::event::{Event, RewrittenEvent};
 use ledger::id::{ActorId, CommandId, LedgerId};
-use ledger::record::{
-    Envelope, GENESIS, LedgerEvent, MAX_BODY_BYTES, Record, body_sha256, decode, redact, seal,
-    verify,
-};
-use ledger::system::SystemEvent;
+use ledger::model::record::{Envelope, GENESIS, LedgerEvent, MAX_BODY_BYTES, Record, body_sha256, decode, redact, seal, verify};
+use ledger::model::system_event::SystemEvent;
 use proptest::prelude::*;
 
 /// Seals events into a chain with distinct, deterministic nonces.

@@ -1,11 +1,11 @@
 //! Every active finding is in the internal report or its appendix, however alike the texts are.
 
 use crate::fixture::{Fixture, names, person};
-use ledger::command::Command;
-use ledger::event::{Attribute, Profile};
+use ledger::model::command::Command;
+use ledger::model::event::{Attribute, Profile};
 use ledger::id::{FindingId, HypothesisId};
 use ledger::post_mortem::{Appendix, NumberPoints, build_report};
-use ledger::steps::{Step, StepRole};
+use ledger::rules::steps::{Step, StepRole};
 use proptest::prelude::*;
 
 /// Many texts made of these words contain the words of another one in order.

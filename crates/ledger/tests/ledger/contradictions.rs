@@ -2,10 +2,10 @@
 
 use crate::fixture::{Fixture, names, person};
 use evidence::reading::Outcome;
-use ledger::command::{Command, NewRefuter};
+use ledger::model::command::{Command, NewRefuter};
 use ledger::id::{AnyId, ContradictionId, HypothesisId, QuestionId};
 use ledger::rules::{HypothesisState, state_of};
-use ledger::view::war_room::investigation_view;
+use ledger::view::investigation::investigation_view;
 
 const X1: ContradictionId = ContradictionId(1);
 

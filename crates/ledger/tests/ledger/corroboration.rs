@@ -2,8 +2,8 @@
 
 use crate::fixture::{Fixture, names, person, record};
 use evidence::reading::Outcome;
-use ledger::command::{Command, NewStream};
-use ledger::event::{Material, Profile};
+use ledger::model::command::{Command, NewStream};
+use ledger::model::event::{Material, Profile};
 use ledger::id::{EvidenceId, FindingId, StreamKey};
 use ledger::post_mortem::{Appendix, NumberPoints, build_report, findings_file};
 use ledger::rules::corroboration_of;

@@ -3,10 +3,8 @@
 use crate::fixture::{Fixture, answer, names, person, record};
 use evidence::reading::Outcome;
 use evidence::time::Micros;
-use ledger::command::{
-    Command, DocumentCommand, FixCommand, FollowUpCommand, NewTimelineEntry, PassEnd, SystemCommand,
-};
-use ledger::event::{Occurred, Part, Precision, Profile, TimelineEntryKind};
+use ledger::model::command::{Command, DocumentCommand, FixCommand, FollowUpCommand, NewTimelineEntry, PassEnd, SystemCommand};
+use ledger::model::event::{Occurred, Part, Precision, Profile, TimelineEntryKind};
 use ledger::id::{AnyId, FindingId, FollowUpId, TimelineEntryId};
 use ledger::post_mortem::{
     Appendix, Block, Charts, Document, ExportOptions, Lint, brief, build, diff, for_profile, lint,
@@ -181,7 +179,7 @@ fn the_customer_profile_applies_aliases_and_omits_the_note() {
     );
     fixture.execute(&person("carla"), write(Part::Impact, "broker-1 stalls (F-1)."));
     let draft = ledger::post_mortem::draft_for_customers(&fixture.state);
-    let accept = Command::set_attribute(None, ledger::event::Attribute::CustomerText, draft);
+    let accept = Command::set_attribute(None, ledger::model::event::Attribute::CustomerText, draft);
     fixture.execute(&person("carla"), accept);
     let customer = for_profile(document(&fixture), Profile::Customer, &fixture.state);
     let page = text(&customer);

@@ -4,8 +4,8 @@ use crate::fixture::{Fixture, START, answer, ask_query, person};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
-use ledger::command::{Command, NewTimelineEntry, SystemCommand};
-use ledger::event::{Occurred, Precision, Provenance};
+use ledger::model::command::{Command, NewTimelineEntry, SystemCommand};
+use ledger::model::event::{Occurred, Precision, Provenance};
 use ledger::id::{EvidenceId, TimelineEntryId};
 use ledger::rules::feeds;
 

@@ -4,15 +4,15 @@
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Headline, Outcome, READER_VERSION, Reason, Summary};
 use evidence::time::{Micros, Window};
-use ledger::actor::{Actor, ActorKind, AuthMethod, Name, Names};
-use ledger::apply::{Content, Entry, apply};
-use ledger::command::{Command, CommandResult, NewIncident, NewStream, SystemCommand};
+use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name, Names};
+use ledger::replay::apply::{Content, Entry, apply};
+use ledger::model::command::{Command, CommandResult, NewIncident, NewStream, SystemCommand};
 use ledger::decide::{decide, decide_system, summarize_events};
-use ledger::event::{Event, Role};
+use ledger::model::event::{Event, Role};
 use ledger::id::{ActorId, EvidenceId, StreamKey};
-use ledger::may::{Act, may};
-use ledger::refusal::Refusal;
-use ledger::state::State;
+use ledger::access::authorization::{Act, may};
+use ledger::model::refusal::Refusal;
+use ledger::model::state::State;
 use std::collections::BTreeMap;
 
 /// 10 Sep 2026 13:00:00 UTC.

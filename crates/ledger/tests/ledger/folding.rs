@@ -2,20 +2,20 @@
 
 use crate::every_kind::events;
 use evidence::time::Micros;
-use ledger::apply::{Content, Entry, Touched, apply, fold};
-use ledger::event::Event;
-use ledger::ratings::Ratings;
-use ledger::record::LedgerEvent;
-use ledger::state::State;
+use ledger::replay::apply::{Content, Entry, Touched, apply, fold};
+use ledger::model::event::Event;
+use ledger::replay::ratings::Ratings;
+use ledger::model::record::LedgerEvent;
+use ledger::model::state::State;
 use ledger::view::chat::chat_copy;
 use ledger::view::header::header;
 use ledger::view::hypothesis::hypotheses_page;
 use ledger::view::item::item_page;
 use ledger::view::matrix::matrix;
 use ledger::view::overview::build_overview;
-use ledger::view::row::incident_row;
+use ledger::view::incident_row::incident_row;
 use ledger::view::stream::stream_page;
-use ledger::view::war_room::investigation_view;
+use ledger::view::investigation::investigation_view;
 use proptest::prelude::*;
 use std::collections::BTreeSet;
 

@@ -2,8 +2,8 @@
 
 use crate::fixture::{Fixture, names, person};
 use evidence::reading::Outcome;
-use ledger::command::{ActionCommand, Command, NewRefuter};
-use ledger::event::{Attribute, IncidentState, Observed, Role};
+use ledger::model::command::{ActionCommand, Command, NewRefuter};
+use ledger::model::event::{Attribute, IncidentState, Observed, Role};
 use ledger::id::{ActionId, AnyId, HypothesisId, QuestionId};
 use ledger::view::inbox::{Kind, list_current, list_messages, list_tasks};
 use ledger::view::question_status::{find_status, list_verdicts};

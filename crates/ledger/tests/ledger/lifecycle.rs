@@ -1,10 +1,10 @@
 //! Automatic timeline entries and milestones, and resolving an incident.
 
 use crate::fixture::{Fixture, START, names, person};
-use ledger::actor::Names;
-use ledger::command::{ActionCommand, Command, DocumentCommand};
-use ledger::event::IncidentState::{self, Investigating, Mitigated, Resolved};
-use ledger::event::{Attribute, Part};
+use ledger::model::actor::Names;
+use ledger::model::command::{ActionCommand, Command, DocumentCommand};
+use ledger::model::event::IncidentState::{self, Investigating, Mitigated, Resolved};
+use ledger::model::event::{Attribute, Part};
 use ledger::rules::milestone_times;
 
 /// Runs each command as the coordinator, ten minutes after the previous one.

@@ -5,24 +5,16 @@ use crate::fixture::{
 };
 use evidence::reading::Reason;
 use evidence::time::Micros;
-use ledger::actor::{Actor, ActorKind, AuthMethod};
-use ledger::command::{
-    ActionCommand, Command, DocumentCommand, Expectation, FixCommand, FollowUpCommand,
-    NewPrediction, NewRefuter, NewStream, NewTimelineEntry, PassEnd, TimelineEntryCommand,
-    WatchCommand,
-};
-use ledger::event::{
-    Amendment, Attribute, Direction, Effect, IncidentState, Material, Measurement, Milestone,
-    Observed, Occurred, Part, Pin, Precision, Profile, QuestionEnd, Rating, Relation, Role, Score,
-    SourceMode,
-};
+use ledger::model::actor::{Actor, ActorKind, AuthMethod};
+use ledger::model::command::{ActionCommand, Command, DocumentCommand, Expectation, FixCommand, FollowUpCommand, NewPrediction, NewRefuter, NewStream, NewTimelineEntry, PassEnd, TimelineEntryCommand, WatchCommand};
+use ledger::model::event::{Amendment, Attribute, Direction, Effect, IncidentState, Material, Measurement, Milestone, Observed, Occurred, Part, Pin, Precision, Profile, QuestionEnd, Rating, Relation, Role, Score, SourceMode};
 use ledger::id::{
     ActionId, ActorId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId,
     ParagraphId, PredictionId, QuestionId, RetractionId, StreamKey, TimelineEntryId,
 };
-use ledger::may::{Act, may};
-use ledger::refusal::RefusalKind;
-use ledger::trap::TrapCommand;
+use ledger::access::authorization::{Act, may};
+use ledger::model::refusal::RefusalKind;
+use ledger::model::trap::TrapCommand;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The table's columns. Lena ran E-1 and asked Q-1 in `metrics`, then gave the stream to Max. Carla

@@ -2,8 +2,8 @@
 
 use crate::fixture::{Fixture, names, person, record};
 use evidence::reading::Outcome;
-use ledger::command::{ActionCommand, Command, DocumentCommand};
-use ledger::event::{Part, Profile};
+use ledger::model::command::{ActionCommand, Command, DocumentCommand};
+use ledger::model::event::{Part, Profile};
 use ledger::id::{AnyId, EvidenceId, FindingId};
 use ledger::post_mortem::report::Report;
 use ledger::post_mortem::{Appendix, NumberPoints, Place, UnmatchedNumbers, build_report};

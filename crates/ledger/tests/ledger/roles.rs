@@ -2,9 +2,9 @@
 
 use crate::fixture::{Fixture, by_link, open_incident, person, record};
 use evidence::reading::Outcome;
-use ledger::command::{Command, NewStream};
-use ledger::event::Role;
-use ledger::refusal::RefusalKind;
+use ledger::model::command::{Command, NewStream};
+use ledger::model::event::Role;
+use ledger::model::refusal::RefusalKind;
 use ledger::rules::needs_second_review;
 
 fn hand_over(to: &str) -> Command {

@@ -1,13 +1,13 @@
 //! Who may set an alert rule aside, and how the activity log shows the records of a rule.
 
 use crate::fixture::{Fixture, by_link, names, person};
-use ledger::actor::ActorKind;
-use ledger::apply::{Content, Entry};
-use ledger::command::{Command, NewTimelineEntry};
-use ledger::episodes::{AlertRule, History};
-use ledger::event::{Attribute, Event, Occurred, Precision, Role, TimelineEntryKind};
+use ledger::model::actor::ActorKind;
+use ledger::replay::apply::{Content, Entry};
+use ledger::model::command::{Command, NewTimelineEntry};
+use ledger::rules::episodes::{AlertRule, History};
+use ledger::model::event::{Attribute, Event, Occurred, Precision, Role, TimelineEntryKind};
 use ledger::id::TimelineEntryId;
-use ledger::refusal::RefusalKind;
+use ledger::model::refusal::RefusalKind;
 use ledger::view::changes::changes;
 
 const RULE: TimelineEntryId = TimelineEntryId(1);

@@ -1,9 +1,9 @@
 //! Marking a source as stressed or paused.
 
 use crate::fixture::{Fixture, person};
-use ledger::command::Command;
-use ledger::event::{IncidentState, SourceMode};
-use ledger::refusal::RefusalKind;
+use ledger::model::command::Command;
+use ledger::model::event::{IncidentState, SourceMode};
+use ledger::model::refusal::RefusalKind;
 
 fn pause(fixture: &mut Fixture, source: &str, why: &str) -> Result<(), RefusalKind> {
     let command =

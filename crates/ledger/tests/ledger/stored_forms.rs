@@ -3,14 +3,14 @@
 use crate::chain::chain;
 use crate::fixture::{Fixture, START, ask_query, person};
 use evidence::query::Statement;
-use ledger::alert::FirstLookStatus;
-use ledger::apply::{Content, Entry};
-use ledger::command::Command;
-use ledger::event::{Attribute, Event};
+use ledger::rules::alert::FirstLookStatus;
+use ledger::replay::apply::{Content, Entry};
+use ledger::model::command::Command;
+use ledger::model::event::{Attribute, Event};
 use ledger::id::{EvidenceId, HypothesisId, QuestionId};
-use ledger::linked_runs::{AnalysisRequest, AnalysisRun};
-use ledger::record::{Record, decode, redact};
-use ledger::steps::{Step, StepRole};
+use ledger::model::linked_runs::{AnalysisRequest, AnalysisRun};
+use ledger::model::record::{Record, decode, redact};
+use ledger::rules::steps::{Step, StepRole};
 use serde_json::{Value, json};
 
 const H1: HypothesisId = HypothesisId(1);
@@ -29,7 +29,7 @@ fn store_latest(fixture: &Fixture) -> (Record, Value) {
 fn apply(fixture: &mut Fixture, event: Event) {
     let (seq, at, actor) = (fixture.state.seq + 1, fixture.now, "max".into());
     let entry = Entry { seq, at, wall: at, actor, event: Content::Event(event) };
-    ledger::apply::apply(&mut fixture.state, &entry);
+    ledger::replay::apply::apply(&mut fixture.state, &entry);
     fixture.entries.push(entry);
 }
 

@@ -7,15 +7,12 @@ use crate::fixture::{Fixture, by_link, names, person, summary};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Headline, Outcome};
 use evidence::time::{Micros, Window};
-use ledger::actor::{Actor, ActorKind, Name};
-use ledger::command::{
-    ActionCommand, Command, CommandResult, Expectation, NewIncident, NewPrediction, NewRefuter,
-    NewStream, SystemCommand,
-};
-use ledger::event::{Material, Observed, QuestionEnd, Role, Score};
-use ledger::refusal::Refusal;
+use ledger::model::actor::{Actor, ActorKind, Name};
+use ledger::model::command::{ActionCommand, Command, CommandResult, Expectation, NewIncident, NewPrediction, NewRefuter, NewStream, SystemCommand};
+use ledger::model::event::{Material, Observed, QuestionEnd, Role, Score};
+use ledger::model::refusal::Refusal;
 use ledger::rules::state_of;
-use ledger::state::State;
+use ledger::model::state::State;
 use ledger::view::chat::chat_copy;
 use ledger::view::header::header;
 use ledger::view::note::note;

@@ -2,8 +2,8 @@
 
 use crate::fixture::{Fixture, answer, names, person};
 use evidence::reading::Outcome;
-use ledger::command::{Command, SystemCommand, WatchCommand};
-use ledger::event::Event;
+use ledger::model::command::{Command, SystemCommand, WatchCommand};
+use ledger::model::event::Event;
 use ledger::id::EvidenceId;
 use ledger::view::header::header;
 

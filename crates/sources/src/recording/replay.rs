@@ -8,7 +8,7 @@ use crate::{CompletionItem, CompletionRequest, QueryRejection, ScanStep, Source}
 use evidence::query::{promql, Query};
 use evidence::reading::{Reading, Reason};
 use evidence::time::{Micros, Window};
-use ledger::event::Replayed ;
+use ledger::model::event::Replayed;
 use std::sync::Arc ;
 
 /// Replaces the connector's client, so that a recording needs no URL and no program.

@@ -2,7 +2,7 @@
 
 use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};
-use ledger::event::BlobRef;
+use ledger::model::event::BlobRef;
 use ledger::id::LedgerId;
 use sources::clock::Clock;
 use sources::config::{Config, ConfigError};

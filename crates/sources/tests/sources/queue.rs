@@ -4,7 +4,7 @@ use super::fixture::{Fixture, ONE_SERIES, ledger, request, until};
 use super::stub::{Gate, Stub};
 use async_trait::async_trait;
 use evidence::reading::Outcome;
-use ledger::event::BlobRef;
+use ledger::model::event::BlobRef;
 use ledger::id::{BlobId, LedgerId};
 use sources::{QueryOutcome, QueryRequest};
 use std::collections::HashSet;

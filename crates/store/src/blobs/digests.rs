@@ -2,7 +2,7 @@
 
 use super::{BlobError, BlobMetadata, BlobStore};
 use futures::StreamExt;
-use ledger::event::BlobRef;
+use ledger::model::event::BlobRef;
 use ledger::id::{BlobId, LedgerId};
 use ring::digest::{Context, SHA256};
 

@@ -3,7 +3,7 @@
 use super::digests::Digests;
 use super::{BlobError, BlobIdentity, BlobMetadata};
 use crate::chunks::CHUNK_BYTES;
-use ledger::event::BlobRef;
+use ledger::model::event::BlobRef;
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 

@@ -2,7 +2,7 @@
 
 use crate::fixture::{Case, Fixture, cases, run_on_postgres, run_on_sqlite};
 use futures::TryStreamExt;
-use ledger::event::BlobRef;
+use ledger::model::event::BlobRef;
 use ledger::id::LedgerId;
 use sha2::{Digest, Sha256};
 use std::collections::HashSet;

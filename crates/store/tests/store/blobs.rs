@@ -1,6 +1,6 @@
 //! Atomicity and integrity of blobs in files.
 
-use ledger::event::BlobRef;
+use ledger::model::event::BlobRef;
 use ledger::id::{BlobId, LedgerId};
 use sha2::{Digest, Sha256};
 use std::collections::HashSet;

@@ -4,7 +4,7 @@ use crate::fixture::{Case, Fixture, cases, run_on_postgres, run_on_sqlite};
 use crate::support::{START, empty_ledger};
 use evidence::time::Micros;
 use futures::future::{join, join_all};
-use ledger::event::Role;
+use ledger::model::event::Role;
 use ledger::id::ActorId;
 use store::credentials::CredentialRow;
 use store::links::{Guest, UploadRow};

@@ -5,7 +5,7 @@ use crate::cli::error::CliError;
 use api::administration::Administration;
 use api::records::AlertTokenInfo;
 use engine::{Engine, command_line_session};
-use ledger::actor::Names;
+use ledger::model::actor::Names;
 
 /// The alert tokens of all accounts.
 pub(super) async fn load(engine: &Engine, context: &str) -> Result<Vec<AlertTokenInfo>, CliError> {

@@ -5,7 +5,7 @@ use crate::cli::error::CliError;
 use api::backend::Session;
 use api::credentials::{CredentialInfo, Credentials, NewCredential};
 use engine::{Engine, command_line_session};
-use ledger::actor::Names;
+use ledger::model::actor::Names;
 
 /// Returns the secret.
 pub(super) async fn create(

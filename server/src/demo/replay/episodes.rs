@@ -5,10 +5,10 @@ use analysis::tally::{self, Signals, StoredTally};
 use api::tally::NewTally;
 use evidence::query::{Query, QuerySpec};
 use evidence::time::Micros;
-use ledger::command::SystemCommand;
+use ledger::model::command::SystemCommand;
 use ledger::decide::decide_system;
-use ledger::episodes::{ChartLevel, LevelChoice};
-use ledger::event::Event;
+use ledger::rules::episodes::{ChartLevel, LevelChoice};
+use ledger::model::event::Event;
 use ledger::id::{ActorId, EvidenceId};
 use sources::parse_response;
 

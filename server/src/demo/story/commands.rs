@@ -7,14 +7,8 @@ use engine::compare_windows;
 use evidence::query::QuerySpec;
 use evidence::reading::Reason;
 use evidence::time::parse_duration;
-use ledger::command::{
-    ActionCommand, Command, Expectation, FollowUpCommand, NewIncident, NewPrediction, NewRefuter,
-    NewStream, NewTimelineEntry, TimelineEntryCommand,
-};
-use ledger::event::{
-    Amendment, Direction, Effect, IncidentState, Material, Occurred, Precision, QuestionEnd, Role,
-    TimelineEntryKind,
-};
+use ledger::model::command::{ActionCommand, Command, Expectation, FollowUpCommand, NewIncident, NewPrediction, NewRefuter, NewStream, NewTimelineEntry, TimelineEntryCommand};
+use ledger::model::event::{Amendment, Direction, Effect, IncidentState, Material, Occurred, Precision, QuestionEnd, Role, TimelineEntryKind};
 use ledger::id::{ActorId, AnyId, EvidenceId, HypothesisId, StreamKey};
 use std::collections::BTreeMap;
 

@@ -9,7 +9,7 @@ use api::records::RedactForm;
 use engine::ids;
 use evidence::reading::{Cell, Column, ColumnRole, Line, Table};
 use ledger::id::EvidenceId;
-use ledger::state::State;
+use ledger::model::state::State;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use sources::config::{ConfigError, SourceConfig};

@@ -10,7 +10,7 @@ use evidence::query::promql::quote;
 use evidence::query::{Query, SCAN, SettingError, Statement};
 use evidence::telemetry::LabelRole;
 use evidence::time::Window;
-use ledger::state::State;
+use ledger::model::state::State;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScanRequest {

@@ -28,7 +28,7 @@ use evidence::query::Query;
 use evidence::secrets::{is_secret_name, mask};
 use evidence::telemetry::{FieldRole, normalize_service};
 use ledger::id::EvidenceId;
-use ledger::state::State;
+use ledger::model::state::State;
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 use totals::Counted;

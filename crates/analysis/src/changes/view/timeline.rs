@@ -5,9 +5,9 @@ use crate::changes::find::titles::list_titles;
 use crate::text::truncate;
 use api::changes::{Event, EventKind};
 use evidence::time::{Micros, Window};
-use ledger::event::{Cite, EntryType, TimelineEntryKind};
+use ledger::model::event::{Cite, EntryType, TimelineEntryKind};
 use ledger::id::AnyId;
-use ledger::state::State;
+use ledger::model::state::State;
 use ledger::text::escape_markdown;
 
 /// As far as a scan looks for deploys.

@@ -3,7 +3,7 @@
 use super::{HOUR_SECS, LookbackPlan, STEP_SECS, Sample, select};
 use evidence::reading::Series;
 use evidence::time::Micros;
-use ledger::episodes::Episode;
+use ledger::rules::episodes::Episode;
 
 /// A shorter pause may be a restart of the source, which the steps of the metric would not show.
 const MIN_PAUSE_SECS: i64 = STEP_SECS;

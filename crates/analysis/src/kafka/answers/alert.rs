@@ -2,7 +2,7 @@
 
 use evidence::query::promql::metric_names;
 use evidence::telemetry::normalize_service;
-use ledger::state::State;
+use ledger::model::state::State;
 
 /// The labels in which the exporters of lag name a consumer group.
 const GROUP_LABELS: [&str; 4] = ["consumergroup", "consumer_group", "group_id", "group"];

@@ -8,7 +8,7 @@ use evidence::query::{promql, QueryKind};
 use evidence::reading::{Data, Series};
 use evidence::telemetry::spellings::{GroupExporter};
 use evidence::time::{Micros, Window};
-use ledger::state::{Evidence, EvidenceKind} ;
+use ledger::model::state::{Evidence, EvidenceKind};
 use std::collections::{BTreeMap, BTreeSet} ;
 
 /// The exporter's offset and lag for a partition without a commit.

@@ -8,7 +8,7 @@ use charts::inline::{Bar, BarChart, Status, Tone};
 use evidence::display::format_value;
 use evidence::values::number::Number;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
-use ledger::event::Pin;
+use ledger::model::event::Pin;
 use ledger::id::StreamKey;
 use std::cmp::Reverse;
 

@@ -7,7 +7,7 @@ use crate::registry::Context;
 use api::consumer_groups::GroupsTable;
 use evidence::query::promql;
 use ledger::proof::{Claim, Proof, ProofContent, TableProof};
-use ledger::state::{Evidence, State};
+use ledger::model::state::{Evidence, State};
 
 /// The snapshot that the claim rests on. A query of one metric has a chart of its own, so it counts
 /// only if the page drafted the finding.

@@ -14,7 +14,7 @@ use evidence::reading::{Point, Series};
 use evidence::telemetry::spellings::GroupExporter;
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
-use ledger::state::Evidence;
+use ledger::model::state::Evidence;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 

@@ -9,7 +9,7 @@ use charts::inline::{Bar, BarChart, Status, Tone};
 use evidence::display::format_value;
 use evidence::kafka::{Broker, Condition, Signal, Totals, Unavailability};
 use evidence::time::Micros;
-use ledger::event::Pin;
+use ledger::model::event::Pin;
 use url::form_urlencoded;
 
 pub(super) const MAX_BARS: usize = 20;

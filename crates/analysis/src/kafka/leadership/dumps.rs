@@ -7,9 +7,9 @@ use crate::readers::analyze;
 use crate::registry::EvidenceStore;
 use evidence::kafka::called;
 use evidence::time::Micros;
-use ledger::event::Material;
+use ledger::model::event::Material;
 use ledger::id::{AnyId, EvidenceId};
-use ledger::state::{Evidence, EvidenceKind, State};
+use ledger::model::state::{Evidence, EvidenceKind, State};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -13,7 +13,7 @@ use evidence::query::Query;
 use evidence::reading::{Data, Outcome};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
-use ledger::state::State;
+use ledger::model::state::State;
 
 /// The reading to show, if any, and why it is not the one that the user expects.
 pub(super) struct Selection {

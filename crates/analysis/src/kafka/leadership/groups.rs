@@ -9,7 +9,7 @@ use crate::selection::series_of;
 use api::error::ApiError;
 use evidence::kafka::{Subscriptions, subscriptions_in};
 use ledger::id::EvidenceId;
-use ledger::state::{Evidence, EvidenceKind};
+use ledger::model::state::{Evidence, EvidenceKind};
 use std::sync::Arc;
 
 /// Marks a consumer group in the topic filter. Topic names cannot contain a colon.

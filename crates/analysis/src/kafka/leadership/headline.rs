@@ -7,9 +7,9 @@ use super::reading::Snapshot;
 use api::records::NOTHING;
 use evidence::kafka::{Broker, Condition, Distribution, Shortfall, Stall, Totals};
 use evidence::time::Micros;
-use ledger::event::TimelineEntryKind;
+use ledger::model::event::TimelineEntryKind;
 use ledger::id::AnyId;
-use ledger::state::State;
+use ledger::model::state::State;
 use std::cmp::Reverse;
 
 /// The headline names at most this many stalled brokers.

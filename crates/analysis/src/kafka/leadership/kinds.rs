@@ -6,9 +6,9 @@ use evidence::kafka::{
     origin_of,
 };
 use evidence::query::promql;
-use ledger::event::Material;
+use ledger::model::event::Material;
 use ledger::id::EvidenceId;
-use ledger::state::{Evidence, EvidenceKind, State};
+use ledger::model::state::{Evidence, EvidenceKind, State};
 
 /// Whether the evidence is text that may contain tool output.
 pub(super) fn is_text(record: &Evidence) -> bool {

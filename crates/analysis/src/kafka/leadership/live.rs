@@ -10,7 +10,7 @@ use charts::inline::{Bar, BarChart, Lane, LaneChart, Status, Tone};
 use evidence::display::format_value;
 use evidence::kafka::Condition;
 use evidence::time::{Micros, Window};
-use ledger::state::State;
+use ledger::model::state::State;
 use ledger::view::timeline;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;

@@ -6,9 +6,9 @@ use crate::selection::step_of;
 use charts::Marker;
 use evidence::logs::entries::of_series;
 use evidence::time::{Micros, Window};
-use ledger::event::TimelineEntryKind;
+use ledger::model::event::TimelineEntryKind;
 use ledger::id::AnyId;
-use ledger::state::{State, TimelineEntry};
+use ledger::model::state::{State, TimelineEntry};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

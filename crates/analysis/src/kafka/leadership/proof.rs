@@ -13,7 +13,7 @@ use charts::inline::FigureOptions;
 use evidence::kafka::origin_of;
 use ledger::id::EvidenceId;
 use ledger::proof::{ChartProof, Claim, Proof, ProofContent};
-use ledger::state::State;
+use ledger::model::state::State;
 
 /// The cited evidence that may have leader counts. Pasted output is a table of its own, so it counts
 /// only if the page drafted the finding.

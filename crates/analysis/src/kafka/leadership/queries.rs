@@ -10,7 +10,7 @@ use api::records::{LeadershipQueryForm, RunStarted};
 use evidence::kafka::{LeadershipMetric, QueryFilter, build_queries, has_leader_counts};
 use evidence::query::promql;
 use evidence::time::Window;
-use ledger::state::State;
+use ledger::model::state::State;
 
 /// Queues the queries for a reading and returns the preferred one.
 pub async fn run_queries(

@@ -6,7 +6,7 @@ use crate::selection::step_of;
 use evidence::kafka::{Distribution, KnownBrokers, LeadershipSeries, Listing, Origin, Partition};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
-use ledger::state::EvidenceKind;
+use ledger::model::state::EvidenceKind;
 use regex::{Regex, RegexBuilder};
 use std::collections::BTreeSet;
 

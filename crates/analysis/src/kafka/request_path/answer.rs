@@ -8,7 +8,7 @@ use evidence::display::format_latency;
 use evidence::kafka::{Agreement, Conclusion, Peer, QueueMap, SlowStage, Stage, called};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
-use ledger::kafka::find_alert_request;
+use ledger::rules::kafka_defaults::find_alert_request;
 
 /// A stage must take this many times as long as before, and as on any other broker that slowed down.
 /// Load on the whole cluster gives smaller differences.

@@ -11,7 +11,7 @@ use evidence::query::QueryKind;
 use evidence::reading::{Cell, ColumnRole, Data, Point, Series, Table};
 use evidence::time::Window;
 use ledger::id::EvidenceId;
-use ledger::state::{Evidence, EvidenceKind, Progress};
+use ledger::model::state::{Evidence, EvidenceKind, Progress};
 use std::collections::BTreeMap;
 
 struct Latency {

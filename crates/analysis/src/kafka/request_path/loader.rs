@@ -11,10 +11,10 @@ use evidence::kafka::{EpisodeSearch, RequestMetrics, RequestQueryKind, ScrapeTim
 use evidence::query::Query;
 use evidence::reading::{Data, Outcome, Series};
 use evidence::time::Window;
-use ledger::event::Milestone;
+use ledger::model::event::Milestone;
 use ledger::id::EvidenceId;
 use ledger::rules::milestone_times;
-use ledger::state::{Evidence, EvidenceKind, Progress, State};
+use ledger::model::state::{Evidence, EvidenceKind, Progress, State};
 use std::cmp::Reverse;
 
 pub(super) struct Loader<'a> {

@@ -11,7 +11,7 @@ use evidence::kafka::{QueueMap, RequestQueryKind, RequestRow, Spread, StageCell,
 use evidence::time::Window;
 use ledger::id::EvidenceId;
 use ledger::proof::{Claim, Proof, ProofContent, TableProof, TableRow};
-use ledger::state::State;
+use ledger::model::state::State;
 
 /// The percentiles that the page shows unless another one decided, in thousandths.
 const BODY: u16 = 750;

@@ -12,8 +12,8 @@ use evidence::kafka::{REQUESTS, RequestSelection};
 use evidence::reading::Reason;
 use evidence::time::Window;
 use ledger::id::{EvidenceId, StreamKey};
-use ledger::kafka::{KafkaPage, choose_filter, choose_requests};
-use ledger::state::State;
+use ledger::rules::kafka_defaults::{KafkaPage, choose_filter, choose_requests};
+use ledger::model::state::State;
 
 const WINDOW_NAMES: [&str; 2] = ["incident", "healthy"];
 

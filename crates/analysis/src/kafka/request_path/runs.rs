@@ -3,7 +3,7 @@
 use evidence::kafka::RequestQueryKind;
 use evidence::time::Window;
 use ledger::id::EvidenceId;
-use ledger::state::{Evidence, EvidenceKind, State};
+use ledger::model::state::{Evidence, EvidenceKind, State};
 
 /// The part of a run that covers the healthy window.
 pub(super) const BASELINE: &str = "healthy";

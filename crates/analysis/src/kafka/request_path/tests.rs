@@ -3,8 +3,8 @@
 use super::*;
 use crate::kafka::test_store::TestStore;
 use evidence::query::{Query, QuerySpec};
-use ledger::apply::{Content, Entry, apply};
-use ledger::event::{Event, Material};
+use ledger::replay::apply::{Content, Entry, apply};
+use ledger::model::event::{Event, Material};
 use ledger::id::LedgerId;
 use sources::parse_response;
 use std::collections::BTreeMap;
@@ -194,7 +194,7 @@ fn a_baseline_belongs_to_the_run_that_the_ledger_names() {
     for (hour, first, part) in [(13, 1, "incident"), (9, 2, "incident"), (16, 1, runs::BASELINE)] {
         let text = r#"kafka_requestmetrics_localtimems{request=~"Produce|"}"#;
         let (query, _) = fixture.start_query(text, half_hour_from(hour, 0));
-        let run = ledger::linked_runs::AnalysisRun::new(NAME, EvidenceId(first), part);
+        let run = ledger::model::linked_runs::AnalysisRun::new(NAME, EvidenceId(first), part);
         fixture.apply_event(run.to_event(query));
     }
     let found = runs::list_runs(&fixture.state).into_iter().map(|run| (run.incident, run.healthy));

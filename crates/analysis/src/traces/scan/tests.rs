@@ -5,7 +5,7 @@ use evidence::query::{Query, Statement};
 use evidence::time::{Micros, TimeContext, Window};
 use evidence::traces::BASELINE_SETTING;
 use ledger::id::{ActorId, EvidenceId, StreamKey};
-use ledger::state::{EvidenceKind, Stamp, State};
+use ledger::model::state::{EvidenceKind, Stamp, State};
 
 const WINDOW: Window = Window { start: Micros(0), end: Micros(60_000_000) };
 

@@ -18,7 +18,7 @@ use analysis::changes::sort_events;
 use api::changes::{ChangesView, Event, Scan, ScanStatus, ServiceState, ServicesView};
 use citations::ScanRows;
 use leads::{FieldChange, MetricChange, SystemChange, WeakerMetric};
-use ledger::state::State;
+use ledger::model::state::State;
 use serde::{Deserialize, Serialize};
 use services::ChangedService;
 use utoipa::ToSchema;

@@ -13,7 +13,7 @@ use api::traces::NAME as TRACES;
 use evidence::kafka::RequestQueryKind;
 use evidence::query::query_title;
 use ledger::id::{EvidenceId, StreamKey};
-use ledger::state::State;
+use ledger::model::state::State;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use sources::Source;

@@ -5,8 +5,8 @@ use crate::context::{Context, non_empty};
 use api::alerts::{AlertReport, Alerts, Firing, Present};
 use api::services::Services;
 use evidence::time::Micros;
-use ledger::alert::FirstLookStatus;
-use ledger::episodes::{Lane, Lanes, RuleStatus};
+use ledger::rules::alert::FirstLookStatus;
+use ledger::rules::episodes::{Lane, Lanes, RuleStatus};
 use serde::Serialize;
 use utoipa::ToSchema;
 

@@ -2,8 +2,8 @@
 
 use super::rules::{RuleEpisode, describe_latest};
 use crate::context::non_empty;
-use ledger::episodes::Lanes;
-use ledger::state::State;
+use ledger::rules::episodes::Lanes;
+use ledger::model::state::State;
 use serde::Serialize;
 use utoipa::ToSchema;
 

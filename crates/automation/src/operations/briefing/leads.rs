@@ -9,7 +9,7 @@ use crate::operations::analyses::changes::{EventOrder, LatestScans};
 use api::changes::{Sentence, Service, ServiceState};
 use api::explore::Change;
 use evidence::time::Micros;
-use ledger::state::State;
+use ledger::model::state::State;
 use serde::Serialize;
 use utoipa::ToSchema;
 

@@ -2,7 +2,7 @@
 
 use crate::context::non_empty;
 use evidence::time::Micros;
-use ledger::episodes::{Episode, Lane, Lanes, RuleStatus};
+use ledger::rules::episodes::{Episode, Lane, Lanes, RuleStatus};
 use serde::Serialize;
 use utoipa::ToSchema;
 

@@ -7,10 +7,10 @@ use crate::operations::numbers::Measurement;
 use crate::operations::results::{Evidence, Outcome, TimeRange};
 use crate::operations::steps::{WrittenStep, describe_steps};
 use evidence::query::query_title;
-use ledger::event::{Attribute, Cite, QuestionEnd, Score};
+use ledger::model::event::{Attribute, Cite, QuestionEnd, Score};
 use ledger::id::AnyId;
 use ledger::rules;
-use ledger::state::{self, EvidenceKind, Stamp};
+use ledger::model::state::{self, EvidenceKind, Stamp};
 use ledger::text::one_line;
 use ledger::view::chip::{ItemStatus, chip};
 use serde::{Deserialize, Serialize};
@@ -384,7 +384,7 @@ fn describe_action(context: &Context, action: &state::Action) -> Item {
         cites: list_citations(&action.cites),
         occurred_at: action.done.as_ref().map(|done| done.at.rfc3339()),
         effect: ActionEffect::of(&context.state, action),
-        warning: ledger::stale::check_action(&context.state, action),
+        warning: ledger::rules::stale::check_action(&context.state, action),
         taken: assignment.as_ref().map(state::Assignment::is_taken),
         assignee: assignment.map(|assignment| context.display_name(&assignment.person)),
         ..Item::new(context, Kind::Action, &action.proposed, &action.text)

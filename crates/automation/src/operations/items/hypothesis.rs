@@ -3,7 +3,7 @@
 use super::Status;
 use ledger::id::QuestionId;
 use ledger::rules::{self, CausalRole, HypothesisState, TestResult};
-use ledger::state::{Hypothesis, Question, Refuter, State};
+use ledger::model::state::{Hypothesis, Question, Refuter, State};
 use serde::Serialize;
 use utoipa::ToSchema;
 

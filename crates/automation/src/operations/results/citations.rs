@@ -5,7 +5,7 @@ use analysis::views::View;
 use evidence::query::calculation::TALLY;
 use evidence::query::SCAN;
 use ledger::id::EvidenceId;
-use ledger::state::State;
+use ledger::model::state::State;
 
 /// Cites the rows of one result, if they can be cited.
 #[derive(Clone, Copy)]

@@ -20,9 +20,9 @@ use api::records::TextFilter;
 use engine::hold_memory;
 use evidence::reading::{Data, Line, Total};
 use evidence::responses::tool_reply::fit_query;
-use ledger::event::Material;
+use ledger::model::event::Material;
 use ledger::id::EvidenceId;
-use ledger::state::EvidenceKind;
+use ledger::model::state::EvidenceKind;
 use rows::{CODE_CONTEXT_ROWS, CitableRows, RECORD_CONTEXT_ROWS, add_neighbours};
 use std::collections::BTreeSet;
 

@@ -17,7 +17,7 @@ use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use ledger::rules::milestone_times;
-use ledger::state::Run;
+use ledger::model::state::Run;
 use serde::Serialize;
 use utoipa::ToSchema;
 

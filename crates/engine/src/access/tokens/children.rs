@@ -15,12 +15,12 @@ use crate::{Engine, failed, ids};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::{AgentRole, IssuedToken, NewToken, TokenInfo, TokenScope};
-use ledger::command::Command;
-use ledger::event::Event;
+use ledger::model::command::Command;
+use ledger::model::event::Event;
 use ledger::id::{ActorId, CommandId, LedgerId, Slug};
-use ledger::refusal::{Refusal, RefusalKind};
-use ledger::solo::has_contributed;
-use ledger::state::State;
+use ledger::model::refusal::{Refusal, RefusalKind};
+use ledger::access::solo::has_contributed;
+use ledger::model::state::State;
 use store::child_tokens::ChildToken;
 
 /// Child tokens are for one work session. A lasting connection uses an agent credential.

@@ -5,11 +5,11 @@ use crate::refusal::{forbid, refuse};
 use crate::{Binding, Engine, failed, ids};
 use api::error::ApiError;
 use api::records::{TokenInfo, TokenScope};
-use ledger::actor::{Actor, ActorKind, AuthMethod};
-use ledger::command::{Command, WatchCommand};
-use ledger::event::{Event, Role};
+use ledger::model::actor::{Actor, ActorKind, AuthMethod};
+use ledger::model::command::{Command, WatchCommand};
+use ledger::model::event::{Event, Role};
 use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
-use ledger::may::{Act, may};
+use ledger::access::authorization::{Act, may};
 
 const BUDGET_EXHAUSTED: &str = "the token's query budget is used up";
 

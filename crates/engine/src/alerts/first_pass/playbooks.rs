@@ -10,8 +10,8 @@ use api::error::ApiError;
 use api::playbooks::RunChecksRequest;
 use api::records::RunStarted;
 use evidence::time::Window;
-use ledger::event::{Attribute, Event};
-use ledger::kafka::{KafkaPage, choose_filter};
+use ledger::model::event::{Attribute, Event};
+use ledger::rules::kafka_defaults::{KafkaPage, choose_filter};
 
 impl FirstLook {
     /// Stops at the first check that fails. `window` has no baseline, which may hold an earlier fault.

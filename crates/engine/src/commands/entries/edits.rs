@@ -5,7 +5,7 @@
 
 use evidence::logs::entries::{Entries, Entry};
 use evidence::time::Micros;
-use ledger::state::{State, TimelineEntry};
+use ledger::model::state::{State, TimelineEntry};
 use std::collections::BTreeMap;
 
 /// Timeline entries by time and author; `None` marks an ambiguous key.

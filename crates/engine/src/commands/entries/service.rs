@@ -7,7 +7,7 @@ use api::error::ApiError;
 use api::records::{TimelineImportForm, TimestampedEntries};
 use api::services::TimelineImports;
 use async_trait::async_trait;
-use ledger::command::CommandResult;
+use ledger::model::command::CommandResult;
 use ledger::id::{CommandId, EvidenceId, Slug};
 
 #[async_trait]

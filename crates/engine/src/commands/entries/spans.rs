@@ -1,8 +1,8 @@
 //! Updates the end of an imported span when its source reports more.
 
 use crate::ids;
-use ledger::event::Occurred;
-use ledger::state::{Stamp, TimelineEntry};
+use ledger::model::event::Occurred;
+use ledger::model::state::{Stamp, TimelineEntry};
 
 /// Returns the new span if an ongoing entry has ended or a closed one lasted longer. A manually
 /// corrected end is kept, and so is one that was read from the rule, unless its alert still fires.
@@ -38,7 +38,7 @@ fn is_by_inquest(stamp: &Stamp) -> bool {
 mod tests {
     use super::*;
     use evidence::time::Micros;
-    use ledger::event::{CitationKind, Cite, Precision, Provenance, TimelineEntryKind};
+    use ledger::model::event::{CitationKind, Cite, Precision, Provenance, TimelineEntryKind};
     use ledger::id::{EvidenceId, TimelineEntryId};
 
     /// A span from minute 10 to minute `end`; ongoing if `end` is `None`.

@@ -3,9 +3,9 @@
 use analysis::changes::ScanRequest;
 use analysis::explore::{counts_patterns, find_quoted_line};
 use ledger::id::{AnyId, EvidenceId};
-use ledger::linked_runs::RunLink;
-use ledger::record::Secret;
-use ledger::state::{Evidence, Run, State};
+use ledger::model::linked_runs::RunLink;
+use ledger::model::record::Secret;
+use ledger::model::state::{Evidence, Run, State};
 use std::collections::BTreeSet;
 
 /// What a redaction does to each piece of evidence. Each set is part of the one before it, except

@@ -4,12 +4,12 @@
 
 use super::derived::Reach;
 use crate::alerts::Leads;
-use ledger::apply::Content;
-use ledger::episodes::{AlertRule, ChartLevel};
-use ledger::event::{Attribute, CitationKind, Cite, Event, Measurement};
+use ledger::replay::apply::Content;
+use ledger::rules::episodes::{AlertRule, ChartLevel};
+use ledger::model::event::{Attribute, CitationKind, Cite, Event, Measurement};
 use ledger::id::{AnyId, EvidenceId};
 use ledger::proof::ProofView;
-use ledger::record::{REDACTED, Record, RedactionError, Secret, decode};
+use ledger::model::record::{REDACTED, Record, RedactionError, Secret, decode};
 use serde_json::Value;
 use std::collections::BTreeSet;
 

@@ -6,10 +6,10 @@ use crate::refusal::refuse;
 use crate::{Engine, failed};
 use api::error::ApiError;
 use evidence::secrets::mask;
-use ledger::apply::Content;
-use ledger::event::Event;
+use ledger::replay::apply::Content;
+use ledger::model::event::Event;
 use ledger::id::{LedgerId, Slug, slug_of};
-use ledger::record::{Secret, decode};
+use ledger::model::record::{Secret, decode};
 
 impl Engine {
     /// Renames the incident if any part of `text` went into its slug.

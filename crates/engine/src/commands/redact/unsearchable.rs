@@ -5,9 +5,9 @@ use crate::Engine;
 use crate::parsing::scan_for_redaction;
 use analysis::input::Decoder;
 use api::error::ApiError;
-use ledger::event::Material;
+use ledger::model::event::Material;
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::state::{EvidenceKind, State};
+use ledger::model::state::{EvidenceKind, State};
 use std::io::Read;
 
 impl Engine {

@@ -5,7 +5,7 @@ use crate::parsing::{ParseCache, parse_evidence, parse_measurement, raw_of};
 use charts::{Palette, distinguishing_names};
 use evidence::reading::Data;
 use ledger::id::LedgerId;
-use ledger::state::{Evidence, State};
+use ledger::model::state::{Evidence, State};
 use std::sync::Arc;
 use store::blobs::BlobStore;
 

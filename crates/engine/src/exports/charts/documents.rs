@@ -12,7 +12,7 @@ use api::error::ApiError;
 use charts::{Chart, Marker, Palette};
 use ledger::id::{AnyId, EvidenceId, LedgerId};
 use ledger::post_mortem::{Charts, Document, charts_of, is_internal};
-use ledger::state::State;
+use ledger::model::state::State;
 use std::sync::Arc;
 use store::blobs::BlobStore;
 

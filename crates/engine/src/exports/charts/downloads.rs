@@ -12,12 +12,12 @@ use api::charts::ChartRequest;
 use api::error::ApiError;
 use charts::Chart;
 use evidence::time::{Micros, Window};
-use ledger::actor::Names;
+use ledger::model::actor::Names;
 use ledger::id::{AnyId, EvidenceId, LedgerId, Slug};
 use ledger::rules::effect_title;
-use ledger::state::{EvidenceKind, State};
+use ledger::model::state::{EvidenceKind, State};
 use ledger::text::one_line;
-use ledger::view::action_list::describe_outcome;
+use ledger::rules::action_status::describe_outcome;
 
 const MAX_TITLE_CHARS: usize = 200;
 

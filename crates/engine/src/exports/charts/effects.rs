@@ -14,17 +14,14 @@ use evidence::query::promql::{infer_share_unit, split_by_metric};
 use evidence::reading::Series;
 use evidence::secrets::mask_labels;
 use evidence::query::zero_fill::strip_zero_fill;
-use ledger::assessment::Assessment;
-use ledger::event::Measurement;
-use ledger::evidence_title::title_evidence;
+use ledger::rules::assessment::Assessment;
+use ledger::model::event::Measurement;
+use ledger::post_mortem::evidence_title::title_evidence;
 use ledger::id::{ActionId, EvidenceId, LedgerId};
 use ledger::proof::{Proof, ProofContent};
 use ledger::rules::{SeriesChange, are_fixes_drafted, compare_series, list_fixes};
-use ledger::state::{Action, State};
-use ledger::view::action_list::{
-    ActionStatus, action_status, find_current_assessment, is_better_but_failing, list_doubts,
-    name_outcome,
-};
+use ledger::model::state::{Action, State};
+use ledger::rules::action_status::{ActionStatus, action_status, find_current_assessment, is_better_but_failing, list_doubts, name_outcome};
 use store::blobs::BlobStore;
 
 /// `Missing` unless the action was measured.

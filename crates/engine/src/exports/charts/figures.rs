@@ -13,7 +13,7 @@ use evidence::secrets::mask_data;
 use evidence::time::Window;
 use ledger::id::EvidenceId;
 use ledger::proof::{ChartProof, ProofContent};
-use ledger::state::EvidenceKind;
+use ledger::model::state::EvidenceKind;
 
 /// Draws a proof, with likely secrets masked. `Missing` if there is nothing to draw.
 pub(crate) async fn load_figure(

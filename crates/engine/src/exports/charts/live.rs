@@ -14,7 +14,7 @@ use evidence::query::Query;
 use evidence::reading::Outcome;
 use evidence::time::Micros;
 use ledger::id::LedgerId;
-use ledger::state::State;
+use ledger::model::state::State;
 use serde::{Deserialize, Serialize};
 use sources::Answer;
 use std::time::Duration;

@@ -2,11 +2,11 @@
 
 use charts::{Annotation, Marker};
 use evidence::time::{Micros, Window};
-use ledger::event::TimelineEntryKind;
+use ledger::model::event::TimelineEntryKind;
 use ledger::id::{AnyId, EvidenceId};
 use ledger::rules::{explanations, milestone_times};
-use ledger::state::State;
-use ledger::steps::trigger::list_triggers;
+use ledger::model::state::State;
+use ledger::rules::steps::trigger::list_triggers;
 use ledger::text::citations;
 use ledger::view::timeline_list::timeline_strip;
 

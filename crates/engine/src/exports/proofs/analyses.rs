@@ -6,7 +6,7 @@ use analysis::proofs::{is_name_lookup, prove_with_file};
 use analysis::registry::Analysis;
 use analysis::views::{self, View};
 use ledger::proof::{CitedEvidence, Claim, Proof};
-use ledger::state::{Evidence, State};
+use ledger::model::state::{Evidence, State};
 
 /// The proof of a finding that the page of an analysis drafted, unless an editor chose other evidence
 /// than it was recorded on. Only a page with settings records that it drafted a finding.

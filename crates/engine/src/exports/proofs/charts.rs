@@ -13,7 +13,7 @@ use evidence::query::{QueryKind, QuerySpec};
 use evidence::time::Micros;
 use ledger::id::{ActionId, EvidenceId};
 use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent, ProofRequest, Proofs};
-use ledger::state::State;
+use ledger::model::state::State;
 
 /// `Missing` unless the evidence has several values to draw.
 pub(super) async fn prove_with_chart(

@@ -5,7 +5,7 @@ use crate::parsing::{StoredEvidence, hold_memory};
 use analysis::excerpts::{ClaimTerms, Selection};
 use ledger::id::{AnyId, LedgerId};
 use ledger::post_mortem::Document;
-use ledger::state::State;
+use ledger::model::state::State;
 use std::collections::BTreeMap;
 use store::blobs::BlobStore;
 

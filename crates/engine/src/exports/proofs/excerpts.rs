@@ -14,12 +14,12 @@ use api::error::ApiError;
 use evidence::query::SCAN;
 use evidence::reading::{Cell, Data, Outcome, Reading};
 use evidence::secrets::{Masker, mask_data};
-use ledger::event::Material;
-use ledger::evidence_title::title_evidence;
+use ledger::model::event::Material;
+use ledger::post_mortem::evidence_title::title_evidence;
 use ledger::id::EvidenceId;
 use ledger::proof::{Proof, ProofContent};
-use ledger::result_views::CODE;
-use ledger::state::{Evidence, EvidenceKind, State};
+use ledger::model::result_views::CODE;
+use ledger::model::state::{Evidence, EvidenceKind, State};
 use ledger::view::describe_result;
 
 pub(super) struct LinesProof {

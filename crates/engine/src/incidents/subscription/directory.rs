@@ -3,7 +3,7 @@
 use super::recent::Recent;
 use crate::{Engine, failed};
 use api::error::ApiError;
-use ledger::actor::Names;
+use ledger::model::actor::Names;
 use ledger::id::{ActorId, LedgerId};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;

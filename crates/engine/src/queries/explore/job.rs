@@ -18,10 +18,10 @@ use api::explore::{LogSearch, Task};
 use api::records::RunStarted;
 use evidence::query::Query;
 use evidence::time::Window;
-use ledger::actor::Actor;
+use ledger::model::actor::Actor;
 use ledger::id::{CommandId, EvidenceId, LedgerId, QuestionId, StreamKey};
-use ledger::linked_runs::RunLink;
-use ledger::state::{Progress, State};
+use ledger::model::linked_runs::RunLink;
+use ledger::model::state::{Progress, State};
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -12,10 +12,10 @@ use api::error::ApiError;
 use api::explore::{Baseline, LogSearch, Selection, Task};
 use api::records::RunStarted;
 use evidence::time::Window;
-use ledger::actor::Actor;
-use ledger::event::QueryEnd;
+use ledger::model::actor::Actor;
+use ledger::model::event::QueryEnd;
 use ledger::id::{CommandId, EvidenceId, LedgerId, StreamKey};
-use ledger::state::{Progress, State};
+use ledger::model::state::{Progress, State};
 use std::time::Duration;
 use tokio::sync::oneshot;
 

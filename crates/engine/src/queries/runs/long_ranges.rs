@@ -11,9 +11,9 @@ use api::records::{RunForm, RunStarted};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Data;
 use evidence::time::default_step;
-use ledger::actor::Actor;
+use ledger::model::actor::Actor;
 use ledger::id::{CommandId, LedgerId};
-use ledger::state::State;
+use ledger::model::state::State;
 use sources::Source;
 use std::time::Duration;
 

@@ -5,8 +5,8 @@
 use crate::incidents::incident_cache::PendingRuns;
 use crate::{Engine, failed};
 use api::error::ApiError;
-use ledger::command::SystemCommand;
-use ledger::event::QueryEnd;
+use ledger::model::command::SystemCommand;
+use ledger::model::event::QueryEnd;
 use ledger::id::{CommandId, LedgerId};
 use store::coordination::Lease;
 

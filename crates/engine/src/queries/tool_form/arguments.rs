@@ -3,7 +3,7 @@
 use super::schema::{Kind, Parameter};
 use super::to_plain_text;
 use api::tools::{Control, ToolField, refuse_argument};
-use ledger::refusal::Refusal;
+use ledger::model::refusal::Refusal;
 use serde_json::{Map, Value};
 
 /// Enough to explain a field, without hiding the next one.

@@ -6,7 +6,7 @@ use crate::Engine;
 use crate::parsing::{parse_evidence, parse_response};
 use api::traps::TrapWarning;
 use ledger::id::{EvidenceId, LedgerId};
-use ledger::state::{Evidence, EvidenceKind, Progress, State};
+use ledger::model::state::{Evidence, EvidenceKind, Progress, State};
 use traps::Tree;
 
 impl Engine {

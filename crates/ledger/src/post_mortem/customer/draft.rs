@@ -15,15 +15,15 @@
 //! ```
 
 use super::{HEADING, find_title};
-use crate::event::{Attribute, IncidentState, Occurred, Part, Precision};
-use crate::retraction_impact::RetractionImpact;
+use crate::model::event::{Attribute, IncidentState, Occurred, Part, Precision};
+use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::impact::list_onsets;
 use crate::rules::{
     find_dispute, find_key_times, list_impact_periods, milestone_times, root_causes, state_since,
 };
-use crate::state::{AuthoredText, Incident, State};
+use crate::model::state::{AuthoredText, Incident, State};
 use crate::text::citations;
-use crate::view::drafts::{draft_impact_statement, quote_impact_findings};
+use crate::rules::drafts::{draft_impact_statement, quote_impact_findings};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;

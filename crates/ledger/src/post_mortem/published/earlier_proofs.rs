@@ -6,7 +6,7 @@
 use super::is_from_earlier_release;
 use crate::post_mortem::report::{Content, PlacedProof, Placement, Report, ReportSection};
 use crate::proof::{CitedEvidence, Claim, ProofRequest};
-use crate::state::State;
+use crate::model::state::State;
 
 /// Those releases chose among this many results.
 const MAX_CANDIDATES: usize = 8;

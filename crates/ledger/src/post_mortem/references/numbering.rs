@@ -2,7 +2,7 @@
 
 use super::cautions::Scope;
 use super::{Rewriter, build_reference};
-use crate::actor::Names;
+use crate::model::actor::Names;
 use crate::id::{AnyId, EvidenceId};
 use crate::post_mortem::RETRACTIONS;
 use crate::post_mortem::format::DEPENDENCY_FLAG;
@@ -10,8 +10,8 @@ use crate::post_mortem::report::{
     Content, Piece, Placement, Report, ReportSection, ReportStep, RetractedClaim,
 };
 use crate::proof::ProofRequest;
-use crate::retraction_impact::RetractionImpact;
-use crate::state::State;
+use crate::rules::retraction_impact::RetractionImpact;
+use crate::model::state::State;
 use crate::text::citations;
 use std::collections::BTreeSet;
 

@@ -2,18 +2,18 @@
 //! appendix. People appear by role.
 
 use super::numbering::list_candidates;
-use crate::actor::Names;
-use crate::event::{Material, Profile};
-use crate::evidence_title::title_evidence;
+use crate::model::actor::Names;
+use crate::model::event::{Material, Profile};
+use crate::post_mortem::evidence_title::title_evidence;
 use crate::post_mortem::evidence_list::format_window;
 use crate::post_mortem::format::{format_time, join_ids, name_role};
 use crate::post_mortem::report::{EvidenceCaution, PlacedProof, Reference, Tag, TagTone};
 use crate::proof::ProofRequest;
-use crate::state::{Evidence, EvidenceKind, Run, State};
-use crate::supply::{Delivery, Supplier, Supply};
+use crate::model::state::{Evidence, EvidenceKind, Run, State};
+use crate::rules::supplier::{Delivery, Supplier, Supply};
 use crate::view::context::describe_result;
 use crate::view::parts::ResultKind;
-use crate::webhook::is_notification;
+use crate::model::webhook::is_notification;
 use evidence::display::shorten;
 use evidence::query::mcp::ToolCall;
 

@@ -9,14 +9,14 @@
 //! For example, a deploy at 10:00:00 and errors from 10:04:02 give "Trigger to impact: 4 min 2 s".
 //! If the errors were entered as "about 10:04", it is "about 4 min".
 
-use crate::event::Precision;
+use crate::model::event::Precision;
 use crate::post_mortem::report::KeyFigure;
 use crate::rules::impact::list_onsets;
 use crate::rules::{
     ImpactPeriod, MilestoneTime, are_fixes_drafted, find_key_times, list_fixes,
     list_impact_periods, milestone_times,
 };
-use crate::state::{State, TimelineEntry};
+use crate::model::state::{State, TimelineEntry};
 use crate::text::Prose;
 use evidence::display::{capitalize, format_duration};
 use evidence::time::Micros;

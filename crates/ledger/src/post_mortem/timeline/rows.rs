@@ -5,10 +5,8 @@
 //! Other findings have no row, because when one was recorded says nothing about the incident.
 
 use super::times::TimeFormat;
-use crate::actor::Names;
-use crate::event::{
-    EntryType, IncidentState, Milestone, Occurred, Precision, Profile, TimelineEntryKind,
-};
+use crate::model::actor::Names;
+use crate::model::event::{EntryType, IncidentState, Milestone, Occurred, Precision, Profile, TimelineEntryKind};
 use crate::id::{AnyId, FindingId};
 use crate::post_mortem::account::{quote_step, tag_dispute};
 use crate::post_mortem::format::with_citations;
@@ -22,15 +20,15 @@ use crate::rules::{
     are_alike, are_fixes_drafted, explanations, find_key_times, incident_start, is_change,
     list_done_actions, list_fixes, list_impact_periods, milestone_times, root_causes, ruled_out_at,
 };
-use crate::state::{Action, LifecycleChange, State, TimelineEntry};
-use crate::steps::StepRole;
-use crate::steps::rows::list_steps;
-use crate::steps::trigger::{Trigger, list_triggers};
+use crate::model::state::{Action, LifecycleChange, State, TimelineEntry};
+use crate::rules::steps::StepRole;
+use crate::rules::steps::rows::list_steps;
+use crate::rules::steps::trigger::{Trigger, list_triggers};
 use crate::text::{Prose, escape_markdown, single_line};
 use crate::timeline::{is_entry_cited, list_cited_changes};
-use crate::view::action_list::pending_actions;
-use crate::view::titles::StepText;
-use crate::webhook::is_notification;
+use crate::rules::action_status::pending_actions;
+use crate::rules::titles::StepText;
+use crate::model::webhook::is_notification;
 use evidence::time::Micros;
 
 /// With the automatic rows, this many entries fill about half a page.

@@ -1,13 +1,13 @@
 //! What waits for the viewer.
 
 use super::{Inbox, Kind, Message};
-use crate::agents::list_queryable;
-use crate::event::Role;
+use crate::access::agents::list_queryable;
+use crate::model::event::Role;
 use crate::id::AnyId;
 use crate::rules::{find_dismissal, list_support_conflicts, root_causes, score_of};
-use crate::solo::is_idle_opener;
-use crate::state::{Action, Contradiction, Question, Stamp, State};
-use crate::view::action_list::pending_actions;
+use crate::access::solo::is_idle_opener;
+use crate::model::state::{Action, Contradiction, Question, Stamp, State};
+use crate::rules::action_status::pending_actions;
 use crate::view::chip::newest_head;
 use crate::view::header::{collect_pending, viewer_role};
 use crate::view::question_status::{StatusKind, find_results, find_status};

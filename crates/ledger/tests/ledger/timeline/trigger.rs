@@ -3,10 +3,10 @@
 use crate::fixture::{Fixture, START, names, person};
 use crate::steps::investigated;
 use evidence::time::Micros;
-use ledger::command::{Command, NewTimelineEntry};
-use ledger::event::{Attribute, Occurred, Precision};
+use ledger::model::command::{Command, NewTimelineEntry};
+use ledger::model::event::{Attribute, Occurred, Precision};
 use ledger::id::{EvidenceId, FindingId, HypothesisId, Slug};
-use ledger::steps::{Step, StepRole};
+use ledger::rules::steps::{Step, StepRole};
 use ledger::timeline::{Axis, Lanes};
 use ledger::view::timeline::{TimelineParams, WIDTH, draw_incident};
 use ledger::view::timeline_list::{listed_items, timeline_strip, timeline_view};

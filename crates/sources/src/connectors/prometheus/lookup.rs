@@ -10,7 +10,7 @@ use crate::{Source, Sources};
 use evidence::reading::{Data, Outcome, Reason};
 use evidence::time::Window;
 use evidence::responses::{prometheus, transport};
-use ledger::event::SourceMode;
+use ledger::model::event::SourceMode;
 use ledger::id::{LedgerId, StreamKey};
 
 const NAME_LABEL: &str = "__name__";

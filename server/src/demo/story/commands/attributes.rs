@@ -1,8 +1,8 @@
 //! Entries that set optional fields and pin charts to the overview.
 
 use super::{EntryParser, parse_variant};
-use ledger::command::Command;
-use ledger::event::{Attribute, Pin};
+use ledger::model::command::Command;
+use ledger::model::event::{Attribute, Pin};
 use std::collections::BTreeMap;
 
 impl EntryParser<'_> {

@@ -2,7 +2,7 @@
 
 use super::{EntryParser, parse_variant};
 use crate::demo::story::body::{find_field, join_lines};
-use ledger::command::{Command, DocumentCommand, FollowUpCommand, PassEnd};
+use ledger::model::command::{Command, DocumentCommand, FollowUpCommand, PassEnd};
 
 impl EntryParser<'_> {
     pub(super) fn parse_document(&self, verb: &str) -> Result<Command, String> {

@@ -3,9 +3,9 @@
 use super::{EntryParser, find_field, parse_variant};
 use evidence::query::{Query, QuerySpec};
 use evidence::time::Window;
-use ledger::command::Command;
-use ledger::episodes::LevelChoice;
-use ledger::event::Attribute;
+use ledger::model::command::Command;
+use ledger::rules::episodes::LevelChoice;
+use ledger::model::event::Attribute;
 use serde_json::json;
 
 impl EntryParser<'_> {

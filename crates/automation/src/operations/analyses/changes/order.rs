@@ -4,7 +4,7 @@ use super::LatestScans;
 use crate::context::non_empty;
 use api::changes::{Answer, OrderOfEvents, Sentence};
 use evidence::time::Micros;
-use ledger::state::State;
+use ledger::model::state::State;
 use serde::Serialize;
 use utoipa::ToSchema;
 

@@ -6,7 +6,7 @@ use crate::problem::Problem;
 use api::analyses::{Analyses, AnalysisResult, Params};
 use api::changes::{ChangesView, NAME, ServicesView};
 use engine::hold_memory;
-use ledger::state::State;
+use ledger::model::state::State;
 use std::time::Duration;
 
 /// A log scan is polled because no event marks its end. Each poll repeats the analysis.

@@ -6,10 +6,10 @@ use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::AgentRole;
-use ledger::agents::needs_stream;
-use ledger::event::{Attribute, Event, Role};
+use ledger::access::agents::needs_stream;
+use ledger::model::event::{Attribute, Event, Role};
 use ledger::id::{ActorId, Slug, StreamKey};
-use ledger::state::{State, Stream};
+use ledger::model::state::{State, Stream};
 use store::child_tokens::ChildToken;
 
 /// What the caller should know before connecting an agent to a stream.

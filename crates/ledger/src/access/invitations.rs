@@ -1,0 +1,111 @@
+//! The streams that invite links name, and who gets them.
+//!
+//! Whoever joins by a link gets each of its streams that has no owner, or that the coordinator holds
+//! in solo mode. For example, a link names Logs and Metrics, and Cleo already owns Metrics. Ben joins
+//! and owns Logs, and his brief says why he did not get Metrics.
+
+use crate::model::event::{Attribute, Event, Role};
+use crate::id::{ActorId, StreamKey};
+use crate::model::state::State;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::collections::BTreeMap;
+
+/// The value of [`Attribute::Invitations`]. It is stored, so its JSON must stay readable.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+struct Invitations {
+    /// By the link's ID, which is not its secret.
+    links: BTreeMap<String, Vec<StreamKey>>,
+    /// The streams that a person's latest link named, and that they did not get.
+    missed: BTreeMap<ActorId, BTreeMap<StreamKey, Obstacle>>,
+}
+
+/// Why a person did not get a stream of their link.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Obstacle {
+    Owned,
+    /// Their role in the incident cannot query.
+    Role,
+    /// Its source is restricted to groups that they are not in.
+    Source,
+}
+
+impl Invitations {
+    /// A value that a redaction made unreadable names no streams.
+    fn of(state: &State) -> Self {
+        let stored = state.attribute(None, Attribute::Invitations);
+        stored.and_then(|value| serde_json::from_str(value).ok()).unwrap_or_default()
+    }
+
+    fn to_event(&self) -> Event {
+        let value = json!(self).to_string();
+        let attribute = Attribute::Invitations;
+        Event::AttributeSet { item: None, attribute, value, cites: Vec::new() }
+    }
+}
+
+/// Records the streams of a new link, and forgets those of the `expired` links.
+pub fn record_link(state: &State, link: &str, streams: &[StreamKey], expired: &[String]) -> Event {
+    let mut invitations = Invitations::of(state);
+    invitations.links.retain(|id, _| !expired.contains(id));
+    invitations.links.insert(link.to_owned(), streams.to_vec());
+    invitations.to_event()
+}
+
+/// The streams that a link names.
+pub fn list_streams(state: &State, link: &str) -> Vec<StreamKey> {
+    Invitations::of(state).links.remove(link).unwrap_or_default()
+}
+
+/// Gives `person`, who has joined by `link`, its streams. They may not query the `restricted` ones.
+pub fn plan_arrival(
+    state: &State,
+    link: &str,
+    person: &ActorId,
+    restricted: &[StreamKey],
+) -> Vec<Event> {
+    let before = Invitations::of(state);
+    let (Some(named), Some(incident)) = (before.links.get(link), &state.incident) else {
+        return Vec::new();
+    };
+    // A coordinator who tries their own link has not arrived.
+    if incident.coordinator == *person {
+        return Vec::new();
+    }
+    let role = state.members.get(person).map(|member| member.role);
+    let mut events = Vec::new();
+    let mut missed = BTreeMap::new();
+    for stream in named.iter().filter_map(|key| state.stream(key)) {
+        let key = stream.key.clone();
+        let owner = stream.owner.as_ref();
+        if owner == Some(person) {
+            continue;
+        }
+        if role != Some(Role::Investigator) {
+            missed.insert(key, Obstacle::Role);
+        } else if restricted.contains(&key) {
+            missed.insert(key, Obstacle::Source);
+        } else if owner.is_none_or(|owner| incident.solo && *owner == incident.coordinator) {
+            events.push(Event::StreamOwned { stream: key, owner: Some(person.clone()) });
+        } else {
+            missed.insert(key, Obstacle::Owned);
+        }
+    }
+    let mut after = before.clone();
+    if missed.is_empty() {
+        after.missed.remove(person);
+    } else {
+        after.missed.insert(person.clone(), missed);
+    }
+    if after != before {
+        events.push(after.to_event());
+    }
+    events
+}
+
+/// The streams that a person's link named, and why they did not get them when they joined.
+pub(crate) fn list_missed(state: &State, person: &ActorId) -> BTreeMap<StreamKey, Obstacle> {
+    Invitations::of(state).missed.remove(person).unwrap_or_default()
+}

@@ -1,0 +1,80 @@
+//! Decides the merging of duplicate timeline entries.
+
+use super::Context;
+use super::edit::set_attribute;
+use crate::model::event::{Attribute, Cite, Event, TimelineEntryKind};
+use crate::id::{ActionId, TimelineEntryId};
+use crate::model::refusal::Refusal;
+use crate::rules::impact::mark_further_onset;
+use crate::model::state::TimelineEntry;
+
+/// Hides `id` behind `original`, which gains its citations, milestones and place in the
+/// post-mortem. An action gains nothing. An empty `original` shows the entry again.
+pub(super) fn merge(
+    context: &Context<'_>,
+    id: TimelineEntryId,
+    original: &str,
+) -> Result<Vec<Event>, Refusal> {
+    let state = context.state;
+    let mark = |value: &str| set_attribute(context, Some(id.into()), Attribute::MergedInto, value);
+    if original.trim().is_empty() {
+        return Ok(Vec::from_iter(mark("")?));
+    }
+    let duplicate = active_entry(context, id)?;
+    if let Ok(action) = original.trim().parse::<ActionId>() {
+        context.done(action)?;
+        return Ok(Vec::from_iter(mark(&action.to_string())?));
+    }
+    let original = active_entry(context, context.parse_id(original, "a timeline entry")?)?;
+    // Requiring a visible original also rules out cycles.
+    if let Some(other) = state.find_original(original.id) {
+        let why = format!("{} was merged into {other}", original.id);
+        return Err(context.conflict(why, "Choose an entry on the timeline."));
+    }
+    if original.id == id {
+        let why = "an entry cannot be merged into itself";
+        return Err(context.invalid(why, "Choose another entry."));
+    }
+    let mut events = Vec::from_iter(mark(&original.id.to_string())?);
+    let mut cites = original.cites.clone();
+    let is_new = |cite: &&Cite| !original.cites.contains(cite);
+    cites
+        .extend(duplicate.cites.iter().filter(is_new).filter(|cite| cite.id != original.id.into()));
+    let kind = Some(duplicate.kind)
+        .filter(|kind| original.kind == TimelineEntryKind::Moment && *kind != original.kind);
+    if cites != original.cites || kind.is_some() {
+        events.push(Event::MomentCorrected {
+            moment: original.id,
+            occurred: original.occurred,
+            text: original.text.clone(),
+            cites,
+            kind,
+            stream: None,
+        });
+    }
+    for (milestone, _) in state.milestones.iter().filter(|(_, entry)| **entry == id) {
+        let timeline_entry = Some(original.id);
+        events.push(Event::MilestoneNamed {
+            milestone: *milestone,
+            moment: timeline_entry,
+            also: true,
+        });
+    }
+    if state.is_further_onset(id) {
+        events.extend([mark_further_onset(id, false), mark_further_onset(original.id, true)]);
+    }
+    if state.pinned.contains(&id.into()) {
+        events.push(Event::ThingPinned { id: id.into(), pinned: false });
+        events.push(Event::ThingPinned { id: original.id.into(), pinned: true });
+    }
+    Ok(events)
+}
+
+fn active_entry<'a>(
+    context: &Context<'a>,
+    id: TimelineEntryId,
+) -> Result<&'a TimelineEntry, Refusal> {
+    let entry = context.state.moments.get(&id).ok_or_else(|| context.not_found(id.into()))?;
+    context.require_active(id)?;
+    Ok(entry)
+}

@@ -1,0 +1,157 @@
+//! Decides what a finding means for a hypothesis.
+
+use super::{Context, Decision, revision, steps};
+use crate::model::event::{Attribute, Event};
+use crate::id::{FindingId, HypothesisId};
+use crate::model::refusal::Refusal;
+use crate::rules::{find_dismissal, find_flaw, linked_findings, underlying_evidence};
+use crate::rules::steps::{Step, StepRole};
+use crate::text::skip_cited_lines;
+
+/// Decides one of the attributes that link or unlink a finding. A hunch becomes a hypothesis.
+pub(super) fn link(
+    context: &Context<'_>,
+    id: HypothesisId,
+    attribute: Attribute,
+    value: &str,
+) -> Result<Decision, Refusal> {
+    let finding: FindingId = context.parse_id(value, "a finding")?;
+    let mut decision = Decision::default();
+    if attribute == Attribute::UnlinkedFinding {
+        context.finding(finding)?;
+        revision::check_may_revise(context, id)?;
+    } else {
+        decision = check_finding(context, id, finding)?;
+    }
+    if attribute == Attribute::SupportedBy {
+        warn_of_dismissal(context, id, &mut decision)?;
+    }
+    let mut kept = context.state.steps(id);
+    let count = kept.len();
+    kept.retain(|step| attribute == Attribute::SupportedBy || step.finding != Some(finding));
+    if kept.len() < count {
+        decision.events.extend(steps::write(context, id, &kept)?);
+    }
+    decision.events.push(set_link(id, attribute, finding));
+    Ok(decision)
+}
+
+/// Inserts a step after the steps with the same or an earlier role. If a step already has the same
+/// finding, that step is moved and gets the new role.
+pub(super) fn add_step(
+    context: &Context<'_>,
+    id: HypothesisId,
+    mut step: Step,
+) -> Result<Decision, Refusal> {
+    let Some(finding) = step.finding else {
+        return Err(context.invalid("the step has no finding", "Choose a finding."));
+    };
+    let state = context.state;
+    let role = step.role;
+    let mut decision = check_finding(context, id, finding)?;
+    warn_of_dismissal(context, id, &mut decision)?;
+    let mut all = state.steps(id);
+    decision.events.extend(rename_after_cause(context, id, &all, &step)?);
+    if let Some(index) = all.iter().position(|other| other.finding == Some(finding)) {
+        let old = all.remove(index);
+        step = Step { role, at: step.at.or(old.at), ..old };
+    }
+    let rank = |role| StepRole::ALL.iter().position(|other| *other == role);
+    let before = all.iter().rposition(|other| rank(other.role) <= rank(role));
+    all.insert(before.map_or(0, |index| index + 1), step);
+    decision.events.extend(steps::write(context, id, &all)?);
+    let is_symptom = !role.is_support();
+    let attribute = if is_symptom { Attribute::UnlinkedFinding } else { Attribute::SupportedBy };
+    let was_linked = linked_findings(state, id).any(|(found, _)| found.id == finding);
+    if was_linked || !is_symptom {
+        decision.events.push(set_link(id, attribute, finding));
+    }
+    Ok(decision)
+}
+
+/// Replaces all the steps.
+pub(super) fn replace_steps(
+    context: &Context<'_>,
+    id: HypothesisId,
+    new_steps: &[Step],
+) -> Result<Decision, Refusal> {
+    let mut decision = Decision { events: steps::write(context, id, new_steps)?, hint: None };
+    if !new_steps.is_empty() {
+        warn_of_dismissal(context, id, &mut decision)?;
+    }
+    Ok(decision)
+}
+
+/// The finding is recorded all the same, because the dismissal may be what is wrong.
+fn warn_of_dismissal(
+    context: &Context<'_>,
+    id: HypothesisId,
+    decision: &mut Decision,
+) -> Result<(), Refusal> {
+    if let Some(dismissal) = find_dismissal(context.state, context.hypothesis(id)?) {
+        let hint = format!(
+            "Saved, but {id} was {}. A trigger, cause or support for it is a contradiction, which \
+             the coordinator sees and can settle by reopening it.",
+            dismissal.kind.label()
+        );
+        add_hint(decision, hint);
+    }
+    Ok(())
+}
+
+fn add_hint(decision: &mut Decision, hint: String) {
+    decision.hint = Some(match decision.hint.take() {
+        Some(earlier) => format!("{earlier} {hint}"),
+        None => hint,
+    });
+}
+
+/// If a hypothesis copied its text from the finding of an earlier step, renames it after the
+/// finding of its first cause step. A marked or dismissed hypothesis keeps its text.
+fn rename_after_cause(
+    context: &Context<'_>,
+    id: HypothesisId,
+    earlier: &[Step],
+    step: &Step,
+) -> Result<Option<Event>, Refusal> {
+    let hypothesis = context.hypothesis(id)?;
+    let findings = &context.state.findings;
+    let text_of = |step: &Step| Some(skip_cited_lines(&findings.get(&step.finding?)?.text));
+    let is_renamed = step.role == StepRole::Cause
+        && hypothesis.cause.is_none()
+        && find_dismissal(context.state, hypothesis).is_none()
+        && earlier.iter().all(|other| other.role != StepRole::Cause)
+        && earlier.iter().any(|other| text_of(other) == Some(hypothesis.text.as_str()));
+    let Some(text) = text_of(step).filter(|text| is_renamed && *text != hypothesis.text) else {
+        return Ok(None);
+    };
+    Ok(super::edit::edit_text(context, id.into(), text)?.events.pop())
+}
+
+fn check_finding(
+    context: &Context<'_>,
+    id: HypothesisId,
+    finding: FindingId,
+) -> Result<Decision, Refusal> {
+    let state = context.state;
+    if state.incident.as_ref().is_some_and(|incident| incident.closed.is_some()) {
+        let next_step = "Reopen the incident first.";
+        return Err(context.conflict("the incident is closed", next_step));
+    }
+    let (hypothesis, found) = (context.hypothesis(id)?, context.active_finding(finding)?);
+    let evidence = underlying_evidence(state, finding, None);
+    context.require_successful_evidence(&evidence, "Record a finding with current evidence.")?;
+    let proposed = hypothesis.proposed.is_none().then(|| Event::HypothesisProposed {
+        hypothesis: id,
+        text: hypothesis.text.clone(),
+        cites: hypothesis.cites.clone(),
+    });
+    let hint = find_flaw(state, found)
+        .map(|flaw| format!("{finding} is saved, but does not count for or against {id}. {flaw}"));
+    Ok(Decision { events: Vec::from_iter(proposed), hint })
+}
+
+pub(super) fn set_link(id: HypothesisId, attribute: Attribute, finding: FindingId) -> Event {
+    let value = finding.to_string();
+    Event::AttributeSet { item: Some(id.into()), attribute, value, cites: Vec::new() }
+}

@@ -1,0 +1,432 @@
+//! Optional fields of an incident and its items.
+
+use crate::id::{AnyId, EvidenceId};
+use serde::{Deserialize, Serialize};
+
+/// An optional field. [`State`](crate::model::state::State) has typed getters for its value.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Attribute {
+    NextStep,
+    CallLink,
+    /// `show` or `hide`. Overrides [`uses_kafka`](crate::rules::uses_kafka).
+    KafkaViews,
+    /// The post-mortem's headline numbers, one `value | label` per line.
+    KeyFigures,
+    RootCause,
+    Resolution,
+    PostMortemOwner,
+    /// A short name for lists and chart headings.
+    Title,
+    /// Why a test's results are rejected. It covers those recorded so far, and reopens the test.
+    Dispute,
+    /// How a hypothesis made the incident worse or more likely without being its cause.
+    ContributingFactor,
+    /// The ID of the hypothesis that replaces this one.
+    SupersededBy,
+    /// The ID of the timeline entry that this one duplicates.
+    MergedInto,
+    /// The keys of the streams whose agents may stop, separated by spaces.
+    DismissedStreams,
+    /// An [`EntryType`].
+    EntryType,
+    Priority,
+    /// A [`StatedOutcome`].
+    Outcome,
+    OutcomeNote,
+    /// The reader to use instead of the detected one.
+    FileKind,
+    /// In RFC 3339 format.
+    CaptureTime,
+    /// Applies to a file's timestamps that have no offset.
+    TimeZone,
+    /// One of [`Attribute::UNITS`]. Replaces the inferred unit in charts.
+    Unit,
+    /// How a hypothesis explains the incident. See [`steps`](crate::rules::steps).
+    Steps,
+    /// The ID of a finding that supports a hypothesis. Each value adds to the earlier ones.
+    SupportedBy,
+    /// Like [`Self::SupportedBy`], for a finding that rules it out.
+    RuledOutBy,
+    /// Removes a finding from those two, and from the steps.
+    UnlinkedFinding,
+    /// One step to add to [`Self::Steps`], which is what gets stored.
+    AddedStep,
+    /// The key of a lead that "What changed" hides. Each value adds to the earlier ones.
+    DismissedLead,
+    /// Removes a key from [`Self::DismissedLead`].
+    RestoredLead,
+    /// An [`AnalysisRequest`](crate::model::linked_runs::AnalysisRequest).
+    AnalysisRequest,
+    /// An [`AnalysisRun`](crate::model::linked_runs::AnalysisRun).
+    AnalysisRun,
+    /// The view whose rows a citation of a file refers to, instead of its lines.
+    FileView,
+    /// An [`Alert`](crate::rules::alert::Alert).
+    Alert,
+    /// The title that a person has accepted for the customers' post-mortem.
+    CustomerTitle,
+    /// Its text, in Markdown. Each second-level heading starts a section.
+    CustomerText,
+    /// Whether a person or an agent supplied a piece of evidence, and how. See
+    /// [`supply`](crate::rules::supplier).
+    Supply,
+    /// A [`FirstLookStatus`](crate::rules::alert::FirstLookStatus).
+    FirstPass,
+    /// The services that the first look found, for the overview.
+    FirstPassLeads,
+    /// A [`PlaybookCheck`](crate::model::linked_runs::PlaybookCheck).
+    PlaybookCheck,
+    /// The actor ID of the person who is to perform an action. Setting one's own takes the action.
+    Assignee,
+    /// Marks a closed question as no longer needed. Setting it, to the reason, closes the question.
+    Withdrawn,
+    /// That a query started solo mode, and whom its author replaced. See [`solo`](crate::access::solo).
+    SoloStart,
+    /// The streams that invite links name. See [`invitations`](crate::access::invitations).
+    Invitations,
+    /// The appendices of the post-mortem that is published next. See
+    /// [`published`](crate::post_mortem::published).
+    Appendices,
+    /// The actor ID of the person whose own agent its author is. Each author keeps their value. See
+    /// [`agents`](crate::access::agents).
+    AgentOwner,
+    /// An [`Assessment`](crate::rules::assessment::Assessment) of an action's effect.
+    Assessment,
+    /// `true` if a timeline entry starts another [period of impact](crate::rules::ImpactPeriod).
+    /// Clearing it on the entry of the first onset clears that milestone.
+    FurtherOnset,
+    /// The edition of the rules by which the following versions of the post-mortem are built. See
+    /// [`published`](crate::post_mortem::published).
+    ReportEdition,
+    /// The [`Transfers`](crate::model::transfers::Transfers) of alerts from and to other incidents.
+    Transfers,
+    /// Marks a hypothesis as a root cause that a person has put into words. Setting it, to how the
+    /// trigger caused the impact, makes that the text of the hypothesis.
+    Conclusion,
+    /// The words that are offered to the person who writes the [`Self::Conclusion`].
+    DraftConclusion,
+    /// A [`StoredVersion`](crate::post_mortem::published::StoredVersion). Each value adds to the
+    /// earlier ones.
+    StoredVersion,
+    /// The alert groups of which some alerts are unknown. See
+    /// [`plan_gap_start`](crate::rules::alert::plan_gap_start).
+    AlertGaps,
+    /// The start that an alert's sender gave, if its timeline entry could not have it. See
+    /// [`record_reported_start`](crate::rules::alert::record_reported_start).
+    ReportedStart,
+    /// `true` on a dispute, directly before an agent amends its finding. That amendment leaves the
+    /// dispute open.
+    AgentAmendment,
+    /// The [`AlertRule`](crate::rules::episodes::AlertRule) whose first alert is this timeline entry.
+    AlertRule,
+    /// The [`History`](crate::rules::episodes::History) of that rule.
+    Episodes,
+    /// What a person has [set aside](crate::rules::episodes::SetAside) of that rule.
+    SetAside,
+    /// The [`Lookback`](crate::rules::episodes::Lookback) of the rule that the incident began with.
+    Lookback,
+    /// The [`ChartLevel`](crate::rules::episodes::ChartLevel) of an incident without an alert.
+    Level,
+    /// The [`ProofView`](crate::proof::ProofView) of a finding. On evidence, it is that of the claims
+    /// that have no finding and cite this evidence first.
+    ProofView,
+    /// The IDs of the actions that a person has named as the fix, separated by spaces, or `none`.
+    Fixes,
+    /// The periods of impact that a person has chosen. See [`resolution`](crate::rules::resolution).
+    ImpactPeriods,
+    /// The title of the post-mortem, which all its root causes share.
+    ReportTitle,
+    /// `true` if a finding describes the incident's impact, whichever hypothesis is right.
+    DescribesImpact,
+}
+
+impl Attribute {
+    /// The values of [`Attribute::Unit`], with their labels.
+    pub const UNITS: [(&'static str, &'static str); 8] = [
+        ("none", "No unit"),
+        ("ratio", "Percent (0 to 1)"),
+        ("%", "Percent (0 to 100)"),
+        ("s", "Seconds"),
+        ("ms", "Milliseconds"),
+        ("bytes", "Bytes"),
+        ("bytes/s", "Bytes per second"),
+        ("/s", "Per second"),
+    ];
+
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::NextStep => "next step",
+            Self::CallLink => "call link",
+            Self::KafkaViews => "Kafka views setting",
+            Self::KeyFigures => "list of key figures",
+            Self::RootCause => "root cause",
+            Self::Resolution => "resolution",
+            Self::CustomerTitle => "title for customers",
+            Self::CustomerText => "text for customers",
+            Self::PostMortemOwner => "post-mortem owner",
+            Self::Title => "title",
+            Self::Dispute => "dispute",
+            Self::ContributingFactor => "contribution",
+            Self::SupersededBy => "replacement",
+            Self::MergedInto => "original entry",
+            Self::DismissedStreams => "list of dismissed streams",
+            Self::EntryType => "entry type",
+            Self::Priority => "priority",
+            Self::Outcome => "outcome",
+            Self::OutcomeNote => "outcome note",
+            Self::FileKind => "file kind",
+            Self::CaptureTime => "capture time",
+            Self::TimeZone => "time zone",
+            Self::Unit => "unit",
+            Self::Steps => "list of steps",
+            Self::SupportedBy => "supporting finding",
+            Self::RuledOutBy => "refuting finding",
+            Self::UnlinkedFinding => "unlinked finding",
+            Self::AddedStep => "step",
+            Self::DismissedLead => "dismissed lead",
+            Self::RestoredLead => "restored lead",
+            Self::AnalysisRequest => "request for an analysis",
+            Self::AnalysisRun => "run of an analysis",
+            Self::FileView => "view of a file",
+            Self::Alert => "alert",
+            Self::Supply => "supplier",
+            Self::FirstPass => "status of the first look",
+            Self::FirstPassLeads => "leads of the first look",
+            Self::PlaybookCheck => "check",
+            Self::Assignee => "assignee",
+            Self::Withdrawn => "withdrawal",
+            Self::SoloStart => "start of solo mode",
+            Self::Invitations => "list of invitations",
+            Self::Appendices => "list of appendices",
+            Self::AgentOwner => "owner of an agent",
+            Self::Assessment => "verdict",
+            Self::FurtherOnset => "further onset",
+            Self::ReportEdition => "edition of the report",
+            Self::StoredVersion => "content of a version",
+            Self::Transfers => "list of moved alerts",
+            Self::AgentAmendment => "amendment by an agent",
+            Self::AlertGaps => "list of incomplete alert groups",
+            Self::AlertRule => "alert rule",
+            Self::Episodes => "list of episodes",
+            Self::Level => "level",
+            Self::ProofView => "view of a proof",
+            Self::Fixes => "list of fixes",
+            Self::ImpactPeriods => "list of periods of impact",
+            Self::ReportTitle => "title of the report",
+            Self::DescribesImpact => "impact mark",
+            Self::Lookback => "history of the alert",
+            Self::SetAside => "choice of unrelated episodes",
+            Self::ReportedStart => "reported start",
+            Self::Conclusion => "conclusion",
+            Self::DraftConclusion => "draft of the conclusion",
+        }
+    }
+
+    /// `None` stands for the incident itself.
+    pub(crate) fn applies_to(self, item: Option<AnyId>) -> bool {
+        match self {
+            Self::NextStep
+            | Self::DismissedStreams
+            | Self::Alert
+            | Self::FirstPass
+            | Self::FirstPassLeads
+            | Self::SoloStart
+            | Self::Invitations
+            | Self::AgentOwner
+            | Self::CallLink
+            | Self::KafkaViews
+            | Self::KeyFigures
+            | Self::RootCause
+            | Self::Resolution
+            | Self::DismissedLead
+            | Self::RestoredLead
+            | Self::CustomerTitle
+            | Self::CustomerText
+            | Self::Appendices
+            | Self::ReportEdition
+            | Self::Transfers
+            | Self::AlertGaps
+            | Self::Lookback
+            | Self::Level
+            | Self::Fixes
+            | Self::ImpactPeriods
+            | Self::ReportTitle
+            | Self::StoredVersion
+            | Self::PostMortemOwner => item.is_none(),
+            Self::Title => item.is_some(),
+            Self::ProofView => matches!(item, Some(AnyId::FindingId(_) | AnyId::EvidenceId(_))),
+            Self::DescribesImpact => matches!(item, Some(AnyId::FindingId(_))),
+            Self::Dispute | Self::Withdrawn => matches!(item, Some(AnyId::QuestionId(_))),
+            Self::AnalysisRequest => {
+                matches!(item, Some(AnyId::QuestionId(_) | AnyId::FindingId(_)))
+            }
+            Self::ContributingFactor
+            | Self::SupersededBy
+            | Self::Steps
+            | Self::AddedStep
+            | Self::Conclusion
+            | Self::DraftConclusion
+            | Self::SupportedBy
+            | Self::RuledOutBy
+            | Self::UnlinkedFinding => {
+                matches!(item, Some(AnyId::HypothesisId(_)))
+            }
+            Self::EntryType
+            | Self::MergedInto
+            | Self::FurtherOnset
+            | Self::ReportedStart
+            | Self::AlertRule
+            | Self::Episodes
+            | Self::SetAside => {
+                matches!(item, Some(AnyId::MomentId(_)))
+            }
+            Self::AgentAmendment => matches!(item, Some(AnyId::ContradictionId(_))),
+            Self::Priority => matches!(item, Some(AnyId::FollowUpId(_))),
+            Self::Outcome | Self::OutcomeNote | Self::Assignee | Self::Assessment => {
+                matches!(item, Some(AnyId::ActionId(_)))
+            }
+            Self::FileKind
+            | Self::CaptureTime
+            | Self::TimeZone
+            | Self::Unit
+            | Self::FileView
+            | Self::Supply
+            | Self::PlaybookCheck
+            | Self::AnalysisRun => matches!(item, Some(AnyId::EvidenceId(_))),
+        }
+    }
+
+    /// Whether it sets what one finding means for a hypothesis.
+    pub(crate) fn links_finding(self) -> bool {
+        matches!(self, Self::SupportedBy | Self::RuledOutBy | Self::UnlinkedFinding)
+    }
+
+    /// Whether the value is for programs, and people never see it. Most are JSON objects.
+    pub(crate) fn is_structured(self) -> bool {
+        self.is_internal()
+            || matches!(self, Self::AnalysisRequest | Self::Appendices | Self::ProofView)
+    }
+
+    /// Whether only the server sets it. Such a value is structured.
+    pub(crate) fn is_internal(self) -> bool {
+        matches!(self, Self::AnalysisRun | Self::FileView | Self::Alert | Self::Supply)
+            || matches!(self, Self::FirstPass | Self::FirstPassLeads | Self::PlaybookCheck)
+            || matches!(self, Self::SoloStart | Self::Invitations | Self::AgentOwner)
+            || matches!(self, Self::StoredVersion | Self::AgentAmendment)
+            || matches!(self, Self::Assessment | Self::ReportEdition | Self::Transfers)
+            || matches!(self, Self::AlertGaps | Self::ReportedStart)
+            || matches!(self, Self::AlertRule | Self::Episodes | Self::Lookback | Self::Level)
+    }
+
+    /// Whether the value is Markdown that can cite items.
+    pub(crate) fn is_prose(self) -> bool {
+        matches!(
+            self,
+            Self::NextStep
+                | Self::Dispute
+                | Self::ContributingFactor
+                | Self::RootCause
+                | Self::Resolution
+                | Self::OutcomeNote
+                | Self::Steps
+        )
+    }
+
+    pub(crate) fn is_searchable(self) -> bool {
+        self.is_prose() || matches!(self, Self::Title | Self::ReportTitle | Self::KeyFigures)
+    }
+}
+
+/// The category of a timeline entry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum EntryType {
+    Impact,
+    Change,
+    Alert,
+    Investigation,
+    Mitigation,
+    Recovery,
+}
+
+impl EntryType {
+    pub const ALL: [Self; 6] = [
+        Self::Impact,
+        Self::Change,
+        Self::Alert,
+        Self::Investigation,
+        Self::Mitigation,
+        Self::Recovery,
+    ];
+
+    /// The stored name.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Impact => "impact",
+            Self::Change => "change",
+            Self::Alert => "alert",
+            Self::Investigation => "investigation",
+            Self::Mitigation => "mitigation",
+            Self::Recovery => "recovery",
+        }
+    }
+
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::Impact => "Impact",
+            Self::Change => "Change",
+            Self::Alert => "Alert",
+            Self::Investigation => "Investigation",
+            Self::Mitigation => "Mitigation",
+            Self::Recovery => "Recovery",
+        }
+    }
+
+    pub fn parse(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|entry_type| entry_type.as_str() == name)
+    }
+}
+
+/// The effect of an action according to a person, without a measurement.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum StatedOutcome {
+    Improved,
+    NoEffect,
+    Worse,
+}
+
+impl StatedOutcome {
+    pub const ALL: [Self; 3] = [Self::Improved, Self::NoEffect, Self::Worse];
+
+    /// The stored name.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Improved => "improved",
+            Self::NoEffect => "no_effect",
+            Self::Worse => "worse",
+        }
+    }
+
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::Improved => "Improved",
+            Self::NoEffect => "No effect",
+            Self::Worse => "Worse",
+        }
+    }
+
+    pub fn parse(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|outcome| outcome.as_str() == name)
+    }
+}
+
+/// A chart or image on the overview.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Pin {
+    pub evidence: EvidenceId,
+    /// Names a derived chart, such as leadership. Empty for the evidence's own chart or image.
+    pub view: String,
+}

@@ -1,0 +1,101 @@
+//! Titles evidence in a report with the title that someone gave it, or else with its query.
+//!
+//! No query is put into words here, because words that miss one operator describe another
+//! measurement. The engine prefers the catalog's title for a query that the catalog fully describes.
+
+use crate::id::EvidenceId;
+use crate::model::linked_runs::RunLink;
+use crate::model::state::{Evidence, EvidenceKind, State};
+use evidence::display::shorten;
+use evidence::query::{DslOrigin, QueryKind, QuerySpec, SCAN};
+use evidence::secrets::mask;
+use evidence::query::zero_fill::strip_zero_fill;
+
+/// This many characters fill two lines of a caption.
+const MAX_QUERY_CHARS: usize = 200;
+/// Stands for a query of metrics in a report that hides queries.
+pub(crate) const UNTITLED: &str = "The measured metric";
+
+/// Plain text that may be a query. A report that hides queries needs [`title_without_query`].
+pub fn title_evidence(state: &State, record: &Evidence) -> String {
+    if let Some(title) = find_given_title(state, record.id) {
+        return title.to_owned();
+    }
+    if record.is_stored_rows()
+        && let Some(RunLink::ProbeOf(result)) = state.find_link(record.id)
+        && let Some(result) = state.evidence.get(&result)
+        && !result.is_stored_rows()
+    {
+        return title_evidence(state, result);
+    }
+    match &record.what {
+        EvidenceKind::Run(run) => title_query(&run.query.ask),
+        EvidenceKind::Material { title, .. } => title.clone(),
+    }
+}
+
+/// The title that someone gave the evidence, or else only its kind.
+pub fn title_without_query(state: &State, record: &Evidence) -> String {
+    let Some(run) = record.run() else { return title_evidence(state, record) };
+    let spec = &run.query.ask;
+    let comment = find_comment(spec.text()).filter(|_| spec.is_calculation());
+    let kind = if spec.is_promql() { UNTITLED } else { "Result of a query" };
+    find_given_title(state, record.id).or(comment).unwrap_or(kind).to_owned()
+}
+
+/// The title from a person, an agent, a playbook or an alert. Each run of the alert's query shares
+/// the title of the alert's chart.
+pub fn find_given_title(state: &State, id: EvidenceId) -> Option<&str> {
+    state.title(id).or_else(|| {
+        let chart = state.find_alert_chart()?;
+        let (own, alerts) = (state.find_run(id)?, state.find_run(chart)?);
+        let is_same = own.source == alerts.source
+            && strip_zero_fill(own.query.ask.text()) == strip_zero_fill(alerts.query.ask.text());
+        state.title(chart).filter(|_| is_same)
+    })
+}
+
+/// The query on one line, with likely secrets masked. A task of the log explorer has the title that
+/// it was recorded with, and a calculation has its opening comment.
+pub fn title_query(spec: &QuerySpec) -> String {
+    let text = spec.entered_text();
+    let title = match spec.kind() {
+        QueryKind::Lucene { .. } => format!("Logs matching {text}"),
+        QueryKind::Dsl(dsl) => match dsl.origin() {
+            DslOrigin::Explorer { task, .. } => task.title,
+            _ => format!("Logs matching {text}"),
+        },
+        _ if spec.is_calculation() => find_comment(&text).unwrap_or(&text).to_owned(),
+        _ if spec.language_key() == SCAN => "What changed in the metrics".to_owned(),
+        _ if spec.language_key() == "git" => format!("git {}", text.trim_start_matches("git ")),
+        _ if spec.language_key() == "traces" && is_trace_search(&text) => {
+            format!("Traces matching {text}")
+        }
+        _ => text.into_owned(),
+    };
+    // Masking comes first, because a secret that is cut may no longer look like one.
+    shorten(&mask(&title).split_whitespace().collect::<Vec<_>>().join(" "), MAX_QUERY_CHARS)
+}
+
+/// Whether the evidence is one commit or one trace without a typed title. Its stored response has
+/// the commit's subject or the trace's operation.
+pub fn is_named_by_response(state: &State, id: EvidenceId) -> bool {
+    let Some(run) = state.find_run(id).filter(|_| state.title(id).is_none()) else { return false };
+    let QueryKind::Statement(statement) = run.query.ask.kind() else { return false };
+    let text = statement.text.trim();
+    match statement.language {
+        "git" => text.trim_start_matches("git ").starts_with("show") && !text.contains(':'),
+        "traces" => !is_trace_search(text),
+        _ => false,
+    }
+}
+
+/// Whether a query of traces has conditions or the wildcard, instead of the ID of one trace.
+fn is_trace_search(text: &str) -> bool {
+    text.trim().trim_start_matches("trace=").contains(['=', '*'])
+}
+
+fn find_comment(sql: &str) -> Option<&str> {
+    let comment = sql.lines().next()?.strip_prefix("--")?.trim();
+    Some(comment).filter(|comment| !comment.is_empty())
+}

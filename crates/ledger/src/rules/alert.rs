@@ -1,0 +1,254 @@
+//! The alert that an incident began with, and what Inquest's first look made of it.
+
+mod first_look;
+mod firings;
+mod gaps;
+mod metric;
+mod starts;
+
+pub use firings::{FiringChange, ReportedAlert, STEADY_SECS};
+pub use first_look::{FirstLookStatus, MAX_FIRST_LOOK_SECS};
+pub use gaps::{plan_gap_end, plan_gap_start};
+pub use metric::describe_alert_metric;
+pub use starts::{KnownFirings, UNKNOWN_START, record_reported_start};
+
+pub(crate) use firings::Span;
+
+use crate::rules::episodes::Lane;
+use crate::model::event::{Attribute, Direction, Event, Milestone, Occurred, Precision, Provenance, TimelineEntryKind};
+use crate::id::{EvidenceId, TimelineEntryId};
+use crate::model::state::{State, is_web_url};
+use crate::text::{escape_markdown, printable};
+use evidence::time::{Micros, Window};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+#[doc(hidden)]
+pub use crate::compat::alert::*;
+
+/// An alert comes from outside, so these two bound what is recorded of it.
+const MAX_NAME_CHARS: usize = 120;
+const MAX_URL_BYTES: usize = 2_000;
+/// How much a chart shows after the last thing that is known to have happened.
+pub const AFTERMATH_SECS: i64 = 600;
+/// A shorter window has too few samples, so the scan of a fresh outage starts before its onset.
+pub const MIN_SCAN_SECS: i64 = 120;
+/// What to tell people while [`State::has_unknown_alerts`] holds.
+pub const UNKNOWN_ALERTS_WARNING: &str =
+    "Some of Alertmanager's alerts are not on the timeline, and may still be firing.";
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Alert {
+    pub name: String,
+    pub started: Micros,
+    /// Set if no alert fired, and the rule is the [level](crate::rules::episodes::ChartLevel) that has this
+    /// timeline entry. `started` is then the latest crossing on its chart.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub level: Option<TimelineEntryId>,
+    /// When the alert resolved. Set only if it had already resolved when the incident was started.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ended: Option<Micros>,
+    /// For an alert that had already resolved, when its metric became healthy again, as estimated
+    /// from its chart.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recovered: Option<Micros>,
+    /// As the alert gave it. Link only to [`Self::find_runbook`].
+    pub runbook: String,
+    /// The run of its expression without the threshold.
+    pub chart: Option<EvidenceId>,
+    /// Which way that chart must move for the alert to stop firing.
+    pub recovery: Option<Direction>,
+    /// The onset that was estimated from that chart.
+    pub onset: Option<Micros>,
+    /// When the rule's condition became true, if its `for` made the alert wait.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub held_since: Option<Micros>,
+    /// When the errors that the scans found began, if that was shortly before the chart's onset.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_errors: Option<Micros>,
+    /// The start of the relapse that the latest scans are about. The timeline may not have it yet.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scanned_relapse: Option<Micros>,
+    /// The number in the rule, if it fires above or below one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub threshold: Option<String>,
+    /// The labels that select its series, and so its own state among those of its rule.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub labels: Option<Vec<(String, String)>>,
+    /// The last event after which Inquest has brought the chart up to date.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub charted_through: Option<u64>,
+    /// Whether somebody has had the scans repeated.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_rescanned: bool,
+    /// Until when the first look may run; `None` without one. [`State::first_look_status`] has its
+    /// status.
+    pub deadline: Option<Micros>,
+    pub is_finished: bool,
+    /// A sentence for each part that the first look left out.
+    pub skipped: Vec<String>,
+}
+
+impl Alert {
+    pub fn new(name: &str, started: Micros, runbook: &str) -> Self {
+        let name = printable(name).take(MAX_NAME_CHARS).collect();
+        let runbook = if runbook.len() > MAX_URL_BYTES { "" } else { runbook }.trim().to_owned();
+        Self { name, started, runbook, ..Self::default() }
+    }
+
+    pub fn find_runbook(&self) -> Option<&str> {
+        Some(self.runbook.as_str()).filter(|url| is_web_url(url))
+    }
+
+    pub fn is_running(&self, now: Micros) -> bool {
+        !self.is_finished && self.deadline.is_some_and(|deadline| now < deadline)
+    }
+
+    pub fn to_event(&self) -> Event {
+        let value = json!(self).to_string();
+        Event::AttributeSet { item: None, attribute: Attribute::Alert, value, cites: Vec::new() }
+    }
+
+    /// The events that record this alert. If the alert has a deadline, they also start the first
+    /// look and mark the alert's timeline entry as the detection, adding that entry if needed.
+    pub fn list_first_events(&self, state: &State) -> Vec<Event> {
+        let mut events = vec![self.to_event()];
+        if self.deadline.is_none() {
+            return events;
+        }
+        events.push(FirstLookStatus::Running.to_event());
+        let own = state
+            .moments
+            .values()
+            .find(|entry| entry.kind == TimelineEntryKind::Alert && self.begins_with(state, entry));
+        let timeline_entry = own.map_or(TimelineEntryId::next(&state.moments), |entry| entry.id);
+        if own.is_none() {
+            let start = Occurred::point(self.started, Precision::Second);
+            events.push(Event::MomentAdded {
+                moment: timeline_entry,
+                occurred: Occurred { until: self.ended, ..start },
+                text: format!("{} fired", escape_markdown(&self.name)),
+                cites: Vec::new(),
+                stream: None,
+                kind: TimelineEntryKind::Alert,
+                told: Provenance::default(),
+            });
+        }
+        let milestone = Milestone::Detected;
+        events.push(Event::MilestoneNamed { milestone, moment: Some(timeline_entry), also: true });
+        events
+    }
+}
+
+impl State {
+    pub fn alert(&self) -> Option<Alert> {
+        serde_json::from_str(self.attribute(None, Attribute::Alert)?).ok()
+    }
+
+    /// A warning that names the alerts whose timeline entries have no end, or else says that some
+    /// alerts are unknown. `None` if neither is the case.
+    pub fn describe_firing_alerts(&self) -> Option<String> {
+        let transfers = self.transfers();
+        let firing: Vec<String> = (self.timeline_entries())
+            .filter(|entry| transfers.find_departure(entry).is_none())
+            .filter(|entry| entry.kind == TimelineEntryKind::Alert && entry.occurred.open)
+            .filter(|entry| !self.is_retracted(entry.id))
+            .map(|entry| entry.id.to_string())
+            .collect();
+        let subject = match firing.len() {
+            0 => return self.has_unknown_alerts().then(|| UNKNOWN_ALERTS_WARNING.to_owned()),
+            1 => "An alert".to_owned(),
+            count => format!("{count} alerts"),
+        };
+        let entries = firing.join(", ");
+        Some(format!(
+            "{subject} may still be firing: no end time is recorded for {entries} on the timeline."
+        ))
+    }
+
+    /// Whether a rule that counts has not cleared, or some alerts are unknown.
+    ///
+    /// Ignores an alert that is neither notified nor read, such as an imported one, because nothing
+    /// would ever end it.
+    pub fn may_alerts_fire(&self) -> bool {
+        let (lanes, is_notified) = (self.list_lanes(), self.has_alert_groups());
+        let is_followed = |lane: &Lane| is_notified || self.find_alert_rule(lane.rule).is_some();
+        lanes.has_unknown_alerts
+            || lanes.rules.iter().any(|lane| lane.is_open() && is_followed(lane))
+    }
+
+    /// Whether all of the incident's alerts had resolved well before the incident was opened. The
+    /// metric's current value then says nothing about the incident.
+    pub fn is_about_past_alert(&self) -> bool {
+        let (Some(incident), Some(ended)) =
+            (&self.incident, self.alert().and_then(|alert| alert.ended))
+        else {
+            return false;
+        };
+        let is_long_over = |end: Micros| end.plus_secs(AFTERMATH_SECS) < incident.opened.at;
+        let alerts = self.list_reported_alerts();
+        is_long_over(ended)
+            && alerts.iter().all(|alert| !alert.is_firing && is_long_over(alert.since))
+    }
+
+    /// When the metric of a past alert recovered. `None` if that is unknown, or its chart is retracted.
+    pub fn find_past_recovery(&self) -> Option<Micros> {
+        self.find_alert_chart()?;
+        self.alert()?.recovered.filter(|_| self.is_about_past_alert())
+    }
+
+    /// A warning for the leads of an incident with an alert, if their baseline may not be healthy.
+    pub fn doubt_baseline(&self, baseline_end: Micros) -> Option<&'static str> {
+        let alert = self.alert()?;
+        if let Some(lookback) = self.find_lookback().filter(|_| baseline_end <= alert.started) {
+            let start = baseline_end.plus_secs(-MIN_SCAN_SECS);
+            if lookback.has_fault_in(Window { start, end: baseline_end }) {
+                return Some(match lookback.healthy {
+                    Some(_) => "The fault is older than the baseline, which may therefore hold it.",
+                    None => "No healthy period was found, so the baseline may hold the fault.",
+                });
+            }
+            if lookback.find_start().is_some_and(|began| baseline_end <= began) {
+                return None;
+            }
+        }
+        let [onset, ..] = crate::rules::milestone_times(self);
+        let is_from_person = onset.at.is_some() && self.qualify_onset().is_none();
+        if alert.onset.or(alert.first_errors).is_none() && !is_from_person {
+            return Some("The onset is unknown, so the baseline may hold the fault.");
+        }
+        (onset.at? < baseline_end)
+            .then_some("The baseline ends after the onset, so it may hold the fault.")
+    }
+
+    /// The chart of the alert's expression, unless it is retracted, or the level behind it is gone.
+    pub fn find_alert_chart(&self) -> Option<EvidenceId> {
+        let alert =
+            self.alert().filter(|alert| alert.level.is_none() || self.find_level().is_some())?;
+        alert.chart.filter(|chart| !self.is_retracted(*chart))
+    }
+
+    /// Where the incident's onset comes from, until a person has corrected it.
+    pub fn qualify_onset(&self) -> Option<&'static str> {
+        let [onset, ..] = crate::rules::milestone_times(self);
+        // An onset that is a timeline entry does not come from the alert.
+        if onset.moment.is_some() {
+            return None;
+        }
+        let onset = onset.at?;
+        let alert = self.alert()?;
+        if alert.first_errors == Some(onset) {
+            return Some("estimated from the first errors");
+        }
+        if alert.onset == Some(onset) {
+            return Some("estimated from the chart");
+        }
+        if alert.held_since == Some(onset) {
+            return Some("when the alert's condition began");
+        }
+        let origin =
+            if alert.level.is_some() { "when the level was crossed" } else { "the alert's start" };
+        (alert.started.secs() == onset.secs()).then_some(origin)
+    }
+}

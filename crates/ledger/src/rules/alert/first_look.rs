@@ -1,0 +1,113 @@
+//! Whether an incident's first look runs, and how it ended.
+
+use crate::model::event::{Attribute, Event};
+use crate::id::EvidenceId;
+use crate::model::state::{Stamp, State};
+
+/// For how long after its start a first look may query.
+pub const MAX_FIRST_LOOK_SECS: i64 = 600;
+
+/// Every status but [`Self::Running`] is final.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum FirstLookStatus {
+    Running,
+    /// The first look tried everything, although parts may have failed.
+    Finished,
+    /// No query was sent, because the alert's source kept failing for other first looks.
+    LeftOut,
+    Redacted,
+    Closed,
+    TimedOut,
+    ServerStopped,
+    /// The stored status is not recognized, so the first look must stop. This is never recorded.
+    Unreadable,
+}
+
+impl FirstLookStatus {
+    const STORED: [Self; 7] = [
+        Self::Running,
+        Self::Finished,
+        Self::LeftOut,
+        Self::Redacted,
+        Self::Closed,
+        Self::TimedOut,
+        Self::ServerStopped,
+    ];
+
+    /// The stored name.
+    fn as_str(self) -> &'static str {
+        match self {
+            Self::Running => "running",
+            Self::Finished => "finished",
+            Self::LeftOut => "left_out",
+            Self::Redacted => "redacted",
+            Self::Closed => "closed",
+            Self::TimedOut => "timed_out",
+            Self::ServerStopped => "server_stopped",
+            Self::Unreadable => "unreadable",
+        }
+    }
+
+    fn parse(name: &str) -> Self {
+        Self::STORED.into_iter().find(|status| status.as_str() == name).unwrap_or(Self::Unreadable)
+    }
+
+    /// How the first look ended, if this event ends it.
+    pub fn find_end(event: &Event) -> Option<Self> {
+        let Event::AttributeSet { attribute: Attribute::FirstPass, value, .. } = event else {
+            return None;
+        };
+        Some(Self::parse(value)).filter(|status| *status != Self::Running)
+    }
+
+    pub fn to_event(self) -> Event {
+        let value = self.as_str().to_owned();
+        Event::AttributeSet {
+            item: None,
+            attribute: Attribute::FirstPass,
+            value,
+            cites: Vec::new(),
+        }
+    }
+}
+
+impl State {
+    /// The recorded status of the first look. `None` if there was no first look, or if version
+    /// 0.3.0 ran it, which recorded only the [`Alert`](super::Alert).
+    pub fn first_look_status(&self) -> Option<FirstLookStatus> {
+        self.attribute(None, Attribute::FirstPass).map(FirstLookStatus::parse)
+    }
+
+    pub fn is_first_look_running(&self) -> bool {
+        self.first_look_status() == Some(FirstLookStatus::Running)
+    }
+
+    /// Why a running first look must stop, if it must. The first look holds its own copy of the
+    /// alert, so after any redaction it could bring the redacted text back.
+    pub fn find_first_look_interruption(&self) -> Option<FirstLookStatus> {
+        if !self.redactions.is_empty() {
+            return Some(FirstLookStatus::Redacted);
+        }
+        self.incident.as_ref()?.closed.as_ref().map(|_| FirstLookStatus::Closed)
+    }
+
+    /// Whether Inquest may query under its own name.
+    pub fn permits_first_look(&self) -> bool {
+        self.is_first_look_running()
+            && self.find_first_look_interruption().is_none()
+            && self
+                .find_first_look_stamp()
+                .is_some_and(|start| self.at < start.at.plus_secs(MAX_FIRST_LOOK_SECS))
+    }
+
+    /// Whether the first look recorded this evidence.
+    pub fn is_from_first_look(&self, id: EvidenceId) -> bool {
+        let author = self.evidence.get(&id).map(|record| &record.recorded.by);
+        self.find_first_look_stamp().is_some_and(|stamp| Some(&stamp.by) == author)
+    }
+
+    fn find_first_look_stamp(&self) -> Option<&Stamp> {
+        Some(&self.authored_attribute(None, Attribute::FirstPass)?.stamp)
+    }
+}

@@ -1,0 +1,300 @@
+//! The verdict on an action, in more detail than the released [`ActionStatus`] can hold.
+//!
+//! The server reaches it from the course of the action's metric, and records it in the same write as
+//! the measurement. A measurement without one is judged by its medians, in `rules::effect`.
+
+use crate::rules::episodes::{Quiet, RuleFindings};
+use crate::model::event::{Attribute, Event};
+use crate::id::{ActionId, EvidenceId};
+use crate::model::state::{Action, State};
+use crate::rules::action_status::ActionStatus;
+use evidence::display::{format_duration, format_value};
+use evidence::secrets::mask;
+use evidence::time::{Micros, Window};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+/// A recovery is dated to within about one usual scrape interval.
+pub(crate) const ESTIMATE_ERROR_SECS: i64 = 15;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Judgement {
+    /// The metric is back at its healthy level, and the traffic goes on.
+    Recovered,
+    /// It was back, but failed again almost at once.
+    RecoveredBriefly,
+    /// It has clearly improved, but is not known to be healthy.
+    Improved,
+    /// It has clearly improved, and is still at a level that counts as failing.
+    StillFailing,
+    NoEffect,
+    Worse,
+    /// Some series improved, and others got worse.
+    Mixed,
+    /// The improvement began before the action.
+    AlreadyRecovering,
+    TooEarly,
+    /// The series end before they show an effect.
+    NoData,
+    /// Most of the traffic has gone, so fewer failures prove nothing.
+    LostTraffic,
+}
+
+impl Judgement {
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::Recovered => "Recovered",
+            Self::RecoveredBriefly => "Recovered only briefly",
+            Self::Improved => "Improved",
+            Self::StillFailing => "Better, but still failing",
+            Self::NoEffect => "No effect",
+            Self::Worse => "Worse",
+            Self::Mixed => "Mixed",
+            Self::AlreadyRecovering => "Already recovering before the action",
+            Self::TooEarly => "Too early to tell",
+            Self::NoData => "No data to compare",
+            Self::LostTraffic => "Traffic fell, so the effect is unknown",
+        }
+    }
+
+    /// The closest `ActionStatus`, which is a released enum with fewer distinctions.
+    pub fn to_status(self) -> ActionStatus {
+        match self {
+            Self::Recovered | Self::Improved | Self::StillFailing => ActionStatus::Improved,
+            Self::NoEffect => ActionStatus::NoEffect,
+            Self::Worse => ActionStatus::Worse,
+            Self::Mixed | Self::RecoveredBriefly => ActionStatus::Mixed,
+            Self::AlreadyRecovering | Self::TooEarly | Self::NoData | Self::LostTraffic => {
+                ActionStatus::Inconclusive
+            }
+        }
+    }
+}
+
+/// The mean of a metric over a stretch of time. A share is weighted by its traffic.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Level {
+    pub value: f64,
+    pub window: Window,
+}
+
+/// It is stored, so its JSON must stay readable.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Assessment {
+    pub judgement: Judgement,
+    pub window_before: Window,
+    /// The part of the window after the action that had passed.
+    pub window_after: Window,
+    /// The whole length of that window.
+    pub planned_secs: i64,
+    /// As [`format_value`] names it; may be empty.
+    pub unit: String,
+    /// The labels of the series that decided the verdict. Empty if there is only one.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub series: String,
+    /// Just before the action.
+    pub before: Option<Level>,
+    /// Since the recovery, or else at the end of the data.
+    pub after: Option<Level>,
+    /// The level before the incident.
+    pub normal: Option<f64>,
+    /// The alert's threshold, if the action is measured by the alert's metric.
+    pub threshold: Option<f64>,
+    pub recovered_at: Option<Micros>,
+    pub failed_again_at: Option<Micros>,
+    /// Set if the data ends before the window does.
+    pub data_ended_at: Option<Micros>,
+    /// About how many requests `after` covers.
+    pub requests: Option<f64>,
+    /// The run that has the traffic, and the values without the metric's range.
+    pub checks: Option<EvidenceId>,
+    /// How many different verdicts the action has had, including this one.
+    pub revision: u32,
+    /// Whether it differs from the verdict before it.
+    pub is_news: bool,
+    /// Whether it is settled, and the verdict before it was not or was another.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_settled_news: bool,
+    /// `None` for an action with its own metric, or in an incident without rules.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rules: Option<RuleFindings>,
+}
+
+impl Assessment {
+    /// It has no figures yet.
+    pub fn new(window_before: Window, window_after: Window, planned_secs: i64) -> Self {
+        Self {
+            judgement: Judgement::TooEarly,
+            window_before,
+            window_after,
+            planned_secs,
+            unit: String::new(),
+            series: String::new(),
+            before: None,
+            after: None,
+            normal: None,
+            threshold: None,
+            recovered_at: None,
+            failed_again_at: None,
+            data_ended_at: None,
+            requests: None,
+            checks: None,
+            revision: 0,
+            is_news: false,
+            is_settled_news: false,
+            rules: None,
+        }
+    }
+
+    pub fn parse(value: &str) -> Option<Self> {
+        serde_json::from_str(value).ok()
+    }
+
+    pub fn to_event(&self, action: ActionId) -> Event {
+        let (item, value) = (Some(action.into()), json!(self).to_string());
+        Event::AttributeSet { item, attribute: Attribute::Assessment, value, cites: Vec::new() }
+    }
+
+    /// Whether both assessments have the same judgement, and agree on whether the metric failed
+    /// again or is only quiet. Their figures may differ.
+    pub fn agrees_with(&self, other: &Self) -> bool {
+        self.judgement == other.judgement
+            && self.failed_again_at.is_some() == other.failed_again_at.is_some()
+            && self.find_quiet().is_some() == other.find_quiet().is_some()
+    }
+
+    /// The recovery, while it may be just another pause of a recurring fault.
+    pub fn find_quiet(&self) -> Option<Quiet> {
+        self.rules.as_ref()?.quiet
+    }
+
+    pub fn is_early(&self) -> bool {
+        self.window_after.secs() < self.planned_secs
+    }
+
+    /// Whether more data is unlikely to change the verdict, except by a relapse.
+    pub fn is_settled(&self) -> bool {
+        let awaits_rule = self.rules.as_ref().is_some_and(|rules| rules.awaits_rule);
+        self.recovered_at.is_some()
+            || !self.is_early() && !awaits_rule && self.judgement != Judgement::TooEarly
+    }
+
+    /// Notes how it differs from the verdict that it replaces.
+    pub fn count_revision(&mut self, earlier: Option<&Self>) {
+        self.is_news = earlier.is_none_or(|earlier| !earlier.agrees_with(self));
+        self.is_settled_news =
+            self.is_settled() && (self.is_news || !earlier.is_some_and(Self::is_settled));
+        self.revision = earlier.map_or(0, |earlier| earlier.revision) + u32::from(self.is_news);
+    }
+
+    /// The label, with "so far" if the rest of the window may well change it, and "for a time" if a
+    /// recovery has not lasted.
+    pub fn name_verdict(&self) -> String {
+        use Judgement::{Improved, NoEffect, Recovered, StillFailing, Worse};
+        let ending = match self.judgement {
+            Recovered if self.find_quiet().is_some() => return "Quiet, not yet proven".to_owned(),
+            Recovered if self.failed_again_at.is_some() => " for a time",
+            Improved | NoEffect | StillFailing | Worse if !self.is_settled() => " so far",
+            _ => "",
+        };
+        format!("{}{ending}", self.judgement.label())
+    }
+
+    /// Such as `3 min of 10 min measured, as of 19:01:00`.
+    pub fn describe_extent(&self) -> String {
+        let Window { start, end } = self.window_after;
+        let measured = format_duration(self.data_ended_at.unwrap_or(end).0 - start.0);
+        if !self.is_early() {
+            return format!("{measured} measured");
+        }
+        let planned = format_duration(Micros::from_secs(self.planned_secs).0);
+        format!("{measured} of {planned} measured, as of {}", self.format_time(end))
+    }
+
+    fn format_time(&self, at: Micros) -> String {
+        format_near(at, self.window_before.end)
+    }
+
+    /// Such as `0% since about 18:58:04, from 54%, over about 809 requests`.
+    pub fn describe_values(&self) -> String {
+        let format = |value: f64| format_value(value, &self.unit);
+        // The last rule can clear after the time that the level covers.
+        let recovered = self.recovered_at.filter(|at| {
+            self.rules.is_none()
+                || self
+                    .after
+                    .is_some_and(|after| *at <= after.window.start.plus_secs(ESTIMATE_ERROR_SECS))
+        });
+        let mut text = match (self.before, self.after, recovered) {
+            (Some(before), Some(after), Some(recovered)) => {
+                // "Since" suits only an early reading, which is shown with an "as of" time.
+                let period = if self.is_early() && self.failed_again_at.is_none() {
+                    format!("since about {}", self.format_time(recovered))
+                } else {
+                    let [start, end] = [recovered, after.window.end].map(|at| self.format_time(at));
+                    format!("between about {start} and {end}")
+                };
+                format!("{} {period}, from {}", format(after.value), format(before.value))
+            }
+            (Some(before), Some(after), None) if self.recovered_at > Some(after.window.end) => {
+                let end = self.format_time(after.window.end);
+                format!("{} by {end}, from {}", format(after.value), format(before.value))
+            }
+            (Some(before), Some(after), None) => {
+                format!("{} after the action, from {}", format(after.value), format(before.value))
+            }
+            (Some(before), None, _) => format!("{} before the action", format(before.value)),
+            (None, ..) => return "no data before the action".to_owned(),
+        };
+        if let Some(requests) = self.requests {
+            text += &format!(", over about {} requests", format_value(requests, ""));
+        }
+        if !self.series.is_empty() {
+            // In backticks, so that a label is not read as a citation.
+            text += &format!(", for `{}`", mask(&self.series).replace('`', "'"));
+        }
+        let rule = self.rules.as_ref().and_then(|rules| rules.name.as_ref());
+        text.extend(rule.map(|name| format!(", for `{}`", name.replace('`', "'"))));
+        if self.recovered_at.is_none() {
+            text.extend(self.normal.map(|normal| format!("; normally {}", format(normal))));
+            let threshold = self.threshold.map(format);
+            text.extend(threshold.map(|value| format!("; the threshold is {value}")));
+        }
+        text
+    }
+
+    /// The caveats to show with the verdict, such as a relapse or an early end of the data.
+    pub fn list_remarks(&self) -> Vec<String> {
+        let relapse = self
+            .failed_again_at
+            .map(|at| format!("failed again at about {}", self.format_time(at)));
+        let end = self.data_ended_at.map(|at| format!("the data ends at {}", self.format_time(at)));
+        let lead = self.find_lead_secs().filter(|_| self.judgement == Judgement::Recovered);
+        let lead = lead.map(|_| "the recovery began before the action was recorded".to_owned());
+        let details = self.rules.iter().flat_map(|rules| rules.details.clone());
+        details.chain(lead).chain(relapse).chain(end).collect()
+    }
+
+    /// How long before the action's time the metric recovered, if that is more than the estimate's error.
+    pub fn find_lead_secs(&self) -> Option<i64> {
+        let lead_secs = self.window_before.end.secs() - self.recovered_at?.secs();
+        (lead_secs > ESTIMATE_ERROR_SECS).then_some(lead_secs)
+    }
+}
+
+/// The time of day, with the date unless it is that of the action.
+pub(crate) fn format_near(at: Micros, done: Micros) -> String {
+    if at.day() == done.day() { at.clock() } else { at.short() }
+}
+
+impl State {
+    /// `None` unless it belongs to the action's present measurement.
+    pub fn find_assessment(&self, action: &Action) -> Option<Assessment> {
+        let (measured, ..) = action.measured.as_ref()?;
+        let value = self.authored_attribute(Some(action.id.into()), Attribute::Assessment)?;
+        Assessment::parse(&value.text).filter(|_| value.stamp.seq > measured.seq)
+    }
+}

@@ -1,0 +1,187 @@
+//! What has been read of one rule. It holds times and numbers, but no text.
+
+use crate::rules::assessment::ESTIMATE_ERROR_SECS;
+use crate::model::event::{Attribute, Event};
+use crate::id::TimelineEntryId;
+use crate::model::state::State;
+use evidence::time::{Micros, Window};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::collections::BTreeMap;
+
+/// Shorter pauses are the noise of few requests.
+const INTERMITTENT_SECS: i64 = 60;
+/// A change usually takes up to this long to show.
+const EFFECT_SECS: i64 = 60;
+
+/// A period in which a rule held. Missing data does not end it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Episode {
+    /// When the metric began to fail, which can be before the rule noticed.
+    pub began: Micros,
+    /// When the metric stopped failing. A rule with a range goes on holding after that.
+    pub stopped: Option<Micros>,
+    /// When the rule stopped holding. It is set only once further data has confirmed that.
+    pub cleared: Option<Micros>,
+    /// The longest pause of a fault that comes in bursts, or else 0.
+    pub pause_secs: i64,
+    /// The step at which its end was read, and so how exact that is.
+    pub step_secs: i64,
+}
+
+impl Episode {
+    pub fn new(began: Micros, cleared: Option<Micros>) -> Self {
+        Self { began, stopped: cleared, cleared, ..Self::default() }
+    }
+
+    pub fn includes(&self, at: Micros) -> bool {
+        self.began <= at && self.lasts_until(at)
+    }
+
+    pub fn lasts_until(&self, at: Micros) -> bool {
+        self.cleared.is_none_or(|cleared| at <= cleared)
+    }
+
+    /// When the metric stopped failing, provided that the rule has cleared since.
+    pub fn find_recovery(&self) -> Option<Micros> {
+        self.cleared.and(self.stopped)
+    }
+
+    /// The part of `range` in which the metric failed, if there is one.
+    pub fn clip_to(&self, range: Window) -> Option<Window> {
+        let end = self.stopped.or(self.cleared).unwrap_or(range.end);
+        Window::new(self.began.max(range.start), end.min(range.end))
+    }
+
+    pub fn is_intermittent(&self) -> bool {
+        self.pause_secs >= INTERMITTENT_SECS
+    }
+
+    /// How long after `stopped` the fault may really have ended. Its last burst can come a whole pause
+    /// before its fix.
+    pub(super) fn measure_uncertainty(&self) -> i64 {
+        self.step_secs.max(ESTIMATE_ERROR_SECS) + self.pause_secs
+    }
+
+    /// The latest stop that follows the action at `done`, rather than whatever happened at `next`.
+    pub fn find_reach(&self, done: Micros, next: Micros) -> Micros {
+        let nearer_secs = EFFECT_SECS.min((next.secs() - done.secs()) / 2);
+        next.plus_secs(-self.measure_uncertainty()).max(done.plus_secs(nearer_secs))
+    }
+
+    /// Makes one episode of those that overlap, and sorts them from the oldest.
+    pub(super) fn join(mut episodes: Vec<Self>) -> Vec<Self> {
+        let find_later = |one: Option<Micros>, other: Option<Micros>| Some(one?.max(other?));
+        episodes.sort_by_key(|episode| episode.began);
+        episodes.dedup_by(|next, joined| {
+            let overlaps = joined.lasts_until(next.began);
+            if overlaps {
+                joined.stopped = find_later(joined.stopped, next.stopped);
+                joined.cleared = find_later(joined.cleared, next.cleared);
+                joined.pause_secs = joined.pause_secs.max(next.pause_secs);
+            }
+            overlaps
+        });
+        episodes
+    }
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum RuleStatus {
+    Firing,
+    /// The rule's condition holds, but not yet for the length of its `for`.
+    Pending,
+    /// The rule has stopped holding too recently for its episode to end.
+    Clearing,
+    Clear,
+    /// A series that the rule reads has ended, or one of its targets is down.
+    NoData,
+    /// So much traffic has gone that a lack of failures proves nothing.
+    LostTraffic,
+    #[default]
+    NotRead,
+    /// A level is known only from one result, which says nothing about the time since.
+    ResultEnded,
+}
+
+impl RuleStatus {
+    pub fn is_unknown(self) -> bool {
+        matches!(self, Self::NoData | Self::LostTraffic | Self::NotRead | Self::ResultEnded)
+    }
+
+    /// The words that follow the name of a rule in a sentence.
+    pub fn describe(self) -> &'static str {
+        match self {
+            Self::Firing => "still fires",
+            Self::Pending => "is pending",
+            Self::Clearing => "is clearing",
+            Self::Clear => "has cleared",
+            Self::NoData => "is unknown, because its data is missing",
+            Self::LostTraffic => "is unknown, because most of its traffic has gone",
+            Self::NotRead => "is unknown, because it could not be read",
+            Self::ResultEnded => "is unknown after the end of its chart",
+        }
+    }
+}
+
+/// The history of each rule.
+pub type Histories = BTreeMap<TimelineEntryId, History>;
+
+/// It is stored, so its JSON must stay readable.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct History {
+    /// The last step that was read. `None` before the first reading.
+    pub through: Option<Micros>,
+    pub status: RuleStatus,
+    /// Oldest first.
+    pub episodes: Vec<Episode>,
+    /// The level of the rule's metric before the incident.
+    pub normal: Option<f64>,
+    pub progress: Progress,
+}
+
+/// What the next reading needs in order to carry on from [`History::through`]. Times are in seconds.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Progress {
+    /// The latest unbroken run of steps at which the rule held.
+    pub held_from: Option<i64>,
+    pub held_until: Option<i64>,
+    /// When the failure behind that run began.
+    pub onset: i64,
+    /// The latest unbroken run of steps at which the newest samples were failing.
+    pub failing_from: Option<i64>,
+    pub failing_until: Option<i64>,
+    /// The pauses between the recent runs of failing samples.
+    pub pause_count: u32,
+    pub longest_pause_secs: i64,
+    /// The latest unbroken run of steps at which data or traffic was missing.
+    pub unknown_from: Option<i64>,
+    pub unknown_until: Option<i64>,
+    /// The time between two scrapes of the slowest input.
+    pub interval_secs: i64,
+    /// The requests per second when the last episode began.
+    pub traffic: f64,
+    /// The positions of the rule's inputs whose series exist only during a fault.
+    pub transient_inputs: Vec<usize>,
+}
+
+impl History {
+    pub fn to_event(&self, rule: TimelineEntryId) -> Event {
+        let (item, value) = (Some(rule.into()), json!(self).to_string());
+        Event::AttributeSet { item, attribute: Attribute::Episodes, value, cites: Vec::new() }
+    }
+}
+
+impl State {
+    /// The history as of its last change.
+    pub fn find_history(&self, rule: TimelineEntryId) -> Option<History> {
+        serde_json::from_str(self.attribute(Some(rule.into()), Attribute::Episodes)?).ok()
+    }
+}

@@ -1,0 +1,130 @@
+//! What the server has learned about the rule behind some of the incident's alerts.
+
+use crate::model::event::{Attribute, Effect, Event, TimelineEntryKind};
+use crate::id::{AnyId, EvidenceId, TimelineEntryId};
+use crate::model::state::{State, TimelineEntry};
+use crate::model::webhook::is_notification;
+use evidence::time::Micros;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The values that each label has among several alerts. An empty set stands for any value.
+pub type LabelValues = BTreeMap<String, BTreeSet<String>>;
+
+/// It is stored, so its JSON must stay readable.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct AlertRule {
+    pub name: String,
+    /// The first timeline entry of each of its alerts.
+    pub alerts: Vec<TimelineEntryId>,
+    /// The notifications from which its labels were copied.
+    pub notifications: BTreeSet<EvidenceId>,
+    pub labels: LabelValues,
+    /// When the first of its alerts began to fire, and when the one that last added labels did.
+    pub first_fired: Micros,
+    pub last_added: Micros,
+    pub source: Option<String>,
+    pub expression: Option<String>,
+    /// Its `for`, or 0 if that is unknown.
+    pub hold_secs: i64,
+    /// Whether the source has been asked about the rule with its present labels.
+    pub is_surveyed: bool,
+    /// How to read the rule. A surveyed rule without it follows its notifications.
+    pub query: Option<RuleQuery>,
+    /// Its expression without the threshold. Each wider set of labels adds one, so the last is current.
+    pub metrics: Vec<Effect>,
+}
+
+/// The PromQL that reads a rule for the workload and cluster of its alerts.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct RuleQuery {
+    pub condition: String,
+    /// The labels that the alerts have from the condition's result.
+    pub own_labels: Vec<String>,
+    /// The selectors that had series when the rule fired.
+    pub inputs: Vec<String>,
+    /// For each input, how many of the hosts or other subjects of the alerts it had series of.
+    pub subject_counts: Vec<usize>,
+    /// A selector for the `up` series of their targets.
+    pub targets: Option<String>,
+    pub threshold: Option<f64>,
+    /// How long the rule can go on holding after its fault has ended.
+    pub range_secs: i64,
+    /// How long even the newest samples lag, as those of a recorded rate do.
+    pub lag_secs: i64,
+    pub symptom: Symptom,
+}
+
+/// What a rule watches, as far as its text shows.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Symptom {
+    Errors,
+    Forecast,
+    /// A percentile that the application computes itself, over its last minutes.
+    Percentile,
+    #[default]
+    Other,
+}
+
+/// A notified alert that belongs to no recorded rule yet.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct UnassignedAlert {
+    pub entry: TimelineEntryId,
+    pub notification: EvidenceId,
+    /// Its position in that notification, starting at 1.
+    pub position: u32,
+}
+
+impl AlertRule {
+    pub fn parse(value: &str) -> Option<Self> {
+        serde_json::from_str(value).ok()
+    }
+
+    pub fn to_event(&self, id: TimelineEntryId) -> Event {
+        let (item, value) = (Some(id.into()), json!(self).to_string());
+        Event::AttributeSet { item, attribute: Attribute::AlertRule, value, cites: Vec::new() }
+    }
+
+    /// The labels that have one value in all its alerts.
+    pub fn list_common_labels(&self) -> Vec<(String, String)> {
+        let single = self.labels.iter().filter(|(_, values)| values.len() == 1);
+        single.filter_map(|(name, values)| Some((name.clone(), values.first()?.clone()))).collect()
+    }
+}
+
+impl State {
+    pub fn find_alert_rule(&self, id: TimelineEntryId) -> Option<AlertRule> {
+        AlertRule::parse(self.attribute(Some(id.into()), Attribute::AlertRule)?)
+    }
+
+    pub fn list_alert_rules(&self) -> BTreeMap<TimelineEntryId, AlertRule> {
+        let alerts = self.moments.values().filter(|entry| entry.kind == TimelineEntryKind::Alert);
+        let ids = alerts.map(|entry| entry.id).chain(self.find_level().map(|level| level.entry));
+        ids.filter_map(|id| Some((id, self.find_alert_rule(id)?))).collect()
+    }
+
+    /// Leaves out the alerts that had resolved before the incident began.
+    pub fn list_unassigned_alerts(&self) -> Vec<UnassignedAlert> {
+        let rules = self.list_alert_rules().into_values();
+        let assigned: BTreeSet<TimelineEntryId> = rules.flat_map(|rule| rule.alerts).collect();
+        let alerts = self.group_current_spans().into_keys().filter(|id| !assigned.contains(id));
+        alerts.filter_map(|id| self.find_notification(self.moments.get(&id)?)).collect()
+    }
+
+    pub fn find_notification(&self, entry: &TimelineEntry) -> Option<UnassignedAlert> {
+        entry.cites.iter().find_map(|cite| match cite.id {
+            AnyId::EvidenceId(notification) if is_notification(self, notification) => {
+                Some(UnassignedAlert { entry: entry.id, notification, position: cite.line? })
+            }
+            _ => None,
+        })
+    }
+}

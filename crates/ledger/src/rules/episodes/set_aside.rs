@@ -1,0 +1,74 @@
+//! What a person has declared unrelated to the incident.
+
+use super::Episode;
+use crate::model::event::Attribute;
+use crate::id::TimelineEntryId;
+use crate::model::state::State;
+use evidence::time::{Micros, Window, parse_timestamp};
+
+const WHOLE_RULE: &str = "rule";
+
+/// The value of [`Attribute::SetAside`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum SetAside {
+    Rule,
+    /// The episodes that include these times. With no times, nothing is set aside.
+    Episodes(Vec<Micros>),
+}
+
+impl SetAside {
+    /// Reads the word `rule`, or RFC 3339 times that are separated by spaces. The word outweighs any
+    /// times beside it.
+    pub fn parse(value: &str) -> Option<Self> {
+        if value.split_whitespace().any(|word| word == WHOLE_RULE) {
+            return Some(Self::Rule);
+        }
+        let times = value.split_whitespace().map(|time| parse_timestamp(time, Micros(0)).ok());
+        times.collect::<Option<_>>().map(Self::Episodes)
+    }
+
+    pub fn to_value(&self) -> String {
+        match self {
+            Self::Rule => WHOLE_RULE.to_owned(),
+            Self::Episodes(times) => Vec::from_iter(times.iter().map(|at| at.rfc3339())).join(" "),
+        }
+    }
+
+    /// A sentence for the activity log.
+    pub(crate) fn describe(&self) -> String {
+        match self {
+            Self::Rule => "The whole alert rule is unrelated.".to_owned(),
+            Self::Episodes(times) if times.is_empty() => {
+                "All episodes of the alert rule count again.".to_owned()
+            }
+            Self::Episodes(times) => {
+                let times = Vec::from_iter(times.iter().map(|at| at.short()));
+                format!("Unrelated episodes: {} UTC.", times.join(", "))
+            }
+        }
+    }
+
+    pub(super) fn covers(&self, episode: &Episode) -> bool {
+        match self {
+            Self::Rule => true,
+            Self::Episodes(times) => times.iter().any(|at| episode.includes(*at)),
+        }
+    }
+}
+
+impl Episode {
+    /// The name by which a person chooses it, such as `10 Sep 2026 13:00:00 to 13:08:00 UTC`.
+    pub fn describe(&self) -> String {
+        match self.cleared {
+            Some(end) => Window { start: self.began, end }.text(),
+            None => format!("Since {} UTC", self.began.day_time()),
+        }
+    }
+}
+
+impl State {
+    pub fn find_set_aside(&self, rule: TimelineEntryId) -> Option<SetAside> {
+        SetAside::parse(self.attribute(Some(rule.into()), Attribute::SetAside)?)
+    }
+}

@@ -1,0 +1,60 @@
+//! What a person answers on resolving: which actions fixed the incident, and when it had an impact.
+//!
+//! Both answers lapse when the investigation is resumed, and resolving asks for them again.
+
+use crate::model::event::Attribute;
+use crate::id::ActionId;
+use crate::rules::find_relapse;
+use crate::model::state::{AuthoredText, State};
+use evidence::time::{Micros, Window, parse_timestamp};
+
+/// The value of [`Attribute::Fixes`] which says that no recorded action fixed the incident.
+pub const NO_FIX: &str = "none";
+
+/// One word of [`Attribute::ImpactPeriods`]: two RFC 3339 times around a slash.
+pub fn encode_period(period: Window) -> String {
+    format!("{}/{}", period.start.rfc3339(), period.end.rfc3339())
+}
+
+/// `None` unless each period has a length, and they follow one another.
+pub(crate) fn parse_periods(value: &str) -> Option<Vec<Window>> {
+    let parse_time = |text: &str| parse_timestamp(text, Micros(0)).ok();
+    let mut periods: Vec<Window> = Vec::new();
+    for word in value.split_whitespace() {
+        let (start, end) = word.split_once('/')?;
+        let (start, end) = (parse_time(start)?, parse_time(end)?);
+        if end <= start || periods.last().is_some_and(|last| start < last.end) {
+            return None;
+        }
+        periods.push(Window { start, end });
+    }
+    Some(periods)
+}
+
+pub(crate) fn parse_fixes(value: &str) -> Option<Vec<ActionId>> {
+    if value == NO_FIX {
+        return Some(Vec::new());
+    }
+    value.split_whitespace().map(|id| id.parse().ok()).collect()
+}
+
+impl State {
+    /// `None` until a person answers, and again once every action that they named is retracted.
+    pub fn find_named_fixes(&self) -> Option<Vec<ActionId>> {
+        let named = parse_fixes(&self.find_current_answer(Attribute::Fixes)?.text)?;
+        let stands = named.is_empty() || named.iter().any(|id| !self.is_retracted(*id));
+        stands.then_some(named)
+    }
+
+    /// Oldest first. Empty until a person chooses some.
+    pub fn list_chosen_periods(&self) -> Vec<Window> {
+        let answer = self.find_current_answer(Attribute::ImpactPeriods);
+        answer.and_then(|answer| parse_periods(&answer.text)).unwrap_or_default()
+    }
+
+    pub(crate) fn find_current_answer(&self, attribute: Attribute) -> Option<&AuthoredText> {
+        self.authored_attribute(None, attribute).filter(|answer| {
+            find_relapse(self).is_none_or(|relapse| relapse.resumed.stamp.seq < answer.stamp.seq)
+        })
+    }
+}

@@ -1,0 +1,125 @@
+//! The names of hypotheses and actions.
+//!
+//! What a person wrote names an item: its title, or else its text. But a hypothesis that was made
+//! from a finding has only a copy of that finding as its text. Until a person concludes, its first
+//! current cause or trigger step names it, so that it follows an amendment or a retraction.
+
+use crate::model::event::Attribute;
+use crate::id::{AnyId, FindingId};
+use crate::rules::root_causes;
+use crate::model::state::{Hypothesis, State};
+use crate::rules::steps::{Step, StepRole};
+use crate::text::{escape_markdown, headline, skip_cited_lines};
+
+const MAX_TITLE_CHARS: usize = 100;
+
+/// The words of a step.
+pub(crate) struct StepText {
+    /// Markdown.
+    pub text: String,
+    pub finding: Option<FindingId>,
+}
+
+impl StepText {
+    /// `None` if its finding was retracted.
+    pub(crate) fn of(state: &State, step: &Step) -> Option<Self> {
+        if step.is_retracted(state) {
+            return None;
+        }
+        let text = if step.text.is_empty() {
+            let finding = state.findings.get(&step.finding?)?;
+            let title = state.title(finding.id).map(escape_markdown);
+            title.unwrap_or_else(|| skip_cited_lines(&finding.text).to_owned())
+        } else {
+            step.text.clone()
+        };
+        Some(Self { text, finding: step.finding })
+    }
+}
+
+/// What a hypothesis claims, whole.
+pub(crate) struct Statement {
+    /// Markdown: a person's conclusion, title or text, or else the words of a step.
+    pub cause: String,
+    /// The finding whose words `cause` repeats.
+    pub finding: Option<FindingId>,
+}
+
+impl Statement {
+    pub(crate) fn of(state: &State, hypothesis: &Hypothesis) -> Self {
+        if state.find_conclusion(hypothesis.id).is_some() {
+            return Self { cause: hypothesis.text.clone(), finding: None };
+        }
+        let steps = state.steps(hypothesis.id);
+        let find_step = |role: StepRole| {
+            let mut with_role = steps.iter().filter(|step| step.role == role);
+            with_role.find_map(|step| StepText::of(state, step))
+        };
+        let (cause, finding) = match (state.title(hypothesis.id), find_original(state, hypothesis))
+        {
+            (Some(title), _) => (escape_markdown(title), None),
+            (None, Some(original)) => {
+                match find_step(StepRole::Cause).or_else(|| find_step(StepRole::Trigger)) {
+                    Some(step) => (step.text, step.finding),
+                    None => (hypothesis.text.clone(), Some(original)),
+                }
+            }
+            (None, None) => (hypothesis.text.clone(), None),
+        };
+        Self { cause, finding }
+    }
+}
+
+/// Whether nobody has typed the text of the hypothesis. The finding may have been amended since.
+pub(crate) fn is_copy_of_finding(state: &State, hypothesis: &Hypothesis) -> bool {
+    find_original(state, hypothesis).is_some()
+}
+
+fn find_original(state: &State, hypothesis: &Hypothesis) -> Option<FindingId> {
+    let original = state.findings.values().find(|finding| {
+        let earlier = finding.amended.iter().map(|(.., text)| text);
+        earlier.chain([&finding.text]).any(|text| skip_cited_lines(text) == hypothesis.text)
+    })?;
+    Some(original.id)
+}
+
+/// The title that the steps give a hypothesis, as plain text. `None` if a person has named it, or
+/// if its steps say no more than its text.
+pub fn derive_title(state: &State, hypothesis: &Hypothesis) -> Option<String> {
+    if state.title(hypothesis.id).is_some() || !is_copy_of_finding(state, hypothesis) {
+        return None;
+    }
+    let cause = Statement::of(state, hypothesis).cause;
+    if cause == hypothesis.text {
+        return None;
+    }
+    Some(headline(&cause, MAX_TITLE_CHARS))
+}
+
+/// The title that a person gave the report, or else that of its first conclusion. It names a cause, so
+/// it applies only while a conclusion stands.
+pub(crate) fn find_report_title(state: &State) -> Option<&str> {
+    let mut concluded = root_causes(state);
+    concluded.retain(|cause| state.find_conclusion(cause.id).is_some());
+    let given = state.attribute(None, Attribute::ReportTitle).filter(|_| !concluded.is_empty());
+    given.or_else(|| concluded.iter().find_map(|cause| state.title(cause.id)))
+}
+
+/// Plain text. A title that was shortened ends in an ellipsis.
+pub fn explanation_title(state: &State, hypothesis: &Hypothesis) -> String {
+    short_title(state, hypothesis.id.into(), &hypothesis.text)
+}
+
+/// The title of an item, or else the start of its `text`.
+pub(crate) fn short_title(state: &State, id: AnyId, text: &str) -> String {
+    if let Some(title) = state.title(id) {
+        return title.to_owned();
+    }
+    if let AnyId::HypothesisId(id) = id
+        && let Some(hypothesis) = state.hypotheses.get(&id)
+        && let Some(title) = derive_title(state, hypothesis)
+    {
+        return title;
+    }
+    headline(text, MAX_TITLE_CHARS)
+}
