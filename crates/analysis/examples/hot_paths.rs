@@ -5,11 +5,11 @@
 use analysis::changes::{
     Interruption, Limits, Reply, Report, Request, ScanRequest, Transport, scan,
 };
-use analysis::numbers::{Check, Cited, Index};
-use analysis::patterns::Miner;
-use analysis::readers::analyze_with_patterns;
-use analysis::registry::{BlobContent, Erased, EvidenceStore, Parser, Work};
-use analysis::views::{self, View};
+use analysis::checked_numbers::{Check, Cited, Index};
+use analysis::logs::patterns::Miner;
+use analysis::files::readers::analyze_with_patterns;
+use analysis::framework::registry::{BlobContent, Erased, EvidenceStore, Parser, Work};
+use analysis::framework::views::{self, View};
 use analysis::{Options, analyze};
 use api::changes::Windows;
 use api::error::ApiError;

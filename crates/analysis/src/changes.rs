@@ -47,7 +47,7 @@ pub(crate) use find::key::to_key;
 pub(crate) use find::logs::find_service;
 pub(crate) use word::log_sentence::describe as describe_pattern;
 
-use crate::registry::{Analysis, Context, Source, with_details};
+use crate::framework::registry::{Analysis, Context, Source, with_details};
 use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest};
 use api::changes::{NAME, ScanStatus};
 use api::error::ApiError;

@@ -1,18 +1,19 @@
 //! Items and paths of earlier releases.
 
+
+pub(crate) mod modules;
+
 use crate::kafka::leadership::{View, build_document_chart};
-use crate::numbers::Index;
-use crate::registry::EvidenceStore;
+use crate::checked_numbers::Index;
+use crate::framework::registry::EvidenceStore;
 use api::error::ApiError;
 use api::explore::Content;
 use evidence::query::Query;
 use evidence::reading::Reading;
 use ledger::id::EvidenceId;
 
-pub use crate::readers::{
-    election, entries, gc_log, groups, log, request_log, thread_dump, topics,
-};
-pub use crate::report::FileAnalysis as Analysis;
+pub use crate::files::readers::{election, entries, gc_log, groups, log, request_log, thread_dump, topics};
+pub use crate::files::report::FileAnalysis as Analysis;
 
 pub async fn document_chart(store: &dyn EvidenceStore, id: EvidenceId) -> Option<String> {
     Some(build_document_chart(store, id).await?.to_json())
@@ -26,7 +27,7 @@ impl Index {
         reading: &Reading,
         explored: Option<&Content>,
     ) -> Self {
-        Self::of_result(evidence, query, reading, explored.map(crate::views::logs::list_numbers))
+        Self::of_result(evidence, query, reading, explored.map(crate::log_explorer::result_view::list_numbers))
     }
 }
 
@@ -38,13 +39,13 @@ impl View {
 }
 
 pub(crate) mod released_patterns {
-    pub use crate::readers::analyze_with_patterns;
+    pub use crate::files::readers::analyze_with_patterns;
 }
 
 pub(crate) mod released_explore {
-    use crate::explore::differences::{compare_groups, compare_slowest, split};
-    use crate::explore::{Sample, passes};
-    use crate::record;
+    use crate::log_explorer::differences::{compare_groups, compare_slowest, split};
+    use crate::log_explorer::{Sample, passes};
+    use crate::logs::record;
     use api::explore::{FieldsView, LogLine, Selection, Severity};
     use evidence::reading::Line;
     use evidence::telemetry::Roles;
@@ -75,5 +76,5 @@ pub(crate) mod released_explore {
 }
 
 pub(crate) mod released_registry {
-    pub use crate::registry::BlobContent as Body;
+    pub use crate::framework::registry::BlobContent as Body;
 }

@@ -1,5 +1,7 @@
 //! The decoding step that all files and pastes share.
 
+pub(crate) mod time;
+pub(crate) mod text;
 mod decode;
 mod framing;
 mod loki;
@@ -11,7 +13,7 @@ pub use framing::find_json;
 pub(crate) use framing::{Prefix, is_docker_log, strip_framing, strip_runtime_prefix};
 pub use options::{FileKind, Options};
 
-use crate::time::TimeReader;
+use crate::input::time::TimeReader;
 use evidence::logs::entries::{LogRecord, Timestamp};
 use evidence::formats::skipped::Skipped;
 use evidence::time::Micros;
@@ -198,7 +200,7 @@ pub(crate) struct Input<'a> {
     is_mid_line: bool,
     lines: u32,
     pub prefix: Prefix,
-    /// The log parser keeps its [`Layout`](crate::record::Layout) here, so that a second reader
+    /// The log parser keeps its [`Layout`](crate::logs::record::Layout) here, so that a second reader
     /// needs no survey. Decoding does not depend on it.
     pub layout: Option<Box<dyn Any>>,
     pause_marker: Option<&'static str>,

@@ -9,8 +9,8 @@ pub mod request_path;
 #[cfg(test)]
 mod test_store;
 
-use crate::metric_lookup::refuse_failed_lookup;
-use crate::registry::{Lookup, Source};
+use crate::framework::metric_lookup::refuse_failed_lookup;
+use crate::framework::registry::{Lookup, Source};
 use api::error::ApiError;
 
 /// Metric names are looked up this far before the window, so that an exporter that has stopped is

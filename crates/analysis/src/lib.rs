@@ -1,63 +1,57 @@
-//! Decodes and analyzes thread dumps, logs and command output, and diagnoses and compares query
-//! results.
+//! Computes results from evidence: files, logs, metrics and traces.
 //!
-//! [`analyze`] reads a file once, in bounded memory: [`input`] turns its bytes into lines, the first
-//! lines choose one of the [`readers`], and that reader builds a [`FileAnalysis`].
+//! Each module imports only those above it in this table.
 //!
-//! The [`registry`] holds the analyses that query a source and interpret an incident's evidence.
+//! | Module | Job |
+//! |---|---|
+//! | [`input`] | Decodes the bytes of a file into lines and times |
+//! | [`logs`] | Parses log records, and finds their patterns and the fields that differ |
+//! | [`files`] | Recognizes and reads each format of file. [`analyze`] returns a [`FileAnalysis`] |
+//! | [`framework`] | The traits of analyses and result views, and the proofs shown beneath claims |
+//! | [`metrics`] | Follows a metric through an incident: episodes, recovery and the effect of an action |
+//! | [`calculation`] | Runs SQL over evidence |
+//! | [`checked_numbers`] | Checks the numbers in a text against its evidence |
+//! | [`query_diagnosis`] | Finds out why a query returned nothing |
+//! | [`log_explorer`] | Searches and compares the logs of a source or a file |
+//! | `traces` | Compares traces with a baseline, and explains one trace |
+//! | [`changes`] | "What changed": ranks what differs from a baseline |
+//! | [`kafka`] | Analyzes leadership, the request path and consumer groups |
+//! | [`playbooks`] | Checks for the signs of known failures |
+//!
+//! This file lists the built-in analyses and result views, so that `framework` imports none of them.
 
-mod baseline;
+pub mod log_explorer;
+pub mod query_diagnosis;
+pub mod checked_numbers;
+pub mod logs;
+pub mod files;
+pub mod framework;
+pub mod metrics;
 pub mod calculation;
 pub mod changes;
-pub mod comparison;
 mod compat;
-pub mod course;
-pub mod diagnosis;
-pub mod dumps;
-pub mod episodes;
-pub mod excerpts;
-pub mod explore;
-pub mod fields;
-mod histogram;
-mod http;
 pub mod input;
 pub mod kafka;
-mod kind;
-pub mod metric_lookup;
-pub mod numbers;
-pub mod patterns;
 pub mod playbooks;
-pub mod proofs;
-pub mod readers;
-mod record;
-pub mod registry;
-mod report;
-mod scan_scope;
-pub mod selection;
-mod significance;
-mod spans;
-pub mod tally;
-mod text;
-mod time;
 mod traces;
-pub mod viewer;
-pub mod views;
 
 #[doc(hidden)]
 pub use compat::*;
-pub use histogram::Histogram;
+#[doc(hidden)]
+pub use crate::compat::modules::root::*;
+pub use files::histogram::Histogram;
 pub use input::{FileKind, InputReport, Options};
 pub use kafka::leadership::build_document_chart;
-pub use readers::{Reader, UnknownFileKind, analyze, analyze_as};
-pub use report::{FileAnalysis, Report, Section, SectionContent};
+pub use files::readers::{Reader, UnknownFileKind, analyze, analyze_as};
+pub use files::report::{FileAnalysis, Report, Section, SectionContent};
 
 use api::changes::{PatternLead, ServicesView};
 use evidence::time::Window;
 use std::sync::Arc;
-use views::Entry;
+use framework::views::Entry;
 
 /// The analyses that every server has.
-fn list_built_in() -> Vec<Arc<dyn registry::Analysis>> {
+fn list_built_in() -> Vec<Arc<dyn framework::registry::Analysis>> {
     vec![
         Arc::new(kafka::leadership::LeadershipAnalysis),
         Arc::new(kafka::request_path::RequestPathAnalysis),
@@ -71,7 +65,7 @@ fn list_built_in() -> Vec<Arc<dyn registry::Analysis>> {
 /// The result views that every server has, each under the key of its query language.
 fn list_built_in_views() -> Vec<Entry> {
     vec![
-        Entry::of::<views::code::Code>(ledger::model::result_views::CODE),
+        Entry::of::<framework::views::code::Code>(ledger::model::result_views::CODE),
         Entry::of::<api::explore::Exploration>(ledger::model::result_views::LOGS),
         Entry::of::<changes::Report>(evidence::query::SCAN),
         Entry::of::<api::tally::Tally>(evidence::query::calculation::TALLY),
@@ -81,7 +75,7 @@ fn list_built_in_views() -> Vec<Entry> {
 
 /// Lets the analyses that know one kind of system add to the order of events. The scan itself knows none.
 async fn add_specialist_answers(
-    context: &dyn registry::Context,
+    context: &dyn framework::registry::Context,
     view: &mut ServicesView,
     patterns: &[PatternLead],
     scanned: Window,

@@ -6,7 +6,7 @@
 //!
 //! A comparison goes from `overview`, which selects the traces, through `calls` and `assessment` to
 //! `compare`, which ranks the operations; `scan` and `signals` bring them to "What changed". One trace
-//! goes from its [timeline](crate::traces::timeline) through `path` to `explanation` and `waterfall`.
+//! goes from its [timeline](crate::files::spans::timeline) through `path` to `explanation` and `waterfall`.
 //! This file reads the parameters and assembles the results.
 
 mod assessment;
@@ -24,25 +24,20 @@ mod parts;
 mod path;
 mod peers;
 mod proof;
-pub(crate) mod rows;
 mod scan;
 mod scatter;
 mod signals;
 mod tables;
-#[cfg(test)]
-mod testing;
-pub(crate) mod timeline;
-mod timing;
 mod view;
 mod waterfall;
 
 pub(crate) use scan::list_scans;
 pub(crate) use view::TracesView;
 
-use crate::proofs::{Wording, find_settings};
-use crate::registry::{Analysis, Context, Source, refuse, with_details};
-use crate::scan_scope::{check_matchers, resolve_windows};
-use crate::selection::{format_label, invalid_parameter, parse_evidence_id};
+use crate::framework::proofs::{Wording, find_settings};
+use crate::framework::registry::{Analysis, Context, Source, refuse, with_details};
+use crate::framework::scan_scope::{check_matchers, resolve_windows};
+use crate::framework::selection::{format_label, invalid_parameter, parse_evidence_id};
 use api::analyses::{AnalysisResult, Descriptor, Draft, Params, QueryRequest};
 use api::changes::Windows;
 use api::error::ApiError;

@@ -11,7 +11,7 @@ pub(crate) use context::{IncidentContext, ParsedBlobs, create_parsed_blobs};
 use crate::Engine;
 use crate::backend::signed_in;
 use crate::parsing::{hold_memory, require_reads};
-use analysis::registry::{Analysis, RegistrationError, Registry};
+use analysis::framework::registry::{Analysis, RegistrationError, Registry};
 use api::analyses::{Analyses, AnalysisResult, Descriptor, Params, QueryRequest};
 use api::backend::Session;
 use api::error::ApiError;

@@ -18,7 +18,7 @@ use analysis::calculation::{
     CalculationError, Database, InputTable, MAX_TABLES, TIME_LIMIT, UnknownColumn, build_catalog,
     build_comparison, has_workers,
 };
-use analysis::views::ResultView;
+use analysis::framework::views::ResultView;
 use api::backend::Session;
 use api::calculations::{Catalog, Formula, NewCalculation};
 use api::error::ApiError;

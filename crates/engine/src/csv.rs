@@ -4,7 +4,7 @@ use crate::files::StoredFile;
 use crate::files::preview::{exports_entries, find_table};
 use crate::parsing::{parse_evidence, parse_response};
 use crate::{Engine, failed};
-use analysis::readers::log::visit_entries;
+use analysis::files::readers::log::visit_entries;
 use analysis::{Options, Report};
 use api::error::ApiError;
 use evidence::logs::entries::scan_entries;

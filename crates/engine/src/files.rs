@@ -14,8 +14,8 @@ pub(crate) use text::build_layout_cache;
 
 use crate::parsing::{LimitedBlob, scan_blob};
 use crate::{Engine, zones};
-use analysis::readers::{analyze_capture, list_entries};
-use analysis::selection::captured_at;
+use analysis::files::readers::{analyze_capture, list_entries};
+use analysis::framework::selection::captured_at;
 use analysis::{FileAnalysis, Options};
 use api::error::ApiError;
 use evidence::logs::entries::Entries;

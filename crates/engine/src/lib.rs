@@ -126,7 +126,7 @@ struct Inner {
     demo_users: OnceLock<Vec<DemoPerson>>,
     max_file_mib: OnceLock<u32>,
     files: parsing::ParseCache<files::Corrections, Arc<analysis::FileAnalysis>>,
-    file_layouts: parsing::ParseCache<files::Corrections, analysis::viewer::FileLayout>,
+    file_layouts: parsing::ParseCache<files::Corrections, analysis::files::viewer::FileLayout>,
     file_tests: parsing::ParseCache<String, bool>,
     file_spans: parsing::ParseCache<files::Corrections, evidence::time::Window>,
     explorations: parsing::ParseCache<(files::Corrections, String), api::explore::Exploration>,
@@ -141,7 +141,7 @@ struct Inner {
     checks: parsing::ParseCache<(), analysis::playbooks::Measurement>,
     indexes: numbers::IndexCache,
     summaries: incidents::listing::Summaries,
-    analyses: RwLock<analysis::registry::Registry>,
+    analyses: RwLock<analysis::framework::registry::Registry>,
     analysis_results: analyses::ResultCache,
     parsed_blobs: analyses::ParsedBlobs,
 }
@@ -182,7 +182,7 @@ impl Engine {
     }
 
     fn from_parts(parts: Parts, coordination: Coordination, is_server: bool) -> Self {
-        sources::connectors::register_kubernetes_reader(analysis::readers::read_kubernetes_reply);
+        sources::connectors::register_kubernetes_reader(analysis::files::readers::read_kubernetes_reply);
         parts.sources.follow_restrictions(&parts.store);
         let inner = Arc::new(Inner {
             parts,
@@ -220,7 +220,7 @@ impl Engine {
             checks: parsing::ParseCache::new(),
             indexes: numbers::IndexCache::new(),
             summaries: incidents::listing::Summaries::default(),
-            analyses: RwLock::new(analysis::registry::Registry::built_in()),
+            analyses: RwLock::new(analysis::framework::registry::Registry::built_in()),
             analysis_results: analyses::ResultCache::default(),
             parsed_blobs: analyses::create_parsed_blobs(),
         });

@@ -4,7 +4,7 @@
 //! A claim is first checked against the indexes of the evidence that it cites (`indexes`). Only if
 //! a number stays unconfirmed are the analyses run on that evidence, and their results searched too
 //! (`analyses`). For example, a sample of a cited chart is confirmed in the first step, and a
-//! figure from the page "What changed" in the second. [`analysis::numbers`] does the matching.
+//! figure from the page "What changed" in the second. [`analysis::checked_numbers`] does the matching.
 
 mod analyses;
 mod indexes;
@@ -14,7 +14,7 @@ pub(crate) use indexes::IndexCache;
 use crate::parsing::{FairQueue, check_reads, track_reads};
 use crate::refusal::refuse;
 use crate::{Engine, failed};
-use analysis::numbers::{Check, Cited, Support, has_measurements, list_claims};
+use analysis::checked_numbers::{Check, Cited, Support, has_measurements, list_claims};
 use api::backend::Session;
 use api::error::ApiError;
 use api::numbers::{CheckedNumber, Claim, Numbers, Reason, TracedNumber};

@@ -1,7 +1,7 @@
 //! An analysis that is registered from outside the engine works through a page, REST and MCP.
 
-use analysis::registry::{Analysis, Context, RegistrationError, Registry, Source};
-use analysis::selection::{query_of, series_of};
+use analysis::framework::registry::{Analysis, Context, RegistrationError, Registry, Source};
+use analysis::framework::selection::{query_of, series_of};
 use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest, ResultTable};
 use api::backend::Session;
 use api::error::ApiError;

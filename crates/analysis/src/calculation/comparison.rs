@@ -7,7 +7,7 @@
 use super::column::Column;
 use super::table::{InputTable, LINE};
 use super::{CalculationError, add_title, format_name, name_table, quote};
-use crate::text::truncate;
+use crate::input::text::truncate;
 use api::calculations::{ColumnType, Statistic};
 use std::cmp::Reverse;
 

@@ -9,7 +9,7 @@ pub(super) use layout::Layout;
 use super::quantity::{Unit, looks_like_quantity};
 use super::table::{InputTable, LINE};
 use crate::input::Input;
-use crate::text::starts_with_any;
+use crate::input::text::starts_with_any;
 use csv::StringRecord;
 use evidence::display::format_count;
 use evidence::reading::Cell;

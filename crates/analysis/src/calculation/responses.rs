@@ -2,8 +2,8 @@
 
 use super::CalculationError;
 use super::table::{InputTable, LINE};
-use crate::record::{read_document, read_line};
-use crate::report::row;
+use crate::logs::record::{read_document, read_line};
+use crate::files::report::row;
 use api::calculations::ColumnType;
 use api::explore::LogLine;
 use evidence::display::format_grouped;

@@ -5,7 +5,7 @@ use super::functions::EXTRACTED_LOOKALIKE;
 use super::legacy::mark_visible;
 use super::table::{LINE, Marks};
 use super::{CalculationError, times};
-use crate::text::copy_field;
+use crate::input::text::copy_field;
 use evidence::display::format_count;
 use evidence::values::number::Number;
 use evidence::reading::{

@@ -4,7 +4,7 @@ use super::delimited::{self, Layout};
 use super::result::to_cell;
 use super::table::InputTable;
 use crate::input::Input;
-use crate::report::{FileAnalysis, Report};
+use crate::files::report::{FileAnalysis, Report};
 use evidence::reading::{Cell, Column, ColumnRole};
 use ledger::id::EvidenceId;
 use std::io;

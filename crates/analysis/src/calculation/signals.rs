@@ -3,7 +3,7 @@
 use super::column::Column;
 use super::table::InputTable;
 use super::times;
-use crate::tally::{MAX_SERIES, Sample, Signals, SignalsByName, choose_step};
+use crate::metrics::episode_comparison::{MAX_SERIES, Sample, Signals, SignalsByName, choose_step};
 use api::calculations::ColumnType;
 use evidence::time::{Micros, Window};
 use std::collections::{BTreeMap, HashSet};

@@ -3,7 +3,7 @@
 use super::result::{self, Rows};
 use super::table::InputTable;
 use super::{CalculationError, functions, name_table, quote, times};
-use crate::text::starts_with_any;
+use crate::input::text::starts_with_any;
 use api::calculations::ColumnType;
 use ledger::id::EvidenceId;
 use rusqlite::config::DbConfig;

@@ -3,7 +3,7 @@
 use super::column::Column;
 use super::legacy::mark_visible;
 use super::{CalculationError, format_name, name_table, times};
-use crate::text::{contains_any, truncate};
+use crate::input::text::{contains_any, truncate};
 use api::calculations::{ColumnType, TableSchema};
 use evidence::reading::Cell;
 use evidence::time::Window;

@@ -3,7 +3,7 @@
 //! As text, `2026-09-10 13:30` would sort before `2026-09-10T09:00:00Z`, because a space comes before a
 //! `T`. So [`compare`] first completes both to the same form, here `2026-09-10T13:30:00.000000000`.
 
-use crate::text::starts_with_any;
+use crate::input::text::starts_with_any;
 use evidence::time::{Micros, parse_timestamp};
 use std::cmp::Ordering;
 

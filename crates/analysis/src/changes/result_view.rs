@@ -2,9 +2,9 @@
 
 use super::fetch::report::Report;
 use super::fetch::request::ScanRequest;
-use crate::proofs::{Wording, add_windows};
-use crate::registry::EvidenceStore;
-use crate::views::{ResultView, to_line};
+use crate::framework::proofs::{Wording, add_windows};
+use crate::framework::registry::EvidenceStore;
+use crate::framework::views::{ResultView, to_line};
 use api::changes::MetricShift;
 use api::error::ApiError;
 use async_trait::async_trait;

@@ -12,8 +12,8 @@ use super::find::{cluster, logs};
 use super::relate::services::{Findings, Hosts, Times};
 use super::relate::{self, Origin, Viewpoint};
 use crate::add_specialist_answers;
-use crate::registry::Context;
-use crate::scan_scope::choose_default;
+use crate::framework::registry::Context;
+use crate::framework::scan_scope::choose_default;
 use api::changes::{
     ChangesView, Event, Instance, InterpretationSummary, MetricLead, Scan, ScanKind, ScanStatus,
     ServicesView, Signal, Target, Windows,

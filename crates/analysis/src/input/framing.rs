@@ -1,7 +1,7 @@
 //! Recognizes what terminals, chats and log collectors add around a program's output.
 
 use super::{clean_text, split_lines};
-use crate::text::{after, starts_with_any, truncate};
+use crate::input::text::{after, starts_with_any, truncate};
 use evidence::logs::entries::BORDERS;
 use serde::Deserialize;
 

@@ -13,7 +13,7 @@ pub(crate) use order::add_lines;
 
 use super::request_path::{self, Mechanism};
 use super::{consumer_groups, leadership};
-use crate::registry::{Context, EvidenceStore};
+use crate::framework::registry::{Context, EvidenceStore};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
 use ledger::model::state::State;

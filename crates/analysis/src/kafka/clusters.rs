@@ -1,9 +1,9 @@
 //! Keeps Kafka clusters apart: their brokers may have the same names.
 
 use super::list_metric_names;
-use crate::metric_lookup::{QUERY_METRICS, refuse_failed_lookup};
-use crate::registry::{Lookup, Source, refuse};
-use crate::selection::query_of;
+use crate::framework::metric_lookup::{QUERY_METRICS, refuse_failed_lookup};
+use crate::framework::registry::{Lookup, Source, refuse};
+use crate::framework::selection::query_of;
 use api::error::ApiError;
 use evidence::kafka::has_leader_counts;
 use evidence::query::promql;

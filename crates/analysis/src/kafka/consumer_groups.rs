@@ -12,10 +12,10 @@ pub use live::LiveQueries;
 pub use queries::run_queries;
 
 use crate::kafka::clusters::find_other_clusters;
-use crate::readers::groups::Group;
-use crate::registry::{Analysis, BlobContent, Context, Source, with_details};
-use crate::report::Report;
-use crate::selection::{captured_at, find_impact, format_label, parse_evidence_id, query_of};
+use crate::files::readers::groups::Group;
+use crate::framework::registry::{Analysis, BlobContent, Context, Source, with_details};
+use crate::files::report::Report;
+use crate::framework::selection::{captured_at, find_impact, format_label, parse_evidence_id, query_of};
 use api::analyses::{AnalysisResult, Descriptor, Draft, Params, QueryRequest};
 use api::charts::ChartCard;
 use api::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery};

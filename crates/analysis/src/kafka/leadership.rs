@@ -43,8 +43,8 @@ pub use self::views::{View, build_screen, load_view};
 #[doc(hidden)]
 pub use crate::compat::document_chart;
 use crate::kafka::clusters::find_other_clusters;
-use crate::registry::{Analysis, Context, EvidenceStore, Source, with_details};
-use crate::selection::{captured_at, format_label, is_broker_info, query_of, series_of, step_of};
+use crate::framework::registry::{Analysis, Context, EvidenceStore, Source, with_details};
+use crate::framework::selection::{captured_at, format_label, is_broker_info, query_of, series_of, step_of};
 use api::analyses::{AnalysisResult, Descriptor, Draft, Params, QueryRequest};
 use api::charts::ChartCard;
 use api::error::ApiError;

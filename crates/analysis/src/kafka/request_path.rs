@@ -12,8 +12,8 @@ pub use queries::{build_default_form, describe_runs, run_queries};
 
 use crate::kafka::clusters::find_other_clusters;
 use crate::kafka::leadership::{StallEvidence, dumps_near, stalls_in};
-use crate::registry::{Analysis, Context, EvidenceStore, Source, with_details};
-use crate::selection::{find_impact, format_label, invalid_parameter};
+use crate::framework::registry::{Analysis, Context, EvidenceStore, Source, with_details};
+use crate::framework::selection::{find_impact, format_label, invalid_parameter};
 use api::analyses::{AnalysisResult, Descriptor, Draft, Params, QueryRequest};
 use api::error::ApiError;
 use api::records::{Choice, QueueMapPage, QueueMapParams, QueueMapQueryForm, RunStarted};

@@ -1,6 +1,6 @@
 //! An evidence store for tests.
 
-use crate::registry::{BlobContent, Erased, EvidenceStore, Parser, Work};
+use crate::framework::registry::{BlobContent, Erased, EvidenceStore, Parser, Work};
 use api::error::ApiError;
 use async_trait::async_trait;
 use evidence::query::Query;

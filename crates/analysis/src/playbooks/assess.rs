@@ -4,7 +4,7 @@ use super::evaluate::{Measurement, Observation};
 use super::files::{AnalyzedFile, list_files, measure_files};
 use super::version::measure_versions;
 use super::{Check, Evaluation, Playbook, Status};
-use crate::report::FileAnalysis;
+use crate::files::report::FileAnalysis;
 use evidence::time::{Micros, Window};
 
 /// Matches that are further apart are unrelated. Rates and percentiles lag by about this much.

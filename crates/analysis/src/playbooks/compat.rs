@@ -2,7 +2,7 @@
 //! records a [`PlaybookCheck`](ledger::model::linked_runs::PlaybookCheck) instead, and does not use them.
 
 use super::{CheckQuery, Playbook, plan_check_queries};
-use crate::registry::Source;
+use crate::framework::registry::Source;
 use api::error::ApiError;
 use api::playbooks::{QUERY_MARKER, RunChecksRequest};
 use evidence::query::Query;

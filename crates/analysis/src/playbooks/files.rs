@@ -3,11 +3,11 @@
 use super::evaluate::{Measurement, Observation, PERIOD_SECS};
 use super::subject::Subject;
 use super::{Check, Evaluation, FileMeasure};
-use crate::readers::groups::Group;
-use crate::readers::log::Log;
-use crate::readers::request_log::Request;
-use crate::readers::thread_dump::Dump;
-use crate::report::Report;
+use crate::files::readers::groups::Group;
+use crate::files::readers::log::Log;
+use crate::files::readers::request_log::Request;
+use crate::files::readers::thread_dump::Dump;
+use crate::files::report::Report;
 use evidence::time::{Micros, Window};
 
 pub struct AnalyzedFile<'a, Id> {

@@ -4,7 +4,7 @@ use super::evaluate::{Coverage, Measurement};
 use super::files::find_busiest_period;
 use super::plan::MAX_TITLE_CHARS;
 use super::{Check, FileMeasure, PlannedCheck, Playbook};
-use crate::readers::log::{START_PHRASES, find_rebalancing_group};
+use crate::files::readers::log::{START_PHRASES, find_rebalancing_group};
 use evidence::display::format_count;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Line, Reading, Total};

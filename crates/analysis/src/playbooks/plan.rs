@@ -2,8 +2,8 @@
 
 use super::{Playbook, metric_pattern};
 use crate::kafka::clusters::{check_one_cluster};
-use crate::metric_lookup::{parse_matchers, refuse_failed_lookup};
-use crate::registry::{Lookup, Source, refuse};
+use crate::framework::metric_lookup::{parse_matchers, refuse_failed_lookup};
+use crate::framework::registry::{Lookup, Source, refuse};
 use api::error::ApiError ;
 use api::playbooks::RunChecksRequest ;
 use evidence::query::{promql, Query};

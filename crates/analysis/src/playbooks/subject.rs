@@ -1,6 +1,6 @@
 //! What a measurement is about, such as a broker, a service or a consumer group.
 
-use crate::text::before;
+use crate::input::text::before;
 use evidence::telemetry::LabelRole;
 use serde::Serialize;
 

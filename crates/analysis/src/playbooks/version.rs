@@ -2,9 +2,9 @@
 
 use super::evaluate::{Measurement, Observation};
 use crate::input::FileKind;
-use crate::readers::log::LogDetails;
-use crate::readers::thread_dump::Dump;
-use crate::report::{FileAnalysis, Report};
+use crate::files::readers::log::LogDetails;
+use crate::files::readers::thread_dump::Dump;
+use crate::files::report::{FileAnalysis, Report};
 use evidence::time::{Micros, Window};
 
 /// A version is assumed to have run for this long before it is first seen.

@@ -17,7 +17,7 @@
 
 use super::calls::{Call, Calls, Measure, Outcome, Sides, Target};
 use super::compare::MIN_TRACES;
-use crate::significance::{compare_ranks, compare_shares};
+use crate::logs::significance::{compare_ranks, compare_shares};
 use api::traces::Change;
 use evidence::values::statistics::mean;
 

@@ -18,7 +18,7 @@ use super::hosts::Hosts;
 use super::links::Links;
 use super::parts::{Caller, Outlier, find_outlier, list_callers};
 use super::peers::name_database;
-use crate::significance::SIGNIFICANT;
+use crate::logs::significance::SIGNIFICANT;
 use api::changes::{Instance, Messages};
 use api::traces::{Change, Operation, Timing};
 use evidence::display::{format_count, format_grouped};

@@ -2,9 +2,9 @@
 
 use super::{find_windows, is_search};
 use crate::input::{Input, Options};
-use crate::registry::{EvidenceStore, refuse};
-use crate::selection::find_impact;
-use crate::spans::read_traces;
+use crate::framework::registry::{EvidenceStore, refuse};
+use crate::framework::selection::find_impact;
+use crate::files::spans::read_traces;
 use api::changes::Windows;
 use api::error::ApiError;
 use evidence::time::{Micros, Window};

@@ -5,7 +5,7 @@
 //! calls, 0 of 60 others`.
 
 use super::calls::{Call, Calls, Sides};
-use crate::fields::{Condition, Document, find_differences};
+use crate::logs::field_differences::{Condition, Document, find_differences};
 use api::traces::Example;
 use evidence::display::shorten;
 use evidence::values::statistics::percentile;

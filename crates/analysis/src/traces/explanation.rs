@@ -9,8 +9,8 @@
 
 use super::path::{Part, Segment, Step, find_critical_path, list_parts};
 use super::peers::{PeerKind, name_database};
-use super::timeline::{Timeline, is_unfinished};
-use super::timing::{list_answers, to_ms};
+use crate::files::spans::timeline::{Timeline, is_unfinished};
+use crate::files::spans::timing::{list_answers, to_ms};
 use evidence::display::{format_count, format_latency};
 use evidence::traces::{Span, SpanKind, Trace};
 use ledger::id::EvidenceId;

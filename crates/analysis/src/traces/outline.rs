@@ -9,8 +9,8 @@
 
 use super::explanation::{Explanation, format_micros, name_span};
 use super::path::{Part, Step};
-use super::timeline::{self, is_unfinished};
-use super::timing::{is_answer, is_entry};
+use crate::files::spans::timeline::{self, is_unfinished};
+use crate::files::spans::timing::{is_answer, is_entry};
 use evidence::display::{format_count, format_grouped, shorten};
 use evidence::traces::{Span, Trace};
 use ledger::id::EvidenceId;

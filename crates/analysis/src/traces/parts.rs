@@ -11,7 +11,7 @@ use super::assessment::{Assessment, Scope, Shift, group_by_trace};
 use super::calls::{Call, Calls, Measure, OperationKey, Outcome, Sides, Target};
 use super::compare::{MIN_TRACES, summarize_calls};
 use super::hosts::Hosts;
-use crate::significance::{SIGNIFICANT, compare_shares};
+use crate::logs::significance::{SIGNIFICANT, compare_shares};
 use api::traces::Timing;
 use evidence::values::statistics::mean;
 use evidence::time::Micros;

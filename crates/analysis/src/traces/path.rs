@@ -7,8 +7,8 @@
 //! 20 to 50 ms. The path has 70 ms of the first call and 30 ms of the request's own time. The
 //! second call is not on it, because making that faster would not shorten the request.
 
-use super::timeline::{Interval, Timeline, is_unfinished};
-use super::timing::{is_answer, is_queued, list_answers, measure_connection_wait};
+use crate::files::spans::timeline::{Interval, Timeline, is_unfinished};
+use crate::files::spans::timing::{is_answer, is_queued, list_answers, measure_connection_wait};
 use evidence::traces::{Span, SpanKind, Trace};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -201,7 +201,7 @@ impl Walk<'_, '_> {
 mod tests {
     use super::Step::{Call, Connection, Gap, Own, Queue, Unknown, Waiting};
     use super::*;
-    use crate::traces::testing::{TestSpan, read, span};
+    use crate::files::spans::testing::{TestSpan, read, span};
 
     /// The ID of each part's span, its step and its milliseconds.
     fn list_path(spans: Vec<TestSpan>) -> Vec<(u64, Step, i64)> {

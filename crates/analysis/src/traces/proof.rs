@@ -5,7 +5,7 @@ use super::explanation::format_micros;
 use super::outline::outline_trace;
 use super::overview::{Comparison, Selection};
 use super::signals::list_signals;
-use crate::proofs::{Shift, Wording, add_windows, report_no_match, tabulate_shifts};
+use crate::framework::proofs::{Shift, Wording, add_windows, report_no_match, tabulate_shifts};
 use api::changes::Signal;
 use evidence::display::{format_count, format_grouped};
 use evidence::traces::Trace;

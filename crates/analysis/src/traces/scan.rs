@@ -8,7 +8,7 @@ use super::find_windows;
 use super::headline::describe_change;
 use super::overview::Selection;
 use super::signals::list_signals;
-use crate::registry::{Builder, Context, Shared};
+use crate::framework::registry::{Builder, Context, Shared};
 use api::changes::{Comparison, Instance, ScanStatus, Signal, Windows};
 use api::error::ApiError;
 use api::traces::{Change, NAME};

@@ -1,6 +1,6 @@
 //! Draws the duration of traces over time.
 
-use super::timeline::Timeline;
+use crate::files::spans::timeline::Timeline;
 use api::traces::{SCATTER_SIZE, Scatter};
 use evidence::display::format_latency;
 use evidence::time::{Micros, Window};

@@ -5,7 +5,7 @@
 
 use super::explanation::{Explanation, describe_skew, name_span};
 use super::path::Step;
-use super::timing::{is_entry, list_answers, measure_waiting, to_ms};
+use crate::files::spans::timing::{is_entry, list_answers, measure_waiting, to_ms};
 use api::traces::{SpanNote, SpanRow, TraceNotes, Waterfall};
 use evidence::display::{format_count, format_grouped};
 use evidence::time::{Micros, Window};

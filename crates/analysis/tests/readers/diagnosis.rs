@@ -1,7 +1,7 @@
 //! The first step of diagnosing a large query.
 
 use crate::NOW;
-use analysis::diagnosis::{Case, Step, plan};
+use analysis::query_diagnosis::{Case, Step, plan};
 use evidence::query::kql::Kql;
 use evidence::import::paste::build_kql_search;
 use evidence::query::{Query, QuerySpec};

@@ -1,8 +1,6 @@
 //! The log explorer's requests, and its choice of windows and patterns.
 
-use analysis::explore::{
-    Planner, Sample, Schema, choose_windows, find_patterns, find_search, passes, to_log_line,
-};
+use analysis::log_explorer::{Planner, Sample, Schema, choose_windows, find_patterns, find_search, passes, to_log_line};
 use api::explore::{Baseline, Change, Condition, Filter, LogLine, LogSearch, Severity, Task};
 use evidence::query::dsl::build_search;
 use evidence::query::Query;

@@ -1,5 +1,5 @@
 use crate::shop::{self, BASELINE, BASELINE_HALVES, SECOND_INCIDENT};
-use analysis::fields::{Condition, Document, FieldValue, find_differences};
+use analysis::logs::field_differences::{Condition, Document, FieldValue, find_differences};
 use serde_json::{Value, json};
 
 fn flatten(documents: &[Value]) -> Vec<Document> {

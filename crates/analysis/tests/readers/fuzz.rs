@@ -1,7 +1,7 @@
 //! Feeds each reader mutated samples. `INQUEST_FUZZ_SECS` sets the CPU time per reader on Linux.
 
 use crate::{NOW, load, load_text};
-use analysis::viewer::{Filter, read_page};
+use analysis::files::viewer::{Filter, read_page};
 use analysis::{Options, Reader, analyze_as};
 use evidence::time::Zone;
 use proptest::prelude::*;

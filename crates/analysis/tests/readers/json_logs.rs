@@ -2,7 +2,7 @@
 
 use crate::{NOW, assert_warns, load_text, pick, read};
 use analysis::log::Level;
-use analysis::viewer::{Filter, read_page};
+use analysis::files::viewer::{Filter, read_page};
 use analysis::{Options, Report, analyze};
 use evidence::logs::entries::entries;
 use evidence::time::Micros;

@@ -2,7 +2,7 @@
 
 use crate::{NOW, assert_warns, list_layouts, load_text, pick, read};
 use analysis::Options;
-use analysis::readers::list_entries;
+use analysis::files::readers::list_entries;
 use evidence::logs::entries::Entry;
 use serde_json::json;
 

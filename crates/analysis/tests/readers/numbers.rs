@@ -9,7 +9,7 @@ mod rates;
 mod records;
 
 use crate::NOW;
-use analysis::numbers::{Check, Cited, Index};
+use analysis::checked_numbers::{Check, Cited, Index};
 use analysis::{Options, analyze};
 use api::numbers::{CheckedNumber, NumberStatus, Origin};
 use evidence::query::{Query, QuerySpec};

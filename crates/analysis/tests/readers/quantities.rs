@@ -3,7 +3,7 @@
 
 use crate::NOW;
 use analysis::calculation::{Database, TIME_LIMIT, read_file};
-use analysis::numbers::{Check, Cited, Index};
+use analysis::checked_numbers::{Check, Cited, Index};
 use analysis::{Options, analyze};
 use api::numbers::NumberStatus;
 use evidence::reading::{Cell, Data};

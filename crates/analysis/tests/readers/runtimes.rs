@@ -2,7 +2,7 @@
 //! `tests/samples/go/main.go`.
 
 use crate::{assert_warns, load_text, pick, read};
-use analysis::readers::list_dumps;
+use analysis::files::readers::list_dumps;
 use analysis::{Options, analyze};
 use api::thread_dumps::DumpDetails;
 use serde_json::json;

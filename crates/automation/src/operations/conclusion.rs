@@ -10,7 +10,7 @@ use super::steps::{NewStep, list_step_claims, parse_steps};
 use crate::context::{Context, to_strings};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::{Problem, ProblemCode};
-use analysis::numbers::list_claims_of;
+use analysis::checked_numbers::list_claims_of;
 use api::actions::cite_hypothesis;
 use api::batch::Batch;
 use api::meaning::find_hypothesis;

@@ -1,7 +1,7 @@
 //! The checked numbers in replies.
 
 use crate::context::{Context, Receipt, non_empty, to_strings};
-use analysis::numbers::list_claims_of;
+use analysis::checked_numbers::list_claims_of;
 use api::numbers::{
     CheckedNumber, Claim, NumberStatus, Numbers as _, Offer, Origin, Reason, TracedNumber,
 };

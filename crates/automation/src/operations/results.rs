@@ -25,7 +25,7 @@ use crate::context::{Context, MAX_WAIT_SECS, non_empty};
 use crate::operation::{Access, Operation, Route};
 use crate::paging::Pager;
 use crate::problem::{Problem, ProblemCode};
-use analysis::views::View;
+use analysis::framework::views::View;
 use api::error::ApiError;
 use attachment::{Attachment, describe_attachment};
 use data::{DataPage, LinesKind, page_data};

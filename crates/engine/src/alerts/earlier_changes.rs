@@ -6,7 +6,7 @@ use super::scans::Target;
 use crate::commands::execute::system_actor;
 use crate::ids;
 use analysis::changes::{EarlierSearch, suggest_matchers};
-use analysis::registry::Source;
+use analysis::framework::registry::Source;
 use api::changes::{NAME, Start, StartKind};
 use api::error::ApiError;
 use api::records::RunStarted;

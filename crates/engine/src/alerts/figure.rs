@@ -13,7 +13,7 @@ use crate::Engine;
 use crate::commands::effects::series_of;
 use crate::parsing::StoredEvidence;
 use analysis::changes::find_metric_title;
-use analysis::registry::EvidenceStore;
+use analysis::framework::registry::EvidenceStore;
 use api::alerts::AlertChart;
 use api::error::ApiError;
 use evidence::responses::data_end::Tail;

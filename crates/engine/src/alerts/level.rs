@@ -8,7 +8,7 @@ use crate::following::MAX_UNATTENDED_SECS;
 use crate::parsing::hold_memory;
 use crate::refusal::refuse;
 use crate::{Engine, failed, ids};
-use analysis::tally::find_crossings;
+use analysis::metrics::episode_comparison::find_crossings;
 use api::error::ApiError;
 use evidence::display::format_count;
 use evidence::import::paste::FiringAlert;

@@ -12,7 +12,7 @@ use crate::commands::execute::system_actor;
 use crate::ids;
 use crate::parsing::compute;
 use crate::queries::runs::RunRequest;
-use analysis::episodes::{LookbackPlan, LookbackRule};
+use analysis::metrics::episodes::{LookbackPlan, LookbackRule};
 use api::error::ApiError;
 use evidence::query::Query;
 use evidence::reading::Series;

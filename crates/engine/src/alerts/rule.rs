@@ -9,7 +9,7 @@ use super::lanes::{BUSY_DELAY, Lane, Turn};
 use super::scans::Target;
 use crate::failed;
 use crate::following::{Reader, describe_rule, fit_event, write_survey};
-use analysis::episodes::{RuleMetric, Survey, add_labels, is_place_label};
+use analysis::metrics::episodes::{RuleMetric, Survey, add_labels, is_place_label};
 use evidence::import::paste::FiringAlert;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;

@@ -3,8 +3,8 @@
 use crate::queries::runs::{RunRequest, source_of};
 use crate::zones::convert_local_range;
 use crate::{Engine, ids};
-use analysis::metric_lookup::parse_matchers;
-use analysis::registry::{Lookup, Source};
+use analysis::framework::metric_lookup::parse_matchers;
+use analysis::framework::registry::{Lookup, Source};
 use api::backend::Session;
 use api::changes::Windows;
 use api::error::ApiError;

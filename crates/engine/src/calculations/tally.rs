@@ -8,7 +8,7 @@ use crate::queries::comparison::has_own_times;
 use crate::queries::runs::RunRequest;
 use crate::refusal::refuse;
 use crate::{Engine, failed};
-use analysis::tally::{self, Signals, StoredTally, TallyError};
+use analysis::metrics::episode_comparison::{self, Signals, StoredTally, TallyError};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::RunStarted;
@@ -51,7 +51,7 @@ impl Engine {
         self.check_lanes(&ledger).await?;
         let state = self.state(&ledger).await?;
         let input = check_usable(&state, request.evidence)?;
-        let episodes = tally::list_episodes(&state, self.clock.now()).map_err(explain)?;
+        let episodes = episode_comparison::list_episodes(&state, self.clock.now()).map_err(explain)?;
         let is_unread = state.list_lanes().list_counted().any(|lane| {
             // An episode that outlasts its only result is cut at that end.
             let is_lost = lane.status.is_unknown() && lane.status != RuleStatus::ResultEnded;
@@ -82,7 +82,7 @@ impl Engine {
         for warning in shortfall.into_iter().chain(is_unread.then(|| UNREAD_WARNING.to_owned())) {
             stored.warn(warning);
         }
-        let spec = QuerySpec::tally(&tally::describe_query(&stored.tally), &input);
+        let spec = QuerySpec::tally(&episode_comparison::describe_query(&stored.tally), &input);
         let calculated = Calculated {
             query: Query { ask: spec, window: stored.tally.covered },
             body: serde_json::to_vec(&stored).map_err(failed)?,
@@ -98,7 +98,7 @@ impl Engine {
         let source = self.describe_source(&run.source).filter(|source| !source.recording)?;
         let now = self.clock.now();
         let query =
-            tally::plan_query(&run.query, input.summary()?, episodes, source.max_points, now)?;
+            episode_comparison::plan_query(&run.query, input.summary()?, episodes, source.max_points, now)?;
         // A stressed source is left to refuse the window, instead of getting it in many pieces.
         let policy = self.sources.find(&run.source)?.config().policy.clone();
         let piece_secs = policy.max_window_hours.map(|hours| hours.saturating_mul(3_600));
@@ -142,7 +142,7 @@ impl Engine {
         request: NewTally,
     ) -> Result<Result<StoredTally, TallyError>, ApiError> {
         let (id, compared) = (request.evidence, episodes.clone());
-        let compare = move |signals| tally::compare(signals, &compared, &request);
+        let compare = move |signals| episode_comparison::compare(signals, &compared, &request);
         self.analyze_signals(ledger, state, id, episodes, compare).await
     }
 

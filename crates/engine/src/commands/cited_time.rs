@@ -12,7 +12,7 @@ use crate::parsing::{
     StoredEvidence, hold_memory, parse_evidence, parse_hidden_hits, parse_response, track_reads,
 };
 use analysis::changes::Report;
-use analysis::views::{self, ResultView, Rows, View};
+use analysis::framework::views::{self, ResultView, Rows, View};
 use api::batch::CitedEvidence;
 use api::changes::Event;
 use api::error::ApiError;

@@ -5,7 +5,7 @@ use crate::parsing::{compute, hold_memory, parse_evidence, parse_measurement};
 use crate::queries::runs::source_of;
 use crate::refusal::refuse;
 use crate::{Engine, failed};
-use analysis::selection::within;
+use analysis::framework::selection::within;
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::EffectForm;

@@ -11,7 +11,7 @@ use crate::files::{Corrections, StoredFile};
 use crate::parsing::{parse_evidence, parse_measurement};
 use crate::refusal::{refuse};
 use crate::zones::{zone};
-use analysis::selection::step_of ;
+use analysis::framework::selection::step_of;
 use api::error::ApiError ;
 use api::records::{TimelineImportForm, TimestampedEntries, TimestampedRow} ;
 use edits::{Messages, is_newer} ;

@@ -8,7 +8,7 @@ use crate::images::{SIGNATURE_BYTES, detect_image_type};
 use crate::parsing::{is_redacted, raw_of};
 use crate::refusal::{forbid, refuse};
 use crate::{Engine, failed, ids};
-use analysis::readers::find_view ;
+use analysis::files::readers::find_view;
 use api::backend::Session ;
 use api::error::ApiError ;
 use api::records::{TimelineImportForm, UploadToken} ;

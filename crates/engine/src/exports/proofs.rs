@@ -13,8 +13,8 @@ pub(super) use documents::load_excerpts;
 
 use crate::Engine;
 use crate::parsing::{StoredEvidence, hold_memory, track_reads};
-use analysis::proofs::{add_detail, format_window};
-use analysis::views::View;
+use analysis::framework::proofs::{add_detail, format_window};
+use analysis::framework::views::View;
 use evidence::secrets::mask;
 use ledger::post_mortem::evidence_title::title_evidence;
 use ledger::id::LedgerId;

@@ -2,8 +2,8 @@
 
 use super::StoredFile;
 use analysis::FileAnalysis;
-use analysis::dumps::{Changes, Dump};
-use analysis::selection::captured_at;
+use analysis::files::dumps::{Changes, Dump};
+use analysis::framework::selection::captured_at;
 use api::analyses::Draft;
 use api::thread_dumps::{DumpCard, DumpComparison, DumpDetails, FramePrediction};
 use evidence::time::Micros;
@@ -120,7 +120,7 @@ fn list_dumps<'a>(
     id: EvidenceId,
     analysis: &'a FileAnalysis,
 ) -> Option<Vec<StoredDump<'a>>> {
-    let dumps = analysis::readers::list_dumps(analysis);
+    let dumps = analysis::files::readers::list_dumps(analysis);
     let StoredFile { record, title, name, .. } = StoredFile::find(state, id).ok()?;
     let (stated, first) = (captured_at(state, record), dumps.first()?.taken_at());
     let dumps = (1..).zip(dumps).map(|(number, dump)| {

@@ -3,8 +3,8 @@
 use super::StoredFile;
 use crate::Engine;
 use analysis::changes::find_deployment;
-use analysis::readers::list_dumps;
-use analysis::selection::captured_at;
+use analysis::files::readers::list_dumps;
+use analysis::framework::selection::captured_at;
 use analysis::{FileAnalysis, SectionContent};
 use api::analyses::{Analyses, Params};
 use api::backend::Session;

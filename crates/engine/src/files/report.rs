@@ -1,7 +1,7 @@
 //! Converts an analysis to the record that the file view shows.
 
 use super::Corrections;
-use analysis::readers::READERS;
+use analysis::files::readers::READERS;
 use analysis::{FileAnalysis, Histogram, Section};
 use api::files::{BarChart, FileReport, FileSection, FileSettings, SectionContent};
 use evidence::time::{Micros, duration_text};

@@ -8,7 +8,7 @@ use crate::parsing::{compute, hold_memory, parse_evidence};
 use crate::queries::runs::RunRequest;
 use crate::refusal::refuse;
 use crate::{Engine, failed};
-use analysis::course::{Course, Plan, Reference, Results};
+use analysis::metrics::recovery::{Course, Plan, Reference, Results};
 use api::alerts::Outage;
 use api::error::ApiError;
 use api::records::RunStarted;

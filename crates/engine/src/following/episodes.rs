@@ -7,7 +7,7 @@ use super::peek::Reader;
 use super::shared::{INTERVAL_SECS, MAX_AGE_SECS, name_reader};
 use crate::parsing::compute;
 use crate::{Engine, failed, ids};
-use analysis::episodes::{Batch, Limits};
+use analysis::metrics::episodes::{Batch, Limits};
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::rules::episodes::{AlertRule, Episode, Histories, History, Lanes, RuleStatus, SetAside};

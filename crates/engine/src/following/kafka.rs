@@ -12,7 +12,7 @@ use crate::backend::signed_in;
 use crate::parsing::compute;
 use crate::refusal::refuse;
 use analysis::kafka::{consumer_groups, leadership};
-use analysis::selection::query_of;
+use analysis::framework::selection::query_of;
 use api::analyses::{Analyses, Params, QueryRequest};
 use api::backend::Session;
 use api::error::ApiError;

@@ -6,7 +6,7 @@ use super::measure::{Setup, choose_better_metric};
 use super::shared::{INTERVAL_SECS, SharedReading, Subject};
 use crate::Engine;
 use crate::parsing::compute;
-use analysis::course::Course;
+use analysis::metrics::recovery::Course;
 use api::alerts::{Outage, Present};
 use api::error::ApiError;
 use async_trait::async_trait;

@@ -8,7 +8,7 @@ use crate::alerts::Target;
 use crate::parsing::parse_evidence;
 use crate::related::payload::Payload;
 use crate::{Engine, ids};
-use analysis::episodes::{RuleMetric, Survey, add_labels, identify_rule};
+use analysis::metrics::episodes::{RuleMetric, Survey, add_labels, identify_rule};
 use api::error::ApiError;
 use evidence::import::paste::{Context, FiringAlert, read_alert};
 use evidence::query::{Query, QuerySpec};

@@ -4,8 +4,8 @@
 use super::Checker;
 use super::indexes::Input;
 use crate::files::{Corrections, list_dump_drafts};
-use analysis::numbers::{Index, Support, Typed};
-use analysis::views::View;
+use analysis::checked_numbers::{Index, Support, Typed};
+use analysis::framework::views::View;
 use api::analyses::{AnalysisResult, Descriptor, Draft, Params};
 use api::error::ApiError;
 use ledger::id::EvidenceId;

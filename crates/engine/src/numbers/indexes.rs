@@ -5,9 +5,9 @@ use super::analyses::{Settings};
 use crate::files::{Corrections, StoredFile};
 use crate::parsing::replies::{Parsable};
 use crate::parsing::{LimitedBlob, ParseCache, StoredEvidence, parse_blob, parse_measurement, scan_blob};
-use analysis::explore ;
-use analysis::numbers::{Index, Typed} ;
-use analysis::views::{self, View} ;
+use analysis::log_explorer;
+use analysis::checked_numbers::{Index, Typed};
+use analysis::framework::views::{self, View};
 use api::error::ApiError ;
 use evidence::query::{promql, QuerySpec};
 use ledger::id::EvidenceId ;
@@ -97,7 +97,7 @@ impl Checker<'_> {
         let blob = LimitedBlob::find(self.state, id).ok_or(ApiError::Missing)?;
         let input = match self.state.find_run(id) {
             Some(_) => {
-                let parts = explore::list_supporting(self.state, id);
+                let parts = log_explorer::list_supporting(self.state, id);
                 Input::Response(parts.filter(|(_, run)| run.answer().is_some()).count())
             }
             None => Input::File(Corrections::find(self.state, id)),

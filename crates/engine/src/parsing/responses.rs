@@ -1,7 +1,7 @@
 //! Parses the stored response to a query.
 
 use super::replies;
-use analysis::selection::drop_context_series;
+use analysis::framework::selection::drop_context_series;
 use evidence::logs::entries::find_message;
 use evidence::query::Query;
 use evidence::reading::{Data, Line, Reading};

@@ -2,7 +2,7 @@
 
 use super::replies::Parsable;
 use super::{LimitedBlob, compute, parse_blob, parse_response, parse_text, scan_blob};
-use analysis::registry::{BlobContent, Erased, EvidenceStore, Parser, Scanner, Work};
+use analysis::framework::registry::{BlobContent, Erased, EvidenceStore, Parser, Scanner, Work};
 use api::error::ApiError;
 use async_trait::async_trait;
 use ledger::model::event::{BlobRef, Material};

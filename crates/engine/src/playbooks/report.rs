@@ -7,8 +7,8 @@ use crate::parsing::{parse_evidence, parse_response, require_reads};
 use analysis::playbooks::{
     Check, Evaluation, Measurement, Playbook, Status, UploadedFile, assess, measure_query,
 };
-use analysis::registry::PlaybookMatch;
-use analysis::selection::captured_at;
+use analysis::framework::registry::PlaybookMatch;
+use analysis::framework::selection::captured_at;
 use api::backend::Session;
 use api::error::ApiError;
 use api::playbooks::{CheckResult, CheckStatus, PlaybookReport, PlaybookResult, RunSelection};

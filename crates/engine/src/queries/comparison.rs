@@ -7,7 +7,7 @@ use crate::backend::signed_in;
 use crate::parsing::{compute, hold_memory, is_redacted, parse_evidence, parse_measurement};
 use crate::queries::runs::RunRequest;
 use crate::refusal::refuse;
-use analysis::comparison::{Coverage, Row, Side, compare, has_fixed_time};
+use analysis::metrics::result_comparison::{Coverage, Row, Side, compare, has_fixed_time};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::RunStarted;

@@ -5,7 +5,7 @@ use crate::parsing::{parse_evidence, parse_response};
 use crate::queries::runs::RunRequest;
 use crate::refusal::refuse;
 use crate::{Engine, failed, ids};
-use analysis::diagnosis::{Case, ProbeResult, Response, Step, Verdict, plan};
+use analysis::query_diagnosis::{Case, ProbeResult, Response, Step, Verdict, plan};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::RunStarted;

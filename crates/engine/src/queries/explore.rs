@@ -1,4 +1,4 @@
-//! Sends the log explorer's requests, and reads their results. [`analysis::explore`] builds the
+//! Sends the log explorer's requests, and reads their results. [`analysis::log_explorer`] builds the
 //! requests and the results, and describes how a task is divided into parts.
 
 mod job;
@@ -9,7 +9,7 @@ use crate::parsing::{StoredEvidence, hold_memory, require_reads};
 use crate::queries::runs::source_of;
 use crate::refusal::refuse;
 use crate::{Engine, failed};
-use analysis::explore;
+use analysis::log_explorer;
 use api::backend::Session;
 use api::error::ApiError;
 use api::explore::{Exploration, ExploreRequest, Explorer, LogQuery, LogSearch, Scope, Task};
@@ -56,7 +56,7 @@ impl Explorer for Engine {
     ) -> Result<Exploration, ApiError> {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
         let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger: &ledger, state };
-        require_reads(hold_memory(explore::read(&stored, evidence))).await
+        require_reads(hold_memory(log_explorer::read(&stored, evidence))).await
     }
 
     async fn explore_file(
@@ -141,7 +141,7 @@ impl Engine {
 
 /// The task for the search and window of an earlier result.
 fn apply_to_result(state: &State, id: EvidenceId, task: Task) -> Result<TaskRequest, ApiError> {
-    let found = state.find_run(id).and_then(|run| explore::find_search(&run.query));
+    let found = state.find_run(id).and_then(|run| log_explorer::find_search(&run.query));
     let Some((search, window)) = found else {
         let why = format!("{id} is not a KQL or query string search");
         return Err(refuse(OPERATION, why, "Choose a log search."));

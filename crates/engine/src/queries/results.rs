@@ -10,8 +10,8 @@ use crate::parsing::{
     apply_roles, is_redacted, parse_blob, parse_response, raw_of, read_failed, skim_blob,
 };
 use analysis::input::Decoder;
-use analysis::selection::{reduce_for_chart, step_of};
-use analysis::views::{Rows, View};
+use analysis::framework::selection::{reduce_for_chart, step_of};
+use analysis::framework::views::{Rows, View};
 use api::error::ApiError;
 use api::records::{ResultContent, ResultView, SeriesRow};
 use charts::{distinguishing_names, has_chart};

@@ -4,7 +4,7 @@ use super::backoff::{Backoff};
 use crate::commands::execute::{system_actor};
 use crate::parsing::{StoredEvidence, raw_of, replies, hold_memory, require_reads};
 use crate::{Engine, failed};
-use analysis::views::{self, Payload, Rows, View} ;
+use analysis::framework::views::{self, Payload, Rows, View};
 use api::error::ApiError ;
 use evidence::query::calculation::{SOURCE};
 use evidence::query::{mcp, Query, Statement};

@@ -5,7 +5,7 @@
 //! to take its lease runs it.
 
 use crate::{Engine, failed};
-use analysis::course::fill_absent_errors;
+use analysis::metrics::recovery::fill_absent_errors;
 use api::error::ApiError;
 use evidence::query::mcp::ToolCall;
 use evidence::query::{Query, QueryKind, QuerySpec};

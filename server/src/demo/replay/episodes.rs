@@ -1,7 +1,7 @@
 //! Replays the entries that set a level or compare with its episodes, by the engine's own analyses.
 
 use super::{Place, ReplayError, Replayer};
-use analysis::tally::{self, Signals, StoredTally};
+use analysis::metrics::episode_comparison::{self, Signals, StoredTally};
 use api::tally::NewTally;
 use evidence::query::{Query, QuerySpec};
 use evidence::time::Micros;
@@ -21,7 +21,7 @@ impl Replayer<'_> {
     ) -> Result<Vec<Event>, ReplayError> {
         let choice: LevelChoice = serde_json::from_str(choice).map_err(locate(place))?;
         let (state, signals) = (&self.incident.state, self.load_signals(place, choice.evidence)?);
-        let crossings = tally::find_crossings(&signals, &choice, state.find_unit(choice.evidence))
+        let crossings = episode_comparison::find_crossings(&signals, &choice, state.find_unit(choice.evidence))
             .map_err(locate(place))?;
         Ok(ChartLevel::new(state, choice, crossings).list_events(state))
     }
@@ -35,12 +35,12 @@ impl Replayer<'_> {
         let input: EvidenceId =
             query.ask.inputs().next().unwrap_or_default().parse().map_err(locate(place))?;
         let state = &self.incident.state;
-        let episodes = tally::list_episodes(state, state.at).map_err(locate(place))?;
+        let episodes = episode_comparison::list_episodes(state, state.at).map_err(locate(place))?;
         let mut request = NewTally::new(input);
         request.level = Some(query.ask.text().parse().map_err(locate(place))?);
-        let stored = tally::compare(self.load_signals(place, input)?, &episodes, &request)
+        let stored = episode_comparison::compare(self.load_signals(place, input)?, &episodes, &request)
             .map_err(locate(place))?;
-        query.ask = QuerySpec::tally(&tally::describe_query(&stored.tally), &input.to_string());
+        query.ask = QuerySpec::tally(&episode_comparison::describe_query(&stored.tally), &input.to_string());
         query.window = stored.tally.covered;
         Ok(stored)
     }
@@ -75,7 +75,7 @@ impl Replayer<'_> {
                 parse_response(&run.query, recorded.status, &recorded.media_type, body, usize::MAX);
             Signals::read(&run.query, &reading.summary(), &reading, body)
         });
-        signals.ok_or(tally::TallyError::NotOverTime).map_err(locate(place))
+        signals.ok_or(episode_comparison::TallyError::NotOverTime).map_err(locate(place))
     }
 }
 

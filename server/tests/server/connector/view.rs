@@ -1,8 +1,8 @@
 //! A connector brings its own result view.
 
 use super::{Notebook, Site, assert_contains};
-use analysis::registry::EvidenceStore;
-use analysis::views::{self, ResultView};
+use analysis::framework::registry::EvidenceStore;
+use analysis::framework::views::{self, ResultView};
 use api::backend::Backend;
 use api::error::ApiError;
 use api::records::RedactForm;

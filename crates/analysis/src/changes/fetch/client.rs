@@ -235,7 +235,7 @@ impl<'a> Client<'a> {
             return Err(reason.unwrap_or_else(|| explain("unexpected", "unexpected response", "")));
         };
         if let Some(warning) = warnings.first() {
-            self.skip(format!("The source warned: {}", crate::text::truncate(warning, 200)));
+            self.skip(format!("The source warned: {}", crate::input::text::truncate(warning, 200)));
         } else if is_partial {
             self.skip("The source returned partial data.".to_owned());
         }

@@ -1,8 +1,8 @@
 //! What a scan compares, and how it is recorded.
 
 use super::promql::{is_identifier, match_if_present};
-use crate::registry::{Source, refuse};
-use crate::scan_scope::{OPERATION, check_matchers, resolve_windows};
+use crate::framework::registry::{Source, refuse};
+use crate::framework::scan_scope::{OPERATION, check_matchers, resolve_windows};
 use api::analyses::QueryRequest;
 use api::changes::Windows;
 use api::error::ApiError;

@@ -1,6 +1,6 @@
 //! The key by which a lead is dismissed.
 
-use crate::text::truncate;
+use crate::input::text::truncate;
 
 /// Short enough for the event that dismisses a lead.
 const MAX_KEY_BYTES: usize = 400;

@@ -4,7 +4,7 @@
 use super::{Report, ScanRequest, timeline};
 use crate::changes::EarlierSearch;
 use crate::changes::relate::Origin;
-use crate::registry::Context;
+use crate::framework::registry::Context;
 use api::changes::{Event, EventKind, Scan, Start};
 use api::error::ApiError;
 use evidence::time::Window;

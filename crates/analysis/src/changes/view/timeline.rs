@@ -2,7 +2,7 @@
 
 use crate::changes::find::events::sort_events;
 use crate::changes::find::titles::list_titles;
-use crate::text::truncate;
+use crate::input::text::truncate;
 use api::changes::{Event, EventKind};
 use evidence::time::{Micros, Window};
 use ledger::model::event::{Cite, EntryType, TimelineEntryKind};

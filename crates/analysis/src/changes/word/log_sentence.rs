@@ -5,7 +5,7 @@
 //! A message without an exception is quoted, so that it does not read as part of the sentence.
 
 use crate::changes::find::trend::has_ended_early;
-use crate::text::shorten_quotation;
+use crate::input::text::shorten_quotation;
 use api::changes::{PatternLead, Sentence};
 use api::explore::{Change, PatternRow, Severity};
 use evidence::logs::stack_trace::describe_briefly;

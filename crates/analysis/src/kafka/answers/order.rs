@@ -6,7 +6,7 @@
 
 use super::{Fault, Line};
 use crate::changes::{describe_pattern, find_service, to_key};
-use crate::text::contains_any;
+use crate::input::text::contains_any;
 use api::changes::{
     Answer, EventKind, OrderOfEvents, PatternLead, Sentence, ServiceState, ServicesView, Signal,
     SignalKind, Target,

@@ -4,7 +4,7 @@
 //! or the rebalances that follow the loss of a broker. The other analyses tell those apart.
 
 use super::{Fault, Line};
-use crate::registry::PlaybookMatch;
+use crate::framework::registry::PlaybookMatch;
 
 /// The page of the checks has the rest.
 const MAX_LINES: usize = 2;

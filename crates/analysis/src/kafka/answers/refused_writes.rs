@@ -3,9 +3,9 @@
 use super::{Fault, Line, Look, join_names};
 use crate::kafka::clusters::check_one_cluster;
 use crate::kafka::list_metric_names;
-use crate::metric_lookup::{QUERY_METRICS, parse_matchers};
-use crate::registry::{Lookup, Source, refuse};
-use crate::selection::{series_of, step_of};
+use crate::framework::metric_lookup::{QUERY_METRICS, parse_matchers};
+use crate::framework::registry::{Lookup, Source, refuse};
+use crate::framework::selection::{series_of, step_of};
 use api::error::ApiError;
 use api::records::RunStarted;
 use evidence::display::format_count;

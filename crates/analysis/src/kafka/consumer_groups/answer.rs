@@ -4,8 +4,8 @@
 use super::NAME;
 use super::stalls::{self, Stall};
 use crate::kafka::answers::{Fault, Line, Look};
-use crate::registry::BlobContent;
-use crate::selection::series_of;
+use crate::framework::registry::BlobContent;
+use crate::framework::selection::series_of;
 use evidence::display::{format_count, format_value};
 use evidence::reading::Series;
 use evidence::time::Micros;

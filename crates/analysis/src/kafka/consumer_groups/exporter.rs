@@ -1,9 +1,9 @@
 //! Reads consumer groups from the series of kafka_exporter, KMinion or OpenTelemetry.
 
 use super::{Reading};
-use crate::readers::groups::{Group, PartitionOffset};
-use crate::registry::{BlobContent};
-use crate::selection::{keep_within, query_of, series_of};
+use crate::files::readers::groups::{Group, PartitionOffset};
+use crate::framework::registry::BlobContent;
+use crate::framework::selection::{keep_within, query_of, series_of};
 use evidence::query::{promql, QueryKind};
 use evidence::reading::{Data, Series};
 use evidence::telemetry::spellings::{GroupExporter};

@@ -6,7 +6,7 @@ use super::present::{
 };
 use super::queries::{Queries, write_queries};
 use super::stalls;
-use crate::selection::step_of;
+use crate::framework::selection::step_of;
 use api::kafka_readings::{DrawnChart, PageReading};
 use charts::inline::BarChart;
 use charts::{Chart, ChartParams};

@@ -1,7 +1,7 @@
 //! The summary, charts and tables of the Consumer groups page.
 
 use super::{GROUPS_VIEW, Reading};
-use crate::readers::groups::Group;
+use crate::files::readers::groups::Group;
 use api::charts::{ChartCard, ChartLinks};
 use api::consumer_groups::{GroupsSnapshot, GroupsTable};
 use charts::inline::{Bar, BarChart, Status, Tone};

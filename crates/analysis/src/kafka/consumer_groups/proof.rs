@@ -2,8 +2,8 @@
 
 use super::present::{member_table, partition_table};
 use super::{NAME, Reading, exporter, read_groups};
-use crate::proofs::{MAX_CITED_ROWS, TitledTable, Wording, find_settings, list_cited};
-use crate::registry::Context;
+use crate::framework::proofs::{MAX_CITED_ROWS, TitledTable, Wording, find_settings, list_cited};
+use crate::framework::registry::Context;
 use api::consumer_groups::GroupsTable;
 use evidence::query::promql;
 use ledger::proof::{Claim, Proof, ProofContent, TableProof};

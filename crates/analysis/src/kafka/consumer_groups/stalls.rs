@@ -7,8 +7,8 @@
 //! For example, at a step of 30 s the offsets `410, 463, 498, 498, 498, 498` end at 10:05:00. That
 //! partition has not advanced since 10:03:30.
 
-use crate::registry::BlobContent;
-use crate::selection::{query_of, series_of, step_of};
+use crate::framework::registry::BlobContent;
+use crate::framework::selection::{query_of, series_of, step_of};
 use evidence::display::format_count;
 use evidence::reading::{Point, Series};
 use evidence::telemetry::spellings::GroupExporter;

@@ -9,7 +9,7 @@ use super::ranked::{RankedBrokers, SignalSnapshot};
 use super::reading::{LeadershipReading, Snapshot, Topics};
 use super::views::encode_query;
 use super::{Loader, MIN_HISTORY_SAMPLES, StallEvidence, is_active, is_close, stalls_in};
-use crate::selection::{self, is_broker_info, query_of};
+use crate::framework::selection::{self, is_broker_info, query_of};
 use api::error::ApiError;
 use api::records::{LeadershipParams, MissingMinute, NOTHING};
 use charts::Marker;

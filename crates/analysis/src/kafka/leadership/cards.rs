@@ -2,7 +2,7 @@
 
 use super::analysis::ClusterAnalysis;
 use super::{Loader, is_close};
-use crate::registry::EvidenceStore;
+use crate::framework::registry::EvidenceStore;
 use api::charts::{ChartCard, ChartLinks};
 use api::records::{LeadershipParams, NOTHING};
 use charts::inline::{Bar, BarChart, Status, Tone};

@@ -3,8 +3,8 @@
 use super::MAX_PASTES;
 use super::kinds::is_text;
 use crate::input::{FileKind, Options};
-use crate::readers::analyze;
-use crate::registry::EvidenceStore;
+use crate::files::readers::analyze;
+use crate::framework::registry::EvidenceStore;
 use evidence::kafka::called;
 use evidence::time::Micros;
 use ledger::model::event::Material;

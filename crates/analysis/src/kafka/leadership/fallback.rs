@@ -6,7 +6,7 @@ use super::kinds::find_unfiltered_source;
 use super::reading::LeadershipReading;
 use super::{Loader, is_active};
 use crate::kafka::clusters::find_other_clusters;
-use crate::registry::BlobContent;
+use crate::framework::registry::BlobContent;
 use api::error::ApiError;
 use evidence::kafka::{KnownBrokers, origin_of};
 use evidence::query::Query;

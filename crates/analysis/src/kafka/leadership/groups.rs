@@ -4,8 +4,8 @@ use super::analysis::invalid_parameter;
 use super::kinds::may_list_groups;
 use super::reading::Topics;
 use super::{Loader, MAX_PASTES};
-use crate::registry::BlobContent;
-use crate::selection::series_of;
+use crate::framework::registry::BlobContent;
+use crate::framework::selection::series_of;
 use api::error::ApiError;
 use evidence::kafka::{Subscriptions, subscriptions_in};
 use ledger::id::EvidenceId;
@@ -51,7 +51,7 @@ fn parse_subscriptions(blob: BlobContent<'_>) -> Option<Subscriptions> {
     match blob.record.what {
         EvidenceKind::Material { .. } => {
             let groups =
-                crate::readers::groups::parse(std::str::from_utf8(blob.bytes).ok()?).groups;
+                crate::files::readers::groups::parse(std::str::from_utf8(blob.bytes).ok()?).groups;
             let described = groups.into_iter().filter(|group| !group.partitions.is_empty());
             Some(
                 described

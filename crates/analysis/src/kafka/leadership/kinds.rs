@@ -1,6 +1,6 @@
 //! Classifies evidence by its use on the leadership page.
 
-use crate::selection::{is_broker_info, query_of};
+use crate::framework::selection::{is_broker_info, query_of};
 use evidence::kafka::{
     Missing, Origin, RequestQueryKind, Signal, has_context, is_moves_query, is_scrapes_query,
     origin_of,

@@ -5,7 +5,7 @@ use super::cards::{MAX_SEARCHED_BYTES, label_broker};
 use super::headline::{describe_counts, list_idle, qualify_remedy, shorten_names};
 use super::history::{BrokerHistory, History};
 use super::ranked::RankedRow;
-use crate::registry::{Builder, Context, EvidenceStore, Shared};
+use crate::framework::registry::{Builder, Context, EvidenceStore, Shared};
 use api::error::ApiError;
 use api::leaders::{Balance, BrokerLeaders, BrokerState, Leaders, Span};
 use api::records::LeadershipParams;

@@ -2,8 +2,8 @@
 
 use crate::kafka::clusters::check_one_cluster;
 use crate::kafka::list_metric_names;
-use crate::metric_lookup::{QUERY_METRICS, parse_matchers};
-use crate::registry::{Lookup, Source, refuse};
+use crate::framework::metric_lookup::{QUERY_METRICS, parse_matchers};
+use crate::framework::registry::{Lookup, Source, refuse};
 use api::error::ApiError;
 use api::plan::{INSTANT, Step, plan_query};
 use api::records::{LeadershipQueryForm, RunStarted};

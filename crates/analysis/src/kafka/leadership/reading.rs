@@ -1,8 +1,8 @@
 //! Leadership parsed from one piece of evidence: a Prometheus response, or the output of
 //! `kafka-topics --describe` or rpk.
 
-use crate::registry::BlobContent;
-use crate::selection::step_of;
+use crate::framework::registry::BlobContent;
+use crate::framework::selection::step_of;
 use evidence::kafka::{Distribution, KnownBrokers, LeadershipSeries, Listing, Origin, Partition};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;

@@ -9,7 +9,7 @@ use super::reading::Snapshot;
 use super::scrapes::summarize_scrapes;
 use super::shifts::describe_shifts;
 use super::{Loader, ReplicaProblems, StallEvidence};
-use crate::selection::query_of;
+use crate::framework::selection::query_of;
 use api::records::{LeadershipSection, SectionChart};
 use evidence::kafka::{
     Broker, Condition, Distribution, Judgement, Totals, describe_stalls, moved, steps,

@@ -3,7 +3,7 @@
 use super::analysis::ClusterAnalysis;
 use super::headline::write_banner;
 use super::{Loader, page};
-use crate::registry::{Builder, Context, EvidenceStore, Shared};
+use crate::framework::registry::{Builder, Context, EvidenceStore, Shared};
 use api::charts::{LeadershipDashboard, LeadershipScreen};
 use api::error::ApiError;
 use api::records::{LeadershipParams, LeadershipSection};

@@ -2,7 +2,7 @@
 
 use super::reading::LeadershipReading;
 use super::{Loader, stalls_in};
-use crate::selection::{find_impact, keep_within};
+use crate::framework::selection::{find_impact, keep_within};
 use api::error::ApiError;
 use evidence::kafka::{KnownBrokers, Stall};
 use evidence::time::{Micros, Window};

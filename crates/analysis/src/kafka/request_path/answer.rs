@@ -2,7 +2,7 @@
 
 use super::analyze;
 use super::loader::Loader;
-use crate::registry::EvidenceStore;
+use crate::framework::registry::EvidenceStore;
 use api::records::QueueMapParams;
 use evidence::display::format_latency;
 use evidence::kafka::{Agreement, Conclusion, Peer, QueueMap, SlowStage, Stage, called};

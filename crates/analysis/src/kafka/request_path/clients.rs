@@ -2,8 +2,8 @@
 
 use super::PAGE;
 use super::loader::Loader;
-use crate::registry::BlobContent;
-use crate::selection::{invalid_parameter, parse_evidence_id, query_of, within};
+use crate::framework::registry::BlobContent;
+use crate::framework::selection::{invalid_parameter, parse_evidence_id, query_of, within};
 use api::error::ApiError;
 use api::records::QueueMapParams;
 use evidence::kafka::{ClientLatency, RequestQueryKind};

@@ -3,8 +3,8 @@
 use super::PAGE;
 use super::runs::{AnalysisRun, list_runs};
 use crate::kafka::clusters::find_other_clusters;
-use crate::registry::{BlobContent, EvidenceStore};
-use crate::selection::{invalid_parameter, parse_evidence_id, query_of, series_of};
+use crate::framework::registry::{BlobContent, EvidenceStore};
+use crate::framework::selection::{invalid_parameter, parse_evidence_id, query_of, series_of};
 use api::error::ApiError;
 use api::records::{NOTHING, QueueMapParams};
 use evidence::kafka::{EpisodeSearch, RequestMetrics, RequestQueryKind, ScrapeTimes, queue_map};

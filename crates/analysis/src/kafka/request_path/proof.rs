@@ -2,9 +2,9 @@
 
 use super::runs::list_runs;
 use super::{NAME, analyze, read_params};
-use crate::proofs::{Wording, build_proof_table, find_settings, list_cited};
-use crate::registry::EvidenceStore;
-use crate::selection::find_impact;
+use crate::framework::proofs::{Wording, build_proof_table, find_settings, list_cited};
+use crate::framework::registry::EvidenceStore;
+use crate::framework::selection::find_impact;
 use api::records::{NOTHING, QueueMapParams};
 use evidence::display::format_latency;
 use evidence::kafka::{QueueMap, RequestQueryKind, RequestRow, Spread, StageCell, Verdict};

@@ -3,8 +3,8 @@
 use super::runs::BASELINE;
 use crate::kafka::clusters::check_one_cluster;
 use crate::kafka::list_metric_names;
-use crate::metric_lookup::{QUERY_METRICS, parse_matchers};
-use crate::registry::{Lookup, Source, refuse};
+use crate::framework::metric_lookup::{QUERY_METRICS, parse_matchers};
+use crate::framework::registry::{Lookup, Source, refuse};
 use api::changes::Windows;
 use api::error::ApiError;
 use api::records::{QueueMapQueryForm, QueueMapSubmission, RunStarted};

@@ -1,5 +1,5 @@
 use super::*;
-use crate::registry::{Erased, EvidenceStore, Parser, Work};
+use crate::framework::registry::{Erased, EvidenceStore, Parser, Work};
 use async_trait::async_trait;
 use evidence::query::{Query, Statement};
 use evidence::time::{Micros, TimeContext, Window};

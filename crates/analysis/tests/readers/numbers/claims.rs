@@ -4,7 +4,7 @@
 use super::rates::{DERIVED, QUOTED, Rates, find_outcome};
 use super::{cite, index_file, index_response};
 use crate::load_text;
-use analysis::numbers::{Check, Cited};
+use analysis::checked_numbers::{Check, Cited};
 use api::numbers::NumberStatus;
 use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};

@@ -3,7 +3,7 @@
 use super::meaning::{assert_outcomes, cite_input, cite_text};
 use super::{cite, index_series};
 use crate::load;
-use analysis::numbers::{Check, Cited};
+use analysis::checked_numbers::{Check, Cited};
 use api::numbers::{NumberStatus, TracedNumber};
 use ledger::id::EvidenceId;
 

@@ -4,7 +4,7 @@
 use super::rates::{QUOTED, Rates, WRONG, find_outcome};
 use super::{cite, index_file, index_response};
 use crate::load_text;
-use analysis::numbers::Cited;
+use analysis::checked_numbers::Cited;
 use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window, parse_timestamp};
 use lab::prometheus::Prometheus;

@@ -2,7 +2,7 @@
 
 use super::{cite, index_file, index_response, index_series};
 use crate::load;
-use analysis::numbers::{Check, Cited};
+use analysis::checked_numbers::{Check, Cited};
 use api::numbers::{NumberStatus, Reason, TracedNumber};
 use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};

@@ -2,7 +2,7 @@
 
 use super::meaning::{assert_outcomes, cite_text};
 use super::{cite, index_response, index_series, origin_of};
-use analysis::numbers::{Check, Cited};
+use analysis::checked_numbers::{Check, Cited};
 use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;

@@ -1,6 +1,6 @@
 //! Scores the check on true numbers, and on wrong ones that are made from them.
 
-use analysis::numbers::{Check, Cited};
+use analysis::checked_numbers::{Check, Cited};
 use api::numbers::{NumberStatus, Reason};
 use std::collections::BTreeMap;
 use std::ops::Range;

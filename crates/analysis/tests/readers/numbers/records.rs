@@ -3,7 +3,7 @@
 use super::rates::{DERIVED, QUOTED, Rates, WRONG, find_outcome};
 use super::{cite, index_file, index_response};
 use crate::load_text;
-use analysis::numbers::Cited;
+use analysis::checked_numbers::Cited;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use evidence::query::Query;
 use ledger::id::EvidenceId;

@@ -1,7 +1,7 @@
 //! Rows and patterns say what went wrong.
 
 use super::{explore, list_lines, list_patterns, load_input};
-use analysis::explore::passes;
+use analysis::log_explorer::passes;
 use api::explore::{Baseline, Content, Task};
 use evidence::logs::headline::summarize;
 use serde_json::{Value, json};

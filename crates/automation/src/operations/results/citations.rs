@@ -1,7 +1,7 @@
 //! The citation of each row, so that no client has to count rows.
 
-use analysis::selection::may_have_hits;
-use analysis::views::View;
+use analysis::framework::selection::may_have_hits;
+use analysis::framework::views::View;
 use evidence::query::calculation::TALLY;
 use evidence::query::SCAN;
 use ledger::id::EvidenceId;

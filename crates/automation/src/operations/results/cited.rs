@@ -14,7 +14,7 @@ use super::{Evidence, PENDING_HINT};
 use crate::context::{Context, MAX_WAIT_SECS};
 use crate::paging::Pager;
 use crate::problem::{Problem, ProblemCode};
-use analysis::views::{Rows, View};
+use analysis::framework::views::{Rows, View};
 use api::error::ApiError;
 use api::records::TextFilter;
 use engine::hold_memory;

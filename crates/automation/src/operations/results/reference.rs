@@ -1,6 +1,6 @@
 //! An ID or a citation, as a caller sends it.
 
-use analysis::numbers::Pin;
+use analysis::checked_numbers::Pin;
 use ledger::id::{AnyId, EvidenceId};
 use serde::{Deserialize, Deserializer};
 use std::collections::BTreeSet;

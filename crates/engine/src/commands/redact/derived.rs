@@ -1,7 +1,7 @@
 //! Follows a redaction to the evidence that was derived from the content.
 
 use analysis::changes::ScanRequest;
-use analysis::explore::{counts_patterns, find_quoted_line};
+use analysis::log_explorer::{counts_patterns, find_quoted_line};
 use ledger::id::{AnyId, EvidenceId};
 use ledger::model::linked_runs::RunLink;
 use ledger::model::record::Secret;

@@ -5,7 +5,7 @@ use super::cache::DrawingCache;
 use crate::Engine;
 use crate::exports::proofs::ProofKey;
 use crate::parsing::{check_reads, hold_memory, is_redacted, raw_of};
-use analysis::registry::{Context, Registry};
+use analysis::framework::registry::{Context, Registry};
 use api::charts::{ACTION_VIEW, ChartCard, ChartCards, ChartLinks, chart_revision};
 use api::error::ApiError;
 use charts::inline::ChartSummary;

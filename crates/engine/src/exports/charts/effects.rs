@@ -6,7 +6,7 @@
 use super::{SeriesResult, parse_series_result};
 use crate::commands::effects::series_namer;
 use crate::parsing::{StoredEvidence, parse_evidence};
-use analysis::selection::within;
+use analysis::framework::selection::within;
 use api::error::ApiError;
 use charts::distinguishing_names;
 use charts::inline::{EffectFigure, EffectRow, Tone, name_unit};

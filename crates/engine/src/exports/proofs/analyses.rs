@@ -2,9 +2,9 @@
 
 use super::charts::finish_chart;
 use super::{ProofContext, apply_chosen_title};
-use analysis::proofs::{is_name_lookup, prove_with_file};
-use analysis::registry::Analysis;
-use analysis::views::{self, View};
+use analysis::framework::proofs::{is_name_lookup, prove_with_file};
+use analysis::framework::registry::Analysis;
+use analysis::framework::views::{self, View};
 use ledger::proof::{CitedEvidence, Claim, Proof};
 use ledger::model::state::{Evidence, State};
 

@@ -2,7 +2,7 @@
 
 use super::excerpts::prove_with_lines;
 use crate::parsing::{StoredEvidence, hold_memory};
-use analysis::excerpts::{ClaimTerms, Selection};
+use analysis::framework::excerpts::{ClaimTerms, Selection};
 use ledger::id::{AnyId, LedgerId};
 use ledger::post_mortem::Document;
 use ledger::model::state::State;

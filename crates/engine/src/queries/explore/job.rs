@@ -12,7 +12,7 @@ use crate::analyses::IncidentContext;
 use crate::parsing::{hold_memory, is_redacted, raw_of, require_reads};
 use crate::queries::runs::RunRequest;
 use crate::{Engine, ids};
-use analysis::explore::{self, Plan, Planner, Schema};
+use analysis::log_explorer::{self, Plan, Planner, Schema};
 use api::error::ApiError;
 use api::explore::{LogSearch, Task};
 use api::records::RunStarted;
@@ -79,7 +79,7 @@ impl Job {
         if let Some(parent) = request.parent
             && !self.is_scan
             && matches!(request.task, Task::Patterns { .. } | Task::Fields { .. })
-            && let Some(active) = explore::find_active_window(&store, parent, onset).await
+            && let Some(active) = log_explorer::find_active_window(&store, parent, onset).await
         {
             request.window = active;
         }
@@ -94,7 +94,7 @@ impl Job {
             require_reads(hold_memory(planner.plan(&store, &request.task))).await?;
         let mut query = self.choose(alternatives).await?;
         if !self.is_scan && request.parent.is_none() {
-            query = explore::mark_as_ad_hoc(query);
+            query = log_explorer::mark_as_ad_hoc(query);
         }
         let main = self.send(&self.state, query, request.parent, &self.command_id).await?;
         Ok(StartedTask { main, request, companion, schema })
@@ -119,13 +119,13 @@ impl Job {
 
         let next_sample = if is_too_large(&state, result)
             && !self.has_new_redactions(&state)
-            && let Some(smaller) = explore::shrink_sample(&query)
+            && let Some(smaller) = log_explorer::shrink_sample(&query)
         {
             let command_id = ids::derive_command(&self.command_id, "smaller");
             main = self.send(&state, smaller, parent, &command_id).await?;
             let RunStarted::InLine { evidence, .. } = main else { return Ok(main) };
             result = evidence;
-            companion.as_ref().and_then(explore::shrink_sample)
+            companion.as_ref().and_then(log_explorer::shrink_sample)
         } else {
             hold_memory(planner.plan_remainder(&self.open(&state), result)).await
         };
@@ -297,7 +297,7 @@ fn is_too_large(state: &State, result: EvidenceId) -> bool {
 
 /// The same request among those that support `parent`, unless it failed or was redacted.
 fn find_earlier_run(state: &State, parent: EvidenceId, query: &Query) -> Option<EvidenceId> {
-    let mut supporting = explore::list_supporting(state, parent);
+    let mut supporting = log_explorer::list_supporting(state, parent);
     let earlier =
         supporting.find(|(id, run)| run.query == *query && !is_result_redacted(state, *id));
     earlier.map(|(id, _)| id)

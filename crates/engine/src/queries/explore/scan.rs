@@ -6,7 +6,7 @@ use super::job::{Job, MAX_WAIT, StartedTask, TaskRequest};
 use crate::queries::runs::source_of;
 use crate::refusal::refuse;
 use crate::{Engine, failed, ids};
-use analysis::explore::{Schema, list_supporting};
+use analysis::log_explorer::{Schema, list_supporting};
 use api::changes::Windows;
 use api::error::ApiError;
 use api::explore::{Baseline, LogSearch, Selection, Task};

@@ -5,8 +5,8 @@
 
 use super::{Cluster, cite_line};
 use crate::changes::interpret::directory::address::find_instance;
-use crate::explore::cluster::ClusterLines;
-use crate::record;
+use crate::log_explorer::cluster::ClusterLines;
+use crate::logs::record;
 use api::changes::{Event, EventKind};
 use api::explore::{LogLine, Severity};
 use evidence::display::format_duration;

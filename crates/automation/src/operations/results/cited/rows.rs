@@ -8,7 +8,7 @@ use crate::operations::results::data::{
 use crate::operations::results::reference::{Part, write_rows};
 use crate::paging::{Pager, measure};
 use crate::problem::Problem;
-use analysis::numbers::Pin;
+use analysis::checked_numbers::Pin;
 use evidence::query::code::{LineKind, field};
 use evidence::reading::{Cell, Line, Table};
 use evidence::time::Micros;

@@ -1,0 +1,18 @@
+//! What every analysis implements and builds on.
+//!
+//! - [`registry`] has the trait of an analysis, and those through which it reads evidence and sends
+//!   queries. [`views`] has the trait of a result with a view of its own.
+//! - [`proofs`] and [`excerpts`] choose the part of a result that is shown beneath a claim.
+//! - [`selection`], [`metric_lookup`], `baseline` and `scan_scope` choose the evidence, the series
+//!   and the windows to analyze.
+
+pub(crate) mod scan_scope;
+pub(crate) mod baseline;
+pub mod metric_lookup;
+pub mod selection;
+pub(crate) mod series_citations;
+pub mod excerpts;
+pub mod proofs;
+pub mod views;
+pub mod registry;
+

@@ -1,0 +1,185 @@
+//! Finds the recorded requests of a result, and loads their responses.
+
+use super::annotation::{Annotation, Part};
+use super::sample::Sample;
+use crate::logs::record::read_document;
+use crate::framework::registry::{BlobContent, EvidenceStore, Shared};
+use api::error::ApiError;
+use api::explore::{LineRef, LogLine, Status, Task};
+use evidence::query::Query;
+use evidence::reading::{Data, Line, Reading, Total};
+use evidence::responses::elasticsearch::{read_documents, sample};
+use ledger::id::EvidenceId;
+use ledger::model::linked_runs::RunLink;
+use ledger::model::state::{Progress, Run, State};
+use std::sync::Arc;
+
+/// A response, or why there is none. The status is never `Complete`.
+pub(super) type Loaded<T> = Result<T, Status>;
+
+/// The probes of a result that have not failed or been retracted, oldest first.
+pub fn list_supporting(
+    state: &State,
+    parent: EvidenceId,
+) -> impl Iterator<Item = (EvidenceId, &Run)> {
+    let probes = state.run_links.iter().filter(move |(_, link)| *link == RunLink::ProbeOf(parent));
+    let unretracted = probes.filter(|(id, _)| !state.is_retracted(*id));
+    let runs = unretracted.filter_map(|(id, _)| Some((*id, state.find_run(*id)?)));
+    runs.filter(|(_, run)| !matches!(find_status(run), Status::Failed(_)))
+}
+
+/// The supporting requests with this role in a result's task, oldest first.
+pub(super) fn list_parts(state: &State, result: EvidenceId, part: Part) -> Vec<(EvidenceId, &Run)> {
+    let has_role = |run: &Run| Annotation::find(&run.query).is_some_and(|own| own.part == part);
+    list_supporting(state, result).filter(|(_, run)| has_role(run)).collect()
+}
+
+/// The latest of [`list_parts`].
+pub(super) fn find_part(state: &State, result: EvidenceId, part: Part) -> Option<EvidenceId> {
+    list_parts(state, result, part).last().map(|(id, _)| *id)
+}
+
+pub(super) fn find_annotation(state: &State, id: EvidenceId) -> Option<Annotation> {
+    Annotation::find(&state.find_run(id)?.query)
+}
+
+fn find_status(run: &Run) -> Status {
+    let answered = match &run.progress {
+        Progress::Pending => return Status::Pending,
+        Progress::Ended { why, .. } => return Status::Failed(why.clone()),
+        Progress::Answered(answered) => answered,
+    };
+    let Some(failure) = &answered.summary.reason else { return Status::Complete };
+    let sentences: Vec<_> = [&failure.what, &failure.detail, &failure.todo]
+        .into_iter()
+        .map(|sentence| sentence.trim_end_matches('.'))
+        .filter(|sentence| !sentence.is_empty())
+        .collect();
+    Status::Failed(sentences.join(". "))
+}
+
+/// Parses a successful response on a blocking thread. `parse` gets the request, the response as it
+/// is usually read, and its bytes. If it returns `None`, the response counts as unreadable.
+pub(super) async fn load<T: Send + 'static>(
+    store: &dyn EvidenceStore,
+    id: EvidenceId,
+    parse: impl FnOnce(&Query, Reading, &[u8]) -> Option<T> + Send + 'static,
+) -> Loaded<T> {
+    check_complete(store.state(), id)?;
+    let parsed = store.parse(id, move |body| {
+        let bytes = body.bytes;
+        let (query, mut reading) = body.response()?;
+        if let Data::Lines { lines, .. } = &mut reading.data {
+            *lines = read_documents(bytes, query.ask.time_field().unwrap_or_default());
+        }
+        parse(query, reading, bytes)
+    });
+    parsed.await.map_err(|error| explain_unread(id, error))
+}
+
+fn check_complete(state: &State, id: EvidenceId) -> Loaded<&Run> {
+    let run = state.find_run(id).ok_or_else(|| Status::Failed(format!("{id} is not a search")))?;
+    match find_status(run) {
+        Status::Complete => Ok(run),
+        status => Err(status),
+    }
+}
+
+fn explain_unread(id: EvidenceId, error: ApiError) -> Status {
+    match error {
+        ApiError::Missing => Status::Failed(format!("{id} is redacted or cannot be read")),
+        error => Status::Failed(error.to_string()),
+    }
+}
+
+/// Does heavy work on loaded responses, on a blocking thread.
+pub(super) async fn compute<T: Send + 'static>(
+    store: &dyn EvidenceStore,
+    work: impl FnOnce() -> T + Send + 'static,
+) -> Loaded<T> {
+    store.compute(work).await.map_err(|error| Status::Failed(error.to_string()))
+}
+
+/// Identifies a document at the source, whichever response it is in.
+#[derive(PartialEq, Eq, Hash)]
+pub(super) struct DocumentId {
+    index: String,
+    /// Empty if the response has none.
+    pub id: String,
+}
+
+/// A document of a response, read as a log line.
+pub(super) struct Hit {
+    pub document: DocumentId,
+    pub line: LogLine,
+}
+
+/// The lines of one response.
+pub(super) struct Page {
+    /// How many lines match, on all pages.
+    pub total: Total,
+    pub hits: Vec<Hit>,
+}
+
+impl Page {
+    /// `None` unless the data is lines, or only their total.
+    pub fn new(evidence: EvidenceId, query: &Query, data: Data) -> Option<Self> {
+        let (total, lines) = match data {
+            Data::Lines { total, lines } => (total, lines),
+            Data::Total(total) => (total, Vec::new()),
+            _ => return None,
+        };
+        let roles = query.ask.roles();
+        let to_hit = |line: Line| {
+            let (index, id) = line.origin.clone();
+            Hit { document: DocumentId { index, id }, line: read_document(evidence, line, &roles) }
+        };
+        Some(Self { total, hits: lines.into_iter().map(to_hit).collect() })
+    }
+}
+
+pub(super) async fn load_page(store: &dyn EvidenceStore, id: EvidenceId) -> Loaded<Page> {
+    load(store, id, move |query, reading, _| Page::new(id, query, reading.data)).await
+}
+
+/// The line that a citation such as `E-28:4` refers to.
+pub(super) async fn load_hit(store: &dyn EvidenceStore, cited: LineRef) -> Option<Hit> {
+    let page = load_page(store, cited.evidence).await.ok()?;
+    page.hits.into_iter().find(|hit| hit.line.id == cited)
+}
+
+/// The two groups that a request sampled apart: the selected lines, and then the others.
+pub(super) async fn load_groups(store: &dyn EvidenceStore, id: EvidenceId) -> Loaded<[Sample; 2]> {
+    let roles = check_complete(store.state(), id)?.query.ask.roles();
+    let groups = load_whole_groups(store, id).await.map_err(|error| explain_unread(id, error))?;
+    compute(store, move || Sample::drop_fragments(Arc::unwrap_or_clone(groups), &roles)).await
+}
+
+/// Like [`load_groups`], with the lines of stack traces that were shipped one by one.
+pub(super) async fn load_whole_groups(
+    store: &dyn EvidenceStore,
+    id: EvidenceId,
+) -> Result<Arc<[Sample; 2]>, ApiError> {
+    // Patterns read their samples in every round, and other tasks only once.
+    let groups = match find_annotation(store.state(), id).map(|annotation| annotation.task) {
+        Some(Task::Patterns { .. }) => store.parse_shared(id, "sample", parse_groups).await?,
+        _ => store.parse(id, parse_groups).await?.0,
+    };
+    groups.downcast().map_err(|_| ApiError::Missing)
+}
+
+fn parse_groups(blob: BlobContent<'_>) -> Option<(Shared, usize)> {
+    let query = &blob.record.run()?.query;
+    let roles = query.ask.roles();
+    let groups = sample::read(blob.bytes, query.ask.time_field()?)?;
+    let groups =
+        groups.map(|slices| Sample::from_slices(blob.record.id, query.window, slices, &roles));
+    let bytes = groups.iter().map(Sample::count_bytes).sum();
+    Some((Arc::new(groups) as Shared, bytes))
+}
+
+/// Both of [`load_groups`] as one sample.
+pub(super) async fn load_sample(store: &dyn EvidenceStore, id: EvidenceId) -> Loaded<Sample> {
+    let [selected, others] = load_groups(store, id).await?;
+    Ok(selected.join(others))
+}

@@ -1,0 +1,23 @@
+//! Parses logs, whether they come from a file or from a source, and groups their records.
+//!
+//! | Module | Finds |
+//! |---|---|
+//! | `level`, `header` | The level of one line, and where its message starts |
+//! | `record` | The entries of a log, each with its time, level, message and fields |
+//! | [`exceptions`] | The root cause in a record's stack trace |
+//! | [`patterns`] | The records that have the same message apart from its values |
+//! | [`field_differences`] | The field values that set some records apart from others |
+//!
+//! Timestamps and the keys of JSON records are parsed in the crate `evidence`, whose import of
+//! timeline entries needs them too.
+
+pub mod exceptions;
+pub(crate) mod significance;
+pub mod field_differences;
+pub(crate) mod http;
+pub(crate) mod level;
+pub(crate) mod bytes;
+pub(crate) mod header;
+pub mod patterns;
+pub(crate) mod record;
+

@@ -1,0 +1,259 @@
+//! Writes the one query that reads several rules, and chooses its window.
+
+use super::advance::advance;
+use super::ranges::write_quick_condition;
+use super::scope::{Scope, write_names, write_selector};
+use super::steps::Reading;
+use crate::metrics::recovery::write_request_rate;
+use evidence::query::promql::{check_structure, parse, selectors};
+use evidence::query::{Query, QuerySpec};
+use evidence::reading::Series;
+use evidence::time::{Micros, Window};
+use ledger::rules::episodes::{AlertRule, Histories, History, RuleQuery, RuleStatus};
+use ledger::model::event::Direction;
+use ledger::id::TimelineEntryId;
+
+/// The label that says to which rule and part a series belongs.
+const PART_LABEL: &str = "inquest_rule";
+/// The first reading starts this long before the rule can have noticed the fault, for the normal level.
+const BASELINE_SECS: i64 = 1_800;
+/// A rule with a longer range is assumed to notice a fault within this time.
+const MAX_NOTICE_SECS: i64 = 3_600;
+/// Each reading repeats this much of the last one, which shows the scrape interval and the traffic.
+const OVERLAP_SECS: i64 = 600;
+/// The step for the hours in which nobody read the rule. Prometheus evaluates this often by default.
+const CATCH_UP_STEP_SECS: i64 = 60;
+/// A day at that step.
+const MAX_STEPS: i64 = 1_500;
+/// A longer time is read more coarsely, which costs the source far less.
+const MAX_FINE_SECS: i64 = 4 * 3_600;
+/// Prometheus keeps 15 days by default. A longer gap is left to the notifications.
+pub(super) const MAX_GAP_SECS: i64 = 14 * 86_400;
+/// A query can fail on one stretch of data for good, as a join of duplicate series does.
+const MAX_RETRIED_SECS: i64 = 1_800;
+
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Part {
+    /// The series for which the rule's condition holds.
+    Held,
+    /// The source's own record of the rule's alerts, by state.
+    Alerts,
+    /// The series for which the condition holds over the newest samples.
+    Failing,
+    /// The time of the newest sample of one input.
+    Input(usize),
+    /// The time of the newest scrape of the targets, and how many of them are down.
+    Scraped,
+    Down,
+    Traffic,
+    /// The rule's metric.
+    Level,
+}
+
+impl Part {
+    fn name(self, position: usize) -> String {
+        match self {
+            Self::Input(input) => format!("{position} input {input}"),
+            part => format!("{position} {part:?}").to_lowercase(),
+        }
+    }
+
+    /// Whether the series is this part of the rule at `position`.
+    pub fn is_of(self, position: usize, series: &Series) -> bool {
+        (series.labels.iter())
+            .any(|(name, value)| name == PART_LABEL && *value == self.name(position))
+    }
+}
+
+pub(super) fn tag(position: usize, part: Part, text: &str) -> String {
+    format!(r#"label_replace({text}, "{PART_LABEL}", "{}", "", "")"#, part.name(position))
+}
+
+/// What a source allows of one query.
+#[derive(Clone, Copy)]
+#[non_exhaustive]
+pub struct Limits {
+    pub finest_step_secs: i64,
+    pub max_steps: i64,
+    pub max_window_secs: i64,
+}
+
+impl Limits {
+    pub fn new(finest_step_secs: i64, max_steps: i64, max_window_secs: i64) -> Self {
+        Self { finest_step_secs, max_steps, max_window_secs }
+    }
+}
+
+struct Member {
+    id: TimelineEntryId,
+    rule: AlertRule,
+    history: History,
+}
+
+/// The rules that one query reads.
+pub struct Batch {
+    members: Vec<Member>,
+    text: String,
+    window: Window,
+    step_secs: i64,
+    is_catching_up: bool,
+    now: Micros,
+}
+
+impl Batch {
+    /// From when a rule is still to be read. The rule for which that is earliest should open a batch.
+    pub fn find_start(rule: &AlertRule, history: &History) -> Micros {
+        history.through.unwrap_or_else(|| find_healthy_end(rule).plus_secs(-BASELINE_SECS))
+    }
+
+    /// An empty batch, whose window suits the given rule.
+    pub fn open(rule: &AlertRule, history: &History, limits: Limits, now: Micros) -> Self {
+        let measure_length = |step_secs: i64| {
+            let steps = limits.max_steps.min(MAX_STEPS).min(limits.max_window_secs / step_secs);
+            steps.max(1) * step_secs
+        };
+        let fine_secs = measure_length(limits.finest_step_secs).min(MAX_FINE_SECS);
+        let overlap_secs = OVERLAP_SECS.min(fine_secs / 3);
+        let (mut start, mut end) = (Self::find_start(rule, history).secs(), now.secs());
+        let mut step_secs = limits.finest_step_secs;
+        let mut is_catching_up = false;
+        if history.through.is_some() {
+            let has_failed = history.status == RuleStatus::NotRead;
+            if start + if has_failed { MAX_RETRIED_SECS } else { MAX_GAP_SECS } < end {
+                start = end;
+            }
+            start -= overlap_secs;
+            // The last minutes are left to a further query, which has fine steps again.
+            is_catching_up = start + fine_secs + CATCH_UP_STEP_SECS < end;
+            if is_catching_up {
+                step_secs = step_secs.max(CATCH_UP_STEP_SECS);
+                end -= overlap_secs;
+            }
+        }
+        let align = |secs: i64| Micros::from_secs(secs - secs.rem_euclid(step_secs));
+        let end =
+            end.min(start + if is_catching_up { measure_length(step_secs) } else { fine_secs });
+        let window = Window { start: align(start), end: align(end) };
+        Self { members: Vec::new(), text: String::new(), window, step_secs, is_catching_up, now }
+    }
+
+    /// Adds the rule, unless it does not suit the window or would make the query too large.
+    pub fn add(&mut self, id: TimelineEntryId, rule: &AlertRule, history: &History) {
+        let Some(query) = &rule.query else { return };
+        // A first reading must cover the healthy time and the firing in fine steps.
+        let is_suited = self.members.is_empty()
+            || self.reaches_present()
+            || match history.through {
+                Some(through) => through < self.window.end,
+                None => rule.first_fired < self.window.end && !self.is_catching_up,
+            };
+        let mut parts = Vec::from_iter(self.members.first().map(|_| self.text.clone()));
+        let mut own = list_parts(rule, query, history.through.is_none());
+        if self.is_catching_up && !query.condition.contains("timestamp(") {
+            for (_, text) in &mut own {
+                *text = estimate_timestamps(text, history.progress.interval_secs);
+            }
+        }
+        parts.extend(own.iter().map(|(part, text)| tag(self.members.len(), *part, text)));
+        let text = parts.join("\nor ");
+        if is_suited && check_structure(&text).is_ok() {
+            self.text = text;
+            self.members.push(Member { id, rule: rule.clone(), history: history.clone() });
+        }
+    }
+
+    pub fn list_rules(&self) -> Vec<TimelineEntryId> {
+        self.members.iter().map(|member| member.id).collect()
+    }
+
+    pub fn reaches_present(&self) -> bool {
+        self.now < self.window.end.plus_secs(self.step_secs)
+    }
+
+    /// `None` without rules.
+    pub fn to_query(&self) -> Option<Query> {
+        self.members.first()?;
+        let spec = QuerySpec::promql_range(&self.text, u32::try_from(self.step_secs).ok()?);
+        Some(Query { ask: spec, window: self.window })
+    }
+
+    /// The histories of the rules, carried to the end of the window. The normal level comes from the
+    /// time before `onset`.
+    pub fn read(self, result: &[Series], onset: Option<Micros>) -> Histories {
+        let mut histories = Histories::new();
+        for (position, Member { id, rule, mut history }) in self.members.into_iter().enumerate() {
+            let Some(query) = &rule.query else { continue };
+            let reading = Reading::new(&rule, query, position, result, self.window, self.step_secs);
+            if history.through.is_none() {
+                let healthy_end = find_healthy_end(&rule);
+                history.progress.transient_inputs = reading.list_transient_inputs(healthy_end);
+                history.normal = reading.find_normal(onset.unwrap_or(healthy_end).min(healthy_end));
+            }
+            if !self.is_catching_up {
+                history.progress.interval_secs =
+                    history.progress.interval_secs.max(reading.find_interval());
+            }
+            advance(&mut history, &rule, query, &reading);
+            histories.insert(id, history);
+        }
+        histories
+    }
+}
+
+/// The last time at which the fault behind the rule's first alert is assumed not to have begun.
+fn find_healthy_end(rule: &AlertRule) -> Micros {
+    let range_secs = rule.query.as_ref().map_or(0, |query| query.range_secs);
+    rule.first_fired.plus_secs(-rule.hold_secs - range_secs.min(MAX_NOTICE_SECS))
+}
+
+/// `None` if the rule has no quicker form than its own.
+pub(super) fn write_failing(query: &RuleQuery) -> Option<String> {
+    write_quick_condition(&parse(&query.condition).ok()?)
+}
+
+/// Takes a series with a sample in its last two scrapes as sampled just now. In Prometheus 2.42, the
+/// cost of `timestamp` grows with the square of the window, and a day of it can time out.
+fn estimate_timestamps(text: &str, interval_secs: i64) -> String {
+    let recent_secs = CATCH_UP_STEP_SECS.max(2 * interval_secs);
+    let mut estimated = text.to_owned();
+    for selector in parse(text).iter().flat_map(selectors) {
+        let estimate =
+            format!("(count_over_time({selector}[{recent_secs}s]) * 0 + time() and {selector})");
+        estimated = estimated.replace(&format!("timestamp({selector})"), &estimate);
+    }
+    estimated
+}
+
+fn list_parts(rule: &AlertRule, query: &RuleQuery, has_level: bool) -> Vec<(Part, String)> {
+    // A matcher cannot select a label that the condition makes itself, so the result is filtered too.
+    let names = write_names(Scope::of_names(&rule.labels, &query.own_labels).list_names());
+    let count = |condition: &str| format!("count by ({names}) ({condition})");
+    let alerts = write_selector("ALERTS", &Scope::new(&rule.labels).list_lenient_matchers());
+    let mut parts = vec![(Part::Held, count(&query.condition))];
+    if rule.labels.contains_key("alertname") {
+        parts.push((Part::Alerts, format!("count by (alertstate) ({alerts})")));
+    }
+    parts.extend(write_failing(query).map(|quick| (Part::Failing, count(&quick))));
+    for (position, input) in query.inputs.iter().enumerate() {
+        // A recorded ratio goes on as NaN when its traffic has gone, and only NaN differs from itself.
+        let is_recorded = input.split('{').next().is_some_and(|name| name.contains(':'));
+        let filter = if is_recorded { format!(" and {input} == {input}") } else { String::new() };
+        let mut newest = format!("max(timestamp({input}){filter})");
+        // A healthy host must not stand in for a failing one that has vanished.
+        if let Some(expected @ 2..) = query.subject_counts.get(position) {
+            newest += &format!(" and count({}) >= {expected}", count(input));
+        }
+        parts.push((Part::Input(position), newest));
+    }
+    if let Some(targets) = &query.targets {
+        parts.push((Part::Scraped, format!("max(timestamp({targets}))")));
+        parts.push((Part::Down, format!("count({targets} == 0)")));
+    }
+    if let Some(metric) = rule.metrics.last() {
+        let text = metric.ask.text();
+        parts.extend(write_request_rate(text).map(|rate| (Part::Traffic, format!("sum({rate})"))));
+        let worst = if metric.direction == Direction::Down { "max" } else { "min" };
+        parts.extend(has_level.then(|| (Part::Level, format!("{worst}({text})"))));
+    }
+    parts
+}

@@ -1,0 +1,210 @@
+//! Asks which series a rule read when it fired, and narrows the rule to them.
+//!
+//! The labels of an alert do not say that: a rule can add and overwrite labels, and a store of several
+//! clusters adds the cluster afterwards.
+
+use super::query::{Part, tag};
+use super::ranges::{
+    find_mildest_threshold, find_shortest_window, measure_range, measure_recorded_range,
+    write_quick_condition,
+};
+use super::scope::{Scope, is_place_label, write_names, write_selector};
+use crate::metrics::recovery::{choose_live_sibling, fill_absent_errors, is_error_rate};
+use evidence::query::promql::{Threshold, check_structure, edit_selectors, find_threshold, infer_firing_side, narrow, parse, remove_threshold, selectors};
+use evidence::reading::Series;
+use ledger::rules::episodes::{LabelValues, RuleQuery, Symptom};
+use ledger::model::event::Direction;
+use promql_parser::parser::{Expr, VectorSelector};
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+/// With more targets than this, those of their whole jobs are checked, which keeps the query short.
+const MAX_TARGETS: usize = 50;
+/// The usual libraries weight a percentile towards about the last five minutes.
+const PERCENTILE_LAG_SECS: i64 = 300;
+
+/// What a rule compares with its threshold.
+#[non_exhaustive]
+pub struct RuleMetric {
+    pub text: String,
+    pub threshold: Option<Threshold>,
+    /// Which way it must move for the rule to clear, if the rule's text shows that.
+    pub recovery: Option<Direction>,
+}
+
+impl RuleMetric {
+    /// Selects the workload of `labels`, which the result must have. Another dialect, such as MetricsQL,
+    /// is measured as it is. `None` if the condition is no query at all.
+    pub fn of_condition(condition: &str, labels: &LabelValues) -> Option<Self> {
+        let Ok(condition) = parse(condition) else {
+            check_structure(condition).ok()?;
+            return Some(Self { text: condition.to_owned(), threshold: None, recovery: None });
+        };
+        let test = find_shortest_window(&condition).unwrap_or(&condition);
+        let mut measured = parse(&remove_threshold(&test.to_string(), &[])?).ok()?;
+        for matcher in Scope::new(labels).list_matchers() {
+            narrow(&mut measured, &matcher);
+        }
+        let threshold = find_mildest_threshold(&condition);
+        let fires_above = threshold.map(|found| !found.fires_below).or(infer_firing_side(test));
+        let recovery = fires_above.map(|above| if above { Direction::Down } else { Direction::Up });
+        Some(Self { text: measured.to_string(), threshold, recovery })
+    }
+
+    /// The text, with absent errors as zero.
+    pub fn write_filled(&self) -> String {
+        fill_absent_errors(&self.text)
+    }
+}
+
+pub struct Survey {
+    condition: Expr,
+    labels: LabelValues,
+}
+
+impl Survey {
+    /// `None` unless the expression is PromQL.
+    pub fn new(expression: &str, labels: &LabelValues) -> Option<Self> {
+        let mut labels = labels.clone();
+        labels.remove("alertname");
+        Some(Self { condition: parse(expression).ok()?, labels })
+    }
+
+    pub fn write_condition(&self) -> String {
+        self.condition.to_string()
+    }
+
+    /// An instant query, for the time at which the rule fired.
+    pub fn write_query(&self) -> String {
+        let names = write_names(self.labels.keys().map(String::as_str).chain(["job", "instance"]));
+        let count = |part, text: &str| tag(0, part, &format!("count by ({names}) ({text})"));
+        let condition = self.write_condition();
+        let measurement = remove_threshold(&condition, &[]).unwrap_or(condition);
+        let mut parts = vec![count(Part::Level, &measurement)];
+        for (position, input) in list_inputs(&self.condition).iter().enumerate() {
+            parts.push(count(Part::Input(position), &input.to_string()));
+        }
+        parts.join("\nor ")
+    }
+
+    /// Restricts the rule to the alert's cluster, if `result` shows that it would mix several. Returns
+    /// whether it did, in which case the query must be sent again.
+    pub fn separate_clusters(&mut self, result: &[Series]) -> bool {
+        let (measured, inputs): (Vec<&Series>, Vec<&Series>) =
+            result.iter().partition(|series| Part::Level.is_of(0, series));
+        let mut places = self.labels.clone();
+        places.retain(|name, own| {
+            let found = list_values(&inputs, name);
+            // Without any series of the alert's place, the rule itself has set the label.
+            let has_own = !found.is_disjoint(own) || self.tests_absence();
+            let is_mixed = list_values(&measured, name).is_empty() && !found.is_subset(own);
+            is_place_label(name) && has_own && is_mixed
+        });
+        let matchers = Scope::new(&places).list_lenient_matchers();
+        edit_selectors(&mut self.condition, &|selector| {
+            selector.matchers.matchers.extend(matchers.iter().cloned());
+        });
+        !matchers.is_empty()
+    }
+
+    /// `None` if the source had no series for the rule, which then follows its notifications.
+    pub fn conclude(&self, result: &[Series]) -> Option<RuleQuery> {
+        let own_labels = self.find_own_labels(result)?;
+        let scope = Scope::of_names(&self.labels, &own_labels);
+        let mut condition = self.condition.clone();
+        for matcher in scope.list_matchers() {
+            narrow(&mut condition, &matcher);
+        }
+        let mut query = describe(&condition);
+        let mut scraped = Vec::new();
+        for (position, input) in list_inputs(&condition).iter().enumerate() {
+            let is_own = |series: &&Series| {
+                Part::Input(position).is_of(0, series) && scope.allows(&series.labels)
+            };
+            let own = Vec::from_iter(result.iter().filter(is_own));
+            if own.is_empty() || query.inputs.contains(&input.to_string()) {
+                continue;
+            }
+            query.inputs.push(input.to_string());
+            query.subject_counts.push(scope.count_subjects(&own));
+            // For a rule about `up`, a target that is down is the fault, and not a lack of data.
+            if input.name.as_deref() != Some("up") {
+                scraped.extend(own);
+            }
+        }
+        query.targets = write_targets(&scraped);
+        query.own_labels = own_labels;
+        (!query.inputs.is_empty() || self.tests_absence()).then_some(query)
+    }
+
+    fn tests_absence(&self) -> bool {
+        tests_absence(&self.write_condition())
+    }
+
+    /// The labels that the alerts share with the most similar series of the rule's result.
+    fn find_own_labels(&self, result: &[Series]) -> Option<Vec<String>> {
+        let is_shared = |(name, value): &&(String, String)| {
+            self.labels.get(name).is_some_and(|known| known.is_empty() || known.contains(value))
+        };
+        let measured = result.iter().filter(|series| Part::Level.is_of(0, series));
+        let closest = measured.max_by_key(|series| {
+            (series.labels.iter().filter(is_shared).count(), Reverse(series.labels.len()))
+        })?;
+        Some(closest.labels.iter().filter(is_shared).map(|(name, _)| name.clone()).collect())
+    }
+}
+
+pub(super) fn tests_absence(condition: &str) -> bool {
+    condition.contains("absent(") || condition.contains("absent_over_time(")
+}
+
+/// Fills in what follows from the text of the condition.
+fn describe(condition: &Expr) -> RuleQuery {
+    let test = find_shortest_window(condition).unwrap_or(condition);
+    let mut query = RuleQuery::default();
+    query.condition = condition.to_string();
+    query.threshold = find_mildest_threshold(condition).map(|threshold| threshold.value);
+    query.range_secs = measure_range(condition);
+    query.lag_secs = match write_quick_condition(condition) {
+        Some(_) => measure_recorded_range(test),
+        None => query.range_secs,
+    };
+    let has_quantile = |input: &VectorSelector| {
+        input.matchers.matchers.iter().any(|matcher| matcher.name == "quantile")
+    };
+    let fires_above = find_threshold(test).is_some_and(|threshold| !threshold.fires_below);
+    if query.condition.contains("predict_linear(") {
+        query.symptom = Symptom::Forecast;
+    } else if selectors(condition).iter().any(has_quantile) {
+        query.symptom = Symptom::Percentile;
+        query.lag_secs = query.lag_secs.max(PERCENTILE_LAG_SECS);
+    } else if fires_above && is_error_rate(test) {
+        query.symptom = Symptom::Errors;
+    }
+    query
+}
+
+/// For each selector of the present, the series that its targets report whatever happens.
+fn list_inputs(condition: &Expr) -> Vec<VectorSelector> {
+    let mut present = selectors(condition);
+    present.retain(|selector| selector.offset.is_none() && selector.at.is_none());
+    present.iter().map(choose_live_sibling).collect()
+}
+
+fn list_values(all: &[&Series], label: &str) -> BTreeSet<String> {
+    let labels = all.iter().flat_map(|series| &series.labels);
+    labels.filter(|(name, _)| name == label).map(|(_, value)| value.clone()).collect()
+}
+
+/// A selector for the `up` series of the targets that reported `scraped`.
+fn write_targets(scraped: &[&Series]) -> Option<String> {
+    let mut labels = LabelValues::new();
+    for (name, _) in &scraped.first()?.labels {
+        if ["job", "instance"].contains(&name.as_str()) || is_place_label(name) {
+            labels.insert(name.clone(), list_values(scraped, name));
+        }
+    }
+    labels.retain(|_, values| values.len() <= MAX_TARGETS);
+    let names_targets = labels.keys().any(|name| !is_place_label(name));
+    names_targets.then(|| write_selector("up", &Scope::new(&labels).list_matchers()))
+}
