@@ -1,6 +1,10 @@
 //! Paths of release 0.1.0 that have moved. Inquest itself does not use them.
 
-pub use ::engine::{self, auth, drawing, ids, system_ledger as house};
+pub use engine;
+pub use engine::access::auth;
+pub use engine::exports::drawing;
+pub use engine::requests::ids;
+pub use engine::audit::system_ledger as house;
 pub use ::sources::{self, clock, config};
 pub use ::store::{self, bodies, bundle};
 

@@ -18,7 +18,7 @@ pub use crate::compat::demo_names::*;
 
 use api::records::DemoPerson;
 use engine::Engine;
-use engine::auth::NewPerson;
+use engine::access::auth::NewPerson;
 use evidence::query::Query;
 use evidence::time::Micros;
 use futures::future::try_join_all;
@@ -99,7 +99,7 @@ pub enum DemoError {
     #[error(transparent)]
     Config(#[from] sources::config::ConfigError),
     #[error(transparent)]
-    Auth(#[from] engine::auth::AuthError),
+    Auth(#[from] engine::access::auth::AuthError),
     /// The blob store failed.
     #[error(transparent)]
     Body(#[from] store::blobs::BlobError),

@@ -9,7 +9,7 @@ mod transport;
 use api::sign_in::{SSO_PATH, SsoFailure};
 use claims::{Claims, CustomClaims, CustomIdToken};
 use engine::Engine;
-use engine::auth::ProviderUser;
+use engine::access::auth::ProviderUser;
 use openidconnect::core::{
     CoreAuthPrompt, CoreAuthenticationFlow, CoreClient, CoreClientAuthMethod, CoreGenderClaim,
     CoreProviderMetadata, CoreTokenResponse,

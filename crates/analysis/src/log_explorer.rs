@@ -4,7 +4,7 @@
 //! is one recorded query: Query DSL that takes the path of any other query, with the search and the
 //! task in an annotation beside the body. A task that needs more requests records these other
 //! *parts* as probes of the result. Nothing here is cached or sends anything; the engine does that
-//! in `crates/engine/src/queries/explore.rs`.
+//! in `crates/engine/src/analyses/explore.rs`.
 //!
 //! For example, patterns are found in samples, and then counted in the source:
 //!

@@ -92,7 +92,7 @@ impl Context {
 
     /// Makes the operation's only write, so that a refusal saves nothing.
     pub async fn execute(&self, batch: impl Into<Batch>) -> Result<CommandResult, Problem> {
-        let id = engine::ids::derive_command(&self.command_id, "main");
+        let id = engine::requests::ids::derive_command(&self.command_id, "main");
         Ok(self.engine().execute_batch(self.session(), &self.slug, id, batch.into()).await?)
     }
 

@@ -101,7 +101,7 @@ async fn load_own_incident(client: &Client) -> Result<Context, Problem> {
 }
 
 async fn load_incident(client: &Client, slug: Slug) -> Result<Context, Problem> {
-    Context::load(client.clone(), slug, engine::ids::command()).await
+    Context::load(client.clone(), slug, engine::requests::ids::command()).await
 }
 
 impl From<Problem> for ErrorData {

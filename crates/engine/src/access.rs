@@ -1,5 +1,6 @@
 //! Resolves credentials to callers, and limits what a guest can see to their own incident.
 
+pub mod auth;
 pub(crate) mod administration;
 pub(crate) mod alert_tokens;
 pub(crate) mod credentials;
@@ -13,9 +14,9 @@ pub(crate) mod source_access;
 pub(crate) mod tokens;
 pub(crate) mod visibility;
 
-use crate::auth::name_agent;
-use crate::backend::signed_in;
-use crate::refusal::{forbid, refuse};
+use crate::access::auth::name_agent;
+use crate::requests::actors::signed_in;
+use crate::requests::refusal::{forbid, refuse};
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
@@ -32,7 +33,7 @@ use std::sync::Arc;
 
 /// The session of an operator with access to the data folder. It has an administrator's rights.
 pub fn command_line_session() -> Session {
-    let id = crate::ids::SYSTEM.into();
+    let id = crate::requests::ids::SYSTEM.into();
     let actor = Actor { id, nature: ActorKind::Person, via: AuthMethod::CommandLine };
     let name = Name { name: "Command line".to_owned(), by_link: false, agent: false };
     Session { me: Some(Me { actor, name }), only: None, zone: None }
@@ -197,7 +198,7 @@ impl Engine {
         name_strangers(&mut names, state);
         if state.first_look_status().is_some() || state.alert().is_some() {
             let name = Name { name: "Inquest".to_owned(), by_link: false, agent: false };
-            names.0.insert(crate::ids::SYSTEM.into(), name);
+            names.0.insert(crate::requests::ids::SYSTEM.into(), name);
         }
         names
     }

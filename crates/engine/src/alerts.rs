@@ -1,5 +1,11 @@
 //! Records the alert that an incident begins with, and describes it.
+//!
+//! `related` finds the incident for an alert, `first_look` investigates it, and `following` reads
+//! its metric from then on.
 
+mod first_look;
+pub(crate) mod related;
+pub(crate) mod following;
 mod chart;
 mod chat_lines;
 mod drift_chart;
@@ -7,7 +13,6 @@ mod earlier_changes;
 mod ending;
 mod excerpt;
 mod figure;
-mod first_pass;
 mod lanes;
 mod leads;
 mod level;
@@ -21,12 +26,12 @@ mod shared_drawing;
 mod windows;
 
 pub(crate) use figure::FigureKey;
-pub(crate) use first_pass::FirstLooks;
+pub(crate) use first_look::FirstLooks;
 pub(crate) use leads::Leads;
 pub(crate) use scans::Target;
 
-use crate::backend::signed_in;
-use crate::refusal::refuse;
+use crate::requests::actors::signed_in;
+use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use api::alerts::{
     AlertChart, AlertDrawing, AlertReport, AlertView, Alerts, DrawAlert, KnownFix, PastAlerts,
@@ -36,7 +41,7 @@ use api::backend::Session;
 use api::error::ApiError;
 use async_trait::async_trait;
 use evidence::import::paste::{Context, read_alert};
-use first_pass::FirstLook;
+use first_look::FirstLook;
 use ledger::rules::alert::{Alert, FirstLookStatus, MAX_FIRST_LOOK_SECS};
 use ledger::model::command::{CommandResult, NewStream};
 use ledger::rules::episodes::LevelChoice;

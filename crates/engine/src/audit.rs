@@ -3,13 +3,15 @@
 //! Entries hold IDs and fixed phrases, never text from an incident. Names and slugs are resolved
 //! for each reader, so redactions and private incidents apply to earlier entries too.
 
+pub(crate) mod startup;
+pub mod system_ledger;
 mod action;
 mod page;
 
 pub use action::AuditAction;
 
 use crate::Engine;
-use crate::backend::signed_in;
+use crate::requests::actors::signed_in;
 use api::backend::Session;
 use api::error::ApiError;
 use evidence::time::Micros;
@@ -40,7 +42,7 @@ impl Entry {
     }
 
     pub fn from_command_line(action: AuditAction) -> Self {
-        Self::new(action, &crate::ids::SYSTEM.into())
+        Self::new(action, &crate::requests::ids::SYSTEM.into())
     }
 
     pub fn account_created(creator: &ActorId, account: &ActorId, admin: bool) -> Self {

@@ -2,9 +2,6 @@
 
 mod cited_time;
 pub(crate) mod deletion;
-pub(crate) mod effects;
 pub(crate) mod entries;
 pub(crate) mod execute;
-pub(crate) mod feeds;
-pub(crate) mod redact;
 pub(crate) mod upload;

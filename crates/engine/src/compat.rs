@@ -1,7 +1,10 @@
 //! Items of earlier releases that Inquest itself no longer uses.
 
-use crate::auth::{Auth, AuthError, Upload};
-use crate::drawing::{ChartRenderer, Size};
+
+pub(crate) mod modules;
+
+use crate::access::auth::{Auth, AuthError, Upload};
+use crate::exports::drawing::{ChartRenderer, Size};
 use crate::exports::charts::effect_chart;
 use crate::{CachedIncident, Engine, failed};
 use api::backend::Session;
@@ -182,24 +185,21 @@ pub(crate) mod root {
 }
 
 pub(crate) mod auth {
-    pub use crate::auth::GuestSession as Entered;
+    pub use crate::access::auth::GuestSession as Entered;
 }
 
 pub(crate) mod csv {
-    pub use crate::csv::{escape_formula as text, write_rows as file_of};
+    pub use crate::exports::csv::{escape_formula as text, write_rows as file_of};
 }
 
 pub(crate) mod drawing {
-    pub use crate::drawing::{
-        ChartRenderer as Drawings, RenderError as NotDrawn, add_caption as captioned,
-        add_title_and_caption as framed, to_standalone_svg as as_file, to_themed_svg as as_picture,
-    };
+    pub use crate::exports::drawing::{ChartRenderer as Drawings, RenderError as NotDrawn, add_caption as captioned, add_title_and_caption as framed, to_standalone_svg as as_file, to_themed_svg as as_picture};
 }
 
 pub(crate) mod ids {
-    pub use crate::ids::derive_command as following;
+    pub use crate::requests::ids::derive_command as following;
 }
 
 pub(crate) mod system_ledger {
-    pub use crate::system_ledger::{SystemLedgerError as HouseError, append as note};
+    pub use crate::audit::system_ledger::{SystemLedgerError as HouseError, append as note};
 }

@@ -1,5 +1,8 @@
-//! Exports the post-mortem, the handover brief, the running note and findings files.
+//! Exports charts, tables, the post-mortem, the handover brief, the running note and findings
+//! files.
 
+pub mod drawing;
+pub mod csv;
 pub(crate) mod charts;
 pub(crate) mod downloads;
 mod leadership;
@@ -15,7 +18,7 @@ pub use post_mortem::{ExportRequest, ExportedFile};
 pub use render::{ExportContent, ExportFormat};
 
 use crate::Engine;
-use crate::numbers::MAX_EXPORT_WAIT;
+use crate::analyses::numbers::MAX_EXPORT_WAIT;
 use crate::parsing::{StoredEvidence, require_reads};
 use api::backend::Session;
 use api::charts::{ChartCards, ProofSize};

@@ -1,19 +1,20 @@
 //! Analyzes uploaded files and pasted text, and caches the result.
 
-mod backend;
+mod services;
+pub(crate) mod images;
 mod dump_series;
 mod explore;
 mod links;
 pub(crate) mod preview;
 mod report;
-mod table;
 mod text;
 
 pub(crate) use dump_series::list_dump_drafts;
 pub(crate) use text::build_layout_cache;
 
 use crate::parsing::{LimitedBlob, scan_blob};
-use crate::{Engine, zones};
+use crate::Engine;
+use crate::requests::zones;
 use analysis::files::readers::{analyze_capture, list_entries};
 use analysis::framework::selection::captured_at;
 use analysis::{FileAnalysis, Options};

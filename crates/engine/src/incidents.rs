@@ -1,5 +1,6 @@
 //! Keeps incidents in memory, lists and searches them, and follows their changes.
 
+pub(crate) mod webhook_counts;
 pub(crate) mod alert_drawing;
 pub(crate) mod alert_facts;
 pub(crate) mod changes;

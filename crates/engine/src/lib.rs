@@ -6,47 +6,51 @@
 //!
 //! Methods that take a session or an actor authorize it. Methods that take only a ledger or a state
 //! expect them to come from [`Engine::authorize_read`].
+//!
+//! Each module imports only those above it. The methods that they add to [`Engine`] can be called
+//! from any of them.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `requests` | A request's actor, IDs, time zone and errors |
+//! | `audit` | The audit log and the system ledger |
+//! | `access` | Signing in, tokens, members, and who may see an incident |
+//! | `parsing` | Reading stored evidence within limits on memory |
+//! | `incidents` | Cached states, lists, search and subscriptions |
+//! | `files` | The analysis and previews of uploaded files |
+//! | `traps` | Warnings about misleading queries |
+//! | `commands` | The write path, uploads, timeline imports and deletion |
+//! | `queries` | Running, watching and comparing queries, and their results |
+//! | `analyses` | Registered analyses, the log explorer, calculations, playbooks and checked numbers |
+//! | `exports` | Charts, tables, proofs and documents |
+//! | `alerts` | Routing an alert, its first look, and following it to its end |
+//! | `redaction` | Removing content from everything above |
 
-mod access;
+mod redaction;
+mod traps;
+pub mod requests;
+pub mod access;
 mod alerts;
 mod analyses;
 pub mod audit;
-pub mod auth;
-mod backend;
-mod calculations;
 mod commands;
 mod compat;
-pub mod csv;
-mod deliveries;
-pub mod drawing;
 pub mod exports;
 mod files;
-mod following;
-pub mod ids;
-mod images;
 mod incidents;
-mod numbers;
 mod parsing;
-mod playbooks;
 mod queries;
-mod refusal;
-mod related;
-mod services;
-mod source_cards;
-mod startup;
-pub mod system_ledger;
-mod zones;
 
 pub use access::alert_tokens::AlertSender;
 pub use access::command_line_session;
 pub use access::seats::{Bearer, CredentialCaller, Seat};
 pub use access::tokens::children::{ConnectedAgent, NewAgent, StreamOffer};
 pub use access::tokens::{Caller, is_budget_exhausted};
-pub use commands::effects::{compare_windows, series_of};
+pub use queries::effects::{compare_windows, series_of};
 pub use commands::execute::Executed;
 pub use commands::upload::{DEFAULT_MAX_FILE_MIB, NewUpload, UploadError, UploadReceipt};
 pub use exports::charts::draw_all;
-pub use images::detect_image_type;
+pub use files::images::detect_image_type;
 pub use incidents::alert_facts::SENDER_LABEL;
 pub use incidents::changes::{Change, ChangeFeed};
 pub use incidents::incident_cache::{CachedIncident, Tail};
@@ -55,11 +59,11 @@ pub use parsing::{hold_memory, is_redacted, raw_of};
 pub use queries::admission::is_queue_busy;
 pub use queries::comparison::Comparison;
 pub use queries::results::align_series;
-pub use related::{AlertRoute, Episode};
-pub use zones::zone as find_zone;
+pub use alerts::related::{AlertRoute, Episode};
+pub use requests::zones::zone as find_zone;
 
-use crate::auth::Auth;
-use crate::drawing::ChartRenderer;
+use crate::access::auth::Auth;
+use crate::exports::drawing::ChartRenderer;
 use api::credentials::CredentialInfo;
 use api::error::ApiError;
 use api::records::DemoPerson;
@@ -75,6 +79,8 @@ use store::coordination::{Coordination, Lease};
 
 #[doc(hidden)]
 pub use crate::compat::root::*;
+#[doc(hidden)]
+pub use crate::compat::modules::root::*;
 
 /// The entry point for all requests. Cheap to clone.
 #[derive(Clone)]
@@ -111,15 +117,15 @@ struct Inner {
     is_server: bool,
     cache: incidents::incident_cache::IncidentCache,
     directory: incidents::subscription::SharedDirectory,
-    purge: commands::redact::PurgeStatus,
-    redactions: commands::redact::AppliedRedactions,
+    purge: redaction::PurgeStatus,
+    redactions: redaction::AppliedRedactions,
     deletions: commands::deletion::AppliedDeletions,
     runs: queries::runs::Runs,
     watches: queries::watch::Watches,
-    followed: following::Followed,
-    reading_paces: following::ReadingPaces,
+    followed: alerts::following::Followed,
+    reading_paces: alerts::following::ReadingPaces,
     first_looks: alerts::FirstLooks,
-    deliveries: deliveries::DeliveryCounts,
+    deliveries: incidents::webhook_counts::DeliveryCounts,
     /// Keeps this server's setup link valid.
     setup_link: tokio::sync::Mutex<Option<Lease>>,
     renderer: ChartRenderer,
@@ -136,10 +142,10 @@ struct Inner {
     series_names: parsing::ParseCache<(), Vec<String>>,
     cards: exports::charts::CardCache,
     playbooks: OnceLock<Vec<analysis::playbooks::Playbook>>,
-    traps: queries::traps::Library,
+    traps: traps::Library,
     custom_entries: OnceLock<analysis::changes::CustomEntries>,
     checks: parsing::ParseCache<(), analysis::playbooks::Measurement>,
-    indexes: numbers::IndexCache,
+    indexes: analyses::numbers::IndexCache,
     summaries: incidents::listing::Summaries,
     analyses: RwLock<analysis::framework::registry::Registry>,
     analysis_results: analyses::ResultCache,
@@ -190,15 +196,15 @@ impl Engine {
             is_server,
             cache: incidents::incident_cache::IncidentCache::default(),
             directory: incidents::subscription::SharedDirectory::default(),
-            purge: commands::redact::PurgeStatus::default(),
-            redactions: commands::redact::AppliedRedactions::default(),
+            purge: redaction::PurgeStatus::default(),
+            redactions: redaction::AppliedRedactions::default(),
             deletions: commands::deletion::AppliedDeletions::default(),
             runs: queries::runs::Runs::default(),
             watches: queries::watch::Watches::default(),
-            followed: following::Followed::default(),
-            reading_paces: following::ReadingPaces::default(),
+            followed: alerts::following::Followed::default(),
+            reading_paces: alerts::following::ReadingPaces::default(),
             first_looks: alerts::FirstLooks::default(),
-            deliveries: deliveries::DeliveryCounts::default(),
+            deliveries: incidents::webhook_counts::DeliveryCounts::default(),
             setup_link: Default::default(),
             renderer: ChartRenderer::default(),
             demo_users: OnceLock::new(),
@@ -215,10 +221,10 @@ impl Engine {
             series_names: parsing::ParseCache::new(),
             cards: exports::charts::CardCache::new(),
             playbooks: OnceLock::new(),
-            traps: queries::traps::Library::default(),
+            traps: traps::Library::default(),
             custom_entries: OnceLock::new(),
             checks: parsing::ParseCache::new(),
-            indexes: numbers::IndexCache::new(),
+            indexes: analyses::numbers::IndexCache::new(),
             summaries: incidents::listing::Summaries::default(),
             analyses: RwLock::new(analysis::framework::registry::Registry::built_in()),
             analysis_results: analyses::ResultCache::default(),
@@ -271,7 +277,7 @@ impl Engine {
 /// Logs an internal error with its causes, and returns an error that shows the user only a
 /// reference.
 pub fn failed(error: impl std::error::Error) -> ApiError {
-    let reference = crate::ids::reference();
+    let reference = crate::requests::ids::reference();
     let mut causes = error.to_string();
     let mut source = error.source();
     while let Some(cause) = source {

@@ -1,6 +1,7 @@
 //! Bounds the memory spent on stored blobs: few are parsed at a time, large ones one at a time, and
 //! the small results are cached.
 
+pub(crate) mod alert_payload;
 mod cache;
 mod large;
 mod outage;
@@ -24,7 +25,7 @@ pub(crate) use stored::{StoredEvidence, parse_evidence};
 pub use stored::{is_redacted, raw_of};
 
 use crate::failed;
-use crate::refusal::refuse;
+use crate::requests::refusal::refuse;
 use analysis::input::{MAX_DOCUMENT_BYTES, decode_document, find_json};
 use api::error::ApiError;
 use evidence::formats::limits::SizeLimits;

@@ -1,5 +1,8 @@
 //! Runs queries at their sources, and reads, compares and diagnoses their results.
 
+pub(crate) mod source_cards;
+pub(crate) mod feeds;
+pub(crate) mod effects;
 pub(crate) mod admission;
 mod backoff;
 mod cited_rows;
@@ -7,7 +10,6 @@ mod code;
 pub(crate) mod comparison;
 pub(crate) mod completion;
 pub(crate) mod diagnosis;
-mod explore;
 pub(crate) mod log_search;
 pub(crate) mod paste;
 pub(crate) mod responses;
@@ -17,6 +19,5 @@ pub(crate) mod runs;
 mod scan;
 mod services;
 mod tool_form;
-pub(crate) mod traps;
 pub(crate) mod views;
 pub(crate) mod watch;

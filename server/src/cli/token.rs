@@ -11,7 +11,7 @@ use api::credentials::Credentials;
 use api::error::ApiError;
 use api::records::{AgentRole, NewToken, TokenInfo, TokenScope};
 use clap::{ArgGroup, Args, Subcommand, ValueEnum};
-use engine::auth::Auth;
+use engine::access::auth::Auth;
 use engine::{Engine, Parts, command_line_session};
 use evidence::time::Micros;
 use ledger::model::actor::Names;

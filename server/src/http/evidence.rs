@@ -9,7 +9,7 @@ use axum::body::{Body, Bytes};
 use axum::extract::{Path, Query, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use engine::drawing::{to_standalone_svg, to_themed_svg};
+use engine::exports::drawing::{to_standalone_svg, to_themed_svg};
 use futures::{Stream, StreamExt, TryStreamExt, stream};
 use ledger::id::{AnyId, EvidenceId, Slug};
 use ledger::model::refusal::RefusalKind;

@@ -18,7 +18,7 @@ use axum::response::{AppendHeaders, IntoResponse, Redirect, Response};
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
 use engine::Engine;
 use engine::audit::Entry;
-use engine::auth::SsoRefusal;
+use engine::access::auth::SsoRefusal;
 use ledger::id::ActorId;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;

@@ -67,7 +67,7 @@ pub async fn upload(
         .and_then(|value| value.to_str().ok())
         .unwrap_or("application/octet-stream");
     let upload = NewUpload {
-        command_id: params.command_id.unwrap_or_else(engine::ids::command),
+        command_id: params.command_id.unwrap_or_else(engine::requests::ids::command),
         stream,
         name: params.name,
         title: params.title,

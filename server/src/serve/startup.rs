@@ -4,7 +4,7 @@ use super::{Flags, Options, ServeError};
 use crate::http::build_id;
 use analysis::changes::CustomEntries;
 use analysis::playbooks::{Playbook, load_folder};
-use engine::auth::Auth;
+use engine::access::auth::Auth;
 use engine::{Engine, Parts};
 use sources::Sources;
 use sources::clock::Clock;

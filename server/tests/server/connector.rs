@@ -4,8 +4,9 @@ mod view;
 
 use api::backend::{Backend, Session};
 use api::records::{AgentRole, NewToken, RedactForm, TokenScope};
-use engine::auth::{Auth, NewPerson};
-use engine::{Engine, Parts, ids};
+use engine::access::auth::{Auth, NewPerson};
+use engine::{Engine, Parts};
+use engine::requests::ids;
 use evidence::query::{Query, Statement};
 use evidence::reading::Data;
 use evidence::time::{Micros, Window};

@@ -3,7 +3,7 @@
 use api::backend::Session;
 use api::records::Me;
 use api::services::Effects;
-use engine::auth::Auth;
+use engine::access::auth::Auth;
 use engine::{Engine, Parts};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Cell, Data, Outcome, Reading};

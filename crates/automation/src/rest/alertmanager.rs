@@ -192,7 +192,7 @@ async fn open_incident(caller: &Caller, group: &AlertGroup, sender: &str) -> Res
         streams,
         solo: false,
     });
-    Ok(engine.create_incident(session, engine::ids::command(), command).await?)
+    Ok(engine.create_incident(session, engine::requests::ids::command(), command).await?)
 }
 
 /// Once the severity has been changed, only alerts added after `seq` count, so that a repeated
@@ -217,7 +217,7 @@ async fn raise_severity(
     };
     let why = format!("A more severe alert is firing: see {evidence}.");
     let command = Command::ChangeSeverity { severity, why };
-    let result = engine.execute_command(session, slug, engine::ids::command(), command).await;
+    let result = engine.execute_command(session, slug, engine::requests::ids::command(), command).await;
     match result.map_err(Problem::from) {
         // Someone else is in command. The alert is on their timeline.
         Err(Problem { code: ProblemCode::Forbidden, detail, .. }) => {

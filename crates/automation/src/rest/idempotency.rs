@@ -29,7 +29,7 @@ pub(super) async fn assign_command_id(
         .get(HEADER)
         .filter(|key| !key.is_empty() && request.method() == Method::POST);
     let Some(key) = key.map(|key| digest(&[client.id().as_bytes(), key.as_bytes()])) else {
-        request.extensions_mut().insert(engine::ids::command());
+        request.extensions_mut().insert(engine::requests::ids::command());
         return Ok(next.run(request).await);
     };
     let (mut request, body) = copy_body(request).await?;

@@ -5,9 +5,9 @@
 
 use super::tokens::Caller;
 use crate::audit::{AuditAction, Entry};
-use crate::auth::ALERT_TOKEN_PREFIX;
-use crate::backend::signed_in;
-use crate::refusal::forbid;
+use crate::access::auth::ALERT_TOKEN_PREFIX;
+use crate::requests::actors::signed_in;
+use crate::requests::refusal::forbid;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;

@@ -2,8 +2,8 @@
 
 use crate::access::command_line_session;
 use crate::audit::{AuditAction, Entry};
-use crate::backend::display_name;
-use crate::refusal::{forbid, refuse};
+use crate::requests::actors::display_name;
+use crate::requests::refusal::{forbid, refuse};
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::credentials::{CredentialInfo, Credentials, IssuedCredential, MemberAgent, NewCredential};

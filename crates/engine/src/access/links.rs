@@ -1,9 +1,9 @@
 //! Join links: creating, listing, revoking and following them.
 
 use crate::audit::{AuditAction, Entry};
-use crate::auth::AuthError;
-use crate::backend::{display_name, signed_in};
-use crate::refusal::refuse;
+use crate::access::auth::AuthError;
+use crate::requests::actors::{display_name, signed_in};
+use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
@@ -103,7 +103,7 @@ impl JoinLinks for Engine {
         self.execute(
             &actor,
             &guest.ledger,
-            &crate::ids::command(),
+            &crate::requests::ids::command(),
             &Command::Join { role: guest.role },
         )
         .await?;
@@ -150,7 +150,7 @@ impl JoinLinks for Engine {
             && role != Role::Reader
             && !state.members.contains_key(&actor.id)
         {
-            self.execute(actor, &link.ledger, &crate::ids::command(), &Command::Join { role })
+            self.execute(actor, &link.ledger, &crate::requests::ids::command(), &Command::Join { role })
                 .await?;
         }
         self.assign_invited_streams(&link, &actor.id).await?;

@@ -1,8 +1,9 @@
 //! Lists and changes an incident's members, together with their credentials.
 
-use crate::backend::{display_name, signed_in};
-use crate::refusal::refuse;
-use crate::{Engine, failed, ids};
+use crate::requests::actors::{display_name, signed_in};
+use crate::requests::refusal::refuse;
+use crate::{Engine, failed};
+use crate::requests::ids;
 use api::administration::Administration;
 use api::backend::Session;
 use api::error::ApiError;

@@ -2,7 +2,7 @@
 //! this adds those of sources, which the ledger does not know.
 
 use super::tokens::Caller;
-use crate::auth::CREDENTIAL_PREFIX;
+use crate::access::auth::CREDENTIAL_PREFIX;
 use crate::{Binding, Engine, failed};
 use api::backend::Session;
 use api::credentials::CredentialInfo;

@@ -1,9 +1,10 @@
 //! Creates the first administrator through a one-time link.
 
 use crate::audit::Entry;
-use crate::auth::{AuthError, NewPerson};
-use crate::refusal::refuse;
-use crate::{Engine, failed, ids};
+use crate::access::auth::{AuthError, NewPerson};
+use crate::requests::refusal::refuse;
+use crate::{Engine, failed};
+use crate::requests::ids;
 use api::error::ApiError;
 use sha2::{Digest, Sha256};
 

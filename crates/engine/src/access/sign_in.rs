@@ -1,8 +1,8 @@
 //! Signing in: by password, and in the demo by picking a person.
 
 use crate::audit::{AuditAction, Entry};
-use crate::auth::SignIn;
-use crate::refusal::{forbid, refuse};
+use crate::access::auth::SignIn;
+use crate::requests::refusal::{forbid, refuse};
 use crate::{Engine, failed};
 use api::error::ApiError;
 use api::records::DemoPerson;

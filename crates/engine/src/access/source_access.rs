@@ -1,10 +1,11 @@
 //! Decides who may reach a source: the owner of its stream, or whoever a query would make the
 //! owner, and only from the permitted groups at the identity provider.
 
-use crate::auth::shares_group;
-use crate::backend::{display_name, signed_in};
-use crate::refusal::{forbid, refuse};
-use crate::{Engine, failed, ids};
+use crate::access::auth::shares_group;
+use crate::requests::actors::{display_name, signed_in};
+use crate::requests::refusal::{forbid, refuse};
+use crate::{Engine, failed};
+use crate::requests::ids;
 use api::backend::Session;
 use api::error::ApiError;
 use ledger::model::actor::Actor;

@@ -6,9 +6,10 @@ mod limits;
 pub use limits::is_budget_exhausted;
 
 use crate::audit::{AuditAction, Entry};
-use crate::backend::signed_in;
-use crate::refusal::{forbid, refuse};
-use crate::{Binding, Engine, failed, ids};
+use crate::requests::actors::signed_in;
+use crate::requests::refusal::{forbid, refuse};
+use crate::{Binding, Engine, failed};
+use crate::requests::ids;
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::{AgentRole, IssuedToken, Me, NewToken, TokenInfo, TokenScope};

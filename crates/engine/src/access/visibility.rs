@@ -1,6 +1,7 @@
 //! Decides which incidents a caller can see. Every read, list and write goes through this check.
 
-use crate::{Engine, ids};
+use crate::Engine;
+use crate::requests::ids;
 use api::backend::Session;
 use api::error::ApiError;
 use ledger::model::actor::{Actor, AuthMethod};

@@ -12,13 +12,13 @@
 //! An earlier incident need not show in this chart, so one more query counts the alerts that fired
 //! during it, and the healthy time avoids them.
 
-use super::first_pass::{FirstLook, Skip};
+use super::first_look::{FirstLook, Skip};
 use super::lanes::{Lane, Turn};
 use super::rule::Rule;
 use super::scans::Target;
-use crate::commands::effects::series_of;
+use crate::queries::effects::series_of;
 use crate::commands::execute::system_actor;
-use crate::ids;
+use crate::requests::ids;
 use crate::parsing::StoredEvidence;
 use crate::queries::runs::RunRequest;
 use analysis::changes::Onset;

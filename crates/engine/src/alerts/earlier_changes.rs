@@ -1,10 +1,10 @@
 //! Searches for the changes before the first episode or the start of a climb, in a first look.
 
-use super::first_pass::{FirstLook, Skip};
+use super::first_look::{FirstLook, Skip};
 use super::lanes::Lane;
 use super::scans::Target;
 use crate::commands::execute::system_actor;
-use crate::ids;
+use crate::requests::ids;
 use analysis::changes::{EarlierSearch, suggest_matchers};
 use analysis::framework::registry::Source;
 use api::changes::{NAME, Start, StartKind};

@@ -1,10 +1,11 @@
 //! Records the end of a first look and what it left out, even if the server that ran it is gone.
 
 use super::chart::list_earlier_onset_events;
-use super::first_pass::{Skip, name_lease};
+use super::first_look::{Skip, name_lease};
 use super::ranking::Ranking;
-use crate::refusal::refuse;
-use crate::{Engine, failed, ids};
+use crate::requests::refusal::refuse;
+use crate::{Engine, failed};
+use crate::requests::ids;
 use api::changes::ScanStatus;
 use api::error::ApiError;
 use evidence::display::shorten;

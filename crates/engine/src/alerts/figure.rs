@@ -10,7 +10,7 @@
 //! after it, the figure is `9/s`, `up from 0.1/s`.
 
 use crate::Engine;
-use crate::commands::effects::series_of;
+use crate::queries::effects::series_of;
 use crate::parsing::StoredEvidence;
 use analysis::changes::find_metric_title;
 use analysis::framework::registry::EvidenceStore;

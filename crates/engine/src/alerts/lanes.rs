@@ -5,7 +5,7 @@
 //! alerts arrive while Prometheus is down. Two first looks at a time ask for their charts. After
 //! three failures in a row, the others send nothing, until a minute has passed.
 
-use super::first_pass::{FirstLook, Skip};
+use super::first_look::{FirstLook, Skip};
 use crate::queries::admission::is_queue_busy;
 use crate::{Engine, failed};
 use api::error::ApiError;

@@ -3,11 +3,12 @@
 //! The crossings of its result are recorded at once. If that result is PromQL on a live source, the
 //! level then takes the path of a pasted alert: it gets a first look, and is read like a rule.
 
-use super::first_pass::{FirstLook, name_lease};
-use crate::following::MAX_UNATTENDED_SECS;
+use super::first_look::{FirstLook, name_lease};
+use crate::alerts::following::MAX_UNATTENDED_SECS;
 use crate::parsing::hold_memory;
-use crate::refusal::refuse;
-use crate::{Engine, failed, ids};
+use crate::requests::refusal::refuse;
+use crate::{Engine, failed};
+use crate::requests::ids;
 use analysis::metrics::episode_comparison::find_crossings;
 use api::error::ApiError;
 use evidence::display::format_count;

@@ -5,11 +5,11 @@
 //! measures the normal level. They are stored as supporting requests of the alert's
 //! chart, so that no page takes them for the latest result.
 
-use super::first_pass::{FirstLook, Skip};
+use super::first_look::{FirstLook, Skip};
 use super::lanes::{Lane, Turn};
 use super::rule::Rule;
 use crate::commands::execute::system_actor;
-use crate::ids;
+use crate::requests::ids;
 use crate::parsing::compute;
 use crate::queries::runs::RunRequest;
 use analysis::metrics::episodes::{LookbackPlan, LookbackRule};

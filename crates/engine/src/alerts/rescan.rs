@@ -1,11 +1,12 @@
 //! Starts a first look later, or repeats its scans for another time, when a person asks for that.
 
-use super::first_pass::{FirstLook, name_lease};
+use super::first_look::{FirstLook, name_lease};
 use crate::access::source_access::authorize_contributor;
-use crate::backend::signed_in;
+use crate::requests::actors::signed_in;
 use crate::parsing::parse_evidence;
-use crate::refusal::refuse;
-use crate::{Engine, failed, ids};
+use crate::requests::refusal::refuse;
+use crate::{Engine, failed};
+use crate::requests::ids;
 use api::backend::Session;
 use api::changes::{Start, Windows};
 use api::error::ApiError;

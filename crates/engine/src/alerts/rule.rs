@@ -4,11 +4,11 @@
 //! source that may have the rule lists its rules, and one that is firing for the alert is taken, or
 //! else the only one with the alert's name and labels.
 
-use super::first_pass::{FirstLook, Skip};
+use super::first_look::{FirstLook, Skip};
 use super::lanes::{BUSY_DELAY, Lane, Turn};
 use super::scans::Target;
 use crate::failed;
-use crate::following::{Reader, describe_rule, fit_event, write_survey};
+use crate::alerts::following::{Reader, describe_rule, fit_event, write_survey};
 use analysis::metrics::episodes::{RuleMetric, Survey, add_labels, is_place_label};
 use evidence::import::paste::FiringAlert;
 use futures::StreamExt;

@@ -7,11 +7,12 @@
 //! then gives clearly different windows.
 
 use super::chart::Timing;
-use super::first_pass::{FirstLook, Skip};
+use super::first_look::{FirstLook, Skip};
 use super::lanes::{Lane, Turn};
 use super::windows::are_alike;
 use crate::commands::execute::system_actor;
-use crate::{Engine, ids};
+use crate::Engine;
+use crate::requests::ids;
 use analysis::changes::suggest_matchers;
 use api::analyses::{Params, QueryRequest};
 use api::changes::{NAME, Windows};

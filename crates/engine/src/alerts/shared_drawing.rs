@@ -5,7 +5,7 @@
 //! deletion or an eviction drops it.
 
 use crate::Engine;
-use crate::backend::signed_in;
+use crate::requests::actors::signed_in;
 use crate::incidents::alert_drawing::{Inputs, SharedDrawing};
 use api::alerts::{AlertDrawing, Alerts, DrawAlert};
 use api::backend::Session;

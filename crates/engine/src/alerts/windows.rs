@@ -11,9 +11,9 @@
 //! baseline then moves to before that.
 
 use super::chart::{Timing, update_alert};
-use super::first_pass::FirstLook;
+use super::first_look::FirstLook;
 use super::leads::Leads;
-use crate::following::MAX_ONGOING_SECS;
+use crate::alerts::following::MAX_ONGOING_SECS;
 use api::changes::Windows;
 use evidence::time::{Micros, Window};
 use ledger::rules::alert::MIN_SCAN_SECS;

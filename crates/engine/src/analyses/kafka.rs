@@ -1,8 +1,9 @@
 //! The typed operations of the Kafka analyses, which have their own endpoints and tools.
 
-use crate::backend::signed_in;
+use crate::requests::actors::signed_in;
 use crate::parsing::{StoredEvidence, hold_memory, require_reads};
-use crate::{Engine, ids};
+use crate::Engine;
+use crate::requests::ids;
 use analysis::kafka::{consumer_groups, leadership, request_path};
 use api::backend::Session;
 use api::charts::LeadershipDashboard;

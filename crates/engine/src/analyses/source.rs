@@ -1,8 +1,9 @@
 //! Lets analyses query a stream's source on behalf of its owner.
 
 use crate::queries::runs::{RunRequest, source_of};
-use crate::zones::convert_local_range;
-use crate::{Engine, ids};
+use crate::requests::zones::convert_local_range;
+use crate::Engine;
+use crate::requests::ids;
 use analysis::framework::metric_lookup::parse_matchers;
 use analysis::framework::registry::{Lookup, Source};
 use api::backend::Session;

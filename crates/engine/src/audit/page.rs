@@ -1,9 +1,10 @@
 //! Reads the audit log, without the entries of incidents that the reader cannot see.
 
 use super::AuditAction;
-use crate::backend::{display_name, signed_in};
-use crate::refusal::refuse;
-use crate::{Engine, failed, ids};
+use crate::requests::actors::{display_name, signed_in};
+use crate::requests::refusal::refuse;
+use crate::{Engine, failed};
+use crate::requests::ids;
 use api::audit::{AuditEntry, AuditFilter, AuditPage};
 use api::backend::Session;
 use api::error::ApiError;

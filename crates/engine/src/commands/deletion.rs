@@ -4,10 +4,10 @@
 //! before it has dropped its caches.
 
 use crate::audit::{AuditAction, Entry};
-use crate::backend::signed_in;
+use crate::requests::actors::signed_in;
 use crate::commands::execute::{MAX_ATTEMPTS, write_conflict};
 use crate::incidents::incident_cache::FoldedState;
-use crate::refusal::refuse;
+use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;

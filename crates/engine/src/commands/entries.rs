@@ -5,12 +5,13 @@ mod notification;
 mod service;
 pub(crate) mod spans;
 
-use crate::{Engine, ids};
+use crate::Engine;
+use crate::requests::ids;
 use crate::files::preview::{MAX_IMPORTED_ALERTS};
 use crate::files::{Corrections, StoredFile};
 use crate::parsing::{parse_evidence, parse_measurement};
-use crate::refusal::{refuse};
-use crate::zones::{zone};
+use crate::requests::refusal::refuse;
+use crate::requests::zones::zone;
 use analysis::framework::selection::step_of;
 use api::error::ApiError ;
 use api::records::{TimelineImportForm, TimestampedEntries, TimestampedRow} ;

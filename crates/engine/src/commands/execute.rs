@@ -1,9 +1,9 @@
 //! The write path that all commands share.
 
-use crate::backend::signed_in;
+use crate::requests::actors::signed_in;
 use crate::incidents::incident_cache::{CachedIncident, FoldedState};
-use crate::queries::traps::Candidates;
-use crate::refusal::{forbid, refuse};
+use crate::traps::Candidates;
+use crate::requests::refusal::{forbid, refuse};
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::batch::Batch;
@@ -277,7 +277,7 @@ impl Engine {
                 self.check_can_coordinate(to).await
             }
             Command::Trap(TrapCommand::Save(trap)) => {
-                crate::queries::traps::check_trap(state, trap)
+                crate::traps::check_trap(state, trap)
             }
             Command::Watch(WatchCommand::Pin { evidence, .. }) => {
                 self.check_watchable(state, *evidence)
@@ -359,7 +359,7 @@ impl Engine {
         // Validate against an empty state first, so that a refusal leaves no empty ledger behind.
         let permit = may(&State::default(), actor, Act::Write(command))?;
         decide(&State::default(), &permit, command, self.clock.now())?;
-        let ledger = crate::ids::ledger_of(&actor.id, command_id);
+        let ledger = crate::requests::ids::ledger_of(&actor.id, command_id);
         for number in 1..1000 {
             // The previous round or a repeat of this command, even a concurrent one, has created it.
             if let Some(slug) = self.store.find_slug(&ledger).await.map_err(failed)? {
@@ -415,7 +415,7 @@ impl Engine {
     ) -> Result<(), ApiError> {
         let incident = self.load_incident_through(ledger, 1).await?;
         let mut folded = incident.lock().await;
-        let command_id = crate::ids::command();
+        let command_id = crate::requests::ids::command();
         // An append detects that the cached state is outdated, but a lack of events does not.
         let mut is_current = false;
         loop {
@@ -448,7 +448,7 @@ impl Engine {
         let (mut prev, mut seq) = (folded.hash, folded.state.seq);
         for event in events {
             seq += 1;
-            let nonce = crate::ids::nonce().map_err(failed)?;
+            let nonce = crate::requests::ids::nonce().map_err(failed)?;
             let envelope = Envelope {
                 prev_hash: prev,
                 ledger: ledger.clone(),
@@ -535,7 +535,7 @@ fn suggest_slug(command: &Command) -> Option<String> {
 /// Inquest itself as an actor.
 pub(crate) fn system_actor() -> Actor {
     Actor {
-        id: ActorId::from(crate::ids::SYSTEM),
+        id: ActorId::from(crate::requests::ids::SYSTEM),
         nature: ActorKind::System,
         via: AuthMethod::CommandLine,
     }

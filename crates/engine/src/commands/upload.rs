@@ -1,13 +1,14 @@
 //! Stores an uploaded file as evidence, and optionally imports it into the timeline.
 
 use crate::audit::{AuditAction, Entry};
-use crate::backend::{signed_in};
+use crate::requests::actors::signed_in;
 use crate::commands::execute::{Executed};
 use crate::files::{ByteStream};
-use crate::images::{SIGNATURE_BYTES, detect_image_type};
+use crate::files::images::{SIGNATURE_BYTES, detect_image_type};
 use crate::parsing::{is_redacted, raw_of};
-use crate::refusal::{forbid, refuse};
-use crate::{Engine, failed, ids};
+use crate::requests::refusal::{forbid, refuse};
+use crate::{Engine, failed};
+use crate::requests::ids;
 use analysis::files::readers::find_view;
 use api::backend::Session ;
 use api::error::ApiError ;

@@ -17,8 +17,8 @@ pub(crate) use downloads::{Caption, to_window};
 pub(crate) use effects::prove_effect;
 pub(crate) use figures::load_figure;
 
-use crate::commands::effects::{series_namer};
-use crate::drawing::{Size};
+use crate::queries::effects::series_namer;
+use crate::exports::drawing::Size;
 use crate::files::{preview};
 use crate::parsing::{hold_memory, parse_evidence, parse_measurement, parse_response};
 use crate::{Engine, failed};

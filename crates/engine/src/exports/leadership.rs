@@ -2,8 +2,8 @@
 
 use super::charts::{Caption, to_window};
 use crate::Engine;
-use crate::csv::{format_table, write_rows};
-use crate::drawing::{Size, add_title_and_caption};
+use crate::exports::csv::{format_table, write_rows};
+use crate::exports::drawing::{Size, add_title_and_caption};
 use analysis::kafka::leadership;
 use api::backend::Session;
 use api::charts::LeadershipChartRequest;

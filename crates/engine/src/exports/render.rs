@@ -1,7 +1,7 @@
 //! Combines a report with its proofs and images into one file.
 
 use super::proofs::{ProofOptions, load_excerpts};
-use crate::drawing::{ChartRenderer, add_caption, to_standalone_svg};
+use crate::exports::drawing::{ChartRenderer, add_caption, to_standalone_svg};
 use crate::exports::charts::draw_all;
 use crate::parsing::{
     LargeShare, StoredEvidence, check_reads, hold_memory, read_failed, require_reads,

@@ -4,7 +4,7 @@ use super::text::read_times_near;
 use super::{Corrections, StoredFile};
 use crate::Engine;
 use crate::parsing::{SEARCHES, hold_memory, require_reads};
-use crate::refusal::refuse;
+use crate::requests::refusal::refuse;
 use analysis::log_explorer::{FileExplorer, FileRequest};
 use api::backend::Session;
 use api::error::ApiError;

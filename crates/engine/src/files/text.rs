@@ -3,7 +3,7 @@
 use super::{Corrections, StoredFile};
 use crate::Engine;
 use crate::parsing::{ParseCache, SEARCHES};
-use crate::refusal::refuse;
+use crate::requests::refusal::refuse;
 use analysis::files::readers::log::Level;
 use analysis::files::viewer::{FileLayout, Filter};
 use api::error::ApiError;

@@ -1,7 +1,7 @@
 //! The facts by which alerts and incidents are matched without loading any state.
 
-use crate::ids;
-use crate::related::payload::Identity;
+use crate::requests::ids;
+use crate::parsing::alert_payload::Identity;
 use evidence::telemetry::LabelRole;
 use evidence::time::Micros;
 use ledger::rules::alert::KnownFirings;

@@ -2,7 +2,7 @@
 
 mod stored;
 
-use crate::backend::signed_in;
+use crate::requests::actors::signed_in;
 use crate::incidents::alert_facts::AlertFacts;
 use crate::{Engine, failed};
 use api::backend::Session;
@@ -198,7 +198,7 @@ impl Listing for Engine {
             me,
             rows: Vec::new(),
             sources: self.visible_sources(session).await?,
-            command_seed: crate::ids::command().0,
+            command_seed: crate::requests::ids::command().0,
             now: self.clock.now(),
             demo,
         })

@@ -1,6 +1,6 @@
 //! Searches the incidents that a user may read.
 
-use crate::backend::signed_in;
+use crate::requests::actors::signed_in;
 use crate::incidents::listing::Summary;
 use crate::{Engine, failed};
 use api::backend::Session;

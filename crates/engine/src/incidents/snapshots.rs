@@ -1,8 +1,8 @@
 //! Loads an incident for a reader.
 
 use crate::Engine;
-use crate::backend::signed_in;
-use crate::zones::zone;
+use crate::requests::actors::signed_in;
+use crate::requests::zones::zone;
 use api::backend::{IncidentSnapshot, Session};
 use api::error::ApiError;
 use api::records::{AsOf, Frame, LogEnd};
@@ -41,7 +41,7 @@ impl Snapshots for Engine {
             seq: state.seq,
             as_of: at.map(|at| AsOf::new(at, &state, &now)),
             log: LogEnd { seq: now.seq, at: now.at },
-            command_seed: crate::ids::command().0,
+            command_seed: crate::requests::ids::command().0,
             now: self.clock.now(),
             zone: session.zone.as_deref().and_then(|name| zone(name, self.clock.now())),
             sources: self.list_incident_sources(&ledger, slug, &now),

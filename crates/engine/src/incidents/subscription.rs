@@ -6,8 +6,8 @@ mod recent;
 pub(crate) use directory::SharedDirectory;
 
 use crate::access::participants;
-use crate::auth::sha256_of;
-use crate::backend::signed_in;
+use crate::access::auth::sha256_of;
+use crate::requests::actors::signed_in;
 use crate::incidents::incident_cache::CachedIncident;
 use crate::{Engine, failed};
 use api::backend::Session;

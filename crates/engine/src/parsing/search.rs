@@ -7,7 +7,7 @@
 use super::FairQueue;
 use super::stream::OpenBlob;
 use crate::failed;
-use crate::refusal::refuse;
+use crate::requests::refusal::refuse;
 use api::error::ApiError;
 use ledger::model::event::BlobRef;
 use ledger::id::LedgerId;

@@ -3,10 +3,10 @@
 mod present;
 
 use crate::Engine;
-use crate::backend::signed_in;
+use crate::requests::actors::signed_in;
 use crate::parsing::{compute, hold_memory, is_redacted, parse_evidence, parse_measurement};
 use crate::queries::runs::RunRequest;
-use crate::refusal::refuse;
+use crate::requests::refusal::refuse;
 use analysis::metrics::result_comparison::{Coverage, Row, Side, compare, has_fixed_time};
 use api::backend::Session;
 use api::error::ApiError;

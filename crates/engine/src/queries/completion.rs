@@ -1,7 +1,7 @@
 //! Looks up metric, label and field names for query completion and the metric browser.
 
 use crate::Engine;
-use crate::backend::signed_in;
+use crate::requests::actors::signed_in;
 use api::backend::Session;
 use api::error::ApiError;
 use api::metrics::{MetricEntry, MetricListing, MetricSearch};

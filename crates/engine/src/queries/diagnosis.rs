@@ -1,10 +1,11 @@
 //! Runs the probes that explain an empty result, and records the verdict.
 
-use crate::backend::signed_in;
+use crate::requests::actors::signed_in;
 use crate::parsing::{parse_evidence, parse_response};
 use crate::queries::runs::RunRequest;
-use crate::refusal::refuse;
-use crate::{Engine, failed, ids};
+use crate::requests::refusal::refuse;
+use crate::{Engine, failed};
+use crate::requests::ids;
 use analysis::query_diagnosis::{Case, ProbeResult, Response, Step, Verdict, plan};
 use api::backend::Session;
 use api::error::ApiError;

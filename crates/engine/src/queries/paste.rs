@@ -1,6 +1,7 @@
 //! Reads pasted text with the user's sources and time zone.
 
-use crate::{zones, Engine, failed};
+use crate::requests::zones;
+use crate::{Engine, failed};
 use api::backend::Session ;
 use api::error::ApiError ;
 use evidence::import::paste::{Context, Pasted, SearchDefaults, read_with};

@@ -6,12 +6,13 @@ mod orphans;
 mod shared;
 
 use super::backoff::Backoff;
-use super::traps::Candidates;
+use crate::traps::Candidates;
 use crate::commands::execute::Executed;
-use crate::commands::feeds::PendingImport;
+use crate::queries::feeds::PendingImport;
 use crate::incidents::incident_cache::PendingRuns;
-use crate::refusal::refuse;
-use crate::{Engine, failed, ids};
+use crate::requests::refusal::refuse;
+use crate::{Engine, failed};
+use crate::requests::ids;
 use analysis::changes::ScanRequest;
 use api::error::ApiError;
 use api::plan::{Step, plan_query};

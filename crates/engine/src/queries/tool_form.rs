@@ -6,7 +6,7 @@
 mod arguments;
 mod schema;
 
-use crate::refusal::refuse;
+use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;

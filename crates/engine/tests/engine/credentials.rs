@@ -7,10 +7,9 @@ use api::credentials::{Credentials, IssuedCredential, NewCredential};
 use api::error::ApiError;
 use api::records::{AccountChange, AgentRole, NewToken, RunForm, RunStarted, TokenScope};
 use api::services::{Commands, Listing, Queries, Search};
-use engine::auth::{Auth, NewPerson, ProviderUser};
-use engine::{
-    Bearer, CredentialCaller, Engine, Parts, Seat, command_line_session, ids, is_budget_exhausted,
-};
+use engine::access::auth::{Auth, NewPerson, ProviderUser};
+use engine::{Bearer, CredentialCaller, Engine, Parts, Seat, command_line_session, is_budget_exhausted};
+use engine::requests::ids;
 use ledger::access::agents::SeatRole;
 use ledger::model::command::{Command, NewIncident, NewStream};
 use ledger::model::event::Role;

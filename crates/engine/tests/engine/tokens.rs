@@ -8,8 +8,9 @@ use api::records::{
     AccountChange, AgentRole, IssuedToken, NewToken, RunForm, RunStarted, TokenScope,
 };
 use api::services::{Commands, JoinLinks, Listing, Queries, Search, Uploads};
-use engine::auth::{Auth, NewPerson};
-use engine::{Caller, Engine, Parts, ids, is_budget_exhausted};
+use engine::access::auth::{Auth, NewPerson};
+use engine::{Caller, Engine, Parts, is_budget_exhausted};
+use engine::requests::ids;
 use futures::future::join_all;
 use ledger::model::command::{Command, CommandResult, NewIncident, NewStream, WatchCommand};
 use ledger::model::event::Role;

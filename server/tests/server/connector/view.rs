@@ -6,7 +6,7 @@ use analysis::framework::views::{self, ResultView};
 use api::backend::Backend;
 use api::error::ApiError;
 use api::records::RedactForm;
-use engine::ids;
+use engine::requests::ids;
 use evidence::reading::{Cell, Column, ColumnRole, Line, Table};
 use ledger::id::EvidenceId;
 use ledger::model::state::State;

@@ -149,7 +149,7 @@ async fn run(
         let mut background = context.clone();
         if !is_only_target {
             background.command_id =
-                engine::ids::derive_command(&context.command_id, &position.to_string());
+                engine::requests::ids::derive_command(&context.command_id, &position.to_string());
         }
         match queue_within_deadline(background, &source, analysis.clone(), request).await {
             Ok(Some(queued)) => ids.extend(queued),

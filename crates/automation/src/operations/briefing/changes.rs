@@ -235,7 +235,7 @@ async fn queue_commit_list(context: &Context, deploy: &Event, rank: usize) -> Op
         return None;
     }
     let (stream, language) = choose_code_stream(context, &deploy.subject)?;
-    let command_id = engine::ids::derive_command(&context.command_id, &format!("commits-{rank}"));
+    let command_id = engine::requests::ids::derive_command(&context.command_id, &format!("commits-{rank}"));
     let form = RunForm::new(stream, language, text);
     let actor = context.actor().ok()?;
     match context.engine().run(actor, (ledger, state), &command_id, form).await.ok()? {

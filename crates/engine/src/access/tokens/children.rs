@@ -9,9 +9,10 @@ pub use streams::StreamOffer;
 
 use super::{CREATE, check_can_connect, identify_agent};
 use crate::audit::{AuditAction, Entry};
-use crate::backend::{display_name, signed_in};
-use crate::refusal::{forbid, refuse};
-use crate::{Engine, failed, ids};
+use crate::requests::actors::{display_name, signed_in};
+use crate::requests::refusal::{forbid, refuse};
+use crate::{Engine, failed};
+use crate::requests::ids;
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::{AgentRole, IssuedToken, NewToken, TokenInfo, TokenScope};

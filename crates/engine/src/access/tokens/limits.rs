@@ -1,8 +1,9 @@
 //! The limits that a token or a credential adds to its holder's role: its creator's present role, one
 //! stream and a query budget.
 
-use crate::refusal::{forbid, refuse};
-use crate::{Binding, Engine, failed, ids};
+use crate::requests::refusal::{forbid, refuse};
+use crate::{Binding, Engine, failed};
+use crate::requests::ids;
 use api::error::ApiError;
 use api::records::{TokenInfo, TokenScope};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};

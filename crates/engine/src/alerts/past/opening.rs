@@ -2,8 +2,9 @@
 
 use super::episodes::{Firing, list_episodes};
 use super::explain;
-use crate::refusal::refuse;
-use crate::{Engine, failed, ids};
+use crate::requests::refusal::refuse;
+use crate::{Engine, failed};
+use crate::requests::ids;
 use api::alerts::Alerts;
 use api::backend::Session;
 use api::error::ApiError;

@@ -6,7 +6,7 @@
 
 use super::spans::update_span;
 use super::{EntrySource, Found, collect_entries};
-use crate::related::payload::{Identity, Payload};
+use crate::parsing::alert_payload::{Identity, Payload};
 use evidence::display::shorten;
 use evidence::logs::entries::{Entries, EntriesError, Entry};
 use evidence::secrets::mask;

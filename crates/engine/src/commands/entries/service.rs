@@ -1,7 +1,7 @@
 //! Authorizes the timeline imports of clients.
 
 use crate::Engine;
-use crate::backend::signed_in;
+use crate::requests::actors::signed_in;
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::{TimelineImportForm, TimestampedEntries};

@@ -1,6 +1,6 @@
 //! Updates the end of an imported span when its source reports more.
 
-use crate::ids;
+use crate::requests::ids;
 use ledger::model::event::Occurred;
 use ledger::model::state::{Stamp, TimelineEntry};
 

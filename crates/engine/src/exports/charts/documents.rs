@@ -4,7 +4,7 @@ use super::build_chart;
 use super::colours::load_palette;
 use super::figures::draw_mixed_result;
 use super::markers::{generalize, list_markers};
-use crate::drawing::{ChartRenderer, Size};
+use crate::exports::drawing::{ChartRenderer, Size};
 use crate::parsing::{ParseCache, StoredEvidence};
 use crate::{Engine, failed};
 use analysis::kafka::leadership::draw_document_lanes;

@@ -3,7 +3,7 @@
 use super::effect_chart;
 use super::figures::draw_mixed_result;
 use crate::Engine;
-use crate::drawing::{Size, add_title_and_caption};
+use crate::exports::drawing::{Size, add_title_and_caption};
 use crate::files::ByteStream;
 use crate::parsing::StoredEvidence;
 use crate::queries::results::title_of;

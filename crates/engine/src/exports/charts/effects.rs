@@ -4,7 +4,7 @@
 //! for a mixed verdict one of each direction.
 
 use super::{SeriesResult, parse_series_result};
-use crate::commands::effects::series_namer;
+use crate::queries::effects::series_namer;
 use crate::parsing::{StoredEvidence, parse_evidence};
 use analysis::framework::selection::within;
 use api::error::ApiError;

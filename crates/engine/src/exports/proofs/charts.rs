@@ -2,7 +2,7 @@
 
 use super::ProofContext;
 use super::analyses::prove_with_view;
-use crate::drawing::{add_title_and_caption, to_standalone_svg};
+use crate::exports::drawing::{add_title_and_caption, to_standalone_svg};
 use crate::exports::charts::{load_figure, prove_effect};
 use analysis::framework::proofs::add_detail;
 use api::error::ApiError;

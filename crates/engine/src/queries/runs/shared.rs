@@ -3,7 +3,8 @@
 //! Each incident records its own query and keeps its own copy of the response, so that it can be
 //! redacted, exported and deleted alone. Servers share only where the original is.
 
-use crate::{Engine, failed, ids};
+use crate::{Engine, failed};
+use crate::requests::ids;
 use api::error::ApiError ;
 use evidence::query::{dsl, Query};
 use evidence::reading::{Remark};

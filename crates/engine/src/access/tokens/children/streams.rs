@@ -1,7 +1,7 @@
 //! Which streams a personal token's agents can take, and who gets them back.
 
 use super::super::check_can_connect;
-use crate::backend::{display_name, signed_in};
+use crate::requests::actors::{display_name, signed_in};
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;

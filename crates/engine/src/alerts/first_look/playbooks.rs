@@ -1,0 +1,97 @@
+//! Runs the checks of Kafka's playbooks in a first look, one query at a time.
+
+use super::{FirstLook, Skip};
+use crate::alerts::lanes::Lane;
+use crate::alerts::scans::Target;
+use crate::commands::execute::system_actor;
+use crate::requests::ids;
+use analysis::playbooks::{PlannedCheck, Playbook, metric_pattern, plan_check_queries};
+use api::error::ApiError;
+use api::playbooks::RunChecksRequest;
+use api::records::RunStarted;
+use evidence::time::Window;
+use ledger::model::event::{Attribute, Event};
+use ledger::rules::kafka_defaults::{KafkaPage, choose_filter};
+
+impl FirstLook {
+    /// Stops at the first check that fails. `window` has no baseline, which may hold an earlier fault.
+    pub(super) async fn run_playbooks(&self, metrics: &Target, window: Window) -> Result<(), Skip> {
+        let mut playbooks = Vec::from_iter(self.engine.playbooks());
+        playbooks.retain(|playbook| metric_pattern(&[playbook]).contains("kafka"));
+        let mut plan = self.plan_checks(metrics, &playbooks, window).await?;
+        // What rules a match out comes first, so that an unfinished run suggests nothing wrongly.
+        plan.sort_by_key(|planned| is_key(&playbooks, planned));
+        self.run_checks(metrics, &plan).await?;
+        self.scan_ended.notify_one();
+        let Some(PlannedCheck { query, check, .. }) = plan.first() else { return Ok(()) };
+        let mut outcome = Ok(());
+        for logs in self.list_targets().await {
+            let searches = self.engine.plan_log_checks(
+                &logs.source,
+                &playbooks,
+                query.window,
+                &check.matchers,
+            );
+            outcome = outcome.and(self.run_checks(&logs, &searches).await);
+        }
+        outcome
+    }
+
+    async fn plan_checks(
+        &self,
+        target: &Target,
+        playbooks: &[&Playbook],
+        window: Window,
+    ) -> Result<Vec<PlannedCheck>, Skip> {
+        let Self { engine, ledger, .. } = self;
+        let turn = self.wait_for_turn(&target.source, Lane::Analyses).await?;
+        turn.check_source().await?;
+        let (state, actor, command_id) =
+            (engine.state(ledger).await?, system_actor(), ids::command());
+        let source =
+            engine.open_source(&actor, (ledger, &state), &command_id, &target.stream).await?;
+        let request = RunChecksRequest {
+            stream: target.stream.clone(),
+            playbook: String::new(),
+            from: window.start.rfc3339(),
+            to: window.end.rfc3339(),
+            matchers: choose_filter(&state, KafkaPage::Playbooks),
+        };
+        // A source that has only lag has the metrics of no check, which is no failure.
+        Ok(plan_check_queries(&source, playbooks, &request).await.unwrap_or_default())
+    }
+
+    async fn run_checks(&self, target: &Target, plan: &[PlannedCheck]) -> Result<(), Skip> {
+        for planned in plan {
+            let turn = self.wait_for_turn(&target.source, Lane::Analyses).await?;
+            let (id, _) = self.run_query(&turn, || self.submit_check(target, planned)).await?;
+            let title = Event::AttributeSet {
+                item: Some(id.into()),
+                attribute: Attribute::Title,
+                value: planned.title.clone(),
+                cites: Vec::new(),
+            };
+            self.record(|_| vec![title.clone()]).await?;
+        }
+        Ok(())
+    }
+
+    async fn submit_check(
+        &self,
+        target: &Target,
+        planned: &PlannedCheck,
+    ) -> Result<RunStarted, ApiError> {
+        let Self { engine, ledger, .. } = self;
+        let (state, actor, command_id) =
+            (engine.state(ledger).await?, system_actor(), ids::command());
+        let source =
+            engine.open_source(&actor, (ledger, &state), &command_id, &target.stream).await?;
+        source.submit_check("check", planned.query.clone(), planned.check.clone()).await
+    }
+}
+
+fn is_key(playbooks: &[&Playbook], planned: &PlannedCheck) -> bool {
+    let own = playbooks.iter().filter(|playbook| playbook.id == planned.check.playbook);
+    own.flat_map(|playbook| &playbook.checks)
+        .any(|check| check.key && check.id == planned.check.check)
+}

@@ -1,0 +1,165 @@
+//! Stores the alert's chart again when the incident has moved on, so that the record covers all of it.
+//!
+//! That is when all alerts have resolved, one fires again, a recovery is recorded, or the incident is
+//! mitigated or resolved. An alert that fires again also gets its own onset from its episode, and
+//! an alert that had resolved before the incident was opened gets the time of its recovery.
+
+use super::course::BASELINE_SECS;
+use super::{MAX_DELAY_SECS, MAX_ONGOING_SECS};
+use crate::commands::execute::system_actor;
+use crate::Engine;
+use crate::requests::ids;
+use api::error::ApiError;
+use evidence::time::{Micros, Window};
+use ledger::rules::alert::AFTERMATH_SECS;
+use ledger::rules::episodes::Episode;
+use ledger::model::event::{Attribute, CitationKind, Cite, Effect, EntryType, Event, IncidentState};
+use ledger::id::{EvidenceId, LedgerId};
+use ledger::rules::{incident_start, list_further_onset_events, list_impact_periods};
+use ledger::model::state::{LifecycleChange, Stamp, State};
+
+/// An alert can fire on its first failing sample, and the start of an outage shows only after several.
+const RELAPSE_SECS: i64 = 30;
+/// On a chart of days of earlier periods, some minutes of normal time at each end would not show.
+const MARGIN_PERCENT: i64 = 10;
+const FURTHER_ONSET_TEXT: &str =
+    "The alert's metric began to fail again, as estimated from its chart";
+
+pub(super) struct ChartWork {
+    effect: Effect,
+    /// The event that makes a new chart necessary.
+    pub seq: u64,
+    /// Set if an alert has fired again since the last chart.
+    fired_again: Option<Micros>,
+}
+
+impl Engine {
+    pub(super) fn find_chart_work(&self, state: &State) -> Option<ChartWork> {
+        let effect = state.find_alert_metric().filter(|effect| {
+            self.is_live_source(&effect.source) && !state.has_redacted(&effect.source)
+        })?;
+        state.incident.as_ref().filter(|incident| incident.closed.is_none())?;
+        let charted = state.alert()?.charted_through.unwrap_or(0);
+        let is_new = |stamp: &Stamp| {
+            stamp.seq > charted && self.clock.now() < stamp.at.plus_secs(MAX_DELAY_SECS)
+        };
+        let mut changes = state.list_firing_changes();
+        changes.retain(|change| change.flaps == 0 && is_new(&change.known));
+        let recoveries = (state.timeline_entries())
+            .filter(|entry| state.entry_type(entry.id) == Some(EntryType::Recovery))
+            .map(|entry| &entry.recorded);
+        let endings = state.lifecycle.iter().filter(|entry| {
+            matches!(entry.change, LifecycleChange::Status(status) if status != IncidentState::Investigating)
+        });
+        let stamps = changes.iter().map(|change| &change.known).chain(recoveries);
+        let choice = state.authored_attribute(None, Attribute::ImpactPeriods);
+        let stamps = stamps.chain(choice.map(|choice| &choice.stamp));
+        let stamps = stamps.chain(endings.map(|entry| &entry.stamp)).filter(|stamp| is_new(stamp));
+        let seq = stamps.map(|stamp| stamp.seq).max()?;
+        let fired_again = changes.iter().rfind(|change| change.is_firing).map(|change| change.at);
+        Some(ChartWork { effect, seq, fired_again })
+    }
+
+    /// The caller holds the incident's lease.
+    pub(super) async fn update_alert_chart(&self, ledger: &LedgerId) -> Result<(), ApiError> {
+        let state = self.state(ledger).await?;
+        let (Some(work), Some(sponsor)) = (self.find_chart_work(&state), state.find_rule_sponsor())
+        else {
+            return Ok(());
+        };
+        let is_too_soon =
+            work.fired_again.is_some_and(|at| self.clock.now() < at.plus_secs(RELAPSE_SECS));
+        if is_too_soon || !self.may_query_unasked(&work.effect.source).await {
+            return Ok(());
+        }
+        self.authorize_source(sponsor, &work.effect.source).await?;
+        let mut window = choose_window(&state, self.clock.now());
+        // The window follows from times that somebody without access may have entered.
+        if self.find_source_groups(&work.effect.source).is_some() {
+            let lent = state.find_lending_period().ok_or(ApiError::Missing)?;
+            let [start, end] = [window.start, window.end].map(|at| at.clamp(lent.start, lent.end));
+            window = Window { start, end };
+        }
+        let request = self.plan_course(&state, &work.effect, window)?;
+        let known = state.find_fullest_alert_chart().and_then(|id| state.find_run(id));
+        let chosen = state.list_chosen_periods();
+        let is_longer = known.map(|run| run.query.window).is_none_or(|known| {
+            known.end < request.window.end || chosen.iter().any(|period| period.start < known.start)
+        });
+        let past =
+            state.alert().filter(|alert| alert.recovered.is_none() && state.is_about_past_alert());
+        let resolved = past.and_then(|alert| alert.ended);
+        drop(state);
+        let (mut relapse, mut recovered) = (None, None);
+        let needs_outages = work.fired_again.is_some() || resolved.is_some();
+        if is_longer || needs_outages {
+            let actor = system_actor();
+            let runs = self.store_course(&actor, ledger, &ids::command(), &request, false).await?;
+            if needs_outages {
+                let mut lanes = self.check_lanes(ledger).await?;
+                relapse = (work.fired_again)
+                    .and_then(|fired| Relapse::find(&lanes.list_outages(), fired, runs.values));
+                // A notification alone does not tell a recovery from a loss of data or traffic.
+                lanes.rules.retain(|lane| lane.as_of.is_some());
+                recovered =
+                    resolved.and_then(|resolved| find_recovery(&lanes.list_outages(), resolved));
+            }
+        }
+        let derive = |state: &State| {
+            let Some(mut alert) = state.alert() else { return Vec::new() };
+            alert.charted_through = Some(work.seq);
+            alert.recovered = alert.recovered.or(recovered);
+            let mut events = vec![alert.to_event()];
+            events.extend(relapse.iter().flat_map(|relapse| relapse.list_events(state)));
+            events
+        };
+        self.record_events(ledger, &ids::SYSTEM.into(), derive).await
+    }
+}
+
+/// The end of the outage behind an alert that resolved at `resolved`.
+fn find_recovery(outages: &[Episode], resolved: Micros) -> Option<Micros> {
+    outages.iter().rfind(|outage| outage.began < resolved)?.find_recovery()
+}
+
+/// From the baseline to now, or for an old incident or a past alert to its last known time.
+fn choose_window(state: &State, now: Micros) -> Window {
+    let began = incident_start(state);
+    let first = state.list_chosen_periods().first().map_or(began, |first| first.start.min(began));
+    let margin_secs = (began.secs() - first.secs()) * MARGIN_PERCENT / 100;
+    let start = first.plus_secs(-BASELINE_SECS - margin_secs);
+    if now < began.plus_secs(MAX_ONGOING_SECS) && !state.is_about_past_alert() {
+        return Window { start, end: now };
+    }
+    let changes = state.list_firing_changes().into_iter().map(|change| change.at);
+    let ends = list_impact_periods(state).into_iter().filter_map(|period| period.ended);
+    let actions = state.actions.values().filter_map(|action| Some(action.done.as_ref()?.at));
+    let last = changes.chain(ends).chain(actions).fold(began, Micros::max);
+    Window { start, end: last.plus_secs(AFTERMATH_SECS + margin_secs).min(now) }
+}
+
+/// The outage behind an alert that fired again.
+struct Relapse {
+    began: Micros,
+    /// When the outage before it ended.
+    previous: Micros,
+    chart: EvidenceId,
+}
+
+impl Relapse {
+    fn find(outages: &[Episode], fired: Micros, chart: EvidenceId) -> Option<Self> {
+        let mut earlier = outages.iter().rev().filter(|outage| outage.began <= fired);
+        let (own, previous) = (earlier.next()?, earlier.next()?);
+        Some(Self { began: own.began, previous: previous.find_recovery()?, chart })
+    }
+
+    /// Empty if somebody has already recorded an onset for it.
+    fn list_events(&self, state: &State) -> Vec<Event> {
+        let mut later = state.timeline_entries().filter(|entry| entry.occurred.at >= self.previous);
+        if later.any(|entry| state.is_further_onset(entry.id)) {
+            return Vec::new();
+        }
+        let cite = Cite { id: self.chart.into(), line: None, how: CitationKind::RestsOn };
+        list_further_onset_events(state, self.began, FURTHER_ONSET_TEXT.to_owned(), vec![cite])
+    }
+}

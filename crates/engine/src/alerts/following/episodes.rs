@@ -1,0 +1,379 @@
+//! Reads the incident's rules, and records their episodes when those change.
+//!
+//! The servers share the newest reading, which the next one continues. Without it, as after a restart,
+//! the reading continues from the record.
+
+use super::peek::Reader;
+use super::shared::{INTERVAL_SECS, MAX_AGE_SECS, name_reader};
+use crate::parsing::compute;
+use crate::{Engine, failed};
+use crate::requests::ids;
+use analysis::metrics::episodes::{Batch, Limits};
+use api::error::ApiError;
+use evidence::time::Micros;
+use ledger::rules::episodes::{AlertRule, Episode, Histories, History, Lanes, RuleStatus, SetAside};
+use ledger::model::event::{Event, IncidentState, Occurred};
+use ledger::id::{ActorId, LedgerId, TimelineEntryId};
+use ledger::model::state::State;
+use ledger::view::timeline;
+use serde::{Deserialize, Serialize};
+use sources::clock::{is_ahead, is_recent};
+use std::collections::BTreeMap;
+use std::time::Duration;
+use store::coordination::{Lease, Retention};
+
+const RETENTION: Retention = Retention::Expiring(Duration::from_secs(86_400));
+/// Enough to catch up on two weeks. Once a reading has reached the present, it takes one query.
+const MAX_CATCH_UP_QUERIES: usize = 16;
+/// A storm can bring dozens of rules at once. The others are surveyed by the next readings.
+const MAX_SURVEYS: usize = 10;
+/// A rule's usual evaluation interval, by which a reading and a notification may differ.
+const EVALUATION_SECS: i64 = 60;
+/// Alertmanager reports a new alert of a group within five minutes by default.
+const MAX_NOTIFICATION_DELAY_SECS: i64 = 600;
+/// How often the rules are read to see whether a recovery outlasts the earlier pauses, which takes hours.
+const QUIET_POLL_SECS: i64 = 300;
+/// A chat message or the closing of other incidents waits no longer for a slow source.
+const MAX_WAIT: Duration = Duration::from_secs(10);
+/// An episode that has been open for two weeks belongs to a forgotten incident.
+pub(crate) const MAX_UNATTENDED_SECS: i64 = 14 * 86_400;
+
+type Rules = BTreeMap<TimelineEntryId, AlertRule>;
+
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+struct SharedReading {
+    read_at: Micros,
+    ended_at: Micros,
+    histories: Histories,
+}
+
+impl Engine {
+    /// Whether Inquest may read the incident's rules by itself. Asking for a first look allows that.
+    pub(crate) fn reads_rules(&self, state: &State) -> bool {
+        let is_open = state.incident.as_ref().is_some_and(|incident| incident.closed.is_none());
+        let has_source = (self.list_scan_targets(state).iter())
+            .any(|target| target.has_metrics && self.is_live_source(&target.source));
+        // The chart shows which source the alerts are from.
+        let awaits_chart = state.is_first_look_running() && state.find_alert_chart().is_none();
+        let has_rule = state.first_look_status().is_some() && state.alert().is_some();
+        is_open && has_source && has_rule && !awaits_chart
+    }
+
+    /// The lanes by the newest reading. A rule that it does not cover, or covers too early, is unknown.
+    pub(super) async fn load_lanes(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+    ) -> Result<Lanes, ApiError> {
+        if !self.reads_rules(state) {
+            return Ok(Lanes::default());
+        }
+        let shared: SharedReading =
+            self.coordination().get(&name_reading(ledger)).await.map_err(failed)?;
+        let now = self.clock.now();
+        let mut histories = complete(shared.histories, state, now);
+        let is_current = is_recent(shared.read_at, MAX_AGE_SECS, now);
+        for history in histories.values_mut().filter(|_| !state.is_about_past_alert()) {
+            if !is_current || history.through < Some(now.plus_secs(-MAX_AGE_SECS - EVALUATION_SECS))
+            {
+                history.status = RuleStatus::NotRead;
+            }
+        }
+        Ok(state.list_lanes_with(&histories))
+    }
+
+    /// Reads the rules unless that has just been done. A source that `who` may not use is not read.
+    pub(crate) async fn read_lanes(
+        &self,
+        ledger: &LedgerId,
+        who: &ActorId,
+    ) -> Result<Lanes, ApiError> {
+        let state = self.state(ledger).await?;
+        let (mut may_read, metric) = (self.reads_rules(&state), state.find_alert_metric());
+        drop(state);
+        // A refused reading must not replace that of somebody who has access.
+        if let Some(metric) = metric {
+            may_read &= self.authorize_source(who, &metric.source).await.is_ok();
+        }
+        if may_read {
+            let (coordination, key) = (self.coordination(), name_reading(ledger));
+            let asked_at = self.clock.now();
+            let _lease =
+                coordination.lock(&name_reader(&name_reading(ledger))).await.map_err(failed)?;
+            let has_new_rules = self.assign_alerts(ledger).await?;
+            let known: SharedReading = coordination.get(&key).await.map_err(failed)?;
+            let now = self.clock.now();
+            // A reading that ended during the wait counts, however long it took.
+            let is_fresh = is_recent(known.read_at, INTERVAL_SECS, now)
+                || asked_at < known.ended_at && known.ended_at <= now;
+            if has_new_rules || !is_fresh {
+                let reading = Box::pin(self.read_histories(ledger, who, known.histories)).await?;
+                let replace = |shared: &mut SharedReading, _: &[_]| shared.clone_from(&reading);
+                coordination.update(&key, RETENTION, replace).await.map_err(failed)?;
+                self.record_changes(ledger, &reading.histories).await?;
+            }
+        }
+        self.load_lanes(ledger, &*self.state(ledger).await?).await
+    }
+
+    /// Drops the shared reading, so that the next one continues from the record. None begins while the
+    /// returned lease is held.
+    pub(crate) async fn restart_readings(&self, ledger: &LedgerId) -> Result<Lease, ApiError> {
+        let lease =
+            self.coordination().lock(&name_reader(&name_reading(ledger))).await.map_err(failed)?;
+        let clear = |shared: &mut SharedReading, _: &[_]| *shared = SharedReading::default();
+        self.coordination()
+            .update(&name_reading(ledger), RETENTION, clear)
+            .await
+            .map_err(failed)?;
+        Ok(lease)
+    }
+
+    /// Reads the rules with the access of their sponsor, and waits only briefly for that.
+    pub(crate) async fn check_lanes(&self, ledger: &LedgerId) -> Result<Lanes, ApiError> {
+        let state = self.state(ledger).await?;
+        let Some(sponsor) = state.find_rule_sponsor().cloned() else {
+            return self.load_lanes(ledger, &state).await;
+        };
+        let (engine, own) = (self.clone(), ledger.clone());
+        // Spawn a task, so that a slow reading is there for the next caller.
+        let reading = tokio::spawn(async move { engine.read_lanes(&own, &sponsor).await });
+        match tokio::time::timeout(MAX_WAIT, reading).await {
+            Ok(lanes) => lanes.map_err(failed)?,
+            Err(_) => self.load_lanes(ledger, &*self.state(ledger).await?).await,
+        }
+    }
+
+    /// What speaks against notifications by which all alerts had resolved at `resolved`. Alertmanager
+    /// also resolves the alerts of a Prometheus or an exporter that has stopped.
+    pub async fn doubt_resolution(
+        &self,
+        ledger: &LedgerId,
+        resolved: Micros,
+    ) -> Result<Option<String>, ApiError> {
+        let mut lanes = self.check_lanes(ledger).await?;
+        lanes.rules.retain(|lane| {
+            let is_later = lane.as_of > Some(resolved.plus_secs(EVALUATION_SECS));
+            lane.status.is_unknown() || lane.status == RuleStatus::Firing && is_later
+        });
+        Ok(lanes.describe_open())
+    }
+
+    /// Whether a rule must be read although nobody looks, because its end may never be notified, or
+    /// because its recovery is still to outlast the earlier pauses.
+    pub(super) fn awaits_rules(&self, state: &State) -> bool {
+        let is_ongoing =
+            state.incident.as_ref().is_some_and(|found| found.state != IncidentState::Resolved);
+        if !is_ongoing || !self.reads_rules(state) || state.is_about_past_alert() {
+            return false;
+        }
+        let oldest = self.clock.now().plus_secs(-MAX_UNATTENDED_SECS);
+        let lanes = state.list_lanes();
+        let is_quiet = lanes.is_quiet();
+        lanes.rules.iter().any(|lane| {
+            let rule = state.find_alert_rule(lane.rule);
+            (lane.is_open() || is_quiet)
+                && lane.episodes.last().is_some_and(|last| last.began > oldest)
+                && rule.is_none_or(|rule| !rule.is_surveyed || rule.query.is_some())
+        })
+    }
+
+    async fn read_histories(
+        &self,
+        ledger: &LedgerId,
+        who: &ActorId,
+        known: Histories,
+    ) -> Result<SharedReading, ApiError> {
+        let (state, read_at) = (self.state(ledger).await?, self.clock.now());
+        let mut histories = complete(known, &state, read_at);
+        let mut rules = state.list_alert_rules();
+        rules.retain(|id, _| state.find_set_aside(*id) != Some(SetAside::Rule));
+
+        let mut surveyed = Rules::new();
+        for (id, rule) in rules.iter().filter(|(_, rule)| !rule.is_surveyed).take(MAX_SURVEYS) {
+            match self.survey_rule(ledger, &state, who, rule.clone()).await {
+                // A rule that could be read is unknown until it can be again.
+                Ok(widened) if widened.query.is_none() && rule.query.is_some() => {}
+                Ok(rule) => drop(surveyed.insert(*id, rule)),
+                Err(why) => tracing::debug!(%ledger, why, "could not survey an alert rule"),
+            }
+            // The history lacks the time for which a further alert fired before it was delivered.
+            let history = histories.entry(*id).or_default();
+            let is_incomplete = history.through
+                > Some(rule.last_added.plus_secs(MAX_NOTIFICATION_DELAY_SECS))
+                || history.episodes.last().is_some_and(|last| last.stopped.is_some());
+            if is_incomplete && surveyed.contains_key(id) {
+                *history = History::default();
+            }
+        }
+        if !surveyed.is_empty() {
+            self.record_rules(ledger, &state, &surveyed).await?;
+        }
+        rules.extend(surveyed);
+        rules.retain(|_, rule| rule.query.is_some());
+        // The incident of a past alert says nothing about the time since.
+        let end = state.find_lending_period().map_or(read_at, |period| period.end.min(read_at));
+        let round = Round { ledger, who, state: &state, end };
+        for _ in 0..MAX_CATCH_UP_QUERIES {
+            if !self.read_batch(&round, &mut rules, &mut histories).await? {
+                break;
+            }
+        }
+        Ok(SharedReading { read_at, ended_at: self.clock.now(), histories })
+    }
+
+    /// Reads the rule that is furthest behind, and as many others as fit in its query. Removes the
+    /// rules that could not be read, and returns whether another query should follow.
+    async fn read_batch(
+        &self,
+        round: &Round<'_>,
+        rules: &mut Rules,
+        histories: &mut Histories,
+    ) -> Result<bool, ApiError> {
+        let Round { ledger, who, state, end } = *round;
+        let blank = History::default();
+        let history_of = |id: &TimelineEntryId| histories.get(id).unwrap_or(&blank);
+        let mut waiting = Vec::from_iter(rules.iter());
+        waiting.sort_by_key(|(id, rule)| Batch::find_start(rule, history_of(id)));
+        let Some(&(&first_id, first)) = waiting.first() else { return Ok(false) };
+        let source = first.source.clone().unwrap_or_default();
+        let target = self.list_scan_targets(state).into_iter().find(|found| found.source == source);
+        let mut batch =
+            Batch::open(first, history_of(&first_id), self.find_limits(&source, rules), end);
+        for (id, rule) in waiting.into_iter().filter(|(_, rule)| rule.source == first.source) {
+            batch.add(*id, rule, history_of(id));
+        }
+        let members = batch.list_rules();
+        let answer = async {
+            let query = batch.to_query().filter(|_| members.contains(&first_id))?;
+            self.check_unasked_reading(who, &source).await.ok()?;
+            let reader = Reader { ledger, who, stream: &target?.stream, source: &source };
+            self.peek_series(reader, query).await.ok()
+        };
+        let Some(result) = answer.await else {
+            // A rule that is too large for any query fails alone.
+            for id in if members.contains(&first_id) { members } else { vec![first_id] } {
+                rules.remove(&id);
+                histories.entry(id).or_default().status = RuleStatus::NotRead;
+            }
+            return Ok(true);
+        };
+        let (is_behind, onset) = (!batch.reaches_present(), timeline::onset(state));
+        histories.extend(compute(ledger, move || batch.read(&result, onset)).await?);
+        Ok(is_behind)
+    }
+
+    pub(crate) fn find_limits(&self, source: &str, rules: &Rules) -> Limits {
+        let ranges = rules.values().filter_map(|rule| Some(rule.query.as_ref()?.range_secs));
+        let shortest_secs = ranges.filter(|secs| *secs > 0).min().unwrap_or(0);
+        let policy = self.sources.find(source).map(|found| found.config().policy.clone());
+        let policy = policy.unwrap_or_default();
+        Limits::new(
+            self.choose_finest_step(source, shortest_secs),
+            i64::from(policy.max_points) - 1,
+            policy.max_window_hours.map_or(i64::MAX, |hours| i64::from(hours) * 3_600),
+        )
+    }
+
+    /// Records the histories that have changed, and then what follows from them.
+    async fn record_changes(
+        &self,
+        ledger: &LedgerId,
+        histories: &Histories,
+    ) -> Result<(), ApiError> {
+        let list_changes = |state: &State| {
+            let ends_quiet =
+                state.list_lanes().is_quiet() && !state.list_lanes_with(histories).is_quiet();
+            let has_changed = |(id, history): &(&TimelineEntryId, &History)| {
+                let recorded = state.find_history(**id).unwrap_or_default();
+                // The pauses of a noisy fault change with every reading.
+                let to_times = |episode: &Episode| {
+                    (episode.began, episode.stopped, episode.cleared, episode.is_intermittent())
+                };
+                ends_quiet
+                    || recorded.status != history.status
+                    || recorded
+                        .episodes
+                        .iter()
+                        .map(to_times)
+                        .ne(history.episodes.iter().map(to_times))
+            };
+            let changed = histories.iter().filter(has_changed);
+            Vec::from_iter(changed.map(|(id, history)| history.to_event(*id)))
+        };
+        self.record_if_any(ledger, &list_changes).await?;
+        self.record_consequences(ledger).await
+    }
+
+    /// Reads the rules while nobody looks, and returns how soon to do so again.
+    pub(super) async fn poll_rules(&self, ledger: &LedgerId) -> Result<Duration, ApiError> {
+        let lanes = self.check_lanes(ledger).await?;
+        let is_ending = lanes.rules.iter().any(|lane| lane.status == RuleStatus::Clearing);
+        let secs = if is_ending {
+            INTERVAL_SECS
+        } else if lanes.is_quiet() {
+            QUIET_POLL_SECS
+        } else {
+            EVALUATION_SECS
+        };
+        Ok(Duration::from_secs(secs.unsigned_abs()))
+    }
+
+    pub(super) async fn record_consequences(&self, ledger: &LedgerId) -> Result<(), ApiError> {
+        self.record_if_any(ledger, &list_consequences).await
+    }
+
+    /// Most readings change nothing, and then need not wait for the store.
+    async fn record_if_any(
+        &self,
+        ledger: &LedgerId,
+        derive: &(dyn Fn(&State) -> Vec<Event> + Sync),
+    ) -> Result<(), ApiError> {
+        let if_open =
+            |state: &State| if self.reads_rules(state) { derive(state) } else { Vec::new() };
+        if if_open(&*self.state(ledger).await?).is_empty() {
+            return Ok(());
+        }
+        self.record_events(ledger, &ids::SYSTEM.into(), if_open).await
+    }
+}
+
+/// What the queries of one reading share.
+struct Round<'a> {
+    ledger: &'a LedgerId,
+    who: &'a ActorId,
+    state: &'a State,
+    end: Micros,
+}
+
+/// The events that end silenced alerts on the timeline, and bring verdicts into line with the episodes.
+pub(super) fn list_consequences(state: &State) -> Vec<Event> {
+    let end_entry = |(timeline_entry, cleared): (TimelineEntryId, Micros)| {
+        let entry = state.moments.get(&timeline_entry)?;
+        let until = Some(cleared.max(entry.occurred.at.plus_secs(1)));
+        Some(Event::MomentCorrected {
+            moment: timeline_entry,
+            occurred: Occurred { until, open: false, ..entry.occurred },
+            text: entry.text.clone(),
+            cites: entry.cites.clone(),
+            kind: None,
+            stream: None,
+        })
+    };
+    let ends = state.list_unreported_ends().into_iter().filter_map(end_entry);
+    ends.chain(state.list_verdict_revisions()).collect()
+}
+
+/// Gives each rule its newest history. One from before the clock was set back starts again.
+fn complete(mut shared: Histories, state: &State, now: Micros) -> Histories {
+    let choose = |id: TimelineEntryId| {
+        let known = shared.remove(&id).or_else(|| state.find_history(id));
+        let usable = known.filter(|history| !history.through.is_some_and(|at| is_ahead(at, now)));
+        (id, usable.unwrap_or_default())
+    };
+    state.list_alert_rules().into_keys().map(choose).collect()
+}
+
+fn name_reading(ledger: &LedgerId) -> String {
+    format!("episodes/{ledger}")
+}

@@ -1,0 +1,284 @@
+//! Takes one reading of a Kafka cluster, with at most two queries: a snapshot and a history.
+
+use super::{MetricStream};
+use crate::{Engine};
+use crate::alerts::following::Reader;
+use crate::alerts::following::course::BASELINE_SECS;
+use crate::alerts::following::shared::{INTERVAL_SECS, MAX_AGE_SECS, SharedReading, Subject};
+use crate::parsing::{compute};
+use analysis::kafka::consumer_groups::LiveQueries ;
+use analysis::kafka::leadership::{continue_leaders, start_leaders} ;
+use analysis::kafka::{METRIC_PATTERN, NAME_LOOK_BACK_SECS} ;
+use api::error::ApiError ;
+use api::kafka_readings::PageReading ;
+use api::leaders::Leaders ;
+use async_trait::async_trait ;
+use evidence::kafka::{PresentQueries};
+use evidence::query::{promql, Query, QuerySpec};
+use evidence::reading::{Series};
+use evidence::telemetry::{LabelRole};
+use evidence::time::{Micros, Window};
+use ledger::id::{ActorId, LedgerId} ;
+use serde::{Deserialize, Serialize} ;
+use sources::clock::is_recent ;
+use sources::{Initiator, LookupScope} ;
+use std::collections::BTreeSet ;
+use std::hash::{DefaultHasher, Hash, Hasher} ;
+
+/// The history of leadership reads one series for each broker, so it can be long.
+pub(super) const MAX_LEADERS_SECS: i64 = 7 * 86_400;
+/// The history of lag reads a series for each partition of each group, at every reading.
+const MAX_GROUPS_SECS: i64 = 3_600;
+/// As for the stored histories of these pages.
+const MAX_POINTS: u32 = 250;
+/// After a reading of one query, the next may come sooner. With a poll every five seconds, a change then
+/// shows within 15.
+const SNAPSHOT_INTERVAL_SECS: i64 = 10;
+/// Metric names rarely change, so a source that lacks them is asked less often.
+const LOOKUP_INTERVAL_SECS: i64 = 120;
+/// A history that failing scrapes have cut into more spans is read again, in coarser steps.
+const MAX_SPANS: usize = 500;
+/// Prometheus repeats a sample for five minutes. This is over twice the longest usual scrape interval.
+const MAX_SAMPLE_AGE_SECS: u64 = 150;
+
+#[derive(Clone, Copy, Hash)]
+pub(super) enum Topic {
+    Leaders,
+    Groups,
+}
+
+impl Topic {
+    /// Where a history up to `end` begins.
+    pub fn find_start(self, onset: Micros, end: Micros) -> Micros {
+        let max_secs = match self {
+            Self::Leaders => MAX_LEADERS_SECS,
+            Self::Groups => MAX_GROUPS_SECS,
+        };
+        onset.min(end).plus_secs(-BASELINE_SECS).max(end.plus_secs(-max_secs))
+    }
+}
+
+#[derive(Clone)]
+pub(super) struct Cluster {
+    pub ledger: LedgerId,
+    pub stream: MetricStream,
+    pub topic: Topic,
+    pub matchers: String,
+    pub onset: Micros,
+    /// `None` for the present.
+    pub at: Option<Micros>,
+}
+
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub(super) struct ClusterReading {
+    read_at: Micros,
+    fresh_secs: i64,
+    /// The metrics that the queries use. Empty until they have been found.
+    names: Vec<String>,
+    pub lacks_metrics: bool,
+    pub problem: Option<String>,
+    /// From the last reading that succeeded.
+    pub content: Option<Content>,
+}
+
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub(super) enum Content {
+    Leaders(Leaders),
+    Groups(PageReading),
+}
+
+impl SharedReading for ClusterReading {
+    fn read_at(&self) -> Micros {
+        self.read_at
+    }
+
+    fn fresh_secs(&self) -> i64 {
+        self.fresh_secs
+    }
+
+    fn outdate(self, now: Micros, problem: String) -> Self {
+        Self { read_at: now, problem: Some(problem), ..self }
+    }
+}
+
+#[async_trait]
+impl Subject for Cluster {
+    type Reading = ClusterReading;
+
+    fn source(&self) -> &str {
+        &self.stream.source
+    }
+
+    fn name(&self) -> String {
+        let mut hasher = DefaultHasher::new();
+        (self.source(), self.topic, &self.matchers, self.onset, self.at).hash(&mut hasher);
+        format!("present/{}/kafka-{:x}", self.ledger, hasher.finish())
+    }
+
+    async fn read(
+        &self,
+        engine: &Engine,
+        who: &ActorId,
+        previous: ClusterReading,
+    ) -> Result<ClusterReading, ApiError> {
+        let now = engine.clock.now();
+        let mut attempt = Attempt {
+            engine,
+            cluster: self,
+            reader: Reader {
+                ledger: &self.ledger,
+                who,
+                stream: &self.stream.key,
+                source: self.source(),
+            },
+            // Whole seconds survive a form, so that the same time can be stored as evidence.
+            at: Micros::from_secs(self.at.unwrap_or(now).secs()),
+            reading: ClusterReading {
+                read_at: now,
+                fresh_secs: INTERVAL_SECS,
+                lacks_metrics: false,
+                problem: None,
+                ..previous
+            },
+        };
+        match attempt.read_content().await {
+            Ok(content) => attempt.reading.content = Some(content),
+            Err(problem) => attempt.reading.problem = Some(problem),
+        }
+        Ok(attempt.reading)
+    }
+}
+
+/// The errors of its methods are sentences for the viewer.
+struct Attempt<'a> {
+    engine: &'a Engine,
+    cluster: &'a Cluster,
+    reader: Reader<'a>,
+    at: Micros,
+    reading: ClusterReading,
+}
+
+/// The sample times of a history.
+struct Steps {
+    window: Window,
+    secs: u32,
+}
+
+impl Attempt<'_> {
+    async fn read_content(&mut self) -> Result<Content, String> {
+        if self.reading.names.is_empty() {
+            self.reading.names = self.list_metrics().await?;
+        }
+        match self.cluster.topic {
+            Topic::Leaders => self.read_leaders().await.map(Content::Leaders),
+            Topic::Groups => self.read_groups().await.map(Content::Groups),
+        }
+    }
+
+    async fn read_leaders(&mut self) -> Result<Leaders, String> {
+        let queries = PresentQueries::new(&self.reading.names, &self.cluster.matchers);
+        let queries = queries.ok_or_else(|| self.note_lack("leader counts from the brokers"))?;
+        let snapshot = self.send_snapshot(queries.write_snapshot()).await?;
+        self.check_one_cluster(&snapshot, PresentQueries::is_count)?;
+        let counts =
+            queries.read_snapshot(snapshot).ok_or("No broker reports its leader count.")?;
+        let ages =
+            counts.distribution.coverage().samples.values().filter_map(|samples| samples.age_secs);
+        if let Some(secs) = ages.min().filter(|secs| *secs > MAX_SAMPLE_AGE_SECS) {
+            return Err(format!("The newest leader count is {secs} s old."));
+        }
+        if let Some(Content::Leaders(previous)) = &self.reading.content
+            && is_recent(previous.at, MAX_AGE_SECS, self.at)
+            && previous.brokers.iter().all(|broker| broker.spans.len() < MAX_SPANS)
+        {
+            self.reading.fresh_secs = SNAPSHOT_INTERVAL_SECS;
+            return Ok(continue_leaders(&counts, previous, self.at));
+        }
+        let Steps { window, secs } = self.plan_steps().map_err(|error| error.to_string())?;
+        let spec =
+            QuerySpec::promql_range(queries.write_history(&counts, window.start, secs), secs);
+        Ok(start_leaders(&counts, &self.send(Query { ask: spec, window }).await?, self.at))
+    }
+
+    async fn read_groups(&mut self) -> Result<PageReading, String> {
+        let queries = LiveQueries::new(&self.reading.names, &self.cluster.matchers);
+        let queries = queries.ok_or_else(|| self.note_lack("consumer lag"))?;
+        let snapshot = self.send_snapshot(queries.write_snapshot()).await?;
+        self.check_one_cluster(&snapshot, |_| true)?;
+        let Steps { window, secs } = self.plan_steps().map_err(|error| error.to_string())?;
+        let query = Query { ask: QuerySpec::promql_range(queries.write_history(), secs), window };
+        let (history, onset) = (self.send(query.clone()).await?, self.cluster.onset);
+        let draw = move || queries.draw_reading(&snapshot, &query, history, onset);
+        let reading = compute(self.reader.ledger, draw).await.map_err(|error| error.to_string())?;
+        reading.ok_or_else(|| "No consumer group reports its lag.".to_owned())
+    }
+
+    async fn list_metrics(&self) -> Result<Vec<String>, String> {
+        let Reader { ledger, stream, source, .. } = self.reader;
+        let window = Window { start: self.at.plus_secs(-NAME_LOOK_BACK_SECS), end: self.at };
+        let scope =
+            LookupScope { ledger, stream, source, matchers: &self.cluster.matchers, window };
+        let names =
+            Initiator::Inquest.scope(self.engine.sources.list_metrics(scope, METRIC_PATTERN));
+        names.await.map_err(|reason| self.describe_failure(&reason.what))
+    }
+
+    fn note_lack(&mut self, metrics: &str) -> String {
+        self.reading.names.clear();
+        self.reading.lacks_metrics = true;
+        self.reading.fresh_secs = LOOKUP_INTERVAL_SECS;
+        format!("{} has no recent {metrics}.", self.reader.source)
+    }
+
+    /// Also forgets the names that the query does not use, since every poll loads the reading.
+    async fn send_snapshot(&mut self, text: String) -> Result<Vec<Series>, String> {
+        self.reading.names.retain(|name| text.contains(name));
+        let window = Window { start: self.at, end: self.at };
+        self.send(Query { ask: QuerySpec::promql_instant(text), window }).await
+    }
+
+    async fn send(&self, query: Query) -> Result<Vec<Series>, String> {
+        self.engine.peek_series(self.reader, query).await.map_err(|why| self.describe_failure(&why))
+    }
+
+    fn describe_failure(&self, why: &str) -> String {
+        format!("{} could not be read: {why}.", self.reader.source)
+    }
+
+    /// Whole steps within the source's limits, so that readings at different times have the same samples.
+    fn plan_steps(&self) -> Result<Steps, ApiError> {
+        let max_points =
+            self.engine.find_source(self.reader.source)?.max_points.clamp(3, MAX_POINTS);
+        let source = self.engine.sources.find(self.reader.source).ok_or(ApiError::Missing)?;
+        let allowed = source
+            .config()
+            .policy
+            .max_window_hours
+            .map_or(i64::MAX, |hours| i64::from(hours) * 3_600);
+        let start = self.cluster.topic.find_start(self.cluster.onset, self.at);
+        let length = allowed.min(self.at.secs() - start.secs());
+        let step = INTERVAL_SECS * (length / (INTERVAL_SECS * i64::from(max_points - 1)) + 1);
+        let end = Micros::from_secs(self.at.secs() / step * step);
+        let window = Window { start: end.plus_secs(-(length / step * step)), end };
+        Ok(Steps { window, secs: u32::try_from(step).unwrap_or(u32::MAX) })
+    }
+
+    /// Two clusters must not be counted as one. Labels that the filter names are not checked.
+    fn check_one_cluster(
+        &self,
+        series: &[Series],
+        counts: fn(&Series) -> bool,
+    ) -> Result<(), String> {
+        let selector = format!("up{{{}}}", self.cluster.matchers);
+        for label in LabelRole::KafkaCluster.names() {
+            let counted = series.iter().filter(|one| counts(one));
+            let values: BTreeSet<&str> = counted.filter_map(|one| one.label(label)).collect();
+            if values.len() > 1 && !promql::has_matcher_on(&selector, label) {
+                return Err(format!(
+                    "The label {label} shows several clusters. Query the metrics once with a label filter."
+                ));
+            }
+        }
+        Ok(())
+    }
+}

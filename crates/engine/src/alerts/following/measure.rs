@@ -1,0 +1,405 @@
+//! Measures an action, when somebody asks and by itself, and records the verdict.
+//!
+//! While the window after the action is open, the shared reading of its metric shows the verdict so
+//! far. Whenever that is clear and new, and once more when the window ends, the course is stored as
+//! evidence and judged from there.
+
+use super::course::{Answers, OPERATION, Request};
+use super::present::AlertMetric;
+use super::{MAX_DELAY_SECS, name_lease};
+use crate::access::source_access::authorize_contributor;
+use crate::queries::effects::{check_fits, compare_windows};
+use crate::commands::execute::system_actor;
+use crate::requests::refusal::refuse;
+use crate::{Engine, failed};
+use crate::requests::ids;
+use analysis::metrics::recovery::Course;
+use analysis::framework::selection::within;
+use api::actions::MIN_EARLY_SECS;
+use api::error::ApiError;
+use evidence::reading::Series;
+use evidence::time::{Micros, Window};
+use ledger::model::actor::{Actor, Names};
+use ledger::rules::assessment::{Assessment, Judgement};
+use ledger::model::command::{ActionCommand, Command, CommandResult};
+use ledger::decide::summarize_events;
+use ledger::rules::episodes::Lanes;
+use ledger::model::event::{Effect, Event};
+use ledger::id::{ActionId, ActorId, CommandId, LedgerId};
+use ledger::rules::{MeasurementStage, effect_windows, find_next_action, measurement_stage};
+use ledger::model::state::{Action, State};
+use ledger::view::action::action_page;
+use ledger::rules::action_status::find_current_assessment;
+use ledger::view::timeline::onset;
+use sources::clock::{is_ahead, is_recent};
+use sources::recording::RecordedFix;
+
+/// Each revision stores two results, so a verdict that keeps changing waits for the end of its window.
+const MAX_EARLY_REVISIONS: u32 = 8;
+/// How often an action is measured again if its metric is not read live.
+const REMEASURE_SECS: i64 = 120;
+/// A default time of "now" is at most this much older than the event that records it.
+const MAX_WRITE_SECS: i64 = 2;
+
+impl Engine {
+    /// Inquest queries the alert's metric under its own name. For any other metric, the actor must
+    /// be able to query its stream.
+    pub(crate) async fn query_and_measure(
+        &self,
+        actor: &Actor,
+        (ledger, state): (&LedgerId, &State),
+        command_id: &CommandId,
+        action: ActionId,
+    ) -> Result<CommandResult, ApiError> {
+        let found = state.actions.get(&action).ok_or(ApiError::Missing)?;
+        let (Some(mut effect), Some((before, after))) =
+            (state.choose_metric(found), effect_windows(state, found))
+        else {
+            let why = format!("{action} is not done or has no metric");
+            return Err(refuse(OPERATION, why, "Mark it as done and choose a metric first."));
+        };
+        authorize_contributor(state, actor)?;
+        if let Some(fix) = self.find_recorded_fix(&effect) {
+            check_recorded(action, after, &fix)?;
+        }
+        check_measurable(action, after, self.clock.now())?;
+        let sponsor =
+            state.find_measuring_sponsor(found).filter(|_| state.is_alert_metric(&effect));
+        let author = match sponsor {
+            Some(sponsor) => {
+                if self.authorize_source(sponsor, &effect.source).await.is_err() {
+                    self.authorize_source(&actor.id, &effect.source).await?;
+                }
+                system_actor()
+            }
+            None if self.authorize_stream(state, actor, &effect.stream).is_err() => {
+                match self.reuse_results(actor, (ledger, state), command_id, found).await? {
+                    Some(result) => return Ok(result),
+                    // The query is then refused, with the reason that fits the actor's role.
+                    None => actor.clone(),
+                }
+            }
+            None => actor.clone(),
+        };
+        let _lease = self.coordination().lock(&name_lease(ledger)).await.map_err(failed)?;
+        if sponsor.is_some() {
+            self.check_lanes(ledger).await?;
+        }
+        self.adopt_alert_metric(ledger, action).await?;
+        // The metric of another rule on the same source needs no other access.
+        let current = self.state(ledger).await?;
+        if let Some(Setup { effect: adopted, .. }) = Setup::find(&current, action)
+            && sponsor.is_some()
+            && current.is_alert_metric(&adopted)
+            && adopted
+                == (Effect {
+                    ask: adopted.ask.clone(),
+                    direction: adopted.direction,
+                    ..effect.clone()
+                })
+        {
+            effect = adopted;
+        }
+        drop(current);
+        let authorized = Authorized { effect, done_at: before.end };
+        self.store_measurement(&author, ledger, command_id, action, &authorized).await?;
+        let state = self.state(ledger).await?;
+        let hint = onset(&state).is_none().then(|| {
+            "The incident has no start time, so the verdict has no healthy level to compare with."
+                .to_owned()
+        });
+        Ok(CommandResult { hint, ..summarize_events(&state, &[]) })
+    }
+
+    /// For somebody who cannot query: keeps a final verdict, or compares the medians of the results that
+    /// the stream's owner has run over the action's two windows. `None` without either.
+    async fn reuse_results(
+        &self,
+        actor: &Actor,
+        (ledger, state): (&LedgerId, &State),
+        command_id: &CommandId,
+        action: &Action,
+    ) -> Result<Option<CommandResult>, ApiError> {
+        if measurement_stage(state, action) == Some(MeasurementStage::Final) {
+            return Ok(Some(summarize_events(state, &[])));
+        }
+        let page = action_page(state, &Names::default(), &actor.id, action.id);
+        let Some((Some(before), Some(after))) = page.and_then(|page| Some(page.row.effect?.runs))
+        else {
+            return Ok(None);
+        };
+        let (before, after) = self.measure_windows(ledger, state, (before.id, after.id)).await?;
+        let command = Command::Action(ActionCommand::Measure { action: action.id, before, after });
+        Ok(Some(self.execute(actor, ledger, command_id, &command).await?.made))
+    }
+
+    /// The actions that Inquest is still to measure by itself.
+    pub(super) fn list_open_measurements(&self, state: &State) -> Vec<ActionId> {
+        let open = state.actions.values().filter(|action| self.is_being_measured(state, action));
+        open.map(|action| action.id).collect()
+    }
+
+    fn is_being_measured(&self, state: &State, action: &Action) -> bool {
+        let (Some(done), Some((_, after))) = (&action.done, effect_windows(state, action)) else {
+            return false;
+        };
+        let chosen = action.expects.as_ref().map(|(stamp, _)| stamp.at);
+        let due = after.end.max(done.latest_stamp().at).max(chosen.unwrap_or_default());
+        state.find_measuring_sponsor(action).is_some()
+            && after.start < after.end
+            && self.clock.now() < due.plus_secs(MAX_DELAY_SECS)
+            && state.choose_metric(action).is_some_and(|effect| self.is_live_source(&effect.source))
+            && measurement_stage(state, action) != Some(MeasurementStage::Final)
+    }
+
+    /// Stores a measurement if one is due. The caller holds the incident's lease.
+    pub(super) async fn continue_measuring(
+        &self,
+        ledger: &LedgerId,
+        id: ActionId,
+    ) -> Result<(), ApiError> {
+        self.check_lanes(ledger).await?;
+        self.adopt_alert_metric(ledger, id).await?;
+        let state = self.state(ledger).await?;
+        let action = state.actions.get(&id).filter(|action| self.is_being_measured(&state, action));
+        let Some(action) = action else { return Ok(()) };
+        let (Some(Setup { effect, before, after, .. }), Some(sponsor)) =
+            (Setup::find(&state, id), state.find_measuring_sponsor(action))
+        else {
+            return Ok(());
+        };
+        let now = self.clock.now();
+        if check_measurable(id, after, now).is_err()
+            || !self.may_query_unasked(&effect.source).await
+        {
+            return Ok(());
+        }
+        self.authorize_source(sponsor, &effect.source).await?;
+        if now < after.end && !self.has_early_news(ledger, &state, action, &effect, sponsor).await?
+        {
+            return Ok(());
+        }
+        drop(state);
+        let authorized = Authorized { effect, done_at: before.end };
+        self.store_measurement(&system_actor(), ledger, &ids::command(), id, &authorized).await
+    }
+
+    /// Whether a measurement is worth storing while its window is still open.
+    async fn has_early_news(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        action: &Action,
+        effect: &Effect,
+        sponsor: &ActorId,
+    ) -> Result<bool, ApiError> {
+        let (now, stored) = (self.clock.now(), find_current_assessment(state, action));
+        if state.find_assessment(action).is_some_and(|found| found.revision >= MAX_EARLY_REVISIONS)
+        {
+            return Ok(false);
+        }
+        // Only the main metric is read live, so that further rules cost no further queries.
+        if state.is_alert_metric(effect)
+            && state.find_main_metric().is_some_and(|main| main.ask != effect.ask)
+        {
+            let is_old = |found: Assessment| {
+                let mut revised = found.clone();
+                state.list_lanes().judge(&mut revised, None);
+                !revised.agrees_with(&found)
+                    || !is_recent(found.window_after.end, REMEASURE_SECS, now)
+            };
+            return Ok(stored.is_none_or(is_old));
+        }
+        let metric = AlertMetric { ledger: ledger.clone(), effect: effect.clone() };
+        let present = self.read_shared(&metric, sponsor).await?;
+        let measured = action.measured.as_ref().map(|(stamp, ..)| stamp.at);
+        // Stamps do not follow a clock that is set back, but the end of a measured window does.
+        let measured = (measured.filter(|at| !is_ahead(*at, now)))
+            .or_else(|| Some(state.find_assessment(action)?.window_after.end));
+        let is_newer = present.action == Some(action.id) && Some(present.read_at) > measured;
+        let is_news = |found: &Assessment| {
+            found.judgement != Judgement::TooEarly
+                && stored.as_ref().is_none_or(|stored| !stored.agrees_with(found))
+        };
+        Ok(is_newer && present.assessment.as_ref().is_some_and(is_news))
+    }
+
+    /// Gives an action without a metric of its own that of the alert which suits it best.
+    async fn adopt_alert_metric(&self, ledger: &LedgerId, id: ActionId) -> Result<(), ApiError> {
+        let derive = |state: &State| {
+            let effect = choose_better_metric(state, id).map(Box::new);
+            Vec::from_iter(effect.map(|effect| Event::MetricChosen { action: id, effect }))
+        };
+        if derive(&*self.state(ledger).await?).is_empty() {
+            return Ok(());
+        }
+        self.record_events(ledger, &ids::SYSTEM.into(), derive).await
+    }
+
+    /// Sends no query unless the action's metric and time are still the `authorized` ones. Somebody
+    /// without access to the source may have replaced them since that check.
+    async fn store_measurement(
+        &self,
+        actor: &Actor,
+        ledger: &LedgerId,
+        command_id: &CommandId,
+        id: ActionId,
+        authorized: &Authorized,
+    ) -> Result<(), ApiError> {
+        let state = self.state(ledger).await?;
+        let setup = Setup::find(&state, id).ok_or(ApiError::Missing)?;
+        if setup.effect != authorized.effect || setup.before.end != authorized.done_at {
+            return Ok(());
+        }
+        // A recording answers for one window only, and knows nothing after its end.
+        let recorded = self.find_recorded_fix(&setup.effect).map(|fix| fix.window);
+        let now = recorded.map_or_else(|| self.clock.now(), |window| window.end);
+        let judged = setup.clone();
+        let blank = setup.to_blank(now);
+        let (start, end) = (blank.window_before.start, blank.window_after.end);
+        let request = match recorded {
+            Some(window) => self.plan_course(&state, &setup.effect, window)?,
+            None => self.plan_recent_course(&state, &setup.effect, start, end)?,
+        };
+        let lanes = state.list_lanes();
+        drop(state);
+        let runs = self.store_course(actor, ledger, command_id, &request, true).await?;
+        let judge = move |answers: Answers| {
+            let assessment =
+                judged.assess(&request, &request.read(&answers), &answers.values, &lanes, now);
+            let [before, after] = [blank.window_before, blank.window_after]
+                .map(|window| within(&answers.values, window));
+            (assessment, compare_windows((runs.values, &before), (runs.values, &after)))
+        };
+        let (mut assessment, measured) = self.read_stored_course(ledger, runs, judge).await?;
+        check_fits(&measured)?;
+        // Recording this would make a mistyped metric final.
+        if measured.0.points == 0 && measured.1.points == 0 {
+            let why = "the metric has no data in either window";
+            return Err(refuse(OPERATION, why, "Change the metric."));
+        }
+        assessment.checks = runs.checks;
+        let derive = |state: &State| {
+            // The time, the metric or a neighbour of the action may have changed meanwhile.
+            if Setup::find(state, id).as_ref() != Some(&setup) {
+                return Vec::new();
+            }
+            let (before, after) = measured.clone();
+            let mut assessment = assessment.clone();
+            state.list_lanes().judge(&mut assessment, setup.next_action);
+            let earlier = state.actions.get(&id).and_then(|action| state.find_assessment(action));
+            assessment.count_revision(earlier.as_ref());
+            vec![Event::EffectMeasured { action: id, before, after }, assessment.to_event(id)]
+        };
+        self.record_events(ledger, &actor.id, derive).await
+    }
+}
+
+/// What an action was like when access to its source was checked.
+struct Authorized {
+    effect: Effect,
+    done_at: Micros,
+}
+
+/// What the measurement of an action depends on.
+#[derive(Clone, PartialEq)]
+pub(super) struct Setup {
+    pub effect: Effect,
+    pub before: Window,
+    pub after: Window,
+    /// Whether the action's time defaulted to the time at which it was recorded.
+    pub is_untimed: bool,
+    next_action: Option<Micros>,
+}
+
+impl Setup {
+    /// `None` unless the action is done and has a metric.
+    pub fn find(state: &State, id: ActionId) -> Option<Self> {
+        let action = state.actions.get(&id)?;
+        let (before, after) = effect_windows(state, action)?;
+        let done = action.done.as_ref()?;
+        let is_untimed =
+            done.corrected.is_none() && done.recorded.at < done.at.plus_secs(MAX_WRITE_SECS);
+        Some(Self {
+            effect: state.choose_metric(action)?,
+            before,
+            after,
+            is_untimed,
+            next_action: find_next_action(state, done.at),
+        })
+    }
+
+    /// An assessment with only the windows, as far as they have passed.
+    fn to_blank(&self, now: Micros) -> Assessment {
+        let end = self.after.end.min(now).max(self.after.start);
+        Assessment::new(self.before, Window { end, ..self.after }, self.after.secs())
+    }
+
+    pub fn assess(
+        &self,
+        request: &Request,
+        course: &Course,
+        values: &[Series],
+        lanes: &Lanes,
+        now: Micros,
+    ) -> Assessment {
+        let blank = self.to_blank(now);
+        let mut ranked =
+            lanes.rank_for_action(self.before.end, self.after).into_iter().chain(&lanes.rules);
+        let mut assessment = match ranked.find(|lane| request.rules.contains(&lane.rule)) {
+            Some(lane) => course.assess_for_rule(&blank, request.reference, lane, self.is_untimed),
+            None => course.assess(&blank, request.reference, self.is_untimed),
+        };
+        assessment.unit = request.find_unit(values);
+        lanes.judge(&mut assessment, self.next_action);
+        assessment
+    }
+}
+
+/// The metric of an alert that was firing at the action. `None` if the action already has it, or has a
+/// metric of its own.
+pub(super) fn choose_better_metric(state: &State, id: ActionId) -> Option<Effect> {
+    let Setup { effect, before, after, .. } = Setup::find(state, id)?;
+    let action = state.actions.get(&id)?;
+    let default = action.expects.is_none().then(|| effect.clone());
+    // Choosing for a person must not make Inquest the sponsor of windows that they have set.
+    let lent = state.find_lending_period()?;
+    let earliest = before.end.plus_secs(-i64::from(effect.before_secs));
+    let latest = after.start.plus_secs(effect.after_secs.into());
+    if !state.is_alert_metric(&effect) || earliest < lent.start || lent.end < latest {
+        return default;
+    }
+    let lanes = state.list_lanes();
+    let ranked = lanes.rank_for_action(before.end, after).into_iter();
+    let mut metrics = ranked.filter_map(|lane| state.find_alert_rule(lane.rule)?.metrics.pop());
+    match metrics.find(|metric| metric.source == effect.source) {
+        Some(Effect { ask: spec, direction, .. }) if spec != effect.ask => {
+            Some(Effect { ask: spec, direction, ..effect })
+        }
+        _ => default,
+    }
+}
+
+fn check_recorded(action: ActionId, after: Window, fix: &RecordedFix) -> Result<(), ApiError> {
+    if after.start.plus_secs(MIN_EARLY_SECS) <= fix.window.end {
+        return Ok(());
+    }
+    let end = fix.window.end.day_time();
+    let why = format!("the recording ends at {end} UTC, before {action} could have an effect");
+    let hint = format!("The recorded fix was made at {} UTC.", fix.done_at.day_time());
+    Err(refuse(OPERATION, why, &hint))
+}
+
+fn check_measurable(action: ActionId, after: Window, now: Micros) -> Result<(), ApiError> {
+    if after.start == after.end {
+        let why = format!("the next action was done before {action} had settled");
+        return Err(refuse(OPERATION, why, "Measure the later action, or shorten the wait."));
+    }
+    let earliest = after.start.plus_secs(MIN_EARLY_SECS).min(after.end);
+    if now < earliest {
+        let why =
+            format!("the first reading of {action} is possible at {} UTC", earliest.day_time());
+        return Err(refuse(OPERATION, why, "Measure it then."));
+    }
+    Ok(())
+}

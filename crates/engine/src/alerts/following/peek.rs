@@ -1,0 +1,111 @@
+//! Sends a query whose response is used once and not stored, for a watch or a reading of the present.
+
+use super::course::find_flaw;
+use crate::Engine;
+use crate::queries::effects::series_of;
+use crate::parsing::parse_blob;
+use evidence::kafka::reduce_to_measurement;
+use evidence::query::Query;
+use evidence::reading::{Reading, Series};
+use ledger::id::{ActorId, LedgerId, StreamKey};
+use sources::{Initiator, QueryOutcome, QueryRequest};
+use store::blobs::{BlobStore, TransientBlobStore};
+use tokio_util::sync::CancellationToken;
+
+/// On whose behalf a query is sent, and where to.
+#[derive(Clone, Copy)]
+pub(crate) struct Reader<'a> {
+    pub ledger: &'a LedgerId,
+    pub who: &'a ActorId,
+    pub stream: &'a StreamKey,
+    pub source: &'a str,
+}
+
+/// The outcome of a query, and the store that holds its response until it is discarded.
+pub(crate) struct Peeked {
+    pub outcome: QueryOutcome,
+    pub blobs: TransientBlobStore,
+}
+
+impl Peeked {
+    pub async fn discard(&self, ledger: &LedgerId) {
+        if let QueryOutcome::Answered(answer) = &self.outcome
+            && let Some(raw) = &answer.raw
+        {
+            // After a failure here, the next sweep removes the response.
+            let _ = self.blobs.remove(ledger, &raw.body).await;
+        }
+    }
+}
+
+impl Engine {
+    /// Whether Inquest may query the source without being asked: it is live and not under stress.
+    pub(super) async fn may_query_unasked(&self, source: &str) -> bool {
+        self.sources.refresh_modes().await;
+        self.is_live_source(source) && !self.sources.is_stressed(source)
+    }
+
+    /// The error says why Inquest may not read the source for `who` now.
+    pub(super) async fn check_unasked_reading(
+        &self,
+        who: &ActorId,
+        source: &str,
+    ) -> Result<(), String> {
+        self.authorize_source(who, source).await.map_err(|error| error.to_string())?;
+        let is_allowed = self.may_query_unasked(source).await;
+        is_allowed.then_some(()).ok_or_else(|| format!("{source} is stressed or paused"))
+    }
+
+    pub(crate) async fn peek(&self, request: QueryRequest) -> Peeked {
+        let blobs = TransientBlobStore::new(self.bodies.clone());
+        let run = self.sources.run_query(request, &blobs, CancellationToken::new());
+        Peeked { outcome: Initiator::Inquest.scope(run).await, blobs }
+    }
+
+    /// The error says why there is no complete answer.
+    pub(crate) async fn peek_series(
+        &self,
+        reader: Reader<'_>,
+        query: Query,
+    ) -> Result<Vec<Series>, String> {
+        let request = QueryRequest {
+            source: reader.source.to_owned(),
+            query: query.clone(),
+            ledger: reader.ledger.clone(),
+            evidence: String::new(),
+            stream: reader.stream.clone(),
+            who: reader.who.clone(),
+        };
+        let peeked = Box::pin(self.peek(request)).await;
+        let answer = match &peeked.outcome {
+            QueryOutcome::Answered(answer) => answer,
+            QueryOutcome::Refused(reason) => return Err(reason.what.clone()),
+            QueryOutcome::Cancelled | QueryOutcome::ServerStopped => {
+                return Err("the server is stopping".to_owned());
+            }
+        };
+        let Some(raw) = &answer.raw else {
+            return find_flaw(&answer.summary).map_or(Ok(Vec::new()), Err);
+        };
+        let (status, media_type) = (answer.status.unwrap_or(200), raw.media_type.clone());
+        let mut summary = answer.summary.clone();
+        let parse = move |bytes: &[u8]| {
+            let reading = sources::parse_response(&query, status, &media_type, bytes, usize::MAX);
+            if !summary.missing.is_empty() {
+                let shortfalls = list_shortfalls(&reading, &query);
+                summary.missing.retain(|remark| !shortfalls.contains(remark));
+            }
+            find_flaw(&summary).map_or_else(|| Ok(series_of(reading.data)), Err)
+        };
+        let series = parse_blob(&peeked.blobs, reader.ledger, raw.into(), parse).await;
+        peeked.discard(reader.ledger).await;
+        series.map_err(|error| find_flaw(&answer.summary).unwrap_or_else(|| error.to_string()))?
+    }
+}
+
+/// Why leader counts give no total. That describes the cluster, and is no flaw of the response.
+fn list_shortfalls(reading: &Reading, query: &Query) -> Vec<String> {
+    let mut reduced = Reading { missing: Vec::new(), ..reading.clone() };
+    reduce_to_measurement(&mut reduced, query.ask.text());
+    reduced.missing
+}

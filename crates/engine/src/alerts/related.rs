@@ -1,0 +1,190 @@
+//! Keeps one outage in one incident.
+//!
+//! This module lists the incidents that may be the same outage. `moving` merges them or moves an alert
+//! out, `routing` sends later notifications after their alerts, `gaps` notes which groups have
+//! unknown alerts, `closing` closes an incident that nobody needed, and `previous` finds an alert's
+//! last incident. All of them start from the cached summaries, so that none loads every incident.
+
+mod closing;
+mod gaps;
+mod moving;
+mod previous;
+mod routing;
+
+pub use routing::{AlertRoute, Episode};
+
+use crate::requests::actors::signed_in;
+use crate::incidents::alert_facts::SENDER_LABEL;
+use crate::incidents::listing::Summary;
+use crate::{Engine, failed};
+use api::backend::Session;
+use api::error::ApiError;
+use api::related::{Link, LinkKind, Nearby, Related, Relatives};
+use async_trait::async_trait;
+use evidence::telemetry::LabelRole;
+use evidence::time::Micros;
+use ledger::decide::transfers::check_merge;
+use ledger::model::event::IncidentState;
+use ledger::id::{LedgerId, Slug, TimelineEntryId};
+use ledger::model::transfers::Transfers;
+use ledger::view::timeline;
+use std::collections::HashSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// The `for` durations of the rules that one fault trips commonly range from 0 to 15 minutes.
+const NEARBY_SECS: i64 = 900;
+/// An alert's notification, and so its incident, can come this long after it.
+const MAX_NOTIFICATION_DELAY_SECS: i64 = 600;
+/// About what the overview has room for. More appear as these are merged.
+const MAX_NEARBY: usize = 5;
+/// How often to look for unfinished moves and for incidents to close.
+const TIDY_INTERVAL: Duration = Duration::from_secs(2);
+
+impl Summary {
+    /// Whether the incident goes on, has had a first look, and has a firing alert newer than `oldest`.
+    pub(crate) fn fires_since(&self, oldest: Micros) -> bool {
+        self.ended().is_none() && self.alerts.firing_since > Some(oldest)
+    }
+}
+
+#[async_trait]
+impl Related for Engine {
+    async fn list_related(&self, session: &Session, slug: &Slug) -> Result<Relatives, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let transfers = state.transfers();
+        let is_ongoing = (state.incident.as_ref())
+            .is_some_and(|found| found.closed.is_none() && found.state != IncidentState::Resolved);
+        let began = state.find_first_firing().or(timeline::onset(&state)).filter(|_| is_ongoing);
+        let mut relatives = Relatives::default();
+        if began.is_none() && state.alert().is_none() && transfers == Transfers::default() {
+            return Ok(relatives);
+        }
+        let summaries = self.list_summaries(session).await?;
+        relatives.links = list_links(&transfers, &summaries);
+        let own = summaries.iter().find(|summary| summary.ledger == ledger);
+        let Some(own) = own else { return Ok(relatives) };
+        relatives.previous = self.find_previous(own, &summaries).await;
+        let Some(began) = began else { return Ok(relatives) };
+
+        let is_linked =
+            |other: &Summary| relatives.links.iter().any(|link| link.slug == other.row.slug);
+        let others = summaries.iter().filter(|other| other.ledger != ledger && !is_linked(other));
+        let mut nearby = Vec::from_iter(
+            others.filter_map(|other| Some((measure_offset(own, other)?, other.as_ref()))),
+        );
+        nearby.sort_by_key(|(offset_secs, _)| offset_secs.abs());
+        relatives.unlisted = nearby.len().saturating_sub(MAX_NEARBY);
+        relatives.may_change = !nearby.is_empty()
+            || self.clock.now() < began.plus_secs(NEARBY_SECS + MAX_NOTIFICATION_DELAY_SECS);
+        let actor = &signed_in(session)?.actor;
+        for (offset_secs, other) in nearby.into_iter().take(MAX_NEARBY) {
+            let other_incident = self.load_incident_through(&other.ledger, other.seq).await?;
+            let other_state = other_incident.lock().await.state.clone();
+            let mut row = Nearby::new(other.row.slug.clone(), other.row.title.clone(), offset_secs);
+            row.has_alert = other.alerts.first_fired.is_some();
+            row.can_merge = check_merge(&other_state, &state, actor).is_ok();
+            relatives.nearby.push(row);
+        }
+        Ok(relatives)
+    }
+
+    async fn merge_incident(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        other: &Slug,
+    ) -> Result<(), ApiError> {
+        let (target, _) = self.authorize_incident(session, slug).await?;
+        let (source, _) = self.authorize_incident(session, other).await?;
+        let (engine, actor) = (Self(self.0.clone(), None), signed_in(session)?.actor.clone());
+        // Spawn a task, so that it ends even if the client disconnects.
+        tokio::spawn(async move { engine.merge(&actor, &source, &target).await })
+            .await
+            .map_err(failed)?
+    }
+
+    async fn move_alert_out(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        entry: TimelineEntryId,
+    ) -> Result<Slug, ApiError> {
+        let (source, _) = self.authorize_incident(session, slug).await?;
+        let (engine, actor) = (Self(self.0.clone(), None), signed_in(session)?.actor.clone());
+        // Spawn a task, so that it ends even if the client disconnects.
+        let moving = async move { engine.move_out(&actor, &source, entry).await };
+        let destination = tokio::spawn(moving).await.map_err(failed)??;
+        // Somebody else may have moved it earlier, to an incident that is private by now.
+        let slug = self.find_slug(&destination).await?;
+        self.authorize_incident(session, &slug).await?;
+        Ok(slug)
+    }
+}
+
+impl Engine {
+    /// Finishes the moves that a crash has interrupted. With `close_after`, it also closes the incidents
+    /// that nobody has touched, once their alerts have been resolved for that long. Runs forever.
+    pub async fn keep_tidying_alerts(self, close_after: Option<Duration>) {
+        let close_after_secs = close_after.and_then(|after| i64::try_from(after.as_secs()).ok());
+        // An incident that somebody has touched stays so, and its events need not be read again.
+        let mut touched = HashSet::new();
+        loop {
+            tokio::time::sleep(TIDY_INTERVAL).await;
+            let is_due = |summary: &Summary| {
+                let resolved = summary.alerts.unattended_since.zip(close_after_secs);
+                resolved.is_some_and(|(at, secs)| at.plus_secs(secs) <= self.clock.now())
+            };
+            // A failure is logged, and the next round tries again.
+            let is_moving =
+                |summary: &Summary| summary.alerts.transfers.find_incomplete().is_some();
+            for ledger in self.0.summaries.list_matching(is_moving) {
+                let _ = self.complete_departures(&ledger).await;
+                self.0.summaries.invalidate(&ledger);
+            }
+            for ledger in self.0.summaries.list_matching(is_due) {
+                if !touched.contains(&ledger)
+                    && let Some(secs) = close_after_secs
+                    && let Ok(closing::Outcome::Touched) = self.close_untouched(&ledger, secs).await
+                {
+                    touched.insert(ledger);
+                }
+            }
+        }
+    }
+}
+
+/// How long after `own` the other incident began, if that is near and both are in one environment.
+fn measure_offset(own: &Summary, other: &Summary) -> Option<i64> {
+    // At least one incident must have an alert. If people opened both, they meant them to be
+    // separate.
+    own.alerts.first_fired.or(other.alerts.first_fired)?;
+    let began = |summary: &Summary| summary.alerts.first_fired.or(summary.row.onset);
+    let offset_secs = began(other)?.secs() - began(own)?.secs();
+    let is_elsewhere = own.labels.iter().any(|(name, value)| {
+        is_environment_label(name) && other.labels.get(name).is_some_and(|theirs| theirs != value)
+    });
+    (other.ended().is_none() && offset_secs.abs() <= NEARBY_SECS && !is_elsewhere)
+        .then_some(offset_secs)
+}
+
+/// A namespace is no environment here, because one outage often spans several.
+fn is_environment_label(name: &str) -> bool {
+    name == SENDER_LABEL || name != "namespace" && LabelRole::AlertPlace.includes(name)
+}
+
+fn list_links(transfers: &Transfers, visible: &[Arc<Summary>]) -> Vec<Link> {
+    let to_link = |ledger: &LedgerId, kind: LinkKind| {
+        let row = &visible.iter().find(|summary| summary.ledger == *ledger)?.row;
+        Some(Link::new(row.slug.clone(), row.title.clone(), kind))
+    };
+    let departures = transfers.departures.iter().filter_map(|departure| match departure.alert {
+        Some(_) => to_link(&departure.to, LinkKind::AlertMovedTo),
+        None => to_link(&departure.to, LinkKind::MergedInto),
+    });
+    let arrivals = transfers.arrivals.iter().filter_map(|arrival| {
+        let kind = if arrival.is_merge { LinkKind::MergedFrom } else { LinkKind::AlertMovedFrom };
+        to_link(&arrival.from, kind)
+    });
+    departures.chain(arrivals).collect()
+}

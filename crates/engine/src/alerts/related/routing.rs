@@ -1,0 +1,253 @@
+//! Finds the incident for each alert of a notification, and records it there.
+//!
+//! An alert group belongs to the newest incident that it opened, or to the incident into which that
+//! one was merged. An alert that was moved out belongs to its own incident until that incident
+//! ends. Each incident knows which groups and alerts it has received, so they still reach it after the
+//! incidents that they came from are deleted.
+
+use crate::parsing::alert_payload::{Identity, Payload};
+use crate::requests::actors::signed_in;
+use crate::commands::upload::{NewUpload, UploadError, UploadReceipt};
+use crate::incidents::listing::Summary;
+use crate::{Engine, failed};
+use crate::requests::ids;
+use api::backend::Session;
+use api::error::ApiError;
+use evidence::time::Micros;
+use futures::{StreamExt, stream};
+use ledger::model::actor::{Actor, AuthMethod};
+use ledger::model::command::{Command, NewStream};
+use ledger::model::event::TimelineEntryKind;
+use ledger::id::{LedgerId, Slug, StreamKey};
+use ledger::access::authorization::{Act, may};
+use ledger::model::webhook::{NOTIFICATION_TITLE, WEBHOOK_LABEL, WEBHOOK_STREAM};
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use store::coordination::Lease;
+
+/// Far more moves than people make of one alert. The limit breaks a cycle, which only a crash can
+/// leave.
+const MAX_HOPS: usize = 64;
+
+/// Where some of a notification's alerts belong.
+#[non_exhaustive]
+pub struct AlertRoute {
+    /// `None` if they have no incident or have outlived it, so that any firing alert is news.
+    pub episode: Option<Episode>,
+    /// The notification with only those alerts. `None` if that is all of it.
+    pub part: Option<String>,
+}
+
+/// An incident as it was before the current notification.
+#[non_exhaustive]
+pub struct Episode {
+    pub slug: Slug,
+    pub is_closed: bool,
+    /// When it was resolved or closed.
+    pub ended: Option<Micros>,
+    pub seq: u64,
+}
+
+impl Episode {
+    /// `None` for an incident that closed by itself. All its alerts had resolved, so one that fires is
+    /// news even if it began before the closing.
+    fn of(summary: &Summary) -> Option<Self> {
+        (!summary.alerts.is_closed_by_inquest).then(|| Self {
+            slug: summary.row.slug.clone(),
+            is_closed: summary.row.closed.is_some(),
+            ended: summary.ended(),
+            seq: summary.seq,
+        })
+    }
+}
+
+impl Engine {
+    /// The stream that keeps an incident's notifications.
+    pub fn plan_alert_stream() -> NewStream {
+        NewStream { name: "Alertmanager alerts".to_owned(), source: None, owner: None }
+    }
+
+    /// While this is held, no other notification of the group is processed, and its alerts do not move.
+    pub async fn lock_alert_group(&self, group: &str) -> Result<Lease, ApiError> {
+        self.coordination().lock(&format!("alerts/{group}")).await.map_err(failed)
+    }
+
+    /// The route of the group itself comes first. The caller holds the group's lock.
+    pub async fn route_notification(
+        &self,
+        session: &Session,
+        group: &str,
+        payload: &str,
+    ) -> Result<Vec<AlertRoute>, ApiError> {
+        let mut visible = self.list_summaries(session).await?;
+        let mut unfinished = visible.clone();
+        unfinished.retain(|one| {
+            one.alerts.has_group(group) && one.alerts.transfers.find_incomplete().is_some()
+        });
+        // Otherwise the copy of an older notification could follow this one, and undo it.
+        for summary in &unfinished {
+            Self(self.0.clone(), None).complete_departures(&summary.ledger).await?;
+        }
+        if !unfinished.is_empty() {
+            visible = self.list_summaries(session).await?;
+        }
+        let home = find_home(&visible, group);
+        let Some(payload) = Payload::parse(payload) else {
+            return Ok(vec![AlertRoute { episode: home.and_then(Episode::of), part: None }]);
+        };
+        if payload.omits_alerts() {
+            self.start_gap(home, group).await?;
+        }
+        Ok(split(&payload, home, &locate_moved(&visible, group, home)))
+    }
+
+    /// Keeps a notification as evidence, and puts its alerts on the timeline.
+    pub async fn record_notification(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        payload: String,
+    ) -> Result<UploadReceipt, UploadError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let mut actor = signed_in(session)?.actor.clone();
+        // A token that follows its alerts to another incident does not make its owner a member there.
+        // Nor does it stop delivering when its owner may only read.
+        let addition = Command::AddMoments { moments: Vec::new() };
+        if !state.members.contains_key(&actor.id)
+            || may(&state, &actor, Act::Write(&addition)).is_err()
+        {
+            actor.via = AuthMethod::Upload { stream: WEBHOOK_STREAM.into() };
+        }
+        drop(state);
+        self.store_notification(&actor, &ledger, NOTIFICATION_TITLE, payload).await
+    }
+
+    pub(super) async fn store_notification(
+        &self,
+        actor: &Actor,
+        ledger: &LedgerId,
+        title: &str,
+        payload: String,
+    ) -> Result<UploadReceipt, UploadError> {
+        let upload = NewUpload {
+            command_id: ids::command(),
+            stream: StreamKey::from(WEBHOOK_STREAM),
+            name: "alerts.json".to_owned(),
+            title: title.to_owned(),
+            media_type: "application/json".to_owned(),
+            is_image: false,
+            taken_at: String::new(),
+            import_as: Some(TimelineEntryKind::Alert),
+            zone: String::new(),
+        };
+        let chunks = stream::iter([Ok(payload.into_bytes())]).boxed();
+        self.store_upload(actor, ledger, upload, None, chunks).await
+    }
+}
+
+/// The incident of a group as a whole: one that is ongoing, or else the one that ended last.
+pub(super) fn find_home<'a>(visible: &'a [Arc<Summary>], group: &str) -> Option<&'a Summary> {
+    let opened =
+        visible.iter().find(|one| one.labels.get(WEBHOOK_LABEL).is_some_and(|own| own == group));
+    let heirs = visible.iter().filter(|one| one.alerts.transfers.has_inherited(group));
+    let candidates = opened.into_iter().chain(heirs).filter_map(|start| follow(visible, start, ""));
+    candidates.min_by_key(|candidate| candidate.ended().map(Reverse))
+}
+
+/// The incident of each alert that has left the group's `home`, by its fingerprint.
+fn locate_moved<'a>(
+    visible: &'a [Arc<Summary>],
+    group: &str,
+    home: Option<&Summary>,
+) -> BTreeMap<&'a str, &'a Summary> {
+    // The summaries are newest first, so the newest move of an alert counts.
+    let mut involved: Vec<&Summary> =
+        visible.iter().map(Arc::as_ref).filter(|one| one.alerts.has_group(group)).collect();
+    involved.sort_by_key(|one| one.ended().is_some());
+    let mut moved = BTreeMap::new();
+    for &summary in &involved {
+        let has_whole_group = summary.alerts.transfers.has_inherited(group)
+            || summary.labels.get(WEBHOOK_LABEL).is_some_and(|own| own == group);
+        let has_received = !summary.alerts.transfers.arrivals.is_empty();
+        // Once an incident of the whole group has ended, the next one takes over all its alerts.
+        if has_received && (!has_whole_group || summary.ended().is_none()) {
+            for fingerprint in summary.alerts.firings.list_fingerprints() {
+                moved.entry(fingerprint).or_insert(summary);
+            }
+        }
+    }
+    // An alert whose notification was redacted has no entry in its new incident yet.
+    for &summary in &involved {
+        let departures = summary.alerts.transfers.departures.iter();
+        for fingerprint in departures.filter_map(|departure| departure.alert.as_deref()) {
+            if let Some(destination) = follow(visible, summary, fingerprint) {
+                moved.entry(fingerprint).or_insert(destination);
+            }
+        }
+    }
+    if let Some(home) = home {
+        moved.retain(|fingerprint, moved_to| {
+            let is_back = home.ended().is_none() && home.alerts.firings.has_alert(fingerprint);
+            !is_back && moved_to.ledger != home.ledger
+        });
+    }
+    moved
+}
+
+/// Whether an incident has ended, and this firing is no part of it. Alertmanager repeats notifications,
+/// so a firing that is on record stays with its incident, whatever the sender's clock says.
+fn has_outlived(alert: &Identity, incident: &Summary) -> bool {
+    let Some(ended) = incident.ended() else { return false };
+    // A closed incident takes no more alerts, even one that began in its time.
+    let is_too_late = incident.row.closed.is_some() || alert.find_start() > Some(ended);
+    incident.alerts.is_closed_by_inquest || is_too_late && !incident.alerts.has_firing(alert)
+}
+
+/// The incident in which an alert of `start` has ended up. An empty fingerprint follows only merges.
+/// `None` if that is deleted or hidden, which to the caller is the same.
+fn follow<'a>(
+    visible: &'a [Arc<Summary>],
+    start: &'a Summary,
+    fingerprint: &str,
+) -> Option<&'a Summary> {
+    let mut current = start;
+    for _ in 0..MAX_HOPS {
+        let transfers = &current.alerts.transfers;
+        let Some(next) = transfers.find_move(fingerprint).or(transfers.find_merge()) else {
+            return Some(current);
+        };
+        current = visible.iter().find(|summary| summary.ledger == *next)?;
+    }
+    None
+}
+
+/// Divides a notification among the group's incident and those of its `moved` alerts.
+fn split(
+    payload: &Payload<'_>,
+    home: Option<&Summary>,
+    moved: &BTreeMap<&str, &Summary>,
+) -> Vec<AlertRoute> {
+    let mut staying = Vec::new();
+    let mut is_news = false;
+    let mut leaving: BTreeMap<&LedgerId, Vec<u32>> = BTreeMap::new();
+    for (position, alert) in payload.list_alerts() {
+        match moved.get(alert.fingerprint.as_str()).filter(|own| !has_outlived(&alert, own)) {
+            Some(own) => leaving.entry(&own.ledger).or_default().push(position),
+            None => {
+                is_news |= alert.is_firing() && home.is_some_and(|home| has_outlived(&alert, home));
+                staying.push(position);
+            }
+        }
+    }
+    let whole = AlertRoute { episode: home.filter(|_| !is_news).and_then(Episode::of), part: None };
+    if leaving.is_empty() {
+        return vec![whole];
+    }
+    let rest = (!staying.is_empty()).then(|| AlertRoute { part: payload.keep(&staying), ..whole });
+    let parts = leaving.into_iter().map(|(ledger, positions)| AlertRoute {
+        episode: moved.values().find(|own| own.ledger == *ledger).and_then(|own| Episode::of(own)),
+        part: payload.keep(&positions),
+    });
+    rest.into_iter().chain(parts).collect()
+}

@@ -1,0 +1,47 @@
+//! Reads a file as a table for calculations.
+
+use crate::files::StoredFile;
+use crate::Engine;
+use crate::analyses::calculations::Turn;
+use crate::parsing::scan_blob;
+use analysis::calculation::{CalculationError, InputTable, read_file, read_legacy_file};
+use api::error::ApiError;
+use ledger::id::{EvidenceId, LedgerId};
+use ledger::model::state::State;
+
+impl Engine {
+    pub(crate) async fn read_file_table(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        id: EvidenceId,
+        turn: Turn,
+    ) -> Result<Result<InputTable, CalculationError>, ApiError> {
+        let file = StoredFile::find(state, id)?;
+        let (analysis, options) =
+            (self.analyze_file(ledger, state, id).await?, file.build_options(state));
+        scan_blob(self.bodies.as_ref(), ledger, file.blob, move |blob| {
+            let _turn = turn;
+            read_file(id, &analysis, blob, &options)
+        })
+        .await
+    }
+
+    /// Returns the table that release 0.4.0 made of the file, if that may differ from today's.
+    pub(crate) async fn read_legacy_file_table(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        id: EvidenceId,
+        turn: Turn,
+    ) -> Result<Option<InputTable>, ApiError> {
+        let file = StoredFile::find(state, id)?;
+        let analysis = self.analyze_file(ledger, state, id).await?;
+        let options = file.build_options(state);
+        scan_blob(self.bodies.as_ref(), ledger, file.blob, move |blob| {
+            let _turn = turn;
+            read_legacy_file(id, &analysis, blob, &options)
+        })
+        .await
+    }
+}

@@ -1,0 +1,303 @@
+//! Checks the numbers in claims against stored evidence. The results follow from the evidence, so
+//! they are computed on demand and never recorded.
+//!
+//! A claim is first checked against the indexes of the evidence that it cites (`indexes`). Only if
+//! a number stays unconfirmed are the analyses run on that evidence, and their results searched too
+//! (`analyses`). For example, a sample of a cited chart is confirmed in the first step, and a
+//! figure from the page "What changed" in the second. [`analysis::checked_numbers`] does the matching.
+
+mod analyses;
+mod indexes;
+
+pub(crate) use indexes::IndexCache;
+
+use crate::parsing::{FairQueue, check_reads, track_reads};
+use crate::requests::refusal::refuse;
+use crate::{Engine, failed};
+use analysis::checked_numbers::{Check, Cited, Support, has_measurements, list_claims};
+use api::backend::Session;
+use api::error::ApiError;
+use api::numbers::{CheckedNumber, Claim, Numbers, Reason, TracedNumber};
+use async_trait::async_trait;
+use ledger::model::actor::Names;
+use ledger::id::{LedgerId, Slug};
+use ledger::post_mortem::{Doubt, NumberMark, NumberPoints, Place, UnmatchedNumbers};
+use ledger::model::state::State;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::OnceCell;
+use tokio::task::spawn_blocking;
+use tokio::time::{Instant, timeout_at};
+
+/// The limit on claims in one request.
+const MAX_CLAIMS: usize = 50;
+/// Fits the longest text that can be recorded.
+const MAX_TEXT_BYTES: usize = 100_000;
+/// How many cited findings are checked for computed numbers that a claim may repeat.
+const MAX_FINDINGS: usize = 30;
+/// Each mark holds a copy of its text. Further numbers of a text are still open points.
+const MAX_MARKS: usize = 100;
+/// After this, the numbers of a request are reported as unsearched.
+const MAX_WAIT: Duration = Duration::from_secs(10);
+/// An export waits longer than `MAX_WAIT`, because a file cannot be reloaded.
+pub(crate) const MAX_EXPORT_WAIT: Duration = Duration::from_secs(30);
+
+/// The memory that a check reserves: for the indexes of its text, and the one that is being built.
+const CHECK_MIB: u32 = 64;
+
+/// Static because it protects the memory of the whole process.
+static CHECKS: FairQueue = FairQueue::new(2);
+
+#[async_trait]
+impl Numbers for Engine {
+    async fn check_numbers(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        claims: &[Claim],
+    ) -> Result<Vec<Vec<CheckedNumber>>, ApiError> {
+        let traced = self.trace_numbers(session, slug, claims).await?.into_iter();
+        Ok(traced
+            .map(|numbers| numbers.into_iter().map(|traced| traced.number).collect())
+            .collect())
+    }
+
+    async fn trace_numbers(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        claims: &[Claim],
+    ) -> Result<Vec<Vec<TracedNumber>>, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let bytes: usize = claims.iter().map(|claim| claim.text.len()).sum();
+        if claims.len() > MAX_CLAIMS || bytes > MAX_TEXT_BYTES {
+            return Err(refuse(
+                "could not check the numbers",
+                format!("the limit is {MAX_CLAIMS} texts and {MAX_TEXT_BYTES} bytes at a time"),
+                "Shorten the text.",
+            ));
+        }
+        let deadline = Instant::now() + MAX_WAIT;
+        let mut results = Vec::new();
+        for claim in claims {
+            let traced = run_until(deadline, self.trace_claim(&ledger, &state, claim)).await;
+            results.push(match traced {
+                Some(numbers) => numbers?,
+                None => list_as_unsearched(&state, claim).await?,
+            });
+        }
+        Ok(results)
+    }
+
+    async fn list_unmatched_numbers(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+    ) -> Result<Vec<UnmatchedNumbers>, ApiError> {
+        require_complete(self.list_number_points(session, slug, state).await?)
+    }
+
+    async fn list_number_points(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+    ) -> Result<NumberPoints, ApiError> {
+        let (ledger, current) = self.authorize_incident(session, slug).await?;
+        // Redactions apply to earlier times too.
+        let state = State { redactions: current.redactions.clone(), ..state.clone() };
+        self.find_number_points(&ledger, &state, MAX_WAIT).await
+    }
+}
+
+impl Engine {
+    /// A check that has begun outlives its caller, so that the next one finds the indexes cached.
+    async fn trace_claim(
+        &self,
+        ledger: &LedgerId,
+        state: &Arc<State>,
+        claim: &Claim,
+    ) -> Result<Vec<TracedNumber>, ApiError> {
+        if !has_measurements(&claim.text) {
+            return Ok(Vec::new());
+        }
+        let permit = CHECKS.reserve(ledger, CHECK_MIB).await?;
+        let engine = self.clone();
+        let ledger = ledger.clone();
+        let state = Arc::clone(state);
+        let claim = claim.clone();
+        let checking = tokio::spawn(async move {
+            let _permit = permit;
+            let names = OnceCell::new();
+            let checker =
+                Checker { engine: &engine, ledger: &ledger, state: &state, names: &names };
+            let (numbers, _) = track_reads(checker.check_and_suggest(&claim)).await;
+            numbers
+        });
+        checking.await.map_err(failed)?
+    }
+
+    /// The numbers that are open points of the post-mortem. Fails unless all texts were checked.
+    pub async fn find_unmatched_numbers(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+    ) -> Result<Vec<UnmatchedNumbers>, ApiError> {
+        require_complete(self.find_number_points(ledger, state, MAX_EXPORT_WAIT).await?)
+    }
+
+    /// Checks the texts of the post-mortem until `max_wait` is over or the evidence store fails. A
+    /// text that cites no evidence is left out, because the ledger already reports it.
+    pub async fn find_number_points(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        max_wait: Duration,
+    ) -> Result<NumberPoints, ApiError> {
+        let names = OnceCell::new();
+        let checker = Checker { engine: self, ledger, state, names: &names };
+        let (points, _) = track_reads(checker.check_all(Instant::now() + max_wait)).await;
+        points
+    }
+}
+
+/// The numbers of a claim that there was no time to check.
+async fn list_as_unsearched(state: &State, claim: &Claim) -> Result<Vec<TracedNumber>, ApiError> {
+    let cited = Cited { unreadable: Support::of(state, claim).evidence, ..Cited::default() };
+    let (check, _) = run_check(&claim.text, cited).await?;
+    Ok(check.into_traced())
+}
+
+fn require_complete(points: NumberPoints) -> Result<Vec<UnmatchedNumbers>, ApiError> {
+    if points.unsearched.is_empty() {
+        return Ok(points.unmatched);
+    }
+    let why = "some of the evidence could not be searched in time";
+    Err(refuse("could not check the numbers", why, "Try again."))
+}
+
+/// Checks claims in an incident that the caller may read.
+#[derive(Clone, Copy)]
+struct Checker<'a> {
+    engine: &'a Engine,
+    ledger: &'a LedgerId,
+    state: &'a State,
+    /// The names tell which authors are agents. They are loaded when the first index is built.
+    names: &'a OnceCell<Names>,
+}
+
+impl<'a> Checker<'a> {
+    async fn load_names(self) -> Result<&'a Names, ApiError> {
+        self.names.get_or_try_init(|| self.engine.load_incident_names(self.state)).await
+    }
+
+    async fn check_all(self, deadline: Instant) -> Result<NumberPoints, ApiError> {
+        let mut points = NumberPoints::default();
+        for (place, claim) in list_claims(self.state) {
+            let support = Support::of(self.state, &claim);
+            if support.evidence.is_empty() || !has_measurements(&claim.text) {
+                continue;
+            }
+            let checking = async {
+                let _permit = CHECKS.reserve(self.ledger, CHECK_MIB).await?;
+                self.check(&claim.text, support).await
+            };
+            match run_until(deadline, checking).await.transpose()? {
+                // After a failed read, a missing number may be in the evidence that was not read.
+                Some(check) if check.is_conclusive() || check_reads().is_ok() => {
+                    add_points(&mut points, place, &claim.text, check);
+                }
+                _ => points.unsearched.push(place),
+            }
+        }
+        points.unsearched.dedup();
+        Ok(points)
+    }
+
+    /// Also looks for the unmatched numbers in the incident's other evidence.
+    async fn check_and_suggest(self, claim: &Claim) -> Result<Vec<TracedNumber>, ApiError> {
+        let support = Support::of(self.state, claim);
+        let cited = support.evidence.clone();
+        let mut check = self.check(&claim.text, support).await?;
+        if check.unmatched().next().is_none() {
+            return Ok(check.into_traced());
+        }
+        let others = self.load_others(&cited).await;
+        let suggest = move || {
+            check.search_elsewhere(&others);
+            check.into_traced()
+        };
+        spawn_blocking(suggest).await.map_err(failed)
+    }
+
+    /// Consults the cited findings first, so that a repeated number keeps their explanation.
+    async fn check(self, text: &str, support: Support) -> Result<Check, ApiError> {
+        let mut findings = Vec::new();
+        for finding in support.findings.iter().take(MAX_FINDINGS) {
+            let support = Support::of(self.state, finding);
+            findings.push(self.check_against(&finding.text, &support, Vec::new()).await?);
+        }
+        self.check_against(text, &support, findings).await
+    }
+
+    /// Analyzes the evidence only if its stored form leaves a number in doubt.
+    async fn check_against(
+        self,
+        text: &str,
+        support: &Support,
+        findings: Vec<Check>,
+    ) -> Result<Check, ApiError> {
+        let (indexes, unreadable) = self.load_indexes(&support.evidence).await;
+        let cited = Cited { indexes, lines: support.lines.clone(), findings, unreadable };
+        let (check, mut cited) = run_check(text, cited).await?;
+        if check.is_conclusive() {
+            return Ok(check);
+        }
+        let readable: Vec<_> =
+            support.evidence.iter().copied().filter(|id| !cited.unreadable.contains(id)).collect();
+        match self.load_analyses(&readable, support).await {
+            Ok(analyzed) if analyzed.is_empty() => return Ok(check),
+            Ok(analyzed) => cited.indexes.extend(analyzed),
+            Err(_) => cited.unreadable.extend(readable),
+        }
+        let (wider, _) = run_check(text, cited).await?;
+        Ok(check.extend(wider))
+    }
+}
+
+/// Adds the absent and the reported numbers of one text. One that is merely not traced is an open
+/// point, but gets no mark.
+fn add_points(points: &mut NumberPoints, place: Place, text: &str, check: Check) {
+    let max_marks = points.marks.len() + MAX_MARKS;
+    for traced in check.into_traced() {
+        let doubt = match traced.reason {
+            Some(Reason::Absent) => Doubt::Absent,
+            Some(Reason::Reported) => Doubt::Reported,
+            _ => continue,
+        };
+        let is_marked = doubt == Doubt::Reported || traced.is_contradicted();
+        let number = traced.number;
+        if is_marked && points.marks.len() < max_marks {
+            points.marks.push(NumberMark::new(place, text, number.offset, &number.text, doubt));
+        }
+        let list =
+            if doubt == Doubt::Absent { &mut points.unmatched } else { &mut points.reported };
+        match list.last_mut().filter(|point| point.place == place) {
+            Some(point) if point.numbers.contains(&number.text) => {}
+            Some(point) => point.numbers.push(number.text),
+            None => list.push(UnmatchedNumbers { place, numbers: vec![number.text] }),
+        }
+    }
+}
+
+/// `None` if the deadline passes. After it, `work` does not even start.
+async fn run_until<T>(deadline: Instant, work: impl Future<Output = T>) -> Option<T> {
+    if Instant::now() < deadline { timeout_at(deadline, work).await.ok() } else { None }
+}
+
+/// Checks on a blocking thread, and hands `cited` back for a second check.
+async fn run_check(text: &str, cited: Cited) -> Result<(Check, Cited), ApiError> {
+    let text = text.to_owned();
+    spawn_blocking(move || (Check::new(&text, &cited), cited)).await.map_err(failed)
+}

@@ -1,0 +1,116 @@
+//! Adds a playbook's hypotheses, tests and questions to an incident.
+
+use crate::Engine;
+use crate::requests::actors::signed_in;
+use crate::requests::refusal::refuse;
+use analysis::playbooks::{Playbook, StreamRole, Test};
+use api::backend::Session;
+use api::error::ApiError;
+use api::playbooks::{CheckStatus, PlaybookReport, RunSelection};
+use ledger::model::command::{Command, CommandResult, NewRefuter};
+use ledger::id::{CommandId, Slug, StreamKey};
+use ledger::access::authorization::{Act, may};
+use ledger::model::state::State;
+
+const MAX_CITATIONS: usize = 12;
+
+impl Engine {
+    /// Files a playbook once per incident: repeating the call returns the same items. The
+    /// hypotheses start untested, and cite the evidence of the key checks that matched.
+    pub async fn file_playbook(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        playbook: &str,
+        selection: RunSelection,
+    ) -> Result<CommandResult, ApiError> {
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let actor = &signed_in(session)?.actor;
+        let playbook = self.find_playbook(playbook)?;
+        let report = self.evaluate_playbooks(session, slug, Some(&state), selection).await?;
+        let commands = self.build_filing(&state, playbook, &report).ok_or_else(|| {
+            refuse(
+                "could not file the hypothesis",
+                "the incident has no stream to test it",
+                "Add a stream.",
+            )
+        })?;
+        // A repeated call returns the earlier result without deciding again.
+        for command in &commands {
+            may(&state, actor, Act::Write(command))?;
+        }
+        let command_id = CommandId(format!("playbook-{}-0", playbook.id));
+        let incident = self.load_incident(&ledger).await?;
+        Ok(self.execute_all(actor, &incident, &command_id, &commands, &|_| ()).await?.made)
+    }
+
+    /// Returns `None` if the incident has no stream.
+    fn build_filing(
+        &self,
+        state: &State,
+        playbook: &Playbook,
+        report: &PlaybookReport,
+    ) -> Option<Vec<Command>> {
+        let stream = |role| match &report.run {
+            Some(run) if role == StreamRole::Metrics => Some(run.stream.clone()),
+            _ => self.find_stream_for(state, role),
+        };
+        let to_refuter = |test: &Test| {
+            let observation = test.refuted_if.clone();
+            Some(NewRefuter::Ask {
+                observation,
+                stream: stream(test.stream)?,
+                component: None,
+                window: None,
+            })
+        };
+        let hypotheses = playbook.hypotheses.iter().map(|hypothesis| {
+            Some(Command::ProposeHypothesis {
+                hunch: None,
+                text: format!("{}{}", hypothesis.text.trim(), cite_matches(playbook, report)),
+                refuters: hypothesis.tests.iter().map(to_refuter).collect::<Option<_>>()?,
+            })
+        });
+        let questions = playbook.questions.iter().map(|question| {
+            Some(Command::AskQuestion {
+                stream: stream(question.stream)?,
+                text: question.text.clone(),
+                window: report.run.as_ref().map(|run| run.window),
+                component: None,
+                metric: None,
+            })
+        });
+        hypotheses.chain(questions).collect()
+    }
+
+    /// Prefers a stream with the right kind of source, then one without a source, then one that has
+    /// an owner.
+    fn find_stream_for(&self, state: &State, role: StreamRole) -> Option<StreamKey> {
+        let best = state.streams.iter().min_by_key(|stream| {
+            let source = stream.source.as_ref().and_then(|name| self.find_source(name).ok());
+            let fits = match (role, &source) {
+                (StreamRole::Metrics, Some(source)) => source.descriptor().has_metrics(),
+                (StreamRole::Logs, Some(source)) => source.descriptor().has_documents(),
+                (StreamRole::Manual, None) => true,
+                _ => false,
+            };
+            (!fits, source.is_some(), stream.owner.is_none())
+        });
+        best.map(|stream| stream.key.clone())
+    }
+}
+
+fn cite_matches(playbook: &Playbook, report: &PlaybookReport) -> String {
+    let checks = report
+        .playbooks
+        .iter()
+        .filter(|result| result.id == playbook.id)
+        .flat_map(|result| &result.checks);
+    let matched = checks.filter(|check| check.key && check.status == CheckStatus::Matched);
+    let ids: Vec<String> = matched
+        .flat_map(|check| &check.evidence)
+        .take(MAX_CITATIONS)
+        .map(ToString::to_string)
+        .collect();
+    if ids.is_empty() { String::new() } else { format!(" ({})", ids.join(", ")) }
+}

@@ -1,0 +1,142 @@
+//! Queues the queries of playbook checks.
+
+use crate::requests::actors::signed_in;
+use crate::requests::refusal::refuse;
+use crate::Engine;
+use crate::requests::ids;
+use analysis::playbooks::{
+    LogIndex, PlannedCheck, Playbook, plan_check_queries, plan_log_searches,
+};
+use api::backend::Session;
+use api::error::ApiError;
+use api::playbooks::RunChecksRequest;
+use api::records::RunStarted;
+use evidence::time::Window;
+use ledger::model::actor::Actor;
+use ledger::model::command::Command;
+use ledger::model::event::Attribute;
+use ledger::id::{CommandId, EvidenceId, LedgerId, Slug};
+use ledger::access::authorization::{Act, may};
+use std::collections::BTreeSet;
+
+impl Engine {
+    /// Queues one query for each check whose metrics the stream's source has, and searches the
+    /// caller's log streams for the checks that read logs.
+    pub async fn run_playbook_checks(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: &CommandId,
+        request: &RunChecksRequest,
+    ) -> Result<Vec<EvidenceId>, ApiError> {
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        let actor = &signed_in(session)?.actor;
+        let source = self
+            .open_source(actor, (&ledger, &state), command_id, &request.stream)
+            .await?
+            .in_zone_of(session);
+        let playbooks: Vec<&Playbook> = match request.playbook.as_str() {
+            "" => self.playbooks().iter().collect(),
+            id => vec![self.find_playbook(id)?],
+        };
+        let plan = plan_check_queries(&source, &playbooks, request).await?;
+        let mut queued = Vec::new();
+        for PlannedCheck { check, title, query, .. } in plan.iter().cloned() {
+            let index = queued.len();
+            let evidence = match source.submit_check(&format!("run-{index}"), query, check).await? {
+                RunStarted::InLine { evidence, .. } => evidence,
+                RunStarted::NotSent { reason, .. } => {
+                    let operation = match index {
+                        0 => "could not run the checks".to_owned(),
+                        _ => format!("could run only the first {index} of the checks"),
+                    };
+                    return Err(refuse(operation, reason.what, &reason.todo));
+                }
+            };
+            let rename = Command::set_attribute(Some(evidence.into()), Attribute::Title, title);
+            let rename_id = ids::derive_command(command_id, &format!("title-{index}"));
+            self.execute(actor, &ledger, &rename_id, &rename).await?;
+            queued.push(evidence);
+        }
+        // Only Kafka's lines are read, so a run of all playbooks on another system skips the logs.
+        let is_relevant = |planned: &&PlannedCheck| {
+            !request.playbook.is_empty() || planned.query.ask.text().contains("kafka")
+        };
+        if let Some(metric_check) = plan.iter().find(is_relevant) {
+            let searching =
+                self.run_log_checks(actor, &ledger, command_id, &playbooks, metric_check);
+            queued.extend(Box::pin(searching).await?);
+        }
+        Ok(queued)
+    }
+
+    /// Adds searches to the run of `metric_check`. A source that refuses the actor or the search is
+    /// left out, and the check then says that it needs a log.
+    async fn run_log_checks(
+        &self,
+        actor: &Actor,
+        ledger: &LedgerId,
+        command_id: &CommandId,
+        playbooks: &[&Playbook],
+        metric_check: &PlannedCheck,
+    ) -> Result<Vec<EvidenceId>, ApiError> {
+        // The metric checks may have started solo mode.
+        let state = self.state(ledger).await?;
+        let person = state.find_agent_owner(&actor.id).unwrap_or_else(|| actor.id.clone());
+        let works_alone = state
+            .incident
+            .as_ref()
+            .is_some_and(|incident| incident.solo && incident.coordinator == person);
+        let (window, matchers) = (metric_check.query.window, &metric_check.check.matchers);
+        let mut searched = BTreeSet::new();
+        let mut queued = Vec::new();
+        for stream in &state.streams {
+            let Some(name) = &stream.source else { continue };
+            // A query takes a free stream, which must not happen unasked in a team.
+            if !works_alone && may(&state, actor, Act::GetHelp(&stream.key)).is_err() {
+                continue;
+            }
+            let opened = self.open_source(actor, (ledger, &state), command_id, &stream.key).await;
+            let Ok(source) = opened else { continue };
+            if !searched.insert(name) {
+                continue;
+            }
+            for PlannedCheck { check, title, query, .. } in
+                self.plan_log_checks(name, playbooks, window, matchers)
+            {
+                let key = format!("search-{}-{}", searched.len(), queued.len());
+                if let RunStarted::InLine { evidence, .. } =
+                    source.submit_check(&key, query, check).await?
+                {
+                    let rename =
+                        Command::set_attribute(Some(evidence.into()), Attribute::Title, title);
+                    let rename_id = ids::derive_command(command_id, &format!("title-{key}"));
+                    self.execute(actor, ledger, &rename_id, &rename).await?;
+                    queued.push(evidence);
+                }
+            }
+        }
+        Ok(queued)
+    }
+
+    /// Empty unless the source has live logs. `window` and `matchers` are those of the metric checks.
+    pub(crate) fn plan_log_checks(
+        &self,
+        source: &str,
+        playbooks: &[&Playbook],
+        window: Window,
+        matchers: &str,
+    ) -> Vec<PlannedCheck> {
+        let Ok(logs) = self.find_source(source) else { return Vec::new() };
+        if !logs.descriptor().has_documents() || logs.recording || logs.index.is_empty() {
+            return Vec::new();
+        }
+        let roles = self.sources.roles(source);
+        let index = LogIndex {
+            name: &logs.index,
+            time_field: &logs.time_field,
+            message_field: roles.message.as_deref(),
+        };
+        plan_log_searches(playbooks, index, window, matchers)
+    }
+}

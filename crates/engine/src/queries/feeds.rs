@@ -1,0 +1,127 @@
+//! Refreshes the queries that feed the timeline.
+
+use crate::Engine;
+use crate::requests::ids;
+use crate::queries::runs::{RunRequest};
+use crate::requests::refusal::refuse;
+use api::error::ApiError ;
+use api::records::{RunStarted, TimelineImportForm} ;
+use evidence::query::{Query, QueryKind} ;
+use evidence::time::Window ;
+use ledger::model::actor::{Actor};
+use ledger::model::command::{CommandResult};
+use ledger::model::event::{TimelineEntryKind};
+use ledger::id::{CommandId, EvidenceId, LedgerId, StreamKey};
+use ledger::rules::{feeds};
+use ledger::model::state::{State};
+use std::time::Duration ;
+use tokio::sync::oneshot ;
+
+/// Proxies typically time out after a minute.
+const REPLY_TIMEOUT: Duration = Duration::from_secs(50);
+
+/// An import that runs as soon as its query's result is recorded.
+pub(crate) struct PendingImport {
+    actor: Actor,
+    command_id: CommandId,
+    kind: TimelineEntryKind,
+    stream: StreamKey,
+    reply: oneshot::Sender<Result<CommandResult, ApiError>>,
+}
+
+impl PendingImport {
+    pub async fn run(self, engine: &Engine, ledger: &LedgerId, evidence: EvidenceId) {
+        let Self { actor, command_id, kind, stream, reply } = self;
+        let form = TimelineImportForm {
+            evidence,
+            lines: String::new(),
+            all: true,
+            kind,
+            zone: String::new(),
+            channel: String::new(),
+            stream,
+        };
+        let imported = engine.import_entries(&actor, ledger, &command_id, &form).await;
+        if let Err(Err(error)) = reply.send(imported) {
+            // The result is stored, so it can still be imported from its page.
+            tracing::info!(%ledger, %evidence, %error, "a timeline import failed after its request had ended");
+        }
+    }
+}
+
+impl Engine {
+    /// Reruns a feed's query up to the present and imports the new entries. `first` is the feed's
+    /// first run.
+    pub async fn feed_timeline(
+        &self,
+        actor: &Actor,
+        (ledger, state): (&LedgerId, &State),
+        command_id: &CommandId,
+        first: EvidenceId,
+    ) -> Result<CommandResult, ApiError> {
+        let feed =
+            feeds(state).into_iter().find(|feed| feed.first == first).ok_or(ApiError::Missing)?;
+        let run = state.find_run(feed.evidence).ok_or(ApiError::Missing)?;
+        let (reply, imported) = oneshot::channel();
+        let then = PendingImport {
+            actor: actor.clone(),
+            command_id: ids::derive_command(command_id, "timeline"),
+            kind: feed.kind,
+            stream: feed.stream.clone(),
+            reply,
+        };
+        let mut query = Query {
+            ask: run.query.ask.clone().with_pieces(None),
+            window: Window { start: feed.from, end: self.clock.now() },
+        };
+        // A long window may need several requests, which are recorded as one run.
+        if let Some(not_sent) = self.find_refusal(state, &run.source, &query).await? {
+            let in_pieces = |offer: &Query| {
+                matches!(offer.ask.kind(), QueryKind::PromqlRange { piece_secs: Some(_), .. })
+            };
+            query = not_sent
+                .offers
+                .into_iter()
+                .map(|offer| offer.query)
+                .find(in_pieces)
+                .unwrap_or(query);
+        }
+        let request = RunRequest {
+            rerun_of: Some(feed.evidence),
+            then: Some(then),
+            ..RunRequest::new(feed.stream, run.source.clone(), query)
+        };
+        let evidence = match self.enqueue(actor, (ledger, state), command_id, request).await? {
+            RunStarted::InLine { evidence, .. } => evidence,
+            RunStarted::NotSent { reason, .. } => {
+                return Err(refuse("could not rerun the query", &reason.what, &reason.todo));
+            }
+        };
+        let mut result = match tokio::time::timeout(REPLY_TIMEOUT, imported).await {
+            Ok(Ok(result)) => result?,
+            // The query is still pending, or this is a retry and the original request gets the
+            // reply.
+            Ok(Err(_)) | Err(_) => {
+                let hint = format!(
+                    "Queued as {evidence}, which has no result yet. New entries will appear here; if it fails, its page says why."
+                );
+                return Ok(CommandResult {
+                    seq: state.seq,
+                    hint: Some(hint),
+                    ..CommandResult::default()
+                });
+            }
+        };
+        let now = self.state(ledger).await?;
+        if let Some(at) =
+            feeds(&now).into_iter().find(|feed| feed.first == first).and_then(|feed| feed.crowded)
+        {
+            let more = format!(
+                " {evidence} reached its size limit with lines from {} UTC, and there may be more: search that time with a larger size. The next run begins after it.",
+                at.day_time()
+            );
+            result.hint.get_or_insert_default().push_str(&more);
+        }
+        Ok(result)
+    }
+}

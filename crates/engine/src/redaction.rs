@@ -1,0 +1,461 @@
+//! Redacts secrets and personal data from an incident.
+//!
+//! After a successful redaction the content remains only in backups, the hash chain verifies, and
+//! the actor and reason are recorded. A body that cannot be deleted yet fails the request, and is
+//! retried.
+
+mod caches;
+mod derived;
+mod purge;
+mod rewrite;
+mod slug;
+mod unsearchable;
+mod versions;
+
+pub(crate) use caches::AppliedRedactions;
+pub(crate) use purge::PurgeStatus;
+
+use crate::requests::actors::signed_in;
+use crate::commands::execute::{MAX_ATTEMPTS, check_command_id, write_conflict};
+use crate::exports::versions::find_content;
+use crate::parsing::{is_redacted, raw_of, read_failed, scan_for_redaction, track_reads};
+use crate::requests::refusal::refuse;
+use crate::{Engine, failed};
+use analysis::input::Decoder;
+use api::backend::Session;
+use api::error::ApiError;
+use api::records::{RedactForm, RedactionScope, describe_unsearched};
+use api::services::Redactions;
+use async_trait::async_trait;
+use derived::Reach;
+use ledger::model::actor::Actor;
+use ledger::model::event::{Event, RewrittenEvent};
+use ledger::id::{BlobId, CommandId, EvidenceId, LedgerId, Slug};
+use ledger::access::authorization::{Act, may};
+use ledger::post_mortem::published::StoredVersion;
+use ledger::model::record::{Record, Secret, body_sha256};
+use ledger::model::state::State;
+use regex::{Captures, Regex};
+use rewrite::Rewriter;
+use std::borrow::Cow;
+use std::collections::{BTreeSet, HashSet};
+use std::io::{self, Read};
+use std::sync::LazyLock;
+use store::Appended;
+use store::blobs::BlobError;
+use store::chunks::read_chunk;
+
+const REDACTION_FAILED: &str = "could not redact";
+/// Shorter text would match too many unrelated words.
+const MIN_TEXT_CHARS: usize = 4;
+const MAX_TEXT_CHARS: usize = 4_000;
+const MAX_REASON_CHARS: usize = 2_000;
+/// A JSON response can contain a JSON message, which can contain JSON again. A tool's reply holds
+/// that response as a string, and sometimes in a second one.
+const MAX_ESCAPE_DEPTH: usize = 5;
+const PAGE_SIZE: u32 = 1_000;
+
+#[derive(Default)]
+struct RedactionPlan {
+    /// The rewritten events.
+    records: Vec<Record>,
+    /// Evidence whose entire body is deleted.
+    evidence: Vec<(EvidenceId, BlobId)>,
+    /// Copies that no event refers to, such as a file whose server crashed before recording it.
+    strays: Vec<BlobId>,
+    /// The evidence whose body contains the text.
+    matching: BTreeSet<EvidenceId>,
+    /// What `records` was rewritten for.
+    reach: Reach,
+    scanned_blobs: HashSet<BlobId>,
+    scanned_seq: u64,
+    /// The number of earlier redactions that `records` reflects.
+    redactions: usize,
+}
+
+#[async_trait]
+impl Redactions for Engine {
+    async fn preview_redaction(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        form: RedactForm,
+    ) -> Result<RedactionScope, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        may(&state, &signed_in(session)?.actor, Act::Redact)?;
+        check_form(&form)?;
+        let mut plan = RedactionPlan::default();
+        self.extend_plan(&mut plan, &ledger, &state, &form).await?;
+        self.check_not_empty(&plan, &ledger, &state).await?;
+        Ok(summarize(&plan))
+    }
+
+    async fn apply_redaction(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        form: RedactForm,
+    ) -> Result<RedactionScope, ApiError> {
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
+        let (engine, actor) = (self.clone(), signed_in(session)?.actor.clone());
+        // Pages reload during a redaction, which cancels the request. The redaction must still run
+        // to its end.
+        tokio::spawn(async move { engine.redact(&actor, &ledger, &command_id, &form).await })
+            .await
+            .map_err(failed)?
+    }
+
+    async fn list_unsearchable_files(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<Vec<EvidenceId>, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        may(&state, &signed_in(session)?.actor, Act::Redact)?;
+        self.find_unsearchable(&ledger, &state).await
+    }
+}
+
+impl Engine {
+    /// Redacts text from all events, and deletes the bodies that contain it or that the form names.
+    pub(crate) async fn redact(
+        &self,
+        actor: &Actor,
+        ledger: &LedgerId,
+        command_id: &CommandId,
+        form: &RedactForm,
+    ) -> Result<RedactionScope, ApiError> {
+        check_command_id(command_id)?;
+        check_reason(form)?;
+        check_form(form)?;
+        let state = self.state(ledger).await?;
+        may(&state, actor, Act::Redact)?;
+        // Scanning is slow and the lock blocks writers, so scan first and check only what is new
+        // under the lock.
+        let mut plan = RedactionPlan::default();
+        self.extend_plan(&mut plan, ledger, &state, form).await?;
+        let incident = self.load_incident(ledger).await?;
+        let mut folded = incident.lock().await;
+        for _ in 0..MAX_ATTEMPTS {
+            may(&folded.state, actor, Act::Redact)?;
+            if self.store.find_command(ledger, command_id).await.map_err(failed)?.is_some() {
+                drop(folded);
+                return self.confirm_purged().await.map(|()| RedactionScope::default());
+            }
+            self.extend_plan(&mut plan, ledger, &folded.state, form).await?;
+            self.check_not_empty(&plan, ledger, &folded.state).await?;
+            plan.strays = self.find_strays(ledger, &folded.state, form).await?;
+            // First, so that a redaction interrupted between the two steps can be repeated.
+            self.redact_slug(ledger, &form.text).await?;
+            self.delete_live_chart(ledger).await?;
+            // A failed upload cannot be searched, nor told from one that is still running.
+            self.bodies.abort_unfinished(ledger).await.map_err(failed)?;
+            let secret = describe_secret(&folded.state, &form.text);
+            let versions = self.rewrite_versions(ledger, &folded.state, &plan, &secret).await?;
+            let mut events = Vec::from_iter(versions.copies.iter().map(StoredVersion::to_event));
+            events.push(to_event(&plan, &versions.deleted, form));
+            let at = folded.state.at.max(self.clock.now());
+            let records = self.seal_events(ledger, &folded, &actor.id, command_id, at, &events)?;
+            let expected = folded.state.seq;
+            let appended = self.store.redact(ledger, expected, command_id, &records, &plan.records);
+            if appended.await.map_err(failed)? == Appended::Written {
+                // Catching up does this too, but only if the store can still be read.
+                if let Some(redaction) = records.last() {
+                    self.erase_copies(redaction).await;
+                }
+                let caught_up = self.catch_up(&incident, &mut folded).await;
+                drop(folded);
+                self.audit_events(&actor.id, ledger, &events).await;
+                self.confirm_purged().await.and(caught_up)?;
+                return Ok(summarize(&plan));
+            }
+            self.catch_up(&incident, &mut folded).await?;
+            self.discard_versions(ledger, &folded.state, &versions.copies).await?;
+        }
+        Err(write_conflict().into())
+    }
+
+    async fn check_not_empty(
+        &self,
+        plan: &RedactionPlan,
+        ledger: &LedgerId,
+        state: &State,
+    ) -> Result<(), ApiError> {
+        if !plan.records.is_empty() || !plan.evidence.is_empty() {
+            return Ok(());
+        }
+        let mut hint = "Check the spelling: only upper and lower case may differ.".to_owned();
+        if let Some(warning) = describe_unsearched(&self.find_unsearchable(ledger, state).await?) {
+            hint = format!("{hint} {warning}");
+        }
+        let why = "no event, query result or text file of this incident contains it";
+        Err(refuse(REDACTION_FAILED, why, &hint))
+    }
+
+    /// Scans the bodies and events of `state` that the plan does not cover yet.
+    async fn extend_plan(
+        &self,
+        plan: &mut RedactionPlan,
+        ledger: &LedgerId,
+        state: &State,
+        form: &RedactForm,
+    ) -> Result<(), ApiError> {
+        if !form.text.is_empty() {
+            for (id, blob) in list_blobs(state).collect::<Vec<_>>() {
+                if plan.scanned_blobs.insert(blob.clone())
+                    && (form.evidence == Some(id)
+                        || self.blob_contains(ledger, blob, &form.text).await?)
+                {
+                    plan.matching.insert(id);
+                }
+            }
+        }
+        let secret = describe_secret(state, &form.text);
+        let reach = Reach::find(state, &secret, form.evidence, &plan.matching);
+        // Start over if another redaction came or this one now affects other items. The planned
+        // records would restore redacted text, or miss those items.
+        if plan.redactions != state.redactions.len() || plan.reach != reach {
+            plan.records.clear();
+            (plan.scanned_seq, plan.redactions, plan.reach) = (0, state.redactions.len(), reach);
+        }
+        let deleted = list_blobs(state).filter(|(id, _)| plan.reach.deleted.contains(id));
+        plan.evidence = deleted.map(|(id, blob)| (id, blob.clone())).collect();
+        let rewriter = Rewriter::new(&plan.reach, &secret, &form.text);
+        while plan.scanned_seq < state.seq {
+            let page = self.store.read_after(ledger, plan.scanned_seq, PAGE_SIZE);
+            let records = page.await.map_err(failed)?;
+            plan.scanned_seq = records.last().map_or(state.seq, |last| last.seq);
+            for record in &records {
+                plan.records.extend(rewrite_record(record, &rewriter)?);
+            }
+        }
+        Ok(())
+    }
+
+    /// Finds the blobs without an event that contain the text or equal the named evidence. The
+    /// redaction lists them, so that an event that is still to come finds its blob redacted.
+    async fn find_strays(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+        form: &RedactForm,
+    ) -> Result<Vec<BlobId>, ApiError> {
+        let mut used: HashSet<BlobId> = list_blobs(state).map(|(_, blob)| blob.clone()).collect();
+        used.extend(
+            state
+                .published
+                .iter()
+                .filter_map(|version| Some(find_content(state, version)?.blob.body)),
+        );
+        let named = list_blobs(state).find(|(id, _)| form.evidence == Some(*id));
+        let mut strays = Vec::new();
+        for blob in self.bodies.list_finished(ledger).await.map_err(failed)? {
+            if used.contains(&blob) {
+                continue;
+            }
+            let is_copy = async {
+                if let Some((_, named)) = named
+                    && self.hash_blob(ledger, named).await? == self.hash_blob(ledger, &blob).await?
+                {
+                    return Ok(true);
+                }
+                Ok::<_, ApiError>(
+                    !form.text.is_empty() && self.blob_contains(ledger, &blob, &form.text).await?,
+                )
+            };
+            match track_reads(is_copy).await {
+                (_, Some(failure)) => return Err(failure),
+                (Ok(false), None) => {}
+                // A crash can leave a blob that cannot be read to its end.
+                (Ok(true) | Err(_), None) => strays.push(blob),
+            }
+        }
+        Ok(strays)
+    }
+
+    /// `None` if the blob is missing.
+    async fn hash_blob(
+        &self,
+        ledger: &LedgerId,
+        blob: &BlobId,
+    ) -> Result<Option<String>, ApiError> {
+        match self.bodies.facts(ledger, blob).await {
+            Err(BlobError::Missing { .. }) => Ok(None),
+            facts => Ok(Some(facts.map_err(read_failed)?.sha256)),
+        }
+    }
+
+    /// Searches the stored bytes, and also the decoded text that is shown for a file.
+    async fn blob_contains(
+        &self,
+        ledger: &LedgerId,
+        blob: &BlobId,
+        text: &str,
+    ) -> Result<bool, ApiError> {
+        for search in [search_bytes, search_decoded] {
+            let text = text.to_owned();
+            let scan = move |source: &mut dyn Read| search(source, &text);
+            if scan_for_redaction(self.bodies.as_ref(), ledger, blob, scan).await? {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+}
+
+fn search_bytes(mut body: &mut dyn Read, text: &str) -> io::Result<bool> {
+    search_chunks(text, || Ok(Some(read_chunk(&mut body)?).filter(|chunk| !chunk.is_empty())))
+}
+
+fn search_decoded(body: &mut dyn Read, text: &str) -> io::Result<bool> {
+    let mut decoder = Decoder::open(body)?;
+    search_chunks(text, || Ok(decoder.read_chunk()?.map(String::into_bytes)))
+}
+
+fn search_chunks(
+    text: &str,
+    mut read: impl FnMut() -> io::Result<Option<Vec<u8>>>,
+) -> io::Result<bool> {
+    /// More than the size of one byte after all levels of escaping.
+    const MAX_ESCAPED_BYTES: usize = 64;
+    let mut window = Vec::new();
+    while let Some(chunk) = read()? {
+        // A match may span two chunks.
+        window.drain(..window.len().saturating_sub(MAX_ESCAPED_BYTES * text.len()));
+        window.extend(chunk);
+        if contains_unescaped(&String::from_utf8_lossy(&window), text) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// Searches in any letter case, through up to [`MAX_ESCAPE_DEPTH`] levels of JSON escapes (`\u0026`
+/// for `&`). The body is not parsed, because truncated responses and multi-document files are
+/// not valid JSON.
+fn contains_unescaped(body: &str, text: &str) -> bool {
+    #[expect(clippy::unwrap_used, reason = "a fixed pattern, compiled by the tests below")]
+    // Match runs of escapes, because a surrogate pair takes two.
+    static ESCAPES: LazyLock<Regex> =
+        LazyLock::new(|| Regex::new(r#"(?:\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))+"#).unwrap());
+    let secret = Secret::new(text, Vec::new());
+    let mut body = Cow::Borrowed(body);
+    for _ in 0..MAX_ESCAPE_DEPTH {
+        if secret.occurs_in_blob(&body) {
+            return true;
+        }
+        let plain = ESCAPES.replace_all(&body, |found: &Captures<'_>| {
+            let escaped = &found[0];
+            serde_json::from_str(&format!("\"{escaped}\"")).unwrap_or_else(|_| escaped.to_owned())
+        });
+        let Cow::Owned(plain) = plain else { return false };
+        body = Cow::Owned(plain);
+    }
+    secret.occurs_in_blob(&body)
+}
+
+/// Other events refer to streams and sources by name.
+fn describe_secret(state: &State, text: &str) -> Secret {
+    let keys = state.streams.iter().map(|stream| stream.key.0.clone());
+    let sources = state.streams.iter().filter_map(|stream| stream.source.clone());
+    Secret::new(text, keys.chain(sources).collect())
+}
+
+/// The bodies that have not been redacted.
+fn list_blobs(state: &State) -> impl Iterator<Item = (EvidenceId, &BlobId)> {
+    let blobs = state.evidence.iter().filter_map(|(id, record)| Some((*id, &raw_of(record)?.body)));
+    blobs.filter(|(_, blob)| !is_redacted(state, blob))
+}
+
+fn rewrite_record(record: &Record, rewriter: &Rewriter<'_>) -> Result<Option<Record>, ApiError> {
+    let hint = "Enter a longer text that is not an id or the name of a stream or source.";
+    rewriter.rewrite(record).map_err(|error| refuse(REDACTION_FAILED, error.to_string(), hint))
+}
+
+fn to_event(plan: &RedactionPlan, versions: &[BlobId], form: &RedactForm) -> Event {
+    let evidence = plan.evidence.iter().map(|(_, blob)| blob);
+    Event::TextRedacted {
+        rewritten: (plan.records.iter())
+            .map(|record| RewrittenEvent { seq: record.seq, digest: body_sha256(record) })
+            .collect(),
+        bodies: evidence.chain(&plan.strays).chain(versions).cloned().collect(),
+        why: form.why.trim().to_owned(),
+    }
+}
+
+fn check_reason(form: &RedactForm) -> Result<(), ApiError> {
+    let why = form.why.trim();
+    if why.is_empty() || why.chars().count() > MAX_REASON_CHARS {
+        return Err(refuse(
+            REDACTION_FAILED,
+            "the reason is empty or too long",
+            "Give the reason in one sentence; it stays on record.",
+        ));
+    }
+    if Secret::new(&form.text, Vec::new()).occurs_in(why) {
+        return Err(refuse(
+            REDACTION_FAILED,
+            "the reason repeats the text to redact",
+            "Describe the kind of content without quoting it.",
+        ));
+    }
+    Ok(())
+}
+
+fn check_form(form: &RedactForm) -> Result<(), ApiError> {
+    let length = form.text.chars().count();
+    if form.text.is_empty() && form.evidence.is_none() {
+        return Err(refuse(
+            REDACTION_FAILED,
+            "no text or evidence is specified",
+            "Enter the text or the evidence to redact.",
+        ));
+    }
+    if !form.text.is_empty() && !(MIN_TEXT_CHARS..=MAX_TEXT_CHARS).contains(&length) {
+        let why = format!(
+            "the text has {length} characters; {MIN_TEXT_CHARS} to {MAX_TEXT_CHARS} can be redacted"
+        );
+        return Err(refuse(REDACTION_FAILED, &why, "Enter the whole secret and nothing else."));
+    }
+    Ok(())
+}
+
+fn summarize(plan: &RedactionPlan) -> RedactionScope {
+    RedactionScope {
+        events: plan.records.iter().map(|record| record.seq).collect(),
+        evidence: plan.evidence.iter().map(|(id, _)| *id).collect(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn text_is_found_behind_json_escapes() {
+        for (body, text) in [
+            (r#"{"url":"/login?user=ada\u0026key=hunter2"}"#, "ada&key=hunter2"),
+            (r#"{"who":"ada\/lovelace"}"#, "ada/lovelace"),
+            (r#"{"name":"J\u00fcrgen M\u00FCller"}"#, "Jürgen Müller"),
+            (r#"{"said":"it is \"hunter2\"\n"}"#, "is \"hunter2\""),
+            (r#"{"mood":"\ud83d\ude00 ada"}"#, "😀 ada"),
+            (r#"{"message":"{\"name\":\"J\\u00fcrgen\"}"}"#, "Jürgen"),
+            (r#"{"log":"{\"message\":\"{\\\"name\\\":\\\"J\\\\u00fcrgen\\\"}\"}"}"#, "Jürgen"),
+            (r#"{"cut off":"J\u00fcrgen"#, "Jürgen"),
+        ] {
+            assert!(contains_unescaped(body, text), "{text} in {body}");
+        }
+    }
+
+    #[test]
+    fn a_text_that_is_not_there_is_not_found() {
+        assert!(!contains_unescaped(r#"{"broken":"\ud83d\u0026 \x \"}"#, "hunter2"));
+    }
+
+    /// Decoding each escape produces another one.
+    #[test]
+    fn unescaping_stops_at_the_depth_limit() {
+        assert!(!contains_unescaped(&format!("\\{}", "u005c".repeat(20_000)), "hunter2"));
+    }
+}
