@@ -1,5 +1,6 @@
 //! Paths of release 0.1.0 that have moved. Inquest itself does not use them.
 
+pub(crate) mod modules;
 mod accounts;
 mod actions;
 mod charts;

@@ -9,7 +9,7 @@ use super::preview::ItemPreview;
 use super::sidebar::IncidentSidebar;
 use super::site::page_error;
 use crate::live::{Live, live_view, live_view_of};
-use crate::ui::asof::fetched_time;
+use crate::ui::as_of::fetched_time;
 use crate::ui::cautions::PageCautions;
 use crate::ui::form::CommandSeed;
 use crate::ui::page::{PageContext, use_slug, use_url};

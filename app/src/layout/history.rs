@@ -3,7 +3,7 @@
 use super::clock::PageClock;
 use super::navigation::use_navigation;
 use crate::live::{Connection, Live, Log, Move};
-use crate::ui::asof::{parse_time_param, sync_time_with_url};
+use crate::ui::as_of::{parse_time_param, sync_time_with_url};
 use crate::ui::dialog::{dialog_button, dialog_footer};
 use crate::ui::dom::close_dialog;
 use crate::ui::field::TextField;

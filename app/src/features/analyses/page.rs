@@ -4,7 +4,7 @@ use crate::api::analyses::read_analysis;
 use crate::api::codec::from_json;
 use crate::features::charts::refresh::keep_current;
 use crate::layout::frame::{Tab, in_titled_frame};
-use crate::ui::asof::fetched_time;
+use crate::ui::as_of::fetched_time;
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, notice};

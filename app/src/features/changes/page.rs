@@ -12,7 +12,7 @@ use crate::features::charts::refresh::keep_current;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::live_view;
 use crate::markup::changes::axis::Axis;
-use crate::ui::asof::fetched_time;
+use crate::ui::as_of::fetched_time;
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{Show, effect, resource};
 use api::alerts::AlertChart;

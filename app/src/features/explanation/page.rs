@@ -11,7 +11,7 @@ use crate::features::hypotheses::matrix::EvidenceMatrix;
 use crate::features::hypotheses::predictions::Predictions;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::live_view;
-use crate::ui::asof::fetched_time;
+use crate::ui::as_of::fetched_time;
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
 use crate::ui::menu::{MenuItem, menu};

@@ -7,7 +7,7 @@ use crate::features::logs::PreloadedLines;
 use crate::features::query::warnings::PreloadedWarnings;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::Live;
-use crate::ui::asof::{NotYet, fetched_time};
+use crate::ui::as_of::{NotYet, fetched_time};
 use crate::ui::icon::{Icon, icon};
 use crate::ui::item::context::item_url;
 use crate::ui::page::{PageContext, use_slug};

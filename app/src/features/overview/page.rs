@@ -18,7 +18,7 @@ use crate::features::findings::conflicts::render_conflicts;
 use crate::features::note::list::{is_expanded, note_limit, provide_verdicts};
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::{Live, live_view};
-use crate::ui::asof::fetched_time;
+use crate::ui::as_of::fetched_time;
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{effect, resource};
 use crate::ui::status::{Tone, notice};

@@ -11,7 +11,7 @@ use crate::api::team::UndoSolo;
 use crate::format::count;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::{Live, live_view};
-use crate::ui::asof::fetched_time;
+use crate::ui::as_of::fetched_time;
 use crate::ui::dialog::{DialogForm, Modal, Overlays, dialog_button};
 use crate::ui::field::SelectField;
 use crate::ui::icon::{Icon, icon};

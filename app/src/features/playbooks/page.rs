@@ -6,7 +6,7 @@ use crate::api::playbooks::{RunChecks, read_playbooks};
 use crate::features::charts::time_range::{TimeRangePicker, format_ongoing_range};
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::live_view;
-use crate::ui::asof::{fetched_time, parse_time_param};
+use crate::ui::as_of::{fetched_time, parse_time_param};
 use crate::ui::field::{SelectField, TextField};
 use crate::ui::form::{CommandForm, count_successes};
 use crate::ui::icon::{Icon, icon};

@@ -8,7 +8,7 @@ use crate::api::read;
 use crate::features::people::arrival::render_arrival;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::Live;
-use crate::ui::asof::fetched_time;
+use crate::ui::as_of::fetched_time;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::resource;

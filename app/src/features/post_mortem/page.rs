@@ -13,7 +13,7 @@ use crate::api::post_mortem::read_preview;
 use crate::features::timeline::detected::render_detected_changes;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::Live;
-use crate::ui::asof::fetched_time;
+use crate::ui::as_of::fetched_time;
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::Icon;
 use crate::ui::page::{PageContext, use_slug};

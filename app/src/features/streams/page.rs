@@ -24,7 +24,7 @@ use crate::features::query::tool_editor::{AS_TEXT_PARAM, LoadedToolForm, ToolEdi
 use crate::features::query::warnings::PreloadedWarnings;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::Live;
-use crate::ui::asof::{NotYet, fetched_time};
+use crate::ui::as_of::{NotYet, fetched_time};
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::query_fields::{Draft, Fields};
 use crate::ui::query_string::find_param;

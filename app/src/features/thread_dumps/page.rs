@@ -10,7 +10,7 @@ use crate::features::files::queue::UploadQueue;
 use crate::features::files::upload::{stream_select, suggest_stream};
 use crate::features::files::view::load_links;
 use crate::layout::frame::{Tab, in_frame};
-use crate::ui::asof::fetched_time;
+use crate::ui::as_of::fetched_time;
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;

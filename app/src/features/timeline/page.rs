@@ -9,7 +9,7 @@ use crate::api::timeline::read_timeline_view;
 use crate::format::count;
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::{Live, LoadedIncident, live_view};
-use crate::ui::asof::{fetched_time, with_time};
+use crate::ui::as_of::{fetched_time, with_time};
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::reactive::{Show, effect, resource};
 use crate::ui::stream_context::StreamContext;

@@ -3,7 +3,7 @@
 use crate::api::traps::{MuteTrap, ShareTrap, read_traps};
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::live_view;
-use crate::ui::asof::{fetched_time, parse_time_param};
+use crate::ui::as_of::{fetched_time, parse_time_param};
 use crate::ui::chip::id_chip;
 use crate::ui::icon::Icon;
 use crate::ui::menu::{MenuItem, menu};

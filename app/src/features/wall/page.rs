@@ -10,7 +10,7 @@ use crate::layout::frame::in_bare_frame;
 use crate::layout::header::{format_duration, label_duration};
 use crate::layout::history::AsOfBanner;
 use crate::live::{Connection, Live};
-use crate::ui::asof::fetched_time;
+use crate::ui::as_of::fetched_time;
 use crate::ui::dom::set_fullscreen;
 use crate::ui::focus::focus_after_navigation;
 use crate::ui::icon::{Icon, icon};
