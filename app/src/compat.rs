@@ -1,6 +1,5 @@
 //! Paths of release 0.1.0 that have moved. Inquest itself does not use them.
 
-pub(crate) mod modules;
 mod accounts;
 mod actions;
 mod charts;
@@ -15,6 +14,7 @@ mod items;
 mod kafka;
 pub mod ladder;
 mod layout;
+pub(crate) mod modules;
 mod note;
 mod overview;
 mod post_mortem;

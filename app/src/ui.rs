@@ -1,9 +1,9 @@
 //! The component set. It imports no feature.
 
-pub mod as_of;
 pub(crate) mod absence;
 pub(crate) mod analysis_links;
 pub(crate) mod appearance;
+pub mod as_of;
 pub(crate) mod cautions;
 pub mod chip;
 pub(crate) mod count;
@@ -43,6 +43,6 @@ pub mod time;
 pub(crate) mod toast;
 
 #[doc(hidden)]
-pub use crate::compat::ui::*;
-#[doc(hidden)]
 pub use crate::compat::modules::ui::*;
+#[doc(hidden)]
+pub use crate::compat::ui::*;

@@ -6,18 +6,18 @@
 
 use crate::features::note::suggestions::{Suggestion, suggest};
 use crate::layout::navigation::Navigation;
-use ledger::model::actor::Names;
 use ledger::id::{ActorId, AnyId, HypothesisId, Slug};
+use ledger::model::actor::Names;
 use ledger::model::state::State;
+use ledger::rules::drafts;
+use ledger::rules::drafts::Drafts;
 use ledger::rules::steps::rows::explanation_with_steps;
 use ledger::view::chip::Chip;
-use ledger::rules::drafts::Drafts;
 use ledger::view::header::Header;
 use ledger::view::inbox::{Message, list_current};
 use ledger::view::overview::Overview;
 use ledger::view::work::{Work, list_work};
 use ledger::view::{chat, chip, header, hypothesis_board, overview};
-use ledger::rules::drafts;
 
 pub(crate) struct Views {
     pub(crate) header: fn(&State, &Names, &ActorId) -> Option<Header>,

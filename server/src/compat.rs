@@ -1,12 +1,12 @@
 //! Paths of release 0.1.0 that have moved. Inquest itself does not use them.
 
-pub use engine;
-pub use engine::access::auth;
-pub use engine::exports::drawing;
-pub use engine::requests::ids;
-pub use engine::audit::system_ledger as house;
 pub use ::sources::{self, clock, config};
 pub use ::store::{self, bodies, bundle};
+pub use engine;
+pub use engine::access::auth;
+pub use engine::audit::system_ledger as house;
+pub use engine::exports::drawing;
+pub use engine::requests::ids;
 
 /// Provides the context that server functions written for commit b425576 look up.
 pub(crate) fn provide_released_backend(engine: &engine::Engine) {
@@ -30,8 +30,8 @@ pub(crate) mod export {
     use crate::http::export::Format;
     use engine::exports::ExportContent;
     use ledger::model::event::Profile;
-    use ledger::post_mortem::{Appendix, Charts, Document, build};
     use ledger::model::state::State;
+    use ledger::post_mortem::{Appendix, Charts, Document, build};
 
     pub fn document(state: &State, profile: Profile) -> Option<Document> {
         build(state, profile, &Appendix::defaults())

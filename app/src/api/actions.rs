@@ -13,8 +13,8 @@ pub use crate::compat::endpoints::{
 use super::codec::Text;
 use api::error::ApiError;
 use evidence::time::Window;
-use ledger::model::command::CommandResult;
 use ledger::id::{ActionId, CommandId, EvidenceId, Slug};
+use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
@@ -26,13 +26,13 @@ use super::request::{
 #[cfg(feature = "ssr")]
 use api::{actions::MeasurementSteps, batch::Batch, records::EffectForm};
 #[cfg(feature = "ssr")]
-use ledger::model::command::{ActionCommand, Command};
-#[cfg(feature = "ssr")]
 use evidence::time::Micros;
 #[cfg(feature = "ssr")]
-use ledger::model::event::{Attribute, Effect};
-#[cfg(feature = "ssr")]
 use ledger::id::{AnyId, TimelineEntryId};
+#[cfg(feature = "ssr")]
+use ledger::model::command::{ActionCommand, Command};
+#[cfg(feature = "ssr")]
+use ledger::model::event::{Attribute, Effect};
 
 /// Proposes an action, with an expected effect if `metric` is given.
 #[server(prefix = "/rpc", endpoint = "propose-action")]

@@ -11,9 +11,9 @@ use crate::markup::fragments::{AlertList, AlertScreen};
 use api::alerts::AlertView;
 use api::error::ApiError;
 use evidence::time::Micros;
+use ledger::id::{ActorId, CommandId, EvidenceId, Slug};
 use ledger::model::command::CommandResult;
 use ledger::rules::episodes::Side;
-use ledger::id::{ActorId, CommandId, EvidenceId, Slug};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 #[cfg(feature = "ssr")]

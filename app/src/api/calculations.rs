@@ -18,9 +18,9 @@ use api::calculations::{Formula, NewCalculation};
 #[cfg(feature = "ssr")]
 use api::records::RunStarted;
 #[cfg(feature = "ssr")]
-use ledger::model::event::Material;
-#[cfg(feature = "ssr")]
 use ledger::access::authorization::{Act, may};
+#[cfg(feature = "ssr")]
+use ledger::model::event::Material;
 #[cfg(feature = "ssr")]
 use ledger::model::refusal::{Refusal, RefusalKind};
 #[cfg(feature = "ssr")]

@@ -19,9 +19,9 @@ use api::analyses::Params;
 #[cfg(feature = "ssr")]
 use api::changes::{ChangesView, NAME, ScanKind, ScanStatus, ServicesView};
 #[cfg(feature = "ssr")]
-use ledger::rules::{find_key_times, milestone_times};
-#[cfg(feature = "ssr")]
 use ledger::model::state::State;
+#[cfg(feature = "ssr")]
+use ledger::rules::{find_key_times, milestone_times};
 #[cfg(feature = "ssr")]
 use ledger::timeline::is_row_cited;
 

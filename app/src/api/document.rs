@@ -5,15 +5,17 @@
 pub use crate::compat::endpoints::{AssignFollowUp, WritePart, assign_follow_up, write_part};
 
 use api::error::ApiError;
+use ledger::id::{AnyId, CommandId, EvidenceId, FindingId, FollowUpId, Slug};
 use ledger::model::command::CommandResult;
 use ledger::model::event::Profile;
-use ledger::id::{AnyId, CommandId, EvidenceId, FindingId, FollowUpId, Slug};
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
 use super::request::{execute, now, parse_due_time, parse_id};
 #[cfg(feature = "ssr")]
-use ledger::model::command::{Command, DocumentCommand, FixCommand, FollowUpCommand, PassEnd, WatchCommand};
+use ledger::model::command::{
+    Command, DocumentCommand, FixCommand, FollowUpCommand, PassEnd, WatchCommand,
+};
 
 /// Ends the current pass with a summary. `fell` describes the retracted claims.
 #[server(prefix = "/rpc", endpoint = "end-pass")]

@@ -8,8 +8,8 @@ use api::files::{FileLinks, FileReport};
 use api::records::{Page, TextFilter, TextPage};
 use api::thread_dumps::DumpComparison;
 use evidence::time::Micros;
-use ledger::model::command::CommandResult;
 use ledger::id::{CommandId, EvidenceId, Slug};
+use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 

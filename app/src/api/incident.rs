@@ -1,8 +1,8 @@
 //! Endpoints for an incident's details and its overview.
 
 use api::error::ApiError;
-use ledger::model::command::CommandResult;
 use ledger::id::{AnyId, CommandId, EvidenceId, Slug};
+use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]

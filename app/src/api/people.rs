@@ -13,11 +13,11 @@ use api::error::ApiError;
 use api::records::{AgentRole, NewToken, TokenScope};
 use api::records::{Colleague, IssuedToken, Page, Roster, TokenInfo};
 use evidence::time::Micros;
+use ledger::id::{ActorId, CommandId, Slug};
 use ledger::model::command::CommandResult;
 #[cfg(feature = "ssr")]
 use ledger::model::command::{Command, NewIncident, NewStream};
 use ledger::model::event::Role;
-use ledger::id::{ActorId, CommandId, Slug};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 

@@ -5,8 +5,8 @@ use api::error::ApiError;
 use api::playbooks::PlaybookReport;
 use api::records::Page;
 use evidence::time::Micros;
-use ledger::model::command::CommandResult;
 use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
+use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 

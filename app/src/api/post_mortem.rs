@@ -4,9 +4,9 @@ use super::codec::Text;
 use api::error::ApiError;
 use api::records::Page;
 use evidence::time::Micros;
+use ledger::id::{AnyId, CommandId, FollowUpId, Slug};
 use ledger::model::command::CommandResult;
 use ledger::model::event::{Part, Profile};
-use ledger::id::{AnyId, CommandId, FollowUpId, Slug};
 use ledger::post_mortem::pages::{PostMortemEditor, PostMortemPreview};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
@@ -19,15 +19,15 @@ use api::batch::Batch;
 #[cfg(feature = "ssr")]
 use ledger::model::command::{Command, DocumentCommand, FollowUpCommand};
 #[cfg(feature = "ssr")]
-use ledger::post_mortem::SectionTemplate;
+use ledger::model::event::Attribute;
 #[cfg(feature = "ssr")]
 use ledger::model::publication::{Appendix, attribute_for, encode_appendices, section_text};
 #[cfg(feature = "ssr")]
-use ledger::post_mortem::pages::{PendingPreview, build_post_mortem_editor};
-#[cfg(feature = "ssr")]
-use ledger::model::event::Attribute;
-#[cfg(feature = "ssr")]
 use ledger::model::state::State;
+#[cfg(feature = "ssr")]
+use ledger::post_mortem::SectionTemplate;
+#[cfg(feature = "ssr")]
+use ledger::post_mortem::pages::{PendingPreview, build_post_mortem_editor};
 
 /// `appendices` has their names, separated by commas.
 #[server(prefix = "/rpc", endpoint = "post-mortem-preview", input = GetUrl, output = Text)]

@@ -3,8 +3,8 @@
 
 use super::codec::Text;
 use api::error::ApiError;
-use ledger::model::command::CommandResult;
 use ledger::id::{AnyId, CommandId, EvidenceId, Slug};
+use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -12,7 +12,10 @@ use std::collections::BTreeMap;
 #[cfg(feature = "ssr")]
 use super::load_snapshot;
 #[cfg(feature = "ssr")]
-use super::request::{execute, invalid, now, parse_evidence_ids, parse_lines, parse_optional_window, request_context, time_context};
+use super::request::{
+    execute, invalid, now, parse_evidence_ids, parse_lines, parse_optional_window, request_context,
+    time_context,
+};
 #[cfg(feature = "ssr")]
 use api::batch::Batch;
 #[cfg(feature = "ssr")]
@@ -22,9 +25,9 @@ use ledger::model::command::Command;
 #[cfg(feature = "ssr")]
 use ledger::model::linked_runs::AnalysisRequest;
 #[cfg(feature = "ssr")]
-use ledger::proof::{Claim, ProofView, draft_claim, find_claim};
-#[cfg(feature = "ssr")]
 use ledger::model::state::State;
+#[cfg(feature = "ssr")]
+use ledger::proof::{Claim, ProofView, draft_claim, find_claim};
 #[cfg(feature = "ssr")]
 use std::collections::BTreeSet;
 

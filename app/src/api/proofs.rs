@@ -5,9 +5,9 @@
 pub use crate::compat::endpoints::{ExplainContradiction, explain_contradiction};
 
 use api::error::ApiError;
+use ledger::id::{CommandId, EvidenceId, PredictionId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
 use ledger::model::event::Score;
-use ledger::id::{CommandId, EvidenceId, PredictionId, Slug, StreamKey};
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]

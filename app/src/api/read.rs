@@ -14,11 +14,11 @@ use api::records::{
     ResultView,
 };
 use evidence::time::Micros;
-use ledger::model::event::Profile;
 use ledger::id::{EvidenceId, Slug};
+use ledger::model::event::Profile;
 use ledger::post_mortem::Difference;
-use ledger::replay::ratings::Ratings;
 use ledger::post_mortem::pages::{BriefPage, PostMortemPage};
+use ledger::replay::ratings::Ratings;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 

@@ -6,8 +6,8 @@ use super::request::request_context;
 use crate::markup::fragments::RelatedScreen;
 use api::error::ApiError;
 use evidence::time::Micros;
-use ledger::model::command::CommandResult;
 use ledger::id::{Slug, TimelineEntryId};
+use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 

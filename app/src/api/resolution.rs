@@ -1,8 +1,8 @@
 //! Resolving an incident together with its fixes and its periods of impact.
 
 use api::error::ApiError;
-use ledger::model::command::CommandResult;
 use ledger::id::{CommandId, Slug};
+use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 

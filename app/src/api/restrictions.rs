@@ -5,9 +5,9 @@ use super::codec::Text;
 use super::request::{execute, request_context};
 use api::error::ApiError;
 use api::restrictions::SourceRestriction;
+use ledger::id::{CommandId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
 use ledger::model::event::SourceMode;
-use ledger::id::{CommandId, Slug, StreamKey};
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 
@@ -29,7 +29,8 @@ pub async fn set_source_mode(
     mode: SourceMode,
     #[server(default)] why: String,
 ) -> Result<CommandResult, ApiError> {
-    execute(slug, command_id, ledger::model::command::Command::SetSourceMode { source, mode, why }).await
+    execute(slug, command_id, ledger::model::command::Command::SetSourceMode { source, mode, why })
+        .await
 }
 
 #[server(prefix = "/rpc", endpoint = "lift-restrictions")]

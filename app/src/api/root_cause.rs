@@ -5,8 +5,8 @@
 use super::codec::Text;
 use api::error::ApiError;
 use evidence::time::Micros;
-use ledger::model::command::CommandResult;
 use ledger::id::{CommandId, HypothesisId, Slug};
+use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
@@ -16,9 +16,9 @@ use ledger::model::command::Command;
 #[cfg(feature = "ssr")]
 use ledger::model::event::Attribute;
 #[cfg(feature = "ssr")]
-use ledger::rules::root_causes;
-#[cfg(feature = "ssr")]
 use ledger::model::state::State;
+#[cfg(feature = "ssr")]
+use ledger::rules::root_causes;
 
 #[cfg(feature = "ssr")]
 mod times;

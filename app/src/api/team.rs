@@ -6,9 +6,9 @@
 
 use api::error::ApiError;
 use api::records::JoinLink;
+use ledger::id::{ActorId, CommandId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
 use ledger::model::event::Role;
-use ledger::id::{ActorId, CommandId, Slug, StreamKey};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 
@@ -17,9 +17,9 @@ use super::load_snapshot;
 #[cfg(feature = "ssr")]
 use super::request::{execute, invalid, non_blank, request_context};
 #[cfg(feature = "ssr")]
-use ledger::model::command::Command;
-#[cfg(feature = "ssr")]
 use ledger::access::authorization::{Act, may};
+#[cfg(feature = "ssr")]
+use ledger::model::command::Command;
 #[cfg(feature = "ssr")]
 use ledger::model::refusal::{Refusal, RefusalKind};
 #[cfg(feature = "ssr")]

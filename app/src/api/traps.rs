@@ -8,8 +8,8 @@ use api::records::Page;
 use api::traps::{TrapList, TrapSuggestion, TrapWarning};
 use evidence::query::SourceKind;
 use evidence::time::Micros;
-use ledger::model::command::CommandResult;
 use ledger::id::{CommandId, EvidenceId, RetractionId, Slug};
+use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 use server_fn::codec::GetUrl;
 

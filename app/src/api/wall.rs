@@ -1,13 +1,6 @@
 //! Loads the wall display.
 
 use super::codec::Text;
-use api::error::ApiError;
-use api::records::Page;
-use evidence::time::Micros;
-use ledger::id::Slug;
-use leptos::prelude::*;
-use serde::{Deserialize, Serialize};
-use server_fn::codec::GetUrl;
 #[cfg(feature = "ssr")]
 use crate::markup::fragments::AlertScreen;
 #[cfg(feature = "ssr")]
@@ -20,10 +13,17 @@ use api::alerts::{AlertReport, Alerts};
 use api::backend::Session;
 #[cfg(feature = "ssr")]
 use api::charts::ChartCards;
+use api::error::ApiError;
+use api::records::Page;
+use evidence::time::Micros;
+use ledger::id::Slug;
 #[cfg(feature = "ssr")]
 use ledger::model::state::State;
 #[cfg(feature = "ssr")]
 use ledger::view::wall::Wall;
+use leptos::prelude::*;
+use serde::{Deserialize, Serialize};
+use server_fn::codec::GetUrl;
 
 #[derive(Clone, Serialize, Deserialize)]
 pub struct WallScreen {

@@ -5,8 +5,8 @@ use crate::live::Live;
 use crate::ui::dialog::dialog_button;
 use crate::ui::stream_context::StreamContext;
 use crate::ui::submission::Submission;
-use ledger::model::command::CommandResult;
 use ledger::id::{AnyId, EvidenceId, Slug};
+use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 
 pub use crate::features::charts::chart::{Chart, ChartProps, chart_url as chart_address};

@@ -6,12 +6,12 @@ use crate::api::codec::Text;
 use api::error::ApiError;
 use api::records::{ActiveLink, Frame, Incidents, Page, RedactionScope};
 use evidence::time::Micros;
-use ledger::model::command::CommandResult;
-use ledger::model::event::{Part, Precision, TimelineEntryKind};
 use ledger::id::{
     ActionId, AnyId, CommandId, ContradictionId, EvidenceId, FollowUpId, HypothesisId, Slug,
     StreamKey, TimelineEntryId,
 };
+use ledger::model::command::CommandResult;
+use ledger::model::event::{Part, Precision, TimelineEntryKind};
 use ledger::view::hypothesis_board::HypothesisBoard;
 use ledger::view::item::ItemPage;
 use ledger::view::matrix::Matrix;
@@ -23,11 +23,14 @@ use server_fn::codec::GetUrl;
 #[cfg(feature = "ssr")]
 use crate::api::actions::{parse_done, parse_effect};
 #[cfg(feature = "ssr")]
-use crate::api::request::{add_recorded_dates, execute, incident_times, invalid, non_blank, now, parse_due_time, parse_event_time, parse_evidence_ids, parse_id, parse_timeline_entry, request_context};
-#[cfg(feature = "ssr")]
 use crate::api::people::create_incident;
 #[cfg(feature = "ssr")]
 use crate::api::redaction::{apply_redaction, preview_redaction};
+#[cfg(feature = "ssr")]
+use crate::api::request::{
+    add_recorded_dates, execute, incident_times, invalid, non_blank, now, parse_due_time,
+    parse_event_time, parse_evidence_ids, parse_id, parse_timeline_entry, request_context,
+};
 #[cfg(feature = "ssr")]
 use crate::api::streams::explain_with_evidence;
 #[cfg(feature = "ssr")]
@@ -35,15 +38,18 @@ use crate::api::write::{add_dated_paste, save_finding};
 #[cfg(feature = "ssr")]
 use api::batch::Batch;
 #[cfg(feature = "ssr")]
-use ledger::model::command::{ActionCommand, Command, DocumentCommand, FollowUpCommand, NewRefuter, NewTimelineEntry, TimelineEntryCommand};
+use ledger::id::{ActorId, QuestionId};
+#[cfg(feature = "ssr")]
+use ledger::model::command::{
+    ActionCommand, Command, DocumentCommand, FollowUpCommand, NewRefuter, NewTimelineEntry,
+    TimelineEntryCommand,
+};
+#[cfg(feature = "ssr")]
+use ledger::model::event::{Attribute, Observed};
 #[cfg(feature = "ssr")]
 use ledger::view::paging::PageRequest;
 #[cfg(feature = "ssr")]
 use ledger::view::stream::paginate_stream;
-#[cfg(feature = "ssr")]
-use ledger::model::event::{Attribute, Observed};
-#[cfg(feature = "ssr")]
-use ledger::id::{ActorId, QuestionId};
 
 #[server(prefix = "/rpc", endpoint = "list-join-links")]
 pub async fn list_join_links(slug: Slug) -> Result<Vec<ActiveLink>, ApiError> {

@@ -9,12 +9,12 @@ use crate::ui::dialog::{dialog_button, dialog_url};
 use crate::ui::page::PageContext;
 use crate::ui::prose::InlineProse;
 use crate::ui::reactive::Show;
-use ledger::model::event::TimelineEntryKind;
 use ledger::id::{EvidenceId, Slug};
+use ledger::model::event::TimelineEntryKind;
 use ledger::rules::MilestoneTime;
 use ledger::view::chip::Chips;
-use ledger::view::timeline_entry::TimelineEntryView;
 use ledger::view::timeline::{TimelinePage, TimelineParams};
+use ledger::view::timeline_entry::TimelineEntryView;
 use leptos::prelude::*;
 
 pub mod pages {

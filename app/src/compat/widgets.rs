@@ -4,7 +4,9 @@ use crate::ui::toast::Toasts;
 use ledger::id::AnyId;
 
 pub mod asof {
-    pub use crate::ui::as_of::{parse_time_param as asked_time, sync_time_with_url as follow_address};
+    pub use crate::ui::as_of::{
+        parse_time_param as asked_time, sync_time_with_url as follow_address,
+    };
 }
 
 pub mod chip {

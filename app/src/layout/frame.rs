@@ -19,8 +19,8 @@ use api::error::ApiError;
 use api::records::{Frame, Page};
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use ledger::replay::apply::Touched;
 use ledger::id::StreamKey;
+use ledger::replay::apply::Touched;
 use leptos::prelude::*;
 use leptos_router::hooks::use_query_map;
 

@@ -3,8 +3,8 @@
 use crate::api::codec::Text;
 use api::error::ApiError;
 use evidence::time::Micros;
-use ledger::model::actor::{Name, Names};
 use ledger::id::{QuestionId, Slug, StreamKey};
+use ledger::model::actor::{Name, Names};
 use ledger::model::state::{EvidenceKind, State, Stream};
 use ledger::view::cautions::Cautions;
 use ledger::view::claim_context::ClaimContext;

@@ -11,10 +11,10 @@ use crate::ui::submission::Submission;
 use evidence::display::{format_count, format_duration};
 use evidence::time::{Micros, Window};
 use ledger::model::event::Attribute;
-use ledger::rules::resolution::encode_period;
 use ledger::model::state::State;
 use ledger::rules::action_status::describe_pending_actions;
 use ledger::rules::drafts::draft_resolution;
+use ledger::rules::resolution::encode_period;
 use ledger::view::resolution::{
     FixChoice, PeriodChoice, list_fix_choices, list_period_choices, prefers_episodes,
 };

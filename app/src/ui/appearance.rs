@@ -3,8 +3,8 @@
 use super::icon::Icon;
 use super::status::Tone;
 use ledger::model::event::EntryType;
-use ledger::timeline::Category;
 use ledger::rules::action_status::ActionStatus;
+use ledger::timeline::Category;
 use ledger::view::hypothesis_board::HypothesisStatus;
 
 pub(crate) fn of_hypothesis(value: HypothesisStatus) -> (Tone, Icon) {

@@ -2,9 +2,9 @@
 
 use crate::live::Live;
 use api::records::{Frame, SourceCard};
+use ledger::id::{ActorId, Slug, StreamKey};
 use ledger::model::actor::AuthMethod;
 use ledger::model::event::Role;
-use ledger::id::{ActorId, Slug, StreamKey};
 use ledger::view::header::Header;
 use leptos::prelude::*;
 use leptos_router::hooks::{use_location, use_params_map};

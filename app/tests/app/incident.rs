@@ -1,16 +1,18 @@
 //! A small incident fixture with every kind of evidence.
 
-use evidence::values::number::Number;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Headline, Outcome, Point, Reading, Reason, Remark, Series};
 use evidence::time::{Micros, Window};
-use ledger::replay::apply::{Content, Entry, fold};
-use ledger::model::event::{CitationKind, Cite, Event, Material, QueryEnd, Role, TimelineEntryKind};
+use evidence::values::number::Number;
 use ledger::id::{
     ActorId, EvidenceId, FindingId, ParagraphId, QuestionId, RetractionId, StreamKey,
     TimelineEntryId,
 };
+use ledger::model::event::{
+    CitationKind, Cite, Event, Material, QueryEnd, Role, TimelineEntryKind,
+};
 use ledger::model::state::State;
+use ledger::replay::apply::{Content, Entry, fold};
 use std::collections::BTreeMap;
 
 /// 10 Sep 2026 17:00:00 UTC.

@@ -6,10 +6,10 @@ use analysis::changes::{
     Interruption, Limits, Reply, Report, Request, ScanRequest, Transport, scan,
 };
 use analysis::checked_numbers::{Check, Cited, Index};
-use analysis::logs::patterns::Miner;
 use analysis::files::readers::analyze_with_patterns;
 use analysis::framework::registry::{BlobContent, Erased, EvidenceStore, Parser, Work};
 use analysis::framework::views::{self, View};
+use analysis::logs::patterns::Miner;
 use analysis::{Options, analyze};
 use api::changes::Windows;
 use api::error::ApiError;

@@ -54,8 +54,8 @@ use api::error::ApiError;
 use api::records::RunStarted;
 use async_trait::async_trait;
 use interpret::interpretation;
-use ledger::proof::Claim;
 use ledger::model::state::{Evidence, State};
+use ledger::proof::Claim;
 
 pub(crate) struct ChangesAnalysis;
 

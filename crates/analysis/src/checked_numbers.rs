@@ -29,14 +29,14 @@ mod subject;
 #[cfg(test)]
 mod testing;
 
+pub use crate::framework::series_citations::{Pin, has_measurements};
 pub use citations::{Support, list_claims, list_claims_of};
 pub use index::{Index, Typed};
-pub use crate::framework::series_citations::{Pin, has_measurements};
 
+use crate::framework::series_citations::extract;
 use api::numbers::{CheckedNumber, NumberStatus, Offer, Origin, Reason, TracedNumber};
 use claims::measurement::{Extracted, Measurement};
 use ledger::id::EvidenceId;
-use crate::framework::series_citations::extract;
 use quote::Quotes;
 use search::Search;
 use std::collections::BTreeSet;

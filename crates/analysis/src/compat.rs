@@ -1,18 +1,19 @@
 //! Items and paths of earlier releases.
 
-
 pub(crate) mod modules;
 
-use crate::kafka::leadership::{View, build_document_chart};
 use crate::checked_numbers::Index;
 use crate::framework::registry::EvidenceStore;
+use crate::kafka::leadership::{View, build_document_chart};
 use api::error::ApiError;
 use api::explore::Content;
 use evidence::query::Query;
 use evidence::reading::Reading;
 use ledger::id::EvidenceId;
 
-pub use crate::files::readers::{election, entries, gc_log, groups, log, request_log, thread_dump, topics};
+pub use crate::files::readers::{
+    election, entries, gc_log, groups, log, request_log, thread_dump, topics,
+};
 pub use crate::files::report::FileAnalysis as Analysis;
 
 pub async fn document_chart(store: &dyn EvidenceStore, id: EvidenceId) -> Option<String> {
@@ -27,7 +28,12 @@ impl Index {
         reading: &Reading,
         explored: Option<&Content>,
     ) -> Self {
-        Self::of_result(evidence, query, reading, explored.map(crate::log_explorer::result_view::list_numbers))
+        Self::of_result(
+            evidence,
+            query,
+            reading,
+            explored.map(crate::log_explorer::result_view::list_numbers),
+        )
     }
 }
 

@@ -4,11 +4,10 @@
 //! [`readers`], and that reader builds the [`FileAnalysis`](crate::FileAnalysis) of `report`.
 //! [`viewer`] pages through the text itself.
 
-pub(crate) mod spans;
-pub mod viewer;
 pub mod dumps;
 pub(crate) mod histogram;
 pub(crate) mod kind;
-pub(crate) mod report;
 pub mod readers;
-
+pub(crate) mod report;
+pub(crate) mod spans;
+pub mod viewer;

@@ -6,13 +6,12 @@
 //! - [`selection`], [`metric_lookup`], `baseline` and `scan_scope` choose the evidence, the series
 //!   and the windows to analyze.
 
-pub(crate) mod scan_scope;
 pub(crate) mod baseline;
+pub mod excerpts;
 pub mod metric_lookup;
+pub mod proofs;
+pub mod registry;
+pub(crate) mod scan_scope;
 pub mod selection;
 pub(crate) mod series_citations;
-pub mod excerpts;
-pub mod proofs;
 pub mod views;
-pub mod registry;
-

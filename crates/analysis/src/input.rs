@@ -1,11 +1,11 @@
 //! The decoding step that all files and pastes share.
 
-pub(crate) mod time;
-pub(crate) mod text;
 mod decode;
 mod framing;
 mod loki;
 mod options;
+pub(crate) mod text;
+pub(crate) mod time;
 
 pub(crate) use decode::clean_text;
 pub use decode::{Decoder, gunzip};
@@ -14,8 +14,8 @@ pub(crate) use framing::{Prefix, is_docker_log, strip_framing, strip_runtime_pre
 pub use options::{FileKind, Options};
 
 use crate::input::time::TimeReader;
-use evidence::logs::entries::{LogRecord, Timestamp};
 use evidence::formats::skipped::Skipped;
+use evidence::logs::entries::{LogRecord, Timestamp};
 use evidence::time::Micros;
 use framing::{is_framing, unwrap_docker};
 use serde::Serialize;

@@ -20,35 +20,35 @@
 //!
 //! This file lists the built-in analyses and result views, so that `framework` imports none of them.
 
-pub mod log_explorer;
-pub mod query_diagnosis;
-pub mod checked_numbers;
-pub mod logs;
-pub mod files;
-pub mod framework;
-pub mod metrics;
 pub mod calculation;
 pub mod changes;
+pub mod checked_numbers;
 mod compat;
+pub mod files;
+pub mod framework;
 pub mod input;
 pub mod kafka;
+pub mod log_explorer;
+pub mod logs;
+pub mod metrics;
 pub mod playbooks;
+pub mod query_diagnosis;
 mod traces;
 
 #[doc(hidden)]
-pub use compat::*;
-#[doc(hidden)]
 pub use crate::compat::modules::root::*;
+#[doc(hidden)]
+pub use compat::*;
 pub use files::histogram::Histogram;
-pub use input::{FileKind, InputReport, Options};
-pub use kafka::leadership::build_document_chart;
 pub use files::readers::{Reader, UnknownFileKind, analyze, analyze_as};
 pub use files::report::{FileAnalysis, Report, Section, SectionContent};
+pub use input::{FileKind, InputReport, Options};
+pub use kafka::leadership::build_document_chart;
 
 use api::changes::{PatternLead, ServicesView};
 use evidence::time::Window;
-use std::sync::Arc;
 use framework::views::Entry;
+use std::sync::Arc;
 
 /// The analyses that every server has.
 fn list_built_in() -> Vec<Arc<dyn framework::registry::Analysis>> {

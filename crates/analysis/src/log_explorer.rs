@@ -21,7 +21,6 @@
 //! [`FileExplorer`] carries out the same tasks on an uploaded log, and records nothing. Both get each
 //! record's message, level and service from `crates/analysis/src/logs/record.rs`.
 
-pub(crate) mod result_view;
 mod annotation;
 pub(crate) mod cluster;
 mod counts;
@@ -36,6 +35,7 @@ mod offers;
 mod patterns;
 mod plan;
 mod read;
+pub(crate) mod result_view;
 mod sample;
 mod schema;
 mod selector;

@@ -11,13 +11,12 @@
 //! Timestamps and the keys of JSON records are parsed in the crate `evidence`, whose import of
 //! timeline entries needs them too.
 
+pub(crate) mod bytes;
 pub mod exceptions;
-pub(crate) mod significance;
 pub mod field_differences;
+pub(crate) mod header;
 pub(crate) mod http;
 pub(crate) mod level;
-pub(crate) mod bytes;
-pub(crate) mod header;
 pub mod patterns;
 pub(crate) mod record;
-
+pub(crate) mod significance;

@@ -7,8 +7,7 @@
 //! | [`episode_comparison`] | Which series moved during those episodes? |
 //! | [`result_comparison`] | How do two results of one query differ? |
 
-pub mod result_comparison;
 pub mod episode_comparison;
 pub mod episodes;
 pub mod recovery;
-
+pub mod result_comparison;

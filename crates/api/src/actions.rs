@@ -4,11 +4,11 @@ use crate::backend::Session;
 use crate::error::ApiError;
 use crate::services::Services;
 use evidence::time::Micros;
+use ledger::id::{ActionId, CommandId, HypothesisId, Slug};
 use ledger::model::command::{ActionCommand, Command, CommandResult};
 use ledger::model::event::Effect;
-use ledger::id::{ActionId, CommandId, HypothesisId, Slug};
-use ledger::rules::{MeasurementStage, effect_windows, measurement_stage};
 use ledger::model::state::{Action, State};
+use ledger::rules::{MeasurementStage, effect_windows, measurement_stage};
 use ledger::text::citations;
 
 /// An early reading needs this much of the window after the action.

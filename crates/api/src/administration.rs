@@ -12,9 +12,9 @@ use crate::sign_in::{AccountAccess, SignInMethods};
 use crate::storage::StoredIncident;
 use async_trait::async_trait;
 use evidence::time::Micros;
+use ledger::id::{ActorId, CommandId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
 use ledger::model::event::Role;
-use ledger::id::{ActorId, CommandId, Slug, StreamKey};
 
 /// Each method authorizes against the session it is given.
 #[async_trait]

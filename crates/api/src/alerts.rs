@@ -6,22 +6,22 @@ mod present;
 pub use past::{AlertEpisode, AlertPattern, AlertRow, AlertSource, PastAlerts};
 pub use present::{Firing, MetricSeries, Outage, Present};
 
-use crate::changes::{ServicesView, Windows};
-use evidence::time::Micros;
-use ledger::id::EvidenceId;
-use serde::{Deserialize, Serialize};
 #[cfg(feature = "backend")]
 use crate::backend::Session;
+use crate::changes::{ServicesView, Windows};
 #[cfg(feature = "backend")]
 use crate::error::ApiError;
-#[cfg(feature = "backend")]
-use ledger::model::command::{CommandResult, NewStream};
-#[cfg(feature = "backend")]
-use ledger::rules::episodes::LevelChoice;
+use evidence::time::Micros;
+use ledger::id::EvidenceId;
 #[cfg(feature = "backend")]
 use ledger::id::Slug;
 #[cfg(feature = "backend")]
+use ledger::model::command::{CommandResult, NewStream};
+#[cfg(feature = "backend")]
 use ledger::model::state::State;
+#[cfg(feature = "backend")]
+use ledger::rules::episodes::LevelChoice;
+use serde::{Deserialize, Serialize};
 #[cfg(feature = "backend")]
 use std::any::Any;
 #[cfg(feature = "backend")]

@@ -1,21 +1,21 @@
 //! What every analysis shares: its description, its inputs and its result.
 
-use crate::kafka_readings::FollowedPage;
-use evidence::reading::Table;
-use ledger::id::{EvidenceId, StreamKey};
-use ledger::view::chip::Chips;
-use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 #[cfg(feature = "backend")]
 use crate::backend::Session;
 #[cfg(feature = "backend")]
 use crate::error::ApiError;
+use crate::kafka_readings::FollowedPage;
 #[cfg(feature = "backend")]
 use crate::records::RunStarted;
+use evidence::reading::Table;
 #[cfg(feature = "backend")]
 use ledger::id::{CommandId, Slug};
+use ledger::id::{EvidenceId, StreamKey};
 #[cfg(feature = "backend")]
 use ledger::model::state::State;
+use ledger::view::chip::Chips;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// Runs the registered analyses. An unknown name is `Missing`.
 #[cfg(feature = "backend")]

@@ -5,8 +5,8 @@ pub use crate::compat::backend::*;
 
 use crate::records::{Frame, Me};
 use http::{HeaderMap, header};
-use ledger::model::actor::{AuthMethod, Names};
 use ledger::id::Slug;
+use ledger::model::actor::{AuthMethod, Names};
 use ledger::model::state::State;
 use std::sync::Arc;
 

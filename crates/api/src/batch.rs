@@ -1,9 +1,9 @@
 //! The commands of one request, which are saved together or not at all.
 
 use evidence::time::Micros;
+use ledger::id::{AnyId, EvidenceId};
 use ledger::model::command::Command;
 use ledger::model::event::Attribute;
-use ledger::id::{AnyId, EvidenceId};
 
 /// Takes the created IDs, and the time found in [`Batch::undated`].
 type BuildCommands = dyn Fn(&[AnyId], Option<Micros>) -> Vec<Command> + Send + Sync;

@@ -2,10 +2,10 @@
 
 use crate::records::{LeadershipPage, LeadershipParams};
 use evidence::time::Micros;
-use ledger::model::event::{Milestone, Pin};
 use ledger::id::{ActionId, AnyId};
-use ledger::rules::Verdict;
+use ledger::model::event::{Milestone, Pin};
 use ledger::model::state::{EvidenceKind, Progress, State};
+use ledger::rules::Verdict;
 use ledger::view::chip::Chips;
 use serde::{Deserialize, Serialize};
 use std::hash::{DefaultHasher, Hash, Hasher};

@@ -12,9 +12,9 @@ use crate::records::{TextFilter, TextPage};
 #[cfg(feature = "backend")]
 use crate::thread_dumps::DumpComparison;
 #[cfg(feature = "backend")]
-use ledger::model::command::CommandResult;
-#[cfg(feature = "backend")]
 use ledger::id::{CommandId, EvidenceId, Slug};
+#[cfg(feature = "backend")]
+use ledger::model::command::CommandResult;
 #[cfg(feature = "backend")]
 use ledger::model::state::State;
 

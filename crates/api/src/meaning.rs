@@ -3,9 +3,9 @@
 use crate::batch::{Batch, CitedEvidence};
 use crate::error::ApiError;
 use evidence::time::{Micros, TimeContext};
+use ledger::id::{ActorId, AnyId, FindingId, HypothesisId};
 use ledger::model::command::Command;
 use ledger::model::event::{Attribute, Observed};
-use ledger::id::{ActorId, AnyId, FindingId, HypothesisId};
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::model::state::State;
 use ledger::rules::steps::rows::{find_own_hypothesis, main_hypothesis};

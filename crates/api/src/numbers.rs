@@ -1,18 +1,18 @@
 //! The measurements in a text, each checked against the evidence that the text cites.
 
-use evidence::time::Micros;
-use ledger::id::{AnyId, EvidenceId};
-use serde::{Deserialize, Serialize};
 #[cfg(feature = "backend")]
 use crate::backend::Session;
 #[cfg(feature = "backend")]
 use crate::error::ApiError;
+use evidence::time::Micros;
 #[cfg(feature = "backend")]
 use ledger::id::Slug;
-#[cfg(feature = "backend")]
-use ledger::post_mortem::{NumberPoints, UnmatchedNumbers};
+use ledger::id::{AnyId, EvidenceId};
 #[cfg(feature = "backend")]
 use ledger::model::state::State;
+#[cfg(feature = "backend")]
+use ledger::post_mortem::{NumberPoints, UnmatchedNumbers};
+use serde::{Deserialize, Serialize};
 
 #[cfg(feature = "backend")]
 #[async_trait::async_trait]

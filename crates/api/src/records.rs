@@ -38,16 +38,16 @@ pub use crate::compat::records::*;
 use evidence::query::{Query, SourceKind};
 use evidence::reading::{Line, Reason, Table, Total};
 use evidence::time::{Micros, Zone};
+use ledger::id::{ActorId, EvidenceId, QuestionId, Slug, StreamKey};
 use ledger::model::actor::{Actor, Name};
 use ledger::model::command::Expectation;
 use ledger::model::event::Direction;
-use ledger::id::{ActorId, EvidenceId, QuestionId, Slug, StreamKey};
 use ledger::view::chip::Chips;
 use ledger::view::header::Header;
 use ledger::view::hypothesis::HypothesesPage;
+use ledger::view::incident_row::IncidentRow;
 use ledger::view::matrix::Matrix;
 use ledger::view::paging::Paging;
-use ledger::view::incident_row::IncidentRow;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

@@ -1,7 +1,7 @@
 //! Stressed and paused sources.
 
-use ledger::model::event::SourceMode;
 use ledger::id::Slug;
+use ledger::model::event::SourceMode;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

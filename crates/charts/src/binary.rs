@@ -6,14 +6,14 @@
 //! For example, one of 40 targets is down for a minute. It has the first lane, and the second is named
 //! "39 others, always 1".
 
-use crate::crop::{find_extent};
-use crate::lines::{list_values};
-use crate::model::{Line};
+use crate::crop::find_extent;
+use crate::lines::list_values;
+use crate::model::Line;
 use crate::{ChartParams, colour};
-use evidence::query::{promql, QueryKind};
-use evidence::reading::{Series};
+use evidence::query::{QueryKind, promql};
+use evidence::reading::Series;
 use evidence::time::{Micros, Window};
-use std::collections::BTreeSet ;
+use std::collections::BTreeSet;
 
 /// How both renderers draw the three states.
 pub(crate) const KEY: &str = "bar: 1, line: 0, blank: no sample";

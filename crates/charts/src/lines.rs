@@ -10,8 +10,8 @@ use super::{
     COLOURS, ChartParams, MAX_POINTS, MAX_SERIES, WIDTH, describe_window, distinguishing_names,
 };
 use evidence::query::promql;
-use evidence::reading::{Point, Series};
 use evidence::reading::reduce::{Segment, reduce, reduce_near, within};
+use evidence::reading::{Point, Series};
 use evidence::time::Window;
 
 /// Dash patterns in pixels, starting with solid. They keep lines distinguishable in greyscale.

@@ -2,8 +2,8 @@
 
 use super::model::{Chart, Line, MarkerKind, Plot, TimeMarker};
 use evidence::time::Micros;
-use ledger::model::event::TimelineEntryKind;
 use ledger::id::AnyId;
+use ledger::model::event::TimelineEntryKind;
 use ledger::model::state::State;
 use ledger::rules::steps::trigger::Trigger;
 use ledger::text::headline;

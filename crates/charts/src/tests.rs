@@ -2,10 +2,10 @@ mod fitting;
 
 use super::*;
 use evidence::kafka::{Judgement, Stall};
-use evidence::values::number::Number;
 use evidence::query::QuerySpec;
 use evidence::reading::{Cell, Column, ColumnRole, Point, Table};
 use evidence::time::Micros;
+use evidence::values::number::Number;
 use ledger::model::event::Direction;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;

@@ -1,8 +1,8 @@
 //! Resolves credentials to callers, and limits what a guest can see to their own incident.
 
-pub mod auth;
 pub(crate) mod administration;
 pub(crate) mod alert_tokens;
+pub mod auth;
 pub(crate) mod credentials;
 mod disabling;
 pub(crate) mod links;
@@ -22,11 +22,11 @@ use api::backend::Session;
 use api::error::ApiError;
 use api::records::{Me, SourceCard};
 use evidence::import::paste::KnownSource;
-use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name, Names};
 use ledger::access::agents::{SeatRole, find_seat};
-use ledger::model::event::Role;
-use ledger::id::{ActorId, LedgerId, Slug};
 use ledger::access::authorization::{Act, Audience, may};
+use ledger::id::{ActorId, LedgerId, Slug};
+use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name, Names};
+use ledger::model::event::Role;
 use ledger::model::state::State;
 use std::collections::BTreeSet;
 use std::sync::Arc;

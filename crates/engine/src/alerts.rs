@@ -3,9 +3,6 @@
 //! `related` finds the incident for an alert, `first_look` investigates it, and `following` reads
 //! its metric from then on.
 
-mod first_look;
-pub(crate) mod related;
-pub(crate) mod following;
 mod chart;
 mod chat_lines;
 mod drift_chart;
@@ -13,12 +10,15 @@ mod earlier_changes;
 mod ending;
 mod excerpt;
 mod figure;
+mod first_look;
+pub(crate) mod following;
 mod lanes;
 mod leads;
 mod level;
 mod lookback;
 mod past;
 mod ranking;
+pub(crate) mod related;
 mod rescan;
 mod rule;
 mod scans;
@@ -42,12 +42,12 @@ use api::error::ApiError;
 use async_trait::async_trait;
 use evidence::import::paste::{Context, read_alert};
 use first_look::FirstLook;
-use ledger::rules::alert::{Alert, FirstLookStatus, MAX_FIRST_LOOK_SECS};
-use ledger::model::command::{CommandResult, NewStream};
-use ledger::rules::episodes::LevelChoice;
 use ledger::id::Slug;
-use ledger::rules::root_cause;
+use ledger::model::command::{CommandResult, NewStream};
 use ledger::model::state::State;
+use ledger::rules::alert::{Alert, FirstLookStatus, MAX_FIRST_LOOK_SECS};
+use ledger::rules::episodes::LevelChoice;
+use ledger::rules::root_cause;
 use ledger::view::timeline;
 use serde_json::json;
 

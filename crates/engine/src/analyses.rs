@@ -1,21 +1,21 @@
 //! Authorizes the registered analyses, and gives them access to evidence and sources. The log
 //! explorer, calculations, playbooks and the check of numbers are here too.
 
-pub(crate) mod explore;
-pub(crate) mod playbooks;
-pub(crate) mod numbers;
-pub(crate) mod calculations;
 mod cache;
+pub(crate) mod calculations;
 mod context;
+pub(crate) mod explore;
 mod kafka;
+pub(crate) mod numbers;
+pub(crate) mod playbooks;
 mod source;
 
 pub(crate) use cache::ResultCache;
 pub(crate) use context::{IncidentContext, ParsedBlobs, create_parsed_blobs};
 
 use crate::Engine;
-use crate::requests::actors::signed_in;
 use crate::parsing::{hold_memory, require_reads};
+use crate::requests::actors::signed_in;
 use analysis::framework::registry::{Analysis, RegistrationError, Registry};
 use api::analyses::{Analyses, AnalysisResult, Descriptor, Params, QueryRequest};
 use api::backend::Session;

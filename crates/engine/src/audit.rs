@@ -3,10 +3,10 @@
 //! Entries hold IDs and fixed phrases, never text from an incident. Names and slugs are resolved
 //! for each reader, so redactions and private incidents apply to earlier entries too.
 
-pub(crate) mod startup;
-pub mod system_ledger;
 mod action;
 mod page;
+pub(crate) mod startup;
+pub mod system_ledger;
 
 pub use action::AuditAction;
 
@@ -15,8 +15,8 @@ use crate::requests::actors::signed_in;
 use api::backend::Session;
 use api::error::ApiError;
 use evidence::time::Micros;
-use ledger::model::event::{Event, Role};
 use ledger::id::{ActorId, LedgerId, Slug};
+use ledger::model::event::{Event, Role};
 use sha2::{Digest, Sha256};
 use store::audit::AuditRow;
 use store::{People, StoreError};

@@ -1,22 +1,21 @@
 //! Items of earlier releases that Inquest itself no longer uses.
 
-
 pub(crate) mod modules;
 
 use crate::access::auth::{Auth, AuthError, Upload};
-use crate::exports::drawing::{ChartRenderer, Size};
 use crate::exports::charts::effect_chart;
+use crate::exports::drawing::{ChartRenderer, Size};
 use crate::{CachedIncident, Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::{SourceCard, TimelineImportForm, TimestampedEntries};
 use evidence::time::{Micros, Window};
 use futures::TryStreamExt;
+use ledger::id::{ActionId, ActorId, AnyId, CommandId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::{Actor, Names};
 use ledger::model::command::CommandResult;
-use ledger::id::{ActionId, ActorId, AnyId, CommandId, EvidenceId, LedgerId, Slug, StreamKey};
-use ledger::post_mortem::{Charts, Document};
 use ledger::model::state::State;
+use ledger::post_mortem::{Charts, Document};
 use std::sync::Arc;
 
 impl Engine {
@@ -193,7 +192,10 @@ pub(crate) mod csv {
 }
 
 pub(crate) mod drawing {
-    pub use crate::exports::drawing::{ChartRenderer as Drawings, RenderError as NotDrawn, add_caption as captioned, add_title_and_caption as framed, to_standalone_svg as as_file, to_themed_svg as as_picture};
+    pub use crate::exports::drawing::{
+        ChartRenderer as Drawings, RenderError as NotDrawn, add_caption as captioned,
+        add_title_and_caption as framed, to_standalone_svg as as_file, to_themed_svg as as_picture,
+    };
 }
 
 pub(crate) mod ids {

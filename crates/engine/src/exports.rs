@@ -1,10 +1,10 @@
 //! Exports charts, tables, the post-mortem, the handover brief, the running note and findings
 //! files.
 
-pub mod drawing;
-pub mod csv;
 pub(crate) mod charts;
+pub mod csv;
 pub(crate) mod downloads;
+pub mod drawing;
 mod leadership;
 mod post_mortem;
 pub(crate) mod proofs;
@@ -25,16 +25,16 @@ use api::charts::{ChartCards, ProofSize};
 use api::error::ApiError;
 use api::services::Exports;
 use async_trait::async_trait;
+use ledger::id::{AnyId, HypothesisId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::Names;
 use ledger::model::event::Profile;
-use ledger::id::{AnyId, HypothesisId, LedgerId, Slug, StreamKey};
+use ledger::model::state::State;
 use ledger::post_mortem::report::Report;
 use ledger::post_mortem::{
     Appendix, Charts, Document, ExportOptions, brief_as_of, build, build_with_number_points,
     findings_file_with_names, markdown, running_note_with_names,
 };
 use ledger::proof::{Claim, Proof, Proofs};
-use ledger::model::state::State;
 use ledger::view::steps::StepsView;
 use proofs::ProofOptions;
 use std::collections::BTreeMap;

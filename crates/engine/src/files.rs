@@ -1,19 +1,19 @@
 //! Analyzes uploaded files and pasted text, and caches the result.
 
-mod services;
-pub(crate) mod images;
 mod dump_series;
 mod explore;
+pub(crate) mod images;
 mod links;
 pub(crate) mod preview;
 mod report;
+mod services;
 mod text;
 
 pub(crate) use dump_series::list_dump_drafts;
 pub(crate) use text::build_layout_cache;
 
-use crate::parsing::{LimitedBlob, scan_blob};
 use crate::Engine;
+use crate::parsing::{LimitedBlob, scan_blob};
 use crate::requests::zones;
 use analysis::files::readers::{analyze_capture, list_entries};
 use analysis::framework::selection::captured_at;
@@ -22,8 +22,8 @@ use api::error::ApiError;
 use evidence::logs::entries::Entries;
 use evidence::time::{Micros, read_zone};
 use futures::stream::BoxStream;
-use ledger::model::event::{Attribute, Material};
 use ledger::id::{EvidenceId, LedgerId};
+use ledger::model::event::{Attribute, Material};
 use ledger::model::state::{Evidence, EvidenceKind, State};
 use std::io;
 use std::sync::Arc;

@@ -1,6 +1,5 @@
 //! Keeps incidents in memory, lists and searches them, and follows their changes.
 
-pub(crate) mod webhook_counts;
 pub(crate) mod alert_drawing;
 pub(crate) mod alert_facts;
 pub(crate) mod changes;
@@ -12,3 +11,4 @@ mod snapshots;
 mod spare_state;
 pub(crate) mod subscription;
 pub(crate) mod sweep;
+pub(crate) mod webhook_counts;

@@ -26,9 +26,6 @@
 //! | `alerts` | Routing an alert, its first look, and following it to its end |
 //! | `redaction` | Removing content from everything above |
 
-mod redaction;
-mod traps;
-pub mod requests;
 pub mod access;
 mod alerts;
 mod analyses;
@@ -40,13 +37,16 @@ mod files;
 mod incidents;
 mod parsing;
 mod queries;
+mod redaction;
+pub mod requests;
+mod traps;
 
 pub use access::alert_tokens::AlertSender;
 pub use access::command_line_session;
 pub use access::seats::{Bearer, CredentialCaller, Seat};
 pub use access::tokens::children::{ConnectedAgent, NewAgent, StreamOffer};
 pub use access::tokens::{Caller, is_budget_exhausted};
-pub use queries::effects::{compare_windows, series_of};
+pub use alerts::related::{AlertRoute, Episode};
 pub use commands::execute::Executed;
 pub use commands::upload::{DEFAULT_MAX_FILE_MIB, NewUpload, UploadError, UploadReceipt};
 pub use exports::charts::draw_all;
@@ -58,8 +58,8 @@ pub use incidents::subscription::{LiveStatus, Subscription, SubscriptionEnd};
 pub use parsing::{hold_memory, is_redacted, raw_of};
 pub use queries::admission::is_queue_busy;
 pub use queries::comparison::Comparison;
+pub use queries::effects::{compare_windows, series_of};
 pub use queries::results::align_series;
-pub use alerts::related::{AlertRoute, Episode};
 pub use requests::zones::zone as find_zone;
 
 use crate::access::auth::Auth;
@@ -78,9 +78,9 @@ use store::blobs::BlobStore;
 use store::coordination::{Coordination, Lease};
 
 #[doc(hidden)]
-pub use crate::compat::root::*;
-#[doc(hidden)]
 pub use crate::compat::modules::root::*;
+#[doc(hidden)]
+pub use crate::compat::root::*;
 
 /// The entry point for all requests. Cheap to clone.
 #[derive(Clone)]
@@ -188,7 +188,9 @@ impl Engine {
     }
 
     fn from_parts(parts: Parts, coordination: Coordination, is_server: bool) -> Self {
-        sources::connectors::register_kubernetes_reader(analysis::files::readers::read_kubernetes_reply);
+        sources::connectors::register_kubernetes_reader(
+            analysis::files::readers::read_kubernetes_reply,
+        );
         parts.sources.follow_restrictions(&parts.store);
         let inner = Arc::new(Inner {
             parts,

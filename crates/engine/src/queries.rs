@@ -1,8 +1,5 @@
 //! Runs queries at their sources, and reads, compares and diagnoses their results.
 
-pub(crate) mod source_cards;
-pub(crate) mod feeds;
-pub(crate) mod effects;
 pub(crate) mod admission;
 mod backoff;
 mod cited_rows;
@@ -10,6 +7,8 @@ mod code;
 pub(crate) mod comparison;
 pub(crate) mod completion;
 pub(crate) mod diagnosis;
+pub(crate) mod effects;
+pub(crate) mod feeds;
 pub(crate) mod log_search;
 pub(crate) mod paste;
 pub(crate) mod responses;
@@ -18,6 +17,7 @@ pub(crate) mod results;
 pub(crate) mod runs;
 mod scan;
 mod services;
+pub(crate) mod source_cards;
 mod tool_form;
 pub(crate) mod views;
 pub(crate) mod watch;

@@ -15,9 +15,9 @@ use api::backend::Session;
 use api::error::ApiError;
 use api::traps::{TrapEntry, TrapList, TrapOrigin};
 use known::KnownTrap;
-use ledger::model::command::Command;
-use ledger::id::{RetractionId, Slug};
 use ledger::access::authorization::{Act, may};
+use ledger::id::{RetractionId, Slug};
+use ledger::model::command::Command;
 use ledger::model::state::State;
 use ledger::model::trap::TrapCommand;
 

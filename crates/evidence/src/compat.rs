@@ -1,7 +1,7 @@
 //! Released items that have since been renamed or replaced. Do not use them in new code.
 
-pub(crate) mod modules;
 pub(crate) mod carrier;
+pub(crate) mod modules;
 pub(crate) mod telemetry;
 
 use crate::reading::{Data, Headline, Outcome, Reading};
@@ -138,7 +138,9 @@ pub(crate) mod kafka {
 }
 
 pub mod moments {
-    pub use crate::import::timeline::{BadLine, PastedEntry as PastedMoment, parse_entries as read_moments};
+    pub use crate::import::timeline::{
+        BadLine, PastedEntry as PastedMoment, parse_entries as read_moments,
+    };
 }
 
 pub(crate) mod number {

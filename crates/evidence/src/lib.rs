@@ -28,25 +28,25 @@
 //! Without the `readers` feature, only the parts that the browser needs remain: record types, time,
 //! numbers, summaries, [`reading::reduce`], [`import::timeline`] and the queue map.
 
-pub mod logs;
-pub mod responses;
-pub mod values;
-pub mod formats;
-pub mod import;
 mod compat;
 pub mod display;
+pub mod formats;
+pub mod import;
 pub mod kafka;
+pub mod logs;
 pub mod query;
 pub mod reading;
+pub mod responses;
 pub mod secrets;
 pub mod telemetry;
 pub mod time;
 #[cfg(feature = "readers")]
 pub mod traces;
+pub mod values;
 
 #[doc(hidden)]
-pub use crate::compat::moments;
-#[doc(hidden)]
 pub use crate::compat::modules::root::*;
+#[doc(hidden)]
+pub use crate::compat::moments;
 
 pub use query::shape::collapse_whitespace;

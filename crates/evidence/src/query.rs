@@ -5,24 +5,24 @@
 //! are released: they cannot grow, so a statement travels packed inside the one for ES|QL.
 //! `compat/carrier.rs` shows how.
 
-pub(crate) mod title;
-pub mod zero_fill;
-pub(crate) mod shape;
-pub mod scanner;
-#[cfg(feature = "readers")]
-pub mod request;
-#[cfg(feature = "readers")]
-pub mod promql;
-pub mod mcp;
-pub mod kql;
-pub mod explore;
+pub mod calculation;
+pub mod code;
+pub mod connector;
 #[cfg(feature = "readers")]
 pub mod dsl;
-pub mod connector;
-pub mod code;
-pub mod calculation;
+pub mod explore;
 mod kind;
+pub mod kql;
+pub mod mcp;
+#[cfg(feature = "readers")]
+pub mod promql;
+#[cfg(feature = "readers")]
+pub mod request;
+pub mod scanner;
+pub(crate) mod shape;
 mod statement;
+pub(crate) mod title;
+pub mod zero_fill;
 
 pub use crate::query::title::{query_title, title_line, title_line_with};
 pub use kind::{DslOrigin, DslQuery, QueryKind, StatementRef};

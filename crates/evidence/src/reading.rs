@@ -1,14 +1,14 @@
 //! The parsed, source-independent form of a response, and what is derived from it: its summary, the
 //! changes in its series, and fewer points for a chart.
 
-pub mod reduce;
-pub mod onset;
 mod build;
 mod changes;
 mod export;
 mod headline;
+pub mod onset;
 mod outcome;
 mod range;
+pub mod reduce;
 mod rounding;
 mod sentence;
 mod shift;
@@ -20,8 +20,8 @@ pub use changes::{rank_changes, rank_changes_in, rank_changes_with};
 pub use shift::{Shift, ShiftKind};
 pub use summary::MAX_SUMMARY_BYTES;
 
-use crate::values::number::Number;
 use crate::time::{Micros, Window};
+use crate::values::number::Number;
 use serde::{Deserialize, Serialize};
 
 /// Recorded in every summary. Stored summaries are not recomputed when the readers change.

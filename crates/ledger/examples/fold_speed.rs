@@ -7,10 +7,10 @@
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Headline, Outcome, READER_VERSION, Summary};
 use evidence::time::{Micros, Window};
-use ledger::replay::apply::{Content, Entry, apply};
-use ledger::model::event::{CitationKind, Cite, Event};
 use ledger::id::{ActorId, EvidenceId, FindingId, ParagraphId, QuestionId, RetractionId};
+use ledger::model::event::{CitationKind, Cite, Event};
 use ledger::model::state::State;
+use ledger::replay::apply::{Content, Entry, apply};
 use std::collections::BTreeMap;
 use std::time::Instant;
 

@@ -1,9 +1,9 @@
 //! Aliases that keep previously released paths compiling. Do not use them in new code.
 
-pub(crate) mod modules;
 mod attributes;
 mod documents;
 mod markup;
+pub(crate) mod modules;
 
 pub(crate) mod root {
     pub mod docs {
@@ -20,7 +20,11 @@ pub(crate) mod actor {
 }
 
 pub(crate) mod command {
-    pub use crate::model::command::{CommandResult as Made, Expectation as Expecting, FixCommand as MendCommand, MAX_TIMELINE_ENTRIES as MAX_MOMENTS, MAX_TIMELINE_ENTRIES as MOST_MOMENTS, NewTimelineEntry as NewMoment, TimelineEntryCommand as MomentCommand};
+    pub use crate::model::command::{
+        CommandResult as Made, Expectation as Expecting, FixCommand as MendCommand,
+        MAX_TIMELINE_ENTRIES as MAX_MOMENTS, MAX_TIMELINE_ENTRIES as MOST_MOMENTS,
+        NewTimelineEntry as NewMoment, TimelineEntryCommand as MomentCommand,
+    };
 }
 
 pub(crate) mod decide {
@@ -28,15 +32,23 @@ pub(crate) mod decide {
 }
 
 pub(crate) mod event {
-    pub use crate::model::event::{AffirmedClaim as Affirmed, BlobRef as BodyRef, CitationKind as Weight, Measurement as Measured, PredictedQuery as Concerned, Provenance as Told, RewrittenEvent as Rewritten, TimelineEntryKind as MomentKind, format_time_range as between};
+    pub use crate::model::event::{
+        AffirmedClaim as Affirmed, BlobRef as BodyRef, CitationKind as Weight,
+        Measurement as Measured, PredictedQuery as Concerned, Provenance as Told,
+        RewrittenEvent as Rewritten, TimelineEntryKind as MomentKind, format_time_range as between,
+    };
 }
 
 pub(crate) mod history {
-    pub use crate::replay::history::{redaction_count as redactions, retracted_since as fell_since};
+    pub use crate::replay::history::{
+        redaction_count as redactions, retracted_since as fell_since,
+    };
 }
 
 pub(crate) mod record {
-    pub use crate::model::record::{ChainError as Broken, LedgerEvent as Kinded, RedactionError as Unfit};
+    pub use crate::model::record::{
+        ChainError as Broken, LedgerEvent as Kinded, RedactionError as Unfit,
+    };
 }
 
 pub(crate) mod rules {
@@ -50,7 +62,11 @@ pub(crate) mod rules {
 }
 
 pub(crate) mod state {
-    pub use crate::model::state::{AuthoredText as Written, EvidenceKind as What, Explanation as Explained, Fix as Mended, MAX_WATCH_READINGS as READINGS, PredictionScore as Scored, RefuterTest as LookedFor, TimelineEntry as Moment, UnsentQuery as Try};
+    pub use crate::model::state::{
+        AuthoredText as Written, EvidenceKind as What, Explanation as Explained, Fix as Mended,
+        MAX_WATCH_READINGS as READINGS, PredictionScore as Scored, RefuterTest as LookedFor,
+        TimelineEntry as Moment, UnsentQuery as Try,
+    };
 }
 
 pub(crate) mod text {
@@ -182,9 +198,9 @@ impl crate::model::state::State {
 
 pub(crate) mod post_mortem {
     pub use super::documents::{accept_published_draft, brief, build_with_open_points};
+    pub use crate::model::publication::{attribute_for, section_text};
     pub use crate::post_mortem::{ExportOptions as Imprint, diff as since};
     pub use crate::proof::CELL_SEPARATOR;
-    pub use crate::model::publication::{attribute_for, section_text};
     pub use crate::view::pass_summary::{PassDraft, pass_draft};
 }
 
@@ -194,7 +210,7 @@ pub(crate) mod timeline {
 }
 
 pub(crate) mod view {
-    pub use crate::view::{describe_result as shown, item as thing, investigation as room};
+    pub use crate::view::{describe_result as shown, investigation as room, item as thing};
 }
 
 pub(crate) mod view_changes {
@@ -249,7 +265,9 @@ pub(crate) mod view_action_list {
 
 pub(crate) mod view_steps {
     pub use crate::rules::steps::claims::claim_of_finding;
-    pub use crate::rules::steps::rows::{draft_steps, explanation_with_steps, find_own_hypothesis, main_hypothesis};
+    pub use crate::rules::steps::rows::{
+        draft_steps, explanation_with_steps, find_own_hypothesis, main_hypothesis,
+    };
 }
 
 pub(crate) mod proof {
@@ -257,7 +275,10 @@ pub(crate) mod proof {
 }
 
 pub(crate) mod solo {
-    pub use crate::model::webhook::{MOVED_NOTIFICATION_TITLE, NOTIFICATION_TITLE, WEBHOOK_LABEL, WEBHOOK_STREAM, is_notification};
+    pub use crate::model::webhook::{
+        MOVED_NOTIFICATION_TITLE, NOTIFICATION_TITLE, WEBHOOK_LABEL, WEBHOOK_STREAM,
+        is_notification,
+    };
 }
 
 pub(crate) mod agents {
@@ -311,15 +332,22 @@ pub(crate) mod id {
 }
 
 pub(crate) mod alert {
-    pub use crate::rules::alert::{FirstLookStatus as PassStatus, MAX_FIRST_LOOK_SECS as MAX_PASS_SECS};
+    pub use crate::rules::alert::{
+        FirstLookStatus as PassStatus, MAX_FIRST_LOOK_SECS as MAX_PASS_SECS,
+    };
 }
 
 pub(crate) mod view_moment {
-    pub use crate::view::timeline_entry::{TimelineEntryPage as MomentPage, TimelineEntryView as MomentView, list_timeline_entries as moments, timeline_entry_page as moment_page};
+    pub use crate::view::timeline_entry::{
+        TimelineEntryPage as MomentPage, TimelineEntryView as MomentView,
+        list_timeline_entries as moments, timeline_entry_page as moment_page,
+    };
 }
 
 pub(crate) mod view_war_room {
-    pub use crate::view::investigation::{InvestigationView as WarRoom, investigation_view as war_room};
+    pub use crate::view::investigation::{
+        InvestigationView as WarRoom, investigation_view as war_room,
+    };
 }
 
 impl crate::model::state::Evidence {

@@ -7,21 +7,17 @@
 //! lost, such as evidence and late query results, and corrections, such as retractions and
 //! amendments.
 
-use crate::model::actor::{ActorKind, AuthMethod};
 use crate::access::agents::gives_too_many_streams;
+use crate::access::authorization::{Act, Permit, describe_act};
+use crate::id::{AnyId, EvidenceId};
+use crate::model::actor::{ActorKind, AuthMethod};
 use crate::model::command::{ActionCommand, Command, CommandResult, SystemCommand};
 use crate::model::event::{Cite, Event};
-use crate::id::{AnyId, EvidenceId};
-use crate::access::authorization::{Act, Permit, describe_act};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::model::state::{Progress, State};
 use evidence::time::Micros;
 use std::collections::BTreeSet;
 
-mod duplicates;
-mod finding;
-mod finding_links;
-pub mod joining;
 mod action;
 mod assignee;
 mod broad_question;
@@ -29,9 +25,13 @@ mod check;
 mod conclusion;
 mod contradiction;
 mod document;
+mod duplicates;
 mod edit;
+mod finding;
+mod finding_links;
 mod hypothesis;
 mod incident;
+pub mod joining;
 mod marked_cause;
 mod member;
 mod note;
@@ -318,7 +318,9 @@ fn decide_command(context: &Context<'_>, command: &Command) -> Result<Decision, 
                 [reasoning.as_deref(), ruled_out.as_deref(), could_not_check.as_deref()],
             )
         }
-        Command::AmendFinding { finding, text, why } => finding::amend(context, *finding, text, *why),
+        Command::AmendFinding { finding, text, why } => {
+            finding::amend(context, *finding, text, *why)
+        }
         Command::Mend(command) => finding::decide_fix(context, command),
         Command::RetractClaim { claim, killed_by: refuted_by, why, believed } => {
             retraction::retract(context, *claim, refuted_by, why, believed)

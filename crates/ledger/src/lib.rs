@@ -19,20 +19,20 @@
 //! | [`view`] | The data of each page |
 //! | [`post_mortem`] | The post-mortem, the handover brief and their exports |
 
-pub mod replay;
-pub mod model;
 pub mod access;
 mod compat;
 pub mod decide;
 pub mod id;
+pub mod model;
 pub mod post_mortem;
 pub mod proof;
+pub mod replay;
 pub mod rules;
 pub mod text;
 pub mod timeline;
 pub mod view;
 
 #[doc(hidden)]
-pub use crate::compat::root::*;
-#[doc(hidden)]
 pub use crate::compat::modules::root::*;
+#[doc(hidden)]
+pub use crate::compat::root::*;

@@ -4,16 +4,14 @@
 //! [`build_report`] makes the [`report::Report`] that the web page and every export render. The
 //! handover brief, the note and findings files are a plainer [`Document`].
 
-use crate::model::event::{Material, Profile};
 use crate::id::{AnyId, EvidenceId};
+use crate::model::event::{Material, Profile};
 use crate::model::state::{EvidenceKind, Published, State};
 use crate::text::{Prose, citations, images};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-pub mod evidence_title;
-pub mod pages;
 mod account;
 mod aliases;
 mod appendix;
@@ -22,6 +20,7 @@ mod closing;
 mod customer;
 mod diff;
 mod evidence_list;
+pub mod evidence_title;
 mod excerpt;
 mod figures;
 mod findings;
@@ -34,6 +33,7 @@ mod note;
 mod number_marks;
 mod output;
 mod own_sections;
+pub mod pages;
 mod profile;
 pub mod published;
 mod quotes;

@@ -1,7 +1,6 @@
 //! Folds events into the present state ([`apply`]), a past state ([`history`]), or the [`ratings`]
 //! that are kept outside the state.
 
-pub mod ratings;
-pub mod history;
 pub mod apply;
-
+pub mod history;
+pub mod ratings;

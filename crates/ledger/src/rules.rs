@@ -3,45 +3,45 @@
 //! For example, the state of a hypothesis is computed from its tests rather than entered, so it
 //! changes as soon as evidence is retracted.
 
-use crate::model::event::Observed;
 use crate::id::{AnyId, EvidenceId, FindingId, HypothesisId};
-use crate::rules::retraction_impact::{RetractionImpact, RetractionWarning};
+use crate::model::event::Observed;
 use crate::model::state::{Answered, Finding, Hypothesis, RefuterTest, State};
+use crate::rules::retraction_impact::{RetractionImpact, RetractionWarning};
 use evidence::reading::Outcome;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-pub mod drafts;
-pub mod titles;
-pub mod action_status;
-mod finding_links;
-mod kafka_pages;
-pub mod kafka_defaults;
-pub mod supplier;
-pub mod steps;
-pub mod stale;
-pub(crate) mod retraction_impact;
-pub mod resolution;
-pub mod episodes;
-pub mod assessment;
-pub mod alert;
 mod absence;
+pub mod action_status;
+pub mod alert;
+pub mod assessment;
 mod corroboration;
 mod dispute;
+pub mod drafts;
 mod duplicates;
 mod effect;
 mod effect_windows;
+pub mod episodes;
 mod feed;
+mod finding_links;
 mod fixes;
 pub(crate) mod impact;
+pub mod kafka_defaults;
+mod kafka_pages;
 mod key_times;
 mod leading;
 mod milestone;
 mod prediction;
 mod relevance;
+pub mod resolution;
+pub(crate) mod retraction_impact;
 mod ruling;
+pub mod stale;
+pub mod steps;
+pub mod supplier;
 mod support;
 mod test_result;
+pub mod titles;
 
 pub use absence::{Absence, absence_of, absence_of_finding};
 pub use corroboration::{Corroboration, corroboration_of};
@@ -60,6 +60,10 @@ pub use effect_windows::{
 };
 pub(crate) use effect_windows::{find_competing_change, requested_windows};
 pub use feed::{Feed, feeds};
+pub(crate) use finding_links::{FindingLink, list_links};
+pub use finding_links::{
+    backing_findings, explain_ruling_out, find_flaw, linked_findings, ruling_findings,
+};
 pub use fixes::{are_fixes_drafted, list_fixes};
 pub(crate) use fixes::{has_lost_hypothesis, list_done_actions};
 pub use impact::{
@@ -73,8 +77,6 @@ pub use leading::{
     root_causes,
 };
 pub(crate) use leading::{describe_objections, list_open_contradictions};
-pub(crate) use finding_links::{FindingLink, list_links};
-pub use finding_links::{backing_findings, explain_ruling_out, find_flaw, linked_findings, ruling_findings};
 pub use milestone::{
     MilestoneTime, may_be_mitigated, milestone_times, missing_milestones, onset, state_since,
 };

@@ -17,9 +17,9 @@ pub use draw::{LEGEND, Links, lane_width, svg, svg_for};
 pub use evidence::display::Tick;
 pub use layout::{Lane, Layout, Mark, layout};
 
+use crate::id::AnyId;
 use crate::model::actor::Names;
 use crate::model::event::{IncidentState, Occurred, Precision, TimelineEntryKind};
-use crate::id::AnyId;
 use crate::model::state::{Retraction, Stamp, State};
 use evidence::time::{Micros, Window};
 pub use lane::is_from_stream;

@@ -4,9 +4,6 @@
 //! [`Prose`](crate::text::Prose) and parsed when rendered. The server and the browser compute the
 //! same views from the same folded state.
 
-pub mod incident_row;
-pub mod investigation;
-pub mod timeline_entry;
 pub mod action;
 pub mod action_summary;
 pub mod activity;
@@ -28,6 +25,8 @@ pub mod hypothesis;
 pub mod hypothesis_board;
 pub mod hypothesis_review;
 pub mod inbox;
+pub mod incident_row;
+pub mod investigation;
 pub mod item;
 pub mod matrix;
 pub mod note;
@@ -43,6 +42,7 @@ pub mod resolution;
 pub mod steps;
 pub mod stream;
 pub mod timeline;
+pub mod timeline_entry;
 pub mod timeline_list;
 pub mod wall;
 pub(crate) mod wording;
@@ -52,6 +52,6 @@ pub mod workspace;
 pub use context::describe_result;
 
 #[doc(hidden)]
-pub use crate::compat::view::*;
-#[doc(hidden)]
 pub use crate::compat::modules::view::*;
+#[doc(hidden)]
+pub use crate::compat::view::*;

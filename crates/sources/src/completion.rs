@@ -5,8 +5,8 @@ use crate::browse::has_words;
 use crate::clock::{Clock, is_recent};
 use crate::offload::offload_response;
 use evidence::reading::{Cell, Data, Outcome, Reading, Reason};
-use evidence::time::{Micros, Window};
 use evidence::responses::transport;
+use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 
 const CACHE_TTL_SECS: i64 = 60;

@@ -19,8 +19,8 @@ pub use crate::compat::config::*;
 
 use crate::connectors::find_by_kind;
 use crate::recording::{Recording, RecordingError};
-use evidence::query::connector::Descriptor;
 use evidence::query::SourceKind;
+use evidence::query::connector::Descriptor;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

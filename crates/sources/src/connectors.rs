@@ -17,7 +17,9 @@ pub use crate::fetch::{Authorization, Request, Response, ResponseRef};
 pub use crate::progress::Progress;
 pub use crate::stressed::Rewrite;
 pub use async_trait::async_trait;
-pub use evidence::query::connector::{Completion, Descriptor, FieldName, Input, Language, Suggestions, Template, View};
+pub use evidence::query::connector::{
+    Completion, Descriptor, FieldName, Input, Language, Suggestions, Template, View,
+};
 pub use mcp::register_kubernetes_reader;
 pub use prometheus::LookupScope;
 pub(crate) use prometheus::RuleFetch;

@@ -4,8 +4,8 @@ use super::Source;
 use super::fetch::Response;
 use crate::clock::Clock;
 use evidence::reading::Reason;
-use evidence::time::Micros;
 use evidence::responses::transport;
+use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::time::{Instant, UNIX_EPOCH};
 

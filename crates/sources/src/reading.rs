@@ -105,9 +105,9 @@ fn note_truncation(reading: &mut Reading, max_series: usize) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use evidence::values::number::Number;
     use evidence::reading::{Headline, Outcome, Point, Series};
     use evidence::time::Micros;
+    use evidence::values::number::Number;
 
     #[test]
     fn the_end_of_the_lines_is_no_recovery() {

@@ -4,8 +4,8 @@ use crate::StoreError;
 use crate::audit::{self, AuditRow};
 use crate::events::Dialect;
 use crate::sql::{Database, sql};
-use ledger::id::LedgerId;
 use ledger::access::authorization::Audience;
+use ledger::id::LedgerId;
 use uuid::Uuid;
 
 const ATTEMPTED: &str = "delete an incident";

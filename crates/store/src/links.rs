@@ -3,8 +3,8 @@
 use super::{People, StoreError};
 use crate::sql::sql;
 use evidence::time::Micros;
-use ledger::model::event::Role;
 use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
+use ledger::model::event::Role;
 
 /// A join link.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -3,8 +3,8 @@
 use super::StoreError;
 use crate::sql::{Database, Statement, sql};
 use evidence::time::Micros;
-use ledger::model::actor::{Name, Names};
 use ledger::id::ActorId;
+use ledger::model::actor::{Name, Names};
 use std::fmt;
 
 /// Held while accounts are added, disabled or demoted.

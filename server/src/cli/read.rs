@@ -2,9 +2,9 @@
 
 use super::error::CliError;
 use super::{EXIT_CHECK_FAILED, EXIT_SUCCESS};
+use analysis::files::readers::{analyze_with_patterns, list_names, log};
 use analysis::input::gunzip;
 use analysis::logs::patterns::{Miner, Patterns, list_pattern_ids};
-use analysis::files::readers::{analyze_with_patterns, list_names, log};
 use analysis::{FileAnalysis, Options, Reader, analyze_as};
 use clap::Args;
 use evidence::responses::saved::{Kind, read_any};

@@ -8,8 +8,8 @@ mod commands;
 mod header;
 
 use evidence::time::Micros;
-use ledger::model::command::Command;
 use ledger::id::{ActorId, AnyId, StreamKey};
+use ledger::model::command::Command;
 
 /// One entry of a script.
 #[derive(Clone, Debug)]

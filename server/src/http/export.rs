@@ -11,8 +11,8 @@ use axum::extract::{Path, Query, State};
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use engine::exports::{ExportFormat, ExportRequest, ExportedFile};
-use ledger::model::event::Profile;
 use ledger::id::{Slug, StreamKey};
+use ledger::model::event::Profile;
 use ledger::post_mortem::Appendix;
 use serde::{Deserialize, Deserializer, de};
 

@@ -9,8 +9,8 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use engine::{NewUpload, UploadError, UploadReceipt};
 use futures::{StreamExt, TryStreamExt};
-use ledger::model::event::TimelineEntryKind;
 use ledger::id::{CommandId, Slug, StreamKey};
+use ledger::model::event::TimelineEntryKind;
 use serde::Deserialize;
 
 #[derive(Deserialize)]

@@ -1,11 +1,11 @@
 //! Bundle round trips and detection of corruption.
 
 use evidence::time::Micros;
-use ledger::replay::apply::fold;
 use ledger::id::Slug;
-use ledger::post_mortem::post_mortem;
 use ledger::model::record::decode;
 use ledger::model::state::State;
+use ledger::post_mortem::post_mortem;
+use ledger::replay::apply::fold;
 use server::demo;
 use store::blobs::{BlobIdentity, BlobStore, FileBlobStore};
 use store::bundle::{Bundle, BundleError, bundle, find_problems, import, read_all};

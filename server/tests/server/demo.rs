@@ -8,17 +8,17 @@ use engine::{Engine, Parts};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Cell, Data, Outcome, Reading};
 use evidence::time::{Micros, Window};
-use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name, Names};
-use ledger::replay::apply::Content;
-use ledger::model::event::{CitationKind, Cite, Event, QuestionEnd, Score};
 use ledger::id::{
     ActionId, AnyId, ContradictionId, EvidenceId, HypothesisId, PredictionId, Slug, StreamKey,
 };
+use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name, Names};
+use ledger::model::event::{CitationKind, Cite, Event, QuestionEnd, Score};
 use ledger::model::record::{decode, verify};
+use ledger::model::state::{Answered, Evidence, EvidenceKind, Finding, Progress, Run, State};
+use ledger::replay::apply::Content;
 use ledger::rules::{
     Absence, HitRate, HypothesisState, Verdict, absence_of, hit_rate, state_of, verdict_of,
 };
-use ledger::model::state::{Answered, Evidence, EvidenceKind, Finding, Progress, Run, State};
 use ledger::view::action::{ActionPage, action_page};
 use server::demo::{self, ReplayedIncident};
 use sources::clock::Clock;

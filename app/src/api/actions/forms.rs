@@ -2,8 +2,8 @@
 //! released ones.
 
 use api::error::ApiError;
-use ledger::model::command::CommandResult;
 use ledger::id::{ActionId, CommandId, Slug};
+use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
@@ -17,11 +17,11 @@ use api::actions::cite_hypothesis;
 #[cfg(feature = "ssr")]
 use api::batch::Batch;
 #[cfg(feature = "ssr")]
+use ledger::id::{AnyId, EvidenceId};
+#[cfg(feature = "ssr")]
 use ledger::model::command::{ActionCommand, Command};
 #[cfg(feature = "ssr")]
 use ledger::model::event::{Attribute, Direction};
-#[cfg(feature = "ssr")]
-use ledger::id::{AnyId, EvidenceId};
 #[cfg(feature = "ssr")]
 use ledger::model::state::State;
 

@@ -1,8 +1,8 @@
 //! Evidence other than query results.
 
 use api::error::ApiError;
-use ledger::model::command::CommandResult;
 use ledger::id::{CommandId, Slug, StreamKey};
+use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]

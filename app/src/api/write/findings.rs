@@ -1,9 +1,9 @@
 //! Findings and retractions.
 
 use api::error::ApiError;
+use ledger::id::{AnyId, CommandId, FindingId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
 use ledger::model::event::Amendment;
-use ledger::id::{AnyId, CommandId, FindingId, Slug, StreamKey};
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -18,9 +18,9 @@ use api::batch::Batch;
 #[cfg(feature = "ssr")]
 use api::meaning::{Meaning, add_impact};
 #[cfg(feature = "ssr")]
-use ledger::model::command::Command;
-#[cfg(feature = "ssr")]
 use ledger::id::QuestionId;
+#[cfg(feature = "ssr")]
+use ledger::model::command::Command;
 #[cfg(feature = "ssr")]
 use ledger::model::linked_runs::AnalysisRequest;
 #[cfg(feature = "ssr")]

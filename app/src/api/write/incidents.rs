@@ -2,17 +2,17 @@
 
 use api::error::ApiError;
 use api::records::JoinLink;
+use ledger::id::{CommandId, Slug};
 use ledger::model::command::CommandResult;
 use ledger::model::event::{IncidentState, Role};
-use ledger::id::{CommandId, Slug};
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
 use crate::api::request::{execute, non_blank, request_context};
 #[cfg(feature = "ssr")]
-use ledger::model::command::Command;
-#[cfg(feature = "ssr")]
 use ledger::id::ActorId;
+#[cfg(feature = "ssr")]
+use ledger::model::command::Command;
 
 /// Ends solo mode. An empty `streams_to` leaves the streams unowned.
 #[server(prefix = "/rpc", endpoint = "end-solo")]

@@ -1,9 +1,9 @@
 //! The status, the running note and timeline entries.
 
 use api::error::ApiError;
+use ledger::id::{CommandId, ParagraphId, Slug};
 use ledger::model::command::CommandResult;
 use ledger::model::event::{Milestone, Precision, TimelineEntryKind};
-use ledger::id::{CommandId, ParagraphId, Slug};
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
@@ -11,11 +11,11 @@ use crate::api::request::{
     execute, incident_times, non_blank, now, parse_due_time, parse_timeline_entry,
 };
 #[cfg(feature = "ssr")]
+use ledger::id::StreamKey;
+#[cfg(feature = "ssr")]
 use ledger::model::command::{Command, NewTimelineEntry};
 #[cfg(feature = "ssr")]
 use ledger::model::event::Provenance;
-#[cfg(feature = "ssr")]
-use ledger::id::StreamKey;
 
 #[server(prefix = "/rpc", endpoint = "start-pass")]
 pub async fn start_pass(

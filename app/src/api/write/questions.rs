@@ -1,9 +1,9 @@
 //! Questions to streams.
 
 use api::error::ApiError;
+use ledger::id::{CommandId, QuestionId, Slug, StreamKey};
 use ledger::model::command::CommandResult;
 use ledger::model::event::QuestionEnd;
-use ledger::id::{CommandId, QuestionId, Slug, StreamKey};
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]

@@ -1,8 +1,8 @@
 //! Ruling out hypotheses, alone or together with the retraction of their cause.
 
 use api::error::ApiError;
-use ledger::model::command::CommandResult;
 use ledger::id::{AnyId, CommandId, HypothesisId, Slug};
+use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]

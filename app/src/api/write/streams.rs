@@ -2,8 +2,8 @@
 
 use api::error::ApiError;
 use api::records::RunStarted;
-use ledger::model::command::CommandResult;
 use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
+use ledger::model::command::CommandResult;
 use leptos::prelude::*;
 
 #[cfg(feature = "ssr")]
@@ -11,9 +11,9 @@ use crate::api::request::{execute, non_blank, parse_expectation, parse_id, reque
 #[cfg(feature = "ssr")]
 use api::records::RunForm;
 #[cfg(feature = "ssr")]
-use ledger::model::command::{Command, NewStream};
-#[cfg(feature = "ssr")]
 use ledger::id::ActorId;
+#[cfg(feature = "ssr")]
+use ledger::model::command::{Command, NewStream};
 
 /// Opens a stream. With an empty `source` it holds only manually added evidence.
 #[server(prefix = "/rpc", endpoint = "open-stream")]

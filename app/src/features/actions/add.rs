@@ -7,11 +7,11 @@ use crate::api::actions::forms::AddAction;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::field::{RadioGroup, SelectField, TextAreaField, TextField, hidden, options};
 use crate::ui::submission::Submission;
-use ledger::model::event::{Role, StatedOutcome};
 use ledger::id::{ActorId, HypothesisId};
+use ledger::model::event::{Role, StatedOutcome};
+use ledger::rules::titles::explanation_title;
 use ledger::rules::{find_retraction_warning, is_candidate, root_cause};
 use ledger::text::one_line;
-use ledger::rules::titles::explanation_title;
 use leptos::prelude::*;
 
 /// About the width of the dialog. The ID before it tells similar hypotheses apart.

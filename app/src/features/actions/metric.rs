@@ -8,8 +8,8 @@ use crate::ui::dialog::DialogRequest;
 use crate::ui::field::{SelectField, TextField, hidden, options};
 use evidence::query::query_title;
 use evidence::reading::Outcome;
-use ledger::model::event::{Direction, Effect};
 use ledger::id::{EvidenceId, StreamKey};
+use ledger::model::event::{Direction, Effect};
 use ledger::model::state::State;
 use leptos::prelude::*;
 

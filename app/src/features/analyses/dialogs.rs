@@ -23,8 +23,8 @@ use crate::ui::toast::Toasts;
 use api::records::QueueMapSubmission;
 use evidence::kafka::{MORE_REQUESTS, REQUESTS};
 use ledger::id::EvidenceId;
-use ledger::rules::kafka_defaults::{KafkaPage, choose_filter, choose_requests};
 use ledger::model::state::{EvidenceKind, Progress};
+use ledger::rules::kafka_defaults::{KafkaPage, choose_filter, choose_requests};
 use leptos::prelude::*;
 
 const LEADER_METRICS: [(&str, &str); 4] = [

@@ -5,8 +5,8 @@ use crate::api::write::AddMoment;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::field::{SelectField, TextField, hidden, options};
 use crate::ui::submission::Submission;
-use ledger::model::event::Attribute;
 use ledger::id::EvidenceId;
+use ledger::model::event::Attribute;
 use leptos::prelude::*;
 
 pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {

@@ -7,8 +7,8 @@ use crate::ui::list::CollectView;
 use crate::ui::page::PageContext;
 use crate::ui::reactive::effect;
 use api::files::Deployment;
-use evidence::query::code::{find_frame, find_revision, format_file_query};
 use evidence::logs::stack_trace::{Section, find_root_cause, fold_library_frames};
+use evidence::query::code::{find_frame, find_revision, format_file_query};
 use leptos::prelude::*;
 
 /// The root exception of the first stack trace in a message or its fields, to show above them all.

@@ -1,36 +1,36 @@
 //! An expanded result: its outcome, the data and the finding form.
 
-use super::comparison::{Comparison};
+use super::comparison::Comparison;
 use super::details::{find_run, list_material, render_query};
-use super::diagnosis::{EmptyResult};
-use super::{extreme, tally};
+use super::diagnosis::EmptyResult;
 use super::menu::{list_actions, render_pin};
 use super::notices::{render_link, render_notices};
 use super::result::{LoadedResult, has_result, load_result, render_result, render_result_with};
 use super::views::{Renderer, ViewProps, find_opened_line, find_view};
-use crate::features::files::view::{FileView};
+use super::{extreme, tally};
+use crate::features::files::view::FileView;
 use crate::features::findings::quick_form::{FindingForm, OpenedLine, suggest_question};
-use crate::features::hypotheses::predictions::{Expected};
-use crate::features::logs::{FileLines};
-use crate::features::query::pending::{Pending};
-use crate::features::query::refusal::{describe_range};
-use crate::features::query::warnings::{EvidenceWarnings};
-use crate::live::{Live};
-use crate::ui::chip::{id_chip};
+use crate::features::hypotheses::predictions::Expected;
+use crate::features::logs::FileLines;
+use crate::features::query::pending::Pending;
+use crate::features::query::refusal::describe_range;
+use crate::features::query::warnings::EvidenceWarnings;
+use crate::live::Live;
+use crate::ui::chip::id_chip;
 use crate::ui::item::context::{ShownResult, can_write, is_in_drawer};
-use crate::ui::item::details::{Properties};
-use crate::ui::menu::{menu};
-use crate::ui::outcome::{OutcomeBadge};
+use crate::ui::item::details::Properties;
+use crate::ui::menu::menu;
+use crate::ui::outcome::OutcomeBadge;
 use crate::ui::reactive::{For, Show};
-use crate::ui::stream_context::{StreamContext};
-use crate::ui::tabs::{TabPanel};
-use crate::ui::time::{short_time};
-use api::records::ResultContent ;
-use api::results::ResultLinks ;
-use ledger::model::event::{Material};
+use crate::ui::stream_context::StreamContext;
+use crate::ui::tabs::TabPanel;
+use crate::ui::time::short_time;
+use api::records::ResultContent;
+use api::results::ResultLinks;
+use ledger::model::event::Material;
 use ledger::view::evidence::{EvidenceBody, EvidencePage};
 use ledger::view::parts::{ResultDisplay, ResultKind};
-use leptos::prelude::* ;
+use leptos::prelude::*;
 
 #[component]
 pub(crate) fn ResultCard(

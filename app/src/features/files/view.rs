@@ -17,8 +17,8 @@ use crate::ui::submission::Submission;
 use api::error::ApiError;
 use api::files::{FileLinks, FileReport, FileSettings};
 use evidence::time::Micros;
-use ledger::model::event::Attribute;
 use ledger::id::EvidenceId;
+use ledger::model::event::Attribute;
 use leptos::prelude::*;
 
 #[component]

@@ -10,11 +10,11 @@ use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use evidence::time::Micros;
 use ledger::id::HypothesisId;
+use ledger::model::state::{Hypothesis, State};
+use ledger::rules::drafts::{ConclusionDraft, draft_conclusion};
 use ledger::rules::{
     HypothesisState, find_dispute, has_tested_rival, passed_tests, root_causes, state_of,
 };
-use ledger::model::state::{Hypothesis, State};
-use ledger::rules::drafts::{ConclusionDraft, draft_conclusion};
 use leptos::prelude::*;
 
 /// Whether the hypothesis is a root cause whose text is a person's conclusion.

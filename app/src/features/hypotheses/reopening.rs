@@ -6,10 +6,10 @@ use crate::features::findings::conflicts::render_sides;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::field::{TextAreaField, hidden};
 use crate::ui::submission::Submission;
+use ledger::model::state::{Hypothesis, State};
 use ledger::rules::{
     DismissalKind, TestOutcome, evaluate_test, find_dismissal, find_support_conflict,
 };
-use ledger::model::state::{Hypothesis, State};
 use ledger::text::one_line;
 use ledger::view::claim_context::{ConflictRow, name_reopening};
 use leptos::prelude::*;

@@ -15,10 +15,10 @@ use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use crate::ui::time::{short_time, time_ago};
 use ledger::id::{AnyId, Slug, TimelineEntryId};
-use ledger::rules::stale::check_live_summary;
-use ledger::text::{Prose as Text, one_line};
 use ledger::model::transfers::find_movable_alert;
 use ledger::rules::drafts::draft_summary;
+use ledger::rules::stale::check_live_summary;
+use ledger::text::{Prose as Text, one_line};
 use ledger::view::overview::status_summary;
 use leptos::prelude::*;
 

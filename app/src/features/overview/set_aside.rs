@@ -5,8 +5,8 @@ use crate::ui::dialog::{Dialog, DialogForm, dialog_button};
 use crate::ui::field::{Checkbox, hidden};
 use crate::ui::list::CollectView;
 use crate::ui::submission::Submission;
-use ledger::rules::episodes::{Lane, SetAside};
 use ledger::model::state::State;
+use ledger::rules::episodes::{Lane, SetAside};
 use leptos::prelude::*;
 
 pub(super) fn build_dialog(state: &State) -> Dialog {

@@ -17,14 +17,14 @@ use crate::ui::reactive::effect;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
 use crate::ui::time::{short_time, time_ago};
+use ledger::id::AnyId;
 use ledger::model::command::CommandResult;
 use ledger::model::event::IncidentState;
-use ledger::id::AnyId;
+use ledger::rules::drafts::Drafts;
 use ledger::text::{Prose as Text, abridge};
 use ledger::view::chip::Chips;
-use ledger::rules::drafts::Drafts;
-use ledger::view::overview::StatusSummary;
 use ledger::view::investigation::WrittenView;
+use ledger::view::overview::StatusSummary;
 use leptos::prelude::*;
 
 /// A status or next step of this length is shown whole, so that a decision needs no further click.

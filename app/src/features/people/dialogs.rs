@@ -13,8 +13,8 @@ use crate::ui::field::{RadioGroup, SelectField, hidden, options};
 use crate::ui::icon::Icon;
 use crate::ui::status::empty_state;
 use crate::ui::submission::Submission;
-use ledger::model::event::Role;
 use ledger::id::ActorId;
+use ledger::model::event::Role;
 use ledger::model::state::Stream;
 use leptos::prelude::*;
 

@@ -5,9 +5,9 @@ use crate::format::count;
 use crate::ui::dialog::DialogRequest;
 use crate::ui::field::{render_options, with_label};
 use crate::ui::list::CollectView;
-use ledger::model::event::Role;
-use ledger::id::ActorId;
 use ledger::access::solo::is_idle_opener;
+use ledger::id::ActorId;
+use ledger::model::event::Role;
 use ledger::model::state::Stream;
 use leptos::prelude::*;
 

@@ -13,8 +13,8 @@ use crate::ui::time::Age;
 use api::credentials::MemberAgent;
 use api::records::{AgentRole, MemberKind, Roster, RosterMember, TokenInfo, TokenScope};
 use ledger::access::agents::SeatRole;
-use ledger::model::event::Role;
 use ledger::id::ActorId;
+use ledger::model::event::Role;
 use leptos::prelude::*;
 
 #[derive(Clone, PartialEq)]

@@ -11,10 +11,10 @@ use crate::ui::field::{RadioGroup, SelectField, TextAreaField, TextField, hidden
 use crate::ui::list::CollectView;
 use crate::ui::picker::ItemPicker;
 use crate::ui::submission::Submission;
-use ledger::model::event::Attribute;
 use ledger::id::FollowUpId;
-use ledger::post_mortem::{Appendix, CustomerDraft, Difference};
+use ledger::model::event::Attribute;
 use ledger::model::state::{FollowUp, State};
+use ledger::post_mortem::{Appendix, CustomerDraft, Difference};
 use ledger::text::{Prose, one_line};
 use leptos::prelude::*;
 

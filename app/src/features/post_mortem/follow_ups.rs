@@ -12,9 +12,9 @@ use crate::ui::prose::{InlineProse, Prose};
 use crate::ui::reactive::{effect, spawn_local};
 use crate::ui::time::use_clock;
 use ledger::id::Slug;
+use ledger::post_mortem::pages::PostMortemPage;
 use ledger::view::chip::Chips;
 use ledger::view::follow_up::{FollowUpPage, FollowUpRow, is_overdue};
-use ledger::post_mortem::pages::PostMortemPage;
 use leptos::prelude::*;
 use server_fn::ServerFn;
 

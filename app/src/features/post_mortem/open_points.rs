@@ -5,10 +5,10 @@ use crate::ui::dialog::dialog_url;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::page::PageContext;
 use crate::ui::reactive::For;
-use ledger::model::event::Part;
 use ledger::id::AnyId;
-use ledger::post_mortem::{IMPACT_GAP, Lint, NumberPoints, Place, UNRESOLVED_GAP};
+use ledger::model::event::Part;
 use ledger::post_mortem::pages::PostMortemPage;
+use ledger::post_mortem::{IMPACT_GAP, Lint, NumberPoints, Place, UNRESOLVED_GAP};
 use leptos::prelude::*;
 use std::collections::BTreeSet;
 

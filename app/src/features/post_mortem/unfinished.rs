@@ -5,12 +5,12 @@ use crate::live::live_view;
 use crate::ui::dialog::dialog_button;
 use crate::ui::page::PageContext;
 use crate::ui::status::{Tone, notice};
-use ledger::model::event::{IncidentState, Part};
 use ledger::id::HypothesisId;
-use ledger::post_mortem::{IMPACT_GAP, UNRESOLVED_GAP};
+use ledger::model::event::{IncidentState, Part};
 use ledger::model::publication::section_text;
-use ledger::rules::{explanations, may_be_mitigated};
 use ledger::model::state::State;
+use ledger::post_mortem::{IMPACT_GAP, UNRESOLVED_GAP};
+use ledger::rules::{explanations, may_be_mitigated};
 use leptos::prelude::*;
 
 #[derive(Clone, Copy, PartialEq, Eq)]

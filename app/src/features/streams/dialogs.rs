@@ -8,8 +8,8 @@ use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::field::{SelectField, TextField, hidden};
 use crate::ui::page::PageContext;
 use crate::ui::submission::Submission;
-use ledger::model::event::Role;
 use ledger::id::StreamKey;
+use ledger::model::event::Role;
 use ledger::model::state::Stream;
 use leptos::prelude::*;
 

@@ -10,8 +10,8 @@ use crate::ui::reload::reloading;
 use crate::ui::submission::Submission;
 use api::records::SourceDescription;
 use api::restrictions::SourceRestriction;
-use ledger::model::event::SourceMode;
 use ledger::id::StreamKey;
+use ledger::model::event::SourceMode;
 use ledger::model::state::State;
 use leptos::prelude::*;
 

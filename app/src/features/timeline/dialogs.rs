@@ -1,28 +1,30 @@
 //! Dialogs that add, edit and import timeline entries.
 
-use super::bulk_entry::{PasteForm};
-use super::category::{type_choices};
-use super::import::{ImportForm};
+use super::bulk_entry::PasteForm;
+use super::category::type_choices;
+use super::import::ImportForm;
 use crate::api::timeline::{NameMilestone, SaveEntry};
-use crate::features::files::upload::{FileField};
-use crate::features::hypotheses::dialogs::{annotate};
+use crate::features::files::upload::FileField;
+use crate::features::hypotheses::dialogs::annotate;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
-use crate::ui::field::{RadioGroup, SelectField, TextAreaField, TextField, hidden, options, stream_choices};
-use crate::ui::page::{PageContext};
-use crate::ui::picker::{ItemPicker};
-use crate::ui::stream_context::{StreamContext};
-use crate::ui::submission::{Submission};
+use crate::ui::field::{
+    RadioGroup, SelectField, TextAreaField, TextField, hidden, options, stream_choices,
+};
+use crate::ui::page::PageContext;
+use crate::ui::picker::ItemPicker;
+use crate::ui::stream_context::StreamContext;
+use crate::ui::submission::Submission;
 use crate::ui::time::{local_zone_name, use_wall_clock};
-use evidence::time::Micros ;
-use ledger::model::event::{EntryType, Milestone, Precision, TimelineEntryKind};
+use evidence::time::Micros;
 use ledger::id::{AnyId, EvidenceId, StreamKey, TimelineEntryId};
-use ledger::rules::{likely_duplicate, milestone_times};
+use ledger::model::event::{EntryType, Milestone, Precision, TimelineEntryKind};
 use ledger::model::state::{State, TimelineEntry};
-use ledger::text::{one_line};
-use ledger::timeline::{Category};
-use ledger::view::chip::{Chips};
-use leptos::context::Provider ;
-use leptos::prelude::* ;
+use ledger::rules::{likely_duplicate, milestone_times};
+use ledger::text::one_line;
+use ledger::timeline::Category;
+use ledger::view::chip::Chips;
+use leptos::context::Provider;
+use leptos::prelude::*;
 
 const END_HINT: &str = "Enter “open” if ongoing.";
 const MAX_MERGE_CHOICES: usize = 8;

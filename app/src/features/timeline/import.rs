@@ -10,8 +10,8 @@ use crate::ui::list::CollectView;
 use crate::ui::reactive::{Show, effect};
 use crate::ui::submission::Submission;
 use api::records::{TimestampedEntries, TimestampedRow};
-use ledger::model::event::TimelineEntryKind;
 use ledger::id::{EvidenceId, Slug, StreamKey};
+use ledger::model::event::TimelineEntryKind;
 use leptos::prelude::*;
 use std::collections::BTreeSet;
 

@@ -21,8 +21,8 @@ use crate::ui::time::short_time;
 use ledger::id::{AnyId, TimelineEntryId};
 use ledger::timeline::{Category, Kind};
 use ledger::view::chip::Chips;
-use ledger::view::timeline_entry::{TimelineEntryPage, TimelineEntryView};
 use ledger::view::parts::Attribution;
+use ledger::view::timeline_entry::{TimelineEntryPage, TimelineEntryView};
 use leptos::prelude::*;
 use server_fn::ServerFn;
 

@@ -4,9 +4,9 @@ use crate::api::alerts::SetLevel;
 use crate::ui::dialog::{Dialog, DialogForm};
 use crate::ui::field::{SelectField, TextField, hidden, options};
 use crate::ui::submission::Submission;
-use ledger::rules::episodes::{ChartLevel, LevelChoice, Side};
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
+use ledger::rules::episodes::{ChartLevel, LevelChoice, Side};
 use leptos::prelude::*;
 
 const TITLE: &str = "Set a level";

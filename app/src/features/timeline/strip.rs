@@ -5,8 +5,8 @@ use crate::ui::appearance;
 use crate::ui::icon::icon;
 use crate::ui::time::use_clock;
 use evidence::time::Micros;
-use ledger::model::event::{Occurred, Precision};
 use ledger::id::Slug;
+use ledger::model::event::{Occurred, Precision};
 use ledger::view::timeline_list::StripEntry;
 use leptos::prelude::*;
 

@@ -21,8 +21,8 @@ use api::changes::{Event, EventKind, FIRST_ROWS, Sentence, Service, ServiceState
 use evidence::display::format_count;
 use evidence::time::{Micros, Window};
 use ledger::id::Slug;
-use ledger::rules::{find_onset_of, list_impact_periods};
 use ledger::model::state::State;
+use ledger::rules::{find_onset_of, list_impact_periods};
 use ledger::text::{escape_html, one_line};
 use ledger::view::timeline;
 

@@ -10,9 +10,9 @@ use crate::markup::fragments::AlertScreen;
 use api::alerts::AlertChart;
 use api::changes::Windows;
 use evidence::time::Window;
-use ledger::rules::episodes::{Background, Drift, Lane};
 use ledger::id::{EvidenceId, Slug};
 use ledger::model::state::State;
+use ledger::rules::episodes::{Background, Drift, Lane};
 use ledger::text::escape_html;
 use ledger::view::timeline;
 

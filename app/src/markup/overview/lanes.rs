@@ -8,9 +8,9 @@ use crate::ui::status::Tone;
 use api::alerts::Present;
 use evidence::display::format_count;
 use evidence::time::{Micros, Window};
+use ledger::model::state::State;
 use ledger::rules::alert::UNKNOWN_ALERTS_WARNING;
 use ledger::rules::episodes::{Episode, Lane, Lanes, RuleStatus};
-use ledger::model::state::State;
 use ledger::text::escape_html;
 use std::cmp::Reverse;
 

@@ -9,8 +9,8 @@ use api::alerts::{FirstLeads, KnownFix, Present};
 use api::changes::{Event, EventKind, Start, StartKind};
 use evidence::time::Micros;
 use ledger::model::event::IncidentState;
-use ledger::rules::{incident_start, list_impact_periods, may_be_mitigated};
 use ledger::model::state::State;
+use ledger::rules::{incident_start, list_impact_periods, may_be_mitigated};
 
 /// The recorded time of an action may be off by this much.
 const SAME_ACTION_SECS: i64 = 120;

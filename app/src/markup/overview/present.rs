@@ -10,10 +10,10 @@ use crate::ui::status::Tone;
 use api::alerts::{Firing, Present};
 use evidence::display::{format_duration, format_value};
 use evidence::time::Window;
-use ledger::rules::assessment::{Assessment, Judgement};
 use ledger::model::state::{Action, State};
-use ledger::text::{escape_html, one_line};
 use ledger::rules::action_status::{ActionStatus, find_current_assessment, list_doubts};
+use ledger::rules::assessment::{Assessment, Judgement};
+use ledger::text::{escape_html, one_line};
 
 const MAX_TEXT_CHARS: usize = 120;
 

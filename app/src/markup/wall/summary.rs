@@ -12,8 +12,11 @@ use crate::ui::appearance;
 use crate::ui::icon::Icon;
 use evidence::time::Micros;
 use ledger::model::state::{Action, State};
+use ledger::rules::action_status::{
+    ActionStatus, action_status, describe_measurement, is_better_but_failing, list_outcome_notes,
+    name_outcome,
+};
 use ledger::text::escape_html;
-use ledger::rules::action_status::{ActionStatus, action_status, describe_measurement, is_better_but_failing, list_outcome_notes, name_outcome};
 use ledger::view::cautions::Cautions;
 use ledger::view::wall::{Statement, Wall};
 

@@ -2,15 +2,15 @@
 
 use super::CalculationError;
 use super::table::{InputTable, LINE};
-use crate::logs::record::{read_document, read_line};
 use crate::files::report::row;
+use crate::logs::record::{read_document, read_line};
 use api::calculations::ColumnType;
 use api::explore::LogLine;
 use evidence::display::format_grouped;
 use evidence::query::Query;
 use evidence::reading::{Cell, ColumnRole, Data, RemarkLevel, Series, Summary, Table, Total};
-use evidence::responses::tool_reply::{MAY_BE_INCOMPLETE, read_legacy_rows};
 use evidence::responses::elasticsearch::sample::{self, Slice};
+use evidence::responses::tool_reply::{MAY_BE_INCOMPLETE, read_legacy_rows};
 use evidence::telemetry::Roles;
 use ledger::id::EvidenceId;
 

@@ -7,12 +7,12 @@ use super::table::{LINE, Marks};
 use super::{CalculationError, times};
 use crate::input::text::copy_field;
 use evidence::display::format_count;
-use evidence::values::number::Number;
 use evidence::reading::{
     Cell, Column, ColumnRole, Data, Headline, Outcome, Reading, Remark, Table,
 };
-use evidence::values::statistics::to_number;
 use evidence::telemetry::is_identifier;
+use evidence::values::number::Number;
+use evidence::values::statistics::to_number;
 use rusqlite::Statement;
 use rusqlite::types::ValueRef;
 use serde::{Deserialize, Serialize};

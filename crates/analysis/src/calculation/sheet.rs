@@ -3,8 +3,8 @@
 use super::delimited::{self, Layout};
 use super::result::to_cell;
 use super::table::InputTable;
-use crate::input::Input;
 use crate::files::report::{FileAnalysis, Report};
+use crate::input::Input;
 use evidence::reading::{Cell, Column, ColumnRole};
 use ledger::id::EvidenceId;
 use std::io;

@@ -1,11 +1,13 @@
 //! The rows of a scan of metrics that prove a claim.
 
 use super::fetch::report::Report;
-use crate::framework::proofs::{Shift, Wording, build_proof_table, report_no_match, tabulate_shifts};
+use crate::framework::proofs::{
+    Shift, Wording, build_proof_table, report_no_match, tabulate_shifts,
+};
 use api::changes::Event;
 use evidence::display::format_count;
-use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent, TableRow};
 use ledger::model::state::State;
+use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent, TableRow};
 use ledger::text::cited_lines;
 
 const TITLE: &str = "What changed";

@@ -11,8 +11,8 @@ use async_trait::async_trait;
 use evidence::reading::Line;
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
-use ledger::proof::{CitedEvidence, Claim, Proof};
 use ledger::model::state::Evidence;
+use ledger::proof::{CitedEvidence, Claim, Proof};
 
 #[async_trait]
 impl ResultView for Report {

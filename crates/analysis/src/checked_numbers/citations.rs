@@ -1,12 +1,12 @@
 //! The texts of an incident whose numbers are checked, and the evidence that they cite.
 
 use api::numbers::Claim;
-use ledger::model::event::{Attribute, Cite, Part};
 use ledger::id::{AnyId, EvidenceId};
+use ledger::model::event::{Attribute, Cite, Part};
 use ledger::model::linked_runs::AnalysisRequest;
+use ledger::model::state::{Answer, AuthoredText, State};
 use ledger::post_mortem::Place;
 use ledger::rules::{backing_findings, explanations};
-use ledger::model::state::{Answer, AuthoredText, State};
 use ledger::text::{citations, cited_lines};
 use std::collections::{BTreeSet, VecDeque};
 

@@ -1,8 +1,11 @@
 //! Converts between a [`FileKind`], its name and its reader.
 
-use crate::input::{FileKind};
-use crate::files::readers::{self, Reader, UnknownFileKind, election, entries, gc_log, groups, log, request_log, thread_dump, topics};
-use std::str::FromStr ;
+use crate::files::readers::{
+    self, Reader, UnknownFileKind, election, entries, gc_log, groups, log, request_log,
+    thread_dump, topics,
+};
+use crate::input::FileKind;
+use std::str::FromStr;
 
 impl FileKind {
     /// The kinds that a user can choose instead of the detected one.

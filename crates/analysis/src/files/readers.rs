@@ -21,9 +21,9 @@ pub use crate::input::Options;
 pub use kubectl::read_kubernetes_reply;
 
 use crate::files::dumps::Dump;
+use crate::files::report::{Content, FileAnalysis, Report};
 use crate::input::{Decoder, FileKind, Input, Sample};
 use crate::logs::patterns::{Miner, Patterns, mine_while_reading};
-use crate::files::report::{Content, FileAnalysis, Report};
 use evidence::logs::entries::Entries;
 use evidence::time::Micros;
 use ledger::id::EvidenceId;

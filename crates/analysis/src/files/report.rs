@@ -1,20 +1,22 @@
 //! The result of reading a file, and its presentation as tables and charts.
 
 use crate::files::histogram::Histogram;
+use crate::files::readers::{
+    BINARY, Reader, TEXT, election, entries, gc_log, groups, log, request_log, thread_dump, topics,
+};
 use crate::input::{FileKind, InputReport};
-use crate::files::readers::{BINARY, Reader, TEXT, election, entries, gc_log, groups, log, request_log, thread_dump, topics};
-use evidence::display::{format_count};
-use evidence::logs::entries::{Entry};
-use evidence::values::number::{Number};
+use evidence::display::format_count;
+use evidence::logs::entries::Entry;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
-use evidence::time::{Micros};
-use serde::ser::Error ;
-use serde::{Serialize, Serializer} ;
-use serde_json::Value ;
-use std::any::Any ;
-use std::fmt::Debug ;
-use std::panic::RefUnwindSafe ;
-use std::sync::Arc ;
+use evidence::time::Micros;
+use evidence::values::number::Number;
+use serde::ser::Error;
+use serde::{Serialize, Serializer};
+use serde_json::Value;
+use std::any::Any;
+use std::fmt::Debug;
+use std::panic::RefUnwindSafe;
+use std::sync::Arc;
 
 /// What a reader found in one file.
 #[derive(Clone, Debug, Serialize)]

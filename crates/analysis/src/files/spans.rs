@@ -2,12 +2,11 @@
 //!
 //! The reader of traces, calculations and checked numbers share these with the analyses in `traces`.
 
-
+pub(crate) mod rows;
 #[cfg(test)]
 pub(crate) mod testing;
-pub(crate) mod timing;
 pub(crate) mod timeline;
-pub(crate) mod rows;
+pub(crate) mod timing;
 
 use crate::input::Input;
 use evidence::traces::{TraceReader, Traces};

@@ -1,9 +1,9 @@
 //! Pages through the decoded text of a file.
 
+use crate::input::text::truncate;
 use crate::input::{Input, Line, Options, Prefix};
 use crate::logs::level::Level;
 use crate::logs::record::{Layout, Part, PartKind, Splitter, may_report_crash};
-use crate::input::text::truncate;
 use evidence::logs::entries::LogTimeParser;
 use evidence::time::Micros;
 use std::collections::VecDeque;

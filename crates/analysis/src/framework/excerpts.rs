@@ -8,12 +8,12 @@
 //! For example, `705 requests timed out after 4000 ms` cites 100 log lines. The excerpt is the first
 //! line that says `did not answer within 4000 ms`, with the count of those like it.
 
-pub(crate) mod terms;
 mod chooser;
 mod code;
 mod git;
 mod logs;
 mod tables;
+pub(crate) mod terms;
 mod text;
 
 pub use crate::framework::excerpts::terms::ClaimTerms;

@@ -23,10 +23,10 @@ use crate::framework::registry::{Analysis, Context};
 use crate::framework::selection::is_broker_info;
 use api::analyses::Params;
 use evidence::time::Window;
-use ledger::model::event::{Occurred, Precision};
 use ledger::id::EvidenceId;
-use ledger::proof::{Claim, Proof, ProofContent};
+use ledger::model::event::{Occurred, Precision};
 use ledger::model::state::{Evidence, State};
+use ledger::proof::{Claim, Proof, ProofContent};
 
 /// With more rows, the reader could not tell which ones the claim is about.
 pub(crate) const MAX_CITED_ROWS: usize = 3;

@@ -16,9 +16,9 @@ use api::error::ApiError;
 use api::records::RunStarted;
 use async_trait::async_trait;
 use ledger::model::event::Pin;
-use ledger::proof::{Claim, Proof};
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::model::state::{Evidence, State};
+use ledger::proof::{Claim, Proof};
 use serde::Serialize;
 use std::sync::Arc;
 

@@ -1,17 +1,17 @@
 //! Selects and reads evidence for analyses.
 
 use crate::framework::registry::{BlobContent, refuse};
-use api::error::ApiError ;
-use evidence::query::dsl::{bucket_secs};
+use api::error::ApiError;
 use evidence::kafka::{has_context, reduce_to_measurement};
-use evidence::query::{Query, QueryKind, QuerySpec, query_title, promql};
+use evidence::query::dsl::bucket_secs;
+use evidence::query::{Query, QueryKind, QuerySpec, promql, query_title};
 use evidence::reading::{Data, Outcome, Reading, Series, reduce};
 use evidence::time::{Micros, Window, capture_time};
+use ledger::id::EvidenceId;
 use ledger::model::event::Milestone;
-use ledger::id::EvidenceId ;
-use ledger::rules::milestone_times ;
 use ledger::model::state::{Evidence, EvidenceKind, State};
-use serde_json::Value ;
+use ledger::rules::milestone_times;
+use serde_json::Value;
 
 /// The query and series count of a PromQL run that returned data. To pass over the derived values
 /// of playbooks, take records from [`State::primary_evidence_except_checks`].

@@ -11,11 +11,13 @@ mod stalls;
 pub use live::LiveQueries;
 pub use queries::run_queries;
 
-use crate::kafka::clusters::find_other_clusters;
 use crate::files::readers::groups::Group;
-use crate::framework::registry::{Analysis, BlobContent, Context, Source, with_details};
 use crate::files::report::Report;
-use crate::framework::selection::{captured_at, find_impact, format_label, parse_evidence_id, query_of};
+use crate::framework::registry::{Analysis, BlobContent, Context, Source, with_details};
+use crate::framework::selection::{
+    captured_at, find_impact, format_label, parse_evidence_id, query_of,
+};
+use crate::kafka::clusters::find_other_clusters;
 use api::analyses::{AnalysisResult, Descriptor, Draft, Params, QueryRequest};
 use api::charts::ChartCard;
 use api::consumer_groups::{ConsumerGroupsPage, ConsumerGroupsParams, ConsumerGroupsQuery};
@@ -24,10 +26,10 @@ use api::records::{Choice, RunStarted};
 use async_trait::async_trait;
 use evidence::display::format_value;
 use evidence::time::Micros;
-use ledger::model::event::Pin;
 use ledger::id::{AnyId, EvidenceId};
-use ledger::proof::{Claim, Proof};
+use ledger::model::event::Pin;
 use ledger::model::state::{Evidence, EvidenceKind, Progress, State};
+use ledger::proof::{Claim, Proof};
 use ledger::view::chip::chip;
 use std::cmp::Reverse;
 

@@ -42,9 +42,11 @@ use self::reading::LeadershipReading;
 pub use self::views::{View, build_screen, load_view};
 #[doc(hidden)]
 pub use crate::compat::document_chart;
-use crate::kafka::clusters::find_other_clusters;
 use crate::framework::registry::{Analysis, Context, EvidenceStore, Source, with_details};
-use crate::framework::selection::{captured_at, format_label, is_broker_info, query_of, series_of, step_of};
+use crate::framework::selection::{
+    captured_at, format_label, is_broker_info, query_of, series_of, step_of,
+};
+use crate::kafka::clusters::find_other_clusters;
 use api::analyses::{AnalysisResult, Descriptor, Draft, Params, QueryRequest};
 use api::charts::ChartCard;
 use api::error::ApiError;
@@ -56,14 +58,14 @@ use evidence::kafka::{
     Conditions, KnownBrokers, Leadership, Listing, Missing, Row, Signal, Stall, has_context, join,
     largest, origin_of, stalls, worst_per_broker,
 };
-use evidence::values::number::Number;
 use evidence::query::Query;
 use evidence::reading::Series;
 use evidence::time::{Micros, TimeContext, Window};
-use ledger::model::event::Pin;
+use evidence::values::number::Number;
 use ledger::id::{AnyId, EvidenceId};
-use ledger::proof::{Claim, Proof};
+use ledger::model::event::Pin;
 use ledger::model::state::{Evidence, EvidenceKind, State};
+use ledger::proof::{Claim, Proof};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

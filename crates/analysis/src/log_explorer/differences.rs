@@ -166,7 +166,9 @@ fn to_filter(value: &field_differences::FieldValue, selected: &Sample) -> Option
         field_differences::Condition::AtLeast(bound) => {
             Filter::new(field, Condition::AtLeast, &bound.to_string())
         }
-        field_differences::Condition::Below(bound) => Filter::new(field, Condition::Below, &bound.to_string()),
+        field_differences::Condition::Below(bound) => {
+            Filter::new(field, Condition::Below, &bound.to_string())
+        }
     };
     let (example, _) = selected.lines.iter().find(|(line, _)| passes(line, &filter))?;
     if record::find_carrier(example, field).is_none() {

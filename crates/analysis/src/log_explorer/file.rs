@@ -17,11 +17,11 @@ pub use entries::{find_entry, find_span};
 
 use super::filter::passes;
 use super::values::WildcardValues;
+use crate::files::viewer::FileLayout;
 use crate::framework::baseline::choose_windows;
 use crate::input::{Input, Options};
 use crate::logs::patterns::PatternFields;
 use crate::logs::record::{Entry, visit_in_parallel};
-use crate::files::viewer::FileLayout;
 use api::explore::{
     Baseline, Content, Exploration, Language, LogLine, LogSearch, Selection, Status, Task,
 };

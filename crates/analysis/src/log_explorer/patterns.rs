@@ -24,7 +24,9 @@ pub(super) use coverage::find_early_end;
 
 use super::sample::Sample;
 use super::selector::{Matching, Member, PatternFilters, Selector};
-use crate::logs::patterns::{self, Comparison, Entry, Grouping, Miner, Pattern, Patterns, Period, SourceCount};
+use crate::logs::patterns::{
+    self, Comparison, Entry, Grouping, Miner, Pattern, Patterns, Period, SourceCount,
+};
 use crate::logs::record::to_severity;
 use api::explore::{Change, Condition, Filter, LogLine, PatternRow, PatternsView, Tally};
 use evidence::telemetry::{FieldRole, Roles};

@@ -3,19 +3,19 @@
 
 mod proof;
 
-use crate::logs::exceptions::EXCEPTION_FIELD;
-use crate::framework::views::{Numbers, ResultView, to_line};
-use crate::log_explorer;
 use crate::framework::proofs::Wording;
 use crate::framework::registry::EvidenceStore;
+use crate::framework::views::{Numbers, ResultView, to_line};
+use crate::log_explorer;
+use crate::logs::exceptions::EXCEPTION_FIELD;
 use api::error::ApiError;
 use api::explore::{Content, Exploration, FieldValue, PatternRow, Status, Tally};
 use async_trait::async_trait;
-use evidence::reading::Line;
 use evidence::logs::stack_trace;
+use evidence::reading::Line;
 use ledger::id::EvidenceId;
-use ledger::proof::{CitedEvidence, Claim, Proof};
 use ledger::model::state::Evidence;
+use ledger::proof::{CitedEvidence, Claim, Proof};
 use serde_json::json;
 
 #[async_trait]

@@ -2,8 +2,8 @@
 
 use super::annotation::{Annotation, Part};
 use super::sample::Sample;
-use crate::logs::record::read_document;
 use crate::framework::registry::{BlobContent, EvidenceStore, Shared};
+use crate::logs::record::read_document;
 use api::error::ApiError;
 use api::explore::{LineRef, LogLine, Status, Task};
 use evidence::query::Query;

@@ -1,7 +1,7 @@
 //! Finds the root cause of a log line's stack trace, which is in a field or in the message.
 
-use crate::logs::record;
 use crate::input::text::before;
+use crate::logs::record;
 use api::explore::{LogLine, Severity};
 use evidence::display::shorten;
 use evidence::logs::stack_trace::{RootCause, describe_briefly, find_root_cause};

@@ -5,8 +5,8 @@
 //! and only the file's [layout](crate::logs::record::Layout) can give it one.
 
 use crate::input::Line;
-use crate::logs::record::Pairs;
 use crate::input::text::{starts_with_any, truncate};
+use crate::logs::record::Pairs;
 use evidence::telemetry::logfmt::LEVEL_KEYS;
 use serde::Serialize;
 

@@ -15,7 +15,6 @@
 //! assert_eq!(mined.patterns[0].current.count, 2);
 //! ```
 
-mod stack_trace;
 mod baseline;
 mod codes;
 mod file;
@@ -24,6 +23,7 @@ mod merge;
 mod miner;
 mod pattern;
 mod shape;
+mod stack_trace;
 mod stats;
 mod template;
 mod words;

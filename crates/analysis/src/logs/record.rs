@@ -15,7 +15,6 @@
 //! | `entries` | Which entries are the stack trace of another |
 //! | `entry` | The message and the fields |
 
-mod stack_traces;
 mod crash;
 mod delimited;
 mod entries;
@@ -28,6 +27,7 @@ mod parallel;
 mod rails;
 mod slow_log;
 mod split;
+mod stack_traces;
 mod text;
 
 pub(crate) use crash::may_report_crash;
@@ -37,11 +37,13 @@ pub(crate) use layout::{Layout, find_record_indentation};
 pub(crate) use logfmt::Pairs;
 pub(crate) use parallel::visit_in_parallel;
 pub(crate) use split::{Part, PartKind, Splitter, is_untimed_entry, strip_uptime};
-pub(crate) use stack_traces::{identify_fragments, is_stream_field, is_trace_fragment, join_traces};
+pub(crate) use stack_traces::{
+    identify_fragments, is_stream_field, is_trace_fragment, join_traces,
+};
 
+use crate::input::text::{before, truncate};
 use crate::logs::header::Header;
 use crate::logs::level::Level;
-use crate::input::text::{before, truncate};
 use api::explore::{Condition, Filter, LineRef, LogLine, Severity};
 use evidence::logs::entries::{compose_message, find_message, is_json_object};
 use evidence::reading::Line;
@@ -49,8 +51,8 @@ use evidence::telemetry::{FieldRole, Roles, name_level, workload_of_pod};
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
 use serde_json::Value;
-use text::Text;
 use stack_traces::MAX_JOINED_BYTES;
+use text::Text;
 
 /// The name of a message whose field is not known.
 pub(crate) const MESSAGE_FIELD: &str = "message";

@@ -1,15 +1,15 @@
 //! Writes the queries of playbook checks for the metrics that a source has.
 
 use super::{Playbook, metric_pattern};
-use crate::kafka::clusters::{check_one_cluster};
 use crate::framework::metric_lookup::{parse_matchers, refuse_failed_lookup};
 use crate::framework::registry::{Lookup, Source, refuse};
-use api::error::ApiError ;
-use api::playbooks::RunChecksRequest ;
-use evidence::query::{promql, Query};
-use evidence::time::{default_step};
+use crate::kafka::clusters::check_one_cluster;
+use api::error::ApiError;
+use api::playbooks::RunChecksRequest;
+use evidence::query::{Query, promql};
+use evidence::time::default_step;
 use ledger::model::linked_runs::PlaybookCheck;
-use ledger::text::one_line ;
+use ledger::text::one_line;
 
 pub(super) const MAX_TITLE_CHARS: usize = 59;
 const MAX_POINTS: u32 = 1_000;

@@ -1,10 +1,10 @@
 //! Finds the brokers' Kafka version in their logs and thread dumps.
 
 use super::evaluate::{Measurement, Observation};
-use crate::input::FileKind;
 use crate::files::readers::log::LogDetails;
 use crate::files::readers::thread_dump::Dump;
 use crate::files::report::{FileAnalysis, Report};
+use crate::input::FileKind;
 use evidence::time::{Micros, Window};
 
 /// A version is assumed to have run for this long before it is first seen.

@@ -10,7 +10,10 @@
 
 use super::hosts::{Hosts, is_ip_address, shorten_host, split_port};
 use super::peers::{PeerKind, find_topic};
-use crate::files::spans::timing::{is_answer, is_entry, is_operation, is_outgoing, is_queued, measure_connection_wait, measure_own_time, measure_queueing, measure_waiting, to_ms};
+use crate::files::spans::timing::{
+    is_answer, is_entry, is_operation, is_outgoing, is_queued, measure_connection_wait,
+    measure_own_time, measure_queueing, measure_waiting, to_ms,
+};
 use evidence::telemetry::{normalize_service, workload_of_pod};
 use evidence::time::Micros;
 use evidence::traces::{Span, SpanAttributes, SpanKind, Trace};

@@ -1,10 +1,10 @@
 //! Loads the traces of a search or a file.
 
 use super::{find_windows, is_search};
-use crate::input::{Input, Options};
+use crate::files::spans::read_traces;
 use crate::framework::registry::{EvidenceStore, refuse};
 use crate::framework::selection::find_impact;
-use crate::files::spans::read_traces;
+use crate::input::{Input, Options};
 use api::changes::Windows;
 use api::error::ApiError;
 use evidence::time::{Micros, Window};

@@ -8,8 +8,8 @@ use super::calls::{Call, Calls, Sides};
 use crate::logs::field_differences::{Condition, Document, find_differences};
 use api::traces::Example;
 use evidence::display::shorten;
-use evidence::values::statistics::percentile;
 use evidence::telemetry::{ERROR_KEYS, FieldRole};
+use evidence::values::statistics::percentile;
 use ledger::id::EvidenceId;
 
 /// Enough calls of each kind to find a pod or a version.

@@ -13,8 +13,8 @@ use super::compare::{MIN_TRACES, summarize_calls};
 use super::hosts::Hosts;
 use crate::logs::significance::{SIGNIFICANT, compare_shares};
 use api::traces::Timing;
-use evidence::values::statistics::mean;
 use evidence::time::Micros;
+use evidence::values::statistics::mean;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// With fewer requests in the window, neither an instance nor its peers can be judged.

@@ -1,8 +1,8 @@
 //! The results of both analyses as tables, for agents.
 
 use super::explanation::{Explanation, name_span};
-use crate::files::spans::timing::to_ms;
 use crate::files::report::{build_table, row};
+use crate::files::spans::timing::to_ms;
 use api::analyses::ResultTable;
 use api::traces::{Change, Operation};
 use evidence::display::shorten;

@@ -9,9 +9,9 @@ use analysis::calculation::{
 };
 use analysis::{Options, analyze};
 use api::calculations::Statistic;
-use evidence::responses::saved::{Kind, read_any};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Cell, Data, Outcome, Reading};
+use evidence::responses::saved::{Kind, read_any};
 use evidence::time::Window;
 use ledger::id::EvidenceId;
 use std::time::Duration;

@@ -32,7 +32,8 @@ impl Transport for Http<'_> {
             Request::Query(query) => {
                 let (path, params) =
                     evidence::query::promql::request(&query.ask, query.window).expect("PromQL");
-                evidence::query::promql::check_structure(query.ask.text()).expect("within the limits");
+                evidence::query::promql::check_structure(query.ask.text())
+                    .expect("within the limits");
                 agent.post(format!("{}{path}", self.url)).send_form(params)
             }
             Request::List { path, params } => {

@@ -2,8 +2,8 @@
 
 use crate::NOW;
 use analysis::query_diagnosis::{Case, Step, plan};
-use evidence::query::kql::Kql;
 use evidence::import::paste::build_kql_search;
+use evidence::query::kql::Kql;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Headline, Outcome, Reading};
 use evidence::time::Window;

@@ -1,9 +1,11 @@
 //! The log explorer's requests, and its choice of windows and patterns.
 
-use analysis::log_explorer::{Planner, Sample, Schema, choose_windows, find_patterns, find_search, passes, to_log_line};
+use analysis::log_explorer::{
+    Planner, Sample, Schema, choose_windows, find_patterns, find_search, passes, to_log_line,
+};
 use api::explore::{Baseline, Change, Condition, Filter, LogLine, LogSearch, Severity, Task};
-use evidence::query::dsl::build_search;
 use evidence::query::Query;
+use evidence::query::dsl::build_search;
 use evidence::reading::Line;
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;

@@ -2,10 +2,10 @@
 
 use crate::{NOW, assert_warns, load, load_text, pick, read};
 use analysis::input::decode_document;
+use evidence::import::timeline::parse_entries_with_authors;
 use evidence::logs::entries::entries;
 use evidence::responses::saved::read_any;
 use evidence::time::Zone;
-use evidence::import::timeline::parse_entries_with_authors;
 use serde_json::json;
 
 /// Each entry as `time|author|text`.

@@ -1,8 +1,8 @@
 //! JSON logs. Field names and level numbers follow each library's documentation.
 
 use crate::{NOW, assert_warns, load_text, pick, read};
-use analysis::log::Level;
 use analysis::files::viewer::{Filter, read_page};
+use analysis::log::Level;
 use analysis::{Options, Report, analyze};
 use evidence::logs::entries::entries;
 use evidence::time::Micros;

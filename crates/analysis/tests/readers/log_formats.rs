@@ -3,9 +3,9 @@
 use crate::{NOW, assert_warns, load_text, pick, read};
 use analysis::input::gunzip;
 use analysis::{FileKind, Options, analyze};
+use evidence::import::timeline::parse_entries;
 use evidence::logs::entries::entries;
 use evidence::time::Zone;
-use evidence::import::timeline::parse_entries;
 use serde_json::{Value, json};
 use std::io::Read;
 

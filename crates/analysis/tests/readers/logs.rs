@@ -1,8 +1,8 @@
 use crate::{NOW, assert_warns, load, pick, read};
 use analysis::Options;
+use analysis::files::viewer::{FileLayout, Filter, read_page};
 use analysis::input::decode_document;
 use analysis::log::Level;
-use analysis::files::viewer::{FileLayout, Filter, read_page};
 use evidence::logs::entries::entries;
 use evidence::time::{Micros, Zone};
 use serde_json::json;

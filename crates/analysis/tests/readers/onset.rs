@@ -1,10 +1,10 @@
 //! Onsets of generated series, one sample a minute, whose alert starts at minute 50.
 
 use analysis::changes::{Onset, estimate_onset};
-use evidence::values::number::Number;
 use evidence::query::promql::{find_threshold, parse};
 use evidence::reading::{Outcome, Point, Series};
 use evidence::time::{Micros, Window};
+use evidence::values::number::Number;
 
 fn at(minute: i32) -> Micros {
     Micros::from_secs(60 * i64::from(minute))

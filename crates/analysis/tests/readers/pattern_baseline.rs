@@ -1,6 +1,6 @@
 use crate::shop::{self, BASELINE, BASELINE_HALVES, FIRST_INCIDENT, Window};
-use analysis::logs::patterns::{Change, Entry, Miner, Patterns, Period, SourceCount};
 use analysis::files::readers::log::Level;
+use analysis::logs::patterns::{Change, Entry, Miner, Patterns, Period, SourceCount};
 use std::time::Duration;
 
 const MINUTE: Duration = Duration::from_secs(60);

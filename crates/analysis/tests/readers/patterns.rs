@@ -1,9 +1,9 @@
 use crate::{NOW, load_text};
-use analysis::{Options};
-use analysis::logs::patterns::{list_pattern_ids, Entry, Miner, Pattern, PatternId};
-use analysis::files::readers::{analyze_with_patterns};
-use evidence::time::Micros ;
-use proptest::prelude::* ;
+use analysis::Options;
+use analysis::files::readers::analyze_with_patterns;
+use analysis::logs::patterns::{Entry, Miner, Pattern, PatternId, list_pattern_ids};
+use evidence::time::Micros;
+use proptest::prelude::*;
 
 fn options() -> Options {
     Options { recorded_at: NOW, ..Options::default() }

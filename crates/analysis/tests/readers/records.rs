@@ -6,10 +6,10 @@ mod splitting;
 
 use crate::{NOW, assert_warns, list_layouts, load_text, pick, read};
 use analysis::Options;
-use analysis::log_explorer::{FileExplorer, FileRequest, find_span};
-use analysis::logs::patterns::Miner;
 use analysis::files::readers::analyze_with_patterns;
 use analysis::files::viewer::{Filter, read_page};
+use analysis::log_explorer::{FileExplorer, FileRequest, find_span};
+use analysis::logs::patterns::Miner;
 use api::explore::{Baseline, Content, LogLine, LogSearch, Severity, Task};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;

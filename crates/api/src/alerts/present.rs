@@ -2,11 +2,11 @@
 
 use evidence::display::{format_duration, format_value};
 use evidence::time::Micros;
+use ledger::id::ActionId;
+use ledger::model::state::State;
 use ledger::rules::alert::ReportedAlert;
 use ledger::rules::assessment::{Assessment, Level};
 use ledger::rules::episodes::{Lane, Lanes, RuleStatus};
-use ledger::id::ActionId;
-use ledger::model::state::State;
 use serde::{Deserialize, Serialize};
 
 /// How far apart a reading and a notification may date the same change of an alert. This is a usual

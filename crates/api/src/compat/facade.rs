@@ -24,13 +24,13 @@ use crate::traps::{DraftQuery, TrapList, TrapSuggestion, TrapWarning};
 use async_trait::async_trait;
 use evidence::query::Query;
 use evidence::time::{Micros, Window, Zone};
-use ledger::model::command::{Command, CommandResult};
-use ledger::model::event::{Effect, Role};
 use ledger::id::{
     ActionId, AnyId, CommandId, EvidenceId, HypothesisId, RetractionId, Slug, StreamKey,
 };
-use ledger::replay::ratings::Ratings;
+use ledger::model::command::{Command, CommandResult};
+use ledger::model::event::{Effect, Role};
 use ledger::model::state::State;
+use ledger::replay::ratings::Ratings;
 use ledger::view::paging::PageRequest;
 use ledger::view::steps::StepsView;
 use std::sync::Arc;

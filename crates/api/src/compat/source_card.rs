@@ -94,8 +94,8 @@ impl SourceCard {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use evidence::query::connector::Language;
     use evidence::query::SourceKind;
+    use evidence::query::connector::Language;
 
     #[test]
     fn a_card_keeps_its_released_rows_and_gives_the_description_back() {

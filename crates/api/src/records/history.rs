@@ -1,9 +1,9 @@
 //! Viewing an incident's past state.
 
 use evidence::time::Micros;
-use ledger::replay::history::retracted_since;
 use ledger::id::AnyId;
 use ledger::model::state::State;
+use ledger::replay::history::retracted_since;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

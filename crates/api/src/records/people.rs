@@ -2,8 +2,8 @@
 
 use super::{ActiveLink, SourceCard, TokenInfo};
 use evidence::time::Micros;
-use ledger::model::event::Role;
 use ledger::id::{ActorId, StreamKey};
+use ledger::model::event::Role;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

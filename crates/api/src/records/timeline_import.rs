@@ -1,7 +1,7 @@
 //! Importing timestamped entries from evidence into the timeline.
 
-use ledger::model::event::{Occurred, TimelineEntryKind};
 use ledger::id::{EvidenceId, StreamKey, TimelineEntryId};
+use ledger::model::event::{Occurred, TimelineEntryKind};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,8 +1,8 @@
 //! API tokens of agents and scripts.
 
 use evidence::time::Micros;
-use ledger::model::event::Role;
 use ledger::id::{ActorId, Slug, StreamKey};
+use ledger::model::event::Role;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -4,8 +4,8 @@ use crate::backend::Session;
 use crate::batch::Batch;
 use crate::error::ApiError;
 use async_trait::async_trait;
-use ledger::model::command::{Command, CommandResult};
 use ledger::id::{CommandId, Slug};
+use ledger::model::command::{Command, CommandResult};
 
 #[async_trait]
 pub trait Commands {

@@ -5,9 +5,9 @@ use crate::error::ApiError;
 use crate::records::EffectForm;
 use async_trait::async_trait;
 use evidence::time::Window;
+use ledger::id::{ActionId, CommandId, EvidenceId, Slug};
 use ledger::model::command::CommandResult;
 use ledger::model::event::Effect;
-use ledger::id::{ActionId, CommandId, EvidenceId, Slug};
 
 #[async_trait]
 pub trait Effects {

@@ -5,9 +5,9 @@ use crate::charts::{ChartCards, ProofSize};
 use crate::error::ApiError;
 use async_trait::async_trait;
 use ledger::id::{AnyId, HypothesisId, Slug};
+use ledger::model::state::State;
 use ledger::post_mortem::report::Report;
 use ledger::proof::{Claim, Proof, Proofs};
-use ledger::model::state::State;
 use ledger::view::steps::StepsView;
 
 #[async_trait]

@@ -4,8 +4,8 @@ use crate::backend::Session;
 use crate::error::ApiError;
 use crate::records::{ActiveLink, JoinLink};
 use async_trait::async_trait;
-use ledger::model::event::Role;
 use ledger::id::{Slug, StreamKey};
+use ledger::model::event::Role;
 
 #[async_trait]
 pub trait JoinLinks {

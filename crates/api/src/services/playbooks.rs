@@ -4,8 +4,8 @@ use crate::backend::Session;
 use crate::error::ApiError;
 use crate::playbooks::{PlaybookReport, RunChecksRequest, RunSelection};
 use async_trait::async_trait;
-use ledger::model::command::CommandResult;
 use ledger::id::{CommandId, EvidenceId, Slug};
+use ledger::model::command::CommandResult;
 use ledger::model::state::State;
 
 #[async_trait]

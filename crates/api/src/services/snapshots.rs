@@ -5,8 +5,8 @@ use crate::error::ApiError;
 use async_trait::async_trait;
 use evidence::time::Micros;
 use ledger::id::Slug;
-use ledger::replay::ratings::Ratings;
 use ledger::model::state::State;
+use ledger::replay::ratings::Ratings;
 
 #[async_trait]
 pub trait Snapshots {

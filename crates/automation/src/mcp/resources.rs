@@ -3,8 +3,8 @@
 use crate::context::Context;
 use crate::problem::Problem;
 use engine::exports::{ExportFormat, ExportRequest};
-use ledger::model::event::Profile;
 use ledger::id::{Slug, StreamKey};
+use ledger::model::event::Profile;
 use rmcp::ErrorData;
 use rmcp::model::{ReadResourceResult, Resource, ResourceContents};
 

@@ -1,12 +1,12 @@
 //! The chat messages during an incident: the state of its alerts, and the verdicts on its actions.
 
+use ledger::id::{ActionId, AnyId};
+use ledger::model::event::{Attribute, Event, TimelineEntryKind};
+use ledger::model::state::State;
+use ledger::rules::action_status::{describe_status, find_current_assessment};
 use ledger::rules::alert::{FiringChange, STEADY_SECS};
 use ledger::rules::assessment::Assessment;
-use ledger::model::event::{Attribute, Event, TimelineEntryKind};
-use ledger::id::{ActionId, AnyId};
-use ledger::model::state::State;
 use ledger::text::one_line;
-use ledger::rules::action_status::{describe_status, find_current_assessment};
 
 const MAX_TEXT_CHARS: usize = 200;
 

@@ -5,10 +5,10 @@ use super::poster::{Poster, Timing, wait_for_store};
 use api::alerts::Alerts;
 use engine::{Change, command_line_session};
 use evidence::secrets::mask;
-use ledger::rules::alert::FirstLookStatus;
-use ledger::model::event::{Attribute, Event, IncidentState};
 use ledger::id::AnyId;
+use ledger::model::event::{Attribute, Event, IncidentState};
 use ledger::model::state::State;
+use ledger::rules::alert::FirstLookStatus;
 use ledger::text::one_line;
 use ledger::view::chip::chip;
 

@@ -11,13 +11,17 @@ use api::batch::Batch;
 use api::records::EffectForm;
 use api::services::Effects;
 use evidence::time::{Micros, Window};
-use ledger::rules::assessment::{Assessment, Judgement};
-use ledger::model::command::{ActionCommand, Command, CommandResult, NewTimelineEntry};
-use ledger::model::event::{self, Attribute, Effect, Measurement, Milestone, Occurred, Precision, Role, TimelineEntryKind};
 use ledger::id::{ActionId, ActorId, AnyId, EvidenceId, HypothesisId};
-use ledger::rules::{MeasurementStage, likely_duplicate, measured_windows, measurement_stage};
+use ledger::model::command::{ActionCommand, Command, CommandResult, NewTimelineEntry};
+use ledger::model::event::{
+    self, Attribute, Effect, Measurement, Milestone, Occurred, Precision, Role, TimelineEntryKind,
+};
 use ledger::model::state::{Action, State};
-use ledger::rules::action_status::{ActionStatus, action_status, describe_measurement, describe_status, find_current_assessment};
+use ledger::rules::action_status::{
+    ActionStatus, action_status, describe_measurement, describe_status, find_current_assessment,
+};
+use ledger::rules::assessment::{Assessment, Judgement};
+use ledger::rules::{MeasurementStage, likely_duplicate, measured_windows, measurement_stage};
 use serde::{Deserialize, Serialize};
 use sources::Source;
 use std::collections::BTreeSet;

@@ -7,9 +7,9 @@ use crate::streams::StreamClue;
 use api::services::Uploads;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use evidence::time::capture_time;
+use ledger::id::QuestionId;
 use ledger::model::command::Command;
 use ledger::model::event::Material;
-use ledger::id::QuestionId;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

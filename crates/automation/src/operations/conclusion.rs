@@ -15,13 +15,13 @@ use api::actions::cite_hypothesis;
 use api::batch::Batch;
 use api::meaning::find_hypothesis;
 use api::numbers::Claim;
+use ledger::id::{AnyId, FindingId, HypothesisId};
 use ledger::model::actor::ActorKind;
 use ledger::model::command::{ActionCommand, Command};
 use ledger::model::event::Attribute;
-use ledger::id::{AnyId, FindingId, HypothesisId};
-use ledger::rules::{find_dismissal, leading_hypothesis, passed_tests, root_cause, ruled_out_at};
 use ledger::model::state::State;
 use ledger::rules::steps::Step;
+use ledger::rules::{find_dismissal, leading_hypothesis, passed_tests, root_cause, ruled_out_at};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

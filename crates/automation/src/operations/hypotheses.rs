@@ -9,11 +9,11 @@ use crate::context::{Context, Receipt};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::{Problem, ProblemCode};
 use api::error::ApiError;
+use ledger::id::{AnyId, EvidenceId, HypothesisId, QuestionId};
 use ledger::model::command::{Command, CommandResult, Expectation, NewPrediction, NewRefuter};
 use ledger::model::event::Observed;
-use ledger::id::{AnyId, EvidenceId, HypothesisId, QuestionId};
-use ledger::rules::{TestOutcome, evaluate_test};
 use ledger::model::state::State;
+use ledger::rules::{TestOutcome, evaluate_test};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

@@ -2,16 +2,16 @@
 
 use crate::context::Context;
 use crate::problem::Problem;
-use ledger::model::event::Part;
 use ledger::id::AnyId;
+use ledger::model::event::Part;
 use ledger::model::publication::section_text;
-use ledger::rules::{HypothesisState, explanations, state_of};
-use ledger::rules::stale::check_action;
 use ledger::model::state::{Action, Hypothesis, State};
-use ledger::text::one_line;
 use ledger::rules::action_status::describe_status;
-use ledger::view::chip::{ItemStatus, chip};
+use ledger::rules::stale::check_action;
 use ledger::rules::titles::derive_title;
+use ledger::rules::{HypothesisState, explanations, state_of};
+use ledger::text::one_line;
+use ledger::view::chip::{ItemStatus, chip};
 use serde::Serialize;
 use utoipa::ToSchema;
 

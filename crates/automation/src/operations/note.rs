@@ -4,9 +4,9 @@ use super::numbers::{CheckedReceipt, check_text};
 use crate::context::{Context, Receipt};
 use crate::operation::{Access, Operation, Route};
 use crate::problem::Problem;
+use ledger::id::ParagraphId;
 use ledger::model::command::{Command, PassEnd};
 use ledger::model::event::Attribute;
-use ledger::id::ParagraphId;
 use serde::Deserialize;
 use utoipa::ToSchema;
 

@@ -5,10 +5,10 @@ use crate::context::Context;
 use crate::operation::{Access, Operation, Route};
 use crate::problem::{Problem, ProblemCode};
 use api::administration::Administration;
+use ledger::access::authorization::{Act, may};
+use ledger::id::StreamKey;
 use ledger::model::command::Command;
 use ledger::model::event::SourceMode;
-use ledger::id::StreamKey;
-use ledger::access::authorization::{Act, may};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

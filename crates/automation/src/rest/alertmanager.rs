@@ -13,8 +13,8 @@ use axum::extract::rejection::BytesRejection;
 use axum::{Extension, Json};
 use engine::{Caller, Engine, Episode, SENDER_LABEL};
 use group::{AlertGroup, clip_label};
-use ledger::model::command::{Command, NewIncident};
 use ledger::id::{AnyId, EvidenceId, Slug};
+use ledger::model::command::{Command, NewIncident};
 use ledger::model::state::{LifecycleChange, State};
 use ledger::text::one_line;
 use serde::{Deserialize, Serialize};
@@ -217,7 +217,8 @@ async fn raise_severity(
     };
     let why = format!("A more severe alert is firing: see {evidence}.");
     let command = Command::ChangeSeverity { severity, why };
-    let result = engine.execute_command(session, slug, engine::requests::ids::command(), command).await;
+    let result =
+        engine.execute_command(session, slug, engine::requests::ids::command(), command).await;
     match result.map_err(Problem::from) {
         // Someone else is in command. The alert is on their timeline.
         Err(Problem { code: ProblemCode::Forbidden, detail, .. }) => {

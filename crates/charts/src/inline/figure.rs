@@ -33,14 +33,14 @@ use evidence::display::{format_count, format_grouped};
 use evidence::query::promql::split_by_metric;
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
-use ledger::rules::episodes::Episode;
 use ledger::id::EvidenceId;
+use ledger::model::state::State;
 use ledger::proof::{Proof, ProofContent, ProofView};
+use ledger::rules::episodes::Episode;
 use ledger::rules::{
     ImpactPeriod, KeyTimes, are_fixes_drafted, find_impact_span, find_key_times, incident_start,
     list_fixes, list_impact_periods,
 };
-use ledger::model::state::State;
 use metrics::MetricLines;
 
 #[derive(Clone, Debug, Default)]

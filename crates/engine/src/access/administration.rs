@@ -1,30 +1,30 @@
 //! Implements [`Administration`].
 
-use crate::audit::{AuditAction, Entry, system_ledger};
 use crate::access::auth::{NewPerson, SignIn};
-use crate::requests::actors::{signed_in};
-use crate::requests::refusal::{refuse};
+use crate::audit::{AuditAction, Entry, system_ledger};
+use crate::requests::actors::signed_in;
+use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use api::administration::Administration ;
-use api::audit::{AuditFilter, AuditPage} ;
-use api::backend::Session ;
-use api::error::ApiError ;
+use api::administration::Administration;
+use api::audit::{AuditFilter, AuditPage};
+use api::backend::Session;
+use api::error::ApiError;
 use api::records::{
     Account, AccountChange, AlertTokenInfo, Colleague, InvitationPreview, IssuedAlertToken,
     IssuedToken, NewToken, Roster, SourceStatus, TokenInfo, TokenScope,
-} ;
-use api::restrictions::SourceRestriction ;
-use api::sign_in::{AccountAccess, SignInMethods} ;
-use api::storage::StoredIncident ;
-use async_trait::async_trait ;
-use evidence::time::Micros ;
-use futures::future::join_all ;
-use ledger::model::command::CommandResult ;
-use ledger::model::event::Role ;
-use ledger::id::{ActorId, CommandId, Slug, StreamKey} ;
-use ledger::access::authorization::{Act, may} ;
-use ledger::model::state::State ;
-use ledger::model::system_event::SystemEvent ;
+};
+use api::restrictions::SourceRestriction;
+use api::sign_in::{AccountAccess, SignInMethods};
+use api::storage::StoredIncident;
+use async_trait::async_trait;
+use evidence::time::Micros;
+use futures::future::join_all;
+use ledger::access::authorization::{Act, may};
+use ledger::id::{ActorId, CommandId, Slug, StreamKey};
+use ledger::model::command::CommandResult;
+use ledger::model::event::Role;
+use ledger::model::state::State;
+use ledger::model::system_event::SystemEvent;
 
 #[async_trait]
 impl Administration for Engine {

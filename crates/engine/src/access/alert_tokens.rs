@@ -4,8 +4,8 @@
 //! that. So a new route refuses these tokens without doing anything.
 
 use super::tokens::Caller;
-use crate::audit::{AuditAction, Entry};
 use crate::access::auth::ALERT_TOKEN_PREFIX;
+use crate::audit::{AuditAction, Entry};
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::forbid;
 use crate::{Engine, failed};
@@ -13,9 +13,9 @@ use api::backend::Session;
 use api::error::ApiError;
 use api::records::{AlertTokenInfo, IssuedAlertToken, TokenInfo, TokenScope};
 use evidence::time::Micros;
-use ledger::model::actor::AuthMethod;
-use ledger::id::ActorId;
 use ledger::access::authorization::{Act, may};
+use ledger::id::ActorId;
+use ledger::model::actor::AuthMethod;
 use ledger::model::state::State;
 
 const CREATE: &str = "could not create the token";

@@ -26,9 +26,9 @@ pub(crate) use token::sha256_of;
 
 use backoff::Backoff;
 use evidence::time::Micros;
+use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name, Names};
 use ledger::model::event::Role;
-use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
 use password::Passwords;
 use sources::config::SignInConfig;
 use std::sync::Arc;

@@ -9,10 +9,10 @@ use api::backend::Session;
 use api::credentials::{CredentialInfo, Credentials, IssuedCredential, MemberAgent, NewCredential};
 use api::error::ApiError;
 use async_trait::async_trait;
-use ledger::model::actor::{ActorKind, AuthMethod};
 use ledger::access::agents::{find_seat, plan_leaving};
-use ledger::id::{ActorId, Slug};
 use ledger::access::authorization::{Act, may};
+use ledger::id::{ActorId, Slug};
+use ledger::model::actor::{ActorKind, AuthMethod};
 use ledger::model::state::State;
 use sources::clock::Clock;
 

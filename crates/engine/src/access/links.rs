@@ -1,7 +1,7 @@
 //! Join links: creating, listing, revoking and following them.
 
-use crate::audit::{AuditAction, Entry};
 use crate::access::auth::AuthError;
+use crate::audit::{AuditAction, Entry};
 use crate::requests::actors::{display_name, signed_in};
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
@@ -10,13 +10,13 @@ use api::error::ApiError;
 use api::records::{ActiveLink, InvitationPreview, JoinLink};
 use api::services::JoinLinks;
 use async_trait::async_trait;
+use ledger::access::authorization::{Act, Audience, may};
+use ledger::access::invitations;
+use ledger::access::solo::is_unattended;
+use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};
 use ledger::model::command::Command;
 use ledger::model::event::{Event, Role};
-use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
-use ledger::access::invitations;
-use ledger::access::authorization::{Act, Audience, may};
-use ledger::access::solo::is_unattended;
 use ledger::model::state::State;
 use store::links::LinkRow;
 
@@ -150,8 +150,13 @@ impl JoinLinks for Engine {
             && role != Role::Reader
             && !state.members.contains_key(&actor.id)
         {
-            self.execute(actor, &link.ledger, &crate::requests::ids::command(), &Command::Join { role })
-                .await?;
+            self.execute(
+                actor,
+                &link.ledger,
+                &crate::requests::ids::command(),
+                &Command::Join { role },
+            )
+            .await?;
         }
         self.assign_invited_streams(&link, &actor.id).await?;
         Ok(link.slug)

@@ -1,22 +1,22 @@
 //! Lists and changes an incident's members, together with their credentials.
 
 use crate::requests::actors::{display_name, signed_in};
+use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use crate::requests::ids;
 use api::administration::Administration;
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::{Colleague, MemberKind, Roster, RosterMember, TokenInfo};
 use api::services::JoinLinks;
 use evidence::time::Micros;
-use ledger::model::actor::Names;
 use ledger::access::agents::list_removed;
-use ledger::model::command::{Command, CommandResult};
-use ledger::model::event::{Event, Role};
-use ledger::id::{ActorId, CommandId, LedgerId, Slug};
 use ledger::access::authorization::{Act, may};
 use ledger::access::team::streams_to_release;
+use ledger::id::{ActorId, CommandId, LedgerId, Slug};
+use ledger::model::actor::Names;
+use ledger::model::command::{Command, CommandResult};
+use ledger::model::event::{Event, Role};
 use ledger::model::state::{Member, State};
 use std::sync::Arc;
 

@@ -1,10 +1,10 @@
 //! Creates the first administrator through a one-time link.
 
-use crate::audit::Entry;
 use crate::access::auth::{AuthError, NewPerson};
+use crate::audit::Entry;
+use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use crate::requests::ids;
 use api::error::ApiError;
 use sha2::{Digest, Sha256};
 

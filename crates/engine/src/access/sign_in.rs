@@ -1,7 +1,7 @@
 //! Signing in: by password, and in the demo by picking a person.
 
-use crate::audit::{AuditAction, Entry};
 use crate::access::auth::SignIn;
+use crate::audit::{AuditAction, Entry};
 use crate::requests::refusal::{forbid, refuse};
 use crate::{Engine, failed};
 use api::error::ApiError;

@@ -3,17 +3,17 @@
 
 use crate::access::auth::shares_group;
 use crate::requests::actors::{display_name, signed_in};
+use crate::requests::ids;
 use crate::requests::refusal::{forbid, refuse};
 use crate::{Engine, failed};
-use crate::requests::ids;
 use api::backend::Session;
 use api::error::ApiError;
+use ledger::access::authorization::{Act, may};
+use ledger::access::solo::plan_taking;
+use ledger::id::{ActorId, Slug, StreamKey};
 use ledger::model::actor::Actor;
 use ledger::model::command::{Command, NewTimelineEntry, WatchCommand};
 use ledger::model::event::{Event, Occurred, Precision};
-use ledger::id::{ActorId, Slug, StreamKey};
-use ledger::access::authorization::{Act, may};
-use ledger::access::solo::plan_taking;
 use ledger::model::state::{EvidenceKind, State};
 
 impl Engine {

@@ -4,10 +4,10 @@ use crate::Engine;
 use crate::requests::ids;
 use api::backend::Session;
 use api::error::ApiError;
+use ledger::access::authorization::Audience;
+use ledger::id::{LedgerId, Slug};
 use ledger::model::actor::{Actor, AuthMethod};
 use ledger::model::command::Command;
-use ledger::id::{LedgerId, Slug};
-use ledger::access::authorization::Audience;
 use ledger::model::state::State;
 
 impl Engine {

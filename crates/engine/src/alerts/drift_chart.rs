@@ -3,8 +3,8 @@
 use crate::Engine;
 use api::alerts::AlertChart;
 use evidence::time::Micros;
-use ledger::model::event::Direction;
 use ledger::id::LedgerId;
+use ledger::model::event::Direction;
 use ledger::model::state::State;
 
 /// The drawing is sent with every reading, so it has only one point for every few pixels.

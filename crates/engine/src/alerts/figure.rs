@@ -10,26 +10,26 @@
 //! after it, the figure is `9/s`, `up from 0.1/s`.
 
 use crate::Engine;
-use crate::queries::effects::series_of;
 use crate::parsing::StoredEvidence;
+use crate::queries::effects::series_of;
 use analysis::changes::find_metric_title;
 use analysis::framework::registry::EvidenceStore;
 use api::alerts::AlertChart;
 use api::error::ApiError;
-use evidence::responses::data_end::Tail;
 use evidence::display::format_value;
-use evidence::reading::onset::is_drifting;
 use evidence::query::promql::BRANCH_LABEL;
 use evidence::query::title_line_with;
 use evidence::reading::Series;
-use evidence::values::statistics::median;
+use evidence::reading::onset::is_drifting;
+use evidence::responses::data_end::Tail;
 use evidence::time::Micros;
+use evidence::values::statistics::median;
 use futures::FutureExt;
+use ledger::id::{EvidenceId, LedgerId};
+use ledger::model::event::{Attribute, Direction};
+use ledger::model::state::State;
 use ledger::rules::alert::Alert;
 use ledger::rules::episodes::Lookback;
-use ledger::model::event::{Attribute, Direction};
-use ledger::id::{EvidenceId, LedgerId};
-use ledger::model::state::State;
 use ledger::view::timeline;
 use serde_json::json;
 use std::collections::BTreeMap;

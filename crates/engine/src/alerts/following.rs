@@ -28,8 +28,8 @@ pub(crate) use rules::{describe_rule, fit_event, write_survey};
 
 use crate::{Engine, failed};
 use api::error::ApiError;
-use ledger::model::event::IncidentState;
 use ledger::id::{ActionId, LedgerId};
+use ledger::model::event::IncidentState;
 use ledger::model::state::State;
 use std::collections::HashMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};

@@ -11,10 +11,10 @@ use api::changes::{
     ServiceState, ServicesView, Target, Windows,
 };
 use evidence::display::shorten;
-use ledger::model::event::{Attribute, Event};
 use ledger::id::EvidenceId;
-use ledger::rules::find_onset_of;
+use ledger::model::event::{Attribute, Event};
 use ledger::model::state::State;
+use ledger::rules::find_onset_of;
 use ledger::text::one_line;
 use serde::{Deserialize, Serialize};
 use serde_json::json;

@@ -6,22 +6,22 @@
 use super::first_look::{FirstLook, name_lease};
 use crate::alerts::following::MAX_UNATTENDED_SECS;
 use crate::parsing::hold_memory;
+use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use crate::requests::ids;
 use analysis::metrics::episode_comparison::find_crossings;
 use api::error::ApiError;
 use evidence::display::format_count;
 use evidence::import::paste::FiringAlert;
 use evidence::query::promql::parse;
 use evidence::time::{Micros, Window};
+use ledger::access::authorization::{Act, may};
+use ledger::id::LedgerId;
 use ledger::model::actor::Actor;
 use ledger::model::command::{Command, CommandResult};
-use ledger::rules::episodes::{ChartLevel, Crossings, LevelChoice, Side};
 use ledger::model::event::Attribute;
-use ledger::id::LedgerId;
-use ledger::access::authorization::{Act, may};
 use ledger::model::state::State;
+use ledger::rules::episodes::{ChartLevel, Crossings, LevelChoice, Side};
 use ledger::text::printable;
 use std::sync::atomic::{AtomicBool, Ordering};
 

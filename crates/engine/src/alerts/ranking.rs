@@ -8,10 +8,10 @@ use api::changes::{ChangesView, NAME, ScanStatus, ServiceState, ServicesView, Si
 use api::error::ApiError;
 use api::explore::{Change, Severity};
 use evidence::time::Micros;
-use ledger::rules::alert::FirstLookStatus;
-use ledger::model::event::Attribute;
 use ledger::id::LedgerId;
+use ledger::model::event::Attribute;
 use ledger::model::state::State;
+use ledger::rules::alert::FirstLookStatus;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use tokio::sync::Semaphore;

@@ -13,9 +13,9 @@ mod routing;
 
 pub use routing::{AlertRoute, Episode};
 
-use crate::requests::actors::signed_in;
 use crate::incidents::alert_facts::SENDER_LABEL;
 use crate::incidents::listing::Summary;
+use crate::requests::actors::signed_in;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
@@ -24,8 +24,8 @@ use async_trait::async_trait;
 use evidence::telemetry::LabelRole;
 use evidence::time::Micros;
 use ledger::decide::transfers::check_merge;
-use ledger::model::event::IncidentState;
 use ledger::id::{LedgerId, Slug, TimelineEntryId};
+use ledger::model::event::IncidentState;
 use ledger::model::transfers::Transfers;
 use ledger::view::timeline;
 use std::collections::HashSet;

@@ -2,20 +2,20 @@
 
 use super::first_look::{FirstLook, name_lease};
 use crate::access::source_access::authorize_contributor;
-use crate::requests::actors::signed_in;
 use crate::parsing::parse_evidence;
+use crate::requests::actors::signed_in;
+use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use crate::requests::ids;
 use api::backend::Session;
 use api::changes::{Start, Windows};
 use api::error::ApiError;
 use evidence::import::paste::{Context, FiringAlert, read_alert};
-use ledger::model::actor::Actor;
-use ledger::rules::alert::{FirstLookStatus, MAX_FIRST_LOOK_SECS};
 use ledger::id::{LedgerId, Slug};
+use ledger::model::actor::Actor;
 use ledger::model::state::State;
 use ledger::model::webhook::is_notification;
+use ledger::rules::alert::{FirstLookStatus, MAX_FIRST_LOOK_SECS};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 const OPERATION: &str = "could not scan";

@@ -7,14 +7,14 @@
 use super::first_look::{FirstLook, Skip};
 use super::lanes::{BUSY_DELAY, Lane, Turn};
 use super::scans::Target;
-use crate::failed;
 use crate::alerts::following::{Reader, describe_rule, fit_event, write_survey};
+use crate::failed;
 use analysis::metrics::episodes::{RuleMetric, Survey, add_labels, is_place_label};
 use evidence::import::paste::FiringAlert;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
-use ledger::rules::episodes::LabelValues;
 use ledger::model::state::State;
+use ledger::rules::episodes::LabelValues;
 use sources::Initiator;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};

@@ -5,8 +5,8 @@
 //! deletion or an eviction drops it.
 
 use crate::Engine;
-use crate::requests::actors::signed_in;
 use crate::incidents::alert_drawing::{Inputs, SharedDrawing};
+use crate::requests::actors::signed_in;
 use api::alerts::{AlertDrawing, Alerts, DrawAlert};
 use api::backend::Session;
 use api::error::ApiError;

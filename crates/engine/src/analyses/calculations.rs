@@ -8,11 +8,11 @@ mod tally;
 
 pub(crate) use lane::Turn;
 
-use crate::requests::actors::signed_in;
 use crate::parsing::{StoredEvidence, hold_memory, require_reads};
 use crate::queries::results::title_of;
 use crate::queries::runs::find_evidence;
 use crate::queries::views::to_answer;
+use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use analysis::calculation::{
@@ -32,12 +32,12 @@ use evidence::query::{Query, QuerySpec};
 use evidence::reading::Reading;
 use evidence::time::{Micros, Window};
 use lane::Lane;
+use ledger::access::authorization::{Act, may};
+use ledger::decide::decide;
+use ledger::id::{CommandId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::Actor;
 use ledger::model::command::Command;
-use ledger::decide::decide;
 use ledger::model::event::Event;
-use ledger::id::{CommandId, EvidenceId, LedgerId, Slug, StreamKey};
-use ledger::access::authorization::{Act, may};
 use ledger::model::state::State;
 use std::time::Duration;
 

@@ -5,7 +5,10 @@ use crate::parsing::{
     LargeShare, ParseCache, StoredEvidence, has_read_all, hold_memory, parse_evidence,
     parse_response, require_reads,
 };
-use analysis::framework::registry::{BlobContent, Builder, Context, Erased, EvidenceStore, FileTest, Parser, PlaybookMatch, Scanner, Shared, SharedParser, Work};
+use analysis::framework::registry::{
+    BlobContent, Builder, Context, Erased, EvidenceStore, FileTest, Parser, PlaybookMatch, Scanner,
+    Shared, SharedParser, Work,
+};
 use api::backend::Session;
 use api::error::ApiError;
 use async_trait::async_trait;

@@ -4,9 +4,9 @@
 mod job;
 mod scan;
 
-use crate::requests::actors::signed_in;
 use crate::parsing::{StoredEvidence, hold_memory, require_reads};
 use crate::queries::runs::source_of;
+use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use analysis::log_explorer;

@@ -1,8 +1,8 @@
 //! The typed operations of the Kafka analyses, which have their own endpoints and tools.
 
-use crate::requests::actors::signed_in;
-use crate::parsing::{StoredEvidence, hold_memory, require_reads};
 use crate::Engine;
+use crate::parsing::{StoredEvidence, hold_memory, require_reads};
+use crate::requests::actors::signed_in;
 use crate::requests::ids;
 use analysis::kafka::{consumer_groups, leadership, request_path};
 use api::backend::Session;
@@ -19,8 +19,8 @@ use api::services::Kafka;
 use async_trait::async_trait;
 use evidence::kafka::Episode;
 use evidence::time::Micros;
-use ledger::model::actor::Actor;
 use ledger::id::{CommandId, LedgerId, Slug, StreamKey};
+use ledger::model::actor::Actor;
 use ledger::model::state::State;
 
 #[async_trait]

@@ -15,8 +15,8 @@ use api::error::ApiError;
 use api::playbooks::{PlaybookReport, RunChecksRequest, RunSelection};
 use api::services::Playbooks;
 use async_trait::async_trait;
-use ledger::model::command::CommandResult;
 use ledger::id::{CommandId, EvidenceId, Slug};
+use ledger::model::command::CommandResult;
 use ledger::model::state::State;
 
 #[async_trait]

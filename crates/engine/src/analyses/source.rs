@@ -1,9 +1,9 @@
 //! Lets analyses query a stream's source on behalf of its owner.
 
-use crate::queries::runs::{RunRequest, source_of};
-use crate::requests::zones::convert_local_range;
 use crate::Engine;
+use crate::queries::runs::{RunRequest, source_of};
 use crate::requests::ids;
+use crate::requests::zones::convert_local_range;
 use analysis::framework::metric_lookup::parse_matchers;
 use analysis::framework::registry::{Lookup, Source};
 use api::backend::Session;
@@ -15,11 +15,11 @@ use evidence::query::Query;
 use evidence::reading::Reason;
 use evidence::telemetry::Roles;
 use evidence::time::{Micros, TimeContext};
-use ledger::model::actor::Actor;
 use ledger::id::{CommandId, EvidenceId, LedgerId, StreamKey};
-use ledger::rules::kafka_defaults::KafkaPage;
+use ledger::model::actor::Actor;
 use ledger::model::linked_runs::{AnalysisRun, PlaybookCheck};
 use ledger::model::state::State;
+use ledger::rules::kafka_defaults::KafkaPage;
 use sources::LookupScope;
 use tokio::sync::Mutex;
 

@@ -2,15 +2,15 @@
 
 use super::AuditAction;
 use crate::requests::actors::{display_name, signed_in};
+use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use crate::requests::ids;
 use api::audit::{AuditEntry, AuditFilter, AuditPage};
 use api::backend::Session;
 use api::error::ApiError;
 use evidence::time::{Micros, parse_timestamp};
-use ledger::model::actor::Names;
 use ledger::id::{ActorId, LedgerId, Slug};
+use ledger::model::actor::Names;
 use std::collections::{HashMap, HashSet};
 use store::audit::{AuditQuery, AuditRow};
 

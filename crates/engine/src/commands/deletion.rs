@@ -4,16 +4,16 @@
 //! before it has dropped its caches.
 
 use crate::audit::{AuditAction, Entry};
-use crate::requests::actors::signed_in;
 use crate::commands::execute::{MAX_ATTEMPTS, write_conflict};
 use crate::incidents::incident_cache::FoldedState;
+use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use api::storage::StoredIncident;
-use ledger::id::{LedgerId, Slug};
 use ledger::access::authorization::Audience;
+use ledger::id::{LedgerId, Slug};
 use std::collections::HashSet;
 use store::deletion::Deletion;
 use tokio::sync::Mutex;

@@ -6,29 +6,36 @@ mod service;
 pub(crate) mod spans;
 
 use crate::Engine;
-use crate::requests::ids;
-use crate::files::preview::{MAX_IMPORTED_ALERTS};
+use crate::files::preview::MAX_IMPORTED_ALERTS;
 use crate::files::{Corrections, StoredFile};
 use crate::parsing::{parse_evidence, parse_measurement};
+use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::requests::zones::zone;
 use analysis::framework::selection::step_of;
-use api::error::ApiError ;
-use api::records::{TimelineImportForm, TimestampedEntries, TimestampedRow} ;
-use edits::{Messages, is_newer} ;
-use evidence::logs::entries::{Entries, EntriesError, Entry, Overview, of_lines, of_sentence, of_series, of_table, scan_entries, slack_channel};
+use api::error::ApiError;
+use api::records::{TimelineImportForm, TimestampedEntries, TimestampedRow};
+use edits::{Messages, is_newer};
+use evidence::logs::entries::{
+    Entries, EntriesError, Entry, Overview, of_lines, of_sentence, of_series, of_table,
+    scan_entries, slack_channel,
+};
 use evidence::reading::{Data, Outcome};
 use evidence::time::{LocalError, Micros, Zone, read_zone};
-use ledger::model::actor::Actor;
-use ledger::model::command::{Command, CommandResult, MAX_TIMELINE_ENTRIES, NewTimelineEntry, TimelineEntryCommand};
-use ledger::model::event::{CitationKind, Event, Occurred, Precision, Provenance, TimelineEntryKind};
-use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId} ;
 use ledger::access::authorization::{Act, may};
+use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId};
+use ledger::model::actor::Actor;
+use ledger::model::command::{
+    Command, CommandResult, MAX_TIMELINE_ENTRIES, NewTimelineEntry, TimelineEntryCommand,
+};
+use ledger::model::event::{
+    CitationKind, Event, Occurred, Precision, Provenance, TimelineEntryKind,
+};
 use ledger::model::state::{Evidence, EvidenceKind, Progress, State, TimelineEntry};
-use ledger::text::quote_unknown_ids ;
-use notification::{Notification, collect_alerts} ;
-use spans::{is_manually_corrected, update_span} ;
-use std::collections::{BTreeMap, BTreeSet} ;
+use ledger::text::quote_unknown_ids;
+use notification::{Notification, collect_alerts};
+use spans::{is_manually_corrected, update_span};
+use std::collections::{BTreeMap, BTreeSet};
 
 impl Engine {
     /// Lists the timestamped entries that contain `filter`, ignoring case.

@@ -1,9 +1,9 @@
 //! The write path that all commands share.
 
-use crate::requests::actors::signed_in;
 use crate::incidents::incident_cache::{CachedIncident, FoldedState};
-use crate::traps::Candidates;
+use crate::requests::actors::signed_in;
 use crate::requests::refusal::{forbid, refuse};
+use crate::traps::Candidates;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::batch::Batch;
@@ -13,18 +13,18 @@ use async_trait::async_trait;
 use evidence::secrets::mask;
 use evidence::time::Micros;
 use futures::FutureExt;
-use ledger::model::actor::{Actor, ActorKind, AuthMethod};
-use ledger::replay::apply::{Content, Entry, apply};
-use ledger::model::command::{Command, CommandResult, SystemCommand, WatchCommand};
-use ledger::decide::{Decision, decide, decide_system, summarize_events};
-use ledger::model::event::{Attribute, Event, SourceMode};
-use ledger::id::{ActorId, AnyId, CommandId, LedgerId, Slug, slug_of};
 use ledger::access::authorization::{Act, may};
+use ledger::decide::{Decision, decide, decide_system, summarize_events};
+use ledger::id::{ActorId, AnyId, CommandId, LedgerId, Slug, slug_of};
+use ledger::model::actor::{Actor, ActorKind, AuthMethod};
+use ledger::model::command::{Command, CommandResult, SystemCommand, WatchCommand};
+use ledger::model::event::{Attribute, Event, SourceMode};
 use ledger::model::record::{Envelope, Record, TooLarge, decode, seal};
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::model::state::{LifecycleChange, State};
-use ledger::rules::supplier::{Delivery, record_supplies};
 use ledger::model::trap::TrapCommand;
+use ledger::replay::apply::{Content, Entry, apply};
+use ledger::rules::supplier::{Delivery, record_supplies};
 use std::borrow::Cow;
 use store::{Appended, LedgerKind};
 use uuid::Uuid;
@@ -276,9 +276,7 @@ impl Engine {
             Command::HandOver { to } | Command::TransferCommand { to, .. } => {
                 self.check_can_coordinate(to).await
             }
-            Command::Trap(TrapCommand::Save(trap)) => {
-                crate::traps::check_trap(state, trap)
-            }
+            Command::Trap(TrapCommand::Save(trap)) => crate::traps::check_trap(state, trap),
             Command::Watch(WatchCommand::Pin { evidence, .. }) => {
                 self.check_watchable(state, *evidence)
             }

@@ -1,30 +1,30 @@
 //! Stores an uploaded file as evidence, and optionally imports it into the timeline.
 
 use crate::audit::{AuditAction, Entry};
-use crate::requests::actors::signed_in;
-use crate::commands::execute::{Executed};
-use crate::files::{ByteStream};
+use crate::commands::execute::Executed;
+use crate::files::ByteStream;
 use crate::files::images::{SIGNATURE_BYTES, detect_image_type};
 use crate::parsing::{is_redacted, raw_of};
+use crate::requests::actors::signed_in;
+use crate::requests::ids;
 use crate::requests::refusal::{forbid, refuse};
 use crate::{Engine, failed};
-use crate::requests::ids;
 use analysis::files::readers::find_view;
-use api::backend::Session ;
-use api::error::ApiError ;
-use api::records::{TimelineImportForm, UploadToken} ;
-use api::services::Uploads ;
-use async_trait::async_trait ;
-use evidence::time::{capture_time, Micros, TimeError, TimeFieldError};
-use futures::StreamExt ;
+use api::backend::Session;
+use api::error::ApiError;
+use api::records::{TimelineImportForm, UploadToken};
+use api::services::Uploads;
+use async_trait::async_trait;
+use evidence::time::{Micros, TimeError, TimeFieldError, capture_time};
+use futures::StreamExt;
+use ledger::access::authorization::{Act, may};
+use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::{Actor, ActorKind};
 use ledger::model::command::{Command, CommandResult};
 use ledger::model::event::{BlobRef, Event, Material, TimelineEntryKind};
-use ledger::id::{AnyId, CommandId, EvidenceId, LedgerId, Slug, StreamKey} ;
-use ledger::access::authorization::{Act, may};
 use ledger::model::result_views::assign_file_view;
 use ledger::rules::supplier::{Delivery, record_supplies};
-use store::blobs::BlobError ;
+use store::blobs::BlobError;
 
 pub const DEFAULT_MAX_FILE_MIB: u32 = 256;
 /// Incidents can last weeks, and pipelines should report every deployment during that time.

@@ -17,25 +17,25 @@ pub(crate) use downloads::{Caption, to_window};
 pub(crate) use effects::prove_effect;
 pub(crate) use figures::load_figure;
 
-use crate::queries::effects::series_namer;
 use crate::exports::drawing::Size;
-use crate::files::{preview};
+use crate::files::preview;
 use crate::parsing::{hold_memory, parse_evidence, parse_measurement, parse_response};
+use crate::queries::effects::series_namer;
 use crate::{Engine, failed};
 use analysis::framework::selection::{reduce_for_chart, step_of};
-use api::error::ApiError ;
-use charts::{Chart, ChartParams, EffectChart, Side} ;
-use evidence::query::{promql, Query};
+use api::error::ApiError;
+use charts::{Chart, ChartParams, EffectChart, Side};
+use evidence::query::{Query, promql};
 use evidence::reading::{Data, Reading, Series};
-use evidence::responses::tool_reply::{fit_query};
+use evidence::responses::tool_reply::fit_query;
 use evidence::time::{Micros, Window};
-use ledger::id::{ActionId, AnyId, LedgerId} ;
-use ledger::rules::{Verdict, current_verdict, describe_change} ;
+use ledger::id::{ActionId, AnyId, LedgerId};
 use ledger::model::state::{Evidence, EvidenceKind, State};
 use ledger::rules::action_status::describe_measurement;
-use markers::list_markers ;
-use std::sync::Arc ;
-use store::blobs::BlobStore ;
+use ledger::rules::{Verdict, current_verdict, describe_change};
+use markers::list_markers;
+use std::sync::Arc;
+use store::blobs::BlobStore;
 
 /// The zoomed range and the unit that was set.
 pub(crate) type ChartKey = (Option<(Micros, Micros)>, Option<String>);

@@ -178,8 +178,8 @@ pub fn escape_formula(value: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use evidence::values::number::Number;
     use evidence::reading::Point;
+    use evidence::values::number::Number;
 
     fn series(pod: &str, points: &[(i64, &str)]) -> Series {
         let point = |(at, value): &(i64, &str)| Point {

@@ -5,11 +5,11 @@ use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use futures::stream::BoxStream;
+use ledger::id::{EvidenceId, LedgerId, Slug};
+use ledger::model::record::decode;
 use ledger::replay::apply::Entry;
 use ledger::replay::history::redaction_count;
-use ledger::id::{EvidenceId, LedgerId, Slug};
 use ledger::replay::ratings::without_rating;
-use ledger::model::record::decode;
 use std::io;
 use store::bundle::{load_outline, stream_bundle};
 

@@ -16,11 +16,11 @@ use crate::parsing::{StoredEvidence, hold_memory, track_reads};
 use analysis::framework::proofs::{add_detail, format_window};
 use analysis::framework::views::View;
 use evidence::secrets::mask;
-use ledger::post_mortem::evidence_title::title_evidence;
 use ledger::id::LedgerId;
+use ledger::model::state::State;
+use ledger::post_mortem::evidence_title::title_evidence;
 use ledger::proof::{Claim, Proof, ProofContent, ProofRequest, Proofs};
 use ledger::rules::incident_start;
-use ledger::model::state::State;
 
 /// The default suits a page for the team.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]

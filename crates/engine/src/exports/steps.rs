@@ -4,10 +4,10 @@ use super::proofs::ProofOptions;
 use crate::Engine;
 use crate::parsing::track_reads;
 use api::charts::ProofSize;
-use ledger::post_mortem::evidence_title::title_evidence;
 use ledger::id::{HypothesisId, LedgerId, Slug};
-use ledger::proof::{Proof, ProofContent, ProofRequest};
 use ledger::model::state::State;
+use ledger::post_mortem::evidence_title::title_evidence;
+use ledger::proof::{Proof, ProofContent, ProofRequest};
 use ledger::rules::steps::rows::StepRow;
 use ledger::view::steps::{StepsView, steps_view};
 

@@ -6,14 +6,16 @@ use crate::Engine;
 use crate::queries::results::title_of;
 use analysis::changes::find_catalog_title;
 use evidence::query::promql::metric_names;
+use evidence::query::zero_fill::strip_zero_fill;
 use evidence::query::{QueryKind, query_title};
 use evidence::secrets::mask;
-use evidence::query::zero_fill::strip_zero_fill;
-use ledger::post_mortem::evidence_title::{find_given_title, is_named_by_response, title_evidence, title_without_query};
 use ledger::id::{EvidenceId, LedgerId};
+use ledger::model::state::{Evidence, State};
+use ledger::post_mortem::evidence_title::{
+    find_given_title, is_named_by_response, title_evidence, title_without_query,
+};
 use ledger::post_mortem::report::Report;
 use ledger::proof::{CitedEvidence, Claim, ProofRequest};
-use ledger::model::state::{Evidence, State};
 
 impl Engine {
     /// The given title, or else the catalog's, or else the one on its card if `options` allow that.

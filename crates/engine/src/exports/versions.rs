@@ -7,12 +7,12 @@ use super::proofs::ProofOptions;
 use crate::parsing::{is_redacted, require_reads};
 use crate::{Engine, failed};
 use api::error::ApiError;
-use ledger::model::event::BlobRef;
 use ledger::id::LedgerId;
+use ledger::model::event::BlobRef;
+use ledger::model::state::{Published, State};
 use ledger::post_mortem::published::{StoredVersion, list_appendices};
 use ledger::post_mortem::report::Report;
 use ledger::proof::{Proof, ProofRequest};
-use ledger::model::state::{Published, State};
 use serde::{Deserialize, Serialize};
 
 /// This is a stored format, so a new field of a report or a proof needs a default.

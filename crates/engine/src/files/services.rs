@@ -1,9 +1,9 @@
 //! Authorizes the file operations of the user interface.
 
 use super::{StoredFile, dump_series, report};
+use crate::Engine;
 use crate::parsing::require_reads;
 use crate::requests::refusal::refuse;
-use crate::Engine;
 use crate::requests::zones;
 use analysis::Reader;
 use api::backend::Session;
@@ -15,9 +15,9 @@ use api::thread_dumps::DumpComparison;
 use async_trait::async_trait;
 use evidence::time::{Micros, read_zone};
 use futures::FutureExt;
+use ledger::id::{CommandId, EvidenceId, Slug};
 use ledger::model::command::{Command, CommandResult};
 use ledger::model::event::Attribute;
-use ledger::id::{CommandId, EvidenceId, Slug};
 use ledger::model::state::State;
 
 #[async_trait]

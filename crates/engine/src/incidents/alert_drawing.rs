@@ -2,8 +2,8 @@
 
 use api::alerts::AlertDrawing;
 use evidence::time::Micros;
-use ledger::rules::episodes::Lanes;
 use ledger::id::Slug;
+use ledger::rules::episodes::Lanes;
 
 #[derive(Clone)]
 pub(crate) struct SharedDrawing {

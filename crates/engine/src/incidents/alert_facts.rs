@@ -1,13 +1,13 @@
 //! The facts by which alerts and incidents are matched without loading any state.
 
-use crate::requests::ids;
 use crate::parsing::alert_payload::Identity;
+use crate::requests::ids;
 use evidence::telemetry::LabelRole;
 use evidence::time::Micros;
-use ledger::rules::alert::KnownFirings;
 use ledger::access::solo::is_unattended;
 use ledger::model::state::State;
 use ledger::model::transfers::Transfers;
+use ledger::rules::alert::KnownFirings;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -3,10 +3,10 @@
 use crate::{Engine, failed};
 use api::error::ApiError;
 use evidence::time::Micros;
-use ledger::replay::apply::Content;
-use ledger::model::event::Event;
 use ledger::id::{LedgerId, Slug};
+use ledger::model::event::Event;
 use ledger::model::state::State;
+use ledger::replay::apply::Content;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::pin::pin;

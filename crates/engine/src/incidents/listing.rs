@@ -2,8 +2,8 @@
 
 mod stored;
 
-use crate::requests::actors::signed_in;
 use crate::incidents::alert_facts::AlertFacts;
+use crate::requests::actors::signed_in;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
@@ -11,19 +11,19 @@ use api::records::{IncidentListing, IncidentPage, IncidentRemarks, IncidentSumma
 use api::services::{Authentication, Listing};
 use async_trait::async_trait;
 use evidence::time::Micros;
-use ledger::model::actor::Names;
 use ledger::access::agents::{list_removed, list_stream_owners};
-use ledger::model::event::IncidentState;
-use ledger::id::{ActorId, AnyId, LedgerId, Slug};
 use ledger::access::authorization::Audience;
-use ledger::rules::state_since;
-use ledger::rules::stale::check_live_summary;
+use ledger::id::{ActorId, AnyId, LedgerId, Slug};
+use ledger::model::actor::Names;
+use ledger::model::event::IncidentState;
 use ledger::model::state::State;
+use ledger::rules::stale::check_live_summary;
+use ledger::rules::state_since;
 use ledger::text::citations;
 use ledger::view::chip::{Chips, chip};
 use ledger::view::follow_up::is_overdue;
-use ledger::view::paging::PageRequest;
 use ledger::view::incident_row::{IncidentRow, incident_row};
+use ledger::view::paging::PageRequest;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashMap};

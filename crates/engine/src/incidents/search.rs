@@ -1,7 +1,7 @@
 //! Searches the incidents that a user may read.
 
-use crate::requests::actors::signed_in;
 use crate::incidents::listing::Summary;
+use crate::requests::actors::signed_in;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;

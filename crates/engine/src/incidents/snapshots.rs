@@ -10,8 +10,8 @@ use api::services::{Authentication, Snapshots};
 use async_trait::async_trait;
 use evidence::time::Micros;
 use ledger::id::Slug;
-use ledger::replay::ratings::Ratings;
 use ledger::model::state::State;
+use ledger::replay::ratings::Ratings;
 use std::sync::Arc;
 
 #[async_trait]

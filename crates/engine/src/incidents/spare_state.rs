@@ -3,8 +3,8 @@
 //! The state that the request holds becomes the spare. When the current state is held in turn, the
 //! spare is usually free again, and needs only the few events that it has missed.
 
-use ledger::replay::apply::{Entry, apply};
 use ledger::model::state::State;
+use ledger::replay::apply::{Entry, apply};
 use std::mem;
 use std::sync::Arc;
 
@@ -52,8 +52,8 @@ impl SpareState {
 mod tests {
     use super::*;
     use evidence::time::Micros;
-    use ledger::replay::apply::{Content, fold};
     use ledger::model::event::Event;
+    use ledger::replay::apply::{Content, fold};
 
     fn build_entry(seq: u64) -> Entry {
         let event = Event::PassStarted { pass: 1, title: format!("Pass {seq}") };

@@ -5,18 +5,18 @@ mod recent;
 
 pub(crate) use directory::SharedDirectory;
 
-use crate::access::participants;
 use crate::access::auth::sha256_of;
-use crate::requests::actors::signed_in;
+use crate::access::participants;
 use crate::incidents::incident_cache::CachedIncident;
+use crate::requests::actors::signed_in;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::SourceCard;
 use directory::Directory;
-use ledger::model::actor::Names;
-use ledger::id::{ActorId, Slug};
 use ledger::access::authorization::{Act, Audience, may};
+use ledger::id::{ActorId, Slug};
+use ledger::model::actor::Names;
 use recent::Recent;
 use std::collections::HashSet;
 use std::sync::Arc;

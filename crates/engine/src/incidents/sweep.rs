@@ -2,9 +2,9 @@
 
 use crate::{Engine, failed};
 use api::error::ApiError;
-use ledger::replay::apply::{Content, Entry};
 use ledger::id::{BlobId, LedgerId};
 use ledger::model::record::decode;
+use ledger::replay::apply::{Content, Entry};
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::time::Duration;
 use store::blobs::{find_added_blob, redacted_blobs};

@@ -5,8 +5,8 @@ use super::{LimitedBlob, compute, parse_blob, parse_response, parse_text, scan_b
 use analysis::framework::registry::{BlobContent, Erased, EvidenceStore, Parser, Scanner, Work};
 use api::error::ApiError;
 use async_trait::async_trait;
-use ledger::model::event::{BlobRef, Material};
 use ledger::id::{BlobId, EvidenceId, LedgerId};
+use ledger::model::event::{BlobRef, Material};
 use ledger::model::state::{Evidence, EvidenceKind, State};
 use store::blobs::BlobStore;
 

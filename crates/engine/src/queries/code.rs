@@ -10,10 +10,10 @@ use evidence::query::code::{format_file_query, is_hash};
 use evidence::query::{Query, Statement};
 use evidence::reading::{Data, Reading};
 use evidence::time::Window;
+use ledger::access::authorization::{Act, may};
+use ledger::id::{ActorId, EvidenceId};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};
 use ledger::model::event::Material;
-use ledger::id::{ActorId, EvidenceId};
-use ledger::access::authorization::{Act, may};
 use ledger::model::state::{EvidenceKind, State};
 use std::time::Duration;
 

@@ -3,9 +3,9 @@
 mod present;
 
 use crate::Engine;
-use crate::requests::actors::signed_in;
 use crate::parsing::{compute, hold_memory, is_redacted, parse_evidence, parse_measurement};
 use crate::queries::runs::RunRequest;
+use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use analysis::metrics::result_comparison::{Coverage, Row, Side, compare, has_fixed_time};
 use api::backend::Session;
@@ -14,8 +14,8 @@ use api::records::RunStarted;
 use api::results::BaselineWindow;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Outcome, Reading};
-use evidence::responses::tool_reply::{MAY_BE_INCOMPLETE, fit_query};
 use evidence::responses::elasticsearch::histogram;
+use evidence::responses::tool_reply::{MAY_BE_INCOMPLETE, fit_query};
 use evidence::time::{Micros, TimeContext, Window};
 use ledger::id::{CommandId, EvidenceId, LedgerId, Slug};
 use ledger::model::linked_runs::RunLink;

@@ -1,11 +1,11 @@
 //! Runs the probes that explain an empty result, and records the verdict.
 
-use crate::requests::actors::signed_in;
 use crate::parsing::{parse_evidence, parse_response};
 use crate::queries::runs::RunRequest;
+use crate::requests::actors::signed_in;
+use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use crate::requests::ids;
 use analysis::query_diagnosis::{Case, ProbeResult, Response, Step, Verdict, plan};
 use api::backend::Session;
 use api::error::ApiError;
@@ -14,9 +14,9 @@ use api::results::can_diagnose;
 use evidence::query::Query;
 use evidence::reading::Summary;
 use evidence::time::Micros;
+use ledger::id::{CommandId, EvidenceId, LedgerId, Slug};
 use ledger::model::actor::Actor;
 use ledger::model::event::Event;
-use ledger::id::{CommandId, EvidenceId, LedgerId, Slug};
 use ledger::model::linked_runs::{Diagnosis, RunLink};
 use ledger::model::state::{Progress, Run, State};
 use std::sync::Arc;

@@ -1,8 +1,8 @@
 //! Measures the effect of an action by comparing a metric before and after it.
 
-use crate::requests::actors::signed_in;
 use crate::parsing::{compute, hold_memory, parse_evidence, parse_measurement};
 use crate::queries::runs::source_of;
+use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use analysis::framework::selection::within;
@@ -12,15 +12,15 @@ use api::records::EffectForm;
 use api::services::Effects;
 use async_trait::async_trait;
 use evidence::query::QuerySpec;
-use evidence::reading::{Data, Series};
 use evidence::reading::reduce::{Spread, is_single_series, spread, spread_without_range};
+use evidence::reading::{Data, Series};
 use evidence::time::Window;
+use ledger::id::{ActionId, CommandId, EvidenceId, LedgerId, Slug};
 use ledger::model::command::{ActionCommand, Command, CommandResult};
 use ledger::model::event::{Effect, Measurement};
-use ledger::id::{ActionId, CommandId, EvidenceId, LedgerId, Slug};
 use ledger::model::record::MAX_BODY_BYTES;
-use ledger::rules::describe_change;
 use ledger::model::state::{Evidence, State};
+use ledger::rules::describe_change;
 use std::collections::BTreeMap;
 
 /// The coarsest query step. Short windows are measured with a finer one.
@@ -256,9 +256,9 @@ fn parse_window_length(minutes: &str) -> Result<u32, ApiError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use evidence::values::number::Number;
     use evidence::reading::Point;
     use evidence::time::Micros;
+    use evidence::values::number::Number;
 
     /// Ten minutes of one metric for `count` pods, with typical Kubernetes labels.
     fn pods(count: usize) -> Vec<Series> {

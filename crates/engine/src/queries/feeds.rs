@@ -1,21 +1,21 @@
 //! Refreshes the queries that feed the timeline.
 
 use crate::Engine;
+use crate::queries::runs::RunRequest;
 use crate::requests::ids;
-use crate::queries::runs::{RunRequest};
 use crate::requests::refusal::refuse;
-use api::error::ApiError ;
-use api::records::{RunStarted, TimelineImportForm} ;
-use evidence::query::{Query, QueryKind} ;
-use evidence::time::Window ;
-use ledger::model::actor::{Actor};
-use ledger::model::command::{CommandResult};
-use ledger::model::event::{TimelineEntryKind};
+use api::error::ApiError;
+use api::records::{RunStarted, TimelineImportForm};
+use evidence::query::{Query, QueryKind};
+use evidence::time::Window;
 use ledger::id::{CommandId, EvidenceId, LedgerId, StreamKey};
-use ledger::rules::{feeds};
-use ledger::model::state::{State};
-use std::time::Duration ;
-use tokio::sync::oneshot ;
+use ledger::model::actor::Actor;
+use ledger::model::command::CommandResult;
+use ledger::model::event::TimelineEntryKind;
+use ledger::model::state::State;
+use ledger::rules::feeds;
+use std::time::Duration;
+use tokio::sync::oneshot;
 
 /// Proxies typically time out after a minute.
 const REPLY_TIMEOUT: Duration = Duration::from_secs(50);

@@ -2,8 +2,8 @@
 
 use crate::requests::zones;
 use crate::{Engine, failed};
-use api::backend::Session ;
-use api::error::ApiError ;
+use api::backend::Session;
+use api::error::ApiError;
 use evidence::import::paste::{Context, Pasted, SearchDefaults, read_with};
 
 impl Engine {

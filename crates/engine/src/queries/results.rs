@@ -9,20 +9,20 @@ use crate::parsing::replies::Parsable;
 use crate::parsing::{
     apply_roles, is_redacted, parse_blob, parse_response, raw_of, read_failed, skim_blob,
 };
-use analysis::input::Decoder;
 use analysis::framework::selection::{reduce_for_chart, step_of};
 use analysis::framework::views::{Rows, View};
+use analysis::input::Decoder;
 use api::error::ApiError;
 use api::records::{ResultContent, ResultView, SeriesRow};
 use charts::{distinguishing_names, has_chart};
-use evidence::values::number::Number;
 use evidence::query::{Query, SCAN, query_title};
 use evidence::reading::{Cell, Column, ColumnRole, Data, Series, Table, Total};
 use evidence::responses::tool_reply::fit_query;
 use evidence::telemetry::Roles;
 use evidence::time::Micros;
-use ledger::model::event::Material;
+use evidence::values::number::Number;
 use ledger::id::{EvidenceId, LedgerId, Slug};
+use ledger::model::event::Material;
 use ledger::model::state::{Evidence, EvidenceKind, State};
 use std::collections::BTreeSet;
 

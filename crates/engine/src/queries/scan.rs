@@ -128,7 +128,8 @@ struct SourceTransport {
 
 impl SourceTransport {
     fn read_reply(&self, response: Response) -> Result<Reply, Reason> {
-        let explain = |failure| evidence::responses::transport::reading(&self.request.source, failure).reason;
+        let explain =
+            |failure| evidence::responses::transport::reading(&self.request.source, failure).reason;
         match response.failure.as_ref().and_then(explain) {
             Some(reason) => Err(reason),
             None => Ok(Reply { status: response.as_parts().status, body: response.body }),

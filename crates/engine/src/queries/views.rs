@@ -1,25 +1,25 @@
 //! Loads the payloads of result views, and stores those whose rows Inquest computes.
 
-use super::backoff::{Backoff};
-use crate::commands::execute::{system_actor};
-use crate::parsing::{StoredEvidence, raw_of, replies, hold_memory, require_reads};
+use super::backoff::Backoff;
+use crate::commands::execute::system_actor;
+use crate::parsing::{StoredEvidence, hold_memory, raw_of, replies, require_reads};
 use crate::{Engine, failed};
 use analysis::framework::views::{self, Payload, Rows, View};
-use api::error::ApiError ;
-use evidence::query::calculation::{SOURCE};
-use evidence::query::{mcp, Query, Statement};
+use api::error::ApiError;
+use evidence::query::calculation::SOURCE;
+use evidence::query::{Query, Statement, mcp};
 use evidence::reading::{Data, Headline, Outcome, Reading};
-use evidence::time::{Window};
-use ledger::replay::apply::{Content, Entry, apply};
+use evidence::time::Window;
+use ledger::decide::decide_system;
+use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::command::SystemCommand;
-use ledger::decide::decide_system ;
 use ledger::model::event::{BlobRef, Event};
-use ledger::id::{EvidenceId, LedgerId} ;
 use ledger::model::linked_runs::RunLink;
 use ledger::model::result_views::STORED_ROWS;
 use ledger::model::state::State;
-use std::sync::Arc ;
-use std::time::Duration ;
+use ledger::replay::apply::{Content, Entry, apply};
+use std::sync::Arc;
+use std::time::Duration;
 
 /// Longer than for recording a result, because each attempt parses the result again.
 const FIRST_RETRY_DELAY: Duration = Duration::from_millis(500);

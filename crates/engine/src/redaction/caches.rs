@@ -6,10 +6,10 @@
 use crate::incidents::incident_cache::{CachedIncident, FoldedState};
 use crate::{Engine, failed};
 use api::error::ApiError;
-use ledger::replay::apply::Content;
-use ledger::model::event::Event;
 use ledger::id::LedgerId;
+use ledger::model::event::Event;
 use ledger::model::record::{Record, decode};
+use ledger::replay::apply::Content;
 use std::collections::HashMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use store::blobs::redacted_blobs;

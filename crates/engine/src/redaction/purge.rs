@@ -4,8 +4,8 @@
 use crate::Engine;
 use api::backend::Session;
 use api::error::ApiError;
-use ledger::id::{BlobId, LedgerId};
 use ledger::access::authorization::{Act, may};
+use ledger::id::{BlobId, LedgerId};
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::model::state::State;
 use std::sync::atomic::{AtomicBool, Ordering};

@@ -4,12 +4,12 @@
 
 use super::derived::Reach;
 use crate::alerts::Leads;
+use ledger::id::{AnyId, EvidenceId};
+use ledger::model::event::{Attribute, CitationKind, Cite, Event, Measurement};
+use ledger::model::record::{REDACTED, Record, RedactionError, Secret, decode};
+use ledger::proof::ProofView;
 use ledger::replay::apply::Content;
 use ledger::rules::episodes::{AlertRule, ChartLevel};
-use ledger::model::event::{Attribute, CitationKind, Cite, Event, Measurement};
-use ledger::id::{AnyId, EvidenceId};
-use ledger::proof::ProofView;
-use ledger::model::record::{REDACTED, Record, RedactionError, Secret, decode};
 use serde_json::Value;
 use std::collections::BTreeSet;
 

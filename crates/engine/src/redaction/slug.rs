@@ -6,10 +6,10 @@ use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use api::error::ApiError;
 use evidence::secrets::mask;
-use ledger::replay::apply::Content;
-use ledger::model::event::Event;
 use ledger::id::{LedgerId, Slug, slug_of};
+use ledger::model::event::Event;
 use ledger::model::record::{Secret, decode};
+use ledger::replay::apply::Content;
 
 impl Engine {
     /// Renames the incident if any part of `text` went into its slug.

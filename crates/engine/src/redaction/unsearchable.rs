@@ -5,8 +5,8 @@ use crate::Engine;
 use crate::parsing::scan_for_redaction;
 use analysis::input::Decoder;
 use api::error::ApiError;
-use ledger::model::event::Material;
 use ledger::id::{EvidenceId, LedgerId};
+use ledger::model::event::Material;
 use ledger::model::state::{EvidenceKind, State};
 use std::io::Read;
 

@@ -3,8 +3,8 @@
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::Me;
-use ledger::model::actor::Names;
 use ledger::id::ActorId;
+use ledger::model::actor::Names;
 
 pub(crate) fn signed_in(session: &Session) -> Result<&Me, ApiError> {
     session.me.as_ref().ok_or(ApiError::SignIn)

@@ -9,8 +9,8 @@ use api::traps::TrapSuggestion;
 use evidence::query::SourceKind;
 use ledger::id::{AnyId, RetractionId, Slug};
 use ledger::model::state::{Run, State};
-use ledger::text::one_line;
 use ledger::model::trap::SavedTrap;
+use ledger::text::one_line;
 use traps::{QueryResult, Tree, suggest_pattern};
 
 const OPERATION: &str = "could not save the trap";

@@ -3,9 +3,9 @@
 use crate::support::{START, empty_ledger};
 use engine::access::auth::{Auth, AuthError, NewPerson, SignIn};
 use evidence::time::Micros;
+use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name};
 use ledger::model::event::Role;
-use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
 use std::fs;
 use store::{DataFolder, SqliteStore};
 use tempfile::TempDir;

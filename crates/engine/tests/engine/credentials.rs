@@ -8,12 +8,14 @@ use api::error::ApiError;
 use api::records::{AccountChange, AgentRole, NewToken, RunForm, RunStarted, TokenScope};
 use api::services::{Commands, Listing, Queries, Search};
 use engine::access::auth::{Auth, NewPerson, ProviderUser};
-use engine::{Bearer, CredentialCaller, Engine, Parts, Seat, command_line_session, is_budget_exhausted};
 use engine::requests::ids;
+use engine::{
+    Bearer, CredentialCaller, Engine, Parts, Seat, command_line_session, is_budget_exhausted,
+};
 use ledger::access::agents::SeatRole;
+use ledger::id::{ActorId, Slug};
 use ledger::model::command::{Command, NewIncident, NewStream};
 use ledger::model::event::Role;
-use ledger::id::{ActorId, Slug};
 use ledger::model::state::State;
 use sources::Sources;
 use sources::clock::Clock;

@@ -9,12 +9,12 @@ use api::records::{
 };
 use api::services::{Commands, JoinLinks, Listing, Queries, Search, Uploads};
 use engine::access::auth::{Auth, NewPerson};
-use engine::{Caller, Engine, Parts, is_budget_exhausted};
 use engine::requests::ids;
+use engine::{Caller, Engine, Parts, is_budget_exhausted};
 use futures::future::join_all;
+use ledger::id::{ActorId, CommandId, Slug};
 use ledger::model::command::{Command, CommandResult, NewIncident, NewStream, WatchCommand};
 use ledger::model::event::Role;
-use ledger::id::{ActorId, CommandId, Slug};
 use ledger::model::refusal::RefusalKind;
 use ledger::model::state::State;
 use sources::Sources;

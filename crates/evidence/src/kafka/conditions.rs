@@ -4,9 +4,9 @@ use super::brokers::{broker_label, is_same_broker};
 use super::context::Context;
 use super::roles::{Role, is_context};
 use super::{Broker, Judgement, KnownBrokers, Signal};
-use crate::values::number::Number;
 use crate::reading::Series;
 use crate::time::Micros;
+use crate::values::number::Number;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A latency is elevated from this multiple of the broker's baseline.

@@ -1,9 +1,9 @@
 //! The context series of a response, indexed by time and broker.
 
 use super::roles::Role;
-use crate::values::number::Number;
 use crate::reading::Series;
 use crate::time::Micros;
+use crate::values::number::Number;
 use std::collections::BTreeMap;
 
 /// The broker name under which cluster-wide values are stored.

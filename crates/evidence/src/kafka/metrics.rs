@@ -7,18 +7,18 @@
 mod verify;
 
 use super::brokers::{broker_label, has_address};
-use super::context::{Context};
+use super::context::Context;
 use super::queries::{COUNTS_LABEL, REPLICAS};
-use super::roles::{is_context};
-use super::scrapes::{is_scrapes_query};
+use super::roles::is_context;
+use super::scrapes::is_scrapes_query;
 use super::{Broker, KnownBrokers, Leadership, Missing, Partition};
-use crate::values::number::{Number};
-use crate::query::{promql, Query};
+use crate::query::{Query, promql};
 use crate::reading::{Data, Reading, Series};
-use crate::telemetry::{LabelRole};
+use crate::telemetry::LabelRole;
 use crate::telemetry::spellings::{Spelling, spell_bean};
-use crate::time::{Micros};
-use std::collections::{BTreeMap, BTreeSet} ;
+use crate::time::Micros;
+use crate::values::number::Number;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// What some exporters give as the leader of a partition that has none.
 const NO_LEADER: &str = "-1";

@@ -4,8 +4,8 @@ use super::brokers::has_address;
 use super::queries::{COUNTS_LABEL, REPLICAS};
 use super::roles::is_context;
 use super::{KnownBrokers, LeadershipSeries, origin_of};
-use crate::values::number::Number;
 use crate::reading::{Data, Headline, Outcome, Point, Reading, Series};
+use crate::values::number::Number;
 use std::collections::BTreeMap;
 
 /// Removes context series and turns leadership metrics into one series of counts per broker. Other

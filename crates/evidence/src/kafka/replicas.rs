@@ -1,10 +1,10 @@
 //! Metrics for offline and under-replicated partitions.
 
 use super::has_context;
-use crate::values::number::Number;
 use crate::query::promql;
 use crate::reading::Series;
 use crate::time::Micros;
+use crate::values::number::Number;
 use std::collections::BTreeSet;
 
 /// The kind of unhealthy partition that a metric counts.

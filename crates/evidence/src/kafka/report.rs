@@ -2,8 +2,8 @@
 
 use super::{Broker, Distribution, Remedy, Samples, Shortfall, Totals, Unavailability};
 use crate::display::format_share;
-use crate::values::number::Number;
 use crate::reading::{Cell, Column, ColumnRole, Table};
+use crate::values::number::Number;
 use std::collections::BTreeMap;
 
 impl Distribution {

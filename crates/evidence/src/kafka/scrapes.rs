@@ -5,8 +5,8 @@
 
 use crate::query::Query;
 use crate::reading::Series;
-use crate::values::statistics::median;
 use crate::time::{Micros, Window};
+use crate::values::statistics::median;
 use std::collections::BTreeMap;
 
 /// A target that was scraped.

@@ -3,10 +3,10 @@
 use super::brokers::broker_label;
 use super::roles::is_context;
 use super::{MAX_PROCESSOR_IDLE, share_unit};
-use crate::values::number::Number;
 use crate::query::promql;
 use crate::reading::Series;
 use crate::time::Micros;
+use crate::values::number::Number;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A number by which brokers can be ranked.

@@ -29,10 +29,10 @@ pub use overview::Overview;
 pub use record::{FieldFilter, LogRecord};
 pub use timestamp::Timestamp;
 
-use crate::values::number::Number;
 use crate::reading::{Cell, Line, Series, Table};
 use crate::telemetry::fields::ORIGINS;
 use crate::time::Micros;
+use crate::values::number::Number;
 use overview::Collector;
 use timestamp::TimestampParser;
 

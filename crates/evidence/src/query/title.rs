@@ -3,11 +3,11 @@
 
 mod search;
 
-use crate::display::{shorten};
-use crate::query::{calculation, DslOrigin, QueryKind, QuerySpec};
+use crate::display::shorten;
 use crate::query::scanner::{self, Token, TokenKind};
+use crate::query::zero_fill::strip_zero_fill;
+use crate::query::{DslOrigin, QueryKind, QuerySpec, calculation};
 use crate::telemetry::{LabelRole, POD_SUFFIX, name_subject, workload_of_pod};
-use crate::query::zero_fill::{strip_zero_fill};
 
 /// A ratio of two metrics with long names fits.
 const MAX_TITLE_CHARS: usize = 120;

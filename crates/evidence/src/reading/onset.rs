@@ -27,8 +27,8 @@
 //! sample that moved is that of minute 3. The climb takes minutes 4 to 6, and its thirds have the
 //! progress 0.3, 0.55 and 0.8. So this is a ramp that starts at minute 3.
 
-use crate::values::statistics::median;
 use crate::time::Micros;
+use crate::values::statistics::median;
 
 /// A shorter return to the normal level is a dip, and the change goes on.
 pub const MIN_RECOVERY_SECS: i64 = 120;

@@ -47,8 +47,8 @@ impl<'a> Range<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::values::number::Number;
     use crate::time::Micros;
+    use crate::values::number::Number;
     use proptest::prelude::*;
 
     proptest! {

@@ -6,8 +6,8 @@
 //! line is drawn across a gap.
 
 use crate::reading::{Point, Series};
-use crate::values::statistics;
 use crate::time::Window;
+use crate::values::statistics;
 
 #[doc(hidden)]
 pub use crate::compat::reduce::*;

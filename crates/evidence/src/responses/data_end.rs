@@ -8,9 +8,9 @@
 //! `rate(errors_total[1m])` fades until 14:03:45, and then has no value. The samples ended
 //! early in that last range, so it is cut where it begins to fall there.
 
+use crate::query::Query;
 use crate::query::dsl::bucket_secs;
 use crate::query::promql::{filters_result, measure_lookback, parse, share_unit_of};
-use crate::query::Query;
 use crate::reading::{Data, Point, Reading, Series};
 use crate::responses::elasticsearch::series::AGGREGATION;
 use crate::time::Micros;
@@ -187,9 +187,9 @@ fn find_last_match(series: &[Series], query: &Query) -> Option<DataEnd> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::values::number::Number;
     use crate::query::QuerySpec;
     use crate::time::Window;
+    use crate::values::number::Number;
 
     const STEP_SECS: u32 = 15;
 

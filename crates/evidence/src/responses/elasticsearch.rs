@@ -19,9 +19,9 @@ mod timestamp;
 pub use aggregations::is_top_list;
 pub use hits::{drop_unrelated_warnings, read_documents};
 
-use crate::responses::unexpected::{self, Api};
 use crate::formats::json::{self, Json};
 use crate::reading::{Data, Headline, Outcome, Reading, Table, Total};
+use crate::responses::unexpected::{self, Api};
 use completeness::Completeness;
 pub(crate) use hits::read_hits;
 pub(crate) use table::TableBuilder;
@@ -66,7 +66,9 @@ pub fn read_with_time_field(
     let response = match json::parse(body) {
         Ok(response @ (Json::Object(_) | Json::List(_))) => response,
         Ok(_) => return unexpected::classify_unexpected_json(&API, status, body),
-        Err(error) => return unexpected::classify_unparsable(&API, &error, status, content_type, body),
+        Err(error) => {
+            return unexpected::classify_unparsable(&API, &error, status, content_type, body);
+        }
     };
     if let Some(error) = response.get("error").filter(|error| **error != Json::Null) {
         return error::read(status, error);

@@ -10,11 +10,11 @@ mod pieces;
 
 pub use pieces::read_pieces;
 
-use crate::responses::unexpected::{self, Api};
-use crate::formats::{json};
-use crate::query::{promql, Query};
+use crate::formats::json;
+use crate::query::{Query, promql};
 use crate::reading::{Data, Reading, Remark, RemarkLevel};
-use serde_json::value::RawValue ;
+use crate::responses::unexpected::{self, Api};
+use serde_json::value::RawValue;
 
 #[doc(hidden)]
 pub use crate::compat::prometheus::*;
@@ -54,7 +54,9 @@ pub fn read(endpoint: Endpoint, status: u16, content_type: Option<&str>, body: &
         Err(_) if json::parse(body).is_ok() => {
             return unexpected::classify_unexpected_json(&API, status, body);
         }
-        Err(error) => return unexpected::classify_unparsable(&API, &error, status, content_type, body),
+        Err(error) => {
+            return unexpected::classify_unparsable(&API, &error, status, content_type, body);
+        }
     };
     let mut reading = match envelope.text("status").as_deref() {
         Some("success") if (200..300).contains(&status) => match envelope.raw("data") {

@@ -2,7 +2,7 @@
 
 use crate::formats::json::{self, Json};
 use crate::reading::Reading;
-use crate::responses::{prometheus, elasticsearch};
+use crate::responses::{elasticsearch, prometheus};
 use std::str::FromStr;
 
 /// The API that produced a response.
@@ -34,7 +34,9 @@ impl FromStr for Kind {
 pub fn read_any(kind: Kind, status: u16, content_type: Option<&str>, body: &[u8]) -> Reading {
     match kind {
         Kind::Prometheus => prometheus::read(guess_prometheus(body), status, content_type, body),
-        Kind::Search => elasticsearch::read(elasticsearch::guess_endpoint(body), status, content_type, body),
+        Kind::Search => {
+            elasticsearch::read(elasticsearch::guess_endpoint(body), status, content_type, body)
+        }
     }
 }
 

@@ -40,10 +40,10 @@ pub use legacy::read_legacy_rows;
 pub use window::fit_query;
 
 use crate::formats::json::{self, Json, ParseError};
-use crate::query::mcp::ToolCall;
-use crate::responses::prometheus::apply_query_context;
 use crate::query::Query;
+use crate::query::mcp::ToolCall;
 use crate::reading::{Data, Headline, Outcome, Reading, Remark};
+use crate::responses::prometheus::apply_query_context;
 use crate::time::Micros;
 use delimited::HeaderRule;
 use document::Document;

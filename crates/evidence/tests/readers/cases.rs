@@ -1,10 +1,10 @@
 //! Real inputs that naive readers get wrong, one test each.
 
 use crate::support::load;
-use evidence::responses::prometheus::{self, Endpoint};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Outcome, Reading, RemarkLevel, Total};
 use evidence::responses::elasticsearch;
+use evidence::responses::prometheus::{self, Endpoint};
 use evidence::time::{Micros, Window};
 
 fn query(status: u16, body: &str) -> Reading {
@@ -12,7 +12,12 @@ fn query(status: u16, body: &str) -> Reading {
 }
 
 fn search(status: u16, body: &str) -> Reading {
-    elasticsearch::read(elasticsearch::Endpoint::Search, status, Some("application/json"), body.as_bytes())
+    elasticsearch::read(
+        elasticsearch::Endpoint::Search,
+        status,
+        Some("application/json"),
+        body.as_bytes(),
+    )
 }
 
 fn code(reading: &Reading) -> &str {

@@ -1,8 +1,8 @@
 //! Headlines that name the largest change, and the order of series.
 
-use evidence::values::number::Number;
 use evidence::reading::{Data, Headline, Outcome, Point, Reading, Series};
 use evidence::time::{Micros, Window};
+use evidence::values::number::Number;
 use proptest::prelude::*;
 
 /// One point a minute, starting `from` minutes after midnight.

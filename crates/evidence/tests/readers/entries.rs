@@ -2,11 +2,14 @@
 //! invented.
 
 use crate::support::load;
-use evidence::logs::entries::{Entries, EntriesError, Entry, entries, of_lines, of_sentence, of_series, of_table, slack_channel};
-use evidence::values::number::Number;
+use evidence::logs::entries::{
+    Entries, EntriesError, Entry, entries, of_lines, of_sentence, of_series, of_table,
+    slack_channel,
+};
 use evidence::reading::{Data, Point, Series};
 use evidence::responses::elasticsearch;
 use evidence::time::Micros;
+use evidence::values::number::Number;
 
 /// 10 Sep 2026 13:18:00 UTC.
 const AT: Micros = Micros(1_789_046_280_000_000);
@@ -350,7 +353,8 @@ fn documents_show_their_origin_and_fall_back_to_their_fields() {
     let body = br#"{"_shards":{"total":1,"successful":1},"hits":{"total":{"value":2,"relation":"eq"},"hits":[
         {"_source":{"@timestamp":"2026-09-10T13:18:00Z","message":"blocked","host":{"name":"node-1"},"kubernetes":{"pod":{"name":"orders-7f"}}}},
         {"_source":{"@timestamp":"2026-09-10T13:18:00Z","api":"Produce","total_ms":22.931,"host":null}}]}}"#;
-    let Data::Lines { lines, .. } = elasticsearch::read(elasticsearch::Endpoint::Search, 200, None, body).data
+    let Data::Lines { lines, .. } =
+        elasticsearch::read(elasticsearch::Endpoint::Search, 200, None, body).data
     else {
         panic!("lines expected")
     };
@@ -362,8 +366,12 @@ fn documents_show_their_origin_and_fall_back_to_their_fields() {
 
 #[test]
 fn rows_of_esql_with_a_time_are_entries() {
-    let answer =
-        elasticsearch::read(elasticsearch::Endpoint::Esql, 200, None, &load("search/es8/esql_rows.json"));
+    let answer = elasticsearch::read(
+        elasticsearch::Endpoint::Esql,
+        200,
+        None,
+        &load("search/es8/esql_rows.json"),
+    );
     let Data::Table(table) = answer.data else { panic!("a table expected") };
     let parsed = of_table(&table);
     let actual: Vec<_> =

@@ -1,8 +1,8 @@
 //! Range queries split into several requests.
 
-use evidence::responses::prometheus::{Endpoint, read, read_pieces};
 use evidence::query::{MAX_PIECES, Query, QuerySpec};
 use evidence::reading::{Data, Outcome, Reading};
+use evidence::responses::prometheus::{Endpoint, read, read_pieces};
 use evidence::time::{Micros, Window};
 use proptest::prelude::*;
 

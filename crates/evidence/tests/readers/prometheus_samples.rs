@@ -1,7 +1,7 @@
 use crate::support::{list, load};
-use evidence::responses::prometheus::{Endpoint, apply_query_context, read};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Outcome;
+use evidence::responses::prometheus::{Endpoint, apply_query_context, read};
 use evidence::time::{Micros, Window};
 
 /// File, endpoint and status, then the expected outcome, reason code and headline.

@@ -1,15 +1,15 @@
 //! Invariants that hold for arbitrary input.
 
-use crate::support::{load};
-use evidence::logs::entries::{entries, of_sentence};
-use evidence::responses::saved::{Kind, read_any};
+use crate::support::load;
 use evidence::import::paste::{KnownSource, read as read_paste};
-use evidence::responses::{prometheus, elasticsearch};
-use evidence::query::{promql, SourceKind};
+use evidence::import::timeline::parse_entries;
+use evidence::logs::entries::{entries, of_sentence};
+use evidence::query::{SourceKind, promql};
 use evidence::reading::{MAX_SUMMARY_BYTES, Outcome, Reading};
+use evidence::responses::saved::{Kind, read_any};
+use evidence::responses::{elasticsearch, prometheus};
 use evidence::time::{Micros, Zone, parse_duration, parse_timestamp};
-use evidence::import::timeline::{parse_entries};
-use proptest::prelude::* ;
+use proptest::prelude::*;
 
 const PROMETHEUS: [prometheus::Endpoint; 8] = [
     prometheus::Endpoint::Query,
@@ -53,7 +53,8 @@ const SEEDS: [&str; 14] = [
 fn read_with_all_endpoints(status: u16, body: &[u8]) -> Vec<Reading> {
     let prometheus =
         PROMETHEUS.into_iter().map(|endpoint| prometheus::read(endpoint, status, None, body));
-    let search = SEARCH.into_iter().map(|endpoint| elasticsearch::read(endpoint, status, None, body));
+    let search =
+        SEARCH.into_iter().map(|endpoint| elasticsearch::read(endpoint, status, None, body));
     let guessed =
         [Kind::Prometheus, Kind::Search].into_iter().map(|kind| read_any(kind, status, None, body));
     prometheus.chain(search).chain(guessed).collect()

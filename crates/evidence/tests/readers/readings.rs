@@ -1,13 +1,13 @@
 //! Summaries, text alternatives, transport failures and saved responses.
 
 use crate::support::load;
-use evidence::responses::saved::{Kind, read_any};
-use evidence::values::number::Number;
-use evidence::responses::prometheus::{self, Endpoint, read};
 use evidence::reading::{Data, MAX_SUMMARY_BYTES, Outcome, Point, Reading, Remark, Series};
 use evidence::responses::elasticsearch;
-use evidence::time::Micros;
+use evidence::responses::prometheus::{self, Endpoint, read};
+use evidence::responses::saved::{Kind, read_any};
 use evidence::responses::transport::{self, Failure};
+use evidence::time::Micros;
+use evidence::values::number::Number;
 
 fn code(reading: &Reading) -> &str {
     reading.reason.as_ref().map_or("", |reason| &reason.code)
@@ -40,8 +40,12 @@ fn sentence_describes_zeros() {
 
 #[test]
 fn sentence_describes_lines() {
-    let reading =
-        elasticsearch::read(elasticsearch::Endpoint::Search, 200, None, &load("search/es8/search_two_hits.json"));
+    let reading = elasticsearch::read(
+        elasticsearch::Endpoint::Search,
+        200,
+        None,
+        &load("search/es8/search_two_hits.json"),
+    );
     assert_eq!(
         reading.sentence(),
         "2 of 10000 or more lines on 30 Nov 2026 from 00:00:00 to 00:00:00 UTC."

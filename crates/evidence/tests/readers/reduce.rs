@@ -1,9 +1,9 @@
 //! Downsampling and summary statistics.
 
-use evidence::values::number::Number;
-use evidence::reading::{Outcome, Point, Series};
 use evidence::reading::reduce::{Spread, reduce, spread};
+use evidence::reading::{Outcome, Point, Series};
 use evidence::time::Micros;
+use evidence::values::number::Number;
 use proptest::prelude::*;
 
 fn series(points: impl IntoIterator<Item = (i64, f64)>) -> Series {

@@ -1,11 +1,11 @@
 //! Request construction, query validation, curl commands and links to source UIs.
 
-use evidence::query::dsl::{self, DslError};
 use evidence::import::paste::{self, Pasted};
-use evidence::query::{promql, Query, QuerySpec, SourceKind};
+use evidence::query::dsl::{self, DslError};
 use evidence::query::request::{Payload, build_source_link, curl};
+use evidence::query::{Query, QuerySpec, SourceKind, promql};
 use evidence::time::{Micros, Window};
-use serde_json::json ;
+use serde_json::json;
 
 const WINDOW: Window =
     Window { start: Micros(1_789_045_200_000_000), end: Micros(1_789_047_000_500_000) };

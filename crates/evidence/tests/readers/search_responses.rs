@@ -10,7 +10,12 @@ fn read(hits: &Value, aggregations: &Value) -> Reading {
         "hits": { "total": { "value": 3, "relation": "eq" }, "hits": hits },
         "aggregations": aggregations,
     });
-    elasticsearch::read(Endpoint::Search, 200, Some("application/json"), body.to_string().as_bytes())
+    elasticsearch::read(
+        Endpoint::Search,
+        200,
+        Some("application/json"),
+        body.to_string().as_bytes(),
+    )
 }
 
 fn build_top(values: &[Value]) -> Value {
@@ -66,7 +71,9 @@ fn the_histogram_completes_a_count_that_the_search_stopped() {
             "aggregations": { evidence::responses::elasticsearch::histogram::AGGREGATION: { "buckets": buckets } },
         });
         let endpoint = evidence::responses::elasticsearch::Endpoint::Search;
-        evidence::responses::elasticsearch::read(endpoint, 200, None, body.to_string().as_bytes()).headline.phrase()
+        evidence::responses::elasticsearch::read(endpoint, 200, None, body.to_string().as_bytes())
+            .headline
+            .phrase()
     };
     assert_eq!([headline(false), headline(true)], ["25815 hits", "25815 hits or more"]);
 }

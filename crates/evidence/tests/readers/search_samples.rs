@@ -1,6 +1,6 @@
 use crate::support::{list, load};
-use evidence::responses::saved::{Kind, read_any};
 use evidence::reading::Outcome::{self, CouldNotAsk, NoData, Value, Zero};
+use evidence::responses::saved::{Kind, read_any};
 
 const ALL: &[&str] = &["es7", "es8", "es9", "os2"];
 const ES7: &[&str] = &["es7"];

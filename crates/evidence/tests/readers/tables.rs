@@ -1,9 +1,9 @@
 //! Aggregations, documents and lists as tables and lines.
 
 use crate::support::load;
-use evidence::responses::prometheus;
 use evidence::reading::{Cell, ColumnRole, Data, Outcome, Reading, Table, Total};
 use evidence::responses::elasticsearch::{Endpoint, read};
+use evidence::responses::prometheus;
 use evidence::time::Micros;
 
 fn table(reading: Reading) -> Table {

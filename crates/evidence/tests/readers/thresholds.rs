@@ -1,8 +1,8 @@
 //! Alerting rules in the shapes that common rule sets use, with the measurements worked out by hand.
 
 use evidence::import::paste::{Context, KnownSource, read_alert};
-use evidence::query::promql::{find_threshold, infer_firing_side, parse, remove_threshold};
 use evidence::query::SourceKind;
+use evidence::query::promql::{find_threshold, infer_firing_side, parse, remove_threshold};
 use evidence::time::Micros;
 use serde_json::json;
 

@@ -1,8 +1,8 @@
 //! Pasted lines of `HH:MM text`.
 
 use chrono::NaiveDate;
-use evidence::time::{Micros, Zone, parse_timestamp, read_offset, read_zone};
 use evidence::import::timeline::{BadLine, PastedEntry, parse_entries, parse_paste};
+use evidence::time::{Micros, Zone, parse_timestamp, read_offset, read_zone};
 
 fn at(text: &str) -> Micros {
     parse_timestamp(text, Micros(0)).expect("a valid timestamp")

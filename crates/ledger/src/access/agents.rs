@@ -11,10 +11,9 @@
 //! starts solo mode for her. Then Ben joins. Now the agent must take one stream, hers or a free one,
 //! and only a person can move it to another.
 
-
-use crate::model::event::{Attribute, Event, Role};
-use crate::id::{ActorId, StreamKey};
 use crate::access::solo::works_alone;
+use crate::id::{ActorId, StreamKey};
+use crate::model::event::{Attribute, Event, Role};
 use crate::model::state::{State, Stream};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;

@@ -3,12 +3,15 @@
 //! Each check compares the actor's `AccessLevel` with the `Rule` for the operation. Whether the
 //! operation is valid in the current state is checked later, in [`decide`](crate::decide).
 
-use crate::model::actor::{Actor, ActorKind, AuthMethod};
-use crate::model::command::{ActionCommand, Command, DocumentCommand, FixCommand, NewStream, NewTimelineEntry, TimelineEntryCommand, WatchCommand};
-use crate::model::event::{Attribute, Material, Role, TimelineEntryKind};
-use crate::id::{ActionId, ActorId, AnyId, EvidenceId, QuestionId, StreamKey, TimelineEntryId};
-use crate::model::refusal::{Refusal, RefusalKind};
 use crate::access::solo::was_replaced;
+use crate::id::{ActionId, ActorId, AnyId, EvidenceId, QuestionId, StreamKey, TimelineEntryId};
+use crate::model::actor::{Actor, ActorKind, AuthMethod};
+use crate::model::command::{
+    ActionCommand, Command, DocumentCommand, FixCommand, NewStream, NewTimelineEntry,
+    TimelineEntryCommand, WatchCommand,
+};
+use crate::model::event::{Attribute, Material, Role, TimelineEntryKind};
+use crate::model::refusal::{Refusal, RefusalKind};
 use crate::model::state::{EvidenceKind, State};
 use crate::model::trap::TrapCommand;
 use crate::model::webhook::WEBHOOK_STREAM;

@@ -4,8 +4,8 @@
 //! in solo mode. For example, a link names Logs and Metrics, and Cleo already owns Metrics. Ben joins
 //! and owns Logs, and his brief says why he did not get Metrics.
 
-use crate::model::event::{Attribute, Event, Role};
 use crate::id::{ActorId, StreamKey};
+use crate::model::event::{Attribute, Event, Role};
 use crate::model::state::State;
 use serde::{Deserialize, Serialize};
 use serde_json::json;

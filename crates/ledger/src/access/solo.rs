@@ -14,13 +14,13 @@
 //!
 //! While a person's [own agent](crate::access::agents) works alone, its query does all this for that person.
 
-use crate::model::actor::{Actor, ActorKind, AuthMethod};
 use crate::access::agents::{SeatRole, find_agent_role, find_seat, is_open_to_solo_agent};
-use crate::model::command::Command;
-use crate::model::event::{Attribute, Event, Role, TimelineEntryKind};
-use crate::id::{ActorId, AnyId, StreamKey};
 use crate::access::authorization::{Act, may};
 use crate::access::team::can_start_solo;
+use crate::id::{ActorId, AnyId, StreamKey};
+use crate::model::actor::{Actor, ActorKind, AuthMethod};
+use crate::model::command::Command;
+use crate::model::event::{Attribute, Event, Role, TimelineEntryKind};
 use crate::model::state::{LifecycleChange, Stamp, State, Stream, TimelineEntry};
 use crate::model::webhook;
 use evidence::time::Micros;

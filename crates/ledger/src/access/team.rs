@@ -1,7 +1,7 @@
 //! Consequences of the rule that a coordinator queries only in solo mode.
 
-use crate::id::ActorId;
 use crate::access::solo::has_team;
+use crate::id::ActorId;
 use crate::model::state::{State, Stream};
 
 /// Whether the coordinator has no investigator to run queries for them. Their own agent is none, nor

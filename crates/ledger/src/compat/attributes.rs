@@ -5,10 +5,10 @@
 //! except for steps. Those keep the form of version 1, which commands still accept: one line of
 //! `role | time | finding | text` each.
 
-use crate::rules::alert::{Alert, FirstLookStatus};
 use crate::model::event::{Attribute, Event};
 use crate::model::linked_runs::{AnalysisRequest, PlaybookCheck};
 use crate::model::state::{Evidence, State};
+use crate::rules::alert::{Alert, FirstLookStatus};
 use crate::rules::steps::{Step, StepRole};
 use evidence::time::{Micros, parse_timestamp};
 use serde::Deserialize;

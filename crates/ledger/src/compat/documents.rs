@@ -1,13 +1,13 @@
 //! Released ways to build documents.
 
+use crate::id::ActorId;
 use crate::model::actor::Names;
 use crate::model::event::Profile;
-use crate::id::ActorId;
+use crate::model::state::State;
+use crate::post_mortem::pages::{PostMortemEditor, build_post_mortem_editor};
 use crate::post_mortem::{
     Appendix, Document, UnmatchedNumbers, brief_with_names, build_with_number_points,
 };
-use crate::model::state::State;
-use crate::post_mortem::pages::{PostMortemEditor, build_post_mortem_editor};
 
 pub use crate::post_mortem::published::restore_customer_text as accept_published_draft;
 

@@ -2,13 +2,13 @@
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{Context, Decision};
+use crate::id::{ActionId, EvidenceId};
 use crate::model::command::ActionCommand;
 use crate::model::event::{Effect, Event, Measurement};
-use crate::id::{ActionId, EvidenceId};
 use crate::model::refusal::{Refusal, RefusalKind};
-use crate::rules::{MeasurementStage, effect_windows, measurement_stage, requested_windows};
-use crate::rules::stale::{check_action, list_action_lapses};
 use crate::model::state::{Action, Done, EvidenceKind, Progress, State};
+use crate::rules::stale::{check_action, list_action_lapses};
+use crate::rules::{MeasurementStage, effect_windows, measurement_stage, requested_windows};
 use evidence::query::{Query, QueryKind, QuerySpec};
 use evidence::time::{Micros, Window};
 

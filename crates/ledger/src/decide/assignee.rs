@@ -2,9 +2,9 @@
 //! the engine refuses those.
 
 use super::Context;
+use crate::id::{ActionId, ActorId};
 use crate::model::actor::ActorKind;
 use crate::model::event::{Attribute, Event, Role};
-use crate::id::{ActionId, ActorId};
 use crate::model::refusal::Refusal;
 
 /// An empty `person` leaves the action unassigned. Returns no event if nothing would change.

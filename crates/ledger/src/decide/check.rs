@@ -1,10 +1,12 @@
 //! Shared validation of text, references and citations.
 
 use super::Context;
-use crate::model::event::{CitationKind, Cite};
 use crate::id::{AnyId, EvidenceId, FindingId, ParagraphId, QuestionId, StreamKey};
+use crate::model::event::{CitationKind, Cite};
 use crate::model::refusal::{Refusal, RefusalKind};
-use crate::model::state::{Evidence, EvidenceKind, Finding, Paragraph, Progress, Question, State, Stream};
+use crate::model::state::{
+    Evidence, EvidenceKind, Finding, Paragraph, Progress, Question, State, Stream,
+};
 use crate::text::{citations, is_ambiguous};
 use evidence::reading::Outcome;
 use std::str::FromStr;

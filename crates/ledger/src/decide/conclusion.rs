@@ -7,13 +7,13 @@ use super::check::MAX_SENTENCE_CHARS;
 use super::hypothesis::require_support;
 use super::marked_cause::apply_draft;
 use super::{Context, edit, note, revision};
+use crate::access::authorization::{Act, may};
+use crate::id::HypothesisId;
 use crate::model::command::Command;
 use crate::model::event::{Attribute, Event};
-use crate::id::HypothesisId;
-use crate::access::authorization::{Act, may};
 use crate::model::refusal::Refusal;
-use crate::rules::root_causes;
 use crate::rules::drafts::quote_root_causes;
+use crate::rules::root_causes;
 
 pub(super) fn conclude(
     context: &Context<'_>,

@@ -2,9 +2,9 @@
 
 use super::check::MAX_SENTENCE_CHARS;
 use super::{Context, Decision};
+use crate::id::{AnyId, ContradictionId, FindingId};
 use crate::model::actor::ActorKind;
 use crate::model::event::{Attribute, CitationKind, Event};
-use crate::id::{AnyId, ContradictionId, FindingId};
 use crate::model::refusal::Refusal;
 use crate::rules::{find_dismissal, find_dispute, find_support_conflict};
 

@@ -2,9 +2,9 @@
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{Context, Decision};
+use crate::id::{AnyId, FollowUpId};
 use crate::model::command::{DocumentCommand, FollowUpCommand};
 use crate::model::event::{Attribute, Event, Part, Profile};
-use crate::id::{AnyId, FollowUpId};
 use crate::model::publication::{Appendix, EDITION, encode_appendices};
 use crate::model::refusal::Refusal;
 use crate::model::state::FollowUp;

@@ -2,11 +2,11 @@
 
 use super::Context;
 use super::edit::set_attribute;
-use crate::model::event::{Attribute, Cite, Event, TimelineEntryKind};
 use crate::id::{ActionId, TimelineEntryId};
+use crate::model::event::{Attribute, Cite, Event, TimelineEntryKind};
 use crate::model::refusal::Refusal;
-use crate::rules::impact::mark_further_onset;
 use crate::model::state::TimelineEntry;
+use crate::rules::impact::mark_further_onset;
 
 /// Hides `id` behind `original`, which gains its citations, milestones and place in the
 /// post-mortem. An action gains nothing. An empty `original` shows the entry again.

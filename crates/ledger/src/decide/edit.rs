@@ -1,16 +1,19 @@
 //! Decides changes to optional fields, texts and overview pins.
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
-use super::{Context, Decision, assignee, conclusion, incident, finding_links, duplicates, onset, question, reopening, resolution, revision, set_aside, steps};
+use super::{
+    Context, Decision, assignee, conclusion, duplicates, finding_links, incident, onset, question,
+    reopening, resolution, revision, set_aside, steps,
+};
+use crate::access::authorization::{Act, may};
+use crate::id::AnyId;
 use crate::model::command::{ActionCommand, Command};
 use crate::model::event::{Attribute, EntryType, Event, Pin, StatedOutcome};
-use crate::id::AnyId;
 use crate::model::linked_runs::AnalysisRequest;
-use crate::access::authorization::{Act, may};
-use crate::proof::ProofView;
 use crate::model::refusal::{Refusal, RefusalKind};
-use crate::rules::impact::FURTHER_ONSET;
 use crate::model::state::{is_web_url, parse_key_figure};
+use crate::proof::ProofView;
+use crate::rules::impact::FURTHER_ONSET;
 use evidence::time::parse_timestamp;
 
 const MAX_KEY_FIGURES: usize = 4;
@@ -60,7 +63,9 @@ pub(super) fn set_attributes(
             (Attribute::Withdrawn, Some(AnyId::QuestionId(id))) => {
                 question::withdraw(context, id, value)?
             }
-            (Attribute::MergedInto, Some(AnyId::MomentId(id))) => duplicates::merge(context, id, value)?,
+            (Attribute::MergedInto, Some(AnyId::MomentId(id))) => {
+                duplicates::merge(context, id, value)?
+            }
             (Attribute::FurtherOnset, Some(AnyId::MomentId(id))) if value.trim().is_empty() => {
                 onset::withdraw(context.state, id)
             }

@@ -4,9 +4,9 @@ use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS};
 use super::contradiction::keep_dispute_open;
 use super::hypothesis::test_hint;
 use super::{Context, Decision};
+use crate::id::{AnyId, EvidenceId, FindingId, QuestionId, StreamKey};
 use crate::model::command::FixCommand;
 use crate::model::event::{Amendment, CitationKind, Cite, Event, Observed};
-use crate::id::{AnyId, EvidenceId, FindingId, QuestionId, StreamKey};
 use crate::model::refusal::Refusal;
 use crate::text::citations;
 

@@ -1,11 +1,11 @@
 //! Decides what a finding means for a hypothesis.
 
 use super::{Context, Decision, revision, steps};
-use crate::model::event::{Attribute, Event};
 use crate::id::{FindingId, HypothesisId};
+use crate::model::event::{Attribute, Event};
 use crate::model::refusal::Refusal;
-use crate::rules::{find_dismissal, find_flaw, linked_findings, underlying_evidence};
 use crate::rules::steps::{Step, StepRole};
+use crate::rules::{find_dismissal, find_flaw, linked_findings, underlying_evidence};
 use crate::text::skip_cited_lines;
 
 /// Decides one of the attributes that link or unlink a finding. A hunch becomes a hypothesis.

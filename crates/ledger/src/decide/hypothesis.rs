@@ -2,12 +2,12 @@
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{Context, Decision, question, revision};
+use crate::id::{EvidenceId, HypothesisId, ParagraphId, QuestionId};
 use crate::model::command::NewRefuter;
 use crate::model::event::{Event, Observed, Rating, Relation};
-use crate::id::{EvidenceId, HypothesisId, ParagraphId, QuestionId};
 use crate::model::refusal::{Refusal, RefusalKind};
-use crate::rules::{HypothesisState, could_detect, passed_tests, predates, state_of, was_tested};
 use crate::model::state::Hypothesis;
+use crate::rules::{HypothesisState, could_detect, passed_tests, predates, state_of, was_tested};
 
 /// Limit per command.
 const MAX_REFUTERS: usize = 12;

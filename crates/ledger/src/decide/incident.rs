@@ -2,14 +2,14 @@
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{Context, Decision, edit};
+use crate::access::authorization::Audience;
+use crate::id::{ActorId, StreamKey, slug_of};
 use crate::model::actor::{ActorKind, AuthMethod};
 use crate::model::command::{NewIncident, NewStream};
 use crate::model::event::{Attribute, Event, IncidentState, Part, Role};
-use crate::id::{ActorId, StreamKey, slug_of};
-use crate::access::authorization::Audience;
 use crate::model::refusal::Refusal;
-use crate::rules::milestone_times;
 use crate::rules::action_status::describe_pending_actions;
+use crate::rules::milestone_times;
 use evidence::time::Micros;
 
 /// Applies separately to the labels and the initial streams of a new incident.

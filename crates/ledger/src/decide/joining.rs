@@ -1,12 +1,14 @@
 //! Lets a person's own agent join an incident, and take or open a stream.
 
-use crate::access::agents::{SeatRole, find_agent_role, find_seat, is_open_to_solo_agent, list_takeable, may_open_stream};
+use crate::access::agents::{
+    SeatRole, find_agent_role, find_seat, is_open_to_solo_agent, list_takeable, may_open_stream,
+};
+use crate::access::authorization::{Act, may};
+use crate::decide::decide;
+use crate::id::{ActorId, StreamKey};
 use crate::model::actor::{Actor, ActorKind, AuthMethod};
 use crate::model::command::{Command, NewStream};
-use crate::decide::decide;
 use crate::model::event::{Attribute, Event, Role};
-use crate::id::{ActorId, StreamKey};
-use crate::access::authorization::{Act, may};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::model::state::{State, Stream};
 

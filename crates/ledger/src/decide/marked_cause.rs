@@ -14,14 +14,14 @@
 //! the root cause, and the person gets the task to decide the contradiction between the two.
 
 use super::{Context, Decision};
-use crate::model::actor::ActorKind;
-use crate::replay::apply::{Content, Entry, apply};
-use crate::model::event::{Attribute, Event, Observed, Part};
 use crate::id::{AnyId, ContradictionId, EvidenceId, HypothesisId, QuestionId};
+use crate::model::actor::ActorKind;
+use crate::model::event::{Attribute, Event, Observed, Part};
 use crate::model::publication::section_text;
 use crate::model::refusal::{Refusal, RefusalKind};
-use crate::rules::root_causes;
 use crate::model::state::{Hypothesis, State};
+use crate::replay::apply::{Content, Entry, apply};
+use crate::rules::root_causes;
 use crate::rules::steps::rows::list_steps;
 use crate::rules::titles::{Statement, StepText};
 use std::collections::BTreeMap;

@@ -1,10 +1,10 @@
 //! Decides who takes part in an incident and who coordinates it.
 
 use super::{Context, Decision};
-use crate::model::event::{Event, Role};
-use crate::id::ActorId;
-use crate::model::refusal::Refusal;
 use crate::access::team::{can_start_solo, streams_to_release};
+use crate::id::ActorId;
+use crate::model::event::{Event, Role};
+use crate::model::refusal::Refusal;
 use crate::model::state::Stream;
 
 pub(super) fn set_member(

@@ -2,9 +2,9 @@
 
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_TITLE_CHARS};
 use super::{Context, Decision};
+use crate::id::ParagraphId;
 use crate::model::command::PassEnd;
 use crate::model::event::{Cite, Event};
-use crate::id::ParagraphId;
 use crate::model::refusal::Refusal;
 
 pub(super) fn write_impact(context: &Context<'_>, text: &str) -> Result<Decision, Refusal> {

@@ -8,14 +8,14 @@
 //! onset, and one at 11:00 becomes a further onset.
 
 use super::Decision;
-use crate::model::event::{Attribute, Event, Milestone, Occurred, Precision};
 use crate::id::TimelineEntryId;
+use crate::model::event::{Attribute, Event, Milestone, Occurred, Precision};
+use crate::model::state::State;
 use crate::rules::impact::{
     FURTHER_ONSET_LABEL, MAX_ALERT_DELAY_SECS, Onset, add_further_onset, list_onsets,
     list_recoveries, mark_further_onset,
 };
 use crate::rules::{find_key_times, milestone_times};
-use crate::model::state::State;
 use evidence::time::Micros;
 
 /// An entry to be named, which the state may not have yet.

@@ -3,12 +3,12 @@
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS};
 use super::source::QueryRequest;
 use super::{Context, Decision};
+use crate::id::{EvidenceId, PredictionId, StreamKey};
 use crate::model::command::{Expectation, NewPrediction};
 use crate::model::event::{Event, PredictedQuery, Score};
-use crate::id::{EvidenceId, PredictionId, StreamKey};
 use crate::model::refusal::Refusal;
-use crate::rules::already_seen;
 use crate::model::state::{Prediction, Stamp};
+use crate::rules::already_seen;
 use sha2::{Digest, Sha256};
 use std::fmt::Write;
 

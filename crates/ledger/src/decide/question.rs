@@ -2,10 +2,10 @@
 
 use super::check::{MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{Context, Decision, broad_question};
+use crate::access::authorization::{Act, may};
+use crate::id::{EvidenceId, QuestionId, StreamKey};
 use crate::model::command::Command;
 use crate::model::event::{Attribute, Event, QuestionEnd};
-use crate::id::{EvidenceId, QuestionId, StreamKey};
-use crate::access::authorization::{Act, may};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::model::state::{Question, State};
 use evidence::time::Window;

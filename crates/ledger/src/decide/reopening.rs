@@ -3,13 +3,13 @@
 use super::check::MAX_SENTENCE_CHARS;
 use super::finding_links::set_link;
 use super::{Context, revision};
-use crate::model::event::{Attribute, Event};
 use crate::id::HypothesisId;
+use crate::model::event::{Attribute, Event};
 use crate::model::refusal::Refusal;
+use crate::model::state::{Hypothesis, State};
 use crate::rules::{
     DismissalKind, TestOutcome, evaluate_test, find_dismissal, find_support_conflict, list_links,
 };
-use crate::model::state::{Hypothesis, State};
 
 /// Sets aside everything that dismissed the hypothesis. Each failed test returns to its stream with
 /// the reason, and the findings that ruled it out so far no longer count.

@@ -4,8 +4,8 @@ use super::Context;
 use super::check::MAX_PARAGRAPH_CHARS;
 use crate::model::event::{Attribute, Event};
 use crate::model::refusal::Refusal;
-use crate::rules::resolution::{NO_FIX, encode_period, parse_fixes, parse_periods};
 use crate::rules::incident_start;
+use crate::rules::resolution::{NO_FIX, encode_period, parse_fixes, parse_periods};
 
 /// Bounds the size of one event. More than a thousand periods fit.
 const MAX_PERIOD_LIST_CHARS: usize = 100_000;

@@ -2,8 +2,8 @@
 
 use super::check::MAX_SENTENCE_CHARS;
 use super::{Context, Decision};
-use crate::model::event::{AffirmedClaim, Event};
 use crate::id::{AnyId, EvidenceId, RetractionId};
+use crate::model::event::{AffirmedClaim, Event};
 use crate::model::refusal::Refusal;
 use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::{needs_second_review, underlying_evidence};

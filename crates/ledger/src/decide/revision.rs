@@ -3,9 +3,9 @@
 use super::Context;
 use super::check::MAX_SENTENCE_CHARS;
 use super::edit::set_attribute;
+use crate::id::{HypothesisId, QuestionId};
 use crate::model::actor::ActorKind;
 use crate::model::event::{Attribute, Event};
-use crate::id::{HypothesisId, QuestionId};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::rules::{HypothesisState, state_of};
 

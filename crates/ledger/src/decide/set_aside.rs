@@ -1,10 +1,10 @@
 //! Decides which episodes of an alert rule are set aside as unrelated.
 
 use super::{Context, edit};
-use crate::rules::episodes::SetAside;
-use crate::model::event::{Attribute, Event};
 use crate::id::TimelineEntryId;
+use crate::model::event::{Attribute, Event};
 use crate::model::refusal::Refusal;
+use crate::rules::episodes::SetAside;
 
 /// An empty value restores the rule and all its episodes. Returns `None` if nothing changes.
 pub(super) fn choose(

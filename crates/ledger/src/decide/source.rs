@@ -2,13 +2,13 @@
 
 use super::check::{MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{Context, Decision, action, prediction};
+use crate::id::{EvidenceId, QuestionId, StreamKey};
 use crate::model::calculations::list_inputs;
 use crate::model::command::Expectation;
 use crate::model::event::{BlobRef, Event, Material, QueryEnd};
-use crate::id::{EvidenceId, QuestionId, StreamKey};
 use crate::model::refusal::Refusal;
-use crate::rules::{Absence, absence_of};
 use crate::model::state::{EvidenceKind, Progress};
+use crate::rules::{Absence, absence_of};
 use evidence::query::calculation::SOURCE;
 use evidence::query::{DslQuery, Query, QueryKind};
 use evidence::reading::Reason;

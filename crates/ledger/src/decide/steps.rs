@@ -2,8 +2,8 @@
 
 use super::Context;
 use super::edit::set_attribute;
-use crate::model::event::{Attribute, Event};
 use crate::id::HypothesisId;
+use crate::model::event::{Attribute, Event};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::rules::steps::{MAX_STEP_CHARS, Step, StepRole};
 

@@ -3,9 +3,9 @@
 use super::check::MAX_SENTENCE_CHARS;
 use super::onset::{Candidate, name_onsets};
 use super::{Context, Decision};
+use crate::id::TimelineEntryId;
 use crate::model::command::{MAX_TIMELINE_ENTRIES, NewTimelineEntry, TimelineEntryCommand};
 use crate::model::event::{CitationKind, Cite, Event, Milestone, Precision};
-use crate::id::TimelineEntryId;
 use crate::model::refusal::Refusal;
 use crate::rules::find_similar;
 use crate::text::one_line;

@@ -1,13 +1,15 @@
 //! Decides the merging of incidents and the moving of alerts. [`crate::model::transfers`] has their record.
 
 use super::list_closing_events;
+use crate::access::authorization::{Act, Audience, may};
+use crate::access::solo::is_unattended;
+use crate::id::{ActorId, AnyId, CommandId, LedgerId, TimelineEntryId};
 use crate::model::actor::Actor;
 use crate::model::command::Command;
-use crate::model::event::{CitationKind, Cite, Event, IncidentState, Occurred, Precision, Provenance, TimelineEntryKind};
-use crate::id::{ActorId, AnyId, CommandId, LedgerId, TimelineEntryId};
-use crate::access::authorization::{Act, Audience, may};
+use crate::model::event::{
+    CitationKind, Cite, Event, IncidentState, Occurred, Precision, Provenance, TimelineEntryKind,
+};
 use crate::model::refusal::{Refusal, RefusalKind};
-use crate::access::solo::is_unattended;
 use crate::model::state::{State, TimelineEntry};
 use crate::model::transfers::{Arrival, Departure, LastReport, Transfers};
 use crate::model::webhook::{WEBHOOK_LABEL, is_notification};

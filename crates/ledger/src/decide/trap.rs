@@ -2,8 +2,8 @@
 
 use super::check::{MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{Context, Decision};
-use crate::model::event::Event;
 use crate::id::RetractionId;
+use crate::model::event::Event;
 use crate::model::refusal::Refusal;
 use crate::model::trap::{SavedTrap, TrapCommand};
 

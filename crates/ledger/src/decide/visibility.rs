@@ -1,9 +1,9 @@
 //! Decides whether an incident is private.
 
 use super::{Context, Decision, incident};
+use crate::id::ActorId;
 use crate::model::command::NewIncident;
 use crate::model::event::{Event, Role};
-use crate::id::ActorId;
 use crate::model::refusal::Refusal;
 use std::collections::BTreeSet;
 

@@ -2,9 +2,9 @@
 
 use super::check::MAX_SENTENCE_CHARS;
 use super::{Context, Decision};
+use crate::id::EvidenceId;
 use crate::model::command::WatchCommand;
 use crate::model::event::Event;
-use crate::id::EvidenceId;
 use crate::model::refusal::Refusal;
 
 const INTERVAL_RANGE_SECS: std::ops::RangeInclusive<u32> = 15..=3_600;

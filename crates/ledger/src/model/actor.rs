@@ -1,7 +1,7 @@
 //! Authenticated callers and their display names.
 
-use crate::model::event::Role;
 use crate::id::{ActorId, StreamKey};
+use crate::model::event::Role;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

@@ -2,8 +2,8 @@
 
 use crate::id::EvidenceId;
 use crate::model::state::{Evidence, State};
-use evidence::query::calculation::MAX_PAGE_SIZE;
 use evidence::query::QuerySpec;
+use evidence::query::calculation::MAX_PAGE_SIZE;
 use evidence::time::Micros;
 use std::collections::BTreeSet;
 

@@ -1,9 +1,12 @@
 //! The commands that clients can submit.
 
-use crate::model::event::{Amendment, Attribute, BlobRef, IncidentState, Material, Observed, Pin, QuestionEnd, Rating, Relation, Role, Score, SourceMode};
 use crate::id::{
     ActorId, AnyId, ContradictionId, EvidenceId, FindingId, HypothesisId, ParagraphId,
     PredictionId, QuestionId, StreamKey,
+};
+use crate::model::event::{
+    Amendment, Attribute, BlobRef, IncidentState, Material, Observed, Pin, QuestionEnd, Rating,
+    Relation, Role, Score, SourceMode,
 };
 use crate::model::trap::TrapCommand;
 use evidence::query::Query;

@@ -1,7 +1,7 @@
 //! Decoded ledger entries.
 
-use crate::model::event::Event;
 use crate::id::ActorId;
+use crate::model::event::Event;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 

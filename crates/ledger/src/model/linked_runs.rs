@@ -6,8 +6,8 @@ mod check;
 pub use analysis::{AnalysisRequest, AnalysisRun};
 pub use check::PlaybookCheck;
 
-use crate::model::event::BlobRef;
 use crate::id::EvidenceId;
+use crate::model::event::BlobRef;
 use crate::model::state::{Evidence, Progress, Run, State};
 use evidence::query::Query;
 use serde::{Deserialize, Serialize};

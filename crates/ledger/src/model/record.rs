@@ -4,8 +4,8 @@
 //! Stored bytes are never re-encoded. Without an external anchor, the chain detects partial changes
 //! but not a full rewrite or truncation.
 
-use crate::model::entry::{Content, Entry};
 use crate::id::{ActorId, CommandId, LedgerId};
+use crate::model::entry::{Content, Entry};
 use evidence::time::Micros;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};

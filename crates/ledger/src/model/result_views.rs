@@ -3,12 +3,12 @@
 //! Rows that Inquest computes are recorded as a probe of their result, in the language
 //! [`STORED_ROWS`]. Being evidence, they are verified, exported and redacted like any other.
 
+use crate::id::EvidenceId;
 use crate::model::event::{Attribute, Event, Material};
-use crate::id::{EvidenceId};
 use crate::model::linked_runs::RunLink;
 use crate::model::state::{Evidence, EvidenceKind, State};
-use evidence::query::{mcp, QuerySpec};
-use serde_json::{Value, json} ;
+use evidence::query::{QuerySpec, mcp};
+use serde_json::{Value, json};
 
 /// Commits, diffs and files.
 pub const CODE: &str = "code";

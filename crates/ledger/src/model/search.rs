@@ -1,7 +1,7 @@
 //! Extracts the searchable text of events.
 
-use crate::model::event::{Event, Material};
 use crate::id::AnyId;
+use crate::model::event::{Event, Material};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SearchDocument {

@@ -2,10 +2,13 @@
 //!
 //! Items are shared through `Arc`, so a snapshot costs only a few maps of pointers.
 
-use crate::model::event::{Cite, IncidentState, Milestone, Occurred, Part, Pin, Provenance, QuestionEnd, Role, SourceMode, TimelineEntryKind};
 use crate::id::{
     ActionId, ActorId, AnyId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId,
     ParagraphId, PredictionId, QuestionId, RetractionId, StreamKey, TimelineEntryId,
+};
+use crate::model::event::{
+    Cite, IncidentState, Milestone, Occurred, Part, Pin, Provenance, QuestionEnd, Role, SourceMode,
+    TimelineEntryKind,
 };
 use crate::model::linked_runs::{Diagnosis, RunLink};
 use crate::model::trap::Traps;

@@ -5,8 +5,8 @@
 //! a move after a crash. Both name the other incident only by its ledger, because its title and address
 //! may be redacted or become private.
 
-use crate::model::event::{Attribute, Event, TimelineEntryKind};
 use crate::id::{ActorId, CommandId, EvidenceId, LedgerId};
+use crate::model::event::{Attribute, Event, TimelineEntryKind};
 use crate::model::state::{State, TimelineEntry};
 use crate::model::webhook::WEBHOOK_LABEL;
 use serde::{Deserialize, Serialize};

@@ -7,11 +7,11 @@ use super::{
     Appendix, Block, RETRACTIONS, Section, closing, figures, findings, investigation, material_of,
     note, references, summary, timeline,
 };
+use crate::id::{AnyId, EvidenceId, FindingId};
 use crate::model::actor::Names;
 use crate::model::event::{Attribute, Material, Part, Profile};
-use crate::id::{AnyId, EvidenceId, FindingId};
-use crate::proof::{Claim, ProofRequest};
 use crate::model::state::State;
+use crate::proof::{Claim, ProofRequest};
 use crate::text::{citations, escape_markdown, images, single_line};
 use std::collections::BTreeSet;
 

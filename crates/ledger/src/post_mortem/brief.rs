@@ -12,18 +12,18 @@ use super::format::{
 use super::references::add_cautions;
 use super::sections::{prose, section, table, truncate};
 use super::{Block, Document, Section, figures, findings, summary};
+use crate::id::{ActorId, AnyId, EvidenceId, FindingId};
 use crate::model::actor::Names;
 use crate::model::event::{Occurred, Precision};
-use crate::id::{ActorId, AnyId, EvidenceId, FindingId};
+use crate::model::state::{Incident, State};
+use crate::rules::action_status::describe_status;
 use crate::rules::retraction_impact::RetractionImpact;
+use crate::rules::steps::rows::{StepRow, explanation_with_steps, list_steps};
 use crate::rules::{
     explanations, find_newest_run, supporting_findings, supporting_results, symptom_results,
 };
-use crate::model::state::{Incident, State};
-use crate::rules::steps::rows::{StepRow, explanation_with_steps, list_steps};
 use crate::text::{escape_markdown, single_line};
 use crate::timeline::format_occurred;
-use crate::rules::action_status::describe_status;
 use crate::view::action_summary::action_summaries;
 use crate::view::context::claim_text;
 use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries, short_title};

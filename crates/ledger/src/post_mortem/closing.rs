@@ -3,10 +3,10 @@
 use super::Block;
 use super::format::{cite, format_time};
 use super::sections::table;
-use crate::model::event::{Attribute, Profile, QuestionEnd, Role};
 use crate::id::{ActorId, AnyId, EvidenceId};
-use crate::rules::{Absence, absence_of, hit_rate};
+use crate::model::event::{Attribute, Profile, QuestionEnd, Role};
 use crate::model::state::{FollowUp, State};
+use crate::rules::{Absence, absence_of, hit_rate};
 use crate::text::{escape_markdown, single_line};
 use crate::view::investigation::median;
 use evidence::display::format_duration;

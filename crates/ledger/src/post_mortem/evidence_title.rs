@@ -7,9 +7,9 @@ use crate::id::EvidenceId;
 use crate::model::linked_runs::RunLink;
 use crate::model::state::{Evidence, EvidenceKind, State};
 use evidence::display::shorten;
+use evidence::query::zero_fill::strip_zero_fill;
 use evidence::query::{DslOrigin, QueryKind, QuerySpec, SCAN};
 use evidence::secrets::mask;
-use evidence::query::zero_fill::strip_zero_fill;
 
 /// This many characters fill two lines of a caption.
 const MAX_QUERY_CHARS: usize = 200;

@@ -3,13 +3,13 @@
 use super::Block;
 use super::evidence_list::{describe_outcome, format_window, title_of};
 use super::sections::prose;
-use crate::model::event::Material;
 use crate::id::{AnyId, EvidenceId};
-use crate::proof::ProofRequest;
-use crate::rules::{find_impact_span, list_fixes, supporting_results, symptom_results};
+use crate::model::event::Material;
 use crate::model::state::{Action, Evidence, EvidenceKind, State};
-use crate::text::{Prose, code_span, escape_markdown};
+use crate::proof::ProofRequest;
 use crate::rules::action_status::{ActionStatus, action_status};
+use crate::rules::{find_impact_span, list_fixes, supporting_results, symptom_results};
+use crate::text::{Prose, code_span, escape_markdown};
 use crate::view::context::describe_result;
 use evidence::reading::Summary;
 use evidence::time::Window;

@@ -8,12 +8,12 @@ use super::format::{
 use super::references::add_cautions;
 use super::sections::{prose, section, table};
 use super::{Block, Document, ids_in};
+use crate::id::{FindingId, StreamKey};
 use crate::model::actor::Names;
 use crate::model::event::QuestionEnd;
-use crate::id::{FindingId, StreamKey};
+use crate::model::state::{Evidence, EvidenceKind, Finding, Fix, Question, State};
 use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::{absence_of_finding, corroboration_of};
-use crate::model::state::{Evidence, EvidenceKind, Finding, Fix, Question, State};
 use crate::text::{code_block, escape_markdown, single_line};
 use crate::view::wording::describe_question;
 use std::collections::BTreeSet;

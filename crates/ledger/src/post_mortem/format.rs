@@ -1,10 +1,10 @@
 //! Phrases that several documents share.
 
+use crate::id::{ActorId, StreamKey};
 use crate::model::actor::Names;
 use crate::model::event::{Cite, Role};
-use crate::id::{ActorId, StreamKey};
-use crate::rules::Absence;
 use crate::model::state::{Retraction, State};
+use crate::rules::Absence;
 use crate::text::{citations, single_line};
 use evidence::time::Micros;
 

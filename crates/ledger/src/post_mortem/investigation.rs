@@ -4,13 +4,13 @@ use super::Block;
 use super::format::{cite, format_time, join_ids, stream_name};
 use super::sections::{prose, table};
 use crate::model::event::{Attribute, Score};
+use crate::model::state::{Action, Hypothesis, Refuter, State};
+use crate::rules::action_status::{describe_measurement, describe_status};
 use crate::rules::{
     CausalRole, already_seen, backing_findings, causal_role, describe_objections, ruling_findings,
     score_of, test_result,
 };
-use crate::model::state::{Action, Hypothesis, Refuter, State};
 use crate::text::{code_span, escape_markdown, single_line};
-use crate::rules::action_status::{describe_measurement, describe_status};
 use crate::view::context::claim_text;
 use crate::view::hypothesis_board::hypothesis_summaries;
 use crate::view::investigation::median;

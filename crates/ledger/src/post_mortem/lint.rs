@@ -7,21 +7,21 @@ pub(crate) use gaps::list_gaps;
 pub use gaps::{IMPACT_GAP, UNRESOLVED_GAP};
 pub(super) use summary::list_open_points;
 
-use crate::model::event::{Attribute, CitationKind, Cite, Milestone, Part};
 use crate::id::{
     ActionId, AnyId, ContradictionId, FindingId, FollowUpId, HypothesisId, ParagraphId, QuestionId,
 };
+use crate::model::event::{Attribute, CitationKind, Cite, Milestone, Part};
+use crate::model::state::State;
+use crate::rules::action_status::pending_actions;
+use crate::rules::drafts::list_quotes;
 use crate::rules::retraction_impact::{RetractionImpact, needs_no_review};
+use crate::rules::steps::rows::list_steps;
 use crate::rules::{
     Absence, HypothesisState, Unmeasured, Verdict, absence_of_finding, current_verdict,
     explanations, missing_milestones, state_of,
 };
-use crate::model::state::State;
-use crate::rules::steps::rows::list_steps;
 use crate::text::tokens::{Element, Token, tokenize};
 use crate::text::{citations, code_span, one_line};
-use crate::rules::action_status::pending_actions;
-use crate::rules::drafts::list_quotes;
 use serde::{Deserialize, Serialize};
 
 /// An open point in the post-mortem.

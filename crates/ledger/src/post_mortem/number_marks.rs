@@ -4,8 +4,8 @@
 
 use super::report::Report;
 use super::{Doubt, NumberMark, NumberPoints, Place};
-use crate::model::event::Attribute;
 use crate::id::AnyId;
+use crate::model::event::Attribute;
 use crate::model::publication::attribute_for;
 use crate::model::state::{Attributes, AuthoredText, State};
 use crate::rules::steps::Step;

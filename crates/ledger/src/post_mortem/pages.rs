@@ -1,16 +1,16 @@
 //! The post-mortem and handover brief pages.
 
+use crate::id::{ActorId, AnyId, EvidenceId, Slug};
 use crate::model::actor::Names;
 use crate::model::event::{Part, Profile};
+use crate::model::state::State;
 use crate::post_mortem::evidence_title::UNTITLED;
-use crate::id::{ActorId, AnyId, EvidenceId, Slug};
 use crate::post_mortem::report::Report;
 use crate::post_mortem::{
     Appendix, CustomerDraft, CustomerStatus, Document, ImageUrls, Lint, NumberPoints, ReportMedia,
     brief_as_of, build_report, build_with_number_points, ids_of, lint,
 };
 use crate::proof::{ProofContent, Proofs};
-use crate::model::state::State;
 use crate::text::Prose;
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};

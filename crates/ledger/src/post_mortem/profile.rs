@@ -10,11 +10,11 @@ use super::{
 };
 use crate::model::actor::Names;
 use crate::model::event::{Attribute, Profile};
-use crate::rules::incident_start;
 use crate::model::state::{Incident, State};
+use crate::rules::incident_start;
+use crate::rules::titles::find_report_title;
 use crate::text::tokens::{Token, tokenize};
 use crate::text::{Prose, images, to_source};
-use crate::rules::titles::find_report_title;
 use crate::view::wording::status_label;
 
 /// Builds the post-mortem; `None` before the incident is opened. Only the internal version has

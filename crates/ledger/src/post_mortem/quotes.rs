@@ -3,9 +3,9 @@
 use super::figures::is_quoted;
 use super::{Document, charts_of};
 use crate::id::{AnyId, EvidenceId};
-use crate::rules::{evidence_behind, explanations};
 use crate::model::state::{Finding, State};
 use crate::rules::steps::rows::{StepRow, list_steps};
+use crate::rules::{evidence_behind, explanations};
 use crate::text::cited_lines;
 use evidence::time::Micros;
 

@@ -19,13 +19,13 @@ pub(super) use provenance::{build_reference, place_proof};
 
 use super::format::{DEPENDENCY_FLAG, join_ids};
 use super::{Block, Document, RETRACTIONS, ids_in};
+use crate::id::{AnyId, EvidenceId};
 use crate::model::actor::Names;
 use crate::model::event::{CitationKind, Cite, Profile};
-use crate::post_mortem::evidence_title::title_evidence;
-use crate::id::{AnyId, EvidenceId};
-use crate::rules::retraction_impact::RetractionImpact;
-use crate::rules::evidence_behind;
 use crate::model::state::State;
+use crate::post_mortem::evidence_title::title_evidence;
+use crate::rules::evidence_behind;
+use crate::rules::retraction_impact::RetractionImpact;
 use crate::text::tokens::{Token, tokenize};
 use crate::text::{
     Cited, Prose, citations, escape_markdown, one_line, skip_cited_lines, to_source,

@@ -10,10 +10,10 @@ mod secrets;
 pub(crate) use contents::Piece;
 
 use super::{Block, Lint, Section, is_image, mark_published};
-use crate::model::event::Profile;
 use crate::id::{AnyId, EvidenceId};
-use crate::proof::ProofRequest;
+use crate::model::event::Profile;
 use crate::model::state::{Published, State};
+use crate::proof::ProofRequest;
 use crate::text::{Prose, images};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;

@@ -16,16 +16,16 @@ use super::timeline::TimeFormat;
 use super::{KEY_FIGURES, LEAD_CHART, closing, figures, references, timeline};
 use crate::model::actor::Names;
 use crate::model::event::{IncidentState, Milestone, Occurred, Part, Precision, Profile};
+use crate::model::state::{AuthoredText, Incident, State};
+use crate::rules::drafts::{is_unedited_draft, quote_impact_findings, quote_root_causes};
 use crate::rules::impact::has_held;
+use crate::rules::stale::check_summary;
+use crate::rules::steps::StepRole;
 use crate::rules::{
     find_past_end, find_relapse, list_fixes, list_impact_periods, milestone_times, root_cause,
     state_since,
 };
-use crate::rules::stale::check_summary;
-use crate::model::state::{AuthoredText, Incident, State};
-use crate::rules::steps::StepRole;
 use crate::text::{Prose, escape_markdown};
-use crate::rules::drafts::{is_unedited_draft, quote_impact_findings, quote_root_causes};
 use crate::view::wording::status_label;
 use evidence::time::Micros;
 use std::collections::BTreeSet;

@@ -11,11 +11,11 @@ pub(super) use times::TimeFormat;
 use super::Block;
 use super::format::with_citations;
 use super::sections::{prose, table};
+use crate::id::AnyId;
 use crate::model::actor::Names;
 use crate::model::event::{Occurred, Precision, format_time_range};
-use crate::id::AnyId;
-use crate::rules::{incident_start, milestone_times};
 use crate::model::state::{State, TimelineEntry};
+use crate::rules::{incident_start, milestone_times};
 use crate::text::{Prose, single_line};
 use crate::timeline::{
     Axis, Item, Kind, LEGEND, Lanes, Links, extent, format_occurred, items, layout, svg_for,

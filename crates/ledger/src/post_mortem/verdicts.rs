@@ -7,11 +7,11 @@ use super::sections::prose;
 use super::summary::{is_still_open, state_hypothesis};
 use super::wording::{cite_remaining, join_sentences, to_sentence};
 use crate::id::{EvidenceId, FindingId, HypothesisId};
+use crate::model::state::{Finding, Hypothesis, Refuter, RefuterTest, State};
 use crate::rules::{
     CausalRole, HypothesisState, TestResult, causal_role, evidence_behind, explanations,
     find_dispute, ruling_findings, state_of, supporting_findings, test_result,
 };
-use crate::model::state::{Finding, Hypothesis, Refuter, RefuterTest, State};
 use crate::text::{Prose, single_line};
 use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
 use std::collections::BTreeSet;

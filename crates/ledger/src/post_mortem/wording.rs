@@ -1,10 +1,10 @@
 //! Joins typed texts and their citations without changing them.
 
 use super::format::cite;
-use crate::model::event::{CitationKind, Cite};
 use crate::id::EvidenceId;
-use crate::rules::evidence_behind;
+use crate::model::event::{CitationKind, Cite};
 use crate::model::state::State;
+use crate::rules::evidence_behind;
 use crate::text::{citations, single_line, skip_cited_lines};
 
 /// A typed text on one line, without the cited lines that it starts with.

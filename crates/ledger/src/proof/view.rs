@@ -1,9 +1,9 @@
 //! The part of the evidence that a person had on the screen, or chose for the report.
 
 use super::{CitedEvidence, Claim};
+use crate::id::{AnyId, EvidenceId};
 use crate::model::command::Command;
 use crate::model::event::Attribute;
-use crate::id::{AnyId, EvidenceId};
 use crate::model::state::State;
 use crate::text::cited_lines;
 use evidence::secrets::mask_in_place;

@@ -3,9 +3,9 @@
 //! A lookup folds at most [`SNAPSHOT_EVERY`] entries onto the nearest earlier snapshot. Snapshots
 //! share their items through `Arc`, so each costs only a few maps of pointers.
 
-use crate::replay::apply::{Entry, apply};
 use crate::id::AnyId;
 use crate::model::state::State;
+use crate::replay::apply::{Entry, apply};
 use evidence::time::Micros;
 
 #[doc(hidden)]

@@ -4,10 +4,10 @@
 //! To keep ratings independent, a member sees other ratings of a matrix cell only after rating it.
 //! All clients receive the same log, with the rating values removed.
 
-use crate::replay::apply::{Content, Entry};
-use crate::model::event::{Event, Rating};
 use crate::id::{ActorId, EvidenceId, HypothesisId};
+use crate::model::event::{Event, Rating};
 use crate::model::state::State;
+use crate::replay::apply::{Content, Entry};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

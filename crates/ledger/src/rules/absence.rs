@@ -1,8 +1,8 @@
 //! Decides whether a zero or no-data result can be trusted. The same query must first find a known
 //! event.
 
-use crate::model::event::CitationKind;
 use crate::id::{AnyId, EvidenceId};
+use crate::model::event::CitationKind;
 use crate::model::state::{Answered, EvidenceKind, Finding, Run, State};
 use evidence::reading::Outcome;
 use serde::{Deserialize, Serialize};

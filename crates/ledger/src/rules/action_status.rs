@@ -1,14 +1,14 @@
 //! The status and outcome of each action.
 
-use crate::rules::assessment::{Assessment, Judgement};
 use crate::model::event::StatedOutcome;
+use crate::model::state::{Action, State};
+use crate::rules::assessment::{Assessment, Judgement};
 use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::{
     MeasurementStage, Verdict, describe_change, describe_effect, early_verdict,
     find_competing_change, list_done_actions, measured_verdict, measurement_stage,
     stated_afterwards,
 };
-use crate::model::state::{Action, State};
 use serde::{Deserialize, Serialize};
 
 #[doc(hidden)]

@@ -1,7 +1,7 @@
 //! The alert that an incident began with, and what Inquest's first look made of it.
 
-mod first_look;
 mod firings;
+mod first_look;
 mod gaps;
 mod metric;
 mod starts;
@@ -14,10 +14,12 @@ pub use starts::{KnownFirings, UNKNOWN_START, record_reported_start};
 
 pub(crate) use firings::Span;
 
-use crate::rules::episodes::Lane;
-use crate::model::event::{Attribute, Direction, Event, Milestone, Occurred, Precision, Provenance, TimelineEntryKind};
 use crate::id::{EvidenceId, TimelineEntryId};
+use crate::model::event::{
+    Attribute, Direction, Event, Milestone, Occurred, Precision, Provenance, TimelineEntryKind,
+};
 use crate::model::state::{State, is_web_url};
+use crate::rules::episodes::Lane;
 use crate::text::{escape_markdown, printable};
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};

@@ -3,11 +3,11 @@
 //! The server reaches it from the course of the action's metric, and records it in the same write as
 //! the measurement. A measurement without one is judged by its medians, in `rules::effect`.
 
-use crate::rules::episodes::{Quiet, RuleFindings};
-use crate::model::event::{Attribute, Event};
 use crate::id::{ActionId, EvidenceId};
+use crate::model::event::{Attribute, Event};
 use crate::model::state::{Action, State};
 use crate::rules::action_status::ActionStatus;
+use crate::rules::episodes::{Quiet, RuleFindings};
 use evidence::display::{format_duration, format_value};
 use evidence::secrets::mask;
 use evidence::time::{Micros, Window};

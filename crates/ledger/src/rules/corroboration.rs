@@ -1,11 +1,11 @@
 //! Counts the independent sources for and against a claim.
 
+use crate::id::{AnyId, EvidenceId, StreamKey};
 use crate::model::actor::Names;
 use crate::model::event::CitationKind;
-use crate::id::{AnyId, EvidenceId, StreamKey};
-use crate::rules::{TestOutcome, evaluate_test};
 use crate::model::state::{EvidenceKind, State};
 use crate::rules::supplier::Supplier;
+use crate::rules::{TestOutcome, evaluate_test};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -5,8 +5,8 @@
 //! finding still counts, but it is marked, and so is each hypothesis that it supports.
 
 use super::supporting_findings;
-use crate::model::event::Attribute;
 use crate::id::{AnyId, FindingId};
+use crate::model::event::Attribute;
 use crate::model::state::{Contradiction, Stamp, State};
 
 pub(crate) const DISPUTED_BASIS: &str = "based on a disputed finding";

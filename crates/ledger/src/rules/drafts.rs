@@ -4,16 +4,21 @@
 //! `Root cause: Release 4.2 leaks connections, so checkouts wait (H-1).` It is offered for a field
 //! that is empty, [stale](crate::rules::stale), or older than what the draft reports.
 
-use crate::model::event::{Attribute, Cite};
 use crate::id::AnyId;
-use crate::rules::retraction_impact::RetractionImpact;
-use crate::rules::{explanations, is_candidate, list_disputes_of, root_causes};
-use crate::rules::stale::{Lapse, Purpose, StaleSummary, check_action, check_live_summary, find_elimination, list_lapses};
+use crate::model::event::{Attribute, Cite};
 use crate::model::state::{Action, AuthoredText, Done, Hypothesis, Question, State};
+use crate::rules::action_status::{
+    ActionStatus, action_status, describe_status, find_current_assessment, is_better_but_failing,
+    pending_actions,
+};
+use crate::rules::retraction_impact::RetractionImpact;
+use crate::rules::stale::{
+    Lapse, Purpose, StaleSummary, check_action, check_live_summary, find_elimination, list_lapses,
+};
 use crate::rules::steps::StepRole;
-use crate::text::{citations, headline, lead, skip_cited_lines};
-use crate::rules::action_status::{ActionStatus, action_status, describe_status, find_current_assessment, is_better_but_failing, pending_actions};
 use crate::rules::titles::{Statement, StepText, find_report_title, is_copy_of_finding};
+use crate::rules::{explanations, is_candidate, list_disputes_of, root_causes};
+use crate::text::{citations, headline, lead, skip_cited_lines};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 

@@ -1,7 +1,7 @@
 //! Finds timeline entries that probably describe the same event.
 
-use crate::model::event::{Occurred, Precision, TimelineEntryKind};
 use crate::id::{AnyId, TimelineEntryId};
+use crate::model::event::{Occurred, Precision, TimelineEntryKind};
 use crate::model::state::{State, TimelineEntry};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;

@@ -4,10 +4,12 @@
 use super::{
     MeasurementStage, lookback_secs, measured_windows, measurement_stage, milestone_times,
 };
-use crate::rules::assessment::Judgement;
 use crate::model::event::{Direction, Measurement};
 use crate::model::state::{Action, State};
-use crate::rules::action_status::{ActionStatus, OutcomeCaveat, action_status, find_current_assessment};
+use crate::rules::action_status::{
+    ActionStatus, OutcomeCaveat, action_status, find_current_assessment,
+};
+use crate::rules::assessment::Judgement;
 use evidence::display::{format_relative_change, format_rounded, format_significant};
 use evidence::reading::reduce::MIN_POINTS;
 use evidence::secrets::mask;

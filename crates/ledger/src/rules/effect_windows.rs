@@ -2,8 +2,8 @@
 
 use super::effect::latest_possible_time;
 use super::onset;
-use crate::model::event::{Effect, Measurement, TimelineEntryKind};
 use crate::id::ActionId;
+use crate::model::event::{Effect, Measurement, TimelineEntryKind};
 use crate::model::state::{Action, State};
 use evidence::time::{Micros, Window, parse_duration};
 

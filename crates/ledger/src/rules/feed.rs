@@ -1,7 +1,7 @@
 //! Finds the queries that feed the timeline, such as alerts, deploys or partition reassignments.
 
-use crate::model::event::{Cite, Occurred, TimelineEntryKind};
 use crate::id::{AnyId, EvidenceId, StreamKey};
+use crate::model::event::{Cite, Occurred, TimelineEntryKind};
 use crate::model::state::{Answered, EvidenceKind, Progress, Run, State, TimelineEntry};
 use evidence::query::{QueryKind, QuerySpec};
 use evidence::reading::Outcome;
@@ -220,8 +220,8 @@ fn original_run(state: &State, id: EvidenceId) -> EvidenceId {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::event::{CitationKind, Precision, Provenance};
     use crate::id::TimelineEntryId;
+    use crate::model::event::{CitationKind, Precision, Provenance};
     use crate::model::state::{Evidence, Stamp};
     use evidence::query::Query;
     use evidence::reading::{Data, Headline, Reading, Summary};

@@ -1,8 +1,8 @@
 //! The findings that support a hypothesis or rule it out without a test.
 
 use super::{TestOutcome, absence_of_finding, evaluate_test, underlying_evidence};
-use crate::model::event::Attribute;
 use crate::id::{FindingId, HypothesisId};
+use crate::model::event::Attribute;
 use crate::model::state::{AuthoredText, Finding, Hypothesis, Stamp, State};
 use crate::text::skip_cited_lines;
 

@@ -3,10 +3,12 @@
 use super::{
     DismissalKind, ImpactPeriod, find_dismissal, find_relapse, list_impact_periods, milestone_times,
 };
-use crate::model::event::IncidentState;
 use crate::id::AnyId;
+use crate::model::event::IncidentState;
 use crate::model::state::{Action, State};
-use crate::rules::action_status::{ActionStatus, action_status, has_helped_for_a_time, is_better_but_failing};
+use crate::rules::action_status::{
+    ActionStatus, action_status, has_helped_for_a_time, is_better_but_failing,
+};
 use evidence::time::Micros;
 
 /// The actions that a person has [named](State::find_named_fixes), oldest first. Until then, these are

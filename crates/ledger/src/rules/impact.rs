@@ -11,10 +11,13 @@
 //! The periods that a person has [chosen](crate::rules::resolution) replace all that began before that choice.
 
 use super::{find_relapse, milestone_times};
-use crate::rules::alert::MIN_SCAN_SECS;
-use crate::model::event::{Attribute, Cite, EntryType, Event, Milestone, Occurred, Precision, Provenance, TimelineEntryKind};
 use crate::id::TimelineEntryId;
+use crate::model::event::{
+    Attribute, Cite, EntryType, Event, Milestone, Occurred, Precision, Provenance,
+    TimelineEntryKind,
+};
 use crate::model::state::{State, TimelineEntry};
+use crate::rules::alert::MIN_SCAN_SECS;
 use evidence::time::{Micros, Window};
 
 /// A rule with a range of five minutes that must hold for another five fires this late, which can

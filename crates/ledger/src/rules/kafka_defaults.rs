@@ -1,9 +1,9 @@
 //! What the Kafka pages query unless somebody chooses otherwise.
 
-use crate::model::event::Attribute;
 use crate::id::EvidenceId;
-use crate::rules::onset;
+use crate::model::event::Attribute;
 use crate::model::state::State;
+use crate::rules::onset;
 use evidence::kafka::{MORE_REQUESTS, REQUESTS};
 use evidence::telemetry::LabelRole;
 use evidence::time::Window;

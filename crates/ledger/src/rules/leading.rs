@@ -1,8 +1,8 @@
 //! Picks the best-supported hypotheses.
 
 use super::{HypothesisState, count_tests, state_of};
-use crate::model::event::Attribute;
 use crate::id::HypothesisId;
+use crate::model::event::Attribute;
 use crate::model::state::{Contradiction, Hypothesis, State};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;

@@ -1,9 +1,9 @@
 //! Computes the times of incident milestones.
 
 use super::{find_past_end, incident_start};
-use crate::model::event::{IncidentState, Milestone, TimelineEntryKind};
-use crate::id::TimelineEntryId;
 use crate::access::solo::find_first_manual_write;
+use crate::id::TimelineEntryId;
+use crate::model::event::{IncidentState, Milestone, TimelineEntryKind};
 use crate::model::state::{LifecycleChange, State};
 use crate::model::webhook::WEBHOOK_LABEL;
 use evidence::time::{Micros, TimeContext};

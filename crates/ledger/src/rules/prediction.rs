@@ -1,7 +1,7 @@
 //! Evaluates predictions. Only those sealed before the result was available count.
 
-use crate::model::event::Score;
 use crate::id::{EvidenceId, HypothesisId};
+use crate::model::event::Score;
 use crate::model::state::{Prediction, PredictionScore, Progress, State};
 
 /// Finds a run that revealed the result before sealing: same source and shape, overlapping window.

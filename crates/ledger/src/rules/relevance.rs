@@ -5,8 +5,8 @@
 
 use super::support::{evidence_behind, supporting_evidence};
 use super::{HypothesisState, milestone_times, state_of};
-use crate::model::event::{EntryType, TimelineEntryKind};
 use crate::id::EvidenceId;
+use crate::model::event::{EntryType, TimelineEntryKind};
 use crate::model::state::{Hypothesis, State, TimelineEntry};
 use evidence::time::Micros;
 

@@ -2,10 +2,10 @@
 //!
 //! Both answers lapse when the investigation is resumed, and resolving asks for them again.
 
-use crate::model::event::Attribute;
 use crate::id::ActionId;
-use crate::rules::find_relapse;
+use crate::model::event::Attribute;
 use crate::model::state::{AuthoredText, State};
+use crate::rules::find_relapse;
 use evidence::time::{Micros, Window, parse_timestamp};
 
 /// The value of [`Attribute::Fixes`] which says that no recorded action fixed the incident.

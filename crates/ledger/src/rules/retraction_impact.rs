@@ -1,13 +1,13 @@
 //! Finds the claims that depend on retracted claims, directly or transitively.
 
-use crate::model::event::{CitationKind, Cite};
 use crate::id::{AnyId, EvidenceId, RetractionId};
+use crate::model::event::{CitationKind, Cite};
+use crate::model::state::{Retraction, State};
+use crate::rules::action_status::pending_actions;
+use crate::rules::stale::is_pending;
 use crate::rules::{
     HypothesisState, backing_findings, find_dismissal, list_linked_support, state_of,
 };
-use crate::rules::stale::is_pending;
-use crate::model::state::{Retraction, State};
-use crate::rules::action_status::pending_actions;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;

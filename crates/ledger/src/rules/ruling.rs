@@ -19,9 +19,11 @@ use super::finding_links::{list_links, list_rulings};
 use super::{
     CausalRole, HypothesisState, TestOutcome, causal_role, evaluate_test, find_flaw, state_of,
 };
-use crate::model::event::{Attribute, Observed, Role};
 use crate::id::{ActorId, AnyId};
-use crate::model::state::{AuthoredText, Finding, Hypothesis, LifecycleChange, Refuter, Stamp, State};
+use crate::model::event::{Attribute, Observed, Role};
+use crate::model::state::{
+    AuthoredText, Finding, Hypothesis, LifecycleChange, Refuter, Stamp, State,
+};
 use crate::rules::steps::StepRole;
 
 /// How a hypothesis stopped being a possible cause.

@@ -26,14 +26,14 @@ mod later;
 pub use later::check_live_summary;
 pub(crate) use later::describe_later_events;
 
-use crate::model::event::{Attribute, Cite};
 use crate::id::AnyId;
+use crate::model::event::{Attribute, Cite};
+use crate::model::state::{Action, AuthoredText, Hypothesis, Question, Stamp, State};
 use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::{
     find_reopening, is_candidate, leading_hypothesis, list_disputes_of, list_links, root_cause,
     ruled_out_at,
 };
-use crate::model::state::{Action, AuthoredText, Hypothesis, Question, Stamp, State};
 use serde::{Deserialize, Serialize};
 
 /// After one of these words, "ruled out" is not asserted.

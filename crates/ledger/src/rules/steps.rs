@@ -4,9 +4,9 @@ pub mod claims;
 pub mod rows;
 pub mod trigger;
 
+use crate::id::{FindingId, HypothesisId};
 use crate::model::command::Command;
 use crate::model::event::Attribute;
-use crate::id::{FindingId, HypothesisId};
 use crate::model::state::{Finding, State};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};

@@ -1,11 +1,11 @@
 //! Says whether Inquest fetched a piece of evidence or someone supplied it.
 
+use crate::id::{ActorId, AnyId, EvidenceId};
 use crate::model::actor::{ActorKind, Names};
 use crate::model::event::{Attribute, Event, Material, Role};
-use crate::id::{ActorId, AnyId, EvidenceId};
-use crate::rules::evidence_behind;
 use crate::model::state::{Evidence, EvidenceKind, State};
 use crate::model::webhook::{MOVED_NOTIFICATION_TITLE, is_notification};
+use crate::rules::evidence_behind;
 use evidence::formats::limits::SizeLimits;
 use serde::{Deserialize, Serialize};
 use serde_json::json;

@@ -5,8 +5,8 @@ use super::{
     TestOutcome, backing_findings, evaluate_test, is_candidate, leading_hypothesis,
     linked_findings, root_causes, ruling_findings,
 };
-use crate::model::event::{Attribute, CitationKind, Cite, EntryType, Milestone, Observed};
 use crate::id::{AnyId, EvidenceId};
+use crate::model::event::{Attribute, CitationKind, Cite, EntryType, Milestone, Observed};
 use crate::model::state::{Finding, Hypothesis, State};
 use evidence::reading::Outcome;
 

@@ -4,10 +4,10 @@
 //! from a finding has only a copy of that finding as its text. Until a person concludes, its first
 //! current cause or trigger step names it, so that it follows an amendment or a retraction.
 
-use crate::model::event::Attribute;
 use crate::id::{AnyId, FindingId};
-use crate::rules::root_causes;
+use crate::model::event::Attribute;
 use crate::model::state::{Hypothesis, State};
+use crate::rules::root_causes;
 use crate::rules::steps::{Step, StepRole};
 use crate::text::{escape_markdown, headline, skip_cited_lines};
 

@@ -1,8 +1,8 @@
 //! The category that decides an item's label, colour and default lane.
 
 use super::Kind;
-use crate::model::event::EntryType;
 use crate::id::AnyId;
+use crate::model::event::EntryType;
 use crate::model::state::State;
 use serde::{Deserialize, Serialize};
 

@@ -1,7 +1,7 @@
 //! Finds the changes that a finding or a hypothesis cites, which the report's timeline must have.
 
-use crate::model::event::{Attribute, Cite};
 use crate::id::{AnyId, EvidenceId};
+use crate::model::event::{Attribute, Cite};
 use crate::model::state::{State, TimelineEntry};
 use crate::text::escape_markdown;
 use evidence::time::Micros;

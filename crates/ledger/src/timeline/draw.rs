@@ -1,8 +1,8 @@
 //! Renders a timeline layout as SVG for pages and exports.
 
 use super::{Category, Item, Kind, Lane, Layout, Mark, Tick, format_occurred};
-use crate::model::event::{Occurred, Precision};
 use crate::id::AnyId;
+use crate::model::event::{Occurred, Precision};
 use crate::model::state::State;
 use crate::text::{escape_html, one_line};
 use evidence::display::shorten;

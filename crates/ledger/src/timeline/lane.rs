@@ -1,9 +1,9 @@
 //! Assigns timeline items to lanes.
 
 use super::{Category, Kind, Lanes};
+use crate::id::{ActorId, AnyId, StreamKey};
 use crate::model::actor::Names;
 use crate::model::event::Cite;
-use crate::id::{ActorId, AnyId, StreamKey};
 use crate::model::state::State;
 
 pub(super) struct LaneInput<'a> {

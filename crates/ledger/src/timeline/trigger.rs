@@ -1,8 +1,8 @@
 //! Turns a trigger into an item of the timeline.
 
 use super::{Item, Kind, Revision};
-use crate::model::event::Precision;
 use crate::id::AnyId;
+use crate::model::event::Precision;
 use crate::rules::steps::StepRole;
 use crate::rules::steps::trigger::Trigger;
 use crate::text::escape_markdown;

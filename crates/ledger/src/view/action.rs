@@ -1,15 +1,15 @@
 //! Views of actions and their measured effects.
 
-use crate::model::actor::Names;
 use crate::decide::is_metric;
-use crate::model::event::{Effect, Measurement, Score};
 use crate::id::{ActionId, ActorId, AnyId, EvidenceId, PredictionId};
+use crate::model::actor::Names;
+use crate::model::event::{Effect, Measurement, Score};
+use crate::model::state::{Action, EvidenceKind, Progress, Run, State};
+use crate::rules::action_status::{describe_outcome, is_picked_afterwards};
 use crate::rules::{
     Verdict, current_verdict, effect_windows, latest_possible_time, measured_windows, score_of,
 };
-use crate::model::state::{Action, EvidenceKind, Progress, Run, State};
 use crate::text::Prose;
-use crate::rules::action_status::{describe_outcome, is_picked_afterwards};
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::contradiction::{self, ContradictionRow, contradiction_row};

@@ -1,11 +1,11 @@
 //! The actions as rows of a list.
 
+use crate::id::{ActionId, ActorId};
 use crate::model::actor::Names;
 use crate::model::event::Attribute;
-use crate::id::{ActionId, ActorId};
 use crate::model::state::{Action, State};
-use crate::text::Prose;
 use crate::rules::action_status::{ActionStatus, OutcomeCaveat, action_status};
+use crate::text::Prose;
 use crate::view::hypothesis_board::{earlier_texts, short_title};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};

@@ -1,17 +1,17 @@
 //! The short brief that a newcomer lands on.
 
-use crate::model::actor::Names;
-use crate::id::{ActorId, HypothesisId, StreamKey};
 use crate::access::invitations::{Obstacle, list_missed};
-use crate::rules::{leading_hypothesis, root_cause};
 use crate::access::solo::list_takeable_streams;
-use crate::rules::stale::check_live_summary;
+use crate::id::{ActorId, HypothesisId, StreamKey};
+use crate::model::actor::Names;
 use crate::model::state::{AuthoredText, State};
+use crate::rules::stale::check_live_summary;
+use crate::rules::titles::explanation_title;
+use crate::rules::{leading_hypothesis, root_cause};
 use crate::text::one_line;
 use crate::view::context::ViewContext;
 use crate::view::inbox::{Message, list_tasks};
 use crate::view::parts::StreamLink;
-use crate::rules::titles::explanation_title;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;

@@ -1,14 +1,16 @@
 //! What every page must say about an item, wherever it shows or cites it.
 
-use crate::model::actor::Names;
-use crate::rules::assessment::{Assessment, Level};
 use crate::id::{ActionId, AnyId};
-use crate::rules::retraction_impact::RetractionImpact;
-use crate::rules::{list_disputes, list_disputes_of};
-use crate::rules::stale::check_pending_action;
+use crate::model::actor::Names;
 use crate::model::state::State;
+use crate::rules::action_status::{
+    describe_measurement, is_better_but_failing, list_outcome_notes, name_outcome, pending_actions,
+};
+use crate::rules::assessment::{Assessment, Level};
+use crate::rules::retraction_impact::RetractionImpact;
+use crate::rules::stale::check_pending_action;
+use crate::rules::{list_disputes, list_disputes_of};
 use crate::text::one_line;
-use crate::rules::action_status::{describe_measurement, is_better_but_failing, list_outcome_notes, name_outcome, pending_actions};
 use crate::view::work::PendingAction;
 use evidence::display::format_value;
 use evidence::time::Window;

@@ -1,12 +1,15 @@
 //! Lists the changes between two states of an incident.
 
+use crate::id::{ActorId, AnyId, HypothesisId, StreamKey};
 use crate::model::actor::Names;
+use crate::model::event::{
+    Amendment, Attribute, Direction, Event, IncidentState, Observed, QuestionEnd, Relation, Role,
+    Score,
+};
+use crate::model::state::{EvidenceKind, Progress, State};
 use crate::replay::apply::{Content, Entry};
 use crate::rules::episodes::{ChartLevel, SetAside};
-use crate::model::event::{Amendment, Attribute, Direction, Event, IncidentState, Observed, QuestionEnd, Relation, Role, Score};
-use crate::id::{ActorId, AnyId, HypothesisId, StreamKey};
 use crate::rules::{HypothesisState, state_of};
-use crate::model::state::{EvidenceKind, Progress, State};
 use crate::text::{Prose, one_line};
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext, describe_result, evidence_title};

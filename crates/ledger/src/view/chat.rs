@@ -3,17 +3,19 @@
 //! The status, the next step, causes and pending actions are whole. Other texts may end in an
 //! ellipsis, and the links lead to the rest.
 
-use crate::model::event::Attribute;
 use crate::id::Slug;
-use crate::rules::retraction_impact::RetractionImpact;
-use crate::rules::{describe_objections, mark_dispute};
-use crate::rules::stale::{Lapse, Purpose, describe_later_events, describe_retractions, list_action_lapses, list_lapses};
+use crate::model::event::Attribute;
 use crate::model::state::State;
-use crate::text::one_line;
 use crate::rules::action_status::pending_actions;
+use crate::rules::retraction_impact::RetractionImpact;
+use crate::rules::stale::{
+    Lapse, Purpose, describe_later_events, describe_retractions, list_action_lapses, list_lapses,
+};
+use crate::rules::titles::Statement;
+use crate::rules::{describe_objections, mark_dispute};
+use crate::text::one_line;
 use crate::view::context::claim_text;
 use crate::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
-use crate::rules::titles::Statement;
 use crate::view::wording::status_label;
 use evidence::secrets::mask;
 

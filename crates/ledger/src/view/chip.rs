@@ -1,10 +1,10 @@
 //! Previews of the items cited in a text.
 
-use crate::model::event::Material;
 use crate::id::{AnyId, StreamKey};
+use crate::model::event::Material;
+use crate::model::state::{EvidenceKind, Finding, Paragraph, State, Version};
 use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::{HypothesisState, score_of, state_of};
-use crate::model::state::{EvidenceKind, Finding, Paragraph, State, Version};
 use crate::text::one_line;
 use crate::view::context::{describe_result, evidence_title, stream_link};
 use crate::view::parts::{ResultDisplay, ResultKind, StreamLink, count};

@@ -1,11 +1,11 @@
 //! What any page needs in order to list or record a finding. Its texts are plain and finished, so
 //! that a page can show them without the incident's state.
 
-use crate::model::actor::Names;
 use crate::id::{ActorId, FindingId, HypothesisId, StreamKey};
-use crate::rules::{self, DismissalKind, SupportConflict};
+use crate::model::actor::Names;
 use crate::model::state::{Hypothesis, State};
 use crate::rules::steps::rows::{find_own_hypothesis, main_hypothesis};
+use crate::rules::{self, DismissalKind, SupportConflict};
 use crate::text::{one_line, skip_cited_lines};
 use crate::view::hypothesis_board::hypothesis_summaries;
 use serde::{Deserialize, Serialize};

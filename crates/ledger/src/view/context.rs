@@ -1,11 +1,11 @@
 //! Context and helpers shared by all view builders.
 
+use crate::id::{ActorId, AnyId, EvidenceId, FindingId, StreamKey};
 use crate::model::actor::Names;
 use crate::model::event::{CitationKind, Cite};
-use crate::id::{ActorId, AnyId, EvidenceId, FindingId, StreamKey};
+use crate::model::state::{Evidence, EvidenceKind, Finding, Progress, Retraction, Stamp, State};
 use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::{Absence, Corroboration, absence_of};
-use crate::model::state::{Evidence, EvidenceKind, Finding, Progress, Retraction, Stamp, State};
 use crate::text::{Prose, citations, code_span, one_line};
 use crate::view::chip::{Chips, ItemStatus, chip_of, item_status};
 use crate::view::parts::{

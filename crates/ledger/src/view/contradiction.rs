@@ -1,7 +1,7 @@
 //! Views of contradictions. A contradiction stays open until it is explained.
 
-use crate::model::actor::Names;
 use crate::id::{ActorId, AnyId, ContradictionId};
+use crate::model::actor::Names;
 use crate::model::state::{Contradiction, State};
 use crate::text::Prose;
 use crate::view::chip::Chips;

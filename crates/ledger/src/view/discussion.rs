@@ -1,7 +1,7 @@
 //! The comments on an item.
 
-use crate::model::actor::Names;
 use crate::id::{ActorId, AnyId};
+use crate::model::actor::Names;
 use crate::model::state::State;
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};

@@ -1,10 +1,10 @@
 //! The detail page of a piece of evidence.
 
+use crate::id::{ActorId, AnyId, EvidenceId, QuestionId};
 use crate::model::actor::Names;
 use crate::model::event::{BlobRef, Material, QueryEnd, Replayed};
-use crate::id::{ActorId, AnyId, EvidenceId, QuestionId};
-use crate::rules::retraction_impact::RetractionImpact;
 use crate::model::state::{EvidenceKind, Progress, Run, State};
+use crate::rules::retraction_impact::RetractionImpact;
 use crate::text::Prose;
 use crate::view::chip::Chips;
 use crate::view::context::{self, ReferencedIds, ViewContext, describe_result};

@@ -1,10 +1,10 @@
 //! Views of findings and retractions.
 
+use crate::id::{ActorId, AnyId, FindingId, QuestionId, RetractionId};
 use crate::model::actor::Names;
 use crate::model::event::Amendment;
-use crate::id::{ActorId, AnyId, FindingId, QuestionId, RetractionId};
-use crate::rules::{Absence, absence_of_finding, corroboration_of, needs_second_review};
 use crate::model::state::{Finding, State};
+use crate::rules::{Absence, absence_of_finding, corroboration_of, needs_second_review};
 use crate::text::Prose;
 use crate::view::chip::{Chips, ItemStatus, finding_status, item_status};
 use crate::view::context::{ReferencedIds, ViewContext};

@@ -1,9 +1,9 @@
 //! What each finding means for the hypotheses, and the findings that none of them lists.
 
 use crate::id::FindingId;
-use crate::rules::{self, list_links};
 use crate::model::state::State;
 use crate::rules::steps::rows::list_shown_steps;
+use crate::rules::{self, list_links};
 use crate::text::{headline, skip_cited_lines};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;

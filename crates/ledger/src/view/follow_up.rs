@@ -1,7 +1,7 @@
 //! Views of follow-up tasks.
 
-use crate::model::actor::Names;
 use crate::id::{ActorId, AnyId, FollowUpId};
+use crate::model::actor::Names;
 use crate::model::state::{FollowUp, State};
 use crate::text::{Prose, headline, one_line};
 use crate::view::chip::Chips;

@@ -1,13 +1,13 @@
 //! The header shown on every page of an incident.
 
+use crate::access::solo::{is_idle_opener, list_takeable_streams};
+use crate::id::{ActorId, AnyId, EvidenceId, ParagraphId, QuestionId, StreamKey};
 use crate::model::actor::Names;
 use crate::model::event::{IncidentState, Role};
-use crate::id::{ActorId, AnyId, EvidenceId, ParagraphId, QuestionId, StreamKey};
-use crate::rules::retraction_impact::needs_no_review;
-use crate::rules::{milestone_times, state_since};
-use crate::access::solo::{is_idle_opener, list_takeable_streams};
 use crate::model::state::{Problem, State, Watch, WatchReading};
 use crate::rules::action_status::pending_actions;
+use crate::rules::retraction_impact::needs_no_review;
+use crate::rules::{milestone_times, state_since};
 use crate::view::chip::newest_head;
 use crate::view::context::{ViewContext, evidence_title};
 use crate::view::parts::{Attribution, Person};

@@ -1,19 +1,19 @@
 //! Views of hypotheses and their refuters.
 
+use crate::id::{ActorId, AnyId, EvidenceId, HypothesisId, QuestionId};
 use crate::model::actor::Names;
 use crate::model::event::{Observed, Relation};
-use crate::id::{ActorId, AnyId, EvidenceId, HypothesisId, QuestionId};
-use crate::rules::{self, HypothesisState};
 use crate::model::state::{Hypothesis, Question, Refuter, State};
+use crate::rules::{self, HypothesisState};
 use crate::text::Prose;
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::contradiction::{self, ContradictionRow, contradictions};
+use crate::view::investigation::median;
 use crate::view::parts::{
     CorroborationView, RetractionRow, RetractionSummary, RetractionWarning, StreamLink, count,
 };
 use crate::view::prediction::{self, Predictions, predictions};
-use crate::view::investigation::median;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 

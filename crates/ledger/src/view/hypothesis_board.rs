@@ -1,15 +1,15 @@
 //! Hypotheses ordered by status, for the hypotheses page and the overview.
 
-use crate::model::actor::Names;
 use crate::id::{ActorId, AnyId, HypothesisId, QuestionId};
-use crate::rules::{self, CausalRole, HypothesisState};
+use crate::model::actor::Names;
 use crate::model::state::{Hypothesis, State};
+use crate::rules::titles::derive_title;
+use crate::rules::{self, CausalRole, HypothesisState};
 use crate::text::Prose;
 use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::hypothesis::{HypothesesPage, HypothesisRow, hypotheses_page};
 use crate::view::hypothesis_review::review_hypotheses;
 use crate::view::parts::count;
-use crate::rules::titles::derive_title;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;

@@ -1,10 +1,10 @@
 //! What disputes, roles and the age of evidence add to a hypothesis's card.
 
-use crate::model::event::Attribute;
 use crate::id::{FindingId, HypothesisId, QuestionId};
-use crate::rules::{self, CausalRole, FindingLink, TestResult};
+use crate::model::event::Attribute;
 use crate::model::state::{Hypothesis, Refuter, State};
 use crate::rules::steps::Step;
+use crate::rules::{self, CausalRole, FindingLink, TestResult};
 use crate::text::{Prose, one_line, skip_cited_lines};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

@@ -4,14 +4,14 @@
 //! disappears. When Carla approves A-1 for Max, he has a task and Lena has the news
 //! `Approved, for Max to do`. When he reports it done, `Done by Max` replaces both.
 
+use crate::id::{ActorId, AnyId, QuestionId, StreamKey};
 use crate::model::actor::Names;
 use crate::model::event::IncidentState;
-use crate::id::{ActorId, AnyId, QuestionId, StreamKey};
 use crate::model::state::{LifecycleChange, Stamp, State};
+use crate::rules::titles::derive_title;
 use crate::text::one_line;
 use crate::view::chip::newest_head;
 use crate::view::context::{ViewContext, claim_text};
-use crate::rules::titles::derive_title;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;

@@ -1,9 +1,9 @@
 //! An incident in the list of incidents.
 
-use crate::model::event::IncidentState;
 use crate::id::Slug;
-use crate::rules::{HypothesisState, milestone_times, state_of};
+use crate::model::event::IncidentState;
 use crate::model::state::State;
+use crate::rules::{HypothesisState, milestone_times, state_of};
 use crate::text::Prose;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};

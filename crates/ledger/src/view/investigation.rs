@@ -1,7 +1,7 @@
 //! The war room.
 
-use crate::model::actor::Names;
 use crate::id::ActorId;
+use crate::model::actor::Names;
 use crate::model::state::{AuthoredText, State};
 use crate::text::Prose;
 use crate::view::action::{self, ActionRow, actions};
@@ -10,11 +10,11 @@ use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::contradiction::{self, ContradictionRow, contradictions};
 use crate::view::finding::{FindingRow, finding_row};
 use crate::view::hypothesis::{HypothesisRow, NextQuestion, collect_ids, live_rows, next_question};
-use crate::view::timeline_entry::{TimelineEntryView, list_timeline_entries};
 use crate::view::note::{NoteView, build_note};
 use crate::view::parts::{Person, RetractionRow, RetractionWarning, count};
 use crate::view::pass_summary::{PassDraft, pass_draft};
 use crate::view::stream::{StreamCard, stream_card};
+use crate::view::timeline_entry::{TimelineEntryView, list_timeline_entries};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;

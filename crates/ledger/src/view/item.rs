@@ -1,7 +1,7 @@
 //! The detail page of any item, such as `/i/<slug>/E-17`.
 
-use crate::model::actor::Names;
 use crate::id::{ActorId, AnyId};
+use crate::model::actor::Names;
 use crate::model::state::State;
 use crate::view::action::{ActionPage, action_page};
 use crate::view::contradiction::{ContradictionPage, contradiction_page};
@@ -9,10 +9,10 @@ use crate::view::evidence::{EvidencePage, evidence_page};
 use crate::view::finding::{FindingPage, RetractionPage, finding_page, retraction_page};
 use crate::view::follow_up::{FollowUpPage, follow_up_page};
 use crate::view::hypothesis::{HypothesisPage, hypothesis_page};
-use crate::view::timeline_entry::{TimelineEntryPage, timeline_entry_page};
 use crate::view::note::{ParagraphPage, paragraph_page};
 use crate::view::prediction::{PredictionPage, prediction_page};
 use crate::view::question::{QuestionPage, question_page};
+use crate::view::timeline_entry::{TimelineEntryPage, timeline_entry_page};
 use serde::{Deserialize, Serialize};
 
 #[doc(hidden)]

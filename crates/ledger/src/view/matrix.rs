@@ -4,11 +4,11 @@
 //! chapter 8): only inconsistent evidence counts, and evidence that fits all hypotheses equally has
 //! no diagnostic value. Hypotheses are rows for readability.
 
-use crate::model::event::{CitationKind, Cite, Observed, Rating};
 use crate::id::{ActorId, AnyId, EvidenceId, HypothesisId};
+use crate::model::event::{CitationKind, Cite, Observed, Rating};
+use crate::model::state::{Hypothesis, State};
 use crate::replay::ratings::Ratings;
 use crate::rules::{self, HypothesisState, TestOutcome};
-use crate::model::state::{Hypothesis, State};
 use crate::text::one_line;
 use crate::view::context::evidence_title;
 use crate::view::parts::count;

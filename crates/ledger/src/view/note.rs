@@ -1,7 +1,7 @@
 //! The running note: paragraphs and findings, grouped by pass.
 
-use crate::model::actor::Names;
 use crate::id::{ActorId, AnyId, FindingId, ParagraphId};
+use crate::model::actor::Names;
 use crate::model::state::{Finding, Paragraph, State, Version};
 use crate::text::Prose;
 use crate::view::chip::{Chips, newest_head};

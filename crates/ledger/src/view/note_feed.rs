@@ -1,9 +1,9 @@
 //! The running note as one list, newest first.
 
-use crate::model::event::Score;
 use crate::id::{AnyId, FindingId, PredictionId};
-use crate::rules::score_of;
+use crate::model::event::Score;
 use crate::model::state::State;
+use crate::rules::score_of;
 use crate::text::{Prose, abridge, escape_markdown, lead};
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};

@@ -1,9 +1,9 @@
 //! The dashboard of an incident.
 
+use crate::access::team::can_start_solo;
+use crate::id::{ActorId, StreamKey};
 use crate::model::actor::Names;
 use crate::model::event::{Attribute, IncidentState};
-use crate::id::{ActorId, StreamKey};
-use crate::access::team::can_start_solo;
 use crate::model::state::{LifecycleChange, State};
 use crate::text::Prose;
 use crate::view::action_summary::{ActionSummary, action_summaries};
@@ -12,11 +12,11 @@ use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};
 use crate::view::contradiction::{self, ContradictionRow, contradictions};
 use crate::view::hypothesis_board::{HypothesisSummary, hypothesis_summaries};
+use crate::view::investigation::{WrittenView, version_view, written_view};
 use crate::view::note_feed::{NoteFeed, build_feed};
 use crate::view::parts::Attribution;
 use crate::view::question::{QuestionRow, question_row};
 use crate::view::timeline_list::{StripEntry, timeline_strip};
-use crate::view::investigation::{WrittenView, version_view, written_view};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

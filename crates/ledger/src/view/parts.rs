@@ -1,7 +1,7 @@
 //! Types shared by several views.
 
-use crate::model::event::QueryEnd;
 use crate::id::{ActorId, AnyId, EvidenceId, RetractionId, StreamKey};
+use crate::model::event::QueryEnd;
 use crate::rules::Absence;
 use crate::text::Prose;
 use evidence::reading::{Headline, Reason};

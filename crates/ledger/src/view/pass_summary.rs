@@ -1,7 +1,7 @@
 //! Drafts the summary that ends a pass.
 
-use crate::rules::{HypothesisState, state_of};
 use crate::model::state::State;
+use crate::rules::{HypothesisState, state_of};
 use crate::text::single_line;
 use crate::view::wording::describe_question;
 use serde::{Deserialize, Serialize};

@@ -1,10 +1,10 @@
 //! Views of predictions and their scores.
 
+use crate::id::{ActorId, AnyId, EvidenceId, HypothesisId, PredictionId};
 use crate::model::actor::Names;
 use crate::model::event::{PredictedQuery, Score};
-use crate::id::{ActorId, AnyId, EvidenceId, HypothesisId, PredictionId};
-use crate::rules::{HitRate, already_seen, hit_rate, score_of};
 use crate::model::state::{EvidenceKind, Prediction, State};
+use crate::rules::{HitRate, already_seen, hit_rate, score_of};
 use crate::text::Prose;
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};

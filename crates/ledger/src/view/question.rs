@@ -1,8 +1,8 @@
 //! Views of questions and their answers.
 
+use crate::id::{ActorId, FindingId, HypothesisId, QuestionId};
 use crate::model::actor::Names;
 use crate::model::event::QuestionEnd;
-use crate::id::{ActorId, FindingId, HypothesisId, QuestionId};
 use crate::model::state::{Question, State};
 use crate::text::Prose;
 use crate::view::chip::Chips;

@@ -4,11 +4,11 @@
 //! test of H-2, the status is `Rules out H-2`. After Carla disputes that, it is `Disputed by Carla`,
 //! with her reason and Max's answer, until the test is answered again.
 
+use crate::id::{HypothesisId, QuestionId};
 use crate::model::actor::Names;
 use crate::model::event::Observed;
-use crate::id::{HypothesisId, QuestionId};
-use crate::rules::{HypothesisState, TestResult, state_of, test_result};
 use crate::model::state::{Answer, Hypothesis, Question, RefuterTest, State};
+use crate::rules::{HypothesisState, TestResult, state_of, test_result};
 use crate::text::one_line;
 use serde::{Deserialize, Serialize};
 

@@ -1,12 +1,14 @@
 //! The choices that resolving an incident offers. [`crate::rules::resolution`] reads the answers.
 
-use crate::rules::episodes::Quiet;
 use crate::id::ActionId;
+use crate::model::state::{Action, State};
+use crate::rules::action_status::{
+    ActionStatus, action_status, find_current_assessment, is_better_but_failing, name_outcome,
+};
+use crate::rules::episodes::Quiet;
 use crate::rules::impact::{list_onsets, list_recoveries};
 use crate::rules::{find_key_times, has_lost_hypothesis, list_done_actions, list_fixes};
-use crate::model::state::{Action, State};
 use crate::text::headline;
-use crate::rules::action_status::{ActionStatus, action_status, find_current_assessment, is_better_but_failing, name_outcome};
 use evidence::display::format_duration;
 use evidence::time::{Micros, Window};
 

@@ -1,8 +1,8 @@
 //! The view of a hypothesis and its steps.
 
 use crate::id::{AnyId, HypothesisId};
-use crate::rules::retraction_impact::RetractionImpact;
 use crate::model::state::State;
+use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::steps::rows::list_steps;
 use crate::text::citations;
 use crate::view::chip::{Chips, chip_of};

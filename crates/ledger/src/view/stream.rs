@@ -1,7 +1,7 @@
 //! A stream: its card in the war room, and its page.
 
-use crate::model::actor::Names;
 use crate::id::{ActorId, EvidenceId, QuestionId, StreamKey};
+use crate::model::actor::Names;
 use crate::model::state::{Evidence, EvidenceKind, Progress, Run, State, Stream, UnsentQuery};
 use crate::view::chip::Chips;
 use crate::view::context::{

@@ -1,11 +1,11 @@
 //! The timeline page: the drawing, its entries and the gaps between them.
 
+use crate::id::{AnyId, QuestionId, Slug};
 use crate::model::actor::Names;
 use crate::model::event::{Cite, IncidentState, Occurred, Provenance};
-use crate::id::{AnyId, QuestionId, Slug};
+use crate::model::state::{Question, State};
 use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::{Feed, MilestoneTime, feeds, milestone_times, state_since};
-use crate::model::state::{Question, State};
 use crate::text::{Prose, citations};
 use crate::timeline::{
     Axis, Item, Kind, Lanes, Links, Revision, extent, gaps, items, layout, svg_for,

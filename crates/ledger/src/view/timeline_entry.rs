@@ -1,8 +1,8 @@
 //! Views of individual timeline entries.
 
+use crate::id::{ActorId, AnyId, TimelineEntryId};
 use crate::model::actor::Names;
 use crate::model::event::{Cite, Milestone, Occurred, Provenance, TimelineEntryKind};
-use crate::id::{ActorId, AnyId, TimelineEntryId};
 use crate::model::state::{State, TimelineEntry};
 use crate::text::Prose;
 use crate::view::chip::Chips;

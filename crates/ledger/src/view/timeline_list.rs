@@ -1,16 +1,16 @@
 //! The timeline as a list, including automatic entries, and its summary for the overview.
 
+use crate::id::AnyId;
 use crate::model::actor::Names;
 use crate::model::event::{Attribute, EntryType, IncidentState, Milestone, Occurred, Precision};
-use crate::id::AnyId;
+use crate::model::state::{LifecycleChange, LifecycleEntry, State};
 use crate::rules::retraction_impact::RetractionImpact;
+use crate::rules::steps::rows::list_steps;
+use crate::rules::steps::trigger::{Trigger, find_step_time, list_triggers};
 use crate::rules::{
     MilestoneTime, RelatedEntry, are_alike, explanations, incident_start, is_change,
     milestone_times, related_entries,
 };
-use crate::model::state::{LifecycleChange, LifecycleEntry, State};
-use crate::rules::steps::rows::list_steps;
-use crate::rules::steps::trigger::{Trigger, find_step_time, list_triggers};
 use crate::text::{Prose, citations, escape_markdown, headline};
 use crate::timeline::{Axis, Category, Item, Kind, Lanes, Revision, items};
 use crate::view::chip::chip_of;

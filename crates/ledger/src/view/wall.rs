@@ -3,16 +3,16 @@
 //! A text that is too long to read across a room ends in an ellipsis. Actions, steps and a
 //! status that only quotes the record are not shortened.
 
+use crate::id::AnyId;
 use crate::model::actor::Names;
 use crate::model::event::{Attribute, IncidentState};
-use crate::id::AnyId;
-use crate::rules::retraction_impact::RetractionImpact;
-use crate::rules::{describe_objections, find_dispute, list_support_conflicts, root_causes};
-use crate::rules::stale::{check_live_summary, check_pending_action};
 use crate::model::state::State;
-use crate::rules::steps::rows::{StepRow, explanation_with_steps, list_steps};
-use crate::text::one_line;
 use crate::rules::drafts::is_unedited_draft;
+use crate::rules::retraction_impact::RetractionImpact;
+use crate::rules::stale::{check_live_summary, check_pending_action};
+use crate::rules::steps::rows::{StepRow, explanation_with_steps, list_steps};
+use crate::rules::{describe_objections, find_dispute, list_support_conflicts, root_causes};
+use crate::text::one_line;
 use crate::view::hypothesis_board::{HypothesisSummary, hypothesis_summaries};
 use crate::view::inbox::{Kind, Message, find_newest_decision};
 use crate::view::work::{Task, Work, list_work};

@@ -4,13 +4,13 @@
 //! of its stream. For example, if Ben is to roll back and owns the stream that Q-2 was put to,
 //! and Q-3 was put to a stream without an owner, the list is Ben; Unassigned: Q-3.
 
-use crate::model::actor::Names;
 use crate::id::{ActionId, ActorId, AnyId};
-use crate::rules::retraction_impact::RetractionImpact;
-use crate::rules::find_dismissal;
+use crate::model::actor::Names;
 use crate::model::state::{Action, Assignment, Question, State};
-use crate::text::one_line;
 use crate::rules::action_status::pending_actions;
+use crate::rules::find_dismissal;
+use crate::rules::retraction_impact::RetractionImpact;
+use crate::text::one_line;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 

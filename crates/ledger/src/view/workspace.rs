@@ -1,7 +1,7 @@
 //! The stream page: questions, one page of findings and one page of query history.
 
-use crate::model::actor::Names;
 use crate::id::{ActorId, EvidenceId, StreamKey};
+use crate::model::actor::Names;
 use crate::model::state::State;
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext};

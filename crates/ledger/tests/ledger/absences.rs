@@ -2,10 +2,10 @@
 
 use crate::fixture::{Fixture, names, person, record};
 use evidence::reading::Outcome;
-use ledger::model::command::Command;
 use ledger::id::EvidenceId;
-use ledger::post_mortem::{findings_file, lint};
+use ledger::model::command::Command;
 use ledger::model::refusal::RefusalKind;
+use ledger::post_mortem::{findings_file, lint};
 use ledger::rules::{Absence, HypothesisState, absence_of, absence_of_finding, state_of};
 use ledger::view::evidence::evidence_page;
 use ledger::view::parts::ResultKind;

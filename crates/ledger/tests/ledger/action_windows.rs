@@ -4,13 +4,15 @@ use crate::fixture::{Fixture, START, answer, names, person};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
-use ledger::model::command::{ActionCommand, Command, DocumentCommand, NewTimelineEntry};
-use ledger::model::event::{Attribute, Direction, Effect, Measurement, Occurred, Precision, Profile, TimelineEntryKind};
 use ledger::id::{ActionId, EvidenceId};
-use ledger::post_mortem::{NumberPoints, build_report};
+use ledger::model::command::{ActionCommand, Command, DocumentCommand, NewTimelineEntry};
+use ledger::model::event::{
+    Attribute, Direction, Effect, Measurement, Occurred, Precision, Profile, TimelineEntryKind,
+};
 use ledger::model::refusal::Refusal;
-use ledger::rules::{describe_change, effect_windows, lookback_secs};
+use ledger::post_mortem::{NumberPoints, build_report};
 use ledger::rules::action_status::describe_status;
+use ledger::rules::{describe_change, effect_windows, lookback_secs};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

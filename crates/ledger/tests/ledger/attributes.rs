@@ -2,9 +2,9 @@
 
 use crate::fixture::{Fixture, START, person, query, record};
 use evidence::reading::Outcome;
+use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId};
 use ledger::model::command::{ActionCommand, Command};
 use ledger::model::event::{Attribute, Direction, Effect, Measurement, Pin, StatedOutcome};
-use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId};
 use ledger::rules::{Verdict, shows_kafka_views, verdict_of};
 use ledger::view::chip::{ItemStatus, chip};
 

@@ -2,10 +2,10 @@
 
 use crate::fixture::{Fixture, names, person, record};
 use evidence::reading::Outcome;
+use ledger::id::{EvidenceId, FindingId};
 use ledger::model::actor::{Actor, ActorKind};
 use ledger::model::command::{Command, DocumentCommand, NewRefuter};
 use ledger::model::event::{Attribute, IncidentState, Part, Profile};
-use ledger::id::{EvidenceId, FindingId};
 use ledger::post_mortem::{
     Appendix, Charts, Document, ExportOptions, accept_published_draft, brief_with_names, build,
     draft_for_customers, findings_file, markdown,

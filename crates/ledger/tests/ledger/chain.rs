@@ -2,11 +2,14 @@
 
 use crate::every_kind::events;
 use evidence::time::Micros;
-use ledger::replay::apply::Content;
-use ledger::model::event::{Event, RewrittenEvent};
 use ledger::id::{ActorId, CommandId, LedgerId};
-use ledger::model::record::{Envelope, GENESIS, LedgerEvent, MAX_BODY_BYTES, Record, body_sha256, decode, redact, seal, verify};
+use ledger::model::event::{Event, RewrittenEvent};
+use ledger::model::record::{
+    Envelope, GENESIS, LedgerEvent, MAX_BODY_BYTES, Record, body_sha256, decode, redact, seal,
+    verify,
+};
 use ledger::model::system_event::SystemEvent;
+use ledger::replay::apply::Content;
 use proptest::prelude::*;
 
 /// Seals events into a chain with distinct, deterministic nonces.

@@ -1,9 +1,9 @@
 //! Every active finding is in the internal report or its appendix, however alike the texts are.
 
 use crate::fixture::{Fixture, names, person};
+use ledger::id::{FindingId, HypothesisId};
 use ledger::model::command::Command;
 use ledger::model::event::{Attribute, Profile};
-use ledger::id::{FindingId, HypothesisId};
 use ledger::post_mortem::{Appendix, NumberPoints, build_report};
 use ledger::rules::steps::{Step, StepRole};
 use proptest::prelude::*;

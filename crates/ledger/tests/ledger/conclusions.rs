@@ -2,15 +2,15 @@
 
 use crate::fixture::{Fixture, names, person};
 use evidence::reading::Outcome;
+use ledger::id::{FindingId, HypothesisId};
 use ledger::model::command::{ActionCommand, Command};
 use ledger::model::event::{Attribute, Profile};
-use ledger::id::{FindingId, HypothesisId};
 use ledger::post_mortem::report::{Content, Report};
 use ledger::post_mortem::{Lint, NumberPoints, build_report, lint};
-use ledger::rules::{find_retraction_warning, may_be_mitigated, root_cause};
-use ledger::rules::steps::{Step, StepRole};
-use ledger::view::chat::chat_copy;
 use ledger::rules::drafts::{draft_conclusion, draft_summary};
+use ledger::rules::steps::{Step, StepRole};
+use ledger::rules::{find_retraction_warning, may_be_mitigated, root_cause};
+use ledger::view::chat::chat_copy;
 use ledger::view::wall::build_wall;
 
 const H1: HypothesisId = HypothesisId(1);

@@ -2,8 +2,8 @@
 
 use crate::fixture::{Fixture, names, person};
 use evidence::reading::Outcome;
-use ledger::model::command::{Command, NewRefuter};
 use ledger::id::{AnyId, ContradictionId, HypothesisId, QuestionId};
+use ledger::model::command::{Command, NewRefuter};
 use ledger::rules::{HypothesisState, state_of};
 use ledger::view::investigation::investigation_view;
 

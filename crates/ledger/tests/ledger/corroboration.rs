@@ -2,9 +2,9 @@
 
 use crate::fixture::{Fixture, names, person, record};
 use evidence::reading::Outcome;
+use ledger::id::{EvidenceId, FindingId, StreamKey};
 use ledger::model::command::{Command, NewStream};
 use ledger::model::event::{Material, Profile};
-use ledger::id::{EvidenceId, FindingId, StreamKey};
 use ledger::post_mortem::{Appendix, NumberPoints, build_report, findings_file};
 use ledger::rules::corroboration_of;
 

@@ -6,13 +6,15 @@ use crate::fixture::{
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
-use ledger::replay::apply::{Content, Entry, apply};
-use ledger::model::command::{Command, NewStream, NewTimelineEntry, SystemCommand};
-use ledger::model::event::{Amendment, CitationKind, Event, Material, Occurred, Precision, QueryEnd, QuestionEnd, Role};
-use ledger::id::{EvidenceId, FindingId, ParagraphId, QuestionId, RetractionId};
 use ledger::access::authorization::{Act, may};
+use ledger::id::{EvidenceId, FindingId, ParagraphId, QuestionId, RetractionId};
+use ledger::model::command::{Command, NewStream, NewTimelineEntry, SystemCommand};
+use ledger::model::event::{
+    Amendment, CitationKind, Event, Material, Occurred, Precision, QueryEnd, QuestionEnd, Role,
+};
 use ledger::model::refusal::RefusalKind;
 use ledger::model::state::{EvidenceKind, Progress};
+use ledger::replay::apply::{Content, Entry, apply};
 
 /// Asserts the refusal's kind, that its reason contains `why`, and that the state is unchanged.
 #[track_caller]

@@ -2,15 +2,15 @@
 //! reason.
 
 use crate::fixture::{Fixture, names, person};
+use ledger::id::{ActionId, AnyId, ContradictionId, FindingId, HypothesisId, ParagraphId};
 use ledger::model::command::{ActionCommand, Command, NewRefuter};
 use ledger::model::event::{Amendment, Profile};
-use ledger::id::{ActionId, AnyId, ContradictionId, FindingId, HypothesisId, ParagraphId};
 use ledger::post_mortem::{NumberPoints, build_report};
+use ledger::rules::drafts::draft_summary;
 use ledger::rules::find_retraction_warning;
 use ledger::rules::steps::{Step, StepRole};
 use ledger::view::cautions::Cautions;
 use ledger::view::chat::chat_copy;
-use ledger::rules::drafts::draft_summary;
 use ledger::view::inbox::{Kind, list_messages};
 
 const F1: FindingId = FindingId(1);

@@ -3,9 +3,11 @@
 use crate::fixture::{Fixture, answer, names, person, record};
 use evidence::reading::Outcome;
 use evidence::time::Micros;
-use ledger::model::command::{Command, DocumentCommand, FixCommand, FollowUpCommand, NewTimelineEntry, PassEnd, SystemCommand};
-use ledger::model::event::{Occurred, Part, Precision, Profile, TimelineEntryKind};
 use ledger::id::{AnyId, FindingId, FollowUpId, TimelineEntryId};
+use ledger::model::command::{
+    Command, DocumentCommand, FixCommand, FollowUpCommand, NewTimelineEntry, PassEnd, SystemCommand,
+};
+use ledger::model::event::{Occurred, Part, Precision, Profile, TimelineEntryKind};
 use ledger::post_mortem::{
     Appendix, Block, Charts, Document, ExportOptions, Lint, brief, build, diff, for_profile, lint,
     markdown,

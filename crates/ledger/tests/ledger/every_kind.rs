@@ -3,10 +3,15 @@
 use evidence::query::{Query, QuerySpec, SourceKind};
 use evidence::reading::{Headline, Outcome, Reason, Remark, RemarkLevel, Summary};
 use evidence::time::{Micros, Window};
-use ledger::model::event::{AffirmedClaim, Amendment, Attribute, BlobRef, CitationKind, Cite, Direction, Effect, Event, IncidentState, Material, Measurement, Milestone, Observed, Occurred, Part, Pin, Precision, PredictedQuery, Profile, Provenance, QueryEnd, QuestionEnd, Rating, Relation, Replayed, RewrittenEvent, Role, Score, SourceMode, TimelineEntryKind};
 use ledger::id::{
     ActionId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId, ParagraphId,
     PredictionId, QuestionId, RetractionId, TimelineEntryId,
+};
+use ledger::model::event::{
+    AffirmedClaim, Amendment, Attribute, BlobRef, CitationKind, Cite, Direction, Effect, Event,
+    IncidentState, Material, Measurement, Milestone, Observed, Occurred, Part, Pin, Precision,
+    PredictedQuery, Profile, Provenance, QueryEnd, QuestionEnd, Rating, Relation, Replayed,
+    RewrittenEvent, Role, Score, SourceMode, TimelineEntryKind,
 };
 use ledger::model::linked_runs::{Diagnosis, RunLink};
 use ledger::model::trap::{RaisedTrap, SavedTrap};

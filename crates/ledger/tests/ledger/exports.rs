@@ -3,12 +3,12 @@
 use crate::chain::chain;
 use crate::every_kind::events;
 use crate::fixture::{Fixture, person};
-use ledger::replay::apply::fold;
 use ledger::model::command::Command;
 use ledger::model::event::{Event, Profile};
-use ledger::post_mortem::{Charts, ExportOptions, Lint, for_profile, html, markdown, post_mortem};
 use ledger::model::record::decode;
 use ledger::model::state::State;
+use ledger::post_mortem::{Charts, ExportOptions, Lint, for_profile, html, markdown, post_mortem};
+use ledger::replay::apply::fold;
 use pulldown_cmark::{Event as Markdown, Options, Parser, Tag};
 use serde_json::Value;
 

@@ -4,9 +4,9 @@ use crate::fixture::{Fixture, START, answer, ask_query, person};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Outcome;
 use evidence::time::{Micros, Window};
+use ledger::id::{EvidenceId, TimelineEntryId};
 use ledger::model::command::{Command, NewTimelineEntry, SystemCommand};
 use ledger::model::event::{Occurred, Precision, Provenance};
-use ledger::id::{EvidenceId, TimelineEntryId};
 use ledger::rules::feeds;
 
 /// Minutes after noon.

@@ -4,15 +4,15 @@
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Headline, Outcome, READER_VERSION, Reason, Summary};
 use evidence::time::{Micros, Window};
-use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name, Names};
-use ledger::replay::apply::{Content, Entry, apply};
-use ledger::model::command::{Command, CommandResult, NewIncident, NewStream, SystemCommand};
-use ledger::decide::{decide, decide_system, summarize_events};
-use ledger::model::event::{Event, Role};
-use ledger::id::{ActorId, EvidenceId, StreamKey};
 use ledger::access::authorization::{Act, may};
+use ledger::decide::{decide, decide_system, summarize_events};
+use ledger::id::{ActorId, EvidenceId, StreamKey};
+use ledger::model::actor::{Actor, ActorKind, AuthMethod, Name, Names};
+use ledger::model::command::{Command, CommandResult, NewIncident, NewStream, SystemCommand};
+use ledger::model::event::{Event, Role};
 use ledger::model::refusal::Refusal;
 use ledger::model::state::State;
+use ledger::replay::apply::{Content, Entry, apply};
 use std::collections::BTreeMap;
 
 /// 10 Sep 2026 13:00:00 UTC.

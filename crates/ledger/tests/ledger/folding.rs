@@ -2,20 +2,20 @@
 
 use crate::every_kind::events;
 use evidence::time::Micros;
-use ledger::replay::apply::{Content, Entry, Touched, apply, fold};
 use ledger::model::event::Event;
-use ledger::replay::ratings::Ratings;
 use ledger::model::record::LedgerEvent;
 use ledger::model::state::State;
+use ledger::replay::apply::{Content, Entry, Touched, apply, fold};
+use ledger::replay::ratings::Ratings;
 use ledger::view::chat::chat_copy;
 use ledger::view::header::header;
 use ledger::view::hypothesis::hypotheses_page;
+use ledger::view::incident_row::incident_row;
+use ledger::view::investigation::investigation_view;
 use ledger::view::item::item_page;
 use ledger::view::matrix::matrix;
 use ledger::view::overview::build_overview;
-use ledger::view::incident_row::incident_row;
 use ledger::view::stream::stream_page;
-use ledger::view::investigation::investigation_view;
 use proptest::prelude::*;
 use std::collections::BTreeSet;
 

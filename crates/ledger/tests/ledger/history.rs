@@ -5,14 +5,14 @@ use crate::fixture::{Fixture, START, names, person, record};
 use crate::folding::content;
 use evidence::reading::Outcome;
 use evidence::time::Micros;
-use ledger::replay::apply::{Content, Entry, fold};
+use ledger::id::{AnyId, FindingId, HypothesisId};
 use ledger::model::command::{Command, NewRefuter};
 use ledger::model::event::{Event, Observed, Rating};
+use ledger::model::state::State;
+use ledger::replay::apply::{Content, Entry, fold};
 use ledger::replay::history::{History, SNAPSHOT_EVERY, redaction_count, retracted_since};
-use ledger::id::{AnyId, FindingId, HypothesisId};
 use ledger::replay::ratings::Ratings;
 use ledger::rules::HypothesisState;
-use ledger::model::state::State;
 use ledger::view::changes::{Changes, changes};
 use proptest::prelude::*;
 

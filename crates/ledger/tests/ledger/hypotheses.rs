@@ -2,11 +2,11 @@
 
 use crate::fixture::{Fixture, answer, names, person};
 use evidence::reading::Outcome;
+use ledger::id::{AnyId, EvidenceId, HypothesisId, QuestionId};
 use ledger::model::command::{Command, CommandResult, NewRefuter};
 use ledger::model::event::{Observed, Relation};
-use ledger::id::{AnyId, EvidenceId, HypothesisId, QuestionId};
-use ledger::post_mortem::{Lint, lint};
 use ledger::model::refusal::{Refusal, RefusalKind};
+use ledger::post_mortem::{Lint, lint};
 use ledger::rules::{HypothesisState, leading_hypothesis, state_of};
 use ledger::view::chip::{ItemStatus, chip};
 use ledger::view::hypothesis::{NextQuestionReason, hypotheses_page};

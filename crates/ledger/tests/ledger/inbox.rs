@@ -2,9 +2,9 @@
 
 use crate::fixture::{Fixture, names, person};
 use evidence::reading::Outcome;
+use ledger::id::{ActionId, AnyId, HypothesisId, QuestionId};
 use ledger::model::command::{ActionCommand, Command, NewRefuter};
 use ledger::model::event::{Attribute, IncidentState, Observed, Role};
-use ledger::id::{ActionId, AnyId, HypothesisId, QuestionId};
 use ledger::view::inbox::{Kind, list_current, list_messages, list_tasks};
 use ledger::view::question_status::{find_status, list_verdicts};
 use ledger::view::wall::build_wall;

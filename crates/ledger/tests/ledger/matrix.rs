@@ -2,12 +2,12 @@
 
 use crate::fixture::{Fixture, person};
 use evidence::time::Micros;
-use ledger::replay::apply::{Content, Entry, fold};
+use ledger::id::{ActorId, EvidenceId, HypothesisId, QuestionId, RetractionId};
 use ledger::model::command::{Command, NewRefuter};
 use ledger::model::event::{Event, Material, Observed, Rating};
-use ledger::id::{ActorId, EvidenceId, HypothesisId, QuestionId, RetractionId};
-use ledger::replay::ratings::{Ratings, without_rating};
 use ledger::model::state::State;
+use ledger::replay::apply::{Content, Entry, fold};
+use ledger::replay::ratings::{Ratings, without_rating};
 use ledger::view::matrix::{Matrix, Row, matrix};
 use proptest::prelude::*;
 use std::collections::BTreeMap;

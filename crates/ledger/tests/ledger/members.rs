@@ -1,11 +1,11 @@
 //! Assigned roles, explicit handover and the coordinating agent.
 
 use crate::fixture::{Fixture, ask_query, by_link, person};
+use ledger::access::authorization::{Act, may};
+use ledger::id::{ActionId, HypothesisId};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};
 use ledger::model::command::{ActionCommand, Command, DocumentCommand};
 use ledger::model::event::{Attribute, Profile, Role};
-use ledger::id::{ActionId, HypothesisId};
-use ledger::access::authorization::{Act, may};
 
 fn assign(fixture: &mut Fixture, member: &str, role: Option<Role>) -> Option<String> {
     fixture.execute(&person("carla"), Command::SetMember { member: member.into(), role }).hint

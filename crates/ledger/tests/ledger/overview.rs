@@ -1,11 +1,11 @@
 //! The dashboard view.
 
 use crate::fixture::{Fixture, names, person};
+use ledger::id::{ActionId, HypothesisId};
 use ledger::model::command::{ActionCommand, Command, Expectation, NewPrediction};
 use ledger::model::event::Attribute;
-use ledger::id::{ActionId, HypothesisId};
-use ledger::rules::steps::{Step, StepRole};
 use ledger::rules::drafts::{Drafts, draft_summary};
+use ledger::rules::steps::{Step, StepRole};
 use ledger::view::note_feed::NoteRow;
 use ledger::view::overview::{Overview, build_overview};
 

@@ -1,19 +1,19 @@
 //! The seat of a person's own agent.
 
 use crate::fixture::{Fixture, names, open_incident, open_private_incident, person, query, record};
-use ledger::model::actor::{Actor, ActorKind, AuthMethod};
-use ledger::decide::joining::{Wanted, plan_joining};
 use ledger::access::agents::{SeatRole, find_seat, list_takeable};
+use ledger::access::authorization::{Act, may};
+use ledger::access::solo::{plan_taking, plan_undo};
+use ledger::access::team::can_start_solo;
+use ledger::decide::joining::{Wanted, plan_joining};
+use ledger::id::{ActorId, StreamKey};
+use ledger::model::actor::{Actor, ActorKind, AuthMethod};
 use ledger::model::command::{Command, NewRefuter, NewStream};
 use ledger::model::event::{Attribute, Role};
-use ledger::id::{ActorId, StreamKey};
-use ledger::access::authorization::{Act, may};
 use ledger::model::refusal::{Refusal, RefusalKind};
-use ledger::rules::needs_second_review;
-use ledger::access::team::can_start_solo;
-use ledger::access::solo::{plan_taking, plan_undo};
-use ledger::view::inbox::{Kind, list_messages};
 use ledger::model::webhook::WEBHOOK_LABEL;
+use ledger::rules::needs_second_review;
+use ledger::view::inbox::{Kind, list_messages};
 
 /// Agents are named after their owners, as in `carla-1`.
 fn owner_of(agent: &str) -> ActorId {

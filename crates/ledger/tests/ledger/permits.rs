@@ -5,14 +5,22 @@ use crate::fixture::{
 };
 use evidence::reading::Reason;
 use evidence::time::Micros;
-use ledger::model::actor::{Actor, ActorKind, AuthMethod};
-use ledger::model::command::{ActionCommand, Command, DocumentCommand, Expectation, FixCommand, FollowUpCommand, NewPrediction, NewRefuter, NewStream, NewTimelineEntry, PassEnd, TimelineEntryCommand, WatchCommand};
-use ledger::model::event::{Amendment, Attribute, Direction, Effect, IncidentState, Material, Measurement, Milestone, Observed, Occurred, Part, Pin, Precision, Profile, QuestionEnd, Rating, Relation, Role, Score, SourceMode};
+use ledger::access::authorization::{Act, may};
 use ledger::id::{
     ActionId, ActorId, ContradictionId, EvidenceId, FindingId, FollowUpId, HypothesisId,
     ParagraphId, PredictionId, QuestionId, RetractionId, StreamKey, TimelineEntryId,
 };
-use ledger::access::authorization::{Act, may};
+use ledger::model::actor::{Actor, ActorKind, AuthMethod};
+use ledger::model::command::{
+    ActionCommand, Command, DocumentCommand, Expectation, FixCommand, FollowUpCommand,
+    NewPrediction, NewRefuter, NewStream, NewTimelineEntry, PassEnd, TimelineEntryCommand,
+    WatchCommand,
+};
+use ledger::model::event::{
+    Amendment, Attribute, Direction, Effect, IncidentState, Material, Measurement, Milestone,
+    Observed, Occurred, Part, Pin, Precision, Profile, QuestionEnd, Rating, Relation, Role, Score,
+    SourceMode,
+};
 use ledger::model::refusal::RefusalKind;
 use ledger::model::trap::TrapCommand;
 use std::collections::{BTreeMap, BTreeSet};

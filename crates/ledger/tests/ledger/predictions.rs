@@ -2,10 +2,10 @@
 
 use crate::fixture::{Fixture, START, answer, ask_query, names, person, query};
 use evidence::reading::Outcome;
+use ledger::id::{EvidenceId, HypothesisId, PredictionId};
 use ledger::model::actor::{Actor, ActorKind};
 use ledger::model::command::{Command, Expectation, NewPrediction, NewRefuter};
 use ledger::model::event::{Event, Observed, PredictedQuery, Score};
-use ledger::id::{EvidenceId, HypothesisId, PredictionId};
 use ledger::model::refusal::RefusalKind;
 use ledger::rules::{HypothesisState, state_of};
 use ledger::view::hypothesis::hypotheses_page;
@@ -230,7 +230,9 @@ fn seal_depends_on_text_and_time() {
         fixture.advance_secs(secs);
         fixture.execute(&person("max"), seal(text, None));
         match &fixture.entries.last().expect("an event").event {
-            ledger::replay::apply::Content::Event(Event::PredictionSealed { seal, .. }) => seal.clone(),
+            ledger::replay::apply::Content::Event(Event::PredictionSealed { seal, .. }) => {
+                seal.clone()
+            }
             other => panic!("{other:?}"),
         }
     };

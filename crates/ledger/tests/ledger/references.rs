@@ -2,9 +2,9 @@
 
 use crate::fixture::{Fixture, names, person, record};
 use evidence::reading::Outcome;
+use ledger::id::{AnyId, EvidenceId, FindingId};
 use ledger::model::command::{ActionCommand, Command, DocumentCommand};
 use ledger::model::event::{Part, Profile};
-use ledger::id::{AnyId, EvidenceId, FindingId};
 use ledger::post_mortem::report::Report;
 use ledger::post_mortem::{Appendix, NumberPoints, Place, UnmatchedNumbers, build_report};
 

@@ -3,16 +3,16 @@
 use crate::fixture::{Fixture, START, names, person, record};
 use crate::steps::investigated;
 use evidence::reading::Outcome;
+use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId, QuestionId};
 use ledger::model::command::{ActionCommand, Command, DocumentCommand, NewRefuter};
 use ledger::model::event::{Attribute, IncidentState, Observed, Part, Profile};
-use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId, QuestionId};
 use ledger::post_mortem::report::{Content, Report, ReportStep, VerdictRow};
 use ledger::post_mortem::{
     Appendix, CustomerStatus, NumberPoints, build_report, draft_for_customers,
 };
 use ledger::proof::ProofRequest;
-use ledger::rules::steps::{Step, StepRole};
 use ledger::rules::drafts::draft_resolution;
+use ledger::rules::steps::{Step, StepRole};
 
 const H1: HypothesisId = HypothesisId(1);
 const F1: FindingId = FindingId(1);

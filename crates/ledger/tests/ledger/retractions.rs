@@ -3,16 +3,19 @@
 use crate::fixture::{Fixture, names, person, record};
 use evidence::reading::Outcome;
 use evidence::time::Micros;
-use ledger::replay::apply::{Content, Entry, apply, fold};
-use ledger::model::command::{Command, NewTimelineEntry};
-use ledger::model::event::{AffirmedClaim, Amendment, CitationKind, Cite, Event, Material, Occurred, Precision, Provenance, TimelineEntryKind};
 use ledger::id::{AnyId, EvidenceId, FindingId, ParagraphId, RetractionId, TimelineEntryId};
+use ledger::model::command::{Command, NewTimelineEntry};
+use ledger::model::event::{
+    AffirmedClaim, Amendment, CitationKind, Cite, Event, Material, Occurred, Precision, Provenance,
+    TimelineEntryKind,
+};
 use ledger::model::refusal::RefusalKind;
 use ledger::model::state::State;
+use ledger::replay::apply::{Content, Entry, apply, fold};
 use ledger::view::finding::{finding_page, retraction_page};
-use ledger::view::timeline_entry::timeline_entry_page;
 use ledger::view::note::paragraph_page;
 use ledger::view::parts::RetractionWarning;
+use ledger::view::timeline_entry::timeline_entry_page;
 use proptest::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 

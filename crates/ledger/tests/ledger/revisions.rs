@@ -5,10 +5,12 @@ use evidence::query::calculation::SOURCE;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Outcome;
 use evidence::time::Window;
+use ledger::id::{AnyId, EvidenceId, HypothesisId, QuestionId, TimelineEntryId};
 use ledger::model::actor::{Actor, ActorKind};
 use ledger::model::command::{Command, CommandResult, NewRefuter, NewTimelineEntry};
-use ledger::model::event::{Attribute, Milestone, Observed, Occurred, Precision, QuestionEnd, Role, TimelineEntryKind};
-use ledger::id::{AnyId, EvidenceId, HypothesisId, QuestionId, TimelineEntryId};
+use ledger::model::event::{
+    Attribute, Milestone, Observed, Occurred, Precision, QuestionEnd, Role, TimelineEntryKind,
+};
 use ledger::model::refusal::RefusalKind;
 use ledger::rules::{
     HypothesisState, count_tests, leading_hypothesis, likely_duplicate, root_causes, state_of,

@@ -2,14 +2,14 @@
 
 use crate::fixture::{Fixture, names, person};
 use evidence::reading::Outcome;
+use ledger::id::{AnyId, ContradictionId, FindingId, HypothesisId, QuestionId};
 use ledger::model::command::{Command, CommandResult, NewRefuter};
 use ledger::model::event::{Attribute, Observed};
-use ledger::id::{AnyId, ContradictionId, FindingId, HypothesisId, QuestionId};
 use ledger::model::refusal::RefusalKind;
+use ledger::rules::steps::{Step, StepRole};
 use ledger::rules::{
     HypothesisState, find_reopening, list_support_conflicts, ruled_out_at, state_of,
 };
-use ledger::rules::steps::{Step, StepRole};
 use ledger::view::claim_context::ClaimContext;
 use ledger::view::finding_uses::list_uses;
 use ledger::view::inbox::list_messages;

@@ -1,13 +1,13 @@
 //! Who may set an alert rule aside, and how the activity log shows the records of a rule.
 
 use crate::fixture::{Fixture, by_link, names, person};
-use ledger::model::actor::ActorKind;
-use ledger::replay::apply::{Content, Entry};
-use ledger::model::command::{Command, NewTimelineEntry};
-use ledger::rules::episodes::{AlertRule, History};
-use ledger::model::event::{Attribute, Event, Occurred, Precision, Role, TimelineEntryKind};
 use ledger::id::TimelineEntryId;
+use ledger::model::actor::ActorKind;
+use ledger::model::command::{Command, NewTimelineEntry};
+use ledger::model::event::{Attribute, Event, Occurred, Precision, Role, TimelineEntryKind};
 use ledger::model::refusal::RefusalKind;
+use ledger::replay::apply::{Content, Entry};
+use ledger::rules::episodes::{AlertRule, History};
 use ledger::view::changes::changes;
 
 const RULE: TimelineEntryId = TimelineEntryId(1);

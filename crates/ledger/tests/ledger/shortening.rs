@@ -1,13 +1,13 @@
 //! Typed text is never cut silently, and a decision is not cut at all.
 
 use crate::fixture::{Fixture, person};
+use ledger::id::HypothesisId;
 use ledger::model::command::{ActionCommand, Command};
 use ledger::model::event::Attribute;
-use ledger::id::HypothesisId;
+use ledger::rules::drafts::draft_summary;
 use ledger::text::{abridge, headline, one_line};
 use ledger::view::action_summary::action_summaries;
 use ledger::view::chat::chat_copy;
-use ledger::rules::drafts::draft_summary;
 use ledger::view::hypothesis_board::hypothesis_summaries;
 use proptest::prelude::*;
 

@@ -2,14 +2,16 @@
 
 use crate::fixture::{Fixture, START, names, person, record};
 use evidence::reading::Outcome;
-use ledger::model::command::{ActionCommand, Command, NewRefuter, NewTimelineEntry};
-use ledger::model::event::{Attribute, Milestone, Observed, Occurred, Precision, Profile, TimelineEntryKind};
 use ledger::id::{ActionId, AnyId, EvidenceId, FindingId, HypothesisId, QuestionId};
+use ledger::model::command::{ActionCommand, Command, NewRefuter, NewTimelineEntry};
+use ledger::model::event::{
+    Attribute, Milestone, Observed, Occurred, Precision, Profile, TimelineEntryKind,
+};
 use ledger::post_mortem::{
     Appendix, Charts, ExportOptions, Lint, build, build_with_open_points, lint, markdown,
 };
-use ledger::rules::{HypothesisState, explain_ruling_out, state_of};
 use ledger::rules::steps::{Step, StepRole};
+use ledger::rules::{HypothesisState, explain_ruling_out, state_of};
 use ledger::view::header::header;
 use ledger::view::note_feed::{NoteRow, folded_text};
 use ledger::view::overview::build_overview;

@@ -3,13 +3,13 @@
 use crate::chain::chain;
 use crate::fixture::{Fixture, START, ask_query, person};
 use evidence::query::Statement;
-use ledger::rules::alert::FirstLookStatus;
-use ledger::replay::apply::{Content, Entry};
+use ledger::id::{EvidenceId, HypothesisId, QuestionId};
 use ledger::model::command::Command;
 use ledger::model::event::{Attribute, Event};
-use ledger::id::{EvidenceId, HypothesisId, QuestionId};
 use ledger::model::linked_runs::{AnalysisRequest, AnalysisRun};
 use ledger::model::record::{Record, decode, redact};
+use ledger::replay::apply::{Content, Entry};
+use ledger::rules::alert::FirstLookStatus;
 use ledger::rules::steps::{Step, StepRole};
 use serde_json::{Value, json};
 

@@ -8,11 +8,14 @@ use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Headline, Outcome};
 use evidence::time::{Micros, Window};
 use ledger::model::actor::{Actor, ActorKind, Name};
-use ledger::model::command::{ActionCommand, Command, CommandResult, Expectation, NewIncident, NewPrediction, NewRefuter, NewStream, SystemCommand};
+use ledger::model::command::{
+    ActionCommand, Command, CommandResult, Expectation, NewIncident, NewPrediction, NewRefuter,
+    NewStream, SystemCommand,
+};
 use ledger::model::event::{Material, Observed, QuestionEnd, Role, Score};
 use ledger::model::refusal::Refusal;
-use ledger::rules::state_of;
 use ledger::model::state::State;
+use ledger::rules::state_of;
 use ledger::view::chat::chat_copy;
 use ledger::view::header::header;
 use ledger::view::note::note;

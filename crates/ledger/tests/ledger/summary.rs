@@ -2,14 +2,14 @@
 
 use crate::fixture::{Fixture, person};
 use crate::steps::investigated;
+use ledger::id::{ActionId, FindingId, HypothesisId, QuestionId};
 use ledger::model::command::{ActionCommand, Command, NewRefuter};
 use ledger::model::event::{Attribute, Observed};
-use ledger::id::{ActionId, FindingId, HypothesisId, QuestionId};
 use ledger::post_mortem::{Lint, brief, lint};
+use ledger::rules::drafts::{draft_root_cause_note, draft_summary};
 use ledger::rules::stale::{StaleSummary, check_action, check_summary};
 use ledger::rules::steps::{Step, StepRole};
 use ledger::view::chat::chat_copy;
-use ledger::rules::drafts::{draft_root_cause_note, draft_summary};
 use ledger::view::hypothesis_board::hypothesis_summaries;
 use ledger::view::note_feed::list_verdicts;
 

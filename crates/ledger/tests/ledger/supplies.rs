@@ -2,10 +2,10 @@
 
 use crate::fixture::{Fixture, names, open_incident, person, record};
 use evidence::reading::Outcome;
+use ledger::id::{EvidenceId, FindingId};
 use ledger::model::actor::Names;
 use ledger::model::command::{Command, NewStream};
 use ledger::model::event::{BlobRef, Material, Profile};
-use ledger::id::{EvidenceId, FindingId};
 use ledger::post_mortem::report::Reference;
 use ledger::post_mortem::{Appendix, Doubt, NumberMark, NumberPoints, Place, build_report};
 

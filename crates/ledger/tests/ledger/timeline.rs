@@ -6,16 +6,18 @@ mod trigger;
 use crate::fixture::{Fixture, ask_query, names, person};
 use crate::timeline_drawing::{NOON, window};
 use evidence::reading::Outcome;
-use ledger::replay::apply::{Content, Entry, apply};
-use ledger::model::command::{ActionCommand, Command, NewTimelineEntry, TimelineEntryCommand};
-use ledger::model::event::{Event, IncidentState, Milestone, Occurred, Precision, Provenance, TimelineEntryKind};
 use ledger::id::{AnyId, QuestionId, Slug, TimelineEntryId};
+use ledger::model::command::{ActionCommand, Command, NewTimelineEntry, TimelineEntryCommand};
+use ledger::model::event::{
+    Event, IncidentState, Milestone, Occurred, Precision, Provenance, TimelineEntryKind,
+};
 use ledger::model::refusal::RefusalKind;
-use ledger::rules::{feeds, milestone_times, missing_milestones, state_since};
 use ledger::model::state::TimelineEntry;
+use ledger::replay::apply::{Content, Entry, apply};
+use ledger::rules::{feeds, milestone_times, missing_milestones, state_since};
 use ledger::timeline::{Axis, Lanes, Links, Revision, items, layout, svg};
-use ledger::view::timeline_entry::timeline_entry_page;
 use ledger::view::timeline::{Gap, TimelineParams, entries, timeline_page};
+use ledger::view::timeline_entry::timeline_entry_page;
 use ledger::view::timeline_list::{timeline_strip, timeline_view};
 
 #[test]

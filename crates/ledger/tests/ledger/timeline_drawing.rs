@@ -1,8 +1,8 @@
 //! Timeline layout, clustering and SVG output.
 
 use evidence::time::{Micros, Window, Zone};
-use ledger::model::event::Precision;
 use ledger::id::{AnyId, TimelineEntryId};
+use ledger::model::event::Precision;
 use ledger::timeline::{Axis, Item, Kind, Links, Revision, extent, gaps, layout, svg};
 use proptest::prelude::*;
 

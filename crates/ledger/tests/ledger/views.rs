@@ -3,22 +3,22 @@
 use crate::fixture::{Fixture, ask_query, by_link, names, person, record, summary};
 use evidence::reading::{Outcome, Reason};
 use evidence::time::Micros;
+use ledger::id::{ActorId, AnyId, EvidenceId, FindingId, ParagraphId, QuestionId};
 use ledger::model::actor::Name;
 use ledger::model::command::{Command, SystemCommand};
 use ledger::model::event::{Amendment, QuestionEnd, Role};
-use ledger::id::{ActorId, AnyId, EvidenceId, FindingId, ParagraphId, QuestionId};
 use ledger::view::chat::chat_copy;
 use ledger::view::chip::{ItemStatus, chip};
 use ledger::view::evidence::{EvidenceBody, chart_title, evidence_page};
 use ledger::view::finding::{finding_page, retraction_page};
 use ledger::view::header::{Header, header};
+use ledger::view::incident_row::incident_row;
+use ledger::view::investigation::{InvestigationView, investigation_view};
 use ledger::view::item::item_page;
 use ledger::view::note::{Author, note};
 use ledger::view::parts::ResultKind;
 use ledger::view::question::{QuestionState, question_page};
-use ledger::view::incident_row::incident_row;
 use ledger::view::stream::stream_page;
-use ledger::view::investigation::{InvestigationView, investigation_view};
 
 fn id(text: &str) -> AnyId {
     text.parse().expect("an id")

@@ -1,10 +1,10 @@
 //! Who can see a private incident.
 
 use crate::fixture::{Fixture, by_link, open_private_incident, person};
+use ledger::access::authorization::{Act, may};
 use ledger::model::actor::Actor;
 use ledger::model::command::{Command, NewStream};
 use ledger::model::event::Role;
-use ledger::access::authorization::{Act, may};
 
 fn can_read(fixture: &Fixture, actor: &Actor) -> bool {
     may(&fixture.state, actor, Act::ReadIncident).is_ok()

@@ -2,9 +2,9 @@
 
 use crate::fixture::{Fixture, answer, names, person};
 use evidence::reading::Outcome;
+use ledger::id::EvidenceId;
 use ledger::model::command::{Command, SystemCommand, WatchCommand};
 use ledger::model::event::Event;
-use ledger::id::EvidenceId;
 use ledger::view::header::header;
 
 fn pin(evidence: EvidenceId, every_secs: u32) -> Command {

@@ -8,18 +8,20 @@ mod stressed;
 pub use lookup::LookupScope;
 pub(crate) use rules::RuleFetch;
 
-use super::{Client, Connector, Descriptor, FormError, QueryForm, ResponseRef, Rewrite, SourceKeys};
-use crate::completion::{reason};
+use super::{
+    Client, Connector, Descriptor, FormError, QueryForm, ResponseRef, Rewrite, SourceKeys,
+};
+use crate::completion::reason;
 use crate::config::{ConfigError, SourceConfig};
 use crate::policy::{max_window_secs, split_window};
 use crate::{CompletionRequest, Offer, QueryRejection};
-use client::PrometheusClient ;
-use evidence::responses::prometheus::{self, Endpoint};
-use evidence::query::{promql, MAX_PIECES, Query, QueryKind, QuerySpec};
+use client::PrometheusClient;
+use evidence::query::{MAX_PIECES, Query, QueryKind, QuerySpec, promql};
 use evidence::reading::{Data, Reading, Reason, Remark};
+use evidence::responses::prometheus::{self, Endpoint};
 use evidence::time::{Window, default_step, duration_text};
-use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode} ;
-use std::sync::Arc ;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+use std::sync::Arc;
 
 /// The characters to percent-encode in a label name.
 const LABEL: AsciiSet = NON_ALPHANUMERIC.remove(b'_').remove(b'.').remove(b'-').remove(b':');

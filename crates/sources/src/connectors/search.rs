@@ -144,8 +144,9 @@ impl Connector for SearchConnector {
             QueryKind::Dsl(DslQuery { time_field, .. }) | QueryKind::Lucene { time_field, .. } => {
                 let ResponseRef { status, media_type, body } = response;
                 let endpoint = Endpoint::Search;
-                let mut reading =
-                    elasticsearch::read_with_time_field(endpoint, status, media_type, body, time_field);
+                let mut reading = elasticsearch::read_with_time_field(
+                    endpoint, status, media_type, body, time_field,
+                );
                 elasticsearch::series::add_to_reading(&mut reading, query, body);
                 elasticsearch::drop_unrelated_warnings(&mut reading.remarks, query.ask.text());
                 reading

@@ -1,9 +1,9 @@
 //! Decides which queries share a recorded response.
 
+use evidence::collapse_whitespace;
 use evidence::query::{Query, QueryKind, dsl};
 use evidence::time::{Micros, Window};
-use evidence::{collapse_whitespace};
-use serde_json::{Value, json} ;
+use serde_json::{Value, json};
 
 /// Normalizes a query into a lookup key.
 pub(super) fn fingerprint(query: &Query) -> String {

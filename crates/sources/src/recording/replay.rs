@@ -1,15 +1,15 @@
 //! Answers the requests of a source from its recording.
 
 use super::{Coverage, RecordedAnswer, RecordedFix, Recording};
-use crate::completion::{reason};
-use crate::config::{Connection};
+use crate::completion::reason;
+use crate::config::Connection;
 use crate::connectors::{Client, Response, async_trait};
 use crate::{CompletionItem, CompletionRequest, QueryRejection, ScanStep, Source};
-use evidence::query::{promql, Query};
+use evidence::query::{Query, promql};
 use evidence::reading::{Reading, Reason};
 use evidence::time::{Micros, Window};
 use ledger::model::event::Replayed;
-use std::sync::Arc ;
+use std::sync::Arc;
 
 /// Replaces the connector's client, so that a recording needs no URL and no program.
 #[derive(Debug)]

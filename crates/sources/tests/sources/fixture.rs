@@ -2,8 +2,8 @@
 
 use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};
-use ledger::model::event::BlobRef;
 use ledger::id::LedgerId;
+use ledger::model::event::BlobRef;
 use sources::clock::Clock;
 use sources::config::{Config, ConfigError};
 use sources::{Answer, QueryOutcome, QueryRequest, Sources};

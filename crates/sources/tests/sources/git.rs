@@ -8,9 +8,9 @@ mod mirror;
 mod remote;
 
 use crate::fixture::{Fixture, START};
+use evidence::query::Query;
 use evidence::query::code::{LineKind, field};
 use evidence::query::connector::CustomQuery;
-use evidence::query::Query;
 use evidence::reading::{Data, Line, Outcome, Reading};
 use evidence::time::{Micros, Window};
 use sources::connectors::{QueryForm, View};

@@ -2,8 +2,8 @@
 
 use super::{BlobError, BlobMetadata, BlobStore};
 use futures::StreamExt;
-use ledger::model::event::BlobRef;
 use ledger::id::{BlobId, LedgerId};
+use ledger::model::event::BlobRef;
 use ring::digest::{Context, SHA256};
 
 /// On processors without SHA instructions, `ring` is about twice as fast as `sha2`.

@@ -2,8 +2,8 @@
 
 use crate::fixture::{Case, Fixture, cases, run_on_postgres, run_on_sqlite};
 use futures::TryStreamExt;
-use ledger::model::event::BlobRef;
 use ledger::id::LedgerId;
+use ledger::model::event::BlobRef;
 use sha2::{Digest, Sha256};
 use std::collections::HashSet;
 use std::time::Duration;

@@ -1,7 +1,7 @@
 //! Atomicity and integrity of blobs in files.
 
-use ledger::model::event::BlobRef;
 use ledger::id::{BlobId, LedgerId};
+use ledger::model::event::BlobRef;
 use sha2::{Digest, Sha256};
 use std::collections::HashSet;
 use std::fs;

@@ -286,7 +286,8 @@ impl Transport for DirectTransport {
         };
         let send = self.sources.send_scan_step(&self.request, step);
         let response = self.runtime.block_on(send).map_err(Interruption::Stopped)?;
-        let explain = |failure| evidence::responses::transport::reading(&self.request.source, failure).reason;
+        let explain =
+            |failure| evidence::responses::transport::reading(&self.request.source, failure).reason;
         match response.failure.as_ref().and_then(explain) {
             Some(reason) => Err(Interruption::Failed(reason)),
             None => Ok(Reply { status: response.as_parts().status, body: response.body }),

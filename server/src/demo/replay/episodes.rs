@@ -5,11 +5,11 @@ use analysis::metrics::episode_comparison::{self, Signals, StoredTally};
 use api::tally::NewTally;
 use evidence::query::{Query, QuerySpec};
 use evidence::time::Micros;
-use ledger::model::command::SystemCommand;
 use ledger::decide::decide_system;
-use ledger::rules::episodes::{ChartLevel, LevelChoice};
-use ledger::model::event::Event;
 use ledger::id::{ActorId, EvidenceId};
+use ledger::model::command::SystemCommand;
+use ledger::model::event::Event;
+use ledger::rules::episodes::{ChartLevel, LevelChoice};
 use sources::parse_response;
 
 impl Replayer<'_> {
@@ -21,8 +21,9 @@ impl Replayer<'_> {
     ) -> Result<Vec<Event>, ReplayError> {
         let choice: LevelChoice = serde_json::from_str(choice).map_err(locate(place))?;
         let (state, signals) = (&self.incident.state, self.load_signals(place, choice.evidence)?);
-        let crossings = episode_comparison::find_crossings(&signals, &choice, state.find_unit(choice.evidence))
-            .map_err(locate(place))?;
+        let crossings =
+            episode_comparison::find_crossings(&signals, &choice, state.find_unit(choice.evidence))
+                .map_err(locate(place))?;
         Ok(ChartLevel::new(state, choice, crossings).list_events(state))
     }
 
@@ -38,9 +39,13 @@ impl Replayer<'_> {
         let episodes = episode_comparison::list_episodes(state, state.at).map_err(locate(place))?;
         let mut request = NewTally::new(input);
         request.level = Some(query.ask.text().parse().map_err(locate(place))?);
-        let stored = episode_comparison::compare(self.load_signals(place, input)?, &episodes, &request)
-            .map_err(locate(place))?;
-        query.ask = QuerySpec::tally(&episode_comparison::describe_query(&stored.tally), &input.to_string());
+        let stored =
+            episode_comparison::compare(self.load_signals(place, input)?, &episodes, &request)
+                .map_err(locate(place))?;
+        query.ask = QuerySpec::tally(
+            &episode_comparison::describe_query(&stored.tally),
+            &input.to_string(),
+        );
         query.window = stored.tally.covered;
         Ok(stored)
     }

@@ -7,9 +7,15 @@ use engine::compare_windows;
 use evidence::query::QuerySpec;
 use evidence::reading::Reason;
 use evidence::time::parse_duration;
-use ledger::model::command::{ActionCommand, Command, Expectation, FollowUpCommand, NewIncident, NewPrediction, NewRefuter, NewStream, NewTimelineEntry, TimelineEntryCommand};
-use ledger::model::event::{Amendment, Direction, Effect, IncidentState, Material, Occurred, Precision, QuestionEnd, Role, TimelineEntryKind};
 use ledger::id::{ActorId, AnyId, EvidenceId, HypothesisId, StreamKey};
+use ledger::model::command::{
+    ActionCommand, Command, Expectation, FollowUpCommand, NewIncident, NewPrediction, NewRefuter,
+    NewStream, NewTimelineEntry, TimelineEntryCommand,
+};
+use ledger::model::event::{
+    Amendment, Direction, Effect, IncidentState, Material, Occurred, Precision, QuestionEnd, Role,
+    TimelineEntryKind,
+};
 use std::collections::BTreeMap;
 
 mod attributes;

@@ -10,8 +10,8 @@
 use crate::calculation::column::{Column, is_mostly, is_placeholder, looks_numeric};
 use crate::calculation::quantity::{Quantity, Unit};
 use crate::calculation::table::InputTable;
-use evidence::reading::Remark;
 use evidence::formats::text_table::Format;
+use evidence::reading::Remark;
 
 /// How the values of a column are written.
 #[derive(Default)]

@@ -3,10 +3,10 @@
 use crate::calculation::column::{is_placeholder, looks_numeric};
 use crate::calculation::quantity::looks_like_quantity;
 use crate::calculation::times::looks_like_time;
-use crate::input::{Input, strip_framing};
-use crate::logs::header::Header;
 use crate::files::report::{FileAnalysis, Report};
 use crate::input::text::{starts_with_any, truncate};
+use crate::input::{Input, strip_framing};
+use crate::logs::header::Header;
 use evidence::formats::text_table::{Alignment, Format, Row, list_rows};
 
 /// Among equally good separators, the last wins.

@@ -6,9 +6,9 @@
 use super::report::Report;
 use super::series::{QueryData, Series};
 use evidence::display::format_size;
-use evidence::responses::prometheus::{self, Endpoint};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Reason;
+use evidence::responses::prometheus::{self, Endpoint};
 use evidence::time::{Micros, Window};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};

@@ -3,10 +3,10 @@
 use super::request::ScanRequest;
 use api::changes::{Change, Event, Instance, Interpretation, MetricShift, Signal};
 use evidence::display::format_count;
-use evidence::values::number::Number;
 use evidence::query::Query;
 use evidence::reading::{Cell, Headline, Reading, Reason, Remark};
 use evidence::time::Micros;
+use evidence::values::number::Number;
 use serde::{Deserialize, Serialize};
 
 const COLUMNS: [&str; 6] = ["lead", "where", "before", "after", "began", "query"];

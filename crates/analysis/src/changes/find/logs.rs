@@ -10,10 +10,10 @@ use super::key::to_key;
 use super::settings;
 use super::trend::clear_cut_trend;
 use crate::changes::interpret::directory::address::find_instance;
+use crate::framework::registry::Context;
 use crate::log_explorer::settings::{load_setting_lines, mask_message};
 use crate::log_explorer::{describe_members, find_comparison, load_gap_counts, read};
 use crate::logs::http::is_method;
-use crate::framework::registry::Context;
 use api::changes::{
     ChangesView, Event, FieldLead, Instance, PatternLead, Scan, ScanStatus, UNHEALTHY_BASELINE,
     Windows,

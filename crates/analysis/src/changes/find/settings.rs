@@ -9,7 +9,9 @@
 //! change. `Pool size set to 10` at 10:00, 10:05 and 10:10 is none.
 
 use crate::changes::interpret::directory::address::{find_instance, name_instance};
-use crate::log_explorer::settings::{Assignment, SettingLines, find_startup_secs, read_assignments};
+use crate::log_explorer::settings::{
+    Assignment, SettingLines, find_startup_secs, read_assignments,
+};
 use crate::logs::record;
 use api::changes::{Event, EventKind, Instance};
 use api::explore::{LineRef, Severity};

@@ -7,11 +7,11 @@
 //! For example, a latency is normal from 13:10 and rises at 14:00. Three other alerts fired from 13:52
 //! to 13:56. The stretch after them is too short, so the healthy time is 13:40 to 13:50.
 
-use evidence::reading::onset::{Levels, MIN_RECOVERY_SECS, Sample};
 use evidence::query::promql::Threshold;
+use evidence::reading::onset::{Levels, MIN_RECOVERY_SECS, Sample};
 use evidence::reading::{Point, Series};
-use evidence::values::statistics::median;
 use evidence::time::{Micros, Window};
+use evidence::values::statistics::median;
 
 /// A longer gap divides a series into runs. Prometheus forgets a series after this time.
 const MAX_GAP_SECS: i64 = 300;

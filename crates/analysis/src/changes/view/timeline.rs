@@ -5,8 +5,8 @@ use crate::changes::find::titles::list_titles;
 use crate::input::text::truncate;
 use api::changes::{Event, EventKind};
 use evidence::time::{Micros, Window};
-use ledger::model::event::{Cite, EntryType, TimelineEntryKind};
 use ledger::id::AnyId;
+use ledger::model::event::{Cite, EntryType, TimelineEntryKind};
 use ledger::model::state::State;
 use ledger::text::escape_markdown;
 

@@ -3,14 +3,16 @@
 use super::builder::{Builder, Field};
 use super::echoes::Echoes;
 use super::{Index, Kind, Value};
-use crate::framework::series_citations::SEPARATOR;
 use crate::checked_numbers::subject::Subject;
 use crate::framework::selection::{may_have_hits, step_of};
+use crate::framework::series_citations::SEPARATOR;
 use crate::framework::views::Numbers;
 use api::analyses::{AnalysisResult, Draft};
 use claims::unit::Unit;
-use evidence::query::promql::{metric_names, scaled_unit_of, share_unit_of, split_by_metric, unit_of};
 use evidence::query::Query;
+use evidence::query::promql::{
+    metric_names, scaled_unit_of, share_unit_of, split_by_metric, unit_of,
+};
 use evidence::reading::{Data, Headline, Line, Reading, Series, Total};
 use evidence::responses::tool_reply::fit_query;
 use ledger::id::EvidenceId;

@@ -7,11 +7,11 @@
 use super::builder::{Builder, Field};
 use super::{Index, Kind, NameId, Value, join};
 use crate::calculation::Sheet;
-use crate::input::{Input, Line, Options};
 use crate::checked_numbers::subject::Subject;
 use crate::files::report::{FileAnalysis, SectionContent};
 use crate::files::spans::read_traces;
 use crate::files::spans::rows::list_span_times;
+use crate::input::{Input, Line, Options};
 use claims::place::Place;
 use claims::tokens::{Quantity, Token, tokenize};
 use claims::unit::Unit;

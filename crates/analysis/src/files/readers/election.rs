@@ -1,9 +1,9 @@
 //! The output of `kafka-leader-election`.
 
 use super::Reader;
-use crate::input::{Input, LineResult, Sample};
 use crate::files::report::{Content, Present, Report, Section, row};
 use crate::input::text::{after, before, copy_field, starts_with_any};
+use crate::input::{Input, LineResult, Sample};
 use evidence::display::format_count;
 use serde::Serialize;
 use std::collections::BTreeMap;

@@ -1,9 +1,9 @@
 //! Chat exports, alert lists and tables with a time column.
 
 use super::Reader;
-use crate::input::{Input, Sample, find_json};
 use crate::files::report::{Content, Present, Report, Section, row};
 use crate::input::time::{describe_span, extend_span};
+use crate::input::{Input, Sample, find_json};
 use evidence::display::format_count;
 use evidence::logs::entries::{EntriesError, Entry, scan_entries};
 use evidence::time::Micros;

@@ -5,10 +5,10 @@ mod stops;
 
 use super::Reader;
 use crate::files::histogram::Histogram;
-use crate::input::{Input, Line, LineResult, Sample};
 use crate::files::report::{Content, Present, Report, Section, row};
 use crate::input::text::{after, before, contains_any, copy_field, word_after};
 use crate::input::time::{describe_span, extend_span};
+use crate::input::{Input, Line, LineResult, Sample};
 use evidence::display::format_count;
 use evidence::time::Micros;
 use serde::{Serialize, Serializer};

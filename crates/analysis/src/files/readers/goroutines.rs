@@ -7,9 +7,9 @@ mod parser;
 
 use super::thread_dump::Activity;
 use super::{Marks, Reader};
-use crate::input::{Input, Sample};
 use crate::files::report::{Content, Present, Section, row};
 use crate::input::text::starts_with_any;
+use crate::input::{Input, Sample};
 use evidence::display::format_count;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::Micros;

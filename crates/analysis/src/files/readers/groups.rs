@@ -4,9 +4,9 @@ mod parser;
 mod table;
 
 use super::Reader;
-use crate::input::{FileKind, Options};
 use crate::files::readers::analyze;
 use crate::files::report::{Present, Report, Section, row};
+use crate::input::{FileKind, Options};
 use evidence::display::format_count;
 use parser::{detect, read};
 use serde::{Serialize, Serializer};

@@ -2,9 +2,9 @@
 
 use super::thread_dump::{Frames, is_application_frame, locate_frame, shorten_frame};
 use super::{Marks, Reader};
-use crate::input::{Input, Line, LineResult, OVER_LIMIT, Sample};
 use crate::files::report::{Content, Present, Section, row};
 use crate::input::text::{after, before, copy_field};
+use crate::input::{Input, Line, LineResult, OVER_LIMIT, Sample};
 use evidence::display::format_count;
 use evidence::time::Micros;
 use serde::Serialize;

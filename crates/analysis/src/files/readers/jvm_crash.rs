@@ -3,9 +3,9 @@
 mod clock;
 
 use super::Reader;
-use crate::input::{Input, Line, LineResult, Sample};
 use crate::files::report::{Content, Present, Section, row};
 use crate::input::text::{after, before, copy_field, starts_with_any};
+use crate::input::{Input, Line, LineResult, Sample};
 use clock::Clock;
 use evidence::query::code::find_frame;
 use evidence::time::Micros;

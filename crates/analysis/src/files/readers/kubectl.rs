@@ -16,9 +16,9 @@ pub(crate) use pod_table::PodTable;
 pub use reply::read_kubernetes_reply;
 
 use super::{Marks, Reader};
-use crate::input::{Input, Sample};
 use crate::files::report::{Content, Present, Section, build_table, row};
 use crate::input::text::{copy_field, starts_with_any};
+use crate::input::{Input, Sample};
 use evidence::display::{format_count, shorten};
 use evidence::logs::entries::Entry;
 use evidence::reading::Table;

@@ -6,20 +6,20 @@ mod quorum;
 mod rebalances;
 mod versions;
 
+pub use crate::logs::level::Level;
 pub(crate) use details::LogDetails;
 pub(super) use detect::has_time_and_level;
-pub use crate::logs::level::Level;
 pub use rebalances::{GroupRebalances, Rebalance};
 pub(crate) use rebalances::{START_PHRASES, find_rebalancing_group};
 
 use super::Reader;
 use super::entries::{self, MAX_PREVIEW_ENTRIES};
 use crate::files::histogram::Histogram;
-use crate::input::{Input, Options, Sample, find_json};
-use crate::logs::record::{self, Entry, EntryReader, Layout};
 use crate::files::report::{Content, Present, Report, Section, row};
 use crate::input::text::{after, contains_any};
 use crate::input::time::{describe_span, extend_span};
+use crate::input::{Input, Options, Sample, find_json};
+use crate::logs::record::{self, Entry, EntryReader, Layout};
 use evidence::display::{format_count, shorten};
 use evidence::reading;
 use evidence::time::Micros;

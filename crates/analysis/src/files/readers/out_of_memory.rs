@@ -2,10 +2,10 @@
 //! Node.js.
 
 use super::Reader;
-use crate::input::{Input, Line, OVER_LIMIT, Sample};
-use crate::logs::record::strip_uptime;
 use crate::files::report::{Content, Present, Section, row};
 use crate::input::text::{after, before, copy_field};
+use crate::input::{Input, Line, OVER_LIMIT, Sample};
+use crate::logs::record::strip_uptime;
 use evidence::display::format_count;
 use serde::Serialize;
 use std::io;

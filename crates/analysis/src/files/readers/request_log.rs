@@ -2,10 +2,10 @@
 
 use super::Reader;
 use crate::files::histogram::Histogram;
-use crate::input::{Input, Line, LineResult, OVER_LIMIT, Sample};
 use crate::files::report::{Content, Present, Report, Section, ToCell, row};
 use crate::input::text::{after, copy_field};
 use crate::input::time::{describe_span, extend_span};
+use crate::input::{Input, Line, LineResult, OVER_LIMIT, Sample};
 use evidence::display::format_count;
 use evidence::kafka::{LoggedRequest, REQUEST_MARKER, StageTimes, describe_requests};
 use evidence::reading::{Cell, Column, ColumnRole, Table};

@@ -22,8 +22,8 @@ pub use stack::{Stack, shorten_frame};
 pub use thread::{Activity, ThreadState};
 
 use super::Reader;
-use crate::input::{Input, Sample};
 use crate::files::report::{Content, Present, Report, Section, row};
+use crate::input::{Input, Sample};
 use collector::Collector;
 use evidence::display::format_count;
 use evidence::time::Micros;

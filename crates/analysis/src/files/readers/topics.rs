@@ -1,9 +1,9 @@
 //! Partition leadership from `kafka-topics --describe` or rpk.
 
 use super::Reader;
-use crate::input::{Input, OVER_LIMIT, Sample, find_json};
 use crate::files::report::{Content, Present, Report, Section};
 use crate::input::text::contains_any;
+use crate::input::{Input, OVER_LIMIT, Sample, find_json};
 use evidence::kafka::{Distribution, KnownBrokers, Listing, count_announced_partitions};
 use serde::{Serialize, Serializer};
 use serde_json::json;

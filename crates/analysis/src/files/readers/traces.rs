@@ -1,10 +1,10 @@
 //! Traces in the JSON of OpenTelemetry, Jaeger, Zipkin or Tempo.
 
 use super::Reader;
-use crate::input::{Input, Sample};
 use crate::files::report::{Content, Present, Section, row};
 use crate::files::spans::read_traces;
 use crate::files::spans::timeline::is_unfinished;
+use crate::input::{Input, Sample};
 use api::traces::NAME;
 use evidence::display::{format_count, format_grouped};
 use evidence::time::{Micros, Window};

@@ -3,8 +3,8 @@
 use super::code::{Row, excerpt_items, excerpt_passage};
 use super::tables::{Candidate, choose_from_table};
 use super::{Excerpt, Selection, join_details};
-use evidence::query::code::{LineKind, field};
 use evidence::display::shorten;
+use evidence::query::code::{LineKind, field};
 use evidence::reading::{Line, Reading};
 use evidence::time::Micros;
 use ledger::proof::{TableProof, TableRow};

@@ -7,11 +7,11 @@
 
 use super::chooser::Chooser;
 use super::{Excerpt, Selection, describe_count, describe_part, join_details};
-use crate::input::{Input, Options};
 use crate::framework::excerpts::terms::TermSet;
+use crate::input::{Input, Options};
+use crate::logs::exceptions::find_root_exception;
 use crate::logs::patterns::{self, Miner, PatternId, Slot};
 use crate::logs::record::{self, EntryReader, Layout};
-use crate::logs::exceptions::find_root_exception;
 use api::explore::LogLine;
 use evidence::display::{format_grouped, shorten};
 use evidence::logs::headline::{self, find_detail, find_subject};

@@ -2,8 +2,8 @@
 
 use super::code::{MAX_HUNK_REACH, Row, excerpt_all, excerpt_items, excerpt_passage};
 use super::{ClaimTerms, Excerpt, Selection, describe_count, describe_part};
-use crate::input::{Input, Options};
 use crate::input::text::{before, truncate};
+use crate::input::{Input, Options};
 use evidence::display::shorten;
 use evidence::reading::Line;
 use evidence::secrets::Masker;

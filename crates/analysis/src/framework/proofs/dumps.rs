@@ -3,12 +3,12 @@
 use super::{TitledTable, Wording, build_proof_table};
 use crate::files::dumps::Dump;
 use crate::files::readers::list_dumps;
-use crate::framework::registry::Context;
 use crate::files::report::FileAnalysis;
+use crate::framework::registry::Context;
 use api::thread_dumps::{Activity, DumpCard, LockSummary, MarkedStack, StackRow, name_frame};
 use evidence::display::{format_count, format_grouped};
-use ledger::post_mortem::evidence_title::title_evidence;
 use ledger::id::EvidenceId;
+use ledger::post_mortem::evidence_title::title_evidence;
 use ledger::proof::{Claim, Proof, ProofContent, TableRow};
 use std::cmp::Reverse;
 use std::collections::VecDeque;

@@ -3,10 +3,10 @@
 use super::dumps::prove_with_dumps;
 use super::{TitledTable, Wording};
 use crate::files::readers::{entries, list_dumps, log};
-use crate::framework::registry::Context;
 use crate::files::report::{FileAnalysis, SectionContent};
-use ledger::post_mortem::evidence_title::title_evidence;
+use crate::framework::registry::Context;
 use ledger::id::EvidenceId;
+use ledger::post_mortem::evidence_title::title_evidence;
 use ledger::proof::{Claim, Proof, ProofContent};
 
 /// `None` if the file has no reader, or no row of its tables matches. Its own lines are then the

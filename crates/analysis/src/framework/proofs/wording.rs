@@ -4,8 +4,8 @@ use super::MAX_CITED_ROWS;
 use crate::framework::excerpts::{ClaimTerms, crop_table};
 use crate::framework::series_citations::has_measurements;
 use claims::names::find_name;
-use ledger::proof::{Claim, TableProof};
 use ledger::model::state::State;
+use ledger::proof::{Claim, TableProof};
 
 /// The text of a claim, and then that of its finding. A step often sums up a finding, and leaves out
 /// the names and numbers that tell its row.

@@ -1,12 +1,12 @@
 //! Shortens a log record for a list or a quotation.
 
-use crate::logs::exceptions::{EXCEPTION_FIELD, describe_exception};
 use super::to_line;
 use crate::framework::excerpts::is_context_field;
-use crate::logs::record;
 use crate::input::text::before;
-use evidence::reading::Line;
+use crate::logs::exceptions::{EXCEPTION_FIELD, describe_exception};
+use crate::logs::record;
 use evidence::logs::stack_trace;
+use evidence::reading::Line;
 use evidence::telemetry;
 use ledger::model::state::Evidence;
 

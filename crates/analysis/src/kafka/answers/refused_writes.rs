@@ -1,11 +1,11 @@
 //! Finds the topics whose partitions have fallen below `min.insync.replicas`.
 
 use super::{Fault, Line, Look, join_names};
-use crate::kafka::clusters::check_one_cluster;
-use crate::kafka::list_metric_names;
 use crate::framework::metric_lookup::{QUERY_METRICS, parse_matchers};
 use crate::framework::registry::{Lookup, Source, refuse};
 use crate::framework::selection::{series_of, step_of};
+use crate::kafka::clusters::check_one_cluster;
+use crate::kafka::list_metric_names;
 use api::error::ApiError;
 use api::records::RunStarted;
 use evidence::display::format_count;

@@ -3,9 +3,9 @@
 
 use super::NAME;
 use super::stalls::{self, Stall};
-use crate::kafka::answers::{Fault, Line, Look};
 use crate::framework::registry::BlobContent;
 use crate::framework::selection::series_of;
+use crate::kafka::answers::{Fault, Line, Look};
 use evidence::display::{format_count, format_value};
 use evidence::reading::Series;
 use evidence::time::Micros;

@@ -1,15 +1,15 @@
 //! Reads consumer groups from the series of kafka_exporter, KMinion or OpenTelemetry.
 
-use super::{Reading};
+use super::Reading;
 use crate::files::readers::groups::{Group, PartitionOffset};
 use crate::framework::registry::BlobContent;
 use crate::framework::selection::{keep_within, query_of, series_of};
-use evidence::query::{promql, QueryKind};
+use evidence::query::{QueryKind, promql};
 use evidence::reading::{Data, Series};
-use evidence::telemetry::spellings::{GroupExporter};
+use evidence::telemetry::spellings::GroupExporter;
 use evidence::time::{Micros, Window};
 use ledger::model::state::{Evidence, EvidenceKind};
-use std::collections::{BTreeMap, BTreeSet} ;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The exporter's offset and lag for a partition without a commit.
 const NO_COMMIT: i64 = -1;

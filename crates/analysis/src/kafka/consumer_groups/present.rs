@@ -6,10 +6,10 @@ use api::charts::{ChartCard, ChartLinks};
 use api::consumer_groups::{GroupsSnapshot, GroupsTable};
 use charts::inline::{Bar, BarChart, Status, Tone};
 use evidence::display::format_value;
-use evidence::values::number::Number;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
-use ledger::model::event::Pin;
+use evidence::values::number::Number;
 use ledger::id::StreamKey;
+use ledger::model::event::Pin;
 use std::cmp::Reverse;
 
 pub(super) const MAX_BARS: usize = 10;

@@ -6,8 +6,8 @@ use crate::framework::proofs::{MAX_CITED_ROWS, TitledTable, Wording, find_settin
 use crate::framework::registry::Context;
 use api::consumer_groups::GroupsTable;
 use evidence::query::promql;
-use ledger::proof::{Claim, Proof, ProofContent, TableProof};
 use ledger::model::state::{Evidence, State};
+use ledger::proof::{Claim, Proof, ProofContent, TableProof};
 
 /// The snapshot that the claim rests on. A query of one metric has a chart of its own, so it counts
 /// only if the page drafted the finding.

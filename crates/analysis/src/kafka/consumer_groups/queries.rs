@@ -1,10 +1,10 @@
 //! Queries an exporter's consumer group metrics.
 
 use super::stalls;
-use crate::kafka::clusters::check_one_cluster;
-use crate::kafka::list_metric_names;
 use crate::framework::metric_lookup::{QUERY_METRICS, parse_matchers};
 use crate::framework::registry::{Lookup, Source, refuse};
+use crate::kafka::clusters::check_one_cluster;
+use crate::kafka::list_metric_names;
 use api::consumer_groups::ConsumerGroupsQuery;
 use api::error::ApiError;
 use api::plan::INSTANT;

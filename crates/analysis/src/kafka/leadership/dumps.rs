@@ -2,13 +2,13 @@
 
 use super::MAX_PASTES;
 use super::kinds::is_text;
-use crate::input::{FileKind, Options};
 use crate::files::readers::analyze;
 use crate::framework::registry::EvidenceStore;
+use crate::input::{FileKind, Options};
 use evidence::kafka::called;
 use evidence::time::Micros;
-use ledger::model::event::Material;
 use ledger::id::{AnyId, EvidenceId};
+use ledger::model::event::Material;
 use ledger::model::state::{Evidence, EvidenceKind, State};
 use std::collections::BTreeSet;
 use std::sync::Arc;

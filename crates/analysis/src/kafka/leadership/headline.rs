@@ -7,8 +7,8 @@ use super::reading::Snapshot;
 use api::records::NOTHING;
 use evidence::kafka::{Broker, Condition, Distribution, Shortfall, Stall, Totals};
 use evidence::time::Micros;
-use ledger::model::event::TimelineEntryKind;
 use ledger::id::AnyId;
+use ledger::model::event::TimelineEntryKind;
 use ledger::model::state::State;
 use std::cmp::Reverse;
 

@@ -6,8 +6,8 @@ use evidence::kafka::{
     origin_of,
 };
 use evidence::query::promql;
-use ledger::model::event::Material;
 use ledger::id::EvidenceId;
+use ledger::model::event::Material;
 use ledger::model::state::{Evidence, EvidenceKind, State};
 
 /// Whether the evidence is text that may contain tool output.

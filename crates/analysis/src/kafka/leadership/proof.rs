@@ -12,8 +12,8 @@ use charts::Chart;
 use charts::inline::FigureOptions;
 use evidence::kafka::origin_of;
 use ledger::id::EvidenceId;
-use ledger::proof::{ChartProof, Claim, Proof, ProofContent};
 use ledger::model::state::State;
+use ledger::proof::{ChartProof, Claim, Proof, ProofContent};
 
 /// The cited evidence that may have leader counts. Pasted output is a table of its own, so it counts
 /// only if the page drafted the finding.

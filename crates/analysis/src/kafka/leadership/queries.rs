@@ -1,9 +1,9 @@
 //! Looks up the source's metric names, then queues the leadership queries.
 
-use crate::kafka::clusters::check_one_cluster;
-use crate::kafka::list_metric_names;
 use crate::framework::metric_lookup::{QUERY_METRICS, parse_matchers};
 use crate::framework::registry::{Lookup, Source, refuse};
+use crate::kafka::clusters::check_one_cluster;
+use crate::kafka::list_metric_names;
 use api::error::ApiError;
 use api::plan::{INSTANT, Step, plan_query};
 use api::records::{LeadershipQueryForm, RunStarted};

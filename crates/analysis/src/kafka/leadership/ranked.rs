@@ -4,8 +4,8 @@ use super::is_close;
 use evidence::kafka::{
     Broker, Condition, Conditions, Distribution, KnownBrokers, Ranking, Signal, Unavailability,
 };
-use evidence::values::number::Number;
 use evidence::time::Micros;
+use evidence::values::number::Number;
 use ledger::id::EvidenceId;
 
 /// A rank correlation below this is weak.

@@ -1,9 +1,9 @@
 //! Counts the failed scrapes of each broker and exporter.
 
 use evidence::kafka::{Target, scrapes};
-use evidence::values::number::Number;
 use evidence::query::Query;
 use evidence::reading::{Cell, Column, ColumnRole, Series, Table};
+use evidence::values::number::Number;
 use std::collections::BTreeMap;
 
 /// Returns a summary, and a table with one row per target.

@@ -14,10 +14,10 @@ use api::records::{LeadershipSection, SectionChart};
 use evidence::kafka::{
     Broker, Condition, Distribution, Judgement, Totals, describe_stalls, moved, steps,
 };
-use evidence::values::number::Number;
 use evidence::query::QueryKind;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::duration_text;
+use evidence::values::number::Number;
 use ledger::id::EvidenceId;
 use ledger::rules::absence_of;
 

@@ -6,9 +6,13 @@ use crate::kafka::test_store::TestStore;
 use api::records::{MissingMinute, NOTHING};
 use evidence::query::QuerySpec;
 use evidence::reading::Cell;
-use ledger::model::event::{Attribute, BlobRef, Material, Occurred, Precision, Provenance, TimelineEntryKind};
 use ledger::id::{ActionId, ActorId, LedgerId, StreamKey, TimelineEntryId};
-use ledger::model::state::{Action, Answered, AuthoredText, Done, Progress, Run, Stamp, TimelineEntry};
+use ledger::model::event::{
+    Attribute, BlobRef, Material, Occurred, Precision, Provenance, TimelineEntryKind,
+};
+use ledger::model::state::{
+    Action, Answered, AuthoredText, Done, Progress, Run, Stamp, TimelineEntry,
+};
 use serde_json::{Value, json};
 use sources::parse_response;
 use store::blobs::{BlobStore, FileBlobStore};

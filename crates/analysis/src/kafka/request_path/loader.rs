@@ -2,19 +2,19 @@
 
 use super::PAGE;
 use super::runs::{AnalysisRun, list_runs};
-use crate::kafka::clusters::find_other_clusters;
 use crate::framework::registry::{BlobContent, EvidenceStore};
 use crate::framework::selection::{invalid_parameter, parse_evidence_id, query_of, series_of};
+use crate::kafka::clusters::find_other_clusters;
 use api::error::ApiError;
 use api::records::{NOTHING, QueueMapParams};
 use evidence::kafka::{EpisodeSearch, RequestMetrics, RequestQueryKind, ScrapeTimes, queue_map};
 use evidence::query::Query;
 use evidence::reading::{Data, Outcome, Series};
 use evidence::time::Window;
-use ledger::model::event::Milestone;
 use ledger::id::EvidenceId;
-use ledger::rules::milestone_times;
+use ledger::model::event::Milestone;
 use ledger::model::state::{Evidence, EvidenceKind, Progress, State};
+use ledger::rules::milestone_times;
 use std::cmp::Reverse;
 
 pub(super) struct Loader<'a> {

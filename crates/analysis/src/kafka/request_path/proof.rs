@@ -10,8 +10,8 @@ use evidence::display::format_latency;
 use evidence::kafka::{QueueMap, RequestQueryKind, RequestRow, Spread, StageCell, Verdict};
 use evidence::time::Window;
 use ledger::id::EvidenceId;
-use ledger::proof::{Claim, Proof, ProofContent, TableProof, TableRow};
 use ledger::model::state::State;
+use ledger::proof::{Claim, Proof, ProofContent, TableProof, TableRow};
 
 /// The percentiles that the page shows unless another one decided, in thousandths.
 const BODY: u16 = 750;

@@ -1,10 +1,10 @@
 //! Queues the queries of the request path.
 
 use super::runs::BASELINE;
-use crate::kafka::clusters::check_one_cluster;
-use crate::kafka::list_metric_names;
 use crate::framework::metric_lookup::{QUERY_METRICS, parse_matchers};
 use crate::framework::registry::{Lookup, Source, refuse};
+use crate::kafka::clusters::check_one_cluster;
+use crate::kafka::list_metric_names;
 use api::changes::Windows;
 use api::error::ApiError;
 use api::records::{QueueMapQueryForm, QueueMapSubmission, RunStarted};
@@ -12,8 +12,8 @@ use evidence::kafka::{REQUESTS, RequestSelection};
 use evidence::reading::Reason;
 use evidence::time::Window;
 use ledger::id::{EvidenceId, StreamKey};
-use ledger::rules::kafka_defaults::{KafkaPage, choose_filter, choose_requests};
 use ledger::model::state::State;
+use ledger::rules::kafka_defaults::{KafkaPage, choose_filter, choose_requests};
 
 const WINDOW_NAMES: [&str; 2] = ["incident", "healthy"];
 

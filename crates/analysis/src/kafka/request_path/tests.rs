@@ -3,9 +3,9 @@
 use super::*;
 use crate::kafka::test_store::TestStore;
 use evidence::query::{Query, QuerySpec};
-use ledger::replay::apply::{Content, Entry, apply};
-use ledger::model::event::{Event, Material};
 use ledger::id::LedgerId;
+use ledger::model::event::{Event, Material};
+use ledger::replay::apply::{Content, Entry, apply};
 use sources::parse_response;
 use std::collections::BTreeMap;
 use store::blobs::{BlobStore, FileBlobStore};
@@ -299,8 +299,8 @@ async fn the_worst_broker_is_looked_for_in_each_window_until_one_is_chosen() {
 
 #[test]
 fn a_date_histogram_is_a_series_for_each_key_and_each_measured_column() {
-    use evidence::values::number::Number;
     use evidence::reading::{Cell, Column, ColumnRole, Table};
+    use evidence::values::number::Number;
     let column = |name: &str, role| Column { name: name.to_owned(), role };
     let row = |secs, host: &str, p99| {
         let number = |value| Cell::Number(Number::count(value));

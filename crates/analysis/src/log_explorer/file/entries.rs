@@ -1,11 +1,11 @@
 //! Gives the explorer the entries of a file, and bounds the memory of those that it keeps.
 
+use crate::files::viewer::FileLayout;
+use crate::input::text::{before, truncate};
+use crate::input::time::extend_span;
 use crate::input::{Input, Options};
 use crate::logs::patterns::PatternFields;
 use crate::logs::record::{Entry, EntryReader, Layout, visit_entries};
-use crate::input::text::{before, truncate};
-use crate::input::time::extend_span;
-use crate::files::viewer::FileLayout;
 use api::explore::{LineRef, LogLine};
 use evidence::logs::stack_trace::fold_library_frames;
 use evidence::time::{Micros, Window};

@@ -9,15 +9,15 @@ use super::Collector;
 use super::kql::{list_values, parse_number};
 use super::listing::list_intervals;
 use super::sampling::Reservoir;
+use crate::input::text::copy_field;
 use crate::log_explorer::plan::MAX_VALUES as LISTED_TOP_VALUES;
 use crate::log_explorer::values::tabulate;
-use crate::input::text::copy_field;
 use api::explore::{Content, LogLine, Task, ValueCount, ValuesView};
-use evidence::values::number::Number;
 use evidence::reading::{Data, Point, Series, Table, Total};
 use evidence::responses::elasticsearch::series::PERCENTILES;
-use evidence::values::statistics::{percentile, to_number};
 use evidence::time::{Micros, Window};
+use evidence::values::number::Number;
+use evidence::values::statistics::{percentile, to_number};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 

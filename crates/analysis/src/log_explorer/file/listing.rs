@@ -6,9 +6,9 @@
 use super::Collector;
 use super::entries::{shrink, weigh};
 use super::kql::{TIME_FIELD, list_values, parse_number};
+use crate::input::text::copy_field;
 use crate::log_explorer::lines::build_lines_view;
 use crate::log_explorer::plan::{MAX_LINES, PAGE_LINES};
-use crate::input::text::copy_field;
 use api::explore::{Bar, Content, LevelHistogram, LinesView, LogLine, Severity, Sort};
 use evidence::reading::Total;
 use evidence::responses::elasticsearch::histogram::choose_interval;

@@ -4,13 +4,13 @@
 //! from those. For example, a million entries of one pattern from two services leave two examples.
 
 use super::Collector;
+use crate::input::text::truncate;
 use crate::log_explorer::filter::passes;
 use crate::log_explorer::patterns::{TREND_BUCKETS, to_change, to_duration, to_entry, to_row};
 use crate::log_explorer::selector::{Matching, Member, Selector};
 use crate::log_explorer::values::WildcardValues;
 use crate::logs::patterns::{Miner, Pattern, Period, Slot, find_field_code};
 use crate::logs::record;
-use crate::input::text::truncate;
 use api::explore::{
     Content, Filter, LogLine, PatternRow, PatternsView, SampleSize, Severity, Tally,
 };

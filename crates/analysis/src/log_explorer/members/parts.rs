@@ -7,9 +7,9 @@
 //! others `OSError: timed out`. The part has that text, about 290 lines, and the time of the first of them.
 
 use super::error_text::ErrorText;
+use crate::input::text::before;
 use crate::logs::patterns::strip_code;
 use crate::logs::record;
-use crate::input::text::before;
 use api::explore::{Change, Condition, Filter, LogLine, PatternRow, Tally};
 use evidence::logs::headline::{DETAIL_MARK, find_subject};
 use evidence::telemetry::{FieldRole, Roles};

@@ -17,7 +17,10 @@ const SILENCE_ONE_IN: i64 = 5;
 const MIN_SILENCE_SECS: i64 = 30;
 
 /// When the lines end, if that is long before the window does.
-pub(in crate::log_explorer) fn find_early_end(sample: &Sample, baseline: &Sample) -> Option<Micros> {
+pub(in crate::log_explorer) fn find_early_end(
+    sample: &Sample,
+    baseline: &Sample,
+) -> Option<Micros> {
     let end = list_times(sample).max()?.plus_secs(1);
     let silence_secs = MIN_SILENCE_SECS.max(sample.window.secs() / SILENCE_ONE_IN);
     // Lines that end soon after the window starts are few, so the baseline says how many were due.

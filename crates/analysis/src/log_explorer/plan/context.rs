@@ -6,11 +6,11 @@
 
 use super::listing::Order;
 use super::{Plan, Planner, SURROUNDING_LINES, TRACE_LINES};
+use crate::framework::registry::EvidenceStore;
 use crate::log_explorer::annotation::Part;
 use crate::log_explorer::filter::{match_filters, match_request};
 use crate::log_explorer::stored::load;
 use crate::logs::record;
-use crate::framework::registry::EvidenceStore;
 use api::explore::{LineRef, LogLine, Severity, Task};
 use evidence::telemetry::FieldRole;
 use evidence::time::{Micros, Window};

@@ -7,7 +7,9 @@ use crate::log_explorer::filter::is_whole_index;
 use crate::log_explorer::patterns::{PatternCount, find_early_end, find_patterns_with_roles};
 use crate::log_explorer::sample::Sample;
 use crate::log_explorer::selector::{Matcher, Matching};
-use crate::log_explorer::stored::{Loaded, compute, find_annotation, find_part, list_parts, load, load_page, load_sample};
+use crate::log_explorer::stored::{
+    Loaded, compute, find_annotation, find_part, list_parts, load, load_page, load_sample,
+};
 use crate::log_explorer::values::WildcardValues;
 use api::explore::{Baseline, Change, Filter, PatternsView, Status, ValuesView};
 use evidence::display::format_grouped;

@@ -1,8 +1,8 @@
 //! The log patterns and fields that prove a claim.
 
-use crate::log_explorer::describe_members;
 use crate::framework::proofs::{Wording, build_proof_table, report_no_match};
 use crate::framework::registry::EvidenceStore;
+use crate::log_explorer::describe_members;
 use api::explore::{FieldValue, FieldsView, PatternRow, PatternsView, Severity, Tally};
 use evidence::display::{format_count, format_share};
 use evidence::logs::stack_trace::{describe_briefly, find_root_cause};

@@ -4,10 +4,10 @@
 //! value in 30 of 500 sampled lines is estimated to be in 600 of 10,000. A value that was seen only
 //! once may be unique, like an ID, so its count stays 1.
 
+use crate::input::text::truncate;
 use crate::log_explorer::patterns::to_entry;
 use crate::log_explorer::plan::MAX_VALUES;
 use crate::logs::patterns::{Period, find_value};
-use crate::input::text::truncate;
 use api::explore::{LogLine, ValueCount, ValuesView};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;

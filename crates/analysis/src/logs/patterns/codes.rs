@@ -4,8 +4,8 @@
 //! exception or in a field divides the pattern, whose parts then end like `no route — code 429`.
 
 use super::words::{Kind, Words};
-use crate::logs::http::is_status;
 use crate::input::text::word_after;
+use crate::logs::http::is_status;
 use evidence::logs::headline::{DETAIL_MARK, ends_with_name};
 use evidence::telemetry::FieldRole;
 

@@ -1,14 +1,14 @@
 //! Gives the entries of a log to the miner.
 
-use crate::logs::{bytes, record};
 use super::codes::{find_field_code, is_code_field};
 use super::miner::{Entry, Grouping, Miner, Slot};
-use crate::logs::level::{Level};
-use crate::input::text::{before};
-use api::explore::LogLine ;
-use evidence::logs::headline::{find_detail, is_detail_field} ;
-use evidence::telemetry::{FieldRole, Roles} ;
-use ledger::id::EvidenceId ;
+use crate::input::text::before;
+use crate::logs::level::Level;
+use crate::logs::{bytes, record};
+use api::explore::LogLine;
+use evidence::logs::headline::{find_detail, is_detail_field};
+use evidence::telemetry::{FieldRole, Roles};
+use ledger::id::EvidenceId;
 
 /// A pod may name the service.
 const CONTEXT_ROLES: [FieldRole; 3] = [FieldRole::Level, FieldRole::Service, FieldRole::Origin];

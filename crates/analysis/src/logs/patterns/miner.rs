@@ -1,14 +1,14 @@
 //! Assigns each entry to a shape.
 
 use super::codes::{KeptCodes, find_exception_code};
-use crate::logs::header::Header;
 use super::pattern::Patterns;
 use super::shape::{self, Family, Shape};
-use super::stats::{Buckets, Stats};
 use super::stack_trace::Signature;
+use super::stats::{Buckets, Stats};
 use super::words::{Kind, Words};
-use crate::logs::level::Level;
 use crate::input::text::{before, truncate};
+use crate::logs::header::Header;
+use crate::logs::level::Level;
 use evidence::logs::headline::{self, is_slow_query};
 use evidence::logs::stack_trace::{RootCause, find_root_cause};
 use evidence::time::Micros;

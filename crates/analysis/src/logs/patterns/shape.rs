@@ -1,7 +1,7 @@
 //! The entries that have the same level, constant words, code and stack trace.
 
-use super::stats::Stats;
 use super::stack_trace::{self, Signature};
+use super::stats::Stats;
 use super::words::Words;
 use crate::logs::level::Level;
 use evidence::logs::stack_trace::RootCause;
@@ -47,7 +47,11 @@ pub(super) fn seed(level: Option<Level>, cause: &RootCause<'_>) -> u64 {
 /// What a code adds to the seed.
 pub(super) fn hash_code(code: &str) -> u64 {
     // Mixing again keeps it apart from the same code as the first word.
-    if code.is_empty() { 0 } else { crate::logs::bytes::mix(crate::logs::bytes::hash(code.as_bytes())) }
+    if code.is_empty() {
+        0
+    } else {
+        crate::logs::bytes::mix(crate::logs::bytes::hash(code.as_bytes()))
+    }
 }
 
 pub(super) fn key(seed: u64, words: &Words) -> u64 {

@@ -1,7 +1,7 @@
 //! Reduces an entry's stack trace to what sets its pattern apart.
 
-use crate::logs::bytes;
 use crate::input::text::truncate;
+use crate::logs::bytes;
 use evidence::logs::stack_trace::RootCause;
 
 /// Longer than any real class or function. It bounds the memory of a shape.

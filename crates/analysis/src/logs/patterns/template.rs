@@ -1,10 +1,10 @@
 //! Writes the constant parts of a shape, for people and for search engines.
 
-use crate::logs::bytes::{self, DELIMITER, DIGIT, LETTER};
 use super::codes::strip_code;
 use super::miner::Entry;
 use super::shape::Shape;
 use super::words::Word;
+use crate::logs::bytes::{self, DELIMITER, DIGIT, LETTER};
 use evidence::logs::headline::DETAIL_MARK;
 
 pub(super) const WILDCARD: &str = "<*>";

@@ -1,7 +1,7 @@
 //! Splits a message into constant words and the values between them.
 
-use crate::logs::bytes::{self, DELIMITER, DIGIT, DOT, LETTER, LOCATOR, NON_ASCII, SEPARATOR};
 use super::codes::{KeptCodes, is_code, names_code};
+use crate::logs::bytes::{self, DELIMITER, DIGIT, DOT, LETTER, LOCATOR, NON_ASCII, SEPARATOR};
 use crate::logs::http::{is_method, is_status};
 
 /// The rest of a longer message counts as a value.

@@ -4,8 +4,8 @@ use super::MESSAGE_FIELD;
 use super::indented::{Assembled, MAX_RECORD_BYTES};
 use crate::logs::level::Level;
 use csv::{Position, Reader, ReaderBuilder, StringRecord};
-use evidence::logs::entries::LogTimeParser;
 use evidence::formats::text_table::{Format, Row, list_rows};
+use evidence::logs::entries::LogTimeParser;
 use serde_json::{Map, Value};
 use std::io::{Cursor, SeekFrom};
 

@@ -12,14 +12,14 @@ use super::{
     to_line, to_severity,
 };
 use crate::input::Line;
+use crate::input::text::{before, truncate};
 use crate::logs::header::Header;
 use crate::logs::level::Level;
-use crate::input::text::{before, truncate};
 use api::explore::LogLine;
 use evidence::logs::entries::{FieldFilter, LogRecord, LogTimeParser, is_json_object};
 use evidence::logs::headline::is_slow_query;
-use evidence::reading;
 use evidence::logs::stack_trace::is_trace_line;
+use evidence::reading;
 use evidence::telemetry::logfmt::MESSAGE_KEYS;
 use evidence::telemetry::{ORIGINAL_FIELD, Roles};
 use evidence::time::Micros;

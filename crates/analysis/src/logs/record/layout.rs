@@ -11,10 +11,10 @@ pub(super) use survey::Order;
 
 use super::delimited::Columns;
 use super::indented::{Assembler, Step, measure_indentation};
+use crate::input::text::before;
 use crate::input::{Input, Prefix, is_docker_log};
 use crate::logs::header::{Header, Notation};
 use crate::logs::level::Level;
-use crate::input::text::before;
 use evidence::logs::entries::LogTimeParser;
 use std::io;
 use survey::Survey;

@@ -1,9 +1,9 @@
 //! Reads what Loki's tools print around the entries, and cleans the text that they carry.
 
 use super::text::is_whole_line;
+use crate::input::text::{before, copy_field};
 use crate::input::{clean_text, strip_runtime_prefix};
 use crate::logs::header::Header;
-use crate::input::text::{before, copy_field};
 use evidence::logs::entries::is_json_object;
 
 /// A line above the entries of Grafana's text download, other than the common labels.

@@ -1,10 +1,12 @@
 //! Joins stack traces that were shipped as one record for each line.
 
+use crate::input::text::before;
 use crate::logs::header::Header;
 use crate::logs::level::Level;
-use crate::input::text::before;
 use api::explore::{LogLine, Severity};
-use evidence::logs::stack_trace::{Progress, find_class, is_exception, is_trace_line, starts_traceback};
+use evidence::logs::stack_trace::{
+    Progress, find_class, is_exception, is_trace_line, starts_traceback,
+};
 use evidence::telemetry::{FieldRole, Roles};
 use evidence::time::Micros;
 use std::collections::{HashMap, HashSet};

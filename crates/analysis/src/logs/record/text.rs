@@ -5,9 +5,9 @@
 
 use super::MESSAGE_FIELD;
 use super::logfmt::{self, Pairs};
+use crate::input::text::before;
 use crate::logs::header::Header;
 use crate::logs::level::Level;
-use crate::input::text::before;
 use evidence::logs::entries::FieldFilter;
 use evidence::logs::headline::is_slow_query;
 use evidence::telemetry::logfmt::{MESSAGE_KEYS, TIME_KEYS};

@@ -3,11 +3,11 @@
 use crate::framework::selection::step_of;
 use charts::{distinguishing_names, name_only_series};
 use evidence::display::shorten;
-use evidence::query::promql::{infer_share_unit, mark_counters};
 use evidence::query::Query;
+use evidence::query::promql::{infer_share_unit, mark_counters};
 use evidence::reading::{Cell, ColumnRole, Data, Reading, RemarkLevel, Series, Summary, Table};
-use evidence::responses::tool_reply::{MAY_BE_INCOMPLETE, fit_query};
 use evidence::responses::elasticsearch::histogram;
+use evidence::responses::tool_reply::{MAY_BE_INCOMPLETE, fit_query};
 use evidence::secrets::mask;
 use evidence::time::{Micros, Window, duration_text};
 use std::collections::{BTreeMap, HashSet};

@@ -1,19 +1,19 @@
 //! A comparison as evidence: its table, its caveats and its proof.
 
 use super::Signals;
+use crate::files::report::row;
 use crate::framework::proofs::{MAX_CITED_ROWS, Wording, build_proof_table};
 use crate::framework::registry::EvidenceStore;
-use crate::files::report::row;
 use crate::framework::views::{ResultView, read_stored};
 use api::error::ApiError;
 use api::tally::{Mark, Row, Tally, describe_episode};
 use async_trait::async_trait;
 use evidence::display::{format_count, format_duration, format_value};
 use evidence::reading::{Column, ColumnRole, Data, Headline, Outcome, Reading, Remark, Table};
-use ledger::post_mortem::evidence_title::title_without_query;
 use ledger::id::EvidenceId;
-use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent, TableRow};
 use ledger::model::state::Evidence;
+use ledger::post_mortem::evidence_title::title_without_query;
+use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent, TableRow};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;

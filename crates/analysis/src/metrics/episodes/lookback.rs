@@ -13,12 +13,12 @@ mod plan;
 
 pub use plan::{LookbackPlan, LookbackRule};
 
-use evidence::reading::onset::is_drifting;
 use evidence::reading::Series;
-use evidence::values::statistics::median;
+use evidence::reading::onset::is_drifting;
 use evidence::time::{Micros, Window};
-use ledger::rules::episodes::{Episode, Lookback, Shortfall};
+use evidence::values::statistics::median;
 use ledger::model::event::Direction;
+use ledger::rules::episodes::{Episode, Lookback, Shortfall};
 
 const HOUR_SECS: i64 = 3_600;
 const DAY_SECS: i64 = 24 * HOUR_SECS;

@@ -9,9 +9,9 @@ use evidence::query::promql::{check_structure, parse, selectors};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
-use ledger::rules::episodes::{AlertRule, Histories, History, RuleQuery, RuleStatus};
-use ledger::model::event::Direction;
 use ledger::id::TimelineEntryId;
+use ledger::model::event::Direction;
+use ledger::rules::episodes::{AlertRule, Histories, History, RuleQuery, RuleStatus};
 
 /// The label that says to which rule and part a series belongs.
 const PART_LABEL: &str = "inquest_rule";

@@ -1,7 +1,9 @@
 //! Finds the quickest form of a rule, whose ranges may also be hidden in the names of recorded series.
 
 use crate::metrics::recovery::shorten_ranges;
-use evidence::query::promql::{Threshold, edit_selectors, find_threshold, measure_lookback, selectors};
+use evidence::query::promql::{
+    Threshold, edit_selectors, find_threshold, measure_lookback, selectors,
+};
 use evidence::time::parse_duration;
 use promql_parser::parser::Expr;
 use promql_parser::parser::token::{T_LAND, T_LOR};

@@ -3,8 +3,8 @@
 use super::query::{Part, write_failing};
 use super::scope::Scope;
 use evidence::reading::Series;
-use evidence::values::statistics::{median, percentile};
 use evidence::time::{Micros, Window};
+use evidence::values::statistics::{median, percentile};
 use ledger::rules::episodes::{AlertRule, RuleQuery};
 use std::collections::BTreeMap;
 

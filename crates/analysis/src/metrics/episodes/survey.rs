@@ -10,10 +10,13 @@ use super::ranges::{
 };
 use super::scope::{Scope, is_place_label, write_names, write_selector};
 use crate::metrics::recovery::{choose_live_sibling, fill_absent_errors, is_error_rate};
-use evidence::query::promql::{Threshold, check_structure, edit_selectors, find_threshold, infer_firing_side, narrow, parse, remove_threshold, selectors};
+use evidence::query::promql::{
+    Threshold, check_structure, edit_selectors, find_threshold, infer_firing_side, narrow, parse,
+    remove_threshold, selectors,
+};
 use evidence::reading::Series;
-use ledger::rules::episodes::{LabelValues, RuleQuery, Symptom};
 use ledger::model::event::Direction;
+use ledger::rules::episodes::{LabelValues, RuleQuery, Symptom};
 use promql_parser::parser::{Expr, VectorSelector};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;

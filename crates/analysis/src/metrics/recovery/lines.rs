@@ -4,10 +4,10 @@ use super::plan::{FIRING, Form, LATEST, PART_LABEL, Plan, SCRAPED, TRAFFIC};
 use super::trend::{measure_level, select};
 use api::alerts::Firing;
 use evidence::reading::Series;
-use evidence::values::statistics::median;
 use evidence::time::{Micros, Window};
-use ledger::rules::episodes::Episode;
+use evidence::values::statistics::median;
 use ledger::model::event::Direction;
+use ledger::rules::episodes::Episode;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 

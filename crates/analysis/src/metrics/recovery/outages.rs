@@ -7,8 +7,8 @@ use super::lines::{Course, Line, Sample};
 use super::trend::{list_levels, measure_level, select};
 use api::alerts::Outage;
 use evidence::reading::onset::measure_noise;
-use evidence::values::statistics::median;
 use evidence::time::Micros;
+use evidence::values::statistics::median;
 
 /// A level within this share of the way from normal to the worst one is healthy.
 const HEALTHY_SHARE: f64 = 0.1;

@@ -1,8 +1,8 @@
 use super::*;
-use evidence::values::number::Number;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Headline, Outcome, Point, Reading, Series, Total};
 use evidence::time::{Micros, Window};
+use evidence::values::number::Number;
 
 fn build_side(start: i64, data: Data) -> Side {
     let window = Window { start: Micros::from_secs(start), end: Micros::from_secs(start + 180) };

@@ -1,8 +1,8 @@
 use super::*;
+use crate::files::spans::testing::{TestSpan, read, span};
 use crate::traces::calls::Side;
 use crate::traces::headline::write_headline;
 use crate::traces::signals::list_signals;
-use crate::files::spans::testing::{TestSpan, read, span};
 use api::changes::{STANDS_OUT, Signal};
 
 const TRACES: i64 = 40;

@@ -67,7 +67,8 @@ fn score_series(
     let [start, end] = window.map(|text| parse_timestamp(text, crate::NOW).expect("a time"));
     let spec = QuerySpec::PromqlRange { text: query.to_owned(), step_secs, piece_secs: None };
     let query = Query { ask: spec, window: Window { start, end } };
-    let (path, params) = evidence::query::promql::request(&query.ask, query.window).expect("PromQL");
+    let (path, params) =
+        evidence::query::promql::request(&query.ask, query.window).expect("PromQL");
     let agent: ureq::Agent = ureq::Agent::config_builder().proxy(None).build().into();
     let mut response =
         agent.post(format!("{}{path}", server.url)).send_form(params).expect("a reply");

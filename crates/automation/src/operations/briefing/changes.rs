@@ -6,11 +6,11 @@ use crate::problem::Problem;
 use api::changes::{Event, EventKind, keep_own_commits};
 use api::records::{RunForm, RunStarted};
 use engine::hold_memory;
-use evidence::query::code::{abbreviate, field};
 use evidence::display::shorten;
+use evidence::query::code::{abbreviate, field};
 use evidence::reading::{Data, Line};
-use ledger::model::event::IncidentState;
 use ledger::id::{EvidenceId, StreamKey};
+use ledger::model::event::IncidentState;
 use ledger::model::state::State;
 use ledger::view::timeline;
 use serde::Serialize;
@@ -235,7 +235,8 @@ async fn queue_commit_list(context: &Context, deploy: &Event, rank: usize) -> Op
         return None;
     }
     let (stream, language) = choose_code_stream(context, &deploy.subject)?;
-    let command_id = engine::requests::ids::derive_command(&context.command_id, &format!("commits-{rank}"));
+    let command_id =
+        engine::requests::ids::derive_command(&context.command_id, &format!("commits-{rank}"));
     let form = RunForm::new(stream, language, text);
     let actor = context.actor().ok()?;
     match context.engine().run(actor, (ledger, state), &command_id, form).await.ok()? {

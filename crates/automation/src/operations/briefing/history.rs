@@ -2,8 +2,8 @@
 
 use super::rules::{RuleEpisode, describe_latest};
 use crate::context::non_empty;
-use ledger::rules::episodes::Lanes;
 use ledger::model::state::State;
+use ledger::rules::episodes::Lanes;
 use serde::Serialize;
 use utoipa::ToSchema;
 

@@ -2,8 +2,8 @@
 
 use super::Status;
 use ledger::id::QuestionId;
-use ledger::rules::{self, CausalRole, HypothesisState, TestResult};
 use ledger::model::state::{Hypothesis, Question, Refuter, State};
+use ledger::rules::{self, CausalRole, HypothesisState, TestResult};
 use serde::Serialize;
 use utoipa::ToSchema;
 

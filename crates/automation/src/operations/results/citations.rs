@@ -2,8 +2,8 @@
 
 use analysis::framework::selection::may_have_hits;
 use analysis::framework::views::View;
-use evidence::query::calculation::TALLY;
 use evidence::query::SCAN;
+use evidence::query::calculation::TALLY;
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
 

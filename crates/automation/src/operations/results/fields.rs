@@ -1,8 +1,8 @@
 //! Chooses the fields of log lines.
 
 use evidence::display::shorten;
-use evidence::reading::{Data, Line};
 use evidence::logs::stack_trace::find_root_cause;
+use evidence::reading::{Data, Line};
 use evidence::telemetry::is_shipper_metadata;
 use std::collections::BTreeMap;
 

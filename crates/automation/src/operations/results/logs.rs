@@ -16,8 +16,8 @@ use evidence::display::shorten;
 use evidence::reading::{Cell, Column, ColumnRole, Table};
 use evidence::time::{Micros, Window};
 use ledger::id::EvidenceId;
-use ledger::rules::milestone_times;
 use ledger::model::state::Run;
+use ledger::rules::milestone_times;
 use serde::Serialize;
 use utoipa::ToSchema;
 

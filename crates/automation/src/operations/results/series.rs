@@ -7,12 +7,12 @@ use super::text::fill_text;
 use crate::paging::Pager;
 use crate::problem::Problem;
 use engine::align_series;
-use evidence::responses::data_end::DataEnd;
-use evidence::values::number::Number;
-use evidence::query::promql::mark_counters;
 use evidence::query::Query;
+use evidence::query::promql::mark_counters;
 use evidence::reading::{Cell, Point, Series, Shift, rank_changes_with};
+use evidence::responses::data_end::DataEnd;
 use evidence::time::{Micros, Window};
+use evidence::values::number::Number;
 use serde::Serialize;
 use serde_json::Value;
 use std::borrow::Cow;
@@ -364,9 +364,9 @@ impl Interval {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use evidence::values::number::Number;
     use evidence::query::QuerySpec;
     use evidence::time::Window;
+    use evidence::values::number::Number;
     use serde_json::json;
 
     #[test]

@@ -10,9 +10,9 @@ use super::claim::{Cited, ClaimText};
 use super::metrics::MetricLines;
 use crate::model::{Line, LineKind, Sample};
 use crate::{COLOURS, colour};
-use evidence::values::number::Number;
 use evidence::reading::{Point, Series, ShiftKind, rank_changes};
 use evidence::time::Micros;
+use evidence::values::number::Number;
 use std::collections::BTreeMap;
 
 /// A result of up to this many lines needs no choice among them.

@@ -1,9 +1,9 @@
 use super::*;
 use crate::inline::Tone;
-use evidence::values::number::Number;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Point;
 use evidence::time::Window;
+use evidence::values::number::Number;
 use ledger::proof::ChartProof;
 
 const MIB: f64 = 1_048_576.0;

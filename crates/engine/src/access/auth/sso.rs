@@ -2,19 +2,19 @@
 //! names and email addresses can be changed and reassigned.
 
 use super::policy::{admits, grants_admin, session_deadline};
-use super::sessions::{session_id};
+use super::sessions::session_id;
 use super::{Auth, AuthError, name, new_actor, password, token};
 use crate::audit::{AuditAction, Entry, system_ledger};
 use crate::{Engine, failed};
-use api::error::ApiError ;
-use api::sign_in::SsoFailure ;
-use evidence::time::Micros ;
-use ledger::id::ActorId ;
-use ledger::model::system_event::SystemEvent ;
-use sources::clock::is_recent ;
-use store::StoreError ;
-use store::identities::Identity ;
-use store::people::Person ;
+use api::error::ApiError;
+use api::sign_in::SsoFailure;
+use evidence::time::Micros;
+use ledger::id::ActorId;
+use ledger::model::system_event::SystemEvent;
+use sources::clock::is_recent;
+use store::StoreError;
+use store::identities::Identity;
+use store::people::Person;
 
 /// How long after a password sign-in the account can be linked.
 const LINK_WINDOW_SECS: i64 = 15 * 60;

@@ -1,16 +1,16 @@
 //! The limits that a token or a credential adds to its holder's role: its creator's present role, one
 //! stream and a query budget.
 
+use crate::requests::ids;
 use crate::requests::refusal::{forbid, refuse};
 use crate::{Binding, Engine, failed};
-use crate::requests::ids;
 use api::error::ApiError;
 use api::records::{TokenInfo, TokenScope};
+use ledger::access::authorization::{Act, may};
+use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::{Actor, ActorKind, AuthMethod};
 use ledger::model::command::{Command, WatchCommand};
 use ledger::model::event::{Event, Role};
-use ledger::id::{ActorId, LedgerId, Slug, StreamKey};
-use ledger::access::authorization::{Act, may};
 
 const BUDGET_EXHAUSTED: &str = "the token's query budget is used up";
 

@@ -16,8 +16,8 @@ use api::error::ApiError;
 use api::records::{LeadershipQueryForm, RunStarted};
 use evidence::time::Window;
 use ledger::id::{CommandId, EvidenceId};
-use ledger::rules::kafka_defaults::{KafkaPage, choose_filter};
 use ledger::model::state::State;
+use ledger::rules::kafka_defaults::{KafkaPage, choose_filter};
 use std::future::pending;
 
 /// The histories start this long before the window, like the alert's chart, to show what was usual.

@@ -6,17 +6,19 @@
 
 use super::course::BASELINE_SECS;
 use super::{MAX_DELAY_SECS, MAX_ONGOING_SECS};
-use crate::commands::execute::system_actor;
 use crate::Engine;
+use crate::commands::execute::system_actor;
 use crate::requests::ids;
 use api::error::ApiError;
 use evidence::time::{Micros, Window};
+use ledger::id::{EvidenceId, LedgerId};
+use ledger::model::event::{
+    Attribute, CitationKind, Cite, Effect, EntryType, Event, IncidentState,
+};
+use ledger::model::state::{LifecycleChange, Stamp, State};
 use ledger::rules::alert::AFTERMATH_SECS;
 use ledger::rules::episodes::Episode;
-use ledger::model::event::{Attribute, CitationKind, Cite, Effect, EntryType, Event, IncidentState};
-use ledger::id::{EvidenceId, LedgerId};
 use ledger::rules::{incident_start, list_further_onset_events, list_impact_periods};
-use ledger::model::state::{LifecycleChange, Stamp, State};
 
 /// An alert can fire on its first failing sample, and the start of an outage shows only after several.
 const RELAPSE_SECS: i64 = 30;

@@ -2,10 +2,10 @@
 //! or without storing them as evidence.
 
 use super::peek::Reader;
-use crate::queries::effects::parse_series;
-use crate::requests::ids::derive_command;
 use crate::parsing::{compute, hold_memory, parse_evidence};
+use crate::queries::effects::parse_series;
 use crate::queries::runs::RunRequest;
+use crate::requests::ids::derive_command;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use analysis::metrics::recovery::{Course, Plan, Reference, Results};
@@ -14,16 +14,16 @@ use api::error::ApiError;
 use api::records::RunStarted;
 use charts::inline::name_unit;
 use evidence::query::promql::{infer_share_unit, split_by_metric, unit_of};
+use evidence::query::zero_fill::strip_zero_fill;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Outcome, Series, Summary};
 use evidence::time::{Micros, Window};
-use evidence::query::zero_fill::strip_zero_fill;
-use ledger::model::actor::Actor;
-use ledger::rules::alert::Alert;
-use ledger::model::event::{Attribute, Effect, Event};
 use ledger::id::{ActorId, CommandId, EvidenceId, LedgerId, TimelineEntryId};
+use ledger::model::actor::Actor;
+use ledger::model::event::{Attribute, Effect, Event};
 use ledger::model::linked_runs::RunLink;
 use ledger::model::state::{Progress, State};
+use ledger::rules::alert::Alert;
 use ledger::view::timeline;
 use sources::config::Connection;
 use sources::recording::RecordedFix;

@@ -6,15 +6,17 @@
 use super::peek::Reader;
 use super::shared::{INTERVAL_SECS, MAX_AGE_SECS, name_reader};
 use crate::parsing::compute;
-use crate::{Engine, failed};
 use crate::requests::ids;
+use crate::{Engine, failed};
 use analysis::metrics::episodes::{Batch, Limits};
 use api::error::ApiError;
 use evidence::time::Micros;
-use ledger::rules::episodes::{AlertRule, Episode, Histories, History, Lanes, RuleStatus, SetAside};
-use ledger::model::event::{Event, IncidentState, Occurred};
 use ledger::id::{ActorId, LedgerId, TimelineEntryId};
+use ledger::model::event::{Event, IncidentState, Occurred};
 use ledger::model::state::State;
+use ledger::rules::episodes::{
+    AlertRule, Episode, Histories, History, Lanes, RuleStatus, SetAside,
+};
 use ledger::view::timeline;
 use serde::{Deserialize, Serialize};
 use sources::clock::{is_ahead, is_recent};

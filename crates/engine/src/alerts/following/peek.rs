@@ -2,8 +2,8 @@
 
 use super::course::find_flaw;
 use crate::Engine;
-use crate::queries::effects::series_of;
 use crate::parsing::parse_blob;
+use crate::queries::effects::series_of;
 use evidence::kafka::reduce_to_measurement;
 use evidence::query::Query;
 use evidence::reading::{Reading, Series};

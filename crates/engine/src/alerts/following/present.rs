@@ -11,11 +11,11 @@ use api::alerts::{Outage, Present};
 use api::error::ApiError;
 use async_trait::async_trait;
 use evidence::time::{Micros, Window};
+use ledger::id::{ActorId, LedgerId};
+use ledger::model::event::{Direction, Effect};
+use ledger::model::state::State;
 use ledger::rules::assessment::Level;
 use ledger::rules::episodes::Lanes;
-use ledger::model::event::{Direction, Effect};
-use ledger::id::{ActorId, LedgerId};
-use ledger::model::state::State;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 

@@ -4,22 +4,22 @@
 //! source, and again whenever a further alert widens its workload.
 
 use super::peek::Reader;
-use crate::alerts::Target;
-use crate::parsing::parse_evidence;
-use crate::parsing::alert_payload::Payload;
 use crate::Engine;
+use crate::alerts::Target;
+use crate::parsing::alert_payload::Payload;
+use crate::parsing::parse_evidence;
 use crate::requests::ids;
 use analysis::metrics::episodes::{RuleMetric, Survey, add_labels, identify_rule};
 use api::error::ApiError;
 use evidence::import::paste::{Context, FiringAlert, read_alert};
 use evidence::query::{Query, QuerySpec};
 use evidence::time::{Micros, Window};
-use ledger::rules::alert::describe_alert_metric;
-use ledger::rules::episodes::{AlertRule, RuleQuery, UnassignedAlert};
-use ledger::model::event::Event;
 use ledger::id::{ActorId, EvidenceId, LedgerId, TimelineEntryId};
+use ledger::model::event::Event;
 use ledger::model::record::MAX_BODY_BYTES;
 use ledger::model::state::State;
+use ledger::rules::alert::describe_alert_metric;
+use ledger::rules::episodes::{AlertRule, RuleQuery, UnassignedAlert};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Nobody can follow more lanes than this. Further rules are not read, and so stay unknown.

@@ -2,9 +2,9 @@
 
 use super::episodes::{Firing, list_episodes};
 use super::explain;
+use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use crate::requests::ids;
 use api::alerts::Alerts;
 use api::backend::Session;
 use api::error::ApiError;
@@ -12,11 +12,11 @@ use api::services::Commands;
 use evidence::import::paste::{FiringAlert, parse_severity, title_alerts};
 use evidence::reading::Reason;
 use evidence::time::{Micros, Window};
-use ledger::rules::alert::Alert;
+use ledger::id::Slug;
 use ledger::model::command::{Command, NewIncident, NewStream};
 use ledger::model::event::TimelineEntryKind;
-use ledger::id::Slug;
 use ledger::model::state::State;
+use ledger::rules::alert::Alert;
 use ledger::text::printable;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

@@ -1,19 +1,19 @@
 //! Closes an incident whose alerts have resolved before anybody worked on it.
 
 use crate::commands::entries::spans::is_manually_corrected;
-use crate::{Engine, failed};
 use crate::requests::ids;
+use crate::{Engine, failed};
 use api::error::ApiError;
 use evidence::display::format_duration;
 use evidence::time::Micros;
-use ledger::replay::apply::Content;
 use ledger::decide::list_closing_events;
-use ledger::model::event::{Attribute, Event, TimelineEntryKind};
 use ledger::id::{AnyId, LedgerId};
+use ledger::model::event::{Attribute, Event, TimelineEntryKind};
 use ledger::model::record::{Record, decode};
 use ledger::model::state::State;
-use ledger::text::citations;
 use ledger::model::webhook::is_notification;
+use ledger::replay::apply::Content;
+use ledger::text::citations;
 use store::bundle::read_all;
 
 pub(super) enum Outcome {

@@ -3,15 +3,15 @@
 //! A gap begins before a truncated notification is recorded, and ends after a complete one is. So the
 //! incident never looks resolved in between, even if the server stops there.
 
-use crate::parsing::alert_payload::{Identity, Payload};
 use super::routing::find_home;
-use crate::incidents::listing::Summary;
 use crate::Engine;
+use crate::incidents::listing::Summary;
+use crate::parsing::alert_payload::{Identity, Payload};
 use crate::requests::ids;
 use api::backend::Session;
 use api::error::ApiError;
-use ledger::rules::alert::{plan_gap_end, plan_gap_start};
 use ledger::model::state::State;
+use ledger::rules::alert::{plan_gap_end, plan_gap_start};
 
 impl Engine {
     /// Compares a notification with what has been recorded of it, and notes whether its group has

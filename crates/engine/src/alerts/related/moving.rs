@@ -3,29 +3,29 @@
 //! The departure is recorded first, and decides the move. Every later step can be repeated, so whoever
 //! finds a departure incomplete finishes it: a retry, the next notification, or the server's own loop.
 
-use crate::parsing::alert_payload::Payload;
 use crate::commands::upload::UploadError;
+use crate::parsing::alert_payload::Payload;
 use crate::parsing::parse_evidence;
+use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use crate::requests::ids;
 use api::alerts::Alerts;
 use api::backend::Session;
 use api::error::ApiError;
 use evidence::import::paste::{parse_severity, title_alerts};
-use ledger::model::actor::Actor;
-use ledger::rules::alert::plan_gap_start;
-use ledger::model::command::{Command, NewIncident, NewStream};
 use ledger::decide::transfers::{
     check_merge, list_last_reports, plan_arrival, plan_completion, plan_merge, plan_move,
     plan_return,
 };
-use ledger::model::event::{Event, Role};
 use ledger::id::{EvidenceId, LedgerId, TimelineEntryId};
+use ledger::model::actor::Actor;
+use ledger::model::command::{Command, NewIncident, NewStream};
+use ledger::model::event::{Event, Role};
 use ledger::model::refusal::Refusal;
 use ledger::model::state::State;
 use ledger::model::transfers::Departure;
 use ledger::model::webhook::{MOVED_NOTIFICATION_TITLE, WEBHOOK_STREAM};
+use ledger::rules::alert::plan_gap_start;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 use store::coordination::Lease;

@@ -6,12 +6,12 @@ use crate::incidents::listing::Summary;
 use api::alerts::KnownFix;
 use api::related::PreviousIncident;
 use ledger::access::authorization::Audience;
-use ledger::rules::{HypothesisState, list_fixes, root_cause, state_of};
 use ledger::model::state::State;
-use ledger::text::one_line;
 use ledger::rules::action_status::describe_status;
-use ledger::view::chip::{ItemStatus, chip};
 use ledger::rules::titles::derive_title;
+use ledger::rules::{HypothesisState, list_fixes, root_cause, state_of};
+use ledger::text::one_line;
+use ledger::view::chip::{ItemStatus, chip};
 use std::sync::Arc;
 
 /// About one line of the overview. The link leads to the rest.

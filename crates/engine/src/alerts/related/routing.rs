@@ -5,21 +5,21 @@
 //! ends. Each incident knows which groups and alerts it has received, so they still reach it after the
 //! incidents that they came from are deleted.
 
-use crate::parsing::alert_payload::{Identity, Payload};
-use crate::requests::actors::signed_in;
 use crate::commands::upload::{NewUpload, UploadError, UploadReceipt};
 use crate::incidents::listing::Summary;
-use crate::{Engine, failed};
+use crate::parsing::alert_payload::{Identity, Payload};
+use crate::requests::actors::signed_in;
 use crate::requests::ids;
+use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
 use evidence::time::Micros;
 use futures::{StreamExt, stream};
+use ledger::access::authorization::{Act, may};
+use ledger::id::{LedgerId, Slug, StreamKey};
 use ledger::model::actor::{Actor, AuthMethod};
 use ledger::model::command::{Command, NewStream};
 use ledger::model::event::TimelineEntryKind;
-use ledger::id::{LedgerId, Slug, StreamKey};
-use ledger::access::authorization::{Act, may};
 use ledger::model::webhook::{NOTIFICATION_TITLE, WEBHOOK_LABEL, WEBHOOK_STREAM};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;

@@ -1,8 +1,8 @@
 //! Reads a file as a table for calculations.
 
-use crate::files::StoredFile;
 use crate::Engine;
 use crate::analyses::calculations::Turn;
+use crate::files::StoredFile;
 use crate::parsing::scan_blob;
 use analysis::calculation::{CalculationError, InputTable, read_file, read_legacy_file};
 use api::error::ApiError;

@@ -10,11 +10,11 @@ use crate::queries::runs::RunRequest;
 use crate::requests::refusal::refuse;
 use analysis::calculation::{CalculationError, InputTable, read_response};
 use api::error::ApiError;
-use evidence::query::calculation::MAX_PAGE_SIZE;
 use evidence::query::Query;
+use evidence::query::calculation::MAX_PAGE_SIZE;
 use evidence::reading::Data;
-use ledger::model::actor::Actor;
 use ledger::id::{EvidenceId, LedgerId};
+use ledger::model::actor::Actor;
 use ledger::model::state::{Evidence, State};
 
 /// The table of a body up to this size takes a few MiB at most.

@@ -2,10 +2,10 @@
 
 use super::inputs::check_usable;
 use super::{Calculated, MAX_QUERY_WAIT, build_command, instant};
-use crate::requests::actors::signed_in;
 use crate::parsing::{hold_memory, parse_evidence, parse_measurement};
 use crate::queries::comparison::has_own_times;
 use crate::queries::runs::RunRequest;
+use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
 use analysis::metrics::episode_comparison::{self, Signals, StoredTally, TallyError};
@@ -15,12 +15,12 @@ use api::records::RunStarted;
 use api::tally::NewTally;
 use evidence::query::{Query, QuerySpec};
 use evidence::time::Window;
-use ledger::model::actor::Actor;
-use ledger::decide::decide;
-use ledger::rules::episodes::RuleStatus;
-use ledger::id::{CommandId, EvidenceId, LedgerId, Slug};
 use ledger::access::authorization::{Act, may};
+use ledger::decide::decide;
+use ledger::id::{CommandId, EvidenceId, LedgerId, Slug};
+use ledger::model::actor::Actor;
 use ledger::model::state::{Evidence, State};
+use ledger::rules::episodes::RuleStatus;
 
 const FAILED: &str = "could not compare with the episodes";
 const UNREAD_WARNING: &str = "The last episode is taken to go on until now, but no reading of its \
@@ -51,7 +51,8 @@ impl Engine {
         self.check_lanes(&ledger).await?;
         let state = self.state(&ledger).await?;
         let input = check_usable(&state, request.evidence)?;
-        let episodes = episode_comparison::list_episodes(&state, self.clock.now()).map_err(explain)?;
+        let episodes =
+            episode_comparison::list_episodes(&state, self.clock.now()).map_err(explain)?;
         let is_unread = state.list_lanes().list_counted().any(|lane| {
             // An episode that outlasts its only result is cut at that end.
             let is_lost = lane.status.is_unknown() && lane.status != RuleStatus::ResultEnded;
@@ -97,8 +98,13 @@ impl Engine {
         let run = input.run().filter(|run| !has_own_times(&run.query.ask))?;
         let source = self.describe_source(&run.source).filter(|source| !source.recording)?;
         let now = self.clock.now();
-        let query =
-            episode_comparison::plan_query(&run.query, input.summary()?, episodes, source.max_points, now)?;
+        let query = episode_comparison::plan_query(
+            &run.query,
+            input.summary()?,
+            episodes,
+            source.max_points,
+            now,
+        )?;
         // A stressed source is left to refuse the window, instead of getting it in many pieces.
         let policy = self.sources.find(&run.source)?.config().policy.clone();
         let piece_secs = policy.max_window_hours.map(|hours| hours.saturating_mul(3_600));

@@ -8,10 +8,10 @@
 //!
 //! Each request's command ID is derived from the task's, so repeating a command sends nothing twice.
 
+use crate::Engine;
 use crate::analyses::IncidentContext;
 use crate::parsing::{hold_memory, is_redacted, raw_of, require_reads};
 use crate::queries::runs::RunRequest;
-use crate::Engine;
 use crate::requests::ids;
 use analysis::log_explorer::{self, Plan, Planner, Schema};
 use api::error::ApiError;
@@ -19,8 +19,8 @@ use api::explore::{LogSearch, Task};
 use api::records::RunStarted;
 use evidence::query::Query;
 use evidence::time::Window;
-use ledger::model::actor::Actor;
 use ledger::id::{CommandId, EvidenceId, LedgerId, QuestionId, StreamKey};
+use ledger::model::actor::Actor;
 use ledger::model::linked_runs::RunLink;
 use ledger::model::state::{Progress, State};
 use std::sync::Arc;

@@ -4,18 +4,18 @@
 
 use super::job::{Job, MAX_WAIT, StartedTask, TaskRequest};
 use crate::queries::runs::source_of;
+use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use crate::requests::ids;
 use analysis::log_explorer::{Schema, list_supporting};
 use api::changes::Windows;
 use api::error::ApiError;
 use api::explore::{Baseline, LogSearch, Selection, Task};
 use api::records::RunStarted;
 use evidence::time::Window;
+use ledger::id::{CommandId, EvidenceId, LedgerId, StreamKey};
 use ledger::model::actor::Actor;
 use ledger::model::event::QueryEnd;
-use ledger::id::{CommandId, EvidenceId, LedgerId, StreamKey};
 use ledger::model::state::{Progress, State};
 use std::time::Duration;
 use tokio::sync::oneshot;

@@ -1,19 +1,21 @@
 //! Builds and caches the index of each piece of evidence.
 
-use super::{Checker};
-use super::analyses::{Settings};
+use super::Checker;
+use super::analyses::Settings;
 use crate::files::{Corrections, StoredFile};
-use crate::parsing::replies::{Parsable};
-use crate::parsing::{LimitedBlob, ParseCache, StoredEvidence, parse_blob, parse_measurement, scan_blob};
-use analysis::log_explorer;
+use crate::parsing::replies::Parsable;
+use crate::parsing::{
+    LimitedBlob, ParseCache, StoredEvidence, parse_blob, parse_measurement, scan_blob,
+};
 use analysis::checked_numbers::{Index, Typed};
 use analysis::framework::views::{self, View};
-use api::error::ApiError ;
-use evidence::query::{promql, QuerySpec};
-use ledger::id::EvidenceId ;
+use analysis::log_explorer;
+use api::error::ApiError;
+use evidence::query::{QuerySpec, promql};
+use ledger::id::EvidenceId;
 use ledger::model::state::{Evidence, State};
-use std::collections::BTreeMap ;
-use std::sync::Arc ;
+use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// Holds the indexes of two texts at their limit.
 const CACHE_BYTES: u64 = 64 * 1024 * 1024;

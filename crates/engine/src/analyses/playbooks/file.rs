@@ -7,9 +7,9 @@ use analysis::playbooks::{Playbook, StreamRole, Test};
 use api::backend::Session;
 use api::error::ApiError;
 use api::playbooks::{CheckStatus, PlaybookReport, RunSelection};
-use ledger::model::command::{Command, CommandResult, NewRefuter};
-use ledger::id::{CommandId, Slug, StreamKey};
 use ledger::access::authorization::{Act, may};
+use ledger::id::{CommandId, Slug, StreamKey};
+use ledger::model::command::{Command, CommandResult, NewRefuter};
 use ledger::model::state::State;
 
 const MAX_CITATIONS: usize = 12;

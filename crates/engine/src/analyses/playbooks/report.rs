@@ -2,21 +2,21 @@
 
 use super::history::{self, RecordedQuery, RecordedRun};
 use crate::Engine;
-use crate::requests::actors::signed_in;
 use crate::parsing::{parse_evidence, parse_response, require_reads};
+use crate::requests::actors::signed_in;
+use analysis::framework::registry::PlaybookMatch;
+use analysis::framework::selection::captured_at;
 use analysis::playbooks::{
     Check, Evaluation, Measurement, Playbook, Status, UploadedFile, assess, measure_query,
 };
-use analysis::framework::registry::PlaybookMatch;
-use analysis::framework::selection::captured_at;
 use api::backend::Session;
 use api::error::ApiError;
 use api::playbooks::{CheckResult, CheckStatus, PlaybookReport, PlaybookResult, RunSelection};
 use futures::FutureExt;
+use ledger::access::authorization::{Act, may};
+use ledger::id::{AnyId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::Actor;
 use ledger::model::command::Command;
-use ledger::id::{AnyId, EvidenceId, LedgerId, Slug, StreamKey};
-use ledger::access::authorization::{Act, may};
 use ledger::model::state::{Progress, State};
 use ledger::view::chip::{Chips, chip};
 use std::collections::BTreeMap;

@@ -1,9 +1,9 @@
 //! Queues the queries of playbook checks.
 
-use crate::requests::actors::signed_in;
-use crate::requests::refusal::refuse;
 use crate::Engine;
+use crate::requests::actors::signed_in;
 use crate::requests::ids;
+use crate::requests::refusal::refuse;
 use analysis::playbooks::{
     LogIndex, PlannedCheck, Playbook, plan_check_queries, plan_log_searches,
 };
@@ -12,11 +12,11 @@ use api::error::ApiError;
 use api::playbooks::RunChecksRequest;
 use api::records::RunStarted;
 use evidence::time::Window;
+use ledger::access::authorization::{Act, may};
+use ledger::id::{CommandId, EvidenceId, LedgerId, Slug};
 use ledger::model::actor::Actor;
 use ledger::model::command::Command;
 use ledger::model::event::Attribute;
-use ledger::id::{CommandId, EvidenceId, LedgerId, Slug};
-use ledger::access::authorization::{Act, may};
 use std::collections::BTreeSet;
 
 impl Engine {

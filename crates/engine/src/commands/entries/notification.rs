@@ -11,10 +11,10 @@ use evidence::display::shorten;
 use evidence::logs::entries::{Entries, EntriesError, Entry};
 use evidence::secrets::mask;
 use evidence::time::Micros;
-use ledger::rules::alert::{UNKNOWN_START, record_reported_start};
-use ledger::model::event::{Event, Occurred, Precision};
 use ledger::id::AnyId;
+use ledger::model::event::{Event, Occurred, Precision};
 use ledger::model::state::{State, TimelineEntry};
+use ledger::rules::alert::{UNKNOWN_START, record_reported_start};
 use std::collections::BTreeMap;
 
 /// As many as other imported entries have. The evidence keeps the rest.

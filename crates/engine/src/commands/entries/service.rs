@@ -7,8 +7,8 @@ use api::error::ApiError;
 use api::records::{TimelineImportForm, TimestampedEntries};
 use api::services::TimelineImports;
 use async_trait::async_trait;
-use ledger::model::command::CommandResult;
 use ledger::id::{CommandId, EvidenceId, Slug};
+use ledger::model::command::CommandResult;
 
 #[async_trait]
 impl TimelineImports for Engine {

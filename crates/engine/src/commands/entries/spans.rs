@@ -38,8 +38,8 @@ fn is_by_inquest(stamp: &Stamp) -> bool {
 mod tests {
     use super::*;
     use evidence::time::Micros;
-    use ledger::model::event::{CitationKind, Cite, Precision, Provenance, TimelineEntryKind};
     use ledger::id::{EvidenceId, TimelineEntryId};
+    use ledger::model::event::{CitationKind, Cite, Precision, Provenance, TimelineEntryKind};
 
     /// A span from minute 10 to minute `end`; ongoing if `end` is `None`.
     fn until(end: Option<i64>) -> Occurred {

@@ -11,16 +11,16 @@ use api::error::ApiError;
 use charts::inline::ChartSummary;
 use evidence::reading::Outcome;
 use evidence::time::Window;
-use ledger::model::event::{Material, Pin};
 use ledger::id::{ActionId, AnyId, EvidenceId, LedgerId, Slug};
+use ledger::model::event::{Material, Pin};
+use ledger::model::state::{Evidence, EvidenceKind, State};
 use ledger::proof::Proof;
+use ledger::rules::action_status::{ActionStatus, action_status, is_better_but_failing};
 use ledger::rules::{
     Verdict, absence_of, current_verdict, find_newest_run, other_results, supporting_results,
     symptom_results,
 };
-use ledger::model::state::{Evidence, EvidenceKind, State};
 use ledger::text::{escape_html, headline};
-use ledger::rules::action_status::{ActionStatus, action_status, is_better_but_failing};
 use ledger::view::chip::chip;
 use ledger::view::describe_result;
 

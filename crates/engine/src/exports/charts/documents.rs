@@ -11,8 +11,8 @@ use analysis::kafka::leadership::draw_document_lanes;
 use api::error::ApiError;
 use charts::{Chart, Marker, Palette};
 use ledger::id::{AnyId, EvidenceId, LedgerId};
-use ledger::post_mortem::{Charts, Document, charts_of, is_internal};
 use ledger::model::state::State;
+use ledger::post_mortem::{Charts, Document, charts_of, is_internal};
 use std::sync::Arc;
 use store::blobs::BlobStore;
 

@@ -12,12 +12,12 @@ use api::charts::ChartRequest;
 use api::error::ApiError;
 use charts::Chart;
 use evidence::time::{Micros, Window};
-use ledger::model::actor::Names;
 use ledger::id::{AnyId, EvidenceId, LedgerId, Slug};
-use ledger::rules::effect_title;
+use ledger::model::actor::Names;
 use ledger::model::state::{EvidenceKind, State};
-use ledger::text::one_line;
 use ledger::rules::action_status::describe_outcome;
+use ledger::rules::effect_title;
+use ledger::text::one_line;
 
 const MAX_TITLE_CHARS: usize = 200;
 

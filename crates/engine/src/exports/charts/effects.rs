@@ -4,24 +4,27 @@
 //! for a mixed verdict one of each direction.
 
 use super::{SeriesResult, parse_series_result};
-use crate::queries::effects::series_namer;
 use crate::parsing::{StoredEvidence, parse_evidence};
+use crate::queries::effects::series_namer;
 use analysis::framework::selection::within;
 use api::error::ApiError;
 use charts::distinguishing_names;
 use charts::inline::{EffectFigure, EffectRow, Tone, name_unit};
 use evidence::query::promql::{infer_share_unit, split_by_metric};
+use evidence::query::zero_fill::strip_zero_fill;
 use evidence::reading::Series;
 use evidence::secrets::mask_labels;
-use evidence::query::zero_fill::strip_zero_fill;
-use ledger::rules::assessment::Assessment;
-use ledger::model::event::Measurement;
-use ledger::post_mortem::evidence_title::title_evidence;
 use ledger::id::{ActionId, EvidenceId, LedgerId};
-use ledger::proof::{Proof, ProofContent};
-use ledger::rules::{SeriesChange, are_fixes_drafted, compare_series, list_fixes};
+use ledger::model::event::Measurement;
 use ledger::model::state::{Action, State};
-use ledger::rules::action_status::{ActionStatus, action_status, find_current_assessment, is_better_but_failing, list_doubts, name_outcome};
+use ledger::post_mortem::evidence_title::title_evidence;
+use ledger::proof::{Proof, ProofContent};
+use ledger::rules::action_status::{
+    ActionStatus, action_status, find_current_assessment, is_better_but_failing, list_doubts,
+    name_outcome,
+};
+use ledger::rules::assessment::Assessment;
+use ledger::rules::{SeriesChange, are_fixes_drafted, compare_series, list_fixes};
 use store::blobs::BlobStore;
 
 /// `Missing` unless the action was measured.

@@ -12,8 +12,8 @@ use evidence::reading::Data;
 use evidence::secrets::mask_data;
 use evidence::time::Window;
 use ledger::id::EvidenceId;
-use ledger::proof::{ChartProof, ProofContent};
 use ledger::model::state::EvidenceKind;
+use ledger::proof::{ChartProof, ProofContent};
 
 /// Draws a proof, with likely secrets masked. `Missing` if there is nothing to draw.
 pub(crate) async fn load_figure(

@@ -2,11 +2,11 @@
 
 use charts::{Annotation, Marker};
 use evidence::time::{Micros, Window};
-use ledger::model::event::TimelineEntryKind;
 use ledger::id::{AnyId, EvidenceId};
-use ledger::rules::{explanations, milestone_times};
+use ledger::model::event::TimelineEntryKind;
 use ledger::model::state::State;
 use ledger::rules::steps::trigger::list_triggers;
+use ledger::rules::{explanations, milestone_times};
 use ledger::text::citations;
 use ledger::view::timeline_list::timeline_strip;
 

@@ -5,8 +5,8 @@ use super::{ProofContext, apply_chosen_title};
 use analysis::framework::proofs::{is_name_lookup, prove_with_file};
 use analysis::framework::registry::Analysis;
 use analysis::framework::views::{self, View};
-use ledger::proof::{CitedEvidence, Claim, Proof};
 use ledger::model::state::{Evidence, State};
+use ledger::proof::{CitedEvidence, Claim, Proof};
 
 /// The proof of a finding that the page of an analysis drafted, unless an editor chose other evidence
 /// than it was recorded on. Only a page with settings records that it drafted a finding.

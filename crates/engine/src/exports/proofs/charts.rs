@@ -2,8 +2,8 @@
 
 use super::ProofContext;
 use super::analyses::prove_with_view;
-use crate::exports::drawing::{add_title_and_caption, to_standalone_svg};
 use crate::exports::charts::{load_figure, prove_effect};
+use crate::exports::drawing::{add_title_and_caption, to_standalone_svg};
 use analysis::framework::proofs::add_detail;
 use api::error::ApiError;
 use charts::inline::FigureOptions;
@@ -12,8 +12,8 @@ use evidence::query::promql::{measure_lookback, parse};
 use evidence::query::{QueryKind, QuerySpec};
 use evidence::time::Micros;
 use ledger::id::{ActionId, EvidenceId};
-use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent, ProofRequest, Proofs};
 use ledger::model::state::State;
+use ledger::proof::{CitedEvidence, Claim, Proof, ProofContent, ProofRequest, Proofs};
 
 /// `Missing` unless the evidence has several values to draw.
 pub(super) async fn prove_with_chart(

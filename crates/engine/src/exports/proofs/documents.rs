@@ -4,8 +4,8 @@ use super::excerpts::prove_with_lines;
 use crate::parsing::{StoredEvidence, hold_memory};
 use analysis::framework::excerpts::{ClaimTerms, Selection};
 use ledger::id::{AnyId, LedgerId};
-use ledger::post_mortem::Document;
 use ledger::model::state::State;
+use ledger::post_mortem::Document;
 use std::collections::BTreeMap;
 use store::blobs::BlobStore;
 

@@ -5,18 +5,21 @@ use crate::parsing::{
     LimitedBlob, StoredEvidence, apply_roles, compute, parse_evidence, parse_hidden_hits,
     parse_response, scan_blob,
 };
-use analysis::framework::excerpts::{Excerpt, Selection, excerpt_git, excerpt_hits, excerpt_list, excerpt_log_file, excerpt_rows, excerpt_table, excerpt_text_file};
+use analysis::framework::excerpts::{
+    Excerpt, Selection, excerpt_git, excerpt_hits, excerpt_list, excerpt_log_file, excerpt_rows,
+    excerpt_table, excerpt_text_file,
+};
 use analysis::framework::views::{self, Rows, View};
 use api::error::ApiError;
 use evidence::query::SCAN;
 use evidence::reading::{Cell, Data, Outcome, Reading};
 use evidence::secrets::{Masker, mask_data};
-use ledger::model::event::Material;
-use ledger::post_mortem::evidence_title::title_evidence;
 use ledger::id::EvidenceId;
-use ledger::proof::{Proof, ProofContent};
+use ledger::model::event::Material;
 use ledger::model::result_views::CODE;
 use ledger::model::state::{Evidence, EvidenceKind, State};
+use ledger::post_mortem::evidence_title::title_evidence;
+use ledger::proof::{Proof, ProofContent};
 use ledger::view::describe_result;
 
 pub(super) struct LinesProof {

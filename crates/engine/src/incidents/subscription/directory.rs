@@ -3,8 +3,8 @@
 use super::recent::Recent;
 use crate::{Engine, failed};
 use api::error::ApiError;
-use ledger::model::actor::Names;
 use ledger::id::{ActorId, LedgerId};
+use ledger::model::actor::Names;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use store::LedgerRow;

@@ -5,9 +5,9 @@
 use crate::incidents::incident_cache::PendingRuns;
 use crate::{Engine, failed};
 use api::error::ApiError;
+use ledger::id::{CommandId, LedgerId};
 use ledger::model::command::SystemCommand;
 use ledger::model::event::QueryEnd;
-use ledger::id::{CommandId, LedgerId};
 use store::coordination::Lease;
 
 impl Engine {

@@ -3,22 +3,22 @@
 //! Each incident records its own query and keeps its own copy of the response, so that it can be
 //! redacted, exported and deleted alone. Servers share only where the original is.
 
-use crate::{Engine, failed};
 use crate::requests::ids;
-use api::error::ApiError ;
-use evidence::query::{dsl, Query};
-use evidence::reading::{Remark};
-use futures::StreamExt ;
-use ledger::rules::alert::MAX_FIRST_LOOK_SECS;
+use crate::{Engine, failed};
+use api::error::ApiError;
+use evidence::query::{Query, dsl};
+use evidence::reading::Remark;
+use futures::StreamExt;
+use ledger::id::{EvidenceId, LedgerId};
 use ledger::model::event::BlobRef;
-use ledger::id::{EvidenceId, LedgerId} ;
 use ledger::model::state::Run;
-use serde::{Deserialize, Serialize} ;
-use serde_json::json ;
-use sha2::{Digest, Sha256} ;
-use sources::{Answer, QueryRequest} ;
-use std::time::Duration ;
-use store::coordination::{Retention, ServerId} ;
+use ledger::rules::alert::MAX_FIRST_LOOK_SECS;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use sha2::{Digest, Sha256};
+use sources::{Answer, QueryRequest};
+use std::time::Duration;
+use store::coordination::{Retention, ServerId};
 
 /// Covers every first look that was waiting when the response arrived.
 const RETENTION: Retention =

@@ -1,8 +1,8 @@
 //! Builds the query for a dashboard's list of documents.
 
 use super::{Result, search};
-use crate::query::{dsl, MAX_QUERY_CHARS, QuerySpec};
-use serde_json::{Value, json} ;
+use crate::query::{MAX_QUERY_CHARS, QuerySpec, dsl};
+use serde_json::{Value, json};
 
 /// The number of documents that Discover and Grafana list by default.
 const SIZE: u32 = 500;

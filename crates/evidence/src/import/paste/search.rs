@@ -3,12 +3,12 @@
 mod time_range;
 
 use super::{Context, Params, Result, Translation};
-use crate::query::{dsl, Query, QuerySpec, SourceKind};
-use crate::time::{Window};
-use percent_encoding::percent_decode_str ;
-use serde_json::{Map, Value, json} ;
-use time_range::{TimeRange, list_required_clauses} ;
-use url::Url ;
+use crate::query::{Query, QuerySpec, SourceKind, dsl};
+use crate::time::Window;
+use percent_encoding::percent_decode_str;
+use serde_json::{Map, Value, json};
+use time_range::{TimeRange, list_required_clauses};
+use url::Url;
 
 /// URL parameters that have a body field with the same name and meaning.
 const BODY_PARAMS: &[&str] = &[

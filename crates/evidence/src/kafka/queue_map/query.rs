@@ -1,10 +1,10 @@
 //! Builds the queries of a reading from the metric names a source has, and recognises them in stored evidence.
 
-use super::{RequestMetrics};
-use super::coverage::{MAX_POINTS};
-use crate::query::{promql, Query, QueryKind, QuerySpec};
-use crate::reading::{Series};
-use crate::telemetry::{LabelRole};
+use super::RequestMetrics;
+use super::coverage::MAX_POINTS;
+use crate::query::{Query, QueryKind, QuerySpec, promql};
+use crate::reading::Series;
+use crate::telemetry::LabelRole;
 use crate::time::{Window, default_step};
 
 const QUEUES: [&str; 3] = [

@@ -1,7 +1,7 @@
 use super::*;
-use crate::values::number::Number;
 use crate::reading::{Outcome, Point, Series};
 use crate::time::Micros;
+use crate::values::number::Number;
 
 /// Samples of one percentile, scattered around `ms`.
 fn around(ms: f64) -> Vec<f64> {

@@ -2,9 +2,9 @@
 
 use super::context::has_context;
 use super::{SyntaxError, name_of, parse, selectors};
+use crate::query::zero_fill::strip_zero_fill;
 use crate::reading::Series;
 use crate::telemetry::unit_of_name;
-use crate::query::zero_fill::strip_zero_fill;
 use promql_parser::parser::{Call, Expr, VectorSelector};
 
 /// Infers a unit such as `s` or `bytes per second` from metric names and functions; empty if it is uncertain.

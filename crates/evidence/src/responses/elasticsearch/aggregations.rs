@@ -8,8 +8,8 @@ use super::table::{Row, TableBuilder};
 use super::{hits, timestamp};
 use crate::display::format_count;
 use crate::formats::json::Json;
-use crate::values::number::Number;
 use crate::reading::{Cell, ColumnRole, Headline, Remark, Table};
+use crate::values::number::Number;
 
 /// The documents of a `top_hits` aggregation that its cell shows.
 const MAX_TOP_HITS: usize = 5;

@@ -1,8 +1,8 @@
 //! Classifies errors by root cause, because the outer error is nearly always "all shards failed".
 
-use crate::responses::unexpected;
 use crate::formats::json::Json;
 use crate::reading::Reading;
+use crate::responses::unexpected;
 
 /// The hint for shard failures without a more specific cause.
 pub(super) const CHECK_SHARDS_HINT: &str =

@@ -2,9 +2,9 @@
 
 use super::timestamp;
 use crate::display::format_count;
+use crate::formats::json::{self, Json};
 use crate::logs::entries::flatten::flatten;
 use crate::logs::entries::{compose_message, find_message, message_of};
-use crate::formats::json::{self, Json};
 use crate::reading::{Line, Remark, Total};
 use crate::telemetry::{Roles, TIME_FIELDS};
 use crate::time::Micros;

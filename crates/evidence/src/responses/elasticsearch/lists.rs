@@ -3,8 +3,8 @@
 use super::completeness::Completeness;
 use super::{error, timestamp};
 use crate::formats::json::Json;
-use crate::values::number::Number;
 use crate::reading::{Cell, Column, ColumnRole, Data, Headline, Outcome, Reading, Remark, Table};
+use crate::values::number::Number;
 
 /// One row per field and type.
 pub(super) fn read_field_caps(response: &Json) -> Option<Reading> {

@@ -4,12 +4,12 @@
 //! percentiles.
 
 use super::histogram;
-use crate::query::dsl::bucket_secs;
 use crate::formats::json::{self, Json};
-use crate::values::number::Number;
 use crate::query::Query;
+use crate::query::dsl::bucket_secs;
 use crate::reading::{Data, Headline, Outcome, Point, Reading, Remark, Series};
 use crate::time::{Micros, Window};
+use crate::values::number::Number;
 use serde_json::{Value, json};
 
 #[doc(hidden)]

@@ -1,8 +1,8 @@
 //! Parses timestamps in documents, bucket keys and sort values.
 
 use crate::formats::json::Json;
-use crate::values::number::Number;
 use crate::time::{Micros, parse_timestamp};
+use crate::values::number::Number;
 
 /// Accepts any representation of a date field.
 pub(super) fn read(json: &Json) -> Option<Micros> {

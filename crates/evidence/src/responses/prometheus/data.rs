@@ -1,8 +1,8 @@
 //! Reads `query` and `query_range` results: matrix, vector, scalar and string.
 
-use crate::values::number::Number;
 use crate::reading::{Data, Headline, Outcome, Point, Reading, Series};
 use crate::time::Micros;
+use crate::values::number::Number;
 use serde::de::{Deserialize, Deserializer, Error, IgnoredAny, MapAccess, Visitor};
 use serde_json::value::RawValue;
 use std::borrow::Cow;

@@ -1,8 +1,8 @@
 //! Classifies API errors mainly by message, because servers disagree on status codes and
 //! `errorType`.
 
-use crate::responses::unexpected;
 use crate::reading::Reading;
+use crate::responses::unexpected;
 use crate::time::{Micros, Window, default_step, duration_text};
 
 /// Prometheus's built-in limit on points per series.

@@ -2,9 +2,9 @@
 //! info.
 
 use crate::formats::json::{self, Json};
-use crate::values::number::Number;
 use crate::reading::{Cell, Data, Headline, Outcome, Reading, Series};
 use crate::time::{Micros, parse_timestamp};
+use crate::values::number::Number;
 use serde_json::value::RawValue;
 
 /// Series by name: `up{job="kafka"}`.

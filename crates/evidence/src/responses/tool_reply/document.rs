@@ -5,10 +5,10 @@
 //! is not split.
 
 use crate::display::shorten;
-use crate::logs::entries::LogTimeParser;
 use crate::formats::json::{self, Json};
 use crate::formats::limits::{MAX_VALUES, SizeLimits};
 use crate::formats::text_table::strip_fence;
+use crate::logs::entries::LogTimeParser;
 use crate::time::Micros;
 use serde_json::value::RawValue;
 

@@ -1,10 +1,10 @@
 //! Opens the JSON-RPC message and the content blocks of a tool's result.
 
 use super::report_tool_error;
-use crate::responses::unexpected::{Api, classify_status};
 use crate::display::shorten;
 use crate::formats::json::{self, Json};
 use crate::reading::Reading;
+use crate::responses::unexpected::{Api, classify_status};
 use serde_json::value::RawValue;
 
 /// Only its name is used: MCP has no usual port.

@@ -8,8 +8,8 @@ use super::document::{Document, parse_json, starts_like_json};
 use super::names::is_about_result;
 use super::shapes::{MAX_DEPTH, read_search};
 use super::{Reader, envelope, measure, rows, series};
-use crate::logs::entries::LokiExport;
 use crate::formats::json::Json;
+use crate::logs::entries::LokiExport;
 use crate::reading::Reading;
 use crate::time::Micros;
 

@@ -11,8 +11,8 @@
 use super::Reader;
 use super::document::parse_json;
 use super::rows::{Lines, list_fields};
-use crate::logs::entries::{is_json_object, message_of};
 use crate::formats::json::Json;
+use crate::logs::entries::{is_json_object, message_of};
 use crate::reading::Reading;
 use crate::telemetry::{FieldRole, Roles};
 use std::collections::HashMap;

@@ -3,8 +3,8 @@
 use super::document::{MAX_PROSE_BYTES, MAX_PROSE_LINES};
 use super::names::{CUT_KEYS, WARNING_KEYS, is_among};
 use crate::display::shorten;
-use crate::logs::entries::flatten::flatten;
 use crate::formats::json::Json;
+use crate::logs::entries::flatten::flatten;
 use crate::reading::{ColumnRole, Data, Reading, Remark, RemarkLevel};
 
 /// As many as a summary keeps.

@@ -6,14 +6,14 @@
 use super::document::{Document, Part, parse_json};
 use super::{Reader, build_empty, notes};
 use crate::display::{format_grouped, shorten};
-use crate::logs::entries::flatten::flatten;
-use crate::logs::entries::{LogTimeParser, Timestamp, is_json_object, message_of};
 use crate::formats::json::Json;
 use crate::formats::limits::SizeLimits;
-use crate::values::number::Number;
+use crate::logs::entries::flatten::flatten;
+use crate::logs::entries::{LogTimeParser, Timestamp, is_json_object, message_of};
 use crate::reading::{Cell, ColumnRole, Data, Headline, Line, Outcome, Reading, Remark, Total};
 use crate::responses::elasticsearch::TableBuilder;
 use crate::telemetry::is_identifier;
+use crate::values::number::Number;
 use std::borrow::Borrow;
 use std::collections::HashMap;
 

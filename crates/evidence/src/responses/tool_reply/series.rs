@@ -9,9 +9,9 @@
 
 use super::{Reader, status};
 use crate::formats::json::Json;
-use crate::values::number::Number;
-use crate::responses::prometheus::data::{self, build_reading, read_row};
 use crate::reading::{Point, Reading, Series};
+use crate::responses::prometheus::data::{self, build_reading, read_row};
+use crate::values::number::Number;
 
 struct Sample<'a> {
     time: &'a Json,

@@ -9,8 +9,8 @@ use super::wrapper::describes_thing;
 use super::{Reader, report_tool_error};
 use crate::display::shorten;
 use crate::formats::json::Json;
-use crate::reading::{Data, Outcome, Reading};
 use crate::logs::stack_trace::is_trace_line;
+use crate::reading::{Data, Outcome, Reading};
 
 const FAILED_WORDS: &str = "canceled cancelled denied error fail failed failure forbidden throttled \
     timed timeout unauthorized";

@@ -4,10 +4,10 @@
 //! expression is the argument that has a usual name for one. For example, samples at 10:00, 10:01,
 //! 10:02 and 10:05 are a range from 10:00 to 10:05 with a step of a minute, and so have a gap.
 
-use crate::query::{promql, Query, QuerySpec};
+use crate::query::{Query, QuerySpec, promql};
 use crate::reading::{Cell, Data, Series};
 use crate::time::{Micros, Window};
-use std::borrow::Cow ;
+use std::borrow::Cow;
 
 /// Enough for a median, however large the result.
 const MAX_INTERVALS: usize = 10_000;

@@ -1,7 +1,7 @@
 //! Decides who can know that an incident exists.
 
-use crate::model::actor::{Actor, AuthMethod};
 use crate::id::ActorId;
+use crate::model::actor::{Actor, AuthMethod};
 use crate::model::state::State;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;

@@ -1,7 +1,10 @@
 //! Describes operations for refusal messages.
 
 use super::Act;
-use crate::model::command::{ActionCommand, Command, DocumentCommand, FixCommand, FollowUpCommand, TimelineEntryCommand, WatchCommand};
+use crate::model::command::{
+    ActionCommand, Command, DocumentCommand, FixCommand, FollowUpCommand, TimelineEntryCommand,
+    WatchCommand,
+};
 use crate::model::event::Attribute;
 use crate::model::trap::TrapCommand;
 

@@ -1,11 +1,11 @@
 //! What the [seat](crate::access::agents) of a person's own agent adds to the rules of its role.
 
 use super::{AccessLevel, Act, describe_act};
-use crate::model::actor::{Actor, AuthMethod};
 use crate::access::agents::{SeatRole, find_agent_role, find_seat};
+use crate::id::{ActorId, StreamKey};
+use crate::model::actor::{Actor, AuthMethod};
 use crate::model::command::Command;
 use crate::model::event::Role;
-use crate::id::{ActorId, StreamKey};
 use crate::model::refusal::{Refusal, RefusalKind};
 use crate::model::state::State;
 

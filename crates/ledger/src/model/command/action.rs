@@ -1,7 +1,7 @@
 //! Commands for actions, such as mitigations.
 
-use crate::model::event::{Effect, Measurement};
 use crate::id::ActionId;
+use crate::model::event::{Effect, Measurement};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 

@@ -1,7 +1,7 @@
 //! Commands for the post-mortem and follow-ups.
 
-use crate::model::event::{Part, Profile};
 use crate::id::{AnyId, FollowUpId};
+use crate::model::event::{Part, Profile};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 

@@ -1,8 +1,10 @@
 //! Command arguments and results.
 
-use crate::model::event::{Cite, Milestone, Occurred, PredictedQuery, Provenance, TimelineEntryKind, format_time_range};
 use crate::id::{
     ActorId, AnyId, EvidenceId, FindingId, HypothesisId, QuestionId, StreamKey, TimelineEntryId,
+};
+use crate::model::event::{
+    Cite, Milestone, Occurred, PredictedQuery, Provenance, TimelineEntryKind, format_time_range,
 };
 use evidence::display::format_count;
 use evidence::time::{Micros, Window};

@@ -1,7 +1,7 @@
 //! Commands issued by the server itself.
 
-use crate::model::event::{BlobRef, QueryEnd, Replayed};
 use crate::id::EvidenceId;
+use crate::model::event::{BlobRef, QueryEnd, Replayed};
 use evidence::reading::Summary;
 use evidence::time::Micros;
 

@@ -1,7 +1,7 @@
 //! Ties questions and queries to the analysis that they ask for or belong to.
 
-use crate::model::event::{Attribute, Event};
 use crate::id::{AnyId, EvidenceId, FindingId};
+use crate::model::event::{Attribute, Event};
 use crate::model::state::{Question, State};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};

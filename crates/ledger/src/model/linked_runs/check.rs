@@ -1,7 +1,7 @@
 //! Ties a query to the check of a playbook that it was sent for.
 
-use crate::model::event::{Attribute, Event};
 use crate::id::EvidenceId;
+use crate::model::event::{Attribute, Event};
 use crate::model::state::{Evidence, State};
 use serde::{Deserialize, Serialize};
 use serde_json::json;

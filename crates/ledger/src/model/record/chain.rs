@@ -1,8 +1,8 @@
 //! Hash chain verification.
 
 use super::{GENESIS, Record, body_sha256, digest_of, hash_of};
-use crate::model::event::RewrittenEvent;
 use crate::id::LedgerId;
+use crate::model::event::RewrittenEvent;
 use evidence::time::Micros;
 use serde::Deserialize;
 use std::borrow::Borrow;

@@ -1,8 +1,8 @@
 //! Actions taken on the affected system.
 
 use super::{Stamp, State};
-use crate::model::event::{Attribute, Cite, Effect, Measurement, Role};
 use crate::id::{ActionId, ActorId};
+use crate::model::event::{Attribute, Cite, Effect, Measurement, Role};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 

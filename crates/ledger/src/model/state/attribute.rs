@@ -1,10 +1,10 @@
 //! Getters for optional fields.
 
 use super::{AuthoredText, Question, Stamp, State, TimelineEntry};
-use crate::model::event::{Attribute, EntryType, Milestone, StatedOutcome};
 use crate::id::{
     ActionId, AnyId, EvidenceId, HypothesisId, QuestionId, StreamKey, TimelineEntryId,
 };
+use crate::model::event::{Attribute, EntryType, Milestone, StatedOutcome};
 use crate::text::{one_line, summarize_log_line};
 use evidence::display::shorten;
 use evidence::reading::Headline;

@@ -1,8 +1,8 @@
 //! Findings, retractions and reaffirmations.
 
 use super::Stamp;
-use crate::model::event::{Amendment, Cite};
 use crate::id::{AnyId, EvidenceId, FindingId, QuestionId, RetractionId, StreamKey};
+use crate::model::event::{Amendment, Cite};
 use serde::{Deserialize, Serialize};
 
 /// A claim supported by evidence.

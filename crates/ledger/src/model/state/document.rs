@@ -1,8 +1,8 @@
 //! Comments, follow-ups, published post-mortems and redactions.
 
 use super::Stamp;
-use crate::model::event::{Cite, Profile};
 use crate::id::{AnyId, BlobId, FollowUpId};
+use crate::model::event::{Cite, Profile};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 

@@ -1,8 +1,8 @@
 //! Hypotheses and their refuters.
 
 use super::{Stamp, State};
-use crate::model::event::{Cite, Observed, Relation};
 use crate::id::{ActorId, EvidenceId, HypothesisId, QuestionId};
+use crate::model::event::{Cite, Observed, Relation};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,9 +1,9 @@
 //! Timeline entries that are derived from changes to the incident itself.
 
 use super::{Stamp, State};
+use crate::id::ActorId;
 use crate::model::actor::Names;
 use crate::model::event::{IncidentState, Milestone, SourceMode};
-use crate::id::ActorId;
 use crate::model::webhook::WEBHOOK_LABEL;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};

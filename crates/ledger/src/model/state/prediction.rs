@@ -1,8 +1,8 @@
 //! Predictions and contradictions.
 
 use super::Stamp;
-use crate::model::event::{Cite, PredictedQuery, Score};
 use crate::id::{AnyId, ContradictionId, EvidenceId, HypothesisId, PredictionId, StreamKey};
+use crate::model::event::{Cite, PredictedQuery, Score};
 use crate::text::escape_markdown;
 use evidence::query::query_title;
 use serde::{Deserialize, Serialize};

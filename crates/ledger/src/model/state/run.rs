@@ -1,8 +1,8 @@
 //! Evidence and query runs.
 
 use super::Stamp;
-use crate::model::event::{BlobRef, Material, PredictedQuery, QueryEnd, Replayed};
 use crate::id::{EvidenceId, QuestionId, StreamKey};
+use crate::model::event::{BlobRef, Material, PredictedQuery, QueryEnd, Replayed};
 use evidence::query::Query;
 use evidence::reading::Summary;
 use evidence::time::Micros;

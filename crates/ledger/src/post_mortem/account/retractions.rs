@@ -1,13 +1,13 @@
 //! Places each retracted claim once: under the step that refuted it, or else under "Ruled out". A claim
 //! that was a step itself always goes there.
 
-use crate::model::actor::Names;
 use crate::id::{AnyId, EvidenceId, FindingId};
+use crate::model::actor::Names;
+use crate::model::state::{Retraction, State};
 use crate::post_mortem::format::name_role;
 use crate::post_mortem::report::RetractedClaim;
 use crate::post_mortem::summary::format_minute;
 use crate::post_mortem::wording::{cite_remaining, to_sentence};
-use crate::model::state::{Retraction, State};
 use crate::text::{Prose, citations, single_line};
 use crate::view::context::claim_text;
 use evidence::display::capitalize;

@@ -9,9 +9,10 @@
 //! finding F-6. Its account is F-6 with its proof, followed by the diff.
 
 use super::retractions::Retractions;
+use crate::id::{AnyId, EvidenceId, FindingId};
 use crate::model::actor::Names;
 use crate::model::event::{Occurred, Profile};
-use crate::id::{AnyId, EvidenceId, FindingId};
+use crate::model::state::{Finding, Hypothesis, State};
 use crate::post_mortem::findings::active_findings;
 use crate::post_mortem::format::cite;
 use crate::post_mortem::references::place_proof;
@@ -21,12 +22,11 @@ use crate::post_mortem::timeline::TimeFormat;
 use crate::post_mortem::wording::{cite_remaining, count_of, to_sentence};
 use crate::proof::{CitedEvidence, Claim, MAX_STEP_HEIGHT, ProofRequest};
 use crate::rules::retraction_impact::RetractionImpact;
-use crate::rules::{TestResult, evidence_behind, find_dispute, supporting_findings, test_result};
-use crate::model::state::{Finding, Hypothesis, State};
 use crate::rules::steps::Step;
 use crate::rules::steps::claims::{claim_of_finding, claim_of_text};
 use crate::rules::steps::rows::{StepRow, list_shown_steps, list_steps};
 use crate::rules::steps::trigger::find_step_time;
+use crate::rules::{TestResult, evidence_behind, find_dispute, supporting_findings, test_result};
 use crate::text::{Prose, citations, escape_markdown, single_line};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;

@@ -2,14 +2,14 @@
 
 use super::present::find_latest_note;
 use crate::id::AnyId;
+use crate::model::state::{Action, LifecycleChange, Stamp, State};
 use crate::post_mortem::Section;
 use crate::post_mortem::format::{format_time, join_ids};
 use crate::post_mortem::sections::{prose, section, table};
+use crate::rules::action_status::{describe_status, pending_actions};
 use crate::rules::find_reopening;
 use crate::rules::stale::find_elimination;
-use crate::model::state::{Action, LifecycleChange, Stamp, State};
 use crate::text::{abridge, single_line};
-use crate::rules::action_status::{describe_status, pending_actions};
 use crate::view::chip::newest_head;
 use crate::view::context::claim_text;
 use crate::view::hypothesis_board::hypothesis_summaries;

@@ -1,11 +1,11 @@
 //! The start of the handover brief: what the rules and the people last said, and how long ago.
 
 use crate::model::event::Attribute;
+use crate::model::state::{AuthoredText, Paragraph, State};
 use crate::post_mortem::Section;
 use crate::post_mortem::format::{cite, format_time};
 use crate::post_mortem::sections::{prose, section};
 use crate::rules::stale::check_live_summary;
-use crate::model::state::{AuthoredText, Paragraph, State};
 use crate::text::{abridge, escape_markdown, single_line};
 use crate::view::chip::newest_head;
 use evidence::display::format_duration;

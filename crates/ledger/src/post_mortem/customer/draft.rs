@@ -16,14 +16,14 @@
 
 use super::{HEADING, find_title};
 use crate::model::event::{Attribute, IncidentState, Occurred, Part, Precision};
-use crate::rules::retraction_impact::RetractionImpact;
+use crate::model::state::{AuthoredText, Incident, State};
+use crate::rules::drafts::{draft_impact_statement, quote_impact_findings};
 use crate::rules::impact::list_onsets;
+use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::{
     find_dispute, find_key_times, list_impact_periods, milestone_times, root_causes, state_since,
 };
-use crate::model::state::{AuthoredText, Incident, State};
 use crate::text::citations;
-use crate::rules::drafts::{draft_impact_statement, quote_impact_findings};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;

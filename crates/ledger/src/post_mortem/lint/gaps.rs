@@ -3,13 +3,13 @@
 //! These are open points too. The released [`Lint`](super::Lint) cannot grow, so they are sentences.
 
 use crate::model::event::Attribute;
+use crate::model::state::State;
 use crate::post_mortem::summary::{
     describe_late_trigger, find_unanswered_resolution, format_minute, has_lost_summary,
     lacks_impact,
 };
 use crate::rules::impact::{is_alert, list_recoveries};
 use crate::rules::{ImpactPeriod, list_impact_periods};
-use crate::model::state::State;
 use evidence::time::Micros;
 
 /// The open point that resolving the incident answers.

@@ -6,11 +6,11 @@
 //! numbers without citing evidence.`
 
 use super::{Lint, Place, list_gaps};
-use crate::model::event::{IncidentState, Milestone};
 use crate::id::AnyId;
+use crate::model::event::{IncidentState, Milestone};
+use crate::model::state::{FollowUp, State};
 use crate::post_mortem::references::{name_kind, summarize_item};
 use crate::post_mortem::{Doubt, NumberPoints};
-use crate::model::state::{FollowUp, State};
 use crate::text::{escape_markdown, one_line};
 
 /// Enough to recognize an item, on one printed line with its point.

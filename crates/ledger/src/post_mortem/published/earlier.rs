@@ -3,17 +3,19 @@
 
 use super::earlier_evidence::prove_findings;
 use crate::model::actor::Names;
-use crate::model::event::{Attribute, IncidentState, Milestone, Occurred, Part, Precision, Profile};
+use crate::model::event::{
+    Attribute, IncidentState, Milestone, Occurred, Part, Precision, Profile,
+};
+use crate::model::publication::section_text;
+use crate::model::state::{Incident, State, TimelineEntry};
 use crate::post_mortem::account::quote_step;
 use crate::post_mortem::format::DEPENDENCY_FLAG;
 use crate::post_mortem::report::{Placement, ReportSection};
 use crate::post_mortem::sections::{prose, section, table};
 use crate::post_mortem::timeline::{active_entries, format_minute, is_pinned, sort_rows};
 use crate::post_mortem::{Appendix, Block};
-use crate::model::publication::section_text;
-use crate::rules::{explanations, milestone_times, state_since};
-use crate::model::state::{Incident, State, TimelineEntry};
 use crate::rules::steps::rows::list_steps;
+use crate::rules::{explanations, milestone_times, state_since};
 use crate::text::{escape_markdown, single_line};
 use crate::timeline::format_occurred;
 use evidence::display::format_duration;

@@ -1,9 +1,10 @@
 //! The evidence that the internal versions of earlier releases showed: every cited line, the start
 //! of each cited text, and the result of each query.
 
+use crate::id::{AnyId, EvidenceId};
 use crate::model::actor::Names;
 use crate::model::event::{Material, Profile};
-use crate::id::{AnyId, EvidenceId};
+use crate::model::state::State;
 use crate::post_mortem::evidence_list::describe_plain_outcome;
 use crate::post_mortem::figures::is_quoted;
 use crate::post_mortem::findings::active_findings;
@@ -11,10 +12,9 @@ use crate::post_mortem::material_of;
 use crate::post_mortem::references::{build_reference, place_proof};
 use crate::post_mortem::report::{Content, Placement, Report, ReportSection};
 use crate::proof::{CitedEvidence, Claim, ProofRequest};
-use crate::rules::{explanations, supporting_evidence, supporting_findings};
-use crate::model::state::State;
 use crate::rules::steps::claims::claim_of_finding;
 use crate::rules::steps::rows::{StepRow, list_steps};
+use crate::rules::{explanations, supporting_evidence, supporting_findings};
 use std::collections::BTreeSet;
 
 /// Those releases showed at most this many claims' cited lines, and this many whole results.

@@ -4,9 +4,9 @@
 //! the step best. It is no longer known which one that was, so an appendix has all but the first.
 
 use super::is_from_earlier_release;
+use crate::model::state::State;
 use crate::post_mortem::report::{Content, PlacedProof, Placement, Report, ReportSection};
 use crate::proof::{CitedEvidence, Claim, ProofRequest};
-use crate::model::state::State;
 
 /// Those releases chose among this many results.
 const MAX_CANDIDATES: usize = 8;

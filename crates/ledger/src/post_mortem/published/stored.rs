@@ -1,11 +1,11 @@
 //! Brings a stored version up to date with later redactions.
 
 use crate::model::event::Profile;
+use crate::model::state::State;
 use crate::post_mortem::appendix::to_appendix;
 use crate::post_mortem::closing::list_redactions;
 use crate::post_mortem::report::Report;
 use crate::post_mortem::sections::section;
-use crate::model::state::State;
 
 impl Report {
     /// Makes a stored internal version list all redactions, since the later ones may have changed it.

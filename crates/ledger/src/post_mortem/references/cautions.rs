@@ -2,14 +2,14 @@
 //! such a claim, or that somebody supplied its evidence.
 
 use super::{Rewriter, find_text};
+use crate::id::{AnyId, EvidenceId};
 use crate::model::actor::Names;
 use crate::model::event::Profile;
-use crate::id::{AnyId, EvidenceId};
-use crate::post_mortem::format::{DEPENDENCY_FLAG, join_ids};
-use crate::rules::{DISPUTED_BASIS, mark_dispute};
-use crate::rules::supplier::{Delivery, Sourcing, Supplier, Supply};
-use crate::text::{Prose, citations, escape_markdown, single_line};
 use crate::model::webhook::is_notification;
+use crate::post_mortem::format::{DEPENDENCY_FLAG, join_ids};
+use crate::rules::supplier::{Delivery, Sourcing, Supplier, Supply};
+use crate::rules::{DISPUTED_BASIS, mark_dispute};
+use crate::text::{Prose, citations, escape_markdown, single_line};
 
 /// Which cautions a text may have.
 #[derive(Clone, Copy, Default)]

@@ -3,15 +3,15 @@
 
 use super::cautions::Scope;
 use super::{Rewriter, choose_evidence, find_text};
-use crate::model::event::Profile;
 use crate::id::AnyId;
+use crate::model::event::Profile;
+use crate::model::state::State;
 use crate::post_mortem::CustomerStatus;
 use crate::post_mortem::appendix::to_appendix;
 use crate::post_mortem::format::join_ids;
 use crate::post_mortem::report::{Report, ReportSection};
 use crate::post_mortem::sections::{section, table};
 use crate::post_mortem::wording::cite_remaining;
-use crate::model::state::State;
 use crate::text::tokens::{Token, tokenize};
 use crate::text::{Prose, one_line, single_line};
 use std::collections::{BTreeMap, BTreeSet};

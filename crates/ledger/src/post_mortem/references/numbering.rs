@@ -2,8 +2,9 @@
 
 use super::cautions::Scope;
 use super::{Rewriter, build_reference};
-use crate::model::actor::Names;
 use crate::id::{AnyId, EvidenceId};
+use crate::model::actor::Names;
+use crate::model::state::State;
 use crate::post_mortem::RETRACTIONS;
 use crate::post_mortem::format::DEPENDENCY_FLAG;
 use crate::post_mortem::report::{
@@ -11,7 +12,6 @@ use crate::post_mortem::report::{
 };
 use crate::proof::ProofRequest;
 use crate::rules::retraction_impact::RetractionImpact;
-use crate::model::state::State;
 use crate::text::citations;
 use std::collections::BTreeSet;
 

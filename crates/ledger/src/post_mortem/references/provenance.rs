@@ -4,16 +4,16 @@
 use super::numbering::list_candidates;
 use crate::model::actor::Names;
 use crate::model::event::{Material, Profile};
-use crate::post_mortem::evidence_title::title_evidence;
+use crate::model::state::{Evidence, EvidenceKind, Run, State};
+use crate::model::webhook::is_notification;
 use crate::post_mortem::evidence_list::format_window;
+use crate::post_mortem::evidence_title::title_evidence;
 use crate::post_mortem::format::{format_time, join_ids, name_role};
 use crate::post_mortem::report::{EvidenceCaution, PlacedProof, Reference, Tag, TagTone};
 use crate::proof::ProofRequest;
-use crate::model::state::{Evidence, EvidenceKind, Run, State};
 use crate::rules::supplier::{Delivery, Supplier, Supply};
 use crate::view::context::describe_result;
 use crate::view::parts::ResultKind;
-use crate::model::webhook::is_notification;
 use evidence::display::shorten;
 use evidence::query::mcp::ToolCall;
 

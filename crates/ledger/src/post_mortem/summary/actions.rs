@@ -2,19 +2,22 @@
 
 use super::causes::tag_unconfirmed;
 use crate::model::event::{Attribute, Part, Profile};
+use crate::model::publication::section_text;
+use crate::model::state::{Action, State};
 use crate::post_mortem::evidence_title::title_without_query;
 use crate::post_mortem::format::cite;
 use crate::post_mortem::report::{Statement, SummaryRow, Tag, TagTone};
 use crate::post_mortem::sections::heading;
 use crate::post_mortem::timeline::TimeFormat;
 use crate::post_mortem::wording::{count_of, join_sentences};
-use crate::model::publication::section_text;
+use crate::rules::action_status::{
+    ActionStatus, OutcomeCaveat, action_status, describe_status, find_current_assessment,
+    is_better_but_failing, list_doubts, name_outcome, pending_actions,
+};
 use crate::rules::{
     MeasurementStage, are_fixes_drafted, list_done_actions, list_fixes, measurement_stage,
 };
-use crate::model::state::{Action, State};
 use crate::text::{code_span, single_line};
-use crate::rules::action_status::{ActionStatus, OutcomeCaveat, action_status, describe_status, find_current_assessment, is_better_but_failing, list_doubts, name_outcome, pending_actions};
 use crate::view::context::describe_result;
 use evidence::display::capitalize;
 use evidence::reading::Headline;

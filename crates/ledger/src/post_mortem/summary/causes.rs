@@ -1,24 +1,24 @@
 //! The rows "Trigger", "Root cause" and "Contributing".
 
-use crate::model::event::{Part, Profile};
 use crate::id::FindingId;
+use crate::model::event::{Part, Profile};
+use crate::model::publication::section_text;
+use crate::model::state::{Hypothesis, State};
 use crate::post_mortem::account::{quote_step, tag_dispute};
 use crate::post_mortem::format::cite;
 use crate::post_mortem::report::{Statement, SummaryRow, Tag, TagTone};
 use crate::post_mortem::sections::heading;
 use crate::post_mortem::verdicts::choose_result;
 use crate::post_mortem::wording::{cite_remaining, count_of, join_sentences};
-use crate::model::publication::section_text;
+use crate::rules::steps::StepRole;
+use crate::rules::steps::rows::{list_shown_steps, list_steps};
+use crate::rules::titles::{self, is_copy_of_finding};
 use crate::rules::{
     HypothesisState, TestResult, contributing_factors, evidence_behind, explanations,
     find_key_times, has_tested_rival, is_candidate, root_causes, state_of, supporting_findings,
     test_result,
 };
-use crate::model::state::{Hypothesis, State};
-use crate::rules::steps::StepRole;
-use crate::rules::steps::rows::{list_shown_steps, list_steps};
 use crate::text::{escape_markdown, single_line};
-use crate::rules::titles::{self, is_copy_of_finding};
 use evidence::display::format_duration;
 use evidence::time::Micros;
 use std::collections::BTreeSet;

@@ -10,13 +10,13 @@
 //! If the errors were entered as "about 10:04", it is "about 4 min".
 
 use crate::model::event::Precision;
+use crate::model::state::{State, TimelineEntry};
 use crate::post_mortem::report::KeyFigure;
 use crate::rules::impact::list_onsets;
 use crate::rules::{
     ImpactPeriod, MilestoneTime, are_fixes_drafted, find_key_times, list_fixes,
     list_impact_periods, milestone_times,
 };
-use crate::model::state::{State, TimelineEntry};
 use crate::text::Prose;
 use evidence::display::{capitalize, format_duration};
 use evidence::time::Micros;

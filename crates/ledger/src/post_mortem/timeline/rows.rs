@@ -5,9 +5,13 @@
 //! Other findings have no row, because when one was recorded says nothing about the incident.
 
 use super::times::TimeFormat;
-use crate::model::actor::Names;
-use crate::model::event::{EntryType, IncidentState, Milestone, Occurred, Precision, Profile, TimelineEntryKind};
 use crate::id::{AnyId, FindingId};
+use crate::model::actor::Names;
+use crate::model::event::{
+    EntryType, IncidentState, Milestone, Occurred, Precision, Profile, TimelineEntryKind,
+};
+use crate::model::state::{Action, LifecycleChange, State, TimelineEntry};
+use crate::model::webhook::is_notification;
 use crate::post_mortem::account::{quote_step, tag_dispute};
 use crate::post_mortem::format::with_citations;
 use crate::post_mortem::references::place_proof;
@@ -15,20 +19,18 @@ use crate::post_mortem::report::{Tag, TagTone, TimelineRow};
 use crate::post_mortem::summary::{list_attempt_details, tag_action};
 use crate::post_mortem::wording::join_sentences;
 use crate::proof::ProofRequest;
+use crate::rules::action_status::pending_actions;
 use crate::rules::impact::FURTHER_ONSET_LABEL;
+use crate::rules::steps::StepRole;
+use crate::rules::steps::rows::list_steps;
+use crate::rules::steps::trigger::{Trigger, list_triggers};
+use crate::rules::titles::StepText;
 use crate::rules::{
     are_alike, are_fixes_drafted, explanations, find_key_times, incident_start, is_change,
     list_done_actions, list_fixes, list_impact_periods, milestone_times, root_causes, ruled_out_at,
 };
-use crate::model::state::{Action, LifecycleChange, State, TimelineEntry};
-use crate::rules::steps::StepRole;
-use crate::rules::steps::rows::list_steps;
-use crate::rules::steps::trigger::{Trigger, list_triggers};
 use crate::text::{Prose, escape_markdown, single_line};
 use crate::timeline::{is_entry_cited, list_cited_changes};
-use crate::rules::action_status::pending_actions;
-use crate::rules::titles::StepText;
-use crate::model::webhook::is_notification;
 use evidence::time::Micros;
 
 /// With the automatic rows, this many entries fill about half a page.

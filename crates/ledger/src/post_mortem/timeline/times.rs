@@ -1,8 +1,8 @@
 //! Writes the times of a list in one style.
 
 use crate::model::event::{Occurred, Precision};
-use crate::rules::incident_start;
 use crate::model::state::State;
+use crate::rules::incident_start;
 use evidence::time::Micros;
 
 /// Leaves out the day if the whole list is on the day that the report's header gives, and the year

@@ -2,8 +2,8 @@
 
 use super::links::{link, link_all, unlink};
 use super::{Touched, ensure_new, get_mut};
-use crate::model::event::Event;
 use crate::id::ActionId;
+use crate::model::event::Event;
 use crate::model::state::{Action, Done, Stamp, State};
 use std::sync::Arc;
 

@@ -2,10 +2,10 @@
 
 use super::links::{link, link_all, unlink_all};
 use super::{Touched, ensure_new, get_mut};
-use crate::model::event::Event;
 use crate::id::{AnyId, FindingId};
-use crate::rules::find_dispute;
+use crate::model::event::Event;
 use crate::model::state::{Contradiction, Explanation, Stamp, State};
+use crate::rules::find_dispute;
 use std::sync::Arc;
 
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {

@@ -3,7 +3,9 @@
 use super::links::{link, link_all};
 use super::{Touched, ensure_new, get_mut, sign_text};
 use crate::model::event::Event;
-use crate::model::state::{Comment, FollowUp, MAX_WATCH_READINGS, Published, Redaction, Stamp, State, Watch, WatchReading};
+use crate::model::state::{
+    Comment, FollowUp, MAX_WATCH_READINGS, Published, Redaction, Stamp, State, Watch, WatchReading,
+};
 use std::sync::Arc;
 
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {

@@ -2,10 +2,10 @@
 
 use super::links::{link_all, unlink_all};
 use super::{Touched, get_mut, not_found};
-use crate::model::event::{Attribute, Cite, Event};
 use crate::id::AnyId;
-use crate::rules::retraction_impact;
+use crate::model::event::{Attribute, Cite, Event};
 use crate::model::state::{AuthoredText, Stamp, State};
+use crate::rules::retraction_impact;
 use std::mem::replace;
 use std::sync::Arc;
 

@@ -2,8 +2,8 @@
 
 use super::links::{link, link_all, unlink_all};
 use super::{Touched, ensure_new, get_mut, not_found};
-use crate::model::event::Event;
 use crate::id::HypothesisId;
+use crate::model::event::Event;
 use crate::model::state::{Hypothesis, Refuter, RefuterTest, Stamp, State};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

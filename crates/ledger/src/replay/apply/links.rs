@@ -1,7 +1,7 @@
 //! Maintains the reverse citation index, [`State::cited_by`].
 
-use crate::model::event::Cite;
 use crate::id::AnyId;
+use crate::model::event::Cite;
 use crate::model::state::State;
 
 pub(super) fn link(state: &mut State, cited: AnyId, citing: AnyId) {

@@ -2,8 +2,8 @@
 
 use super::links::{link_all, unlink_all};
 use super::{Touched, ensure_new, get_mut, sign_text};
-use crate::model::event::{Cite, Event};
 use crate::id::ParagraphId;
+use crate::model::event::{Cite, Event};
 use crate::model::state::{Paragraph, Pass, PassEnded, Stamp, State, Version};
 use std::sync::Arc;
 

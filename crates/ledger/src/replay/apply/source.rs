@@ -2,10 +2,12 @@
 
 use super::links::link;
 use super::{Touched, ensure_new, get_mut};
+use crate::id::{EvidenceId, QuestionId, StreamKey};
 use crate::model::calculations::list_inputs;
 use crate::model::event::Event;
-use crate::id::{EvidenceId, QuestionId, StreamKey};
-use crate::model::state::{Answered, Evidence, EvidenceKind, Progress, Run, Stamp, State, UnsentQuery};
+use crate::model::state::{
+    Answered, Evidence, EvidenceKind, Progress, Run, Stamp, State, UnsentQuery,
+};
 use std::sync::Arc;
 
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {

@@ -4,8 +4,8 @@
 //! from 10:15. The incident then has two changes: all resolved at 10:09, and one fired again at 10:15.
 
 use super::gaps::Gaps;
-use crate::model::event::{Attribute, TimelineEntryKind};
 use crate::id::TimelineEntryId;
+use crate::model::event::{Attribute, TimelineEntryKind};
 use crate::model::state::{Stamp, State, TimelineEntry};
 use evidence::time::Micros;
 use std::collections::BTreeMap;

@@ -1,7 +1,7 @@
 //! Whether an incident's first look runs, and how it ended.
 
-use crate::model::event::{Attribute, Event};
 use crate::id::EvidenceId;
+use crate::model::event::{Attribute, Event};
 use crate::model::state::{Stamp, State};
 
 /// For how long after its start a first look may query.

@@ -1,12 +1,12 @@
 //! The alert's own metric, and what Inquest may measure under its own name.
 
-use crate::model::event::{Attribute, Direction, Effect};
 use crate::id::{ActorId, EvidenceId, StreamKey, TimelineEntryId};
-use crate::rules::{incident_start, requested_windows};
+use crate::model::event::{Attribute, Direction, Effect};
 use crate::model::state::{Action, Evidence, State};
+use crate::rules::{incident_start, requested_windows};
 use evidence::query::QuerySpec;
-use evidence::time::{Micros, Window};
 use evidence::query::zero_fill::strip_zero_fill;
+use evidence::time::{Micros, Window};
 
 /// The length of each window of an action whose metric Inquest chooses.
 const WINDOW_SECS: u32 = 600;

@@ -4,8 +4,8 @@
 //! its notification arrived. Later notifications repeat the sender's start, so the entry keeps that too.
 
 use super::Alert;
-use crate::model::event::{Attribute, Event, TimelineEntryKind};
 use crate::id::TimelineEntryId;
+use crate::model::event::{Attribute, Event, TimelineEntryKind};
 use crate::model::state::{State, TimelineEntry};
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};

@@ -2,10 +2,10 @@
 //! all use these words.
 
 use super::{Lane, Lanes, Lookback, Recurrence};
-use crate::model::event::Direction;
 use crate::id::EvidenceId;
-use crate::rules;
+use crate::model::event::Direction;
 use crate::model::state::State;
+use crate::rules;
 use evidence::display::format_duration;
 use evidence::time::{Micros, Window};
 

@@ -1,9 +1,9 @@
 //! What has been read of one rule. It holds times and numbers, but no text.
 
-use crate::rules::assessment::ESTIMATE_ERROR_SECS;
-use crate::model::event::{Attribute, Event};
 use crate::id::TimelineEntryId;
+use crate::model::event::{Attribute, Event};
 use crate::model::state::State;
+use crate::rules::assessment::ESTIMATE_ERROR_SECS;
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 use serde_json::json;

@@ -7,9 +7,9 @@ use super::{
     AlertRule, ChartLevel, Episode, Histories, History, Lookback, RuleQuery, RuleStatus, SetAside,
     Symptom,
 };
-use crate::rules::alert::Span;
 use crate::id::TimelineEntryId;
 use crate::model::state::State;
+use crate::rules::alert::Span;
 use crate::text::one_line;
 use evidence::secrets::mask;
 use evidence::telemetry::{LabelRole, name_subject, workload_of_pod};

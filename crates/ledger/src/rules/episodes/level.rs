@@ -5,11 +5,13 @@
 //! `level` is that entry.
 
 use super::{Episode, Lookback};
-use crate::rules::alert::{Alert, FirstLookStatus, MAX_FIRST_LOOK_SECS};
-use crate::model::event::{Attribute, CitationKind, Cite, Event, Occurred, Pin, Precision, Provenance, TimelineEntryKind};
 use crate::id::{ActorId, AnyId, EvidenceId, TimelineEntryId};
-use crate::rules;
+use crate::model::event::{
+    Attribute, CitationKind, Cite, Event, Occurred, Pin, Precision, Provenance, TimelineEntryKind,
+};
 use crate::model::state::State;
+use crate::rules;
+use crate::rules::alert::{Alert, FirstLookStatus, MAX_FIRST_LOOK_SECS};
 use crate::text::escape_markdown;
 use evidence::display::format_value;
 use evidence::time::{Micros, Window};

@@ -1,8 +1,8 @@
 //! What the first look found in the two weeks before the incident's alert. It holds no text.
 
 use super::Episode;
-use crate::model::event::{Attribute, Event};
 use crate::id::EvidenceId;
+use crate::model::event::{Attribute, Event};
 use crate::model::state::State;
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};

@@ -1,7 +1,7 @@
 //! What the server has learned about the rule behind some of the incident's alerts.
 
-use crate::model::event::{Attribute, Effect, Event, TimelineEntryKind};
 use crate::id::{AnyId, EvidenceId, TimelineEntryId};
+use crate::model::event::{Attribute, Effect, Event, TimelineEntryKind};
 use crate::model::state::{State, TimelineEntry};
 use crate::model::webhook::is_notification;
 use evidence::time::Micros;

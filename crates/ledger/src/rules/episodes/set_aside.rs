@@ -1,8 +1,8 @@
 //! What a person has declared unrelated to the incident.
 
 use super::Episode;
-use crate::model::event::Attribute;
 use crate::id::TimelineEntryId;
+use crate::model::event::Attribute;
 use crate::model::state::State;
 use evidence::time::{Micros, Window, parse_timestamp};
 

@@ -14,12 +14,12 @@
 
 use super::lanes::{MAX_NAMED_RULES, UNKNOWN_ALERTS};
 use super::{Episode, Lane, Lanes, Quiet, RuleStatus, Symptom};
-use crate::rules::assessment::{Assessment, Judgement, format_near};
-use crate::model::event::Event;
 use crate::id::TimelineEntryId;
-use crate::rules::find_next_action;
+use crate::model::event::Event;
 use crate::model::state::State;
 use crate::rules::action_status::find_current_assessment;
+use crate::rules::assessment::{Assessment, Judgement, format_near};
+use crate::rules::find_next_action;
 use evidence::display::format_duration;
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};

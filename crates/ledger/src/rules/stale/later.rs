@@ -3,10 +3,10 @@
 //! They matter only to those who act on an ongoing incident, so a report ignores them.
 
 use super::{Purpose, StaleSummary, check_summary};
-use crate::model::event::Attribute;
 use crate::id::AnyId;
-use crate::rules::list_impact_periods;
+use crate::model::event::Attribute;
 use crate::model::state::{AuthoredText, State};
+use crate::rules::list_impact_periods;
 use evidence::time::Micros;
 
 /// What follows a text sooner is usually the work that it announced. By default, two updates are

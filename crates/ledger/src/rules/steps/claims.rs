@@ -1,12 +1,12 @@
 //! Builds the [`Claim`] of a finding or a step, which says what its proof must show.
 
 use super::rows::list_steps;
-use crate::model::event::{CitationKind, Cite};
 use crate::id::{AnyId, EvidenceId, FindingId};
+use crate::model::event::{CitationKind, Cite};
 use crate::model::linked_runs::AnalysisRequest;
+use crate::model::state::{AuthoredText, Finding, Stamp, State};
 use crate::proof::{CitedEvidence, Claim};
 use crate::rules::{evidence_behind, explanations};
-use crate::model::state::{AuthoredText, Finding, Stamp, State};
 use crate::text::{citations, cited_lines};
 use std::sync::Arc;
 

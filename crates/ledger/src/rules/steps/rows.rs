@@ -2,15 +2,15 @@
 
 use super::claims::{claim_of_text, list_evidence};
 use super::{MAX_STEP_CHARS, MAX_STEPS, Step, StepRole};
-use crate::model::event::{Attribute, CitationKind, Cite, Occurred, Precision, TimelineEntryKind};
 use crate::id::{ActorId, AnyId, EvidenceId, FindingId, HypothesisId};
+use crate::model::event::{Attribute, CitationKind, Cite, Occurred, Precision, TimelineEntryKind};
+use crate::model::state::{Hypothesis, State};
 use crate::proof::Claim;
 use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::{
     RelatedEntry, explanations, findings_of, incident_start, is_candidate, is_change, passed_tests,
     related_entries, supporting_findings,
 };
-use crate::model::state::{Hypothesis, State};
 use crate::text::{Prose, citations, escape_markdown, headline, skip_cited_lines};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;

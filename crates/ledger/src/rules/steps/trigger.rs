@@ -9,10 +9,10 @@
 
 use super::rows::list_steps;
 use super::{Step, StepRole};
-use crate::model::event::Attribute;
 use crate::id::{AnyId, TimelineEntryId};
-use crate::rules::{are_alike, explanations, is_change};
+use crate::model::event::Attribute;
 use crate::model::state::{State, TimelineEntry};
+use crate::rules::{are_alike, explanations, is_change};
 use crate::text::{citations, headline};
 use evidence::time::Micros;
 

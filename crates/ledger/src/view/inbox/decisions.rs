@@ -1,14 +1,16 @@
 //! What the room has decided. Each item has at most one message, about its present state.
 
 use super::{Inbox, Kind, Message};
+use crate::id::{ActorId, AnyId, QuestionId};
 use crate::model::event::Attribute::{ContributingFactor, SupersededBy};
 use crate::model::event::IncidentState;
-use crate::id::{ActorId, AnyId, QuestionId};
+use crate::model::state::{
+    Action, Contradiction, Hypothesis, LifecycleChange, Retraction, Stamp, State,
+};
 use crate::rules::{
     TestOutcome, evaluate_test, explain_ruling_out, find_dispute, find_reopening, is_candidate,
     ruled_out_at,
 };
-use crate::model::state::{Action, Contradiction, Hypothesis, LifecycleChange, Retraction, Stamp, State};
 
 pub(super) fn list(inbox: &Inbox<'_>) -> Vec<Message> {
     let state = inbox.state;

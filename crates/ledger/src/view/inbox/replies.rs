@@ -1,10 +1,10 @@
 //! Answers to the viewer's questions, mentions of the viewer, and their welcome.
 
 use super::{Inbox, Kind, MAX_EXCERPT_CHARS, Message, plain};
-use crate::model::event::QuestionEnd;
 use crate::id::AnyId;
-use crate::rules::ruled_out_at;
+use crate::model::event::QuestionEnd;
 use crate::model::state::{Question, Stamp, State};
+use crate::rules::ruled_out_at;
 use crate::text::{mentions, one_line};
 use crate::view::question_status::{StatusKind, describe_answer, find_results, find_status};
 

@@ -2,12 +2,12 @@
 
 use super::{Inbox, Kind, Message};
 use crate::access::agents::list_queryable;
-use crate::model::event::Role;
-use crate::id::AnyId;
-use crate::rules::{find_dismissal, list_support_conflicts, root_causes, score_of};
 use crate::access::solo::is_idle_opener;
+use crate::id::AnyId;
+use crate::model::event::Role;
 use crate::model::state::{Action, Contradiction, Question, Stamp, State};
 use crate::rules::action_status::pending_actions;
+use crate::rules::{find_dismissal, list_support_conflicts, root_causes, score_of};
 use crate::view::chip::newest_head;
 use crate::view::header::{collect_pending, viewer_role};
 use crate::view::question_status::{StatusKind, find_results, find_status};

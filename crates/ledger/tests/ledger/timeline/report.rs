@@ -3,18 +3,20 @@
 use crate::fixture::{Fixture, START, names, open_incident, person};
 use crate::steps::investigated;
 use evidence::time::{Micros, Window};
-use ledger::model::command::{ActionCommand, Command, DocumentCommand, NewTimelineEntry};
-use ledger::model::event::{Attribute, IncidentState, Milestone, Occurred, Precision, Profile, TimelineEntryKind};
 use ledger::id::{HypothesisId, TimelineEntryId};
+use ledger::model::command::{ActionCommand, Command, DocumentCommand, NewTimelineEntry};
+use ledger::model::event::{
+    Attribute, IncidentState, Milestone, Occurred, Precision, Profile, TimelineEntryKind,
+};
+use ledger::model::publication::restore_edition;
+use ledger::model::webhook::WEBHOOK_LABEL;
 use ledger::post_mortem::report::Content;
 use ledger::post_mortem::{Appendix, NumberPoints, build_report, draft_for_customers};
-use ledger::model::publication::restore_edition;
 use ledger::rules::resolution::encode_period;
+use ledger::rules::steps::{Step, StepRole};
 use ledger::rules::{
     ImpactPeriod, find_key_times, find_onset_of, list_fixes, list_impact_periods, milestone_times,
 };
-use ledger::rules::steps::{Step, StepRole};
-use ledger::model::webhook::WEBHOOK_LABEL;
 
 /// The trigger, ten minutes before the incident is opened.
 fn after_trigger(secs: i64) -> Micros {

@@ -3,9 +3,9 @@
 use crate::fixture::{Fixture, START, names, person};
 use crate::steps::investigated;
 use evidence::time::Micros;
+use ledger::id::{EvidenceId, FindingId, HypothesisId, Slug};
 use ledger::model::command::{Command, NewTimelineEntry};
 use ledger::model::event::{Attribute, Occurred, Precision};
-use ledger::id::{EvidenceId, FindingId, HypothesisId, Slug};
 use ledger::rules::steps::{Step, StepRole};
 use ledger::timeline::{Axis, Lanes};
 use ledger::view::timeline::{TimelineParams, WIDTH, draw_incident};

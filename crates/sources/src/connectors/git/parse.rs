@@ -6,8 +6,8 @@ mod history;
 use super::links::Site;
 use super::problem::{Cause, explain};
 use super::record::{self, Stored};
-use evidence::query::code::field;
 use evidence::display::{format_count, format_grouped};
+use evidence::query::code::field;
 use evidence::reading::{Data, Headline, Line, Outcome, Reading, Remark, Total};
 
 /// A page shows all of them at once.

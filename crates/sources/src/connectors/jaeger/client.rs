@@ -10,8 +10,8 @@ use crate::offload::offload_response;
 use crate::{CompletionRequest, Source};
 use evidence::query::Query;
 use evidence::reading::Reason;
-use evidence::traces::SearchReport;
 use evidence::responses::transport::Failure;
+use evidence::traces::SearchReport;
 use futures::future::BoxFuture;
 
 #[derive(Debug)]

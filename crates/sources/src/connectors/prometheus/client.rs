@@ -1,15 +1,15 @@
 //! The requests to a Prometheus source.
 
 use super::{build_selector, label_values_path, parse};
-use crate::completion::{unsupported};
+use crate::completion::unsupported;
 use crate::connectors::{Client, Request, Response, async_trait};
 use crate::{CompletionRequest, RequestPreview, Source};
+use evidence::query::{Query, promql};
+use evidence::reading::Reason;
 use evidence::responses::prometheus::{self, Endpoint};
-use evidence::query::{promql, Query};
-use evidence::reading::{Reason};
-use evidence::time::{Window};
-use futures::future::BoxFuture ;
-use std::sync::atomic::{AtomicBool, Ordering} ;
+use evidence::time::Window;
+use futures::future::BoxFuture;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 #[derive(Debug)]
 pub(super) struct PrometheusClient {

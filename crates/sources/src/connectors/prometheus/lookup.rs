@@ -8,10 +8,10 @@ use crate::queue::Entry;
 use crate::restriction::admit_in;
 use crate::{Source, Sources};
 use evidence::reading::{Data, Outcome, Reason};
-use evidence::time::Window;
 use evidence::responses::{prometheus, transport};
-use ledger::model::event::SourceMode;
+use evidence::time::Window;
 use ledger::id::{LedgerId, StreamKey};
+use ledger::model::event::SourceMode;
 
 const NAME_LABEL: &str = "__name__";
 

@@ -1,8 +1,8 @@
 //! Limits PromQL to aggregations over short ranges.
 
 use crate::stressed::{MAX_SECS, Rewrite};
-use evidence::query::promql::{measure_lookback, parse};
 use evidence::query::QuerySpec;
+use evidence::query::promql::{measure_lookback, parse};
 use promql_parser::parser::value::ValueType;
 use promql_parser::parser::{Expr, LabelModifier};
 use std::time::Duration;

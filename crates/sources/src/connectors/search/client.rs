@@ -1,17 +1,19 @@
 //! The requests to a search source.
 
-use super::allow_list::{AllowList};
-use super::time_field::{VerifiedFields};
-use super::{field_caps_path, msearch, parse, reports_aggregation_error, search_path, unknown_fields};
-use crate::completion::{unsupported};
+use super::allow_list::AllowList;
+use super::time_field::VerifiedFields;
+use super::{
+    field_caps_path, msearch, parse, reports_aggregation_error, search_path, unknown_fields,
+};
+use crate::completion::unsupported;
 use crate::connectors::{Client, Request, Response, async_trait};
 use crate::{CompletionRequest, QueryRejection, RequestPreview, Source};
-use evidence::query::{dsl, Query};
-use evidence::reading::{Reason};
+use evidence::query::{Query, dsl};
+use evidence::reading::Reason;
 use evidence::responses::elasticsearch::{self, Endpoint};
-use futures::future::BoxFuture ;
-use serde_json::{Value, json} ;
-use std::sync::OnceLock ;
+use futures::future::BoxFuture;
+use serde_json::{Value, json};
+use std::sync::OnceLock;
 
 /// A pattern that matches nothing, because restricted credentials may not search all indices.
 const PROBE_WITHOUT_INDEX: &str = "/inquest-health-check-*/_search";

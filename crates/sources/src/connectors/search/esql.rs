@@ -1,8 +1,8 @@
 //! Finds the indices and the row limit of an ES|QL query. Errors describe the part that is not
 //! understood.
 
-use evidence::reading::Reading;
 use evidence::query::scanner::{self, TokenKind};
+use evidence::reading::Reading;
 
 const DEFAULT_ROW_LIMIT: u64 = 1_000;
 const MAX_ROW_LIMIT: u64 = 10_000;

@@ -2,9 +2,9 @@
 
 use crate::config::SourceConfig;
 use crate::connectors::{FieldName, FormError, QueryForm};
-use evidence::query::kql::Kql;
 use evidence::import::paste::build_kql_search;
 use evidence::query::QuerySpec;
+use evidence::query::kql::Kql;
 
 const DEFAULT_SIZE: u32 = 20;
 

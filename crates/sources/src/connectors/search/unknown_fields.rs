@@ -1,13 +1,13 @@
 //! Warns about the fields that a search names and its index lacks.
 
-use super::{field_caps_path};
+use super::field_caps_path;
 use super::time_field::{FieldCaps, VerifiedFields};
-use crate::{Source};
-use crate::fetch::{Request};
-use evidence::query::{dsl, Query};
+use crate::Source;
+use crate::fetch::Request;
+use evidence::query::{Query, dsl};
 use evidence::responses::elasticsearch::fields::{accounts_for, describe_unknown, list_named};
-use std::collections::BTreeSet ;
-use std::time::Instant ;
+use std::collections::BTreeSet;
+use std::time::Instant;
 
 /// The types of fields that hold only other fields.
 const CONTAINERS: [&str; 2] = ["object", "nested"];

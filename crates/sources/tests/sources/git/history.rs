@@ -2,8 +2,8 @@
 
 use super::{Code, commit, parse, query, run_git, run_git_at};
 use crate::fixture::START;
-use evidence::query::code::field;
 use evidence::query::Query;
+use evidence::query::code::field;
 use evidence::reading::Data;
 use evidence::time::Window;
 use tempfile::TempDir;
@@ -88,6 +88,9 @@ async fn a_range_with_three_dots_says_which_end_has_each_commit() {
     ] {
         let lines = code.read_lines(text).await;
         assert_eq!((lines.len(), lines[0].find_field(field::SIDE)), (1, side), "{text}");
-        assert!(evidence::query::code::is_hash(lines[0].find_field(field::COMMIT).unwrap()), "{text}");
+        assert!(
+            evidence::query::code::is_hash(lines[0].find_field(field::COMMIT).unwrap()),
+            "{text}"
+        );
     }
 }

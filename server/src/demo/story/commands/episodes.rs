@@ -4,8 +4,8 @@ use super::{EntryParser, find_field, parse_variant};
 use evidence::query::{Query, QuerySpec};
 use evidence::time::Window;
 use ledger::model::command::Command;
-use ledger::rules::episodes::LevelChoice;
 use ledger::model::event::Attribute;
+use ledger::rules::episodes::LevelChoice;
 use serde_json::json;
 
 impl EntryParser<'_> {

@@ -3,8 +3,8 @@
 use super::Dump;
 use super::group::{Frame, StackGroup, classify, find_application_frame, infer_state, skip_panics};
 use super::logged::{mentions_panic, parse_cause, split_at_quote};
-use crate::input::{Input, Line, LineResult, OVER_LIMIT};
 use crate::input::text::{after, before, contains_any, copy_field, starts_with_any};
+use crate::input::{Input, Line, LineResult, OVER_LIMIT};
 use evidence::time::Micros;
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap, HashSet};

@@ -2,9 +2,9 @@
 
 use super::table::{Header, Row, is_rule, remove_pipes};
 use super::{Group, Groups, Member, PartitionOffset};
-use crate::input::{Input, Line, LineResult, OVER_LIMIT, Sample};
 use crate::files::report::{Content, Report};
 use crate::input::text::{after, copy_field, starts_with_any};
+use crate::input::{Input, Line, LineResult, OVER_LIMIT, Sample};
 use std::collections::BTreeMap;
 use std::io;
 

@@ -3,10 +3,10 @@
 //! `RESTARTS` becomes a number, so `6 (50s ago)` puts `50s ago` in the added column `LAST RESTART`.
 
 use super::MAX_ITEMS;
-use crate::input::strip_framing;
 use crate::files::report::ToCell;
-use evidence::reading::{Cell, Column, ColumnRole, Table};
+use crate::input::strip_framing;
 use evidence::formats::text_table::Alignment;
+use evidence::reading::{Cell, Column, ColumnRole, Table};
 
 const RESTARTS: &str = "RESTARTS";
 

@@ -4,8 +4,8 @@
 //! which may lack a header. Only its alignment gives the cells of every column, known or not.
 
 use super::{Objects, PodTable, READER, detect, read_objects};
-use crate::input::Input;
 use crate::files::readers::{self, Options};
+use crate::input::Input;
 use evidence::reading::{Cell, Remark, Table};
 use evidence::responses::tool_reply::KubernetesOutput;
 use evidence::time::Micros;

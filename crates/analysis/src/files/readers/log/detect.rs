@@ -1,8 +1,8 @@
 //! Tells logs from other text that contains times.
 
 use super::Level;
-use crate::input::{Line, Sample, find_json};
 use crate::files::readers::READERS;
+use crate::input::{Line, Sample, find_json};
 use crate::logs::record::{find_record_indentation, is_untimed_entry};
 use evidence::logs::entries::{LogRecord, scan_entries};
 use evidence::logs::stack_trace::is_trace_line;

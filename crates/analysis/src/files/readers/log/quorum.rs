@@ -1,7 +1,7 @@
 //! The leaders of the KRaft quorum. A controller logs the loss of the leader only as information.
 
-use crate::input::Line;
 use crate::files::report::{Section, row};
+use crate::input::Line;
 use crate::input::text::after;
 use evidence::display::format_count;
 use evidence::time::Micros;

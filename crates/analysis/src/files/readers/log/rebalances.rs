@@ -1,8 +1,8 @@
 //! Consumer group rebalances, as the group coordinator logs them.
 
 use crate::files::histogram::Histogram;
-use crate::input::{LineResult, OVER_LIMIT};
 use crate::input::text::{after, before, copy_field, word_after};
+use crate::input::{LineResult, OVER_LIMIT};
 use evidence::time::Micros;
 use serde::Serialize;
 use std::cmp::Reverse;

@@ -5,8 +5,8 @@ use super::stack::{Frames, is_wait_frame};
 use super::syntax::{Detail, Header, is_debugger_frame, split_javacore_tag};
 use super::thread::{HeldLock, Thread};
 use super::{Deadlock, OUTSIDE_DUMP, TITLE, ThreadState};
-use crate::input::{Line, LineResult};
 use crate::input::text::{after, before, contains_any, copy_field, starts_with_any};
+use crate::input::{Line, LineResult};
 use evidence::time::Micros;
 use std::collections::HashSet;
 

@@ -2,11 +2,11 @@
 
 use super::Form;
 use crate::input::Line;
+use crate::input::text::before;
 use crate::logs::header::{Header, Notation};
 use crate::logs::level::Level;
 use crate::logs::record::loki::{clean_carried_text, may_be_from_logcli};
 use crate::logs::record::split::{is_indented, is_untimed_entry};
-use crate::input::text::before;
 use evidence::display::format_count;
 use evidence::logs::entries::{LogRecord, is_json_object};
 use evidence::logs::stack_trace::{is_exception, is_trace_line, starts_traceback};

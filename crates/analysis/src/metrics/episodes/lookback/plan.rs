@@ -3,21 +3,21 @@
 //! The source reduces each result to one or two series, however many the rule reads.
 
 use super::{FULL_SECS, HOUR_SECS, STEP_SECS, span_secs};
-use crate::metrics::recovery::fill_absent_errors;
 use crate::metrics::episodes::query::{Limits, Part, tag};
 use crate::metrics::episodes::ranges::measure_range;
 use crate::metrics::episodes::scope::{Scope, add_labels, write_names, write_selector};
 use crate::metrics::episodes::survey::{RuleMetric, tests_absence};
-use evidence::import::paste::{FiringAlert};
+use crate::metrics::recovery::fill_absent_errors;
+use evidence::import::paste::FiringAlert;
 use evidence::query::promql::{BRANCH_LABEL, narrow, parse, quote, selectors};
 use evidence::query::{Query, QuerySpec};
-use evidence::reading::{Series};
+use evidence::reading::Series;
 use evidence::time::{Micros, Window};
-use ledger::rules::episodes::{LabelValues, Shortfall};
 use ledger::model::event::Direction;
-use promql_parser::label::{MatchOp, Matcher} ;
-use promql_parser::parser::Expr ;
-use std::collections::BTreeSet ;
+use ledger::rules::episodes::{LabelValues, Shortfall};
+use promql_parser::label::{MatchOp, Matcher};
+use promql_parser::parser::Expr;
+use std::collections::BTreeSet;
 
 /// Prometheus evaluates its rules this often by default.
 const EVALUATION_SECS: i64 = 60;

@@ -7,8 +7,8 @@ use api::backend::Session;
 use api::error::ApiError;
 use api::records::AgentRole;
 use ledger::access::agents::needs_stream;
-use ledger::model::event::{Attribute, Event, Role};
 use ledger::id::{ActorId, Slug, StreamKey};
+use ledger::model::event::{Attribute, Event, Role};
 use ledger::model::state::{State, Stream};
 use store::child_tokens::ChildToken;
 

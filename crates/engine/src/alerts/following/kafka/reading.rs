@@ -1,29 +1,29 @@
 //! Takes one reading of a Kafka cluster, with at most two queries: a snapshot and a history.
 
-use super::{MetricStream};
-use crate::{Engine};
+use super::MetricStream;
+use crate::Engine;
 use crate::alerts::following::Reader;
 use crate::alerts::following::course::BASELINE_SECS;
 use crate::alerts::following::shared::{INTERVAL_SECS, MAX_AGE_SECS, SharedReading, Subject};
-use crate::parsing::{compute};
-use analysis::kafka::consumer_groups::LiveQueries ;
-use analysis::kafka::leadership::{continue_leaders, start_leaders} ;
-use analysis::kafka::{METRIC_PATTERN, NAME_LOOK_BACK_SECS} ;
-use api::error::ApiError ;
-use api::kafka_readings::PageReading ;
-use api::leaders::Leaders ;
-use async_trait::async_trait ;
-use evidence::kafka::{PresentQueries};
-use evidence::query::{promql, Query, QuerySpec};
-use evidence::reading::{Series};
-use evidence::telemetry::{LabelRole};
+use crate::parsing::compute;
+use analysis::kafka::consumer_groups::LiveQueries;
+use analysis::kafka::leadership::{continue_leaders, start_leaders};
+use analysis::kafka::{METRIC_PATTERN, NAME_LOOK_BACK_SECS};
+use api::error::ApiError;
+use api::kafka_readings::PageReading;
+use api::leaders::Leaders;
+use async_trait::async_trait;
+use evidence::kafka::PresentQueries;
+use evidence::query::{Query, QuerySpec, promql};
+use evidence::reading::Series;
+use evidence::telemetry::LabelRole;
 use evidence::time::{Micros, Window};
-use ledger::id::{ActorId, LedgerId} ;
-use serde::{Deserialize, Serialize} ;
-use sources::clock::is_recent ;
-use sources::{Initiator, LookupScope} ;
-use std::collections::BTreeSet ;
-use std::hash::{DefaultHasher, Hash, Hasher} ;
+use ledger::id::{ActorId, LedgerId};
+use serde::{Deserialize, Serialize};
+use sources::clock::is_recent;
+use sources::{Initiator, LookupScope};
+use std::collections::BTreeSet;
+use std::hash::{DefaultHasher, Hash, Hasher};
 
 /// The history of leadership reads one series for each broker, so it can be long.
 pub(super) const MAX_LEADERS_SECS: i64 = 7 * 86_400;

@@ -1,8 +1,8 @@
 //! Parses logs, commits and diffs.
 
 use super::{Listing, add_field, count, unquote};
-use evidence::query::code::field;
 use evidence::display::format_count;
+use evidence::query::code::field;
 use evidence::reading::{Headline, Line};
 use evidence::time::Micros;
 
