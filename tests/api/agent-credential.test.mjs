@@ -25,13 +25,13 @@ const sources = [
   configure("logs", "search", 'index = "logs"'),
   configure("traces", "jaeger"),
 ];
-const room = await startRoom(sources.join(""), "metrics");
-const secret = createToken(room.data, "Helper", { user: "Ada", agent: true });
-const agent = await connectHttp(room.address, secret);
-const ada = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }));
+const server = await startRoom(sources.join(""), "metrics");
+const secret = createToken(server.data, "Helper", { user: "Ada", agent: true });
+const agent = await connectHttp(server.address, secret);
+const ada = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }));
 after(async () => {
   await agent.client.close();
-  await room.stop();
+  await server.stop();
   source.close();
 });
 
@@ -39,10 +39,10 @@ const open = async (title, streams) => (await ada.call("/incidents", { title, so
 const close = (slug) => ada.call(`/incidents/${slug}/status`, { status: "closed", reason: "Done." });
 /** The agent's calls, each with the incident. */
 const workIn = (incident) => ({ call: (name, args) => agent.call(name, { incident, ...args }), refuse: (name, args) => agent.refuse(name, { incident, ...args }) });
-const loadState = async (slug) => (await (await room.ada.get(`/i/${slug}/state`)).json()).state;
+const loadState = async (slug) => (await (await server.ada.get(`/i/${slug}/state`)).json()).state;
 
 test("the field that Gemini CLI adds to every tool is ignored, unlike other unknown fields", async (context) => {
-  const reader = await connectHttp(room.address, createToken(room.data, "Gemini", { incident: room.slug, role: "reader" }));
+  const reader = await connectHttp(server.address, createToken(server.data, "Gemini", { incident: server.slug, role: "reader" }));
   context.after(() => reader.client.close());
   for (const [caller, tool] of [[agent, "list_incidents"], [agent, "get_instructions"], [agent, "get_briefing"], [reader, "get_briefing"]]) {
     for (const wait_for_previous of [true, false]) await caller.call(tool, { wait_for_previous });
@@ -64,7 +64,7 @@ test("the tool list is small, and the instructions need no incident and name onl
 
   const { text } = await agent.call("get_instructions");
   for (const heading of ["Working alone", "Queries", "Logs", "Kafka", "Source: jaeger", "Working rules"]) assert.equal(text.split(`## ${heading}\n`).length, 2, heading);
-  const { paths } = await restClient(room.address).call("/openapi.json");
+  const { paths } = await restClient(server.address).call("/openapi.json");
   const operations = Object.values(paths).flatMap((methods) => Object.values(methods).map((route) => route.operationId));
   const unlisted = operations.filter((name) => name.includes("_") && !tools.some((tool) => tool.name === name));
   assert.deepEqual(unlisted.filter((name) => `${text}${listed}`.includes(name)), []);
@@ -72,20 +72,20 @@ test("the tool list is small, and the instructions need no incident and name onl
 
 test("a call without an incident never goes to one that the agent did not choose", async () => {
   const query = { query: "up", stream: "metrics", ...window };
-  const untouched = (await loadState(room.slug)).seq;
-  assert.equal((await agent.call("get_briefing")).incident.slug, room.slug);
+  const untouched = (await loadState(server.slug)).seq;
+  assert.equal((await agent.call("get_briefing")).incident.slug, server.slug);
   assert.match((await agent.refuse("run_query", query)).detail, /`incident` is missing/);
   assert.equal((await agent.call("get_briefing")).you.name, "Helper (agent)");
-  assert.match((await agent.refuse("describe_source", { incident: room.slug })).hint, new RegExp(`join_incident .*${room.slug}`));
-  assert.equal((await loadState(room.slug)).seq, untouched);
+  assert.match((await agent.refuse("describe_source", { incident: server.slug })).hint, new RegExp(`join_incident .*${server.slug}`));
+  assert.equal((await loadState(server.slug)).seq, untouched);
 
   assert.deepEqual((await agent.call("join_incident")).hints.filter((hint) => hint.includes("`incident`")), []);
   assert.equal((await agent.call("run_query", { ...query, incident: null })).id, "E-1");
 
   const other = await open("Another", ["metrics"]);
   const opened = (await loadState(other)).seq;
-  for (const name of ["run_query", "join_incident"]) assert.match((await agent.refuse(name, name === "run_query" ? query : {})).hint, new RegExp(`${other}, ${room.slug}`));
-  await close(room.slug);
+  for (const name of ["run_query", "join_incident"]) assert.match((await agent.refuse(name, name === "run_query" ? query : {})).hint, new RegExp(`${other}, ${server.slug}`));
+  await close(server.slug);
   assert.match((await agent.refuse("run_query", query)).detail, /`incident` is missing/);
   assert.match((await agent.refuse("get_evidence", { id: "E-1" })).detail, /`incident` is missing/);
   assert.match((await agent.refuse("join_incident", { stream: "billing" })).detail, /`incident` is missing/);
@@ -149,17 +149,17 @@ test("a search finds earlier incidents with their causes and actions, also over 
   const [{ matches, lessons }] = found.items;
   assert.ok(matches.some(({ id }) => id === "F-1"));
   assert.deepEqual([lessons.causes[0].id, lessons.actions[0].id], ["H-1", "A-1"]);
-  assert.deepEqual((await restClient(room.address, secret).call("/incidents?text=disk+queue")).items[0].matches, matches);
+  assert.deepEqual((await restClient(server.address, secret).call("/incidents?text=disk+queue")).items[0].matches, matches);
   const first = await agent.call("list_incidents", { limit: 2 });
   const rest = await agent.call("list_incidents", { cursor: first.next_cursor });
-  assert.deepEqual([...first.items, ...rest.items].map(({ slug }) => slug), ["checkout-is-slow", "another", room.slug]);
+  assert.deepEqual([...first.items, ...rest.items].map(({ slug }) => slug), ["checkout-is-slow", "another", server.slug]);
 });
 
 test("when a team forms, the agent takes one stream and no longer coordinates", async () => {
   const slug = await open("Team", ["metrics", "logs", "billing"]);
   const seat = workIn(slug);
   await seat.call("join_incident");
-  const ben = restClient(room.address, createToken(room.data, "Script", { user: "Ben" }), `/incidents/${slug}`);
+  const ben = restClient(server.address, createToken(server.data, "Script", { user: "Ben" }), `/incidents/${slug}`);
   await ben.call("/streams/logs/claim", {});
 
   const query = { query: "up", ...window };
@@ -180,7 +180,7 @@ test("when a team forms, the agent takes one stream and no longer coordinates", 
 });
 
 test("the bridge serves a credential's tools, prompt and resources", async (context) => {
-  const { client, call } = await connectBridge(room.address, secret);
+  const { client, call } = await connectBridge(server.address, secret);
   context.after(() => client.close());
   assert.deepEqual((await client.listPrompts()).prompts.map(({ name }) => name), ["investigate"]);
   const { messages } = await client.getPrompt({ name: "investigate", arguments: { incident: "team" } });
@@ -190,7 +190,7 @@ test("the bridge serves a credential's tools, prompt and resources", async (cont
 });
 
 test("a credential ends with its owner's account", async () => {
-  assert.equal(inquest(["user", "disable", "Ada", "--data", room.data]).status, 0);
+  assert.equal(inquest(["user", "disable", "Ada", "--data", server.data]).status, 0);
   await assert.rejects(agent.call("list_incidents"), /401|revoked|nauthorized/);
-  assert.equal((await restClient(room.address, secret).send("/incidents")).status, 401);
+  assert.equal((await restClient(server.address, secret).send("/incidents")).status, 401);
 });

@@ -10,7 +10,7 @@ import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 const MAX_TOOL_BYTES = 8000 * 4;
 const window = { from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:10:00Z" };
 const tokens = {};
-let room, slug, lead, metrics, code;
+let server, slug, lead, metrics, code;
 
 const ids = (items) => items.map(({ id }) => id);
 const query = async (text = "up") => (await metrics.call("run_query", { query: text, ...window })).id;
@@ -21,27 +21,27 @@ async function propose(text) {
 }
 
 before(async () => {
-  room = await startPrometheusRoom(async (_, response) => {
+  server = await startPrometheusRoom(async (_, response) => {
     response.writeHead(200, { "content-type": "application/json" }).end(await sample("prometheus3/range.json"));
   });
-  const person = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }));
+  const person = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }));
   ({ slug } = await person.call("/incidents", { title: "Checkout fails" }));
   await person.call(`/incidents/${slug}/streams`, { name: "Code" });
   for (const [name, scope] of Object.entries({ lead: { role: "coordinator" }, metrics: { stream: "prometheus" }, code: { stream: "code" } })) {
-    tokens[name] = createToken(room.data, name, { incident: slug, ...scope });
+    tokens[name] = createToken(server.data, name, { incident: slug, ...scope });
   }
-  [lead, metrics, code] = await Promise.all(Object.values(tokens).map((token) => connectHttp(room.address, token)));
+  [lead, metrics, code] = await Promise.all(Object.values(tokens).map((token) => connectHttp(server.address, token)));
 });
 after(async () => {
   for (const agent of [lead, metrics, code]) await agent?.client.close();
-  await room?.stop();
+  await server?.stop();
 });
 
 test("prompts name only offered tools, and Kafka tools wait for a Kafka incident", async () => {
-  const { paths } = await restClient(room.address).call("/openapi.json");
+  const { paths } = await restClient(server.address).call("/openapi.json");
   const operations = Object.values(paths).flatMap((methods) => Object.values(methods).map((route) => route.operationId));
   for (const show of [false, true]) {
-    await room.ada.send("show-kafka-views", { slug, show: String(show) });
+    await server.ada.send("show-kafka-views", { slug, show: String(show) });
     for (const agent of [lead, metrics, code]) {
       const tools = await listTools(agent);
       const offered = tools.map(({ name }) => name);
@@ -148,16 +148,16 @@ test("a dismissed investigator stops waiting", async () => {
 test("an agent uploads through a URL or `inquest add`, until its token is revoked", async () => {
   const body = "a line of a dump\n".repeat(10_000);
   const { url } = await code.call("create_upload_url", { file_name: "dump & more.txt" });
-  const put = (target) => fetch(new URL(target.slice(target.indexOf("/i/")), room.address), { method: "PUT", body });
+  const put = (target) => fetch(new URL(target.slice(target.indexOf("/i/")), server.address), { method: "PUT", body });
   const [id] = (await (await put(url)).text()).split("\n");
   const { text, author } = await lead.call("get_item", { id });
   assert.deepEqual([text, author], ["dump & more.txt", "code (agent)"]);
   assert.equal((await put(url.replace("/s/code/", "/s/prometheus/"))).status, 403);
 
-  const added = inquest(["add", slug, "--stream", "code", "--server", room.address, "--token", tokens.code], body);
+  const added = inquest(["add", slug, "--stream", "code", "--server", server.address, "--token", tokens.code], body);
   assert.match(added.stdout, new RegExp(`^(E-\\d+)\\n.*/i/${slug}/\\1\\n$`), added.stderr);
 
-  const [token] = inquest(["token", "list", "--data", room.data]).stdout.split("\n").find((line) => line.endsWith(" code")).split(" ");
-  assert.equal(inquest(["token", "revoke", token, "--data", room.data]).status, 0);
+  const [token] = inquest(["token", "list", "--data", server.data]).stdout.split("\n").find((line) => line.endsWith(" code")).split(" ");
+  assert.equal(inquest(["token", "revoke", token, "--data", server.data]).status, 0);
   assert.equal((await put(url)).status, 401);
 });

@@ -14,28 +14,28 @@ import { sample, startPrometheusRoom, startSource } from "../browser/stub.mjs";
 
 const SCRIPT = fileURLToPath(new URL("scripted-agent.mjs", import.meta.url));
 const query = { query: "up", from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:10:00Z" };
-let room, ada, ben;
+let instance, ada, ben;
 
 before(async () => {
-  room = await startPrometheusRoom(async (_, response) => {
+  instance = await startPrometheusRoom(async (_, response) => {
     response.writeHead(200, { "content-type": "application/json" }).end(await sample("prometheus3/range.json"));
   });
-  ada = createToken(room.data, "Ada's script", { user: "Ada" });
-  ben = createToken(room.data, "Ben's script", { user: "Ben" });
+  ada = createToken(instance.data, "Ada's script", { user: "Ada" });
+  ben = createToken(instance.data, "Ben's script", { user: "Ben" });
 });
-after(() => room?.stop());
+after(() => instance?.stop());
 
 /** Ada's incident, with the streams `prometheus` and `second`. `as` gives a token's client for it. */
 async function openIncident(fields = {}) {
-  const { slug } = await restClient(room.address, ada).call("/incidents", { title: "Checkout fails", ...fields });
-  const as = (token) => restClient(room.address, token, `/incidents/${slug}`);
+  const { slug } = await restClient(instance.address, ada).call("/incidents", { title: "Checkout fails", ...fields });
+  const as = (token) => restClient(instance.address, token, `/incidents/${slug}`);
   await as(ada).call("/streams", { name: "Second", source: "prometheus" });
   const owners = async () => (await as(ada).call("/streams")).items.map(({ owner }) => owner ?? null);
   return { slug, as, owners };
 }
 
 /** Starts the command. `plans` are those of the coordinator and the investigators in the script. */
-async function startRun(t, { slug }, { plans = [], flags = [], server = room.address, token = ada, command, launcher = [] }) {
+async function startRun(t, { slug }, { plans = [], flags = [], server = instance.address, token = ada, command, launcher = [] }) {
   const folder = await scratchFolder(t);
   const program = command ?? [process.execPath, SCRIPT, folder, ...plans, "{mcp_config}", "{prompt}", "--url={mcp_url}", "$HOME; *"];
   const env = { ...process.env, INQUEST_SERVER: server, INQUEST_TOKEN: token, COPY_OF_TOKEN: `Bearer ${token}`, TMPDIR: folder };
@@ -57,7 +57,7 @@ async function startRun(t, { slug }, { plans = [], flags = [], server = room.add
 }
 
 function listTokens(...flags) {
-  const { status, stdout, stderr } = inquest(["token", "list", "--data", room.data, ...flags]);
+  const { status, stdout, stderr } = inquest(["token", "list", "--data", instance.data, ...flags]);
   assert.equal(status, 0, stderr);
   return stdout.trim().split("\n").slice(1);
 }
@@ -87,7 +87,7 @@ async function expectCleanEnd(incident, run, expectedCode) {
 async function startProxy(t, intercept) {
   const proxy = await startSource(async (request, response, body) => {
     const headers = Object.fromEntries(Object.entries(request.headers).filter(([name]) => ["authorization", "idempotency-key"].includes(name)));
-    const forward = () => fetch(`${room.address}${request.url}`, { method: request.method, headers, body: body || undefined });
+    const forward = () => fetch(`${instance.address}${request.url}`, { method: request.method, headers, body: body || undefined });
     const status = await intercept({ url: request.url, body }, forward);
     if (status) return response.writeHead(status).end();
     const reply = await forward();
@@ -111,7 +111,7 @@ test("a team works through MCP, each agent with its own connection, and can be s
   assert.equal(new Set(agents.map(({ token }) => token)).size, 3);
   assert.equal(new Set(agents.map(({ env }) => env.INQUEST_PROMPT)).size, 3);
   for (const { token, url, mode, args, env } of agents) {
-    assert.deepEqual([mode, url, env.INQUEST_TOKEN], [0o600, `${room.address}/mcp`, token]);
+    assert.deepEqual([mode, url, env.INQUEST_TOKEN], [0o600, `${instance.address}/mcp`, token]);
     assert.deepEqual(args.slice(3), [env.INQUEST_MCP_CONFIG, env.INQUEST_PROMPT, `--url=${url}`, "$HOME; *"]);
     assert.ok(!JSON.stringify(env).includes(ada), "the personal token is not inherited");
     assert.ok(!output.includes(token));
@@ -142,7 +142,7 @@ test("after every investigator crashes, the coordinator is stopped and solo mode
   const incident = await openIncident();
   const run = await startRun(t, incident, { plans: ["hang", "crash"], flags: ["--grace", "0"] });
   assert.match(await expectCleanEnd(incident, run, 1), /^Coordinator: stopped$/m);
-  await room.ada.send("start-solo", { slug: incident.slug });
+  await instance.ada.send("start-solo", { slug: incident.slug });
 });
 
 for (const [signal, code] of Object.entries({ SIGINT: 130, SIGTERM: 143, SIGHUP: 129 })) {
@@ -263,17 +263,17 @@ test("a token that could not be revoked is named, with a command that revokes it
 
 test("revoking the personal token ends its agents and frees their streams", async (t) => {
   const incident = await openIncident();
-  const token = createToken(room.data, "Revoked soon", { user: "Ada" });
+  const token = createToken(instance.data, "Revoked soon", { user: "Ada" });
   const run = await startRun(t, incident, { plans: ["hang", "hang"], token });
   await run.started();
-  assert.equal(inquest(["token", "revoke", "Revoked soon", "--data", room.data]).status, 0);
+  assert.equal(inquest(["token", "revoke", "Revoked soon", "--data", instance.data]).status, 0);
   assert.match(await expectCleanEnd(incident, run, 1), /^second: stopped, because its token has expired or been revoked$/m);
   assert.deepEqual(await incident.owners(), [null, null]);
 });
 
 test("an agent's token has at most the lifetime and the budget of the personal token", async () => {
   const { as } = await openIncident();
-  const person = as(createToken(room.data, "Brief", { user: "Ada", hours: 1, budget: 1 }));
+  const person = as(createToken(instance.data, "Brief", { user: "Ada", hours: 1, budget: 1 }));
   const first = await person.call("/agents", { name: "First", stream: "prometheus", hours: 24 });
   const second = await person.call("/agents", { name: "Second", stream: "second" });
   const expiry = async (client) => (await client.call("/briefing")).you.token_expires_at;
@@ -291,11 +291,11 @@ test("an investigator connects an agent only to a stream that is theirs or free,
     assert.equal((await as(ben).send("/agents", { name: "Ben's", ...body })).status, 403);
   }
   const bens = await as(ben).call("/agents", { name: "Ben's", stream: "second" });
-  const revoke = async ({ token_id }) => (await restClient(room.address, ben).send("/agents/revocations", { token_id })).status;
+  const revoke = async ({ token_id }) => (await restClient(instance.address, ben).send("/agents/revocations", { token_id })).status;
   assert.equal(await revoke(adas), 404);
   assert.deepEqual((await as(ben).call("/agents")).active_tokens, [bens.token_id]);
   // The People page returns the stream too.
-  await room.ada.send("revoke-token", { id: bens.token_id });
+  await instance.ada.send("revoke-token", { id: bens.token_id });
   assert.deepEqual(await owners(), ["Ada's (agent)", "Ben"]);
   assert.equal(await revoke(bens), 200);
 });
@@ -304,15 +304,15 @@ test("a borrowed stream returns to a person's own agent only if that can still u
   const meanwhile = {
     "Waiting agent": [() => {}, [null, "Waiting agent"]],
     "Moved agent": [(agent) => agent.call("/join", { stream: "prometheus" }), ["Moved agent", null]],
-    "Revoked agent": [() => assert.equal(inquest(["token", "revoke", "Revoked agent", "--data", room.data]).status, 0), [null, null]],
+    "Revoked agent": [() => assert.equal(inquest(["token", "revoke", "Revoked agent", "--data", instance.data]).status, 0), [null, null]],
   };
   for (const [name, [change, expected]] of Object.entries(meanwhile)) {
     const { as, owners } = await openIncident();
-    const agent = as(createToken(room.data, name, { user: "Ben", agent: true }));
+    const agent = as(createToken(instance.data, name, { user: "Ben", agent: true }));
     await agent.call("/join", { stream: "second" });
     const { token_id } = await as(ada).call("/agents", { name: "Borrower", stream: "second", take_over: true });
     await change(agent);
-    await restClient(room.address, ada).call("/agents/revocations", { token_id });
+    await restClient(instance.address, ada).call("/agents/revocations", { token_id });
     assert.deepEqual(await owners(), expected, name);
   }
 });

@@ -17,7 +17,7 @@ const AHEAD = Math.ceil(Date.now() / 1000) + 3600 - FAULT;
 const UNKNOWN = /alerts are not on the timeline, and may still be firing/;
 
 const post = (group) => site.ada.call("/webhooks/alertmanager", group);
-const read = async (path) => (await site.room.ada.get(path)).text();
+const read = async (path) => (await site.server.ada.get(path)).text();
 const readTimeline = async (slug) => (await site.ada.call(`/incidents/${slug}/timeline`)).items;
 const merge = (slug, other) => site.ada.call(`/incidents/${slug}/merge`, { other });
 const open = (name, times) => site.open(name, buildAlert(name, times));
@@ -72,7 +72,7 @@ test("a relapse keeps its incident open, whichever way the sender's clock has mo
 
 test("an alert that a closed incident never had opens another, even if it began earlier", async () => {
   const slug = await open("Known");
-  await site.room.ada.send("close-incident", { slug, why: "Noise." });
+  await site.server.ada.send("close-incident", { slug, why: "Noise." });
   assert.equal(await open("Known"), null);
   assert.equal((await site.notify("Known", buildAlert("Known"), buildAlert("Delayed"))).opened, true);
 });
@@ -119,7 +119,7 @@ test("a password in an alert reaches no address, title, report or chat message",
   ];
   assert.equal(slugs[0], "redisdown-instance-redis-app-masked-cache-6379");
   for (const slug of slugs) {
-    const report = await site.room.ada.get(`/i/${slug}/post-mortem.md?profile=management`);
+    const report = await site.server.ada.get(`/i/${slug}/post-mortem.md?profile=management`);
     const briefing = JSON.stringify(await site.ada.call(`/incidents/${slug}/briefing`));
     for (const text of [await site.hear(slug, "opened"), briefing, report.headers.get("content-disposition"), await report.text()]) assert.doesNotMatch(text, /hunter/);
   }
@@ -130,8 +130,8 @@ test("alerts arrive after the token's owner has become a reader", async () => {
   const slug = await open("Owned");
   await site.ben.call(`/incidents/${slug}/note`, { text: "I will take this." });
   const { incident, members } = JSON.parse(await read(`/i/${slug}/state`)).state;
-  await site.room.ada.send("hand-over", { slug, to: Object.keys(members).find((id) => id !== incident.coordinator) });
-  await site.room.ben.send("set-role", { slug, member: incident.coordinator, role: "reader" });
+  await site.server.ada.send("hand-over", { slug, to: Object.keys(members).find((id) => id !== incident.coordinator) });
+  await site.server.ben.send("set-role", { slug, member: incident.coordinator, role: "reader" });
   await site.notify("Owned", buildAlert("Owned", { ended: 600 }), buildAlert("Worse", { labels: { severity: "critical" } }));
   assert.deepEqual(await site.describeAlerts(slug), ["Owned resolved", "Worse fires"]);
   await open("Owned");
@@ -180,7 +180,7 @@ test("marking an incident as mitigated is not offered while its own or a merged 
   const slug = await site.open("Fixed", { ...buildAlert("Fixed", { started: AHEAD - 3660 }), generatorURL: undefined });
   const call = (path, body) => site.ada.call(`/incidents/${slug}${path}`, body);
   await call("/findings", { stream: "metrics", text: "The queue is full.", evidence: ["E-1"], meaning: "cause" });
-  await site.room.ada.send("mark-root-cause", { slug, hypothesis: "H-1", conclusion: "The queue filled up." });
+  await site.server.ada.send("mark-root-cause", { slug, hypothesis: "H-1", conclusion: "The queue filled up." });
   await call("/actions", { text: "Drain the queue", done_at: "now" });
   const isOffered = async () => (await read(`/rpc/overview-first-screen?slug=${slug}`)).includes("Mark as mitigated");
   assert.equal(await isOffered(), false);
@@ -200,12 +200,12 @@ test("the report says that the alerts resolved, and asks for the status and the 
   const GAPS = /last alert resolved|still says|no statement of the impact/g;
   assert.equal((await readReport()).match(GAPS), null);
   await site.ada.call(`/incidents/${slug}/findings`, { stream: "metrics", text: "The queue is full.", evidence: ["E-1"], meaning: "cause" });
-  await site.room.ada.send("mark-root-cause", { slug, hypothesis: "H-1", conclusion: "The queue filled up." });
+  await site.server.ada.send("mark-root-cause", { slug, hypothesis: "H-1", conclusion: "The queue filled up." });
   await notify(AHEAD - 3610);
   const report = await readReport();
   assert.deepEqual(report.match(GAPS), ["last alert resolved", "still says", "no statement of the impact"]);
   assert.match(report, /· Alert Quiet: Mail waits(?! \(team)/);
-  await site.room.ada.send("write-impact", { slug, text: "Mail was late." });
+  await site.server.ada.send("write-impact", { slug, text: "Mail was late." });
   await site.ada.call(`/incidents/${slug}/status`, { status: "resolved" });
   assert.equal((await readReport()).match(GAPS), null);
 });

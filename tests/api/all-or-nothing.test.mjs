@@ -11,24 +11,24 @@ const [stream, text, at] = ["prometheus", "The disks are slow.", "2026-09-10T13:
 const tooLong = "long ".repeat(100);
 const finding = { stream, text, evidence: ["E-1"] };
 const hypothesis = { text, tests: [{ stream, refuted_if: "The disks are idle." }] };
-let room, script;
+let server, script;
 
-const readState = async (slug = room.slug) => (await room.ada.get(`/i/${slug}/state`)).json();
+const readState = async (slug = server.slug) => (await server.ada.get(`/i/${slug}/state`)).json();
 const countEvents = async (slug) => (await readState(slug)).state.seq;
-const send = (endpoint, fields) => room.ada.send(endpoint, { slug: room.slug, ...fields });
+const send = (endpoint, fields) => server.ada.send(endpoint, { slug: server.slug, ...fields });
 
 before(async () => {
-  room = await startPrometheusRoom(async (_, response) => {
+  server = await startPrometheusRoom(async (_, response) => {
     response.writeHead(200, { "content-type": "application/json" }).end(await sample("prometheus3/range.json"));
   });
-  script = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
+  script = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`);
   await script.call("/queries", { stream, query: "up", from: at, to: "2026-09-10T13:10:00Z" });
   await script.call("/findings", finding);
   await script.call("/hypotheses", hypothesis);
   await script.call("/actions", { text });
   await script.call("/timeline", { text, at });
 });
-after(() => room?.stop());
+after(() => server?.stop());
 
 test("an operation whose last part is refused saves nothing", async () => {
   const events = await countEvents();
@@ -72,7 +72,7 @@ test("a form whose last part is refused saves nothing", async () => {
 });
 
 test("a scan with a wrong time neither starts solo mode nor takes streams", async () => {
-  const slug = await openIncident(room.ada, "Not solo", { "sources[0]": stream });
+  const slug = await openIncident(server.ada, "Not solo", { "sources[0]": stream });
   const events = await countEvents(slug);
   await assert.rejects(send("find-changes", { slug, how: "solo", window: "custom", from: "yesterday-ish" }), /: 422 /);
   assert.equal(await countEvents(slug), events);
@@ -96,10 +96,10 @@ test("a hypothesis is ruled out by a test that the same request adds", async () 
 });
 
 test("an incident whose creator is among the chosen members opens", async () => {
-  const members = await (await room.ada.get("/rpc/colleagues")).json();
+  const members = await (await server.ada.get("/rpc/colleagues")).json();
   const chosen = Object.fromEntries(members.map(({ id }, index) => [`members[${index}]`, id]));
   const fields = { command_id: crypto.randomUUID(), title: "Everyone", severity: "2", onset: "", description: "", labels: "", ...chosen };
-  assert.ok((await post(room.address, room.ada.cookie, "create-incident", fields)).status < 400);
+  assert.ok((await post(server.address, server.ada.cookie, "create-incident", fields)).status < 400);
   assert.equal(Object.keys((await readState("everyone")).state.members).length, 2);
 });
 

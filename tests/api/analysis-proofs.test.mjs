@@ -15,15 +15,15 @@ const [FROM, TO] = ["2026-09-10T13:00:00Z", "2026-09-10T13:10:00Z"];
 async function start(context, series = []) {
   const result = series.map(([metric, value]) => ({ metric, values: [[Date.parse(TO) / 1000, String(value)]] }));
   const body = JSON.stringify({ status: "success", data: { resultType: "matrix", result } });
-  const room = await startPrometheusRoom((_, response) => response.setHeader("content-type", "application/json").end(body));
-  context.after(() => room.stop());
-  const rest = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
+  const server = await startPrometheusRoom((_, response) => response.setHeader("content-type", "application/json").end(body));
+  context.after(() => server.stop());
+  const rest = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`);
   /** Records a finding, and returns the post-mortem without its bold type. */
   async function prove(text, evidence) {
     await rest.call("/findings", { stream, text, evidence });
     return (await rest.call("/exports/post-mortem?format=markdown")).replaceAll("**", "");
   }
-  return { room, rest, prove };
+  return { server, rest, prove };
 }
 
 test("a consumer group is shown by its row, and an offset is never taken for lag", async (context) => {
@@ -45,10 +45,10 @@ test("a consumer group is shown by its row, and an offset is never taken for lag
 });
 
 test("a series of thread dumps is shown by the waiters in each", async (context) => {
-  const { room, prove } = await start(context);
+  const { server, prove } = await start(context);
   const ids = [];
   for (const name of ["broker-a-1.txt", "broker-a-2.txt", "broker-a-3.txt"]) {
-    ids.push(await upload(room, name, await readFile(new URL(`../../server/demo/dumps/${name}`, import.meta.url))));
+    ids.push(await upload(server, name, await readFile(new URL(`../../server/demo/dumps/${name}`, import.meta.url))));
   }
   const document = await prove("Request handlers queued on one lock.", ids);
   const rows = [...document.matchAll(/broker-a-(\d)\.txt \| (\d+) of 36 request handlers \| DelayedOperation\.safeTryComplete/g)];
@@ -56,8 +56,8 @@ test("a series of thread dumps is shown by the waiters in each", async (context)
 });
 
 test("a deadlock names its threads", async (context) => {
-  const { room, prove } = await start(context);
-  const id = await upload(room, "dump.txt", await sample("jvm/jdk17-jstack-l.txt"));
+  const { server, prove } = await start(context);
+  const id = await upload(server, "dump.txt", await sample("jvm/jdk17-jstack-l.txt"));
   assert.match(await prove("There is a deadlock.", [id]), /\| Deadlock of 2 threads \| (left, right|right, left) \|/);
 });
 
@@ -78,7 +78,7 @@ function buildTrace(spans) {
 }
 
 test("a trace has at most six rows, with the longest wait, the deepest failure and the cited span", async (context) => {
-  const { room, prove } = await start(context);
+  const { server, prove } = await start(context);
   const error = { error: "true" };
   const spans = [
     [0, "SERVER", "gateway", "POST /orders", 0, 8000, error],
@@ -89,7 +89,7 @@ test("a trace has at most six rows, with the longest wait, the deepest failure a
     [5, "CLIENT", "prices", "load tariffs", 5500, 7800, error],
     ...Array.from({ length: 40 }, (_, number) => [3, "CLIENT", "orders", `lookup ${number}`, 10 + number, 11 + number]),
   ];
-  const id = await upload(room, "trace.json", buildTrace(spans));
+  const id = await upload(server, "trace.json", buildTrace(spans));
   const document = await prove(`Orders time out, although lookups are quick (${id}:20).`, [id]);
   const [, rows] = document.match(/Trace of POST \/orders.* of 46 spans.*\n+```.*\n([^`]*)```/);
   assert.ok(rows.trimEnd().split("\n").length <= 6, rows);

@@ -9,7 +9,7 @@ import { startRoom, startSource } from "../browser/stub.mjs";
 
 const BUNDLE = fileURLToPath(new URL("../compat/74d5f83/shop.bundle", import.meta.url));
 const window = { from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:10:00Z" };
-let room, source, script;
+let server, source, script;
 
 /** A sample of 250 lines. All but one are from web-2 in the incident, and from web-1 in the baseline. */
 function sampleLines(body) {
@@ -27,12 +27,12 @@ before(async () => {
     response.end(JSON.stringify({ took: 1, timed_out: false, _shards: { total: 1, successful: 1, failed: 0 }, hits, aggregations }));
   });
   const logs = `[[source]]\nname = "logs"\nkind = "search"\nurl = "${source.address}"\nindex = "logs"\n`;
-  room = await startRoom(`${logs}[[source]]\nname = "code"\nkind = "git"\nurl = "${BUNDLE}"\n`, "logs");
-  script = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
+  server = await startRoom(`${logs}[[source]]\nname = "code"\nkind = "git"\nurl = "${BUNDLE}"\n`, "logs");
+  script = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`);
 });
 after(async () => {
   source?.close();
-  await room?.stop();
+  await server?.stop();
 });
 
 const search = (fields) => script.call("/queries", { stream: "logs", query: "Started", ...window, ...fields });
@@ -59,7 +59,7 @@ test("a calculation returns all of a dozen rows", async () => {
 test("a finding that What changed prefills does not round 99.6% to 100%", async () => {
   await script.call("/analyses/queries", { analysis: "changes", stream: "logs", ...window });
   await until("the scan", async () => !(await script.call("/analyses/changes")).pending);
-  const page = await (await room.ada.get(`/i/${room.slug}/changes`)).text();
+  const page = await (await server.ada.get(`/i/${server.slug}/changes`)).text();
   const links = [...page.matchAll(/href="\?(dialog=kafka-finding[^"]*)"/g)];
   const findings = links.map(([, params]) => new URLSearchParams(params.replaceAll("&amp;", "&")).get("text"));
   assert.deepEqual(findings, ["`pod: web-2` is in >99% of `This window` and <1% of `Baseline`."]);

@@ -18,7 +18,7 @@ const PEOPLE = [401, 404, 403, 403, 403, 403, 200];
 // A credential gets what a token in the same seat gets. `teammate` has a stream of its own, and the owner of `onlooker` only reads.
 const SEATS = { teammate: "neighbour", onlooker: "reader" };
 
-let room, slug, routes, owner, person;
+let server, slug, routes, owner, person;
 const tokens = {};
 const agents = {};
 const stream = "prometheus";
@@ -114,40 +114,40 @@ const REST_ONLY = {
 };
 
 before(async () => {
-  room = await startPrometheusRoom(async (request, response, body) => {
+  server = await startPrometheusRoom(async (request, response, body) => {
     const name = request.url.includes("/label/") ? "label-values" : `${request.url}${body}`.includes("missing") ? "empty-no-such-metric" : "range";
     response.writeHead(200, { "content-type": "application/json" }).end(await sample(`prometheus3/${name}.json`));
   });
-  tokens.person = createToken(room.data, "Script", { user: "Ada" });
-  const site = restClient(room.address, tokens.person);
+  tokens.person = createToken(server.data, "Script", { user: "Ada" });
+  const site = restClient(server.address, tokens.person);
   ({ slug } = await site.call("/incidents", { title: "Kafka roles" }));
-  person = restClient(room.address, tokens.person, `/incidents/${slug}`);
+  person = restClient(server.address, tokens.person, `/incidents/${slug}`);
   await person.call("/streams", { name: "Second", source: "prometheus" });
   await person.call("/streams", { name: "People" });
-  tokens.stranger = createToken(room.data, "Stranger", { incident: room.slug, stream });
+  tokens.stranger = createToken(server.data, "Stranger", { incident: server.slug, stream });
   const scopes = { reader: { role: "reader" }, neighbour: { stream: "second" }, investigator: { stream }, coordinator: { role: "coordinator" } };
   for (const [role, scope] of Object.entries(scopes)) {
-    tokens[role] = createToken(room.data, role, { incident: slug, ...scope });
-    agents[role] = await connectHttp(room.address, tokens[role]);
+    tokens[role] = createToken(server.data, role, { incident: slug, ...scope });
+    agents[role] = await connectHttp(server.address, tokens[role]);
   }
   await person.call("/streams", { name: "Third", source: "prometheus" });
-  assert.equal(inquest(["user", "add", "Rita", "--data", room.data], room.password).status, 0);
-  const rita = (await (await room.ada.get("/rpc/colleagues")).json()).find(({ name }) => name === "Rita");
-  await room.ada.send("set-role", { slug, member: rita.id, role: "reader" });
+  assert.equal(inquest(["user", "add", "Rita", "--data", server.data], server.password).status, 0);
+  const rita = (await (await server.ada.get("/rpc/colleagues")).json()).find(({ name }) => name === "Rita");
+  await server.ada.send("set-role", { slug, member: rita.id, role: "reader" });
   for (const [seat, user] of Object.entries({ teammate: "Ben", onlooker: "Rita", alone: "Ada" })) {
-    tokens[seat] = createToken(room.data, seat, { user, agent: true });
-    agents[seat] = await connectHttp(room.address, tokens[seat]);
+    tokens[seat] = createToken(server.data, seat, { user, agent: true });
+    agents[seat] = await connectHttp(server.address, tokens[seat]);
   }
-  await room.ada.send("set-role", { slug, member: (await (await room.ben.get("/rpc/incidents")).json()).me.actor.id, role: "investigator" });
+  await server.ada.send("set-role", { slug, member: (await (await server.ben.get("/rpc/incidents")).json()).me.actor.id, role: "investigator" });
   await agents.teammate.call("join_incident", { incident: slug, stream: "third" });
-  owner = restClient(room.address, tokens.investigator, `/incidents/${slug}`);
+  owner = restClient(server.address, tokens.investigator, `/incidents/${slug}`);
   for (const query of ["up", "missing"]) await owner.call("/queries", { query, ...window });
-  const { paths } = await restClient(room.address).call("/openapi.json");
+  const { paths } = await restClient(server.address).call("/openapi.json");
   routes = Object.entries(paths).flatMap(([path, methods]) => Object.values(methods).map((route) => ({ ...route, path })));
 });
 after(async () => {
   for (const { client } of Object.values(agents)) await client.close();
-  await room?.stop();
+  await server?.stop();
 });
 
 /** Puts each argument where the OpenAPI document says it belongs. */
@@ -159,7 +159,7 @@ async function callRoute(role, name, args, incident = slug) {
     delete body[parameter.name];
   }
   const path = route.path.replace("/api/v1", "").replace(/\{(\w+)\}/g, (_, key) => args[key] ?? incident);
-  return restClient(room.address, tokens[role]).send(`${path}?${query}`, route.requestBody && body);
+  return restClient(server.address, tokens[role]).send(`${path}?${query}`, route.requestBody && body);
 }
 
 async function checkCredential(seat, name, prepare, expected) {
@@ -199,9 +199,9 @@ test("the tables cover every route, and each role is offered exactly the tools i
 });
 
 test("an agent sees nothing of another incident", async () => {
-  const { items } = await restClient(room.address, tokens.stranger).call("/incidents");
-  assert.deepEqual(items.map((incident) => incident.slug), [room.slug]);
-  agents.stranger = await connectHttp(room.address, tokens.stranger);
+  const { items } = await restClient(server.address, tokens.stranger).call("/incidents");
+  assert.deepEqual(items.map((incident) => incident.slug), [server.slug]);
+  agents.stranger = await connectHttp(server.address, tokens.stranger);
   assert.deepEqual((await agents.stranger.call("search", { text: "disks" })).items, []);
   assert.notDeepEqual((await agents.reader.call("search", { text: "disks" })).items, []);
   for (const { uri } of (await agents.reader.client.listResources()).resources) {
@@ -211,26 +211,26 @@ test("an agent sees nothing of another incident", async () => {
 });
 
 test("MCP needs an agent token, and tokens and cookies are not interchangeable", async () => {
-  const post = async (path, headers) => (await fetch(`${room.address}${path}`, { method: "POST", headers })).status;
-  assert.equal(await post("/mcp", { cookie: room.ada.cookie }), 401);
-  assert.equal(await post("/api/v1/incidents", { cookie: room.ada.cookie }), 401);
+  const post = async (path, headers) => (await fetch(`${server.address}${path}`, { method: "POST", headers })).status;
+  assert.equal(await post("/mcp", { cookie: server.ada.cookie }), 401);
+  assert.equal(await post("/api/v1/incidents", { cookie: server.ada.cookie }), 401);
   assert.equal(await post("/mcp", { authorization: `Bearer ${tokens.person}` }), 403);
   for (const secret of [tokens.investigator, tokens.alone]) {
     const headers = { authorization: `Bearer ${secret}` };
-    assert.equal((await fetch(`${room.address}/i/${slug}/state`, { headers })).status, 401);
+    assert.equal((await fetch(`${server.address}/i/${slug}/state`, { headers })).status, 401);
   }
 });
 
 test("to an outsider, a private incident is a missing one on every route and tool", async (context) => {
-  const { root } = await addOutsiders(room);
-  for (const user of ["Otto", "Root"]) tokens[user] = createToken(room.data, user, { user });
+  const { root } = await addOutsiders(server);
+  for (const user of ["Otto", "Root"]) tokens[user] = createToken(server.data, user, { user });
   // An MCP token names its incident, so an outsider can only hold one from before it became private.
   const issued = await root.send("connect-agent", { slug, name: "Early", role: "coordinator", hours: "1", query_budget: "9" });
   tokens.early = issued.secret;
-  agents.early = await connectHttp(room.address, tokens.early);
+  agents.early = await connectHttp(server.address, tokens.early);
   await agents.early.call("get_briefing");
-  tokens.outsider = createToken(room.data, "Outsider", { user: "Otto", agent: true });
-  agents.outsider = await connectHttp(room.address, tokens.outsider);
+  tokens.outsider = createToken(server.data, "Outsider", { user: "Otto", agent: true });
+  agents.outsider = await connectHttp(server.address, tokens.outsider);
   await agents.outsider.call("get_briefing", { incident: slug });
   for (const { operationId: name } of routes.filter(({ path }) => path.includes("{incident}"))) {
     await context.test(name, async () => {
@@ -257,9 +257,9 @@ test("to an outsider, a private incident is a missing one on every route and too
 });
 
 test("alone, a credential may do what an investigating or a coordinating agent may, and nothing that only people may", async (context) => {
-  ({ slug } = await restClient(room.address, tokens.person).call("/incidents", { title: "Kafka alone" }));
-  person = restClient(room.address, tokens.person, `/incidents/${slug}`);
-  owner = restClient(room.address, tokens.alone, `/incidents/${slug}`);
+  ({ slug } = await restClient(server.address, tokens.person).call("/incidents", { title: "Kafka alone" }));
+  person = restClient(server.address, tokens.person, `/incidents/${slug}`);
+  owner = restClient(server.address, tokens.alone, `/incidents/${slug}`);
   await person.call("/streams", { name: "People" });
   for (const query of ["up", "missing"]) await owner.call("/queries", { query, ...window });
   // Preparing this case would connect another agent, which makes a team.

@@ -7,7 +7,7 @@ import { createToken, restClient } from "../support/agents.mjs";
 import { inquest } from "../support/operator.mjs";
 import { sample, startRoom, startSource } from "../browser/stub.mjs";
 
-let room, source, site, script;
+let server, source, site, script;
 const stream = "prometheus";
 const gate = new EventTarget();
 const released = once(gate, "release");
@@ -18,19 +18,19 @@ before(async () => {
     if (`${request.url}${body}`.includes("slow")) await released;
     response.writeHead(200, { "content-type": "application/json" }).end(await sample("prometheus3/range.json"));
   });
-  room = await startRoom(describeSource(), stream);
-  const token = createToken(room.data, "Script", { user: "Ada" });
-  site = restClient(room.address, token);
-  script = restClient(room.address, token, `/incidents/${room.slug}`);
+  server = await startRoom(describeSource(), stream);
+  const token = createToken(server.data, "Script", { user: "Ada" });
+  site = restClient(server.address, token);
+  script = restClient(server.address, token, `/incidents/${server.slug}`);
 });
 after(async () => {
   source?.close();
-  await room?.stop();
+  await server?.stop();
 });
 
 async function addAgent(name, flags = {}) {
   const { slug } = await site.call("/incidents", { title: name });
-  return { slug, ...restClient(room.address, createToken(room.data, name, { incident: slug, stream, ...flags }), `/incidents/${slug}`) };
+  return { slug, ...restClient(server.address, createToken(server.data, name, { incident: slug, stream, ...flags }), `/incidents/${slug}`) };
 }
 
 test("errors are problem details that say what to change", async () => {
@@ -126,8 +126,8 @@ test("the budget ends an agent's queries, and revocation ends its wait", async (
 
   const waiting = agent.send("/inbox?wait_secs=50");
   assert.equal((await agent.call("/briefing")).you.queries_left, 0);
-  const [id] = inquest(["token", "list", "--data", room.data]).stdout.match(/^\S+(?=.*Frugal)/m);
-  assert.equal(inquest(["token", "revoke", id, "--data", room.data]).status, 0);
+  const [id] = inquest(["token", "list", "--data", server.data]).stdout.match(/^\S+(?=.*Frugal)/m);
+  assert.equal(inquest(["token", "revoke", id, "--data", server.data]).status, 0);
   await site.call(`/incidents/${agent.slug}/questions`, { stream, text: "Is this hidden?" });
   assert.equal((await waiting).status, 401);
 });

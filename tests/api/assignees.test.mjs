@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { connectHttp, createToken, restClient } from "../support/agents.mjs";
-import { answerAsQueue, buildGroup, describeSource, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
+import { answerAsQueue, buildGroup, describeSource, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 
 const RECORDING = { file: "prometheus2/02-leadercount-one-down.json", time: 1796072577 };
@@ -11,12 +11,12 @@ const LONG_ACTION =
   "Turn the flag off, and then restart the consumers one at a time. Wait for each of them to rejoin its group before you go on, " +
   "because two rebalances at once would stop all of them. Last, replay the dead letters from the start of the incident.";
 
-const room = await startPrometheusRoom(async (_, response) => {
+const server = await startPrometheusRoom(async (_, response) => {
   response.writeHead(200, { "content-type": "application/json" }).end(await sample(RECORDING.file));
 });
-after(() => room.stop());
-const { ada, ben } = room;
-const tokens = Object.fromEntries(["Ada", "Ben"].map((user) => [user, createToken(room.data, `Laptop of ${user}`, { user })]));
+after(() => server.stop());
+const { ada, ben } = server;
+const tokens = Object.fromEntries(["Ada", "Ben"].map((user) => [user, createToken(server.data, `Laptop of ${user}`, { user })]));
 const stream = "prometheus";
 
 /** Ada coordinates. Unless she is alone, Ben is an investigator. */
@@ -29,7 +29,7 @@ async function openIncident(title, { isAlone = false } = {}) {
   };
   const [adaId, benId] = [await findId("Ada"), await findId("Ben")];
   if (!isAlone) await ada.send("set-role", { slug, member: benId, role: "investigator" });
-  const connect = (token) => restClient(room.address, token, `/incidents/${slug}`);
+  const connect = (token) => restClient(server.address, token, `/incidents/${slug}`);
   return {
     slug, adaId, benId, findId, connect,
     api: connect(tokens.Ada),
@@ -108,7 +108,7 @@ test("a contributor cannot approve by adding, and the refusal saves nothing", as
 
 test("an agent suggests an assignee for its proposal, and is never one", async (context) => {
   const { slug, api, send, findId, benId, readPage } = await openIncident("Agent");
-  const { client } = await connectHttp(room.address, createToken(room.data, "Robot", { incident: slug, role: "coordinator" }));
+  const { client } = await connectHttp(server.address, createToken(server.data, "Robot", { incident: slug, role: "coordinator" }));
   context.after(() => client.close());
   const isRefused = async (name, values) => Boolean((await client.callTool({ name, arguments: values })).isError);
   assert.equal(await isRefused("propose_action", { text: "Roll back", title: "Rollback", assignee: "Ben" }), false);
@@ -189,7 +189,7 @@ test("an approved action returns to the banner when its hypothesis is ruled out,
 
 test("the metric starts as the alert's chart, which needs no query and no direction", async (context) => {
   const metrics = await startWatchedSource(context, answerAsQueue);
-  const alerted = await startAlertRoom(context, describeSource("metrics", "prometheus", metrics));
+  const alerted = await startAlertServer(context, describeSource("metrics", "prometheus", metrics));
   const slug = await alerted.notify(buildGroup("Backlog", { expression: "depth > 100" }));
   await alerted.waitForEnd(slug);
   const chart = readChoice(await (await alerted.ada.get(`/i/${slug}?dialog=new-action`)).text(), "chart");

@@ -3,11 +3,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { until } from "../browser/desk.mjs";
-import { answerAsQueue, buildGroup, createGate, describeSource, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
+import { answerAsQueue, buildGroup, createGate, describeSource, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 
 test("readings, measurements, watches, first looks and the alert history leave the last permit free", async (context) => {
   const source = await startWatchedSource(context, answerAsQueue);
-  const site = await startAlertRoom(context, describeSource("metrics", "prometheus", source, "permits = 2, timeout_secs = 300"));
+  const site = await startAlertServer(context, describeSource("metrics", "prometheus", source, "permits = 2, timeout_secs = 300"));
   const open = (name) => site.notify(buildGroup(name, { started: Math.floor(Date.now() / 1000) - 900 }));
   const look = (slug) => site.ada.get(`/rpc/overview-first-screen?slug=${slug}`);
   const ask = (query) => site.api.call(`/incidents/${site.slug}/queries`, { stream: "metrics", query, from: "now-5m", to: "now", wait_secs: 10 });

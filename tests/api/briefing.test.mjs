@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { connectHttp, createToken, restClient } from "../support/agents.mjs";
-import { answerAsQueue, buildGroup, createGate, describeSource, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
+import { answerAsQueue, buildGroup, createGate, describeSource, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 import { startDemo } from "../browser/demo.mjs";
 import { desk, until } from "../browser/desk.mjs";
 
@@ -13,9 +13,9 @@ async function connectAgent(context, site, user) {
   return agent;
 }
 
-async function startQueueRoom(context, answer = answerAsQueue, policy = "") {
+async function startQueueServer(context, answer = answerAsQueue, policy = "") {
   const metrics = await startWatchedSource(context, answer);
-  return startAlertRoom(context, describeSource("metrics", "prometheus", metrics, policy));
+  return startAlertServer(context, describeSource("metrics", "prometheus", metrics, policy));
 }
 
 describe("the ticket shop", () => {
@@ -111,9 +111,9 @@ test("joining lists no commits while the incident is resolved", async (context) 
 
 test("it says that the first look still runs, and then what it found", async (context) => {
   const gate = createGate();
-  const room = await startQueueRoom(context, (request) => gate.promise.then(() => answerAsQueue(request)));
-  const agent = await connectAgent(context, room, "Ada");
-  const incident = await room.notify(buildGroup("Backlog"));
+  const server = await startQueueServer(context, (request) => gate.promise.then(() => answerAsQueue(request)));
+  const agent = await connectAgent(context, server, "Ada");
+  const incident = await server.notify(buildGroup("Backlog"));
   const early = await agent.call("get_briefing", { incident });
   assert.deepEqual([early.alert.name, early.leads.first_pass, early.changes], ["Backlog", "running", undefined]);
   assert.match(early.leads.summary, /still running/);
@@ -127,31 +127,31 @@ test("it says that the first look still runs, and then what it found", async (co
 });
 
 test("it says when no first look ran, and what one left out", async (context) => {
-  const room = await startQueueRoom(context, answerAsQueue, "stressed = true");
-  const { alert, leads } = await room.api.call(`/incidents/${room.slug}/briefing`);
+  const server = await startQueueServer(context, answerAsQueue, "stressed = true");
+  const { alert, leads } = await server.api.call(`/incidents/${server.slug}/briefing`);
   assert.deepEqual([alert, leads.first_pass, leads.summary], [undefined, "not_run", "No first look ran, and there is no scan."]);
-  const slug = await room.notify(buildGroup("Wide", { expression: '{__name__=~".+"} > 0' }));
-  await room.waitForEnd(slug);
-  assert.ok((await room.api.call(`/incidents/${slug}/briefing`)).leads.not_checked.includes("metrics was not scanned: metrics is stressed or paused."));
+  const slug = await server.notify(buildGroup("Wide", { expression: '{__name__=~".+"} > 0' }));
+  await server.waitForEnd(slug);
+  assert.ok((await server.api.call(`/incidents/${slug}/briefing`)).leads.not_checked.includes("metrics was not scanned: metrics is stressed or paused."));
 });
 
 test("a lone agent scans each source in one call, and learns which refused", async (context) => {
   const metrics = await startWatchedSource(context, answerAsQueue);
   const sources = [["metrics", ""], ["billing", ""], ["fragile", "stressed = true"]].map(([name, policy]) => describeSource(name, "prometheus", metrics, policy));
-  const room = await startAlertRoom(context, sources.join(""));
-  const { slug: incident } = await room.api.call("/incidents", { title: "Slow", onset: "now-20m" });
-  const agent = await connectAgent(context, room, "Ada");
+  const server = await startAlertServer(context, sources.join(""));
+  const { slug: incident } = await server.api.call("/incidents", { title: "Slow", onset: "now-20m" });
+  const agent = await connectAgent(context, server, "Ada");
   const { warnings } = await agent.call("run_analysis_queries", { incident, analysis: "changes" });
   assert.match(String(warnings), /^fragile was not scanned: /);
   assert.deepEqual((await agent.call("analyze_changes", { incident })).scans.map(({ stream }) => stream).sort(), ["billing", "metrics"]);
 });
 
 test("earlier incidents of the alert give their causes, confirmed only while they are", async (context) => {
-  const room = await startQueueRoom(context);
-  const open = async (title, fields) => (await room.api.call("/incidents", { title, solo: true, labels: { alertname: "Backlog" }, ...fields })).slug;
+  const server = await startQueueServer(context);
+  const open = async (title, fields) => (await server.api.call("/incidents", { title, solo: true, labels: { alertname: "Backlog" }, ...fields })).slug;
   async function investigate(cause, fields) {
     const slug = await open(cause, fields);
-    const call = (path, body) => room.api.call(`/incidents/${slug}${path}`, body);
+    const call = (path, body) => server.api.call(`/incidents/${slug}${path}`, body);
     const stream = "metrics";
     for (const query of ["depth", "depth + 1"]) await call("/queries", { stream, query });
     await call("/findings", { stream, text: "The queue is deep.", evidence: ["E-1"], meaning: "cause", hypothesis: cause });
@@ -160,7 +160,7 @@ test("earlier incidents of the alert give their causes, confirmed only while the
     await call("/actions", { text: "Restart the worker.", hypothesis: "H-1" });
     return {
       slug,
-      mark: () => room.ada.send("mark-root-cause", { slug, hypothesis: "H-1", rival: "H-2", text: "H-1 fits." }),
+      mark: () => server.ada.send("mark-root-cause", { slug, hypothesis: "H-1", rival: "H-2", text: "H-1 fits." }),
       retract: (claim) => call("/retractions", { claim, reason: "Misread.", refuted_by: ["E-2"] }),
     };
   }
@@ -168,7 +168,7 @@ test("earlier incidents of the alert give their causes, confirmed only while the
   const secret = await investigate("A key leaked.", { private: true });
   await investigate("A disk filled.", { labels: { alertname: "Other" } });
   const incident = await open("Again");
-  const agent = await connectAgent(context, room, "Ben");
+  const agent = await connectAgent(context, server, "Ben");
   const listEarlier = async () => (await agent.call("get_briefing", { incident })).earlier_incidents;
   const readStatuses = async () => (await listEarlier())[0].lessons.causes.map(({ status }) => status);
 
@@ -185,10 +185,10 @@ test("earlier incidents of the alert give their causes, confirmed only while the
 
   // Its owner can open a private incident, which is never offered unasked.
   await secret.mark();
-  const owner = await connectAgent(context, room, "Ada");
+  const owner = await connectAgent(context, server, "Ada");
   assert.equal((await owner.call("get_briefing", { incident: secret.slug })).lessons.causes[0].text, "A key leaked.");
   assert.doesNotMatch(JSON.stringify(await owner.call("get_briefing", { incident })), /leaked/);
   assert.equal((await agent.refuse("get_briefing", { incident: secret.slug })).code, "not_found");
-  const token = restClient(room.address, createToken(room.data, "Lead", { incident, role: "coordinator" }), `/incidents/${incident}`);
+  const token = restClient(server.address, createToken(server.data, "Lead", { incident, role: "coordinator" }), `/incidents/${incident}`);
   assert.equal((await token.call("/briefing")).earlier_incidents, undefined);
 });

@@ -11,12 +11,12 @@ import { createToken, restClient } from "../support/agents.mjs";
 const BUNDLE = fileURLToPath(new URL("../samples/inputs/three-day-incident.json", import.meta.url));
 const RETURN = "2026-12-13T02:00:00Z";
 
-const room = await startPrometheusRoom((_, response) => response.writeHead(503).end());
-after(() => room.stop());
-execFileSync(process.env.INQUEST_BIN, ["import", BUNDLE, "--data", room.data]);
+const server = await startPrometheusRoom((_, response) => response.writeHead(503).end());
+after(() => server.stop());
+execFileSync(process.env.INQUEST_BIN, ["import", BUNDLE, "--data", server.data]);
 
 async function readPage(path) {
-  const [main] = (await (await room.ada.get(path)).text()).match(/<main.*<\/main>/s);
+  const [main] = (await (await server.ada.get(path)).text()).match(/<main.*<\/main>/s);
   return main.replaceAll(/<\/?(a|b|strong|s|del|time)\b[^>]*>|<!>/g, "").replaceAll(/<[^>]*>/g, " ").replaceAll(/\s+/g, " ");
 }
 const readIncident = (page, at) => readPage(`/i/service-directory-is-slow${page}?at=${at}`);
@@ -66,16 +66,16 @@ for (const [name, page] of Object.entries({ overview: "", wall: "/wall" })) {
 }
 
 test("open follow-ups past their day are counted, and REST gives their owners and dates", async () => {
-  const send = (endpoint, fields) => room.ada.send(endpoint, { slug: room.slug, ...fields });
+  const send = (endpoint, fields) => server.ada.send(endpoint, { slug: server.slug, ...fields });
   const anHourAgo = new Date(Date.now() - 3_600_000).toISOString();
   for (const due of ["2020-01-01", "2020-01-02", "2020-01-03", anHourAgo, "2099-01-01", ""]) {
     await send("record-follow-up", { text: "Add an alert", owner: "Platform", due, ticket: "https://tickets.example/1" });
   }
   await send("close-follow-up", { follow_up: "U-2", done: "true", why: "It was added." });
   assert.match(await readPage("/"), /Under test SEV 2 Investigating 2 overdue follow-ups/);
-  assert.match(await readPage(`/i/${room.slug}/U-1`), /Due 1 Jan 2020 · Overdue/);
+  assert.match(await readPage(`/i/${server.slug}/U-1`), /Due 1 Jan 2020 · Overdue/);
 
-  const { call } = restClient(room.address, createToken(room.data, "Laptop", { user: "Ada" }), `/incidents/${room.slug}`);
+  const { call } = restClient(server.address, createToken(server.data, "Laptop", { user: "Ada" }), `/incidents/${server.slug}`);
   const [{ owner, due_at, ticket }] = (await call("/items?kind=follow_up")).items;
   assert.deepEqual([owner, due_at, ticket], ["Platform", "2020-01-01T00:00:00Z", "https://tickets.example/1"]);
 });

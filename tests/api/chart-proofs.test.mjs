@@ -22,12 +22,12 @@ const result = [
   buildSeries({ __name__: "app_queue_length", pod: "web-1" }, (minute) => (minute < 20 ? 3 : 4200)),
 ];
 const body = JSON.stringify({ status: "success", data: { resultType: "matrix", result } });
-const room = await startPrometheusRoom((_, response) => response.setHeader("content-type", "application/json").end(body));
-after(() => room.stop());
-const token = createToken(room.data, "Script", { user: "Ada" });
+const server = await startPrometheusRoom((_, response) => response.setHeader("content-type", "application/json").end(body));
+after(() => server.stop());
+const token = createToken(server.data, "Script", { user: "Ada" });
 
 async function queryBothMetrics() {
-  const incident = await openCase(room, token, stream);
+  const incident = await openCase(server, token, stream);
   const query = '{__name__=~"app_heap_bytes|app_queue_length"}';
   const { id } = await incident.call("/queries", { stream, query, from: FROM, to: TO, step: "60s" });
   return { ...incident, id };
@@ -44,7 +44,7 @@ test("a proof keeps the metric that its claim names, and calls a ramp a ramp", a
 
 test("the file of a result with two metrics has an axis for each", async () => {
   const { id, slug } = await queryBothMetrics();
-  const svg = await (await room.ada.get(`/i/${slug}/${id}/chart.svg?file=true`)).text();
+  const svg = await (await server.ada.get(`/i/${slug}/${id}/chart.svg?file=true`)).text();
   assert.equal(svg.match(/>0<\/text>/g).length, 2);
   for (const peak of ["83.9 MB", "4,200"]) assert.ok(svg.includes(`>${peak}</text>`), peak);
   assert.doesNotMatch(svg, /var\(--/);

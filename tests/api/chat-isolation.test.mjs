@@ -11,7 +11,7 @@ import { buildAlert } from "../support/related.mjs";
 
 const posts = [];
 /** `answer` returns the status and headers for a message, or nothing to accept it. */
-let chat, room, api, answer;
+let chat, server, api, answer;
 
 before(async () => {
   chat = await startSource(async (request, response, body) => {
@@ -20,12 +20,12 @@ before(async () => {
     response.writeHead(...((await answer?.(text)) ?? [200])).end();
   });
   // A stressed source gets no health checks, so only messages arrive.
-  room = await startRoom(`[webhook]\nurl = "${chat.address}"\n${describeSource("metrics", "prometheus", chat, "stressed = true")}`, "metrics");
-  api = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }));
+  server = await startRoom(`[webhook]\nurl = "${chat.address}"\n${describeSource("metrics", "prometheus", chat, "stressed = true")}`, "metrics");
+  api = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }));
 });
 beforeEach(() => (answer = undefined));
 after(async () => {
-  await room?.stop();
+  await server?.stop();
   chat?.close();
 });
 
@@ -49,8 +49,8 @@ test("a message without a response holds up only the later ones of its own incid
 });
 
 test("an incident that is deleted before a retry does not silence the chat", async () => {
-  assert.equal(inquest(["user", "add", "Root", "--admin", "--data", room.data], room.password).status, 0);
-  const administrator = await signIn(room.address, "Root", room.password);
+  assert.equal(inquest(["user", "add", "Root", "--admin", "--data", server.data], server.password).status, 0);
+  const administrator = await signIn(server.address, "Root", server.password);
   const gate = createGate();
   answer = (text) => (text.includes("|Deleted") ? gate.promise : undefined);
   const slug = await announce("Deleted");

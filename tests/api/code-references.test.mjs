@@ -12,19 +12,19 @@ const BUNDLE = fileURLToPath(new URL("../samples/shop/repo.bundle", import.meta.
 const CODE = { repository: "code", commit: "main", path: "services/checkout/index.js" };
 const LINE = "db.connect()";
 
-let room;
+let server;
 before(async () => {
   const table = (name) => `[[source]]\nname = "${name}"\nkind = "git"\nurl = "${BUNDLE}"\n`;
-  room = await startRoom(table("code") + table("other"), "code");
+  server = await startRoom(table("code") + table("other"), "code");
   // A reference does not wait for the first fetch.
-  await room.ada.run(room.slug, { stream: "code", text: "show", language: "", from: "", to: "" });
+  await server.ada.run(server.slug, { stream: "code", text: "show", language: "", from: "", to: "" });
 });
-after(() => room?.stop());
+after(() => server?.stop());
 
-const openTeamIncident = () => openIncident(room.ada, "Review", { "sources[0]": "code", "sources[1]": "other" });
+const openTeamIncident = () => openIncident(server.ada, "Review", { "sources[0]": "code", "sources[1]": "other" });
 
 function connectAgent(incident, flags) {
-  const rest = restClient(room.address, createToken(room.data, "Agent", { incident, ...flags }), `/incidents/${incident}`);
+  const rest = restClient(server.address, createToken(server.data, "Agent", { incident, ...flags }), `/incidents/${incident}`);
   return {
     rest,
     refer: async () => (await rest.call("/evidence", { title: "Checkout", stream: flags.stream ?? "code", code: CODE })).id,
@@ -43,9 +43,9 @@ function browse(slug, client) {
 }
 
 async function inviteGuest(slug, role) {
-  const { address } = await room.ada.send("join-link", { slug, role, hours: "1" });
-  const joined = await post(room.address, undefined, "join", { secret: address.split("/").pop(), name: `A ${role}` });
-  return browse(slug, desk(room.address, joined.headers.getSetCookie()[0].split(";")[0]));
+  const { address } = await server.ada.send("join-link", { slug, role, hours: "1" });
+  const joined = await post(server.address, undefined, "join", { secret: address.split("/").pop(), name: `A ${role}` });
+  return browse(slug, desk(server.address, joined.headers.getSetCookie()[0].split(";")[0]));
 }
 
 test("only a reference by the stream's owner shows its lines to the others", async () => {
@@ -54,8 +54,8 @@ test("only a reference by the stream's owner shows its lines to the others", asy
   const others = {
     "another stream's agent": connectAgent(slug, { stream: "other" }),
     "a coordinating agent": connectAgent(slug, { role: "coordinator" }),
-    "the coordinator": browse(slug, room.ada),
-    "an account without a stream": browse(slug, room.ben),
+    "the coordinator": browse(slug, server.ada),
+    "an account without a stream": browse(slug, server.ben),
     "a guest": await inviteGuest(slug, "responder"),
   };
   const shared = await owner.refer();
@@ -81,5 +81,5 @@ test("references do not extend a query budget", async () => {
   assert.deepEqual([await owner.sees(id), await owner.sees(id)], [true, false]);
   assert.equal((await owner.rest.send("/queries", { query: "show" })).status, 403);
   assert.equal(await connectAgent(slug, { role: "reader" }).sees(id), false);
-  assert.equal(await browse(slug, room.ada).sees(id), true);
+  assert.equal(await browse(slug, server.ada).sees(id), true);
 });

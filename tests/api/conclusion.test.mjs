@@ -5,17 +5,17 @@ import { after, test } from "node:test";
 import { createToken, restClient } from "../support/agents.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 
-const room = await startPrometheusRoom(async (_, response) => {
+const server = await startPrometheusRoom(async (_, response) => {
   response.writeHead(200, { "content-type": "application/json" }).end(await sample("prometheus3/range.json"));
 });
-after(() => room.stop());
+after(() => server.stop());
 
 const stream = "prometheus";
-const connect = (name, scope) => restClient(room.address, createToken(room.data, name, { incident: room.slug, ...scope }), `/incidents/${room.slug}`);
+const connect = (name, scope) => restClient(server.address, createToken(server.data, name, { incident: server.slug, ...scope }), `/incidents/${server.slug}`);
 const lead = connect("Lead", { role: "coordinator" });
 const metrics = connect("Metrics", { stream });
 
-const countEvents = async () => (await (await room.ada.get(`/i/${room.slug}/state`)).json()).state.seq;
+const countEvents = async () => (await (await server.ada.get(`/i/${server.slug}/state`)).json()).state.seq;
 const query = async () => (await metrics.call("/queries", { query: "up", from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:10:00Z" })).id;
 const record = async (text, fields = {}) => metrics.call("/findings", { text, evidence: [await query()], ...fields });
 async function propose(text) {
@@ -90,7 +90,7 @@ test("a conclusion records its steps, rivals, action and summary, and marks no r
   const { title, status } = await read("A-1");
   assert.deepEqual([title, status], ["Stop backup", "proposed"]);
 
-  const { state } = await (await room.ada.get(`/i/${room.slug}/state`)).json();
+  const { state } = await (await server.ada.get(`/i/${server.slug}/state`)).json();
   assert.match(JSON.stringify(state.item_attributes["H-4"]), /F-3/);
   assert.match(JSON.stringify(state.item_attributes["H-5"]), /F-2/);
   const briefing = JSON.stringify(await lead.call("/briefing"));
@@ -107,20 +107,20 @@ test("a conclusion says when another hypothesis still leads, and checks its numb
 });
 
 test("an agent's summary is the draft of the person's conclusion", async () => {
-  const page = await (await room.ada.get(`/i/${room.slug}/hypotheses?dialog=root-cause&item=${disks.id}`)).text();
+  const page = await (await server.ada.get(`/i/${server.slug}/hypotheses?dialog=root-cause&item=${disks.id}`)).text();
   assert.equal(page.match(/<textarea[^>]*name="conclusion"[^>]*>([^<]*)/)[1].trim(), conclusion.summary);
 });
 
 test("one form saves the conclusion, the report's title and the time of the trigger, or nothing", async () => {
   await lead.call(`/hypotheses/${disks.id}/steps`, { steps: [{ role: "trigger", text: "A backup started." }, { role: "cause", finding: "F-1" }] });
-  const form = { slug: room.slug, hypothesis: disks.id, conclusion: "The backup kept the disks busy.", title: "A backup <b>stalled</b> checkout", trigger_at: "2026-09-10T12:58:07Z" };
+  const form = { slug: server.slug, hypothesis: disks.id, conclusion: "The backup kept the disks busy.", title: "A backup <b>stalled</b> checkout", trigger_at: "2026-09-10T12:58:07Z" };
   const events = await countEvents();
   for (const change of [{ conclusion: "" }, { conclusion: "See F-99." }, { title: "long ".repeat(100) }, { trigger_at: "at dawn" }]) {
-    await assert.rejects(room.ada.send("mark-root-cause", { ...form, ...change }), JSON.stringify(change));
+    await assert.rejects(server.ada.send("mark-root-cause", { ...form, ...change }), JSON.stringify(change));
   }
   assert.equal(await countEvents(), events);
-  await room.ada.send("mark-root-cause", form);
-  const report = await (await room.ada.get(`/i/${room.slug}/post-mortem.html`)).text();
+  await server.ada.send("mark-root-cause", form);
+  const report = await (await server.ada.get(`/i/${server.slug}/post-mortem.html`)).text();
   assert.match(report, /<h1[^>]*>A backup &lt;b&gt;stalled/);
   assert.match(report, /id="root-cause"[^]*The backup kept the disks busy[^]*id="timeline"[^]*12:58:07[^]*A backup started/);
   assert.equal((await lead.send(`/items/${disks.id}`, { title: "Another title" })).status, 403);

@@ -62,13 +62,13 @@ const sources = [
   describeSource("stressed", "prometheus", source, "max_window_hours = 24, stressed = true"),
   `${describeSource("logs", "search", source)}index = "logs"\n`,
 ];
-const room = await startRoom(`[alerts]\nfirst_pass = false\n${sources.join("")}`, "metrics");
-const api = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }));
+const server = await startRoom(`[alerts]\nfirst_pass = false\n${sources.join("")}`, "metrics");
+const api = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }));
 const slug = await openRecurring(api, "Stall", EPISODES);
-const secret = createToken(room.data, "Agent", { user: "Ada", agent: true });
-const { call, send } = restClient(room.address, secret, `/incidents/${slug}`);
+const secret = createToken(server.data, "Agent", { user: "Ada", agent: true });
+const { call, send } = restClient(server.address, secret, `/incidents/${slug}`);
 after(async () => {
-  await room.stop();
+  await server.stop();
   source.close();
 });
 
@@ -77,7 +77,7 @@ const compare = (id, fields = {}) => call(`/evidence/${id}/episodes`, fields);
 const listRows = ({ data }) => data.table.rows.map((cells) => Object.fromEntries(data.table.columns.map((name, index) => [name, cells[index]])));
 const findRow = (result, name) => listRows(result).find(({ series }) => series === name);
 const listMarks = (result) => Object.fromEntries(listRows(result).map(({ series, marks }) => [series, marks]));
-const draw = (id, site = room) => site.ada.get(`/rpc/episode-comparison?slug=${slug}&evidence=${id}&editable=true`);
+const draw = (id, site = server) => site.ada.get(`/rpc/episode-comparison?slug=${slug}&evidence=${id}&editable=true`);
 const whole = await query(WHOLE);
 
 test("each series is counted, and only an episode in which it never rose is a counter-example", async () => {
@@ -107,7 +107,7 @@ test("an episode outside the result, or shorter than its step, stays unknown eve
 });
 
 test("one call over MCP runs a short or coarse query over all episodes", async (context) => {
-  const agent = await connectHttp(room.address, secret);
+  const agent = await connectHttp(server.address, secret);
   context.after(() => agent.client.close());
   for (const fields of [LAST, { ...WHOLE, step: "2h" }, { ...LAST, stream: "limited" }]) {
     const result = await agent.call("compare_with_episodes", { incident: slug, id: await query(fields) });
@@ -118,7 +118,7 @@ test("one call over MCP runs a short or coarse query over all episodes", async (
 
 test("a caller who may not query, and a stressed source, get the stored result compared", async () => {
   const incident = await openRecurring(api, "Team", EPISODES);
-  const connect = (name, scope) => restClient(room.address, createToken(room.data, name, { incident, ...scope }), `/incidents/${incident}`);
+  const connect = (name, scope) => restClient(server.address, createToken(server.data, name, { incident, ...scope }), `/incidents/${incident}`);
   const [owner, coordinator] = [connect("Owner", { stream: "metrics" }), connect("Lead", { role: "coordinator" })];
   const { id } = await owner.call("/queries", { query: "load", ...LAST });
   const stressed = await query({ ...LAST, stream: "stressed" });
@@ -162,7 +162,7 @@ test("a finding's numbers are checked, and the report shows its row", async () =
   const typed = await record("backup reached 77.7.", { evidence: [(await compare(whole, { level: 77.7 })).id] });
   assert.notEqual(typed.numbers[0].status, "found");
 
-  const report = await (await room.ada.get(`/i/${slug}/post-mortem.md`)).text();
+  const report = await (await server.ada.get(`/i/${slug}/post-mortem.md`)).text();
   assert.match(report, /backup.*1 of 4.*25%.*Not raised in the longest episode/);
   assert.ok(findRow(await call(`/evidence/${result.id}:4`), "backup"));
 });
@@ -182,7 +182,7 @@ async function selectOne(container) {
 }
 
 test("the headline has the count of a single series, which a finding need not name", async () => {
-  const assertHeadline = async ({ id }, text) => assert.ok((await (await room.ada.get(`/i/${slug}/${id}`)).text()).includes(text), text);
+  const assertHeadline = async ({ id }, text) => assert.ok((await (await server.ada.get(`/i/${slug}/${id}`)).text()).includes(text), text);
   const result = await compare(await selectOne("backup"));
   await assertHeadline(result, "Raised in 1 of 4 episodes");
   await assertHeadline(await compare(await selectOne("job"), { level: 1 }), "Raised in 2 of 4 episodes, 2 unknown");
@@ -203,7 +203,7 @@ test("counting no data warns of a series that exists only once", async () => {
 
 test("the form edits one level as new evidence, and refuses what it cannot apply", async () => {
   const first = await compare(whole);
-  const edit = (series, level) => room.ada.send("compare-with-episodes", { slug, evidence: first.id, "levels[0][series]": series, "levels[0][level]": level });
+  const edit = (series, level) => server.ada.send("compare-with-episodes", { slug, evidence: first.id, "levels[0][series]": series, "levels[0][level]": level });
   await edit("backup", "1");
   const edited = listMarks(await call(`/evidence/E-${Number(first.id.slice(2)) + 1}`));
   assert.deepEqual(edited, { ...listMarks(first), backup: "↑↑↑↑" });
@@ -228,14 +228,14 @@ test("a comparison keeps its episodes, travels in a bundle, and is redacted with
 
   const other = await startRoom(sources[0], "metrics");
   context.after(other.stop);
-  const bundle = join(room.data, "bundle.zip");
-  for (const command of [["export", slug, "--format", "json", "--out", bundle, "--data", room.data], ["import", bundle, "--data", other.data]]) {
+  const bundle = join(server.data, "bundle.zip");
+  for (const command of [["export", slug, "--format", "json", "--out", bundle, "--data", server.data], ["import", bundle, "--data", other.data]]) {
     const { status, stderr } = inquest(command);
     assert.equal(status, 0, stderr);
   }
   assert.equal(await (await draw(id, other)).json(), drawn);
 
-  await room.ada.send("redact", { slug, evidence: whole, why: "It names a customer." });
+  await server.ada.send("redact", { slug, evidence: whole, why: "It names a customer." });
   await assert.rejects(draw(id), /404/);
   assert.doesNotMatch(JSON.stringify(await call(`/evidence/${id}`)), /mirror/);
 });

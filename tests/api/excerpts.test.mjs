@@ -14,12 +14,12 @@ const source = await startSource((_, response) => {
   response.writeHead(200, { "content-type": "application/json" });
   response.end(JSON.stringify({ timed_out: false, _shards: { total: 1, successful: 1, failed: 0 }, ...answer }));
 });
-const room = await startRoom(`[[source]]\nname = "logs"\nkind = "search"\nurl = "${source.address}"\n[[source]]\nname = "code"\nkind = "git"\nurl = "${BUNDLE}"\n`, "logs");
+const server = await startRoom(`[[source]]\nname = "logs"\nkind = "search"\nurl = "${source.address}"\n[[source]]\nname = "code"\nkind = "git"\nurl = "${BUNDLE}"\n`, "logs");
 after(async () => {
-  await room.stop();
+  await server.stop();
   source.close();
 });
-const token = createToken(room.data, "Script", { user: "Ada" });
+const token = createToken(server.data, "Script", { user: "Ada" });
 
 const list = (length, build) => Array.from({ length }, (_, index) => build(index));
 const clock = (second) => new Date(Date.UTC(2026, 8, 10, 13, 0, second)).toISOString();
@@ -48,12 +48,12 @@ async function search(incident, records, { total = records.length, aggregations 
 }
 
 async function proveWithHits(text, options) {
-  const incident = await openCase(room, token, "logs");
+  const incident = await openCase(server, token, "logs");
   return incident.prove(text, await search(incident, RECORDS, options));
 }
 
 async function proveWithGit(query, text) {
-  const incident = await openCase(room, token, "code");
+  const incident = await openCase(server, token, "code");
   const { id } = await incident.call("/queries", { stream: "code", query });
   return incident.prove(text, id);
 }
@@ -71,7 +71,7 @@ test("the claim's number chooses among lines that are alike, in any unit", async
 });
 
 test("a cited entry of several lines is shown whole", async () => {
-  const incident = await openCase(room, token, "logs");
+  const incident = await openCase(server, token, "logs");
   const id = await search(incident, [{ "@timestamp": clock(0), message: "# Query_time: 20.0\nUPDATE balances\n  SET cents = 0;" }]);
   assert.deepEqual(listFenced(await incident.prove(`The update waited (${id}:1).`, id)), ["13:00:00 # Query_time: 20.0 UPDATE balances SET cents = 0;"]);
 });
@@ -85,17 +85,17 @@ test("a count among the first hits is only a lower bound", async () => {
 });
 
 test("a result without a matching line is given by its size, and the page asks for lines", async () => {
-  const incident = await openCase(room, token, "logs");
+  const incident = await openCase(server, token, "logs");
   const proof = await incident.prove("The certificate of the gateway expired.", await search(incident, RECORDS));
   assert.match(proof, /40 lines/);
   assert.doesNotMatch(proof, /request served|timed out/);
-  assert.match(await (await room.ada.get(`/i/${incident.slug}/hypotheses`)).text(), /Pick the lines/);
+  assert.match(await (await server.ada.get(`/i/${incident.slug}/hypotheses`)).text(), /Pick the lines/);
 });
 
 const readLongProofs = async (incident) => (await incident.call("/exports/post-mortem?format=markdown")).split("## Appendix: long proofs")[1];
 
 test("picked lines that would fill more than a third of a page continue in the appendix", async () => {
-  const incident = await openCase(room, token, "logs");
+  const incident = await openCase(server, token, "logs");
   const picked = await search(incident, RECORDS);
   const start = await incident.prove(`The pool timed out (${picked}:1-40).`, picked);
   assert.match(start, /Continued in the appendix as long proof 1[^]*13:00:07 ERROR/);
@@ -105,7 +105,7 @@ test("picked lines that would fill more than a third of a page continue in the a
 });
 
 test("the appendix of cited lines counts those that it leaves out", async () => {
-  const incident = await openCase(room, token, "logs");
+  const incident = await openCase(server, token, "logs");
   const id = await search(incident, [...RECORDS, ...RECORDS]);
   await incident.prove(`The pool timed out (${id}:1-40, ${id}:41-72).`, id);
   const [, appendix] = (await incident.call("/exports/post-mortem?format=markdown")).split("## Appendix: cited lines");
@@ -114,11 +114,11 @@ test("the appendix of cited lines counts those that it leaves out", async () => 
 });
 
 test("lines that are picked from several results are all shown", async () => {
-  const incident = await openCase(room, token, "logs");
+  const incident = await openCase(server, token, "logs");
   const hits = await search(incident, RECORDS);
   const settings = await incident.paste("pool_size=4");
   const proof = await incident.prove(`The pool timed out (${hits}:8, ${settings}:1).`, hits, settings);
-  const page = await (await room.ada.get(`/i/${incident.slug}/hypotheses`)).text();
+  const page = await (await server.ada.get(`/i/${incident.slug}/hypotheses`)).text();
   const file = await incident.call("/exports/post-mortem?format=html");
   for (const text of [proof, page, file]) assert.match(text, /timed out after 2167 ms[^]*pool_size=4/);
 });
@@ -129,7 +129,7 @@ const moveCommit = (length) =>
 
 test("a long hunk keeps its changes and is whole in the appendix, whether one of its lines is cited or the diff", async () => {
   for (const line of [":4", ""]) {
-    const incident = await openCase(room, token, "logs");
+    const incident = await openCase(server, token, "logs");
     const id = await incident.paste(moveCommit(40));
     assert.match(await incident.prove(`The job holds its locks (${id}${line}).`, id), /^- .*db\.commit[^]*…[^]*^\+ 41: db\.commit/m);
     const lines = listFenced(await readLongProofs(incident));
@@ -139,7 +139,7 @@ test("a long hunk keeps its changes and is whole in the appendix, whether one of
 });
 
 test("a cited change comes with its old value and what the claim names, but not with its neighbours", async () => {
-  const incident = await openCase(room, token, "logs");
+  const incident = await openCase(server, token, "logs");
   const changes = ["-timeout: 3", "-retries: 1", "-referrer: all", "+timeout: 1", "+retries: 6", "+referrer: none"];
   const id = await incident.paste(["--- a/web.yml", "+++ b/web.yml", "@@ -1,3 +1,3 @@", ...changes].join("\n"));
   const proof = await incident.prove(`It gives up sooner, and retries more (${id}:7).`, id);
@@ -148,7 +148,7 @@ test("a cited change comes with its old value and what the claim names, but not 
 });
 
 test("a hunk of several pages says where it is cut", async () => {
-  const incident = await openCase(room, token, "logs");
+  const incident = await openCase(server, token, "logs");
   const id = await incident.paste(moveCommit(500));
   const proof = await incident.prove(`The job holds its locks (${id}:4).`, id);
   assert.equal(listFenced(await readLongProofs(incident)).length, 61);
@@ -156,14 +156,14 @@ test("a hunk of several pages says where it is cut", async () => {
 });
 
 test("an unchanged line is not highlighted for having the claim's words", async () => {
-  const incident = await openCase(room, token, "logs");
+  const incident = await openCase(server, token, "logs");
   await incident.prove("The job runs settle_payouts(batch_2) before db.commit().", await incident.paste(moveCommit(4)));
   const file = await incident.call("/exports/post-mortem?format=html");
   assert.deepEqual(file.match(/class="is-\w+ is-cited"/g), ['class="is-added is-cited"']);
 });
 
 test("a table is shown as the row with the claim's number and one to compare", async () => {
-  const incident = await openCase(room, token, "logs");
+  const incident = await openCase(server, token, "logs");
   const buckets = list(12, (index) => ({ key: `shop${String.fromCharCode(97 + index)}`, doc_count: 900 - 37 * index }));
   const table = await search(incident, [], { total: 8358, aggregations: { by_tenant: { buckets } } });
   const proof = await incident.prove("Customers of shopj saw 567 errors.", table);
@@ -172,7 +172,7 @@ test("a table is shown as the row with the claim's number and one to compare", a
 });
 
 test("the first citation is the proof, even if another has the claim's words", async () => {
-  const incident = await openCase(room, token, "logs");
+  const incident = await openCase(server, token, "logs");
   const rule = await incident.paste("summary: Certificate expires within 20 days");
   const proof = await incident.prove(`The certificate expires, and no rule notices (${rule}).`, await incident.paste("LIFETIME=90"));
   assert.deepEqual(listFenced(proof), ["1: LIFETIME=90"]);
@@ -180,40 +180,40 @@ test("the first citation is the proof, even if another has the claim's words", a
 });
 
 test("a table of only the most frequent values says that it is truncated", async () => {
-  const incident = await openCase(room, token, "logs");
+  const incident = await openCase(server, token, "logs");
   const buckets = list(10, (index) => ({ key: `shop${String.fromCharCode(97 + index)}`, doc_count: 900 - 37 * index }));
   const table = await search(incident, [], { total: 8358, aggregations: { by_tenant: { sum_other_doc_count: 1023, buckets } } });
   assert.match(await incident.prove("Customers of shopj saw 567 errors.", table), /2 of 10 rows.*truncated result/);
 });
 
 test("a count for each namespace is not taken for nanoseconds", async () => {
-  const incident = await openCase(room, token, "logs");
+  const incident = await openCase(server, token, "logs");
   const file = (await incident.upload("host,pods\ndb,12\n", "pods.csv")).replace("-", "_");
   const { id } = await incident.call("/calculations", { stream: "logs", sql: `SELECT host, max(pods) AS pods_per_ns FROM ${file} GROUP BY host` });
   assert.deepEqual(listRows(await incident.prove("There were 12 pods.", id)), [["host", "pods per ns"], ["db", "12"]]);
 });
 
 test("a wide table keeps its first column and the one with the claim's number", async () => {
-  const incident = await openCase(room, token, "logs");
+  const incident = await openCase(server, token, "logs");
   const { id } = await incident.call("/calculations", { stream: "logs", sql: `SELECT 'db' AS host, 1 a, 2 b, 3 c, 4 d, 5 e, 6 f, count(*) * 11 AS waits FROM ${(await search(incident, RECORDS)).replace("-", "_")}` });
   const [columns, row] = listRows(await incident.prove("There were 440 waits.", id));
   assert.deepEqual([columns.length, row[0], row.at(-1)], [5, "db", "440"]);
 });
 
 test("nanoseconds are shown as milliseconds", async () => {
-  const incident = await openCase(room, token, "logs");
+  const incident = await openCase(server, token, "logs");
   const file = (await incident.upload("host,wait_ns\ndb,4001000000\n", "waits.csv")).replace("-", "_");
   const { id } = await incident.call("/calculations", { stream: "logs", sql: `SELECT host, max(wait_ns) AS wait_ns FROM ${file} GROUP BY host` });
   assert.deepEqual(listRows(await incident.prove("Callers waited 4 s.", id)), [["host", "wait"], ["db", "4,001 ms"]]);
 });
 
 test("an empty result says so", async () => {
-  const incident = await openCase(room, token, "logs");
+  const incident = await openCase(server, token, "logs");
   assert.match(await incident.prove("Nothing was logged.", await search(incident, [])), /Result: (no|0) /i);
 });
 
 test("a whole log file is searched to its end", async () => {
-  const incident = await openCase(room, token, "logs");
+  const incident = await openCase(server, token, "logs");
   const lines = list(3000, (second) => `${clock(second)} ${second === 2900 ? "ERROR deadlock detected" : "INFO request served"}`);
   const proof = await incident.prove("A deadlock stopped all workers.", await incident.upload(lines.join("\n")));
   assert.deepEqual(listFenced(proof), ["13:48:20 ERROR deadlock detected"]);
@@ -234,14 +234,14 @@ test("a commit without the claim's words is shown with the lines between its cha
 });
 
 test("a file is named with its service", async () => {
-  const incident = await openCase(room, token, "logs");
+  const incident = await openCase(server, token, "logs");
   const path = "services/billing/src/main/Cards.java";
   const diff = `diff --git a/${path} b/${path}\n--- a/${path}\n+++ b/${path}\n@@ -0,0 +1,1 @@\n+Map cache = new ConcurrentHashMap();\n`;
   assert.match(await incident.prove("The cache is a ConcurrentHashMap.", await incident.paste(diff)), /· billing\/…\/Cards\.java/);
 });
 
 test("a long pasted diff is quoted from the hunk that the claim is about", async () => {
-  const incident = await openCase(room, token, "logs");
+  const incident = await openCase(server, token, "logs");
   const toDiff = (path, lines) => `diff --git a/${path} b/${path}\n--- a/${path}\n+++ b/${path}\n@@ -0,0 +1,${lines.length} @@\n${lines.map((line) => `+${line}\n`).join("")}`;
   const diff = toDiff("pom.xml", list(40, (index) => `<module>part${index}</module>`)) + toDiff("src/Cards.java", ["class Cards {", "  Map cache = new ConcurrentHashMap();", "}"]);
   const proof = await incident.prove("The cache is a ConcurrentHashMap.", await incident.paste(diff));
@@ -255,7 +255,7 @@ test("a whole source file is quoted where it matches", async () => {
 });
 
 test("a pasted listing keeps its own line numbers", async () => {
-  const incident = await openCase(room, token, "logs");
+  const incident = await openCase(server, token, "logs");
   const listing = list(20, (index) => `  ${40 + index} ${index === 12 ? "pool.release();" : "work();"}`).join("\n");
   assert.ok(listFenced(await incident.prove("Only release() frees it.", await incident.paste(listing))).includes("52: pool.release();"));
 });
@@ -274,9 +274,9 @@ test("a list of commits is quoted at the one that the claim names by its hash", 
 
 test("a short pasted text is quoted whole, and a long one where it matches", async () => {
   const remark = "3 merchants on chat, create label spins for ages";
-  const short = await openCase(room, token, "logs");
+  const short = await openCase(server, token, "logs");
   assert.deepEqual(listFenced(await short.prove("Nobody could print.", await short.paste(remark))), [remark]);
-  const long = await openCase(room, token, "logs");
+  const long = await openCase(server, token, "logs");
   const chat = [...list(20, (index) => `Good morning, this is desk ${index}`), remark].join("\n");
   assert.deepEqual(listFenced(await long.prove("Merchants could not create labels.", await long.paste(chat))), [remark]);
 });
@@ -287,7 +287,7 @@ test("a line from another day than the incident's is dated", async () => {
 
 test("a key that is an amount is grouped like the values, and a year is not", async () => {
   for (const [field, key, expected] of [["duration_ms", 120000, "120,000"], ["year", 2026, "2026"]]) {
-    const incident = await openCase(room, token, "logs");
+    const incident = await openCase(server, token, "logs");
     answer = { hits: { total: { value: 1850, relation: "eq" }, hits: [] }, aggregations: { [field]: { buckets: [{ key, doc_count: 1850 }] } } };
     const query = JSON.stringify({ size: 0, aggs: { [field]: { terms: { field } } } });
     const { id } = await incident.call("/queries", { stream: "logs", index: "logs", from: "2026-09-10 13:00", to: "2026-09-10 13:01", language: "dsl", query });
@@ -296,7 +296,7 @@ test("a key that is an amount is grouped like the values, and a year is not", as
 });
 
 test("the appendix does not repeat a query that its title has", async () => {
-  const incident = await openCase(room, token, "logs");
+  const incident = await openCase(server, token, "logs");
   await incident.prove("The pool timed out.", await search(incident, RECORDS));
   const [row] = (await incident.call("/exports/post-mortem?format=html")).match(/<tr id="E-1">.*/);
   assert.match(row, /<b>Logs matching /);

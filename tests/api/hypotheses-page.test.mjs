@@ -8,18 +8,18 @@ import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 const RECORDING = { file: "prometheus2/02-leadercount-one-down.json", time: 1796072577 };
 const stream = "prometheus";
 
-const room = await startPrometheusRoom(async (_, response) => {
+const server = await startPrometheusRoom(async (_, response) => {
   response.writeHead(200, { "content-type": "application/json" }).end(await sample(RECORDING.file));
 });
-after(() => room.stop());
-const { call } = restClient(room.address, createToken(room.data, "Laptop", { user: "Ada" }), `/incidents/${room.slug}`);
-const readPage = async () => (await room.ada.get(`/i/${room.slug}/hypotheses`)).text();
+after(() => server.stop());
+const { call } = restClient(server.address, createToken(server.data, "Laptop", { user: "Ada" }), `/incidents/${server.slug}`);
+const readPage = async () => (await server.ada.get(`/i/${server.slug}/hypotheses`)).text();
 const window = { from: String(RECORDING.time - 60), to: String(RECORDING.time), step: "instant" };
 const runQuery = async (query) => (await call("/queries", { stream, query, ...window })).id;
 
 /** The page's own markup, without the data that it carries for the browser. */
 async function readMain(path = "/hypotheses") {
-  const page = await (await room.ada.get(`/i/${room.slug}${path}`)).text();
+  const page = await (await server.ada.get(`/i/${server.slug}${path}`)).text();
   return page.match(/<main.*<\/main>/s)[0].replaceAll(/<!.*?>/g, "");
 }
 
@@ -33,7 +33,7 @@ test("a hypothesis is still to test until it has passed a test", async () => {
   await call("/findings", { stream, text: "A broker is gone.", evidence: [await runQuery("up")], meaning: "cause", hypothesis: "A broker was stopped." });
   assert.match(await readCard(), /What would prove H-1 wrong\?/);
 
-  await room.ada.send("add-refuter", { slug: room.slug, hypothesis: "H-1", stream, observation: "All brokers report." });
+  await server.ada.send("add-refuter", { slug: server.slug, hypothesis: "H-1", stream, observation: "All brokers report." });
   assert.match(await readCard(), /Next test/);
 
   const evidence = [await runQuery("kafka_server_replicamanager_leadercount")];
@@ -55,7 +55,7 @@ test("support for a ruled-out hypothesis is a warning, then a contradiction unti
     assert.match(await readConflict(path), /A certificate expired.*by Ada.*Handshakes fail.*The certificates are valid.*Reopen.*Keep it ruled out/s);
   }
 
-  await room.ada.send("keep-dismissed", { slug: room.slug, hypothesis, findings: id, why: "They failed before, too." });
+  await server.ada.send("keep-dismissed", { slug: server.slug, hypothesis, findings: id, why: "They failed before, too." });
   assert.equal(await readConflict(), undefined);
 
   await recordFinding("The chain lacks its root.", "supports", hypothesis);

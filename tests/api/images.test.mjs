@@ -14,25 +14,25 @@ const IMAGES = {
   "image/webp": Buffer.from("RIFF\x1a\0\0\0WEBPVP8L"),
 };
 
-const room = await startPrometheusRoom((_, response) => response.writeHead(503).end());
-after(() => room.stop());
-const token = createToken(room.data, "Script", { user: "Ada" });
-const rest = restClient(room.address, token, `/incidents/${room.slug}`);
-const [, uploadToken] = (await room.ada.send("upload-token", { slug: room.slug, stream })).curl.match(/Bearer ([^']+)/);
+const server = await startPrometheusRoom((_, response) => response.writeHead(503).end());
+after(() => server.stop());
+const token = createToken(server.data, "Script", { user: "Ada" });
+const rest = restClient(server.address, token, `/incidents/${server.slug}`);
+const [, uploadToken] = (await server.ada.send("upload-token", { slug: server.slug, stream })).curl.match(/Bearer ([^']+)/);
 const ROUTES = {
-  REST: { path: `/api/v1/incidents/${room.slug}/streams/${stream}/files`, secret: token },
-  "an upload token": { path: `/i/${room.slug}/s/${stream}/upload`, secret: uploadToken },
+  REST: { path: `/api/v1/incidents/${server.slug}/streams/${stream}/files`, secret: token },
+  "an upload token": { path: `/i/${server.slug}/s/${stream}/upload`, secret: uploadToken },
 };
 
 /** Sends each byte as a chunk of its own, and returns what was stored. */
 async function upload({ path, secret }, content, declaredType) {
   const headers = { authorization: `Bearer ${secret}`, "content-type": declaredType };
   const body = ReadableStream.from([...content].map((byte) => Uint8Array.of(byte)));
-  const receipt = await (await fetch(`${room.address}${path}?name=profile.png`, { method: "POST", headers, body, duplex: "half" })).text();
+  const receipt = await (await fetch(`${server.address}${path}?name=profile.png`, { method: "POST", headers, body, duplex: "half" })).text();
   const [id] = receipt.match(/E-\d+/) ?? assert.fail(receipt);
-  const raw = await room.ada.get(`/i/${room.slug}/${id}/raw`);
+  const raw = await server.ada.get(`/i/${server.slug}/${id}/raw`);
   assert.deepEqual(Buffer.from(await raw.arrayBuffer()), content);
-  const { state } = await (await room.ada.get(`/i/${room.slug}/state`)).json();
+  const { state } = await (await server.ada.get(`/i/${server.slug}/state`)).json();
   return { id, servedType: raw.headers.get("content-type"), material: state.evidence[id].what.material.material };
 }
 

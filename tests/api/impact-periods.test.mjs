@@ -8,13 +8,13 @@ import { startPrometheusRoom } from "../browser/stub.mjs";
 const FIRST = { at: "2021-04-07 08:00", until: "2021-04-07 08:10", text: "No tickets are sold", milestone: "onset" };
 const SECOND = { at: "2021-04-08 09:00", until: "2021-04-08 09:25", text: "Sales stop again", milestone: "onset" };
 
-const room = await startPrometheusRoom((_, response) => response.writeHead(404).end());
-after(() => room.stop());
-const token = createToken(room.data, "Laptop", { user: "Ada" });
+const server = await startPrometheusRoom((_, response) => response.writeHead(404).end());
+after(() => server.stop());
+const token = createToken(server.data, "Laptop", { user: "Ada" });
 
 async function openIncident(title) {
-  const { slug } = await restClient(room.address, token, "").call("/incidents", { title, severity: 2, solo: true });
-  const { call, send } = restClient(room.address, token, `/incidents/${slug}`);
+  const { slug } = await restClient(server.address, token, "").call("/incidents", { title, severity: 2, solo: true });
+  const { call, send } = restClient(server.address, token, `/incidents/${slug}`);
   return { slug, call, send, exportReport: () => call("/exports/post-mortem?format=markdown") };
 }
 
@@ -35,7 +35,7 @@ test("two outages of 10 and 25 minutes last 35, and keep their own dates and sum
   assert.doesNotMatch(report, /8 Apr 2021|As stated at|As of /);
   assert.match((await call("")).onset, /^2021-04-07T08:00/);
 
-  const { view } = await (await room.ada.get(`/rpc/post-mortem-preview?slug=${slug}&profile=customer`)).json();
+  const { view } = await (await server.ada.get(`/rpc/post-mortem-preview?slug=${slug}&profile=customer`)).json();
   const times = "began on 7 Apr 2021 at 08:00 UTC. It stopped at 08:10 UTC, and began again on 8 Apr 2021 at 09:00 UTC. It ended at 09:25 UTC.";
   assert.ok(view.customer_draft.text.includes(times), view.customer_draft.text);
 });

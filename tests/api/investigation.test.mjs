@@ -22,9 +22,9 @@ async function replay(request, response, body) {
 const findSection = (markdown, heading) => markdown.split(/^## /m).find((section) => section.startsWith(`${heading}\n`)) ?? assert.fail(`no ${heading}:\n${markdown}`);
 
 test("an alert leads to a tested cause, and the post-mortem shows what was retracted", async (context) => {
-  const room = await startPrometheusRoom(replay);
-  context.after(() => room.stop());
-  const token = createToken(room.data, "Alertmanager", { user: "Ada" });
+  const server = await startPrometheusRoom(replay);
+  context.after(() => server.stop());
+  const token = createToken(server.data, "Alertmanager", { user: "Ada" });
 
   // The alert opens an incident, which the token's owner coordinates.
   const alert = {
@@ -33,9 +33,9 @@ test("an alert leads to a tested cause, and the post-mortem shows what was retra
     labels: { alertname: "UnderReplicated", severity: "page" },
     annotations: { summary: "Partitions are under-replicated" },
   };
-  const { incident } = await restClient(room.address, token).call("/webhooks/alertmanager", { groupKey: "kafka", alerts: [alert] });
-  const connect = (credential) => restClient(room.address, credential, `/incidents/${incident}`);
-  const [coordinator, investigator] = [connect(token), connect(createToken(room.data, "Metrics", { incident, stream }))];
+  const { incident } = await restClient(server.address, token).call("/webhooks/alertmanager", { groupKey: "kafka", alerts: [alert] });
+  const connect = (credential) => restClient(server.address, credential, `/incidents/${incident}`);
+  const [coordinator, investigator] = [connect(token), connect(createToken(server.data, "Metrics", { incident, stream }))];
   const { title, severity } = await coordinator.call("");
   assert.deepEqual([title, severity], ["Partitions are under-replicated", 1]);
   assert.equal((await coordinator.send("/queries", { stream, query: QUERY })).status, 403);
@@ -44,7 +44,7 @@ test("an alert leads to a tested cause, and the post-mortem shows what was retra
   async function runQuery({ file, time }) {
     const { id, outcome } = await investigator.call("/queries", { query: QUERY, from: String(time - 60), to: String(time), step: "instant" });
     assert.equal(outcome, "value");
-    assert.equal(await (await room.ada.get(`/i/${incident}/${id}/raw`)).text(), String(await sample(`prometheus2/${file}`)));
+    assert.equal(await (await server.ada.get(`/i/${incident}/${id}/raw`)).text(), String(await sample(`prometheus2/${file}`)));
     return id;
   }
 
@@ -81,7 +81,7 @@ test("an alert leads to a tested cause, and the post-mortem shows what was retra
   // The post-mortem names a cause only once a person has marked it.
   const exportPostMortem = () => coordinator.call("/exports/post-mortem?format=markdown");
   assert.match(findSection(await exportPostMortem(), "Root cause"), /Not confirmed/);
-  await room.ada.send("propose-cause", { slug: incident, hypothesis: cause.id, rival: rival.id, text: `A broker was stopped (${cause.id}).` });
+  await server.ada.send("propose-cause", { slug: incident, hypothesis: cause.id, rival: rival.id, text: `A broker was stopped (${cause.id}).` });
   const postMortem = await exportPostMortem();
   assert.match(findSection(postMortem, "Root cause"), /A broker was stopped/);
   assert.doesNotMatch(findSection(postMortem, "Root cause"), /Not confirmed/);

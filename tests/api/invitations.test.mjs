@@ -6,34 +6,34 @@ import { desk, post } from "../browser/desk.mjs";
 import { openIncident } from "../support/operator.mjs";
 import { startPrometheusRoom } from "../browser/stub.mjs";
 
-let room;
+let server;
 let serial = 0;
 
 before(async () => {
-  room = await startPrometheusRoom((_, response) => response.writeHead(503).end());
+  server = await startPrometheusRoom((_, response) => response.writeHead(503).end());
 });
-after(() => room?.stop());
+after(() => server?.stop());
 
 /** An incident with the streams `prometheus` and `second`, which Ada holds if it is `solo`. */
 async function openWithStreams(fields) {
-  const slug = await openIncident(room.ada, `Team ${++serial}`, { "sources[0]": "prometheus", ...fields });
-  await room.ada.send("open-stream", { slug, name: "Second", source: "prometheus" });
+  const slug = await openIncident(server.ada, `Team ${++serial}`, { "sources[0]": "prometheus", ...fields });
+  await server.ada.send("open-stream", { slug, name: "Second", source: "prometheus" });
   return slug;
 }
 
 async function invite(slug, streams, fields) {
   const named = Object.fromEntries(streams.map((key, index) => [`streams[${index}]`, key]));
-  const { links } = await room.ada.send("invite", { slug, role: "investigator", hours: "1", ...named, ...fields });
+  const { links } = await server.ada.send("invite", { slug, role: "investigator", hours: "1", ...named, ...fields });
   return links.map(({ link }) => link.address.split("/").pop());
 }
 
 async function joinAsGuest(secret, name) {
-  const response = await post(room.address, undefined, "join", { secret, name });
-  const guest = desk(room.address, response.headers.getSetCookie()[0].split(";")[0]);
+  const response = await post(server.address, undefined, "join", { secret, name });
+  const guest = desk(server.address, response.headers.getSetCookie()[0].split(";")[0]);
   return { ...guest, landing: response.headers.get("location") };
 }
 
-const load = async (slug) => (await room.ada.get(`/i/${slug}/state`)).json();
+const load = async (slug) => (await server.ada.get(`/i/${slug}/state`)).json();
 const findId = async (slug, name) => Object.entries((await load(slug)).names).findLast(([, known]) => known.name === name)[0];
 const readBrief = async (client, slug) => (await client.get(`/i/${slug}/brief?welcome=1`)).text();
 
@@ -44,10 +44,10 @@ async function listOwners(slug) {
 
 test("one request makes a link for each stream, and each joiner lands on a brief with theirs", async () => {
   const slug = await openWithStreams({ solo: "on" });
-  await room.ada.send("write-impact", { slug, text: "No parcel gets a label." });
+  await server.ada.send("write-impact", { slug, text: "No parcel gets a label." });
   const [first, second] = await invite(slug, ["prometheus", "second"]);
   const guest = await joinAsGuest(first, "Gus");
-  await post(room.address, room.ben.cookie, "join", { secret: second });
+  await post(server.address, server.ben.cookie, "join", { secret: second });
   assert.deepEqual(await listOwners(slug), ["Gus", "Ben"]);
   assert.equal(guest.landing, `/i/${slug}/brief?welcome=1`);
   assert.match(await readBrief(guest, slug), /What is wrong.*No parcel gets a label.*Coordinator.*Ada.*Your first task.*Open Prometheus/s);
@@ -55,7 +55,7 @@ test("one request makes a link for each stream, and each joiner lands on a brief
 
 test("one request gives each person one link for all their streams", async () => {
   const slug = await openWithStreams();
-  for (const name of ["Third", "Fourth"]) await room.ada.send("open-stream", { slug, name, source: "prometheus" });
+  for (const name of ["Third", "Fourth"]) await server.ada.send("open-stream", { slug, name, source: "prometheus" });
   const choose = (...choices) => invite(slug, [], Object.fromEntries(choices.map((choice, index) => [`invitees[${index}]`, choice])));
   const secrets = await choose("prometheus:1", "second:2", "third:1", "fourth:");
   assert.equal(secrets.length, 2);
@@ -68,7 +68,7 @@ test("one request gives each person one link for all their streams", async () =>
 
 test("a link takes no stream from an investigator, and the brief says so", async () => {
   const slug = await openWithStreams();
-  await room.ben.send("own-stream", { slug, stream: "second", owner: await findId(slug, "Ben") });
+  await server.ben.send("own-stream", { slug, stream: "second", owner: await findId(slug, "Ben") });
   const [secret] = await invite(slug, ["prometheus", "second"], { together: "true" });
   const guest = await joinAsGuest(secret, "Hal");
   assert.deepEqual(await listOwners(slug), ["Hal", "Ben"]);
@@ -77,11 +77,11 @@ test("a link takes no stream from an investigator, and the brief says so", async
 
 test("a link gives nothing to a reader, or to the coordinator who tries it", async () => {
   const slug = await openWithStreams();
-  await room.ada.send("set-role", { slug, member: await findId(slug, "Ben"), role: "reader" });
+  await server.ada.send("set-role", { slug, member: await findId(slug, "Ben"), role: "reader" });
   const [secret] = await invite(slug, ["prometheus"]);
-  for (const { cookie } of [room.ada, room.ben]) await post(room.address, cookie, "join", { secret });
+  for (const { cookie } of [server.ada, server.ben]) await post(server.address, cookie, "join", { secret });
   assert.deepEqual(await listOwners(slug), [null, null]);
-  assert.match(await readBrief(room.ben, slug), /You were invited to Prometheus, but your role/);
+  assert.match(await readBrief(server.ben, slug), /You were invited to Prometheus, but your role/);
 });
 
 test("a guest who follows a second link stays one member, with the streams of both", async () => {
@@ -91,7 +91,7 @@ test("a guest who follows a second link stays one member, with the streams of bo
   const listMembers = async () => Object.keys((await load(slug)).state.members);
   const members = await listMembers();
   assert.match(await (await cleo.get(`/join/${second}`)).text(), /Continue as (<!>)?Cleo/);
-  const response = await post(room.address, cleo.cookie, "join", { secret: second });
+  const response = await post(server.address, cleo.cookie, "join", { secret: second });
   assert.equal(response.headers.get("location"), `/i/${slug}/brief?welcome=1`);
   assert.deepEqual(response.headers.getSetCookie(), []);
   assert.deepEqual(await listMembers(), members);
@@ -103,7 +103,7 @@ test("a second link does not raise a guest's role", async () => {
   const [forReaders] = await invite(slug, [], { role: "reader" });
   const guest = await joinAsGuest(forReaders, "Kim");
   const [secret] = await invite(slug, ["prometheus"]);
-  await post(room.address, guest.cookie, "join", { secret });
+  await post(server.address, guest.cookie, "join", { secret });
   assert.deepEqual(await listOwners(slug), [null, null]);
   assert.match(await readBrief(guest, slug), /You were invited to Prometheus, but your role/);
   await assert.rejects(guest.send("write-paragraph", { slug, text: "Hello." }), /403/);
@@ -111,15 +111,15 @@ test("a second link does not raise a guest's role", async () => {
 
 test("a revoked second link gives nothing, and a guest's access ends with their first link", async () => {
   const slug = await openWithStreams();
-  const findNewestLink = async () => (await room.ada.send("list-join-links", { slug }))[0].id;
+  const findNewestLink = async () => (await server.ada.send("list-join-links", { slug }))[0].id;
   const guest = await joinAsGuest((await invite(slug, []))[0], "Lou");
   const firstLink = await findNewestLink();
   const [revoked] = await invite(slug, ["prometheus"]);
-  await room.ada.send("revoke-join-link", { slug, link: await findNewestLink() });
+  await server.ada.send("revoke-join-link", { slug, link: await findNewestLink() });
   await assert.rejects(guest.send("join", { secret: revoked }), /unknown, expired or revoked/);
-  await post(room.address, guest.cookie, "join", { secret: (await invite(slug, ["second"]))[0] });
+  await post(server.address, guest.cookie, "join", { secret: (await invite(slug, ["second"]))[0] });
   assert.deepEqual(await listOwners(slug), [null, "Lou"]);
-  await room.ada.send("revoke-join-link", { slug, link: firstLink });
+  await server.ada.send("revoke-join-link", { slug, link: firstLink });
   await assert.rejects(guest.get("/rpc/incidents"), /401/);
 });
 
@@ -128,7 +128,7 @@ test("a guest of another incident joins as a new guest", async () => {
   const slug = await openWithStreams();
   const [secret] = await invite(slug, ["prometheus"]);
   assert.match(await (await guest.get(`/join/${secret}`)).text(), /Join as a guest/);
-  await post(room.address, guest.cookie, "join", { secret, name: "Mia K" });
+  await post(server.address, guest.cookie, "join", { secret, name: "Mia K" });
   assert.deepEqual(await listOwners(slug), ["Mia K", null]);
 });
 
@@ -136,26 +136,26 @@ test("an unknown stream, or a stream for a reader, creates no link", async () =>
   const slug = await openWithStreams();
   await assert.rejects(invite(slug, ["prometheus", "nowhere"]), /422.*no stream nowhere/);
   await assert.rejects(invite(slug, ["prometheus"], { role: "reader" }), /422.*only an investigator/);
-  assert.deepEqual(await room.ada.send("list-join-links", { slug }), []);
+  assert.deepEqual(await server.ada.send("list-join-links", { slug }), []);
 });
 
 /** Submits a dialog with the owners that it proposes. */
 async function acceptProposal(slug, dialog, endpoint, fields) {
-  const html = await (await room.ada.get(`/i/${slug}/people?dialog=${dialog}`)).text();
+  const html = await (await server.ada.get(`/i/${slug}/people?dialog=${dialog}`)).text();
   const proposed = [...html.matchAll(/<option value="([\w-]+:[^"]*)" selected/g)].map(([, value], index) => [`owners[${index}]`, value]);
-  await room.ada.send(endpoint, { slug, ...Object.fromEntries(proposed), ...fields });
+  await server.ada.send(endpoint, { slug, ...Object.fromEntries(proposed), ...fields });
   return html;
 }
 
 test("a handover gives the successor's stream and its questions to the outgoing coordinator", async () => {
   const slug = await openWithStreams();
   const ben = await findId(slug, "Ben");
-  await room.ben.send("own-stream", { slug, stream: "prometheus", owner: ben });
-  await room.ada.send("ask-question", { slug, stream: "prometheus", text: "Did errors on web-1 rise after 13:00?", from: "", to: "", component: "", metric: "" });
+  await server.ben.send("own-stream", { slug, stream: "prometheus", owner: ben });
+  await server.ada.send("ask-question", { slug, stream: "prometheus", text: "Did errors on web-1 rise after 13:00?", from: "", to: "", component: "", metric: "" });
   const html = await acceptProposal(slug, "hand-over", "hand-over-with-streams", { to: ben });
   assert.match(html, /The new owner gets its 1 open question\./);
   assert.deepEqual(await listOwners(slug), ["Ada", null]);
-  const page = await (await room.ben.get(`/i/${slug}/s/prometheus?text=up`)).text();
+  const page = await (await server.ben.get(`/i/${slug}/s/prometheus?text=up`)).text();
   assert.match(page, /You coordinate, so you ask instead of querying\. Ada runs this stream.*Ask Ada to run this query/s);
 });
 
@@ -174,8 +174,8 @@ for (const endpoint of ["end-solo-with-streams", "remove-member-with-streams"]) 
     const slug = await openWithStreams({ solo: "on" });
     const [secret] = await invite(slug, []);
     for (const name of ["Ivy", "Jo"]) await joinAsGuest(secret, name);
-    await room.ada.send("own-stream", { slug, stream: "second", owner: await findId(slug, "Ivy") });
-    const { hint } = await room.ada.send(endpoint, { slug, member: await findId(slug, "Jo"), "owners[0]": "second:" });
+    await server.ada.send("own-stream", { slug, stream: "second", owner: await findId(slug, "Ivy") });
+    const { hint } = await server.ada.send(endpoint, { slug, member: await findId(slug, "Jo"), "owners[0]": "second:" });
     assert.equal((await listOwners(slug))[1], "Ivy");
     assert.match(hint, /^Second keeps its owner\./);
   });
@@ -183,7 +183,7 @@ for (const endpoint of ["end-solo-with-streams", "remove-member-with-streams"]) 
 
 test("ending solo mode spreads the streams, and removing a member passes theirs on", async () => {
   const slug = await openWithStreams({ solo: "on" });
-  await room.ada.send("own-stream", { slug, stream: "second", owner: await findId(slug, "Ada") });
+  await server.ada.send("own-stream", { slug, stream: "second", owner: await findId(slug, "Ada") });
   const [secret] = await invite(slug, []);
   const ivy = await joinAsGuest(secret, "Ivy");
   await joinAsGuest(secret, "Jo");

@@ -7,25 +7,25 @@ import process from "node:process";
 import { test } from "node:test";
 import { URL, URLSearchParams } from "node:url";
 import { gzipSync } from "node:zlib";
-import { startIdleRoom } from "../support/load.mjs";
+import { startIdleServer } from "../support/load.mjs";
 
 test("a JSON log is analyzed, filtered by level and imported", async (context) => {
-  const room = await startIdleRoom();
-  context.after(() => room.stop());
-  const getJson = async (path) => (await room.ada.get(path)).json();
+  const server = await startIdleServer();
+  context.after(() => server.stop());
+  const getJson = async (path) => (await server.ada.get(path)).json();
   const query = (name, params) =>
-    getJson(`/rpc/${name}?${new URLSearchParams({ slug: room.slug, evidence: "E-1", ...params })}`);
+    getJson(`/rpc/${name}?${new URLSearchParams({ slug: server.slug, evidence: "E-1", ...params })}`);
 
-  const response = await fetch(`${room.address}/i/${room.slug}/s/prometheus/upload?name=log&timeline=moments`, {
+  const response = await fetch(`${server.address}/i/${server.slug}/s/prometheus/upload?name=log&timeline=moments`, {
     method: "PUT",
-    headers: { cookie: room.ada.cookie, "sec-fetch-site": "same-origin" },
+    headers: { cookie: server.ada.cookie, "sec-fetch-site": "same-origin" },
     body: gzipSync(readFileSync(new URL("../samples/inputs/json-log-epoch.log", import.meta.url))),
   });
   assert.match(await response.text(), /Added 4 entries, 8 Apr 09:10 to 09:13 UTC/);
 
   assert.match(JSON.stringify(await query("file-report")), /2 errors and 1 warning/);
   assert.equal((await query("file-text", { "filter[level]": "error" })).matches, 2);
-  const { state } = await getJson(`/i/${room.slug}/state`);
+  const { state } = await getJson(`/i/${server.slug}/state`);
   assert.deepEqual(
     Object.values(state.moments).map((moment) => moment.text),
     ["INFO Booking accepted", "WARN Payment is slow", "ERROR Payment timed out", "ERROR Booking abandoned"],

@@ -64,16 +64,16 @@ test("an ordinary election is no loss of the leader", async (context) => {
 });
 
 test("uploaded files", async (context) => {
-  const room = await startPrometheusRoom((_, response) => response.writeHead(503).end());
-  context.after(() => room.stop());
-  const rest = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
+  const server = await startPrometheusRoom((_, response) => response.writeHead(503).end());
+  context.after(() => server.stop());
+  const rest = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`);
   const upload = async (lines) => (await rest.call("/streams/prometheus/files?name=kafka.log", lines.join(""))).id;
 
   await context.test("the page of a request log shows a timeout that p99 hides", async () => {
     const logCommit = (ms) =>
       `[2026-06-02 13:00:00,000] DEBUG Completed request:RequestHeader(apiKey=OFFSET_COMMIT, apiVersion=3, clientId=a, correlationId=7) -- {},response:{} from connection a-b;totalTime:${ms},remoteTime:${ms} (kafka.request.logger)\n`;
     const id = await upload([...Array(200).fill(12.3456), 5001.942].map(logCommit));
-    const html = await (await room.ada.get(`/i/${room.slug}/${id}`)).text();
+    const html = await (await server.ada.get(`/i/${server.slug}/${id}`)).text();
     const text = html.replace(/<script[^]*?<\/script>/g, "").replace(/(<[^>]*>)+/g, " ");
     assert.match(text, /the slowest is OFFSET_COMMIT with 5001\.942 ms/);
     assert.match(text, /OFFSET_COMMIT 201 12\.35 12\.35 .* 5,?001\.94 /);

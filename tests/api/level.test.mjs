@@ -4,13 +4,13 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { startDemo } from "../browser/demo.mjs";
 import { desk } from "../browser/desk.mjs";
-import { answerAsQueue, buildGroup, describeSource, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
+import { answerAsQueue, buildGroup, describeSource, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 
 const toMinute = (minute) => `2026-09-10T13:${String(minute).padStart(2, "0")}:00Z`;
 const readText = async (person, path) => (await person.get(path)).text();
 
 test("a level on a file", async (context) => {
-  const site = await startAlertRoom(context, describeSource("metrics", "prometheus", await startWatchedSource(context, answerAsQueue)));
+  const site = await startAlertServer(context, describeSource("metrics", "prometheus", await startWatchedSource(context, answerAsQueue)));
   const { ada, slug } = site;
   const send = (form, fields) => ada.send(form, { slug, ...fields });
   const upload = async (name, lines) => (await site.api.call(`/incidents/${slug}/evidence`, { stream: "metrics", title: name, file_name: name, text: lines.join("\n") })).id;

@@ -8,11 +8,11 @@ import { createToken, restClient } from "../support/agents.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 import { openCase } from "./proof.mjs";
 
-const room = await startPrometheusRoom((_, response) => response.writeHead(404).end());
-after(() => room.stop());
+const server = await startPrometheusRoom((_, response) => response.writeHead(404).end());
+after(() => server.stop());
 const stream = "prometheus";
-const token = createToken(room.data, "Script", { user: "Ada" });
-const rest = restClient(room.address, token, `/incidents/${room.slug}`);
+const token = createToken(server.data, "Script", { user: "Ada" });
+const rest = restClient(server.address, token, `/incidents/${server.slug}`);
 
 const load = async (name) => String(await sample(`inputs/${name}`));
 const upload = async (text) => (await rest.call(`/streams/${stream}/files?name=upload`, text)).id;
@@ -169,7 +169,7 @@ test("so is a record that is not valid JSON", () => {
 
 test("a post-mortem quotes an entry from Loki by its message", async () => {
   const record = { labels: { pod: "desk-1" }, line: JSON.stringify({ level: "error", msg: 'no "night" fare' }), timestamp: "2026-04-07T08:12:09Z" };
-  const incident = await openCase(room, token, stream);
+  const incident = await openCase(server, token, stream);
   const id = await incident.upload(`${JSON.stringify(record)}\n`);
   assert.match(await incident.prove(`A fare is missing on desk-1 (${id}:1).`, id), /^08:12:09 ERROR no "night" fare pod=desk-1$/m);
 });
@@ -183,7 +183,7 @@ test("a citation shows its line, whichever entry that line belongs to", async ()
     ["frames-behind-time-and-bar.log", 3, /async book/],
     ["json-after-comment.json", 18, /2026-04-07T03:00:00Z/],
   ]) {
-    const incident = await openCase(room, token, stream);
+    const incident = await openCase(server, token, stream);
     const id = await incident.upload(await load(name));
     assert.match(await incident.prove(`It failed (${id}:${line}).`, id), expected);
   }
@@ -191,7 +191,7 @@ test("a citation shows its line, whichever entry that line belongs to", async ()
 
 test("the CSV download lists the same entries", async () => {
   const id = await upload(await load("loki-colour-codes.jsonl"));
-  const rows = (await (await room.ada.get(`/i/${room.slug}/${id}/table.csv`)).text()).split("\n");
+  const rows = (await (await server.ada.get(`/i/${server.slug}/${id}/table.csv`)).text()).split("\n");
   assert.equal(rows[1], "2026-04-07T08:12:09Z,level=error pod=ferry-desk-1,ramp is stuck");
 });
 

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { connectHttp, createToken } from "../support/agents.mjs";
-import { FAULT, answerAsQueue, buildGroup, describeSource, startAlertRoom, startWatchedSource, toTime } from "../support/alerts.mjs";
+import { FAULT, answerAsQueue, buildGroup, describeSource, startAlertServer, startWatchedSource, toTime } from "../support/alerts.mjs";
 
 const DAY = 86_400;
 const STALL_SECS = 600;
@@ -28,7 +28,7 @@ function answer(request) {
 
 test("long ranges", async (context) => {
   const source = await startWatchedSource(context, answer);
-  const site = await startAlertRoom(context, describeSource("metrics", "prometheus", source));
+  const site = await startAlertServer(context, describeSource("metrics", "prometheus", source));
   const { ada, api } = site;
   const loadText = async (path) => (await ada.get(path)).text();
   const loadChart = async (slug, id) => JSON.parse(await loadText(`/i/${slug}/${id}/chart.json`));

@@ -10,7 +10,7 @@ import { startRoom, startSource } from "../browser/stub.mjs";
 let releaseLookups;
 const lookupsReleased = new Promise((resolve) => (releaseLookups = resolve));
 const [tokens, agents] = [{}, {}];
-let source, room;
+let source, server;
 
 before(async () => {
   source = await startSource(async (request, response) => {
@@ -19,16 +19,16 @@ before(async () => {
     const data = isLookup ? ["kafka_server_replicamanager_leadercount"] : { resultType: "matrix", result: [] };
     response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify({ status: "success", data }));
   });
-  room = await startRoom(`[[source]]\nname = "metrics"\nkind = "prometheus"\nurl = "${source.address}"\npolicy = { timeout_secs = 600 }\n`, "metrics");
+  server = await startRoom(`[[source]]\nname = "metrics"\nkind = "prometheus"\nurl = "${source.address}"\npolicy = { timeout_secs = 600 }\n`, "metrics");
   for (const [role, scope] of Object.entries({ investigator: { stream: "metrics" }, coordinator: { role: "coordinator" }, reader: { role: "reader" } })) {
-    tokens[role] = createToken(room.data, role, { incident: room.slug, ...scope });
-    agents[role] = await connectHttp(room.address, tokens[role]);
+    tokens[role] = createToken(server.data, role, { incident: server.slug, ...scope });
+    agents[role] = await connectHttp(server.address, tokens[role]);
   }
 });
 after(async () => {
   releaseLookups();
   for (const { client } of Object.values(agents)) await client.close();
-  await room?.stop();
+  await server?.stop();
   source?.close();
 });
 
@@ -60,12 +60,12 @@ test("optional fields have a plain type, unless the URL asks for nullable ones",
   }
   await agents.reader.call("list_items", { kind: "finding", status: null });
 
-  const { client } = await connectBridge(`${room.address}/?schemas=nullable`, tokens.reader);
+  const { client } = await connectBridge(`${server.address}/?schemas=nullable`, tokens.reader);
   const { tools } = await client.listTools();
   await client.close();
   const { id, fields } = tools.find(({ name }) => name === "get_evidence").inputSchema.properties;
   assert.deepEqual([id.type, fields.type], ["string", ["array", "null"]]);
-  const refused = await fetch(`${room.address}/mcp?schemas=strict`, { method: "POST", headers: { authorization: `Bearer ${tokens.reader}` } });
+  const refused = await fetch(`${server.address}/mcp?schemas=strict`, { method: "POST", headers: { authorization: `Bearer ${tokens.reader}` } });
   assert.match((await refused.json()).detail, /`plain` or `nullable`/);
 });
 
@@ -80,12 +80,12 @@ test("unknown fields and half-filled objects are still refused", async () => {
 test("a request with a million values is refused before it is parsed", async () => {
   const body = `{"text": [${"[],".repeat(1_000_000)}[]]}`;
   const headers = { authorization: `Bearer ${tokens.coordinator}`, "content-type": "application/json" };
-  assert.equal((await fetch(`${room.address}/mcp`, { method: "POST", headers, body })).status, 413);
-  assert.equal((await restClient(room.address, tokens.coordinator).send(`/incidents/${room.slug}/note`, body)).status, 413);
+  assert.equal((await fetch(`${server.address}/mcp`, { method: "POST", headers, body })).status, 413);
+  assert.equal((await restClient(server.address, tokens.coordinator).send(`/incidents/${server.slug}/note`, body)).status, 413);
 });
 
 test("the bridge does not answer a cancelled request", async () => {
-  const bridge = spawn(process.env.INQUEST_BIN, ["mcp", "--server", room.address], { env: { INQUEST_TOKEN: tokens.reader } });
+  const bridge = spawn(process.env.INQUEST_BIN, ["mcp", "--server", server.address], { env: { INQUEST_TOKEN: tokens.reader } });
   const messages = [
     { id: 1, method: "tools/call", params: { name: "wait_for_questions", arguments: {} } },
     { id: "1", method: "tools/call", params: { name: "get_briefing", arguments: {} } },

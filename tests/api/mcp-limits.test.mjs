@@ -30,17 +30,17 @@ const replyWith = (value) => () => ({ content: [{ type: "text", text: typeof val
 async function start(context, tool) {
   const replay = await startMcpReplay("opensearch-mcp", [{ name: "run", ...tool }]);
   context.after(() => replay.close());
-  const room = await startRoom(`[[source]]\nname = "${stream}"\nkind = "mcp"\nurl = "${replay.url}"\ntools = ["run"]\n`, stream, EXACT_ALLOCATOR);
-  context.after(() => room.stop());
-  const readPeakMib = () => Number(readFileSync(`/proc/${room.pid}/status`, "utf8").match(/VmHWM:\s+(\d+)/)[1]) / 1024;
-  await (await room.ada.get(`/i/${room.slug}`)).text();
+  const server = await startRoom(`[[source]]\nname = "${stream}"\nkind = "mcp"\nurl = "${replay.url}"\ntools = ["run"]\n`, stream, EXACT_ALLOCATOR);
+  context.after(() => server.stop());
+  const readPeakMib = () => Number(readFileSync(`/proc/${server.pid}/status`, "utf8").match(/VmHWM:\s+(\d+)/)[1]) / 1024;
+  await (await server.ada.get(`/i/${server.slug}`)).text();
   const idleMib = readPeakMib();
   return {
-    room,
-    rest: restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`),
+    server,
+    rest: restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`),
     async assertSmall(...pages) {
       for (const page of pages) {
-        const { byteLength } = await (await room.ada.get(`/i/${room.slug}/${page}`)).arrayBuffer();
+        const { byteLength } = await (await server.ada.get(`/i/${server.slug}/${page}`)).arrayBuffer();
         assert.ok(byteLength <= MAX_PAGE_BYTES, `${page} has ${byteLength} bytes`);
       }
       const growthMib = readPeakMib() - idleMib;
@@ -71,8 +71,8 @@ for (const [name, build] of Object.entries(replies)) {
 
 test("a list of tools with too many values is refused with its limit", async (context) => {
   const inputSchema = { type: "object", examples: listOf(1_500_000, () => 0) };
-  const { room, assertSmall } = await start(context, { inputSchema });
-  const loadObstacle = async () => (await (await room.ada.get(`/rpc/tool-form?${new URLSearchParams({ slug: room.slug, stream, text: "run" })}`)).json()).obstacle;
+  const { server, assertSmall } = await start(context, { inputSchema });
+  const loadObstacle = async () => (await (await server.ada.get(`/rpc/tool-form?${new URLSearchParams({ slug: server.slug, stream, text: "run" })}`)).json()).obstacle;
   const obstacle = await until("the list of tools", async () => {
     const current = String(await loadObstacle());
     return !/not listed its tools yet|busy/.test(current) && current;
@@ -84,15 +84,15 @@ test("a list of tools with too many values is refused with its limit", async (co
 test("a schema that would make a huge form is called as text", async (context) => {
   const properties = objectOf(150, (index) => [`p${index}`, { $ref: "#/$defs/Choice" }]);
   const inputSchema = { type: "object", properties, $defs: { Choice: { enum: listOf(2000, (index) => `v${index}`) } } };
-  const { room, rest, assertSmall } = await start(context, { inputSchema, reply: replyWith("done") });
-  await until("the list of tools", async () => /too many arguments or options|v1999/.test(await (await room.ada.get(`/i/${room.slug}/s/${stream}`)).text()));
+  const { server, rest, assertSmall } = await start(context, { inputSchema, reply: replyWith("done") });
+  await until("the list of tools", async () => /too many arguments or options|v1999/.test(await (await server.ada.get(`/i/${server.slug}/s/${stream}`)).text()));
   await assertSmall(`s/${stream}`);
   assert.equal((await rest.call("/queries", { stream, query: 'run {"p0": "v1"}' })).outcome, "value");
 });
 
 test("half an emoji is read as a replacement character", async (context) => {
-  const { room, rest } = await start(context, { description: "Cut \ud83d", reply: replyWith("line one a\ud83db") });
+  const { server, rest } = await start(context, { description: "Cut \ud83d", reply: replyWith("line one a\ud83db") });
   const result = await rest.call("/queries", { stream, query: "run {}" });
   assert.match(JSON.stringify(result), /line one a\ufffdb/);
-  await until("the tool's description", async () => (await (await room.ada.get(`/i/${room.slug}/s/${stream}`)).text()).includes("Cut \ufffd"));
+  await until("the tool's description", async () => (await (await server.ada.get(`/i/${server.slug}/s/${stream}`)).text()).includes("Cut \ufffd"));
 });

@@ -20,17 +20,17 @@ const SHAPES = JSON.parse(readFileSync(new URL("mcp-shapes.json", import.meta.ur
 /** What the tool `run` returns next. */
 let result;
 const replay = await startMcpReplay("opensearch-mcp", [{ name: "run", reply: () => result }]);
-const room = await startRoom(`[[source]]\nname = "${stream}"\nkind = "mcp"\nurl = "${replay.url}"\ntools = ["run", "SearchIndexTool"]\n`, stream);
+const server = await startRoom(`[[source]]\nname = "${stream}"\nkind = "mcp"\nurl = "${replay.url}"\ntools = ["run", "SearchIndexTool"]\n`, stream);
 after(async () => {
-  await room.stop();
+  await server.stop();
   replay.close();
 });
-const token = createToken(room.data, "Script", { user: "Ada" });
+const token = createToken(server.data, "Script", { user: "Ada" });
 
 const asText = (value) => ({ content: [{ type: "text", text: typeof value === "string" ? value : JSON.stringify(value) }] });
 
 async function openIncident() {
-  const incident = await openCase(room, token, stream);
+  const incident = await openCase(server, token, stream);
   const callTool = (name, toolArguments) => incident.call("/queries", { stream, query: `${name} ${JSON.stringify(toolArguments)}` });
   return {
     ...incident,
@@ -40,8 +40,8 @@ async function openIncident() {
       return callTool("run", toolArguments);
     },
     calculate: (sql, id) => incident.call("/calculations", { stream, sql: sql.replace("REPLY", id.replace("-", "_")) }),
-    download: (path) => room.ada.get(`/i/${incident.slug}/${path}`),
-    redact: (text) => room.ada.send("redact", { slug: incident.slug, text, why: "A secret." }),
+    download: (path) => server.ada.get(`/i/${incident.slug}/${path}`),
+    redact: (text) => server.ada.send("redact", { slug: incident.slug, text, why: "A secret." }),
   };
 }
 
@@ -105,7 +105,7 @@ test("a number that the reply only repeats from the call is not confirmed", asyn
 });
 
 test("an agent's queries are marked as destructive, since a tool may write", async (t) => {
-  const { client } = await connectHttp(room.address, createToken(room.data, "Helper", { user: "Ada", agent: true }));
+  const { client } = await connectHttp(server.address, createToken(server.data, "Helper", { user: "Ada", agent: true }));
   t.after(() => client.close());
   const { tools } = await client.listTools();
   const isDestructive = (name) => tools.find((tool) => tool.name === name).annotations.destructiveHint;
@@ -240,9 +240,9 @@ test("a rerun is compared, and a row that it lacks is not called gone", async ()
   const { receive, slug } = await openIncident();
   const first = await receive(asText([...PODS, { pod: "web-3", restarts: 1 }]));
   const second = await receive(asText([{ ...PODS[0], restarts: 320 }, PODS[1]]));
-  const comparison = await (await room.ada.get(`/rpc/comparison?slug=${slug}&evidence=${second.id}&baseline=${first.id}`)).json();
+  const comparison = await (await server.ada.get(`/rpc/comparison?slug=${slug}&evidence=${second.id}&baseline=${first.id}`)).json();
   assert.equal(comparison.summary, "1 changed, 1 not comparable, 1 unchanged");
-  await assert.rejects(room.ada.send("run-baseline", { slug, evidence: first.id, period: "day" }), /no time range/);
+  await assert.rejects(server.ada.send("run-baseline", { slug, evidence: first.id, period: "day" }), /no time range/);
 });
 
 test("a redaction removes a reply and its rows, however deeply the secret is escaped", async () => {

@@ -5,13 +5,13 @@ import { after, test } from "node:test";
 import { createToken, restClient } from "../support/agents.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 
-const room = await startPrometheusRoom(async (_, response) => {
+const server = await startPrometheusRoom(async (_, response) => {
   response.writeHead(200, { "content-type": "application/json" }).end(await sample("prometheus3/range.json"));
 });
-after(() => room.stop());
-const { ada, slug } = room;
+after(() => server.stop());
+const { ada, slug } = server;
 const stream = "prometheus";
-const { call } = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${slug}`);
+const { call } = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${slug}`);
 
 test("a step or support that answers a test belongs to the tested hypothesis", async () => {
   for (const text of ["The disks are slow.", "The network is slow."]) {
@@ -33,7 +33,7 @@ test("a step or support that answers a test belongs to the tested hypothesis", a
 const readSteps = async (id) => (await call(`/items/${id}`)).steps;
 
 test("a step joins somebody else's hypothesis only if its author names that", async () => {
-  const record = async (text, fields) => (await room.ben.send("record-finding-with-meaning", { slug, stream, text, evidence: "E-1", "meaning[kind]": "cause", ...fields })).ids;
+  const record = async (text, fields) => (await server.ben.send("record-finding-with-meaning", { slug, stream, text, evidence: "E-1", "meaning[kind]": "cause", ...fields })).ids;
   const [first, own] = await record("The pool is empty.");
   const [second] = await record("A job holds the connections.");
   assert.deepEqual((await readSteps(own)).map(({ finding }) => finding), [first, second]);

@@ -24,14 +24,14 @@ for (const [condition, spoil] of [["missing", remove], ["damaged", damage]]) {
   test(`a pinned chart returns when its ${condition} blob is restored`, async (t) => {
     const values = Array.from({ length: 10 }, (_, minute) => [START_SECS + 60 * minute, String(minute + 1)]);
     const body = JSON.stringify({ status: "success", data: { resultType: "matrix", result: [{ metric: { job: "web" }, values }] }, padding: PADDING });
-    const room = await startPrometheusRoom((_, response) => response.setHeader("content-type", "application/json").end(body));
-    t.after(room.stop);
-    const { slug } = room;
-    await room.ada.run(slug, { stream: "prometheus", language: "promql", text: "queue_size", from: "2026-09-10 13:00", to: "2026-09-10 13:10", step: "60" });
-    await room.ada.send("pin-chart", { slug, evidence: "E-1", pinned: "true" });
-    const readCard = async () => (await (await room.ada.get(`/rpc/overview?slug=${slug}`)).json()).view.charts.cards[0];
+    const server = await startPrometheusRoom((_, response) => response.setHeader("content-type", "application/json").end(body));
+    t.after(server.stop);
+    const { slug } = server;
+    await server.ada.run(slug, { stream: "prometheus", language: "promql", text: "queue_size", from: "2026-09-10 13:00", to: "2026-09-10 13:10", step: "60" });
+    await server.ada.send("pin-chart", { slug, evidence: "E-1", pinned: "true" });
+    const readCard = async () => (await (await server.ada.get(`/rpc/overview?slug=${slug}`)).json()).view.charts.cards[0];
 
-    const [bodies, backup] = [join(room.data, "bodies"), await scratchFolder(t)];
+    const [bodies, backup] = [join(server.data, "bodies"), await scratchFolder(t)];
     await cp(bodies, backup, { recursive: true });
     await spoil(bodies);
     const meanwhile = await readCard();

@@ -19,7 +19,7 @@ const SERIES = {
   failed_total: [0, 0, 0, 0, 0.31, 0.71, 0.45, 0.52, 0.63, 0.38, 0.85],
   vector: [731942, 731942],
 };
-let room, source, person, agent;
+let server, source, person, agent;
 
 before(async () => {
   source = await startSource((request, response, body) => {
@@ -28,21 +28,21 @@ before(async () => {
     response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify({ status: "success", data: { resultType: "matrix", result } }));
   });
   const metrics = `[[source]]\nname = "metrics"\nkind = "prometheus"\nurl = "${source.address}"\n`;
-  room = await startRoom(`${metrics}[[source]]\nname = "code"\nkind = "git"\nurl = "${BUNDLE}"\n`, "metrics");
-  person = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
-  agent = await connectHttp(room.address, createToken(room.data, "Agent", { incident: room.slug, stream: "metrics" }));
+  server = await startRoom(`${metrics}[[source]]\nname = "code"\nkind = "git"\nurl = "${BUNDLE}"\n`, "metrics");
+  person = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`);
+  agent = await connectHttp(server.address, createToken(server.data, "Agent", { incident: server.slug, stream: "metrics" }));
 });
 after(async () => {
   await agent?.client.close();
   source?.close();
-  await room?.stop();
+  await server?.stop();
 });
 
 const outcomes = ({ numbers }) => numbers.map(({ text, status, reason }) => `${text} ${reason ?? status}`);
 const query = async (text) => (await agent.call("run_query", { query: text, ...window, step: "60s" })).id;
 const claim = (text, ...evidence) => agent.call("record_finding", { text, evidence });
 const pasteAsAgent = async (text) => (await agent.call("attach_evidence", { title: "Output", text })).id;
-const pasteAsPerson = async (text) => (await room.ada.send("add-paste", { slug: room.slug, stream: "metrics", title: "Output", text })).ids[0];
+const pasteAsPerson = async (text) => (await server.ada.send("add-paste", { slug: server.slug, stream: "metrics", title: "Output", text })).ids[0];
 
 test("each kind of misquote is named, and accused only if the evidence has another value", async () => {
   const latency = await query("histogram_quantile(0.9, sum by (le) (rate(duration_seconds_bucket[1m])))");
@@ -162,7 +162,7 @@ test("the drafted Impact and status keep the numbers of their findings confirmed
     person.call("/findings", { stream: "metrics", text, evidence: [await pasteAsPerson(pasted)], meaning, hypothesis });
   const cause = await record("The cache holds 4,170 cards.", "cause", "cards=4170\n");
   await record("In all, 323 bookings failed.", "impact", "failed=323\n", cause.new_hypothesis);
-  const page = await (await room.ada.get(`/i/${room.slug}`)).text();
+  const page = await (await server.ada.get(`/i/${server.slug}`)).text();
   const drafts = [...page.matchAll(/class="summary-draft".*?name="text" value="([^"]*)"/gs)].map(([, text]) => text);
   const checked = [];
   for (const text of drafts) checked.push(...outcomes(await person.call("/note", { text })));
@@ -183,7 +183,7 @@ test("citing a sample takes nothing from the other numbers, and its time is not 
   for (const citation of [`${id} at 13:05:00`, `(${id} at 13:05:00)`]) {
     assert.deepEqual(outcomes(await claim(`${text} ${citation}`, id)), ["0% found", "71% found"]);
   }
-  await room.ada.send("write-section", { slug: room.slug, part: "summary", text: `${text} (${id} at 13:05:00) (${id} \`job="web"\` at 13:00:00).` });
+  await server.ada.send("write-section", { slug: server.slug, part: "summary", text: `${text} (${id} at 13:05:00) (${id} \`job="web"\` at 13:00:00).` });
   assert.match(await person.call("/exports/post-mortem?appendices=evidence"), /13:01:00 deploy\.? \\?\[1\\?\]\.?\n/);
 });
 

@@ -42,15 +42,15 @@ const source = await startSource((request, response, body) => {
 });
 const configure = (name, kind, url, rest = "") => `[[source]]\nname = "${name}"\nkind = "${kind}"\nurl = "${url}"\n${rest}\n`;
 const sources = [configure("metrics", "prometheus", source.address), configure("logs", "search", `${source.address}/logs`, 'index = "logs"'), configure("code", "git", BUNDLE)];
-const room = await startRoom(sources.join(""), "metrics");
-const token = createToken(room.data, "Script", { user: "Ada" });
-const { slug: incident } = await restClient(room.address, token).call("/incidents", { title: "Citations", solo: true });
-const script = restClient(room.address, token, `/incidents/${incident}`);
-const agent = await connectHttp(room.address, createToken(room.data, "Helper", { user: "Ada", agent: true }));
+const server = await startRoom(sources.join(""), "metrics");
+const token = createToken(server.data, "Script", { user: "Ada" });
+const { slug: incident } = await restClient(server.address, token).call("/incidents", { title: "Citations", solo: true });
+const script = restClient(server.address, token, `/incidents/${incident}`);
+const agent = await connectHttp(server.address, createToken(server.data, "Helper", { user: "Ada", agent: true }));
 const clone = await mkdtemp(join(tmpdir(), "inquest-clone-"));
 after(async () => {
   await agent.client.close();
-  await room.stop();
+  await server.stop();
   source.close();
   await rm(clone, { recursive: true });
 });
@@ -63,8 +63,8 @@ const refuse = (id, fields) => agent.refuse("get_evidence", { incident, id, ...f
 const readRows = (text) => new Map(text.split("\n").map((row) => row.match(/^(\d+): (.*)$/)).map(([, number, line]) => [Number(number), line]));
 
 async function upload(name, body) {
-  const headers = { cookie: room.ada.cookie, "sec-fetch-site": "same-origin" };
-  const response = await fetch(`${room.address}/i/${incident}/s/metrics/upload?name=${name}`, { method: "PUT", headers, body });
+  const headers = { cookie: server.ada.cookie, "sec-fetch-site": "same-origin" };
+  const response = await fetch(`${server.address}/i/${incident}/s/metrics/upload?name=${name}`, { method: "PUT", headers, body });
   assert.ok(response.ok);
   return (await response.text()).split("\n")[0];
 }

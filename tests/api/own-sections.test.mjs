@@ -14,17 +14,17 @@ const folder = await mkdtemp(join(tmpdir(), "inquest-sections-"));
 await writeFile(join(folder, "team.md"), `\ufeff${TEMPLATE}`);
 const source = await startSource((_, response) => response.writeHead(404).end());
 const configure = (file) => `[post_mortem]\ntemplate_file = "${file}"\n[[source]]\nname = "metrics"\nkind = "prometheus"\nurl = "${source.address}"\n`;
-const room = await startRoom(configure(join(folder, "team.md")), "metrics");
+const server = await startRoom(configure(join(folder, "team.md")), "metrics");
 after(async () => {
   source.close();
-  await room.stop();
+  await server.stop();
   await rm(folder, { recursive: true });
 });
 
-const send = (endpoint, fields) => room.ada.send(endpoint, { slug: room.slug, ...fields });
+const send = (endpoint, fields) => server.ada.send(endpoint, { slug: server.slug, ...fields });
 const write = (text) => send("write-section", { part: "what_happened", text: text.replaceAll("\n", "\r\n") });
-const read = async (path) => (await room.ada.get(`/i/${room.slug}/${path}`)).text();
-const readEditor = async () => (await room.ada.get(`/rpc/own-sections?slug=${room.slug}`)).json();
+const read = async (path) => (await server.ada.get(`/i/${server.slug}/${path}`)).text();
+const readEditor = async () => (await server.ada.get(`/rpc/own-sections?slug=${server.slug}`)).json();
 
 test("the file prefills the editor, also without scripts, and prints nothing by itself", async () => {
   assert.equal(await readEditor(), TEMPLATE);

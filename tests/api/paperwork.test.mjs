@@ -9,19 +9,19 @@ const IMPACT = "Nobody could book";
 const REASON = "The release changed only a comment";
 const stream = "prometheus";
 
-const room = await startPrometheusRoom(async (_, response) => {
+const server = await startPrometheusRoom(async (_, response) => {
   response.writeHead(200, { "content-type": "application/json" }).end(await sample("prometheus3/range.json"));
 });
-after(() => room.stop());
-const token = createToken(room.data, "Script", { user: "Ada" });
+after(() => server.stop());
+const token = createToken(server.data, "Script", { user: "Ada" });
 
 /** An incident with the results E-1 and E-2. */
 async function open(title, onset = "2026-09-10 02:00") {
-  const slug = await room.ada.send("open-incident", { title, severity: "2", onset, description: "", labels: "", "sources[0]": stream, streams: "", solo: "on" });
-  const { call } = restClient(room.address, token, `/incidents/${slug}`);
+  const slug = await server.ada.send("open-incident", { title, severity: "2", onset, description: "", labels: "", "sources[0]": stream, streams: "", solo: "on" });
+  const { call } = restClient(server.address, token, `/incidents/${slug}`);
   for (const query of ["up", "errors"]) await call("/queries", { stream, query, from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:10:00Z" });
-  const send = (endpoint, fields, person = room.ada) => person.send(endpoint, { slug, ...fields });
-  const readPage = async (path) => (await room.ada.get(`/i/${slug}${path}`)).text();
+  const send = (endpoint, fields, person = server.ada) => person.send(endpoint, { slug, ...fields });
+  const readPage = async (path) => (await server.ada.get(`/i/${slug}${path}`)).text();
   return {
     call,
     send,
@@ -63,7 +63,7 @@ test("conceding a dispute rules out the hypothesis with the dispute's reason and
   const { call, record, send, readPage, readText, readReport } = await open("Conceded");
   await record("cause", "The release is slow.");
   const why = `${REASON} (E-2), so F-1 is wrong.`;
-  await send("note-contradiction", { sides: "F-1", text: why }, room.ben);
+  await send("note-contradiction", { sides: "F-1", text: why }, server.ben);
   const dialog = await readPage("?dialog=retract&item=F-1");
   const findInput = (name) => dialog.match(/<input[^>]*>/g).find((input) => input.includes(`name="${name}"`));
   assert.ok(findInput("why").includes(why));

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { FAULT, answerAsQueue, buildGroup, createGate, describeSource, hang, startAlertRoom, startWatchedSource, toTime } from "../support/alerts.mjs";
+import { FAULT, answerAsQueue, buildGroup, createGate, describeSource, hang, startAlertServer, startWatchedSource, toTime } from "../support/alerts.mjs";
 import { until } from "../browser/desk.mjs";
 
 const NAMES = ["up", "process_start_time_seconds", "node_boot_time_seconds", "node_vmstat_oom_kill"];
@@ -22,28 +22,28 @@ async function start(context, permits, intercept = () => undefined) {
     }
     return answer ?? (request.path.includes("__name__") ? NAMES : answerAsQueue(request));
   });
-  const room = await startAlertRoom(context, describeSource("metrics", "prometheus", metrics, `permits = ${permits}`));
+  const server = await startAlertServer(context, describeSource("metrics", "prometheus", metrics, `permits = ${permits}`));
   /** The source answers no search until `expected` have arrived, so a slow machine cannot lower the peak. */
   const runPass = async (expected) => {
-    const slug = await room.notify(buildGroup("Backlog"));
+    const slug = await server.notify(buildGroup("Backlog"));
     await until("the searches", () => load.running >= expected);
     // Any surplus search was sent together with these, and so before this write.
-    await room.api.call(`/incidents/${room.slug}/status`, { status: "mitigated" });
+    await server.api.call(`/incidents/${server.slug}/status`, { status: "mitigated" });
     gate.resolve();
-    await room.waitForEnd(slug);
+    await server.waitForEnd(slug);
     return slug;
   };
-  return { metrics, room, load, runPass };
+  return { metrics, server, load, runPass };
 }
 
 test("a first look leaves a permit for people and one for readings, and its record does not depend on their number", async (context) => {
   const records = [];
   for (const [permits, expected] of [[4, 2], [1, 1]]) {
-    const { room, load, runPass } = await start(context, permits);
+    const { server, load, runPass } = await start(context, permits);
     const slug = await runPass(expected);
     assert.equal(load.peak, expected);
-    const [{ evidence }] = (await room.api.call(`/incidents/${slug}/analyses/changes`)).scans;
-    records.push(await (await room.ada.get(`/i/${slug}/${evidence}/raw`)).text());
+    const [{ evidence }] = (await server.api.call(`/incidents/${slug}/analyses/changes`)).scans;
+    records.push(await (await server.ada.get(`/i/${slug}/${evidence}/raw`)).text());
   }
   assert.match(records[0], /node_boot_time_seconds/);
   assert.equal(records[0], records[1]);
@@ -57,9 +57,9 @@ test("after a server error, a scan sends one request at a time", async (context)
 
 test("running queries count against a scan's permits", async (context) => {
   const isSlow = ({ query }) => query.startsWith("slow");
-  const { metrics, room, load, runPass } = await start(context, 4, (request) => (isSlow(request) ? hang() : undefined));
+  const { metrics, server, load, runPass } = await start(context, 4, (request) => (isSlow(request) ? hang() : undefined));
   for (const query of ["slow_a", "slow_b"]) {
-    await room.api.call(`/incidents/${room.slug}/queries`, { stream: "metrics", query, from: toTime(FAULT), to: toTime(FAULT + 60), wait_secs: 0 });
+    await server.api.call(`/incidents/${server.slug}/queries`, { stream: "metrics", query, from: toTime(FAULT), to: toTime(FAULT + 60), wait_secs: 0 });
   }
   await until("both queries", () => metrics.requests.filter(isSlow).length === 2);
   await runPass(1);
@@ -67,10 +67,10 @@ test("running queries count against a scan's permits", async (context) => {
 });
 
 test("the present state does not wait for a scan", async (context) => {
-  const { metrics, room } = await start(context, 4, (request) => (isForEvents(request) ? hang() : undefined));
-  const slug = await room.notify(buildGroup("Backlog", { started: Math.floor(Date.now() / 1000) - 60 }));
+  const { metrics, server } = await start(context, 4, (request) => (isForEvents(request) ? hang() : undefined));
+  const slug = await server.notify(buildGroup("Backlog", { started: Math.floor(Date.now() / 1000) - 60 }));
   await until("the scan", () => metrics.requests.filter(isForEvents).length > 1);
-  const loadScreen = async () => (await room.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json();
+  const loadScreen = async () => (await server.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json();
   const screen = await until("the present", () => loadScreen().then((shown) => shown.now.includes("now-value") && shown));
   assert.ok(screen.is_running);
 });

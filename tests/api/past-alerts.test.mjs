@@ -38,9 +38,9 @@ async function startSite(context, answers, policy) {
   const sources = {};
   for (const [name, answer] of Object.entries(answers)) sources[name] = await startWatchedSource(context, answer);
   const config = Object.entries(sources).map(([name, source]) => describeSource(name, "prometheus", source, policy));
-  const room = await startRoom(config.join(""), "metrics");
-  context.after(() => room.stop());
-  return { ...room, sources };
+  const server = await startRoom(config.join(""), "metrics");
+  context.after(() => server.stop());
+  return { ...server, sources };
 }
 
 test("100,000 alerts are summed up by the source, once for all users, and hide no single evaluation", async (context) => {

@@ -6,23 +6,23 @@ import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 import { createToken, restClient } from "../support/agents.mjs";
 import { succeed } from "../support/released.mjs";
 
-const room = await startPrometheusRoom(async (_, response) => {
+const server = await startPrometheusRoom(async (_, response) => {
   response.writeHead(200, { "content-type": "application/json" }).end(await sample("prometheus3/range.json"));
 });
-after(() => room.stop());
+after(() => server.stop());
 
 const stream = "prometheus";
 const QUERY = { stream, query: "up", from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:10:00Z" };
 const CAUSE = "The disk of db-1 is full";
 const TRIGGER = "The backup started";
-const adasToken = createToken(room.data, "Ada's script", { user: "Ada" });
-const bensToken = createToken(room.data, "Ben's script", { user: "Ben" });
+const adasToken = createToken(server.data, "Ada's script", { user: "Ada" });
+const bensToken = createToken(server.data, "Ben's script", { user: "Ben" });
 
 /** Opens an incident that Ada coordinates. `as` gives a token's client for it. */
 async function openIncident(fields = {}) {
-  const { slug } = await restClient(room.address, adasToken).call("/incidents", { title: "Checkout fails", ...fields });
-  const as = (token) => restClient(room.address, token, `/incidents/${slug}`);
-  const read = async (path) => (await room.ada.get(`/i/${slug}${path}`)).text();
+  const { slug } = await restClient(server.address, adasToken).call("/incidents", { title: "Checkout fails", ...fields });
+  const as = (token) => restClient(server.address, token, `/incidents/${slug}`);
+  const read = async (path) => (await server.ada.get(`/i/${slug}${path}`)).text();
   const loadState = async () => JSON.parse(await read("/state")).state;
   return { slug, as, read, loadState, ada: as(adasToken), ben: as(bensToken) };
 }
@@ -36,8 +36,8 @@ async function markRootCause() {
   await record(ada, CAUSE, { meaning: "cause" });
   await record(ada, TRIGGER, { meaning: "trigger", hypothesis: "H-1", at: "2026-09-10T13:00:00Z" });
   await record(ada, "No packet is lost", { meaning: "rules_out", hypothesis: "The network is slow" });
-  await room.ada.send("mark-root-cause", { slug, hypothesis: "H-1", rival: "H-2", text: "It is H-1." });
-  const agent = incident.as(createToken(room.data, `Agent of ${slug}`, { user: "Ada", agent: true }));
+  await server.ada.send("mark-root-cause", { slug, hypothesis: "H-1", rival: "H-2", text: "It is H-1." });
+  const agent = incident.as(createToken(server.data, `Agent of ${slug}`, { user: "Ada", agent: true }));
   await record(agent, "DNS was down");
   return { ...incident, agent };
 }
@@ -62,7 +62,7 @@ const objections = {
   "a retraction of its cause step": (agent) => agent.call("/retractions", { claim: "F-1", reason: "It is wrong.", refuted_by: ["E-4"] }),
   "a retraction of its trigger's evidence": (agent) => agent.call("/retractions", { claim: "E-2", reason: "It is another host.", refuted_by: ["E-4"] }),
   async "a failed test"(agent, slug) {
-    await room.ada.send("add-refuter", { slug, hypothesis: "H-1", stream, observation: "The disk has room" });
+    await server.ada.send("add-refuter", { slug, hypothesis: "H-1", stream, observation: "The disk has room" });
     await agent.call("/findings", { stream, text: "The disk has room", evidence: ["E-4"], question: "Q-1", result: "refuted" });
   },
   async "a conclusion for a rival"(agent) {
@@ -96,13 +96,13 @@ test("an agent disputes a step of the root cause, which is marked until a person
   assert.ok(quotes.length > 0);
   for (const line of quotes) assert.match(line, /disputed/i);
 
-  await room.ada.send("explain-with-evidence", { slug, contradiction: "X-1", text: "It ran.", evidence: "E-2" });
+  await server.ada.send("explain-with-evidence", { slug, contradiction: "X-1", text: "It ran.", evidence: "E-2" });
   assert.doesNotMatch(await readReport(), /disputed/i);
 });
 
 const settlements = {
-  "upholds it": (slug) => room.ada.send("explain-with-evidence", { slug, contradiction: "X-1", text: "That is right.", evidence: "" }),
-  "amends it": (slug) => room.ada.send("amend-finding", { slug, finding: "F-4", text: "One resolver was down", why: "sharper_reading" }),
+  "upholds it": (slug) => server.ada.send("explain-with-evidence", { slug, contradiction: "X-1", text: "That is right.", evidence: "" }),
+  "amends it": (slug) => server.ada.send("amend-finding", { slug, finding: "F-4", text: "One resolver was down", why: "sharper_reading" }),
 };
 for (const [name, settle] of Object.entries(settlements)) {
   test(`a finding stays disputed through an agent's amendments, until a person ${name}`, async () => {
@@ -114,7 +114,7 @@ for (const [name, settle] of Object.entries(settlements)) {
       assert.match(await readReport(), /DNS was.*disputed/i);
       assert.match(warnings.join(), /X-1 stays open until a person accepts/);
     }
-    assert.match(await (await room.ben.get(`/i/${slug}/hypotheses`)).text(), /amended a disputed finding/);
+    assert.match(await (await server.ben.get(`/i/${slug}/hypotheses`)).text(), /amended a disputed finding/);
     assert.match(await read("/hypotheses?dialog=uphold&item=F-4"), /accepts the amendment.*“DNS was down”/);
     await settle(slug);
     assert.doesNotMatch(await readReport(), /disputed/i);
@@ -161,12 +161,12 @@ test("an agent still corrects what the root cause does not rest on, and a person
 
 test("an agent lifts only its own restriction of a source", async () => {
   const { slug, as } = await openIncident({ solo: true });
-  const agent = as(createToken(room.data, "Protector", { user: "Ada", agent: true }));
+  const agent = as(createToken(server.data, "Protector", { user: "Ada", agent: true }));
   const setMode = async (mode) => {
     const { status, body } = await agent.send("/source/mode", { stream, mode, reason: "It is slow." });
     return body.mode ?? status;
   };
-  const setAsPerson = (mode) => room.ada.send("set-source-mode", { slug, source: stream, mode, why: "It is overloaded." });
+  const setAsPerson = (mode) => server.ada.send("set-source-mode", { slug, source: stream, mode, why: "It is overloaded." });
   try {
     assert.deepEqual([await setMode("paused"), await setMode("normal")], ["paused", "normal"]);
     await setAsPerson("paused");
@@ -189,7 +189,7 @@ test("a coordinating agent stops directing when its creator hands over", async (
   ];
   assert.deepEqual(await direct(), [200, 200]);
   const [{ owner: bensId }] = (await loadState()).streams;
-  await room.ada.send("transfer-command", { slug, to: bensId });
+  await server.ada.send("transfer-command", { slug, to: bensId });
   assert.deepEqual(await direct(), [403, 403]);
   await agent.call("/questions", { stream, text: "Are all targets up?" });
 });
@@ -201,20 +201,20 @@ test("a stream's agent stops querying, and leaves the stream, when its creator b
   const agent = as((await ben.call("/agents", { name: "Metrics", stream })).token);
   await agent.call("/queries", QUERY);
   const [{ owner: agentsId }] = (await loadState()).streams;
-  await room.ada.send("set-role", { slug, member: bensId, role: "responder" });
+  await server.ada.send("set-role", { slug, member: bensId, role: "responder" });
   assert.deepEqual([(await agent.send("/queries", QUERY)).status, (await loadState()).streams[0].owner], [403, null]);
   // Not even the coordinator can give the agent more than Ben has.
-  await room.ada.send("own-stream", { slug, stream, owner: agentsId });
+  await server.ada.send("own-stream", { slug, stream, owner: agentsId });
   assert.equal((await agent.send("/queries", QUERY)).status, 403);
 });
 
 test("disabling an account frees the streams of its agents", async () => {
   const { as, ada, ben, loadState } = await openIncident();
   await ada.call("/streams", { name: "Second", source: stream });
-  await as(createToken(room.data, "Laptop", { user: "Ben", agent: true })).call("/join", { stream });
+  await as(createToken(server.data, "Laptop", { user: "Ben", agent: true })).call("/join", { stream });
   await ben.call("/agents", { name: "Script's agent", stream: "second" });
   const listOwners = async () => (await loadState()).streams.map(({ owner }) => owner);
   assert.ok((await listOwners()).every(Boolean));
-  succeed(["user", "disable", "Ben", "--data", room.data]);
+  succeed(["user", "disable", "Ben", "--data", server.data]);
   assert.deepEqual(await listOwners(), [null, null]);
 });

@@ -12,30 +12,30 @@ import { openCase } from "./proof.mjs";
 
 const WARNING = /nearly empty, because no text has been accepted/;
 
-const room = await startPrometheusRoom((_, response) => response.writeHead(404).end());
-after(() => room.stop());
-const token = createToken(room.data, "Laptop", { user: "Ada" });
+const server = await startPrometheusRoom((_, response) => response.writeHead(404).end());
+after(() => server.stop());
+const token = createToken(server.data, "Laptop", { user: "Ada" });
 
 function connect(slug) {
-  const download = (query, format = "md") => room.ada.get(`/i/${slug}/post-mortem.${format}?${query}`);
+  const download = (query, format = "md") => server.ada.get(`/i/${slug}/post-mortem.${format}?${query}`);
   return {
     slug,
     download,
     read: async (query, format) => (await download(query, format)).text(),
-    send: (endpoint, fields) => room.ada.send(endpoint, { slug, ...fields }),
-    preview: async (query) => (await (await room.ada.get(`/rpc/post-mortem-preview?slug=${slug}&${query}`)).json()).view,
+    send: (endpoint, fields) => server.ada.send(endpoint, { slug, ...fields }),
+    preview: async (query) => (await (await server.ada.get(`/rpc/post-mortem-preview?slug=${slug}&${query}`)).json()).view,
   };
 }
 
 async function openIncident(title, onset = "2026-09-10 13:00") {
   const fields = { title, severity: "1", onset, description: "", labels: "", "sources[0]": "prometheus", streams: "", solo: "on" };
-  return connect(await room.ada.send("open-incident", fields));
+  return connect(await server.ada.send("open-incident", fields));
 }
 
 async function importBundle(slug, content) {
-  const file = join(room.data, `${slug}.json`);
+  const file = join(server.data, `${slug}.json`);
   await writeFile(file, content);
-  succeed(["import", file, "--data", room.data]);
+  succeed(["import", file, "--data", server.data]);
   return connect(slug);
 }
 
@@ -67,7 +67,7 @@ test("the draft for customers has the impact, its times and the status, and noth
 
 test("after a conclusion, the draft has the Impact step, and says only that the cause is known", async () => {
   const { slug, send, preview } = await openIncident("No confirmations");
-  const api = restClient(room.address, token, `/incidents/${slug}`);
+  const api = restClient(server.address, token, `/incidents/${slug}`);
   await send("add-paste", { stream: "prometheus", title: "Queue", text: "no consumer" });
   await api.call("/hypotheses", { text: "A certificate expired.", tests: [{ stream: "prometheus", refuted_if: "It is valid." }] });
   await api.call("/findings", { stream: "prometheus", text: "Confirmations were not sent.", evidence: ["E-1"], meaning: "impact", hypothesis: "H-1" });
@@ -91,11 +91,11 @@ test("every script is warned until a text is accepted", async () => {
   const { slug, send, download } = await openIncident("Unaccepted");
   await send("write-impact", { text: "Orders were late." });
   await send("publish", { profile: "customer" });
-  const rest = restClient(room.address, token, `/incidents/${slug}`);
+  const rest = restClient(server.address, token, `/incidents/${slug}`);
   async function exportEverywhere(profile) {
     const viaRest = await rest.send(`/exports/post-mortem?audience=${profile}`);
     const viaPage = await download(`profile=${profile}`);
-    const viaCommand = succeed(["export", slug, "--data", room.data, "--profile", profile]);
+    const viaCommand = succeed(["export", slug, "--data", server.data, "--profile", profile]);
     return [
       { text: viaRest.body, warning: viaRest.headers.get("inquest-warning") ?? "" },
       { text: await viaPage.text(), warning: viaPage.headers.get("inquest-warning") ?? "" },
@@ -142,7 +142,7 @@ test("each version keeps the appendices that it was published with", async () =>
   assert.deepEqual(await Promise.all([1, 2, 3, 4].map((version) => hasNote(`version=${version}`))), [true, false, true, false]);
   assert.equal(await hasNote("version=1&appendices=findings,evidence,open-points"), false);
 
-  const compare = async () => (await room.ada.get(`/rpc/since?slug=${slug}&version=3`)).text();
+  const compare = async () => (await server.ada.get(`/rpc/since?slug=${slug}&version=3`)).text();
   assert.equal(await compare(), "[]");
   await send("write-paragraph", { text: "It was the network." });
   const changes = await compare();
@@ -152,7 +152,7 @@ test("each version keeps the appendices that it was published with", async () =>
 
 test("the changes since a version include its title and facts", async () => {
   const { slug, send } = await openIncident("Headers");
-  const compare = async (version) => (await room.ada.get(`/rpc/since?slug=${slug}&version=${version}`)).json();
+  const compare = async (version) => (await server.ada.get(`/rpc/since?slug=${slug}&version=${version}`)).json();
   const text = "Some orders were late.";
   await send("change-severity", { severity: "3", why: "" });
   await send("accept-for-customers", { title: "Late orders", text });
@@ -186,7 +186,7 @@ test("the page and a script are told of an ID that management cannot look up, un
 test("the preview of an earlier time has the texts of that time", async () => {
   const { slug, send, preview } = await openIncident("Earlier");
   await send("write-impact", { text: "Orders are late." });
-  const { state } = await (await room.ada.get(`/i/${slug}/state`)).json();
+  const { state } = await (await server.ada.get(`/i/${slug}/state`)).json();
   await send("write-impact", { text: "Orders are lost." });
   assert.match((await preview(`at=${state.at}`)).html, /Orders are late/);
   assert.match((await preview("")).html, /Orders are lost/);
@@ -243,7 +243,7 @@ test("a script can choose the appendices", async () => {
   const { slug, send } = await openIncident("Chosen by a script");
   await send("write-impact", { text: "250 orders were late." });
   await send("write-paragraph", { text: "Somebody blames the disks." });
-  const rest = restClient(room.address, token, `/incidents/${slug}/exports/post-mortem`);
+  const rest = restClient(server.address, token, `/incidents/${slug}/exports/post-mortem`);
   const usual = await rest.call("");
   assert.match(usual, /Appendix: open points/);
   assert.doesNotMatch(usual, /blames the disks/);
@@ -260,13 +260,13 @@ test("the command line names an exporter only if it is given one", async () => {
   const { slug, send } = await openIncident("Exporter");
   // The exporter is named only below open points, such as a number without a citation.
   await send("write-impact", { text: "250 orders were late." });
-  const exportWith = (...flags) => succeed(["export", slug, "--data", room.data, ...flags]).stdout;
+  const exportWith = (...flags) => succeed(["export", slug, "--data", server.data, ...flags]).stdout;
   assert.doesNotMatch(exportWith(), /Exported by/);
   assert.match(exportWith("--by", "Ada"), /Exported by Ada\./);
 });
 
 test("the attachments have the start of a pasted text, unless a step shows that text", async () => {
-  const { call, paste, prove } = await openCase(room, token, "prometheus");
+  const { call, paste, prove } = await openCase(server, token, "prometheus");
   const pools = await paste(range(1, 30).map((number) => `pool_${number}=${number === 25 ? "exhausted" : "idle"}`).join("\n"));
   const settings = await paste(range(1, 30).map((number) => (number % 3 === 0 ? "" : `setting_${number}=on`)).join("\n"));
   assert.match(await prove("Only pool_25 is exhausted.", pools, settings), /pool_25=exhausted/);

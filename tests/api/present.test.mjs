@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../browser/desk.mjs";
-import { answerAsQueue, buildGroup, describeSource, hang, startAlertRoom, startWatchedSource, toTime } from "../support/alerts.mjs";
+import { answerAsQueue, buildGroup, describeSource, hang, startAlertServer, startWatchedSource, toTime } from "../support/alerts.mjs";
 
 const now = () => Math.floor(Date.now() / 1000);
 
@@ -16,12 +16,12 @@ async function openIncident(context) {
     for (const point of data.result?.[0]?.values ?? []) point[1] = point[0] > fault && point[0] <= site.fixed ? "500" : "3";
     return data;
   });
-  const site = await startAlertRoom(context, describeSource("metrics", "prometheus", source));
+  const site = await startAlertServer(context, describeSource("metrics", "prometheus", source));
   const group = buildGroup("Backlog", { started: fault + 30 });
   Object.assign(site, { source, group, fixed: Infinity });
   site.slug = await site.notify(group);
   await site.waitForEnd(site.slug);
-  site.look = async (desk = site.ada) => (await (await desk.get(`/rpc/overview-first-screen?slug=${site.slug}`)).json()).now;
+  site.look = async (client = site.ada) => (await (await client.get(`/rpc/overview-first-screen?slug=${site.slug}`)).json()).now;
   site.call = (path, body) => site.api.call(`/incidents/${site.slug}${path}`, body);
   return site;
 }
@@ -60,7 +60,7 @@ describe("an incident that goes on", { concurrency: true }, () => {
 
   test("the drawing that viewers share follows a write and a redaction at once", async (context) => {
     const site = await openIncident(context);
-    const loadScreen = async (desk) => (await desk.get(`/rpc/overview-first-screen?slug=${site.slug}`)).text();
+    const loadScreen = async (client) => (await client.get(`/rpc/overview-first-screen?slug=${site.slug}`)).text();
     await until("the value", async () => (await site.look()).includes(">500<"));
     await site.call("/actions", { text: "Restart secret-host", done_at: toTime(now() - 20) });
     assert.match(await loadScreen(site.ben), /secret-host/);

@@ -5,7 +5,7 @@ import { after, test } from "node:test";
 import { buildAlert, startRelatedSite } from "../support/related.mjs";
 
 const site = await startRelatedSite({ after });
-const { ada, ben } = site.room;
+const { ada, ben } = site.server;
 const read = async (viewer, path) => {
   const response = await viewer.get(path);
   assert.equal(response.status, 200, path);

@@ -12,17 +12,17 @@ const stream = "prometheus";
 const CULPRIT = "the pool of orders-db is exhausted";
 
 test("an unrelated query or finding does not read a proof's evidence again", async (context) => {
-  const room = await startPrometheusRoom(async (_, response) => response.setHeader("content-type", "application/json").end(await sample("prometheus3/range.json")));
-  context.after(room.stop);
-  const { slug, call, upload, paste, prove } = await openCase(room, createToken(room.data, "Script", { user: "Ada" }), stream);
+  const server = await startPrometheusRoom(async (_, response) => response.setHeader("content-type", "application/json").end(await sample("prometheus3/range.json")));
+  context.after(server.stop);
+  const { slug, call, upload, paste, prove } = await openCase(server, createToken(server.data, "Script", { user: "Ada" }), stream);
   // With SQLite, a small file would be a row instead of a file.
   const log = await upload(`2026-09-10T13:00:00Z ERROR ${CULPRIT}\n${"2026-09-10T13:00:01Z INFO served\n".repeat(10_000)}`);
   await prove(`Connections ran out (${log}:1)`, log);
-  const readPage = async () => (await (await room.ada.get(`/i/${slug}/hypotheses`)).text()).split("</main>")[0];
+  const readPage = async () => (await (await server.ada.get(`/i/${slug}/hypotheses`)).text()).split("</main>")[0];
   assert.ok((await readPage()).includes(CULPRIT));
 
   // From here on, only a cached proof can show the line.
-  const bodies = join(room.data, "bodies");
+  const bodies = join(server.data, "bodies");
   const files = (await readdir(bodies, { recursive: true })).filter((name) => name.endsWith(".zst"));
   assert.equal(files.length, 1);
   await rm(join(bodies, files[0]));

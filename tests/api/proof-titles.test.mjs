@@ -12,18 +12,18 @@ const RATIO = "sum(rate(failures[1m])) / sum(rate(calls[1m]))";
 
 const values = Array.from({ length: 31 }, (_, minute) => [Date.parse(FROM) / 1000 + 60 * minute, minute < 20 ? "0.1" : "0.6"]);
 const body = JSON.stringify({ status: "success", data: { resultType: "matrix", result: [{ metric: {}, values }] } });
-const room = await startPrometheusRoom((_, response) => response.setHeader("content-type", "application/json").end(body));
-after(() => room.stop());
-const token = createToken(room.data, "Script", { user: "Ada" });
+const server = await startPrometheusRoom((_, response) => response.setHeader("content-type", "application/json").end(body));
+after(() => server.stop());
+const token = createToken(server.data, "Script", { user: "Ada" });
 
 /** Opens an incident whose key chart is the result of `query`. */
 async function pinChart(query) {
-  const { slug, call } = await openCase(room, token, stream);
+  const { slug, call } = await openCase(server, token, stream);
   const { id } = await call("/queries", { stream, query, from: FROM, to: TO, step: "60s" });
-  const send = (endpoint, fields) => room.ada.send(endpoint, { slug, ...fields });
+  const send = (endpoint, fields) => server.ada.send(endpoint, { slug, ...fields });
   await send("pin-chart", { evidence: id, pinned: "true" });
   const { title } = await call(`/items/${id}`);
-  return { id, title, send, read: async (ending) => (await room.ada.get(`/i/${slug}/post-mortem${ending}`)).text() };
+  return { id, title, send, read: async (ending) => (await server.ada.get(`/i/${slug}/post-mortem${ending}`)).text() };
 }
 
 test("a ratio is titled like its card, but only in a report that lists its evidence", async () => {

@@ -16,17 +16,17 @@ const toSecs = (minute) => Date.UTC(2026, 8, 10, 13, minute) / 1000;
 const buildSeries = (pod, valueAt) => ({ metric: { pod }, values: Array.from({ length: 31 }, (_, minute) => [toSecs(minute), String(valueAt(minute))]) });
 const result = [buildSeries("web-1", (minute) => (minute < 20 ? 3 : 42)), buildSeries("web-2", () => 900)];
 const body = JSON.stringify({ status: "success", data: { resultType: "matrix", result } });
-const room = await startPrometheusRoom((_, response) => response.setHeader("content-type", "application/json").end(body));
-after(() => room.stop());
-const token = createToken(room.data, "Script", { user: "Ada" });
+const server = await startPrometheusRoom((_, response) => response.setHeader("content-type", "application/json").end(body));
+after(() => server.stop());
+const token = createToken(server.data, "Script", { user: "Ada" });
 
 /** E-1 is a chart, and E-2 a file. */
 async function start() {
-  const incident = await openCase(room, token, stream);
+  const incident = await openCase(server, token, stream);
   await incident.call("/queries", { stream, query: "queue_length", from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:30:00Z", step: "60s" });
   await incident.upload("retries: 6\ntimeout: 0.25\nreferrer: none\n", "settings.txt");
-  const send = (endpoint, fields) => room.ada.send(endpoint, { slug: incident.slug, ...fields });
-  const read = async (ending) => (await room.ada.get(`/i/${incident.slug}/post-mortem${ending}`)).text();
+  const send = (endpoint, fields) => server.ada.send(endpoint, { slug: incident.slug, ...fields });
+  const read = async (ending) => (await server.ada.get(`/i/${incident.slug}/post-mortem${ending}`)).text();
   return {
     ...incident,
     send,
@@ -126,10 +126,10 @@ test("a version whose content was not stored keeps the result that matched its s
     if (JSON.parse(record.body).attribute === "stored_version") record.body = record.body.replace('"version":1', '"version":9');
   }
   seal(bundle);
-  const file = join(room.data, "bundle.json");
+  const file = join(server.data, "bundle.json");
   await writeFile(file, JSON.stringify(bundle));
-  succeed(["import", file, "--data", room.data]);
-  assert.match(await (await room.ada.get("/i/unstored/post-mortem.md?version=1")).text(), /timeout: 0.25/);
+  succeed(["import", file, "--data", server.data]);
+  assert.match(await (await server.ada.get("/i/unstored/post-mortem.md?version=1")).text(), /timeout: 0.25/);
 });
 
 test("a chart marks a fix as presumed until a person names it", async () => {

@@ -5,9 +5,9 @@ import { restClient } from "../support/agents.mjs";
 import { openIncident } from "../support/operator.mjs";
 
 /** An incident for one claim. Its stream is named after `source`, and `token` must be a user's. */
-export async function openCase(room, token, source) {
-  const slug = await openIncident(room.ada, "One claim", { "sources[0]": source, streams: "", solo: "on" });
-  const { call } = restClient(room.address, token, `/incidents/${slug}`);
+export async function openCase(server, token, source) {
+  const slug = await openIncident(server.ada, "One claim", { "sources[0]": source, streams: "", solo: "on" });
+  const { call } = restClient(server.address, token, `/incidents/${slug}`);
   return {
     slug,
     call,

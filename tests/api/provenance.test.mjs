@@ -12,13 +12,13 @@ import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 const RECORDING = { file: "prometheus2/02-leadercount-one-down.json", time: 1796072577 };
 const BY_AGENT = "supplied by the agent Scout, unverified";
 
-const room = await startPrometheusRoom(async (_, response) => {
+const server = await startPrometheusRoom(async (_, response) => {
   response.writeHead(200, { "content-type": "application/json" }).end(await sample(RECORDING.file));
 });
-after(() => room.stop());
-const { slug, ada } = room;
+after(() => server.stop());
+const { slug, ada } = server;
 const stream = "prometheus";
-const connect = (name, flags) => restClient(room.address, createToken(room.data, name, flags), `/incidents/${slug}`);
+const connect = (name, flags) => restClient(server.address, createToken(server.data, name, flags), `/incidents/${slug}`);
 const [person, agent] = [connect("Laptop", { user: "Ada" }), connect("Scout", { incident: slug, stream })];
 
 const readPage = async (path) => (await ada.get(`/i/${slug}${path}`)).text();
@@ -61,7 +61,7 @@ test("a calculation and a finding keep the supplier of their evidence", async ()
 test("a file that an agent sends to an upload URL is the agent's", async () => {
   const { url } = await agent.call("/upload-urls", { file_name: "gc.log" });
   const { pathname, search } = new URL(url);
-  const reply = await (await fetch(`${room.address}${pathname}${search}`, { method: "PUT", body: "Pause Full 8012ms\n" })).text();
+  const reply = await (await fetch(`${server.address}${pathname}${search}`, { method: "PUT", body: "Pause Full 8012ms\n" })).text();
   const [id] = reply.split(/\s/);
   const bundle = await person.call("/exports/bundle");
   assert.equal((await agent.call(`/items/${id}`)).provenance, "Supplied by the agent Scout, unverified");

@@ -40,7 +40,7 @@ test("a merge can be repeated, and later notifications follow it through a secon
   assert.deepEqual(await site.describeAlerts(errors), ["Errors fires", "Redis fires", "Replica resolved"]);
   assert.deepEqual(await site.describeAlerts(redis), ["Redis fires", "Replica resolved"]);
   assert.deepEqual([await site.getStatus(redis), (await site.ada.call(`/incidents/${errors}`)).severity], ["closed", 1]);
-  await until("the message", () => site.chat.messages.some((text) => text.includes(`/i/${redis}|`) && text.endsWith(`merged into ${site.room.address}/i/${errors}`)));
+  await until("the message", () => site.chat.messages.some((text) => text.includes(`/i/${redis}|`) && text.endsWith(`merged into ${site.server.address}/i/${errors}`)));
   assert.equal((await site.ada.send(`/incidents/${redis}/merge`, { other: errors })).status, 409);
   assert.equal((await site.ada.send(`/incidents/${errors}/merge`, { other: errors })).status, 422);
 
@@ -49,7 +49,7 @@ test("a merge can be repeated, and later notifications follow it through a secon
   const receipt = await site.notify("redis", buildAlert("Redis", { ended: 900, labels: { severity: "critical" } }));
   assert.deepEqual([receipt.incident, receipt.opened], [manual, false]);
   assert.deepEqual(await site.describeAlerts(manual), ["Errors fires", "Redis resolved", "Replica resolved"]);
-  const { members } = (await (await site.room.ben.get(`/i/${manual}/state`)).json()).state;
+  const { members } = (await (await site.server.ben.get(`/i/${manual}/state`)).json()).state;
   assert.equal(Object.keys(members).length, 1, "the token's owner has not joined");
 
   await site.ben.call(`/incidents/${manual}/status`, { status: "resolved" });
@@ -72,7 +72,7 @@ test("a merge needs the other's coordinator once it has one, and reveals no priv
   await site.ada.call(`/incidents/${errors}/merge`, { other: redis });
   await site.ada.call(`/incidents/${errors}/visibility`, { private: true });
   assert.deepEqual((await site.listRelated(redis, site.ben)).linked, []);
-  for (const path of [`/i/${redis}`, `/i/${redis}/state`]) assert.ok(!(await (await site.room.ben.get(path)).text()).includes(`/i/${errors}`));
+  for (const path of [`/i/${redis}`, `/i/${redis}/state`]) assert.ok(!(await (await site.server.ben.get(path)).text()).includes(`/i/${errors}`));
 });
 
 test("one alert moves to its own incident, takes its notifications along, and can be merged back", async (context) => {
@@ -107,7 +107,7 @@ test("an alert that leaves a private incident stays private", async (context) =>
   await site.ada.call(`/incidents/${slug}/visibility`, { private: true });
   const own = await site.ada.call(`/incidents/${slug}/alerts/${(await site.listAlerts(slug))[0].id}/move`, {});
   assert.equal(own.private, true);
-  assert.deepEqual(listSlugs((await site.ben.call("/incidents")).items), [site.room.slug]);
+  assert.deepEqual(listSlugs((await site.ben.call("/incidents")).items), [site.server.slug]);
 });
 
 test("only an untouched incident closes by itself, and only with the key", async (context) => {
@@ -116,7 +116,7 @@ test("only an untouched incident closes by itself, and only with the key", async
   const touches = {
     Note: (slug) => site.ben.call(`/incidents/${slug}/note`, { text: "Seen." }),
     Severity: (slug) => site.ada.call(`/incidents/${slug}/severity`, { severity: 5 }),
-    Title: (slug) => site.room.ada.send("edit-incident", { slug, title: "Another title" }),
+    Title: (slug) => site.server.ada.send("edit-incident", { slug, title: "Another title" }),
   };
   await site.open("Firing", buildAlert("Firing"), buildAlert("Over", { ended: 400 }));
   for (const [name, touch] of Object.entries({ ...touches, Recent: () => {} })) {

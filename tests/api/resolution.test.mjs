@@ -13,13 +13,13 @@ const site = await startRelatedSite({ after }, "", { firstLook: false });
 
 function connect(slug) {
   const call = (path, body) => site.ada.call(`/incidents/${slug}${path}`, body);
-  const read = async (path) => (await site.room.ada.get(`/i/${slug}${path}`)).text();
+  const read = async (path) => (await site.server.ada.get(`/i/${slug}${path}`)).text();
   const loadReport = () => call("/exports/post-mortem?format=markdown");
   return {
     call,
     read,
     loadReport,
-    send: (name, fields) => site.room.ada.send(name, { slug, ...fields }),
+    send: (name, fields) => site.server.ada.send(name, { slug, ...fields }),
     loadFix: async () => findFix(await loadReport()),
     async listBoxes(name) {
       const inputs = (await read("?dialog=resolve")).match(/<input [^>]*>/g).filter((input) => input.includes(`answers[${name}]`));
@@ -32,7 +32,7 @@ const findFix = (report) => report.match(/## Fix\n\n(.*?)\n#/s)?.[1] ?? "";
 const openIncident = async (name) => connect(await site.open(name, buildAlert(name)));
 
 test("the failed attempts of a three-day incident are on its timeline, and are not its fix", async () => {
-  succeed(["import", fileURLToPath(new URL("../samples/inputs/three-day-incident.json", import.meta.url)), "--data", site.room.data]);
+  succeed(["import", fileURLToPath(new URL("../samples/inputs/three-day-incident.json", import.meta.url)), "--data", site.server.data]);
   const { loadReport, read } = connect("service-directory-is-slow");
   const report = await loadReport();
   assert.match(report, /^# Two faults in the service directory/);

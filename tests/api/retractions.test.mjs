@@ -8,19 +8,19 @@ import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 const RECORDING = { file: "prometheus2/02-leadercount-one-down.json", time: 1796072577 };
 const REASON = "One scrape does not show that.";
 
-const room = await startPrometheusRoom(async (_, response) => {
+const server = await startPrometheusRoom(async (_, response) => {
   response.writeHead(200, { "content-type": "application/json" }).end(await sample(RECORDING.file));
 });
-after(() => room.stop());
-const { ada } = room;
-const token = createToken(room.data, "Laptop", { user: "Ada" });
+after(() => server.stop());
+const { ada } = server;
+const token = createToken(server.data, "Laptop", { user: "Ada" });
 const stream = "prometheus";
 
 /** F-1 and F-2 support the root cause H-1, whose text cites neither. N-1 proposes it. A-1 cites F-1, and A-2 only H-1. */
 async function investigate(title) {
   const fields = { title, severity: "2", onset: "", description: "", labels: "", "sources[0]": stream, streams: "", solo: "on" };
   const slug = await ada.send("open-incident", fields);
-  const { call } = restClient(room.address, token, `/incidents/${slug}`);
+  const { call } = restClient(server.address, token, `/incidents/${slug}`);
   const window = { from: String(RECORDING.time - 60), to: String(RECORDING.time), step: "instant" };
   for (const query of ["kafka_server_replicamanager_leadercount", "up"]) await call("/queries", { stream, query, ...window });
   await call("/findings", { stream, text: "A broker is gone for good.", evidence: ["E-1"], meaning: "cause", hypothesis: "A broker was stopped." });

@@ -12,8 +12,8 @@ const site = await startRelatedSite({ after }, "", { firstLook: false });
 async function openIncident(group, ...alerts) {
   const slug = await site.open(group, ...alerts);
   const call = (path, body) => site.ada.call(`/incidents/${slug}${path}`, body);
-  const read = async (path) => (await site.room.ada.get(`/i/${slug}${path}`)).text();
-  const loadScreen = async () => (await site.room.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json();
+  const read = async (path) => (await site.server.ada.get(`/i/${slug}${path}`)).text();
+  const loadScreen = async () => (await site.server.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json();
   const toText = (markup) => markup.replace(/<[^>]*>/g, "").replace(/\s+/g, " ").replace(/^Alert /, "");
   return {
     slug,
@@ -22,8 +22,8 @@ async function openIncident(group, ...alerts) {
     loadScreen,
     listLanes: async () => ((await loadScreen()).other_alerts.match(/<li .*?<\/li>/g) ?? []).map(toText),
     findRule: async (name) => (await call("/briefing")).alert.rules.find((rule) => rule.name.includes(name)),
-    setAside: (choice) => site.room.ada.send("set-alerts-aside", { slug, "unrelated[]": choice }),
-    restore: (choice) => site.room.ada.send("set-alerts-aside", { slug, "earlier[]": choice }),
+    setAside: (choice) => site.server.ada.send("set-alerts-aside", { slug, "unrelated[]": choice }),
+    restore: (choice) => site.server.ada.send("set-alerts-aside", { slug, "earlier[]": choice }),
   };
 }
 
@@ -46,7 +46,7 @@ test("a rule that is set aside stays visible, and prevents mitigation again once
   const noise = buildAlert("Noise", { started: 400 });
   const { slug, call, read, loadScreen, listLanes, findRule, setAside, restore } = await openIncident("noise", buildAlert("Queue"), noise);
   await call("/findings", { stream: "metrics", text: "The queue is full.", evidence: ["E-1"], meaning: "cause" });
-  await site.room.ada.send("mark-root-cause", { slug, hypothesis: "H-1", conclusion: "The queue filled up." });
+  await site.server.ada.send("mark-root-cause", { slug, hypothesis: "H-1", conclusion: "The queue filled up." });
   await call("/actions", { text: "Drain the queue", done_at: "now" });
   await site.notify("noise", buildAlert("Queue", { ended: 600 }), noise);
   const isOffered = async () => (await loadScreen()).offers.some(({ label }) => label === "Mark as mitigated");

@@ -5,7 +5,7 @@ import { after, test } from "node:test";
 import { until } from "../browser/desk.mjs";
 import { startRoom } from "../browser/stub.mjs";
 import { createToken } from "../support/agents.mjs";
-import { answerAsQueue, buildGroup, describeSource, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
+import { answerAsQueue, buildGroup, describeSource, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 import { startMcpReplay } from "../support/mcp-replay.mjs";
 import { openCase } from "./proof.mjs";
 
@@ -17,12 +17,12 @@ const DEPLOYMENT_YAML = `kind: Deployment\nspec:\n  containers:\n  - env:\n    -
 /** What the tool `run` returns next. */
 let text;
 const replay = await startMcpReplay("opensearch-mcp", [{ name: "run", reply: () => ({ content: [{ type: "text", text }] }) }]);
-const room = await startRoom(`[[source]]\nname = "${stream}"\nkind = "mcp"\nurl = "${replay.url}"\ntools = ["run"]\n`, stream);
+const server = await startRoom(`[[source]]\nname = "${stream}"\nkind = "mcp"\nurl = "${replay.url}"\ntools = ["run"]\n`, stream);
 after(async () => {
-  await room.stop();
+  await server.stop();
   replay.close();
 });
-const token = createToken(room.data, "Script", { user: "Ada" });
+const token = createToken(server.data, "Script", { user: "Ada" });
 
 async function receive(incident, reply) {
   text = typeof reply === "string" ? reply : JSON.stringify(reply);
@@ -40,10 +40,10 @@ const cases = {
 
 for (const [name, [collect, claim]] of Object.entries(cases)) {
   test(`a proof masks the secret in ${name}, and the evidence keeps it`, async () => {
-    const incident = await openCase(room, token, stream);
+    const incident = await openCase(server, token, stream);
     const id = await collect(incident);
     assert.match(await incident.prove(claim, id), /masked/);
-    const read = async (path) => (await room.ada.get(`/i/${incident.slug}${path}`)).text();
+    const read = async (path) => (await server.ada.get(`/i/${incident.slug}${path}`)).text();
     for (const page of ["", "/hypotheses", "/post-mortem"]) assert.ok(!(await read(page)).includes(SECRET), page);
     for (const path of ["/exports/post-mortem?format=markdown", "/exports/post-mortem?format=html", "/briefing"]) {
       assert.ok(!JSON.stringify(await incident.call(path)).includes(SECRET), path);
@@ -54,7 +54,7 @@ for (const [name, [collect, claim]] of Object.entries(cases)) {
 
 test("the chat and the briefing mask a secret in an alert", async (context) => {
   const metrics = await startWatchedSource(context, answerAsQueue);
-  const alerts = await startAlertRoom(context, describeSource("metrics", "prometheus", metrics));
+  const alerts = await startAlertServer(context, describeSource("metrics", "prometheus", metrics));
   const error = `Cannot reach redis://app:${SECRET}@cache`;
   const slug = await alerts.notify({ ...buildGroup("Cache"), commonAnnotations: { summary: "The cache is down", description: error } });
   await alerts.ada.send("change-state", { slug, state: "mitigated", why: error });
@@ -65,14 +65,14 @@ test("the chat and the briefing mask a secret in an alert", async (context) => {
 });
 
 test("a person's words stay as they are, and the preview offers to redact their secret", async () => {
-  const incident = await openCase(room, token, stream);
-  const readPreview = async () => (await (await room.ada.get(`/i/${incident.slug}/post-mortem`)).text()).split("</main>")[0];
+  const incident = await openCase(server, token, stream);
+  const readPreview = async () => (await (await server.ada.get(`/i/${incident.slug}/post-mortem`)).text()).split("</main>")[0];
   const evidence = [await incident.paste("The login fails.")];
   assert.doesNotMatch(await readPreview(), /may contain/);
   await incident.call("/findings", { stream, evidence, text: `The pod has DB_PASSWORD=${SECRET}, which expired` });
   assert.match(await readPreview(), /This report may contain a password or key, under “What is known”.*dialog=redact/s);
   assert.ok((await incident.call("/exports/post-mortem?format=markdown")).includes(SECRET));
   assert.ok(!JSON.stringify(await incident.call("/briefing")).includes(SECRET));
-  await room.ada.send("redact", { slug: incident.slug, text: SECRET, why: "A password." });
+  await server.ada.send("redact", { slug: incident.slug, text: SECRET, why: "A password." });
   assert.doesNotMatch(await readPreview(), /may contain/);
 });

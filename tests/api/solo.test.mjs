@@ -3,84 +3,84 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { createToken, restClient } from "../support/agents.mjs";
-import { answerAsQueue, buildGroup, describeSource, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
+import { answerAsQueue, buildGroup, describeSource, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 import { desk, post } from "../browser/desk.mjs";
 import { openIncident } from "../support/operator.mjs";
 
 const query = { stream: "metrics", language: "promql", text: "depth", from: "2024-03-01 09:00", to: "2024-03-01 10:00", step: "60" };
 const cleanups = [];
-let room, ada, ben;
+let server, ada, ben;
 let serial = 0;
 
 before(async () => {
   const context = { after: (cleanup) => cleanups.push(cleanup) };
   const source = await startWatchedSource(context, answerAsQueue);
-  room = await startAlertRoom(context, describeSource("metrics", "prometheus", source) + describeSource("other", "prometheus", source, "stressed = true"));
-  [ada, ben] = await Promise.all([room.ada, room.ben].map(identify));
+  server = await startAlertServer(context, describeSource("metrics", "prometheus", source) + describeSource("other", "prometheus", source, "stressed = true"));
+  [ada, ben] = await Promise.all([server.ada, server.ben].map(identify));
 });
 after(async () => {
   for (const cleanup of cleanups.reverse()) await cleanup();
 });
 
 const identify = async (client) => (await (await client.get("/rpc/incidents")).json()).me.actor.id;
-const openAlone = () => openIncident(room.ada, `Alone ${++serial}`, { "sources[0]": "metrics", "sources[1]": "other" });
+const openAlone = () => openIncident(server.ada, `Alone ${++serial}`, { "sources[0]": "metrics", "sources[1]": "other" });
 
 async function openFromAlert() {
-  const slug = await room.notify(buildGroup(`Backlog${++serial}`));
-  await room.waitForEnd(slug);
+  const slug = await server.notify(buildGroup(`Backlog${++serial}`));
+  await server.waitForEnd(slug);
   return slug;
 }
 
 async function describeTeam(slug) {
-  const { incident, streams } = await room.loadState(slug);
+  const { incident, streams } = await server.loadState(slug);
   const ownerOf = (key) => streams.find((stream) => stream.key === key).owner;
   return { coordinator: incident.coordinator, solo: incident.solo, metrics: ownerOf("metrics"), other: ownerOf("other") };
 }
 
 async function joinAsGuest(slug, role) {
-  const { address } = await room.ada.send("join-link", { slug, role, hours: "1" });
-  const response = await post(room.address, undefined, "join", { secret: address.split("/").pop(), name: `Guest ${++serial}` });
-  return desk(room.address, response.headers.getSetCookie()[0].split(";")[0]);
+  const { address } = await server.ada.send("join-link", { slug, role, hours: "1" });
+  const response = await post(server.address, undefined, "join", { secret: address.split("/").pop(), name: `Guest ${++serial}` });
+  return desk(server.address, response.headers.getSetCookie()[0].split(";")[0]);
 }
 
 test("a lone coordinator's first query starts solo mode, which can be undone", async () => {
   const slug = await openAlone();
-  const { id } = await room.ada.run(slug, query);
+  const { id } = await server.ada.run(slug, query);
   assert.deepEqual(await describeTeam(slug), { coordinator: ada, solo: true, metrics: ada, other: null });
-  await room.ada.send("undo-solo", { slug });
+  await server.ada.send("undo-solo", { slug });
   assert.deepEqual(await describeTeam(slug), { coordinator: ada, solo: false, metrics: null, other: null });
-  assert.ok((await room.loadState(slug)).evidence[id], "the query stays on record");
+  assert.ok((await server.loadState(slug)).evidence[id], "the query stays on record");
 });
 
 test("the first person in an incident that a webhook opened takes over with a query", async () => {
   const slug = await openFromAlert();
-  await room.ben.run(slug, query);
+  await server.ben.run(slug, query);
   assert.deepEqual(await describeTeam(slug), { coordinator: ben, solo: true, metrics: ben, other: null });
-  const { header } = await (await room.ben.get(`/rpc/frame?slug=${slug}`)).json();
+  const { header } = await (await server.ben.get(`/rpc/frame?slug=${slug}`)).json();
   assert.deepEqual(header.members.map(([{ name }]) => name), ["Ben"]);
-  await room.ben.send("undo-solo", { slug });
+  await server.ben.send("undo-solo", { slug });
   assert.deepEqual(await describeTeam(slug), { coordinator: ada, solo: false, metrics: null, other: null });
 });
 
 test("someone who took over and ended solo mode can start it again", async () => {
   const slug = await openFromAlert();
-  await room.ben.run(slug, query);
-  await room.ben.send("end-solo", { slug, streams_to: "" });
+  await server.ben.run(slug, query);
+  await server.ben.send("end-solo", { slug, streams_to: "" });
   assert.deepEqual(await describeTeam(slug), { coordinator: ben, solo: false, metrics: null, other: null });
-  await room.ben.run(slug, query);
+  await server.ben.run(slug, query);
   assert.deepEqual(await describeTeam(slug), { coordinator: ben, solo: true, metrics: ben, other: null });
 });
 
 test("a more severe alert raises the severity after a query took over", async () => {
   const group = buildGroup("Worsening", { labels: { severity: "warning" } });
-  const slug = await room.notify(group);
-  await room.waitForEnd(slug);
-  await room.ben.run(slug, query);
+  const slug = await server.notify(group);
+  await server.waitForEnd(slug);
+  await server.ben.run(slug, query);
   group.alerts.push(...buildGroup("Down", { labels: { severity: "critical" } }).alerts);
-  assert.equal(await room.notify(group), slug);
-  const { incident } = await room.loadState(slug);
+  assert.equal(await server.notify(group), slug);
+  const { incident } = await server.loadState(slug);
   assert.deepEqual([incident.coordinator, incident.severity], [ben, 1]);
-  const script = restClient(room.address, createToken(room.data, "Lowering", { user: "Ada" }), `/incidents/${slug}`);
+  const script = restClient(server.address, createToken(server.data, "Lowering", { user: "Ada" }), `/incidents/${slug}`);
   assert.equal((await script.send("/severity", { severity: 4 })).status, 403);
 });
 
@@ -93,8 +93,8 @@ test("a coordinator who has written or invited keeps coordination", async () => 
   };
   for (const [endpoint, fields] of Object.entries(writes)) {
     const slug = await openFromAlert();
-    await room.ada.send(endpoint, { slug, ...fields });
-    await room.ben.run(slug, query);
+    await server.ada.send(endpoint, { slug, ...fields });
+    await server.ben.run(slug, query);
     assert.deepEqual(await describeTeam(slug), { coordinator: ada, solo: false, metrics: ben, other: null }, endpoint);
   }
 });
@@ -102,45 +102,45 @@ test("a coordinator who has written or invited keeps coordination", async () => 
 test("in a team an investigator takes a free stream, and the coordinator cannot", async () => {
   const slug = await openAlone();
   const guest = await joinAsGuest(slug, "investigator");
-  await assert.rejects(room.ada.run(slug, query), /403.*coordinator evaluates evidence/);
+  await assert.rejects(server.ada.run(slug, query), /403.*coordinator evaluates evidence/);
   await guest.run(slug, query);
-  await assert.rejects(room.ben.run(slug, query), /403.*only the owner/);
+  await assert.rejects(server.ben.run(slug, query), /403.*only the owner/);
   assert.deepEqual(await describeTeam(slug), { coordinator: ada, solo: false, metrics: await identify(guest), other: null });
 });
 
 test("readers, responders, tokens, refused queries and pages take nothing", async () => {
   const slug = await openAlone();
   const guests = [await joinAsGuest(slug, "reader"), await joinAsGuest(slug, "responder")];
-  const { seq } = await room.loadState(slug);
+  const { seq } = await server.loadState(slug);
   for (const guest of guests) await assert.rejects(guest.run(slug, query), /403/);
-  const script = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${slug}`);
+  const script = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${slug}`);
   assert.equal((await script.send("/queries", { stream: "metrics", query: "depth", from: query.from, to: query.to })).status, 403);
-  await assert.rejects(room.ada.run(slug, { ...query, from: "yesterday-ish" }), /422/);
-  await assert.rejects(room.ada.run(slug, { ...query, question: "Q-9" }), /Q-9/);
-  await assert.rejects(room.ada.run(slug, { ...query, stream: "other", from: "2024-02-01 00:00" }), /not sent/);
-  const page = await (await room.ada.get(`/i/${slug}/s/metrics?language=promql&text=depth`)).text();
+  await assert.rejects(server.ada.run(slug, { ...query, from: "yesterday-ish" }), /422/);
+  await assert.rejects(server.ada.run(slug, { ...query, question: "Q-9" }), /Q-9/);
+  await assert.rejects(server.ada.run(slug, { ...query, stream: "other", from: "2024-02-01 00:00" }), /not sent/);
+  const page = await (await server.ada.get(`/i/${slug}/s/metrics?language=promql&text=depth`)).text();
   assert.match(page, /\/rpc\/run-query/);
-  for (const path of ["changes", "s/metrics/help/metric-names"]) await room.ada.get(`/i/${slug}/${path}`);
-  assert.equal((await room.loadState(slug)).seq, seq);
+  for (const path of ["changes", "s/metrics/help/metric-names"]) await server.ada.get(`/i/${slug}/${path}`);
+  assert.equal((await server.loadState(slug)).seq, seq);
 });
 
 test("solo mode cannot be undone once a finding rests on it", async () => {
   const slug = await openAlone();
-  const { id } = await room.ada.run(slug, query);
-  await room.ada.send("record-finding", { slug, stream: "metrics", text: "The queue grows.", evidence: id });
-  await assert.rejects(room.ada.send("undo-solo", { slug }), /409/);
+  const { id } = await server.ada.run(slug, query);
+  await server.ada.send("record-finding", { slug, stream: "metrics", text: "The queue grows.", evidence: id });
+  await assert.rejects(server.ada.send("undo-solo", { slug }), /409/);
 });
 
 test("a comparison starts solo mode like any query", async () => {
-  const slug = await openIncident(room.ada, "Compared", { "sources[0]": "metrics", onset: "2024-03-01 09:55" });
-  await room.ada.send("find-changes", { slug });
-  assert.equal((await room.loadState(slug)).incident.solo, true);
+  const slug = await openIncident(server.ada, "Compared", { "sources[0]": "metrics", onset: "2024-03-01 09:55" });
+  await server.ada.send("find-changes", { slug });
+  assert.equal((await server.loadState(slug)).incident.solo, true);
 });
 
 test("both sides learn how to free a stream that the coordinator took while alone", async () => {
   const slug = await openAlone();
-  await room.ada.run(slug, query);
+  await server.ada.run(slug, query);
   const guest = await joinAsGuest(slug, "investigator");
   assert.match(await (await guest.get(`/i/${slug}/s/metrics`)).text(), /Ada coordinates and holds this stream\. Ask them to release it/);
-  assert.match(await (await room.ada.get(`/i/${slug}/people?dialog=inbox`)).text(), /Switch to a team to pass them on/);
+  assert.match(await (await server.ada.get(`/i/${slug}/people?dialog=inbox`)).text(), /Switch to a team to pass them on/);
 });

@@ -22,7 +22,7 @@ const load = async (name) => String(await sample(`stack-traces/${name}`));
 const loadLogged = async (name) => (await load(name)).replace(/^Exception in thread "\w+" /, "");
 const toRecord = (trace, second = 0) => ({ "@timestamp": `2026-09-10T13:00:0${second}Z`, level: "ERROR", level_value: 40000, message: LONG_MESSAGE, stack_trace: trace });
 
-let source, room, token, rest;
+let source, server, token, rest;
 let hits = [];
 before(async () => {
   source = await startSource((_, response) => {
@@ -30,12 +30,12 @@ before(async () => {
     response.writeHead(200, { "content-type": "application/json" });
     response.end(JSON.stringify({ timed_out: false, _shards: { total: 1, successful: 1, failed: 0 }, hits: { total: { value: found.length, relation: "eq" }, hits: found } }));
   });
-  room = await startRoom(`[[source]]\nname = "logs"\nkind = "search"\nurl = "${source.address}"\n`, stream);
-  token = createToken(room.data, "Script", { user: "Ada" });
-  rest = restClient(room.address, token, `/incidents/${room.slug}`);
+  server = await startRoom(`[[source]]\nname = "logs"\nkind = "search"\nurl = "${source.address}"\n`, stream);
+  token = createToken(server.data, "Script", { user: "Ada" });
+  rest = restClient(server.address, token, `/incidents/${server.slug}`);
 });
 after(async () => {
-  await room?.stop();
+  await server?.stop();
   source?.close();
 });
 
@@ -48,14 +48,14 @@ async function listCauses(content) {
 
 /** What the post-mortem shows of a cited line of a file. */
 async function quoteFile(content, line) {
-  const incident = await openCase(room, token, stream);
+  const incident = await openCase(server, token, stream);
   const id = await incident.upload(content);
   return incident.prove(`It failed (${id}:${line}).`, id);
 }
 
 async function quoteHit(documents, line) {
   hits = documents;
-  const incident = await openCase(room, token, stream);
+  const incident = await openCase(server, token, stream);
   const { id } = await incident.call("/queries", { stream, language: "lucene", index: "logs", query: `failed${documents.length}`, from: "2026-09-10 13:00", to: "2026-09-10 13:01" });
   return incident.prove(`It failed (${id}:${line}).`, id);
 }

@@ -22,13 +22,13 @@ const FORMATS = ["md", "html", "tar"];
 const values = Array.from({ length: 31 }, (_, minute) => [Date.parse(FROM) / 1000 + 60 * minute, minute < 20 ? "3" : "4200"]);
 const result = ["wvbnmq", "other"].map((tenant) => ({ metric: { tenant }, values }));
 const body = JSON.stringify({ status: "success", data: { resultType: "matrix", result } });
-const room = await startPrometheusRoom((_, response) => response.setHeader("content-type", "application/json").end(body));
-after(() => room.stop());
-const token = createToken(room.data, "Script", { user: "Ada" });
+const server = await startPrometheusRoom((_, response) => response.setHeader("content-type", "application/json").end(body));
+after(() => server.stop());
+const token = createToken(server.data, "Script", { user: "Ada" });
 
 function connect(slug) {
   async function read(query, format = "md") {
-    const response = await room.ada.get(`/i/${slug}/post-mortem.${format}?${query}`);
+    const response = await server.ada.get(`/i/${slug}/post-mortem.${format}?${query}`);
     assert.equal(response.status, 200);
     return response.text();
   }
@@ -36,18 +36,18 @@ function connect(slug) {
     slug,
     read,
     readAll: () => Promise.all([1, 2, 3].flatMap((version) => FORMATS.map((format) => read(`version=${version}`, format)))),
-    send: (endpoint, fields) => room.ada.send(endpoint, { slug, ...fields }),
+    send: (endpoint, fields) => server.ada.send(endpoint, { slug, ...fields }),
     exportBundle: async () => JSON.parse(await read("", "json")),
   };
 }
 
 /** An incident with a chart (E-1), a log (E-2) whose line is on the timeline, and a version for each audience. */
 async function publishAll() {
-  const { slug, call } = await openCase(room, token, stream);
+  const { slug, call } = await openCase(server, token, stream);
   const incident = connect(slug);
   await call("/queries", { stream, query: "queue_length", from: FROM, to: "2026-09-10T13:30:00Z", step: "60s" });
-  const upload = { method: "PUT", headers: { cookie: room.ada.cookie }, body: "2026-09-10T13:19:00Z ERROR kjhgfd holds the lock\n" };
-  assert.ok((await fetch(`${room.address}/i/${slug}/s/${stream}/upload?name=app.log&timeline=moments`, upload)).ok);
+  const upload = { method: "PUT", headers: { cookie: server.ada.cookie }, body: "2026-09-10T13:19:00Z ERROR kjhgfd holds the lock\n" };
+  assert.ok((await fetch(`${server.address}/i/${slug}/s/${stream}/upload?name=app.log&timeline=moments`, upload)).ok);
   await call("/findings", { stream, text: "The queue grew.", evidence: ["E-1"] });
   await call("/findings", { stream, text: "A lock was held (E-2:1).", evidence: ["E-2"] });
   const text = `Orders of ${ADDRESS} were late.`;
@@ -70,9 +70,9 @@ async function importFromOtherRelease(incident) {
     replaceBlob(bundle, record, (event) => event.value.blob, (content) => String(content).replaceAll("were late", "were tardy"));
   }
   seal(bundle);
-  const file = join(room.data, "bundle.json");
+  const file = join(server.data, "bundle.json");
   await writeFile(file, JSON.stringify(bundle));
-  succeed(["import", file, "--data", room.data]);
+  succeed(["import", file, "--data", server.data]);
   return connect(bundle.slug);
 }
 
@@ -117,7 +117,7 @@ test("redacting a word of the stored format does not damage a version", async ()
 });
 
 test("versions that are published at the same time each get their own content", async () => {
-  const { send, read } = connect((await openCase(room, token, stream)).slug);
+  const { send, read } = connect((await openCase(server, token, stream)).slug);
   await Promise.all(AUDIENCES.map((profile) => send("publish", { profile, why: "Ready." })));
   for (const version of [1, 2, 3]) assert.match(await read(`version=${version}`), new RegExp(`Version ${version}`));
 });
@@ -126,7 +126,7 @@ test("a backup has the content of each version", async (t) => {
   const { slug, exportBundle } = await publishAll();
   const folder = await scratchFolder(t);
   const [archive, restored] = ["backup.tar", "restored"].map((name) => join(folder, name));
-  succeed(["backup", archive, "--data", room.data]);
+  succeed(["backup", archive, "--data", server.data]);
   succeed(["restore", archive, "--data", restored]);
   const { bodies } = JSON.parse(succeed(["export", slug, "--data", restored, "--format", "json"]).stdout);
   assert.equal(bodies.length, 2 + AUDIENCES.length);

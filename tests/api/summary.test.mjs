@@ -11,26 +11,26 @@ const CAUSE = "The broker has no volume elsewhere";
 const ACTION =
   "Cordon the other nodes of the rack until the volume has been attached to one of them again, and then restart the broker by hand";
 
-const room = await startPrometheusRoom(async (_, response) => {
+const server = await startPrometheusRoom(async (_, response) => {
   response.writeHead(200, { "content-type": "application/json" }).end(await sample(RECORDING.file));
 });
-after(() => room.stop());
-const token = createToken(room.data, "Laptop", { user: "Ada" });
+after(() => server.stop());
+const token = createToken(server.data, "Laptop", { user: "Ada" });
 const stream = "prometheus";
 
 /** The trigger F-1 starts H-1, whose cause is F-2 and whose impact is F-3. */
 async function investigate(title) {
   const fields = { title, severity: "2", onset: "", description: "", labels: "", "sources[0]": stream, streams: "", solo: "on" };
-  const slug = await room.ada.send("open-incident", fields);
-  const { call } = restClient(room.address, token, `/incidents/${slug}`);
+  const slug = await server.ada.send("open-incident", fields);
+  const { call } = restClient(server.address, token, `/incidents/${slug}`);
   await call("/queries", { stream, query: "up", from: String(RECORDING.time - 60), to: String(RECORDING.time), step: "instant" });
   const record = (text, meaning, hypothesis) => call("/findings", { stream, text, evidence: ["E-1"], meaning, hypothesis });
   await record(`${TRIGGER}.`, "trigger");
   await record(`${CAUSE}.`, "cause", "H-1");
   await record("Orders wait.", "impact", "H-1");
-  const readPage = async () => (await room.ada.get(`/i/${slug}`)).text();
+  const readPage = async () => (await server.ada.get(`/i/${slug}`)).text();
   const readSummary = async () => (await readPage()).match(/aria-label="Summary".*?<\/section>/s)[0];
-  return { call, record, readPage, readSummary, send: (endpoint, values) => room.ada.send(endpoint, { slug, ...values }) };
+  return { call, record, readPage, readSummary, send: (endpoint, values) => server.ada.send(endpoint, { slug, ...values }) };
 }
 
 const listDrafts = (html) => [...html.matchAll(/class="summary-draft".*?name="text" value="([^"]*)"/gs)].map(([, text]) => text);

@@ -9,17 +9,17 @@ import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 const MINUTE = 60_000;
 const stream = "prometheus";
 const text = "Something happened.";
-let room, page, rest;
+let server, page, rest;
 
 before(async () => {
-  room = await startPrometheusRoom(async (_, response) => {
+  server = await startPrometheusRoom(async (_, response) => {
     response.writeHead(200, { "content-type": "application/json" }).end(await sample("prometheus3/range.json"));
   });
-  const ada = desk(room.address, `${room.ada.cookie}; inquest-zone=Asia/Tokyo`);
-  page = (endpoint, fields) => ada.send(endpoint, { slug: room.slug, ...fields });
-  rest = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`).call;
+  const ada = desk(server.address, `${server.ada.cookie}; inquest-zone=Asia/Tokyo`);
+  page = (endpoint, fields) => ada.send(endpoint, { slug: server.slug, ...fields });
+  rest = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`).call;
 });
-after(() => room?.stop());
+after(() => server?.stop());
 
 const iso = (ms) => new Date(ms).toISOString().replace(".000", "");
 const clock = (ms, offsetHours = 0) => iso(ms + offsetHours * 60 * MINUTE).slice(11, 16);
@@ -59,7 +59,7 @@ for (const [door, fields, forms] of [["page", PAGE_FIELDS, [...FORMS, local]], [
       for (const form of forms) {
         const ms = start + (name === "update due" ? 1 : -1) * ++minutes * MINUTE;
         await send(form(ms));
-        const state = await (await room.ada.get(`/i/${room.slug}/state`)).text();
+        const state = await (await server.ada.get(`/i/${server.slug}/state`)).text();
         assert.ok(state.includes(`${ms}000`) || state.includes(`(taken ${iso(ms)})`), form(ms));
       }
       await assert.rejects(send("lunch"), /(at|from|onset): cannot read \\"lunch\\" as a time; write it like/);
@@ -75,7 +75,7 @@ test("a time of day is on the day of a past incident, in every field", async () 
   for (const [index, send] of [entry, action, paste, question, REST_FIELDS.entry, REST_FIELDS.action].entries()) {
     const time = `09:${10 + index}:07`;
     await send(time);
-    const state = await (await room.ada.get(`/i/${room.slug}/state`)).text();
+    const state = await (await server.ada.get(`/i/${server.slug}/state`)).text();
     assert.ok(state.includes(`${Date.parse(`${day}T${time}Z`)}000`) || state.includes(`(taken ${day}T${time}Z)`), String(send));
   }
 });

@@ -39,14 +39,14 @@ const replay = await startMcpReplay("prometheus-mcp", [
 ]);
 const silent = await startSource(() => {});
 const configure = (name, url, tools) => `[[source]]\nname = "${name}"\nkind = "mcp"\nurl = "${url}"\ntools = ${JSON.stringify(tools)}\n`;
-const room = await startRoom(configure("tools", replay.url, ["execute_query", "shapes", "wordy"]) + configure("silent", silent.address, ["search"]), "tools");
-const { ada, slug } = room;
+const server = await startRoom(configure("tools", replay.url, ["execute_query", "shapes", "wordy"]) + configure("silent", silent.address, ["search"]), "tools");
+const { ada, slug } = server;
 await ada.send("open-stream", { slug, name: "silent", source: "silent" });
-const agent = await connectHttp(room.address, createToken(room.data, "Helper", { user: "Ada", agent: true }));
+const agent = await connectHttp(server.address, createToken(server.data, "Helper", { user: "Ada", agent: true }));
 after(async () => {
   await agent.client.close();
   silent.close();
-  await room.stop();
+  await server.stop();
   replay.close();
 });
 
@@ -111,7 +111,7 @@ test("an empty field is omitted, or null if the tool requires it and accepts tha
 test("a refusal names the field, and nothing is sent", async () => {
   const sent = replay.calls.length;
   for (const [name, value] of [["sql", ""], ["pages", "1.5"], ["ratio", "half"], ["level", "warn"], ["hosts", "{}"], ["filter", "{"], ["loop", "text"], ["other", "1"]]) {
-    const response = await post(room.address, ada.cookie, "call-tool", fillIn("shapes", { sql: "x", pages: "1", [name]: value }));
+    const response = await post(server.address, ada.cookie, "call-tool", fillIn("shapes", { sql: "x", pages: "1", [name]: value }));
     assert.equal(response.status, 422);
     assert.equal((await response.json()).refusal.what, `could not read the argument ${name}`);
   }

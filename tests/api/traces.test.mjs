@@ -4,19 +4,19 @@ import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { createToken, restClient } from "../support/agents.mjs";
 import { connect, describeSource } from "../support/connected.mjs";
-import { startIdleRoom, upload } from "../support/load.mjs";
+import { startIdleServer, upload } from "../support/load.mjs";
 import { sample, startSource } from "../browser/stub.mjs";
 import { readRows } from "../matrix/traces.mjs";
 
 const START_MS = Date.parse("2026-04-07T08:10:00Z");
 const stream = "prometheus";
-let room, script;
+let server, script;
 
 before(async () => {
-  room = await startIdleRoom();
-  script = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
+  server = await startIdleServer();
+  script = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`);
 });
-after(() => room?.stop());
+after(() => server?.stop());
 
 /** A span for `toZipkin`. Spans count from 1 in their trace, and times are in milliseconds. */
 const span = (parent, kind, service, name, start, end, tags = {}) => ({ parent, kind, service, name, start, end, tags });
@@ -38,21 +38,21 @@ function toZipkin(traces) {
 }
 
 async function open(text) {
-  const id = await upload(room, "traces.json", text);
+  const id = await upload(server, "traces.json", text);
   return { id, ...(await script.call(`/analyses/traces?evidence=${id}`)) };
 }
 const openSample = async (name) => open(await sample(`traces/${name}.json`));
 
 /** Compares `count` traces with as many before. `build` gets whether the trace is in the window, and its number there. */
 async function compare(build, count = 40) {
-  const add = (isWindow) => upload(room, "side.json", toZipkin(Array.from({ length: count }, (_, number) => build(isWindow, number))));
+  const add = (isWindow) => upload(server, "side.json", toZipkin(Array.from({ length: count }, (_, number) => build(isWindow, number))));
   const path = `/analyses/traces?healthy=${await add(false)}&evidence=${await add(true)}`;
   const result = await script.call(path);
   return { ...result, path, rows: readRows(result.tables[0]) };
 }
 
 async function fetchPage(path) {
-  const response = await fetch(`${room.address}/i/${room.slug}${path}`, { headers: { cookie: room.ada.cookie } });
+  const response = await fetch(`${server.address}/i/${server.slug}${path}`, { headers: { cookie: server.ada.cookie } });
   assert.equal(response.status, 200);
   return response.text();
 }

@@ -16,24 +16,24 @@ ts=2026-09-10T13:00:03Z level=warn msg="slow order" tenant=acme took_ms=30
 2026-09-10 13:00:04 INFO [main] order accepted tenant=acme took_ms=20
 `;
 
-let room, rest, reader, json, text;
+let server, rest, reader, json, text;
 const upload = async (name, content) => (await rest.call(`/streams/prometheus/files?name=${name}`, content)).id;
 
 before(async () => {
-  room = await startPrometheusRoom((_, response) => response.writeHead(503).end());
-  rest = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
-  reader = await connectHttp(room.address, createToken(room.data, "Reader", { incident: room.slug, role: "reader" }));
+  server = await startPrometheusRoom((_, response) => response.writeHead(503).end());
+  rest = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`);
+  reader = await connectHttp(server.address, createToken(server.data, "Reader", { incident: server.slug, role: "reader" }));
   json = await upload("shop.ndjson", documents.map((document) => `${JSON.stringify(document)}\n`).join(""));
   text = await upload("shop.log", TEXT_LOG);
 });
 after(async () => {
   await reader?.client.close();
-  await room?.stop();
+  await server?.stop();
 });
 
 async function explore(evidence, task, query = {}) {
-  const parameters = new URLSearchParams({ slug: room.slug, evidence, task: JSON.stringify(task), query: JSON.stringify(query) });
-  return (await room.ada.get(`/rpc/exploration?${parameters}`)).json();
+  const parameters = new URLSearchParams({ slug: server.slug, evidence, task: JSON.stringify(task), query: JSON.stringify(query) });
+  return (await server.ada.get(`/rpc/exploration?${parameters}`)).json();
 }
 
 const checks = listLogChecks({
@@ -90,7 +90,7 @@ test("a request that cannot be carried out says why", async () => {
 test("a redacted file can no longer be explored", async () => {
   const request = { file: await upload("secret.log", "2026-09-10 13:00:01 INFO the password is swordfish\n"), show: "patterns" };
   assert.match((await rest.call("/logs", request)).data.patterns[0].template, /swordfish/);
-  await room.ada.send("redact", { slug: room.slug, evidence: request.file, why: "A secret." });
+  await server.ada.send("redact", { slug: server.slug, evidence: request.file, why: "A secret." });
   assert.equal((await rest.send("/logs", request)).status, 404);
 });
 
@@ -119,23 +119,23 @@ test("a file's layout is decided again once its zone is corrected", async () => 
   const evidence = await upload("clocks.log", "2026-09-10 15:00:01 web-1 2026-09-10 13:00:01 INFO sold\n".repeat(3));
   const readNotices = async () => String((await explore(evidence, "lines")).notices);
   assert.match(await readNotices(), /two times that differ by 2 hours/);
-  await room.ada.send("correct-file", { slug: room.slug, evidence, zone: "+02:00" });
+  await server.ada.send("correct-file", { slug: server.slug, evidence, zone: "+02:00" });
   assert.doesNotMatch(await readNotices(), /two times/);
 });
 
 test("the time that a file's layout quotes is not shown after its redaction", async () => {
   const evidence = await upload("times.log", "2026-09-10 19:47:53 web-1 2026-09-10 17:47:53 INFO sold\n".repeat(3));
   assert.match(String((await explore(evidence, "lines")).notices), /Times such as 19:47/);
-  await room.ada.send("redact", { slug: room.slug, text: "19:47:53", why: "A private time." });
+  await server.ada.send("redact", { slug: server.slug, text: "19:47:53", why: "A private time." });
   await assert.rejects(explore(evidence, "lines"), /: 404 /);
 });
 
 test("a file that was recognized as a listing is not taken for a thread dump, nor offered after its redaction", async () => {
   const toLine = (partition) => `\tTopic: seats\tPartition: ${partition}\tLeader: 1\tReplicas: 1\tIsr: 1\n`;
   const listing = await upload("topics.txt", [0, 1].map(toLine).join(""));
-  const readPage = async () => (await (await room.ada.get(`/rpc/leadership?slug=${room.slug}`)).json()).view;
+  const readPage = async () => (await (await server.ada.get(`/rpc/leadership?slug=${server.slug}`)).json()).view;
   const { readings, dumps } = await readPage();
   assert.deepEqual([readings.map(({ id }) => id), dumps], [[listing], []]);
-  await room.ada.send("redact", { slug: room.slug, evidence: listing, why: "A name." });
+  await server.ada.send("redact", { slug: server.slug, evidence: listing, why: "A name." });
   assert.deepEqual((await readPage()).readings, []);
 });

@@ -9,27 +9,27 @@ import { inquest, openIncident, runSql, upload } from "../support/operator.mjs";
 import { startRoom, startSource } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 
-let browser, room, source;
+let browser, server, source;
 before(async () => {
   browser = await launchBrowser();
   source = await startSource((_, response) => response.writeHead(503).end());
   const table = (name) => `[[source]]\nname = "${name}"\nkind = "prometheus"\nurl = "${source.address}/${name}"\n`;
-  room = await startRoom(table("metrics") + table("payroll"), "metrics");
+  server = await startRoom(table("metrics") + table("payroll"), "metrics");
 });
 after(async () => {
   await browser?.close();
-  await room?.stop();
+  await server?.stop();
   source?.close();
 });
 
-const user = (args, input) => inquest(["user", ...args, "--data", room.data], input);
-const newIncident = (client = room.ada) => openIncident(client, "Access", { "sources[0]": "metrics" });
+const user = (args, input) => inquest(["user", ...args, "--data", server.data], input);
+const newIncident = (client = server.ada) => openIncident(client, "Access", { "sources[0]": "metrics" });
 const snapshot = async (client, slug) => (await client.get(`/i/${slug}/state`)).json();
 const assertSignedOut = (client, slug) => assert.rejects(snapshot(client, slug), /: 401 /);
 
 function addAccount(name) {
-  assert.equal(user(["add", name], room.password).status, 0);
-  return signIn(room.address, name, room.password);
+  assert.equal(user(["add", name], server.password).status, 0);
+  return signIn(server.address, name, server.password);
 }
 
 async function createLink(client, slug, role = "investigator", hours = "1") {
@@ -38,9 +38,9 @@ async function createLink(client, slug, role = "investigator", hours = "1") {
 }
 
 async function join({ secret }, name) {
-  const response = await post(room.address, undefined, "join", { secret, name });
+  const response = await post(server.address, undefined, "join", { secret, name });
   if (!response.ok) throw new Error(await response.text());
-  return desk(room.address, response.headers.getSetCookie()[0].split(";")[0]);
+  return desk(server.address, response.headers.getSetCookie()[0].split(";")[0]);
 }
 
 async function createUploadHeaders(client, slug) {
@@ -51,10 +51,10 @@ async function createUploadHeaders(client, slug) {
 /** An incident whose command Ada has handed to a guest with a one-hour link. */
 async function handOverToGuest() {
   const slug = await newIncident();
-  const link = await createLink(room.ada, slug);
+  const link = await createLink(server.ada, slug);
   const guest = await join(link, "Gil");
   const { me } = await (await guest.get("/rpc/incidents")).json();
-  await room.ada.send("hand-over", { slug, to: me.actor.id });
+  await server.ada.send("hand-over", { slug, to: me.actor.id });
   return { slug, link, guest };
 }
 
@@ -62,7 +62,7 @@ async function handOverToGuest() {
 async function assertCutOff(client, slug, revoke) {
   const live = await client.get(`/i/${slug}/live`);
   await revoke();
-  await room.ada.send("write-paragraph", { slug, text: "Written after the revocation." });
+  await server.ada.send("write-paragraph", { slug, text: "Written after the revocation." });
   let received = "";
   for await (const chunk of live.body.pipeThrough(new TextDecoderStream())) {
     received += chunk;
@@ -73,50 +73,50 @@ async function assertCutOff(client, slug, revoke) {
 }
 
 test("signing out ends an open live connection", async () => {
-  const guest = await join(await createLink(room.ada, room.slug), "Sam");
-  await assertCutOff(guest, room.slug, () => guest.send("sign-out"));
+  const guest = await join(await createLink(server.ada, server.slug), "Sam");
+  await assertCutOff(guest, server.slug, () => guest.send("sign-out"));
 });
 
 test("an expired link ends an open live connection", async () => {
   const slug = await newIncident();
-  const guest = await join(await createLink(room.ada, slug), "Eve");
-  await assertCutOff(guest, slug, () => runSql(room.data, "update links set expires_at_us = 1"));
+  const guest = await join(await createLink(server.ada, slug), "Eve");
+  await assertCutOff(guest, slug, () => runSql(server.data, "update links set expires_at_us = 1"));
 });
 
 test("a new password replaces the old one and ends every session", async () => {
   const [slug, pat] = [await newIncident(), await addAccount("Pat")];
   assert.match(user(["passwd", "Pat"], "short").stderr, /fewer than 10 characters/);
   await assertCutOff(pat, slug, () => assert.equal(user(["passwd", "pat"], "another password\n").status, 0));
-  await assert.rejects(signIn(room.address, "Pat", room.password), /422/);
-  await snapshot(await signIn(room.address, "Pat", "another password"), slug);
+  await assert.rejects(signIn(server.address, "Pat", server.password), /422/);
+  await snapshot(await signIn(server.address, "Pat", "another password"), slug);
 });
 
 test("disabling an account revokes its sessions, tokens and links, and enabling it restores only the sign-in", async () => {
   const dee = await addAccount("Dee Dale");
   const slug = await newIncident(dee);
   const [link, token] = [await createLink(dee, slug), await createUploadHeaders(dee, slug)];
-  const agent = restClient(room.address, createToken(room.data, "Agent of Dee", { user: "Dee Dale", agent: true }), `/incidents/${slug}`);
+  const agent = restClient(server.address, createToken(server.data, "Agent of Dee", { user: "Dee Dale", agent: true }), `/incidents/${slug}`);
   await agent.call("/join", {});
   const guest = await join(link, "Guest of Dee");
 
   await assertCutOff(dee, slug, () => assert.equal(user(["disable", "Dee Dale"]).status, 0));
-  await assert.rejects(signIn(room.address, "Dee Dale", room.password), /422/);
+  await assert.rejects(signIn(server.address, "Dee Dale", server.password), /422/);
   assert.match(user(["list"]).stdout, /^active +person +Ada$[^]*^disabled +person +Dee Dale$/m);
-  const { state, names } = await snapshot(room.ada, slug);
+  const { state, names } = await snapshot(server.ada, slug);
   assert.equal(names[state.incident.coordinator].name, "Dee Dale");
 
   assert.equal(user(["enable", "Dee Dale"]).status, 0);
-  await snapshot(await signIn(room.address, "Dee Dale", room.password), slug);
+  await snapshot(await signIn(server.address, "Dee Dale", server.password), slug);
   await assertSignedOut(dee, slug);
   await assertSignedOut(guest, slug);
   await assert.rejects(join(link, "Late"), /revoked/);
-  assert.equal(await upload(room.address, slug, token), 401);
+  assert.equal(await upload(server.address, slug, token), 401);
   assert.equal((await agent.send("")).status, 401);
 });
 
 test("account commands refuse an unknown name", () => {
   for (const command of ["passwd", "disable", "enable", "promote", "demote"]) {
-    const { status, stderr } = user([command, "Nobody"], room.password);
+    const { status, stderr } = user([command, "Nobody"], server.password);
     assert.equal(status, 1);
     assert.match(stderr, /no account has this name/);
   }
@@ -133,67 +133,67 @@ test("revoking a link also revokes the links and tokens that descend from it", a
   const childLink = await createLink(guest, slug);
   const child = await join(childLink, "Kim");
   const token = await createUploadHeaders(child, slug);
-  assert.equal(await upload(room.address, slug, token), 201);
+  assert.equal(await upload(server.address, slug, token), 201);
 
   await assertCutOff(child, slug, () => guest.send("revoke-join-link", { slug, link: id }));
   await assertSignedOut(guest, slug);
   await assert.rejects(join(childLink, "Late"), /revoked/);
-  assert.equal(await upload(room.address, slug, token), 401);
+  assert.equal(await upload(server.address, slug, token), 401);
 });
 
 test("removing a guest ends their session and upload tokens, but not those of the link's other guests", async () => {
   const slug = await newIncident();
-  const link = await createLink(room.ada, slug);
+  const link = await createLink(server.ada, slug);
   const [guest, other] = [await join(link, "Gil"), await join(link, "Kim")];
   const token = await createUploadHeaders(guest, slug);
   const { me } = await (await guest.get("/rpc/incidents")).json();
-  await assertCutOff(guest, slug, () => room.ada.send("remove-member", { slug, member: me.actor.id }));
-  assert.equal(await upload(room.address, slug, token), 401);
+  await assertCutOff(guest, slug, () => server.ada.send("remove-member", { slug, member: me.actor.id }));
+  assert.equal(await upload(server.address, slug, token), 401);
   await snapshot(other, slug);
 });
 
 test("an account that becomes a reader can no longer use its upload token", async () => {
   const slug = await newIncident();
-  const token = await createUploadHeaders(room.ben, slug);
-  const { me } = await (await room.ben.get("/rpc/incidents")).json();
-  await room.ada.send("set-role", { slug, member: me.actor.id, role: "reader" });
-  assert.equal(await upload(room.address, slug, token), 401);
+  const token = await createUploadHeaders(server.ben, slug);
+  const { me } = await (await server.ben.get("/rpc/incidents")).json();
+  await server.ada.send("set-role", { slug, member: me.actor.id, role: "reader" });
+  assert.equal(await upload(server.address, slug, token), 401);
 });
 
 test("a coordinator cannot revoke the link of another incident", async () => {
   const slug = await newIncident();
-  await createLink(room.ada, slug);
-  const links = await room.ada.send("list-join-links", { slug });
-  await assert.rejects(room.ben.send("revoke-join-link", { slug: await newIncident(room.ben), link: links[0].id }), /404/);
-  assert.deepEqual(await room.ada.send("list-join-links", { slug }), links);
+  await createLink(server.ada, slug);
+  const links = await server.ada.send("list-join-links", { slug });
+  await assert.rejects(server.ben.send("revoke-join-link", { slug: await newIncident(server.ben), link: links[0].id }), /404/);
+  assert.deepEqual(await server.ada.send("list-join-links", { slug }), links);
 });
 
 test("a closed incident admits guests only through links created since", async () => {
   const slug = await newIncident();
-  const link = await createLink(room.ada, slug);
+  const link = await createLink(server.ada, slug);
   const early = await join(link, "Early");
-  await room.ada.send("close-incident", { slug, why: "Resolved." });
+  await server.ada.send("close-incident", { slug, why: "Resolved." });
   await assert.rejects(join(link, "Late"), /the incident is closed/);
   await snapshot(early, slug);
-  await snapshot(await join(await createLink(room.ada, slug, "reader"), "Reviewer"), slug);
+  await snapshot(await join(await createLink(server.ada, slug, "reader"), "Reviewer"), slug);
 });
 
 test("a guest sees only the incident's people and sources", async () => {
-  await join(await createLink(room.ada, await newIncident()), "Elsewhere");
+  await join(await createLink(server.ada, await newIncident()), "Elsewhere");
   const slug = await newIncident();
-  const guest = await join(await createLink(room.ada, slug, "reader"), "Rae");
+  const guest = await join(await createLink(server.ada, slug, "reader"), "Rae");
   const names = async () => Object.values((await snapshot(guest, slug)).names).map(({ name }) => name).sort();
   assert.deepEqual(await names(), ["Ada", "Rae"]);
-  await upload(room.address, slug, await createUploadHeaders(room.ben, slug));
+  await upload(server.address, slug, await createUploadHeaders(server.ben, slug));
   assert.deepEqual(await names(), ["Ada", "Ben", "Rae"]);
 
   assert.deepEqual(await (await guest.get("/rpc/colleagues")).json(), []);
 
   const sources = async (client) => (await (await client.get("/rpc/incidents")).json()).sources.map(({ name }) => name);
   assert.deepEqual(await sources(guest), ["metrics"]);
-  assert.deepEqual(await sources(room.ben), ["metrics", "payroll"]);
+  assert.deepEqual(await sources(server.ben), ["metrics", "payroll"]);
   const paste = { text: `${source.address}/payroll/api/v1/query?query=up` };
-  assert.equal((await room.ben.send("read-paste", paste)).query.source, "payroll");
+  assert.equal((await server.ben.send("read-paste", paste)).query.source, "payroll");
   assert.notEqual((await guest.send("read-paste", paste)).query.source, "payroll");
 });
 
@@ -207,19 +207,19 @@ test("a guest coordinator cannot add a source to the incident", async () => {
 test("no join link replaces an account's session or reduces its rights", async () => {
   for (const role of ["reader", "responder", "investigator"]) {
     const slug = await newIncident();
-    const { secret } = await createLink(room.ada, slug, role);
-    for (const account of [room.ada, room.ben]) {
-      const { headers } = await post(room.address, account.cookie, "join", { secret, name: "Ignored" });
+    const { secret } = await createLink(server.ada, slug, role);
+    for (const account of [server.ada, server.ben]) {
+      const { headers } = await post(server.address, account.cookie, "join", { secret, name: "Ignored" });
       assert.deepEqual([headers.getSetCookie(), headers.get("location")], [[], `/i/${slug}/brief?welcome=1`]);
       await account.send("write-paragraph", { slug, text: "Still me." });
     }
-    const { members } = (await snapshot(room.ada, slug)).state;
+    const { members } = (await snapshot(server.ada, slug)).state;
     assert.deepEqual(Object.values(members).map((member) => member.role).sort(), ["coordinator", "investigator"]);
   }
 });
 
 test("a redirect never leaves the server", async () => {
-  const location = async (next) => (await post(room.address, undefined, "choose-zone", { next })).headers.get("location");
+  const location = async (next) => (await post(server.address, undefined, "choose-zone", { next })).headers.get("location");
   for (const next of ["/\t/elsewhere.example", "/\n/elsewhere.example", "/\r", "/\0", "/\x7f", "//elsewhere.example", "/\\elsewhere.example"]) {
     assert.equal(await location(next), "/", JSON.stringify(next));
   }
@@ -228,15 +228,15 @@ test("a redirect never leaves the server", async () => {
 
 test("in a browser, an account follows a join link as itself", async () => {
   const slug = await newIncident();
-  const { address } = await createLink(room.ada, slug);
-  const { context, page, complaints } = await room.open(browser, room.ben, `/i/${slug}`);
+  const { address } = await createLink(server.ada, slug);
+  const { context, page, complaints } = await server.open(browser, server.ben, `/i/${slug}`);
   await page.goto(address);
   await page.getByRole("heading", { name: "Access" }).waitFor();
   assert.deepEqual(await findBarriers(page), []);
   await page.getByRole("button", { name: "Continue as Ben" }).click();
   await page.getByRole("region", { name: "Your first task" }).waitFor();
   await hydrated(page);
-  const { state, names } = await snapshot(room.ada, slug);
+  const { state, names } = await snapshot(server.ada, slug);
   assert.deepEqual(Object.keys(state.members).map((id) => names[id].name).sort(), ["Ada", "Ben"]);
   assert.deepEqual(complaints, []);
   await context.close();
@@ -244,21 +244,21 @@ test("in a browser, an account follows a join link as itself", async () => {
 
 test("in a browser, the coordinator sees who used each link and revokes one", async () => {
   const slug = await newIncident();
-  const { context, page, complaints } = await room.open(browser, room.ada, `/i/${slug}/people`);
+  const { context, page, complaints } = await server.open(browser, server.ada, `/i/${slug}/people`);
   await page.getByRole("link", { name: "Create link" }).click();
   await page.getByRole("radio", { name: "Reader" }).check();
   await page.getByRole("button", { name: "Create link" }).click();
   const secret = (await page.getByRole("textbox", { name: "invite link" }).inputValue()).split("/").pop();
   await page.getByRole("button", { name: "Done" }).click();
   await page.getByText("Not used yet").waitFor();
-  const guest = await room.open(browser, await join({ secret }, "<b>Val</b>"), `/i/${slug}`);
+  const guest = await server.open(browser, await join({ secret }, "<b>Val</b>"), `/i/${slug}`);
   await page.getByRole("row", { name: "<b>Val</b> Guest Reader" }).waitFor();
   assert.deepEqual(await findBarriers(page), []);
 
   await page.getByRole("button", { name: "Revoke Reader access. Used by <b>Val</b>" }).press("Enter");
   await page.getByText("No active links").waitFor();
   await page.locator("h2:focus", { hasText: "Invite links" }).waitFor();
-  await room.ada.send("write-paragraph", { slug, text: "Written after the revocation." });
+  await server.ada.send("write-paragraph", { slug, text: "Written after the revocation." });
   await guest.page.getByText(/your (access|session)/i).waitFor();
   assert.deepEqual(complaints, []);
   await Promise.all([context.close(), guest.context.close()]);

@@ -21,18 +21,18 @@ for (let at = now - 9000, total = 0; at <= now + 1200; at += 10) {
   samples.push(`errors_total ${total} ${at}`);
 }
 
-let browser, prometheus, room, token;
+let browser, prometheus, server, token;
 before(async () => {
   browser = await launchBrowser();
   prometheus = await serveSamples(`${samples.join("\n")}\n# EOF\n`);
-  room = await startRoom(`[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "${prometheus.url}"\n`, "prometheus");
-  token = createToken(room.data, "Script", { user: "Ada" });
+  server = await startRoom(`[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "${prometheus.url}"\n`, "prometheus");
+  token = createToken(server.data, "Script", { user: "Ada" });
 });
-after(() => Promise.all([browser?.close(), room?.stop(), prometheus?.stop()]));
+after(() => Promise.all([browser?.close(), server?.stop(), prometheus?.stop()]));
 
 async function openIncident(title, onset) {
-  const { slug } = await restClient(room.address, token).call("/incidents", { title, solo: true, onset: onset && iso(onset) });
-  const { call, send } = restClient(room.address, token, `/incidents/${slug}`);
+  const { slug } = await restClient(server.address, token).call("/incidents", { title, solo: true, onset: onset && iso(onset) });
+  const { call, send } = restClient(server.address, token, `/incidents/${slug}`);
   const expected_effect = { stream: "prometheus", query: QUERY, direction: "down" };
   const record = (text, at) => call("/actions", { text, done_at: iso(at), expected_effect });
   const effect = async (id) => (await call(`/items/${id}`)).effect;
@@ -50,12 +50,12 @@ test("a restart gets no credit for the rollback after it, and every surface agre
   assert.deepEqual(restart.after.window, { from: iso(RESTART), to: iso(ROLLBACK) });
   assert.ok(Math.abs(restart.after.median - 10) < 1 && rollback.after.median === 0);
 
-  const agent = await connectHttp(room.address, createToken(room.data, "Agent", { incident: slug, role: "coordinator" }));
+  const agent = await connectHttp(server.address, createToken(server.data, "Agent", { incident: slug, role: "coordinator" }));
   assert.deepEqual((await agent.call("get_item", { id: "A-1" })).effect, restart);
   assert.equal((await agent.refuse("propose_action", { text: "Restart", done_at: iso(RESTART) })).status, 403);
   await agent.client.close();
   assert.match(await postMortem(), /id="resolution".*Roll back[^]*Measured: recovered[^]*Timeline[^]*Restart.*Measured: no effect/);
-  const appendix = await (await room.ada.get(`/i/${slug}/post-mortem.html?appendices=actions`)).text();
+  const appendix = await (await server.ada.get(`/i/${slug}/post-mortem.html?appendices=actions`)).text();
   for (const { summary, change } of [restart, rollback]) assert.ok(appendix.includes(summary) && appendix.includes(change), summary);
 });
 
@@ -73,7 +73,7 @@ test("an action that was just taken gets an early reading, which can be repeated
   await call("/actions/A-1/measurement", {});
   const { outcome, basis, summary } = await effect("A-1");
   assert.deepEqual([outcome, basis, summary], ["no_effect", "early_reading", summary.match(/^No effect so far \(metric chosen afterwards; [23] min of 10 min measured, as of [\d:]+\)$/)?.[0]]);
-  await room.ada.send("report-outcome", { slug, action: "A-1", outcome: "no_effect" });
+  await server.ada.send("report-outcome", { slug, action: "A-1", outcome: "no_effect" });
   const document = await postMortem();
   assert.ok(document.includes("Measured: no effect so far"));
   assert.doesNotMatch(document, /not measured/);
@@ -84,8 +84,8 @@ test("one dialog records and measures an action, whose metric then has one answe
   await record("Roll back", ROLLBACK);
   for (const query of [QUERY, `sum(${QUERY})`]) await call("/queries", { stream: "prometheus", query, from: iso(ONSET - 600), to: iso(ROLLBACK + 600) });
   const { context, page } = await openPage(browser, { javaScriptEnabled: false });
-  await room.enter(context, room.ada);
-  await page.goto(`${room.address}/i/${slug}`);
+  await server.enter(context, server.ada);
+  await page.goto(`${server.address}/i/${slug}`);
   await page.goto(await page.locator("a", { hasText: "Add action" }).first().evaluate((link) => link.href));
   await page.getByLabel("Describe the action").fill("Restart");
   await page.getByLabel("Already done").check();
@@ -98,7 +98,7 @@ test("one dialog records and measures an action, whose metric then has one answe
   assert.equal(outcome, "no_effect");
   assert.match(change, /^(9\.\d+|10(\.\d+)?)\/s after the action, from (9\.\d+|10(\.\d+)?)\/s; normally 0/);
 
-  await page.goto(`${room.address}/i/${slug}/A-2`);
+  await page.goto(`${server.address}/i/${slug}/A-2`);
   await page.getByText(change).waitFor();
   assert.equal(await page.locator(".effect-charts figure").count(), 1, "only the sum is another metric");
   await context.close();
@@ -106,13 +106,13 @@ test("one dialog records and measures an action, whose metric then has one answe
 
 test("working alone, an entry becomes a measured action and a drafted status", async () => {
   const details = { title: "Entry", severity: "2", onset: iso(ONSET), description: "", labels: "", "sources[0]": "prometheus", streams: "", solo: "on" };
-  const slug = await room.ada.send("open-incident", details);
-  const effect = async (id) => (await restClient(room.address, token, `/incidents/${slug}`).call(`/items/${id}`)).effect;
-  await room.ada.send("save-entry", { slug, text: "Rolled back", at: iso(ROLLBACK), entry_type: "change" });
+  const slug = await server.ada.send("open-incident", details);
+  const effect = async (id) => (await restClient(server.address, token, `/incidents/${slug}`).call(`/items/${id}`)).effect;
+  await server.ada.send("save-entry", { slug, text: "Rolled back", at: iso(ROLLBACK), entry_type: "change" });
   const { context, page } = await openPage(browser, { javaScriptEnabled: false });
-  await room.enter(context, room.ada);
+  await server.enter(context, server.ada);
   const follow = async (path, hasText) => {
-    await page.goto(`${room.address}/i/${slug}${path}`);
+    await page.goto(`${server.address}/i/${slug}${path}`);
     await page.goto(await page.locator("a", { hasText }).first().evaluate((link) => link.href));
   };
   const measure = () => Promise.all([page.waitForEvent("load"), page.getByRole("button", { name: "Measure", exact: true }).click()]);
@@ -122,7 +122,7 @@ test("working alone, an entry becomes a measured action and a drafted status", a
   await page.getByLabel("It should").selectOption("down");
   await measure();
   assert.equal((await effect("A-1")).outcome, "improved");
-  await page.goto(`${room.address}/i/${slug}/timeline`);
+  await page.goto(`${server.address}/i/${slug}/timeline`);
   assert.equal(await page.locator(".row.entry", { hasText: "Rolled back" }).count(), 1);
 
   await follow("?tab=actions", "Measure again");
@@ -130,9 +130,9 @@ test("working alone, an entry becomes a measured action and a drafted status", a
   await measure();
   assert.deepEqual((await effect("A-1")).after.window, { from: iso(ROLLBACK), to: iso(ROLLBACK + 300) });
 
-  await page.goto(`${room.address}/i/${slug}`);
+  await page.goto(`${server.address}/i/${slug}`);
   assert.doesNotMatch(await page.locator("body").innerText(), /Inbox|Coordinator|Thread dumps|Who is doing what/);
-  const readStatuses = async () => (await (await room.ada.get(`/i/${slug}/state`)).json()).state.stand.map(({ text }) => text);
+  const readStatuses = async () => (await (await server.ada.get(`/i/${slug}/state`)).json()).state.stand.map(({ text }) => text);
   assert.deepEqual(await readStatuses(), []);
   await Promise.all([page.waitForEvent("load"), page.getByRole("button", { name: "Accept current status" }).click()]);
   assert.deepEqual(await readStatuses(), ["Done: Rolled back (M-1, A-1). Recovered (metric chosen afterwards)."]);

@@ -20,26 +20,26 @@ const SLOW_ROW = `WITH t(x,y) AS MATERIALIZED (SELECT printf('%.*c',250000,'a'),
   SELECT ${Array(200).fill("x LIKE y")} FROM t`;
 
 async function start(t) {
-  const room = await startPrometheusRoom((_, response) => response.writeHead(404).end());
-  t.after(room.stop);
-  const token = createToken(room.data, "Script", { user: "Ada" });
-  const agent = createToken(room.data, "Agent", { incident: room.slug, stream });
-  const rest = restClient(room.address, token, `/incidents/${room.slug}`);
+  const server = await startPrometheusRoom((_, response) => response.writeHead(404).end());
+  t.after(server.stop);
+  const token = createToken(server.data, "Script", { user: "Ada" });
+  const agent = createToken(server.data, "Agent", { incident: server.slug, stream });
+  const rest = restClient(server.address, token, `/incidents/${server.slug}`);
   const post = (sql, signal) =>
-    fetch(`${room.address}/api/v1/incidents/${room.slug}/calculations`, {
+    fetch(`${server.address}/api/v1/incidents/${server.slug}/calculations`, {
       method: "POST",
       headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
       body: JSON.stringify({ stream, sql }),
       signal,
     });
   const callTool = (sql, signal) =>
-    fetch(`${room.address}/mcp`, {
+    fetch(`${server.address}/mcp`, {
       method: "POST",
       headers: { authorization: `Bearer ${agent}`, "content-type": "application/json", accept: "application/json, text/event-stream" },
       body: JSON.stringify({ jsonrpc: "2.0", id: 1, method: "tools/call", params: { name: "calculate", arguments: { sql } } }),
       signal,
     });
-  return { room, rest, post, callTool };
+  return { server, rest, post, callTool };
 }
 
 /** The parent and the CPU time of a process, unless it has ended. */
@@ -66,9 +66,9 @@ async function expectEarlyEnd(pid) {
 }
 
 test("calculations that exceed a limit fail alone", async (t) => {
-  const { room, rest } = await start(t);
+  const { server, rest } = await start(t);
   const calculate = async (sql) => (await rest.send("/calculations", { stream, sql })).body;
-  const readPeakKib = async () => Number((await readFile(`/proc/${room.pid}/status`, "utf8")).match(/VmHWM:\s*(\d+)/)[1]);
+  const readPeakKib = async () => Number((await readFile(`/proc/${server.pid}/status`, "utf8")).match(/VmHWM:\s*(\d+)/)[1]);
   const initialKib = await readPeakKib();
   const wideRow = `SELECT ${Array.from({ length: 700 }, (_, column) => `hex(zeroblob(${130_000 - column}))`)}`;
   let isRunning = true;
@@ -88,32 +88,32 @@ test("calculations that exceed a limit fail alone", async (t) => {
 });
 
 test("a calculation's process ends with its client or the server, and its own end is an error", async (t) => {
-  const { room, rest, post, callTool } = await start(t);
+  const { server, rest, post, callTool } = await start(t);
   const { id } = await rest.call(`/streams/${stream}/files?name=a.csv`, "a,b\n1,2\n");
   const browser = await launchBrowser();
   t.after(() => browser.close());
-  const { page } = await room.open(browser, room.ada, `/i/${room.slug}/calculate?e=${id}`);
+  const { page } = await server.open(browser, server.ada, `/i/${server.slug}/calculate?e=${id}`);
   await replaceQuery(page, ENDLESS);
   const answer = page.waitForEvent("requestfailed", (request) => request.url().endsWith("/rpc/calculate"));
   await page.getByRole("button", { name: "Run", exact: true }).click();
-  const cancelled = await findWorker(room.pid, answer);
+  const cancelled = await findWorker(server.pid, answer);
   await page.getByRole("button", { name: "Cancel" }).press("Enter");
   await Promise.all([answer, expectEarlyEnd(cancelled), page.locator("button:focus", { hasText: "Run" }).waitFor()]);
   await page.close();
 
   for (const send of [post, callTool]) {
     const client = new AbortController();
-    const abandoned = await findWorker(room.pid, send(ENDLESS, client.signal));
+    const abandoned = await findWorker(server.pid, send(ENDLESS, client.signal));
     client.abort();
     await expectEarlyEnd(abandoned);
   }
 
   const killed = post(ENDLESS);
-  process.kill(await findWorker(room.pid, killed), "SIGKILL");
+  process.kill(await findWorker(server.pid, killed), "SIGKILL");
   assert.match((await (await killed).json()).detail, /its process was killed by signal 9/);
 
-  const orphan = await findWorker(room.pid, post(SLOW_ROW));
-  process.kill(room.pid, "SIGKILL");
+  const orphan = await findWorker(server.pid, post(SLOW_ROW));
+  process.kill(server.pid, "SIGKILL");
   await expectEarlyEnd(orphan);
 });
 

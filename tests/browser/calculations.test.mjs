@@ -15,24 +15,24 @@ import { chooseFromMenu, replaceQuery } from "./ui.mjs";
 const stream = "prometheus";
 const STALLS = "pod,stall_ms\nkafka-0,900\nkafka-1,500\nkafka-2,600\nkafka-7,100\n";
 
-let room, rest, leaders, stalls;
+let server, rest, leaders, stalls;
 const upload = async (name, content) => (await rest.call(`/streams/${stream}/files?name=${name}`, content)).id;
 const calculate = (sql) => rest.call("/calculations", { stream, sql });
 const table = (id) => id.replace("-", "_");
 const rowsOf = (result) => result.data.table.rows;
 
 before(async () => {
-  room = await startPrometheusRoom(async (_, response) => response.writeHead(200, { "content-type": "application/json" }).end(await sample("prometheus3/range.json")));
-  rest = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
+  server = await startPrometheusRoom(async (_, response) => response.writeHead(200, { "content-type": "application/json" }).end(await sample("prometheus3/range.json")));
+  rest = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`);
   leaders = (await rest.call("/queries", { stream, query: "partitions_led", from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:10:00Z" })).id;
   stalls = await upload("stalls.csv", STALLS);
 });
-after(() => room?.stop());
+after(() => server?.stop());
 
 test("a result is calculated, edited, run again and compared in the browser", async (t) => {
   const browser = await launchBrowser();
   t.after(() => browser.close());
-  const { page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/${leaders}`);
+  const { page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/${leaders}`);
   const open = async (act, url) => {
     await Promise.all([page.waitForEvent("load"), act()]);
     await hydrated(page);
@@ -54,7 +54,7 @@ test("a result is calculated, edited, run again and compared in the browser", as
   assert.notEqual(repeated, edited);
   assert.deepEqual(rowsOf(await rest.call(`/evidence/${repeated}`)), [[864]]);
 
-  await page.goto(`${room.address}/i/${room.slug}/calculate?e=${leaders}&with=${stalls}`);
+  await page.goto(`${server.address}/i/${server.slug}/calculate?e=${leaders}&with=${stalls}`);
   await hydrated(page);
   assert.deepEqual(await findBarriers(page), []);
   await press("Compare");
@@ -64,7 +64,7 @@ test("a result is calculated, edited, run again and compared in the browser", as
 });
 
 test("a calculation that fails says why, and records nothing", async () => {
-  const count = async () => Object.keys((await (await room.ada.get(`/i/${room.slug}/state`)).json()).state.evidence).length;
+  const count = async () => Object.keys((await (await server.ada.get(`/i/${server.slug}/state`)).json()).state.evidence).length;
   const before = await count();
   const endless = "WITH RECURSIVE c(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM c)";
   for (const [sql, expected] of [
@@ -95,16 +95,16 @@ test("redaction reaches calculations, and the others survive export and import",
   const encoded = await calculate(`SELECT hex(user) AS user FROM ${table(input)}`);
   const derived = await calculate(`SELECT lower(user) FROM ${table(encoded.id)}`);
   const kept = await calculate(`SELECT sum(stall_ms) FROM ${table(stalls)}`);
-  const scope = await room.ada.send("redact", { slug: room.slug, text: "ada@example.com", why: "Personal data." });
+  const scope = await server.ada.send("redact", { slug: server.slug, text: "ada@example.com", why: "Personal data." });
   assert.deepEqual(scope.evidence, [input, encoded.id, derived.id]);
   assert.equal((await rest.call(`/evidence/${derived.id}`)).data, undefined);
   assert.match((await rest.send("/calculations", { stream, sql: encoded.request.query })).body.detail, /redacted/);
 
   const data = await scratchFolder(t);
   const [first, second] = ["first.json", "second.json"].map((name) => join(data, name));
-  succeed(["export", room.slug, "--format", "json", "--out", first, "--data", room.data]);
+  succeed(["export", server.slug, "--format", "json", "--out", first, "--data", server.data]);
   succeed(["import", first, "--data", data]);
-  succeed(["export", room.slug, "--format", "json", "--out", second, "--data", data]);
+  succeed(["export", server.slug, "--format", "json", "--out", second, "--data", data]);
   const [exported, imported] = await Promise.all([first, second].map(async (file) => JSON.parse(await readFile(file))));
   assert.deepEqual([imported.records, new Set(imported.bodies)], [exported.records, new Set(exported.bodies)]);
   assert.deepEqual([kept.inputs, rowsOf(await rest.call(`/evidence/${kept.id}`))], [[stalls], [[2100]]]);

@@ -9,7 +9,7 @@ import { startRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser, openPage } from "./support.mjs";
 import { failWithPage } from "./ui.mjs";
 
-/** That of the room's incident, in seconds. */
+/** That of the server's incident, in seconds. */
 const ONSET = Date.parse("2026-09-10T13:00:00Z") / 1000;
 const STEP = 30;
 const LONG_NAME = "customer-loyalty-points-reconciliation-and-settlement-worker";
@@ -46,18 +46,18 @@ function writeRequests(metric, labels, failing, isSlower = false) {
   return lines;
 }
 
-let prometheus, room, browser, page, complaints;
+let prometheus, server, browser, page, complaints;
 
 before(async () => {
   const served = SERVED.flatMap(([name, share]) => writeRequests("http_server_request_duration_seconds", `job="${name}"`, share, SLOWER.includes(name)));
   const called = CALLS.flatMap(([from, to, share]) => writeRequests("http_client_request_duration_seconds", `job="${from}",server_address="${to}"`, share));
   [prometheus, browser] = await Promise.all([serveSamples([...served, ...called, "# EOF\n"].join("\n")), launchBrowser()]);
-  room = await startRoom(describeMetrics(prometheus), METRICS);
+  server = await startRoom(describeMetrics(prometheus), METRICS);
   // With a known onset, the page compares by itself.
-  ({ page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/changes`));
+  ({ page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/changes`));
   await findRow("web").getByRole("link", { name: "Record finding", includeHidden: true }).waitFor({ state: "attached", timeout: 120_000 });
 });
-after(() => Promise.all([browser?.close(), room?.stop(), prometheus?.stop()]));
+after(() => Promise.all([browser?.close(), server?.stop(), prometheus?.stop()]));
 
 const step = (name, run) => test(name, () => run().catch((error) => failWithPage(error, page, complaints)));
 const findMap = (scope = page) => scope.getByRole("figure", { name: "Services involved" });
@@ -134,7 +134,7 @@ step("a finding is prefilled with the row's plain sentences", async () => {
   await findRow("cart").getByRole("link", { name: "Record finding" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Record finding" }).click();
   await page.getByText("F-1 saved").waitFor();
-  const { state } = await (await room.ada.get(`/i/${room.slug}/state`)).json();
+  const { state } = await (await server.ada.get(`/i/${server.slug}/state`)).json();
   assert.match(state.findings["F-1"].text, /^[^`]*50% [^`]* fail[^`]*\(E-\d+:\d+\)[^`]*$/);
 });
 
@@ -149,8 +149,8 @@ step("a dismissed service leaves the map until that is undone", async () => {
 
 step("without JavaScript, a node opens its row", async () => {
   const plain = await openPage(browser, { javaScriptEnabled: false });
-  await room.enter(plain.context, room.ada);
-  await plain.page.goto(`${room.address}/i/${room.slug}/changes`);
+  await server.enter(plain.context, server.ada);
+  await plain.page.goto(`${server.address}/i/${server.slug}/changes`);
   await findMap(plain.page).getByRole("link", { name: /^search/ }).click();
   await findRow("search", plain.page).getByRole("button", { name: "Dismiss for everyone" }).waitFor();
   await plain.context.close();
@@ -163,8 +163,8 @@ step("the text of a lead opens its query", async () => {
 
 step("before the fault nothing stands out, and no service is a lead", async () => {
   const windows = { window: "custom", from: "2026-09-10T12:48:00Z", to: "2026-09-10T12:58:00Z" };
-  await room.ada.send("find-changes", { slug: room.slug, ...windows });
-  await page.goto(`${room.address}/i/${room.slug}/changes`);
+  await server.ada.send("find-changes", { slug: server.slug, ...windows });
+  await page.goto(`${server.address}/i/${server.slug}/changes`);
   await hydrated(page);
   await page.getByRole("heading", { name: /^Nothing stands out/ }).waitFor({ timeout: 120_000 });
   assert.deepEqual(await page.getByRole("list", { name: "Within noise" }).locator("h3 > a").allInnerTexts(), SLOWER);

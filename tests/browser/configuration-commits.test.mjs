@@ -12,9 +12,9 @@ test("a service's row lists the commits to its configuration until the end of th
   const [metrics, browser] = await Promise.all([serveMetrics("rides"), launchBrowser()]);
   context.after(() => Promise.all([metrics.stop(), browser.close()]));
   const drain = (await listIncidents("rides")).at(-1);
-  const room = await openFromAlert(drain, `${describeMetrics(metrics)}[[source]]\nname = "code"\nkind = "git"\nurl = "${REPOSITORY}"\n`);
-  context.after(() => room.stop());
-  const { page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/changes`);
+  const server = await openFromAlert(drain, `${describeMetrics(metrics)}[[source]]\nname = "code"\nkind = "git"\nurl = "${REPOSITORY}"\n`);
+  context.after(() => server.stop());
+  const { page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/changes`);
 
   const row = page.locator("#service-dispatch");
   await row.getByRole("heading").getByRole("link", { name: "dispatch" }).click();

@@ -24,11 +24,11 @@ const addToOwnConfiguration = (shown) =>
 
 test("the shown configuration delivers a test alert with a first look, and leaves the other receivers their alerts", async (t) => {
   const source = await startWatchedSource(t, answerAsQueue);
-  const [room, browser] = await Promise.all([startRoom(describeSource("metrics", "prometheus", source), "metrics"), launchBrowser()]);
+  const [server, browser] = await Promise.all([startRoom(describeSource("metrics", "prometheus", source), "metrics"), launchBrowser()]);
   const folder = await mkdtemp(join(tmpdir(), "inquest-alertmanager-"));
   const amtool = async (...args) => (await promisify(execFile)("amtool", args, { cwd: folder })).stdout.trim();
   try {
-    const { page, complaints } = await room.open(browser, room.ada, "/account");
+    const { page, complaints } = await server.open(browser, server.ada, "/account");
     await page.getByRole("link", { name: "Connect Alertmanager" }).click();
     await page.getByRole("heading", { name: "Connect Alertmanager" }).waitFor();
     await hydrated(page);
@@ -60,8 +60,8 @@ test("the shown configuration delivers a test alert with a first look, and leave
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
     assert.deepEqual(await findBarriers(page), []);
 
-    const read = async (path) => (await room.ada.get(path)).json();
-    const slug = (await read("/rpc/incidents")).rows.map(([slug]) => slug).find((slug) => slug !== room.slug);
+    const read = async (path) => (await server.ada.get(path)).json();
+    const slug = (await read("/rpc/incidents")).rows.map(([slug]) => slug).find((slug) => slug !== server.slug);
     await until("the queries of the first look", async () => Object.values((await read(`/i/${slug}/state`)).state.evidence).some(({ what, recorded }) => what.run && recorded.by === "inquest"));
 
     await page.getByRole("button", { name: "Revoke production" }).click();
@@ -72,6 +72,6 @@ test("the shown configuration delivers a test alert with a first look, and leave
     // After the hook that stops Alertmanager, which writes to the folder as it ends.
     t.after(() => rm(folder, { recursive: true, force: true }));
     await browser.close();
-    await room.stop();
+    await server.stop();
   }
 });

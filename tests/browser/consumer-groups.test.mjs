@@ -24,11 +24,11 @@ const sumOf = (group) =>
   exported.filter((line) => line.startsWith(`kafka_consumergroup_lag_sum{consumergroup="${group}"`)).reduce((sum, line) => sum + Number(line.split(" ")[1]), 0);
 
 test("consumer groups", async (t) => {
-  const room = await startInquest(t, await serveSamples(`${[...exported, ...edgeCases].map((line) => `${line} ${AT}\n`).join("")}# EOF\n`));
-  const { ada, slug } = room;
+  const server = await startInquest(t, await serveSamples(`${[...exported, ...edgeCases].map((line) => `${line} ${AT}\n`).join("")}# EOF\n`));
+  const { ada, slug } = server;
   const browser = await launchBrowser();
   t.after(() => browser.close());
-  const { page, complaints } = await room.open(browser, ada, `/i/${slug}/consumer-groups`);
+  const { page, complaints } = await server.open(browser, ada, `/i/${slug}/consumer-groups`);
   const cells = (name) => page.getByRole("region", { name: "Groups" }).getByRole("row", { name }).getByRole("cell").allInnerTexts();
 
   await t.test("kafka_exporter gives lag, empty groups, missing commits and negative lag", async () => {

@@ -6,16 +6,16 @@ import { loadServices } from "../support/order.mjs";
 import { describeMetrics, listIncidents, openFromAlert, serveMetrics } from "./recordings.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 
-let prometheus, room, browser;
+let prometheus, server, browser;
 before(async () => {
   [prometheus, browser] = await Promise.all([serveMetrics("parcels"), launchBrowser()]);
   const [incident] = await listIncidents("parcels");
-  room = await openFromAlert(incident, describeMetrics(prometheus));
+  server = await openFromAlert(incident, describeMetrics(prometheus));
 });
-after(() => Promise.all([browser?.close(), room?.stop(), prometheus?.stop()]));
+after(() => Promise.all([browser?.close(), server?.stop(), prometheus?.stop()]));
 
 test("a rollback during the impact reaches the post-mortem with one click", async () => {
-  const { page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/timeline`);
+  const { page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/timeline`);
   const offer = page.getByRole("region", { name: "Detected, but not on the timeline" });
   await offer.getByText(/notification-service went back to 2\.2\.0/).waitFor();
   assert.deepEqual(await findBarriers(page), []);
@@ -35,9 +35,9 @@ test("a rollback during the impact reaches the post-mortem with one click", asyn
 });
 
 test("an entry that is reworded still marks its change, instead of repeating it", async () => {
-  const entry = (await room.rest.call("/timeline")).items.find(({ text }) => text.includes("went back"));
-  await room.ada.send("correct-moment", { slug: room.slug, moment: entry.id, at: entry.occurred_at, precision: "second", text: "Rolled the notifications back." });
-  const { events, services } = await loadServices(room);
+  const entry = (await server.rest.call("/timeline")).items.find(({ text }) => text.includes("went back"));
+  await server.ada.send("correct-moment", { slug: server.slug, moment: entry.id, at: entry.occurred_at, precision: "second", text: "Rolled the notifications back." });
+  const { events, services } = await loadServices(server);
   const all = [...events, ...services.flatMap((service) => service.events)];
   assert.deepEqual(all.filter((event) => event.entry === entry.id).map(({ kind }) => kind), ["deploy"]);
 });

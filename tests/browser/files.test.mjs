@@ -6,24 +6,24 @@ import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { createToken, restClient } from "../support/agents.mjs";
-import { startIdleRoom, upload } from "../support/load.mjs";
+import { startIdleServer, upload } from "../support/load.mjs";
 import { findBarriers, launchBrowser, startServer } from "./support.mjs";
 import { dialog, submitDialog } from "./ui.mjs";
 
-let room, browser;
+let inquest, browser;
 before(async () => {
-  [room, browser] = await Promise.all([startIdleRoom(), launchBrowser()]);
+  [inquest, browser] = await Promise.all([startIdleServer(), launchBrowser()]);
 });
-after(() => Promise.all([room?.stop(), browser?.close()]));
+after(() => Promise.all([inquest?.stop(), browser?.close()]));
 
 const load = (name) => readFile(new URL(`../samples/${name}`, import.meta.url));
-const open = (path) => room.open(browser, room.ada, `/i/${room.slug}/${path}`);
-const readState = async () => (await (await room.ada.get(`/i/${room.slug}/state`)).json()).state;
-const query = async (name, params) => (await room.ada.get(`/rpc/${name}?${new URLSearchParams({ slug: room.slug, ...params })}`)).json();
+const open = (path) => inquest.open(browser, inquest.ada, `/i/${inquest.slug}/${path}`);
+const readState = async () => (await (await inquest.ada.get(`/i/${inquest.slug}/state`)).json()).state;
+const query = async (name, params) => (await inquest.ada.get(`/rpc/${name}?${new URLSearchParams({ slug: inquest.slug, ...params })}`)).json();
 
 async function importFile(timeline, body) {
-  const headers = { cookie: room.ada.cookie, "sec-fetch-site": "same-origin" };
-  return (await fetch(`${room.address}/i/${room.slug}/s/prometheus/upload?name=file&timeline=${timeline}`, { method: "PUT", headers, body })).text();
+  const headers = { cookie: inquest.ada.cookie, "sec-fetch-site": "same-origin" };
+  return (await fetch(`${inquest.address}/i/${inquest.slug}/s/prometheus/upload?name=file&timeline=${timeline}`, { method: "PUT", headers, body })).text();
 }
 
 test("three dropped dumps become a cited finding in three actions", async () => {
@@ -55,7 +55,7 @@ test("a log is paged, searched, cited and moved to its time zone", async () => {
   const log = await load("kafka-recording/logs/broker23-server.log.gz");
   const search = "Stabilized group courier-dispatch";
   const line = 1 + gunzipSync(log).toString().split("\n").findIndex((text) => text.includes(search));
-  const id = await upload(room, "server.log.gz", log);
+  const id = await upload(inquest, "server.log.gz", log);
   const { page, complaints } = await open(id);
   const viewer = page.getByRole("region", { name: "Full text" });
   await viewer.getByText("Lines 1 to 200").waitFor();
@@ -74,8 +74,8 @@ test("a log is paged, searched, cited and moved to its time zone", async () => {
   await page.getByRole("group", { name: "Rebalances", exact: true }).getByText("22:46:").first().waitFor();
   const count = async (from) => (await query("file-text", { evidence: id, "filter[search]": search, "filter[from]": from })).matches;
   assert.deepEqual([await count("22:46"), await count("23:00")], [22, 0]);
-  await assert.rejects(room.ada.send("correct-file", { slug: room.slug, evidence: id, zone: "Mars/Base" }), /not a time zone/);
-  await room.ada.send("correct-file", { slug: room.slug, evidence: id, kind: "text" });
+  await assert.rejects(inquest.ada.send("correct-file", { slug: inquest.slug, evidence: id, zone: "Mars/Base" }), /not a time zone/);
+  await inquest.ada.send("correct-file", { slug: inquest.slug, evidence: id, kind: "text" });
   await page.getByText(/^Plain text/).waitFor();
   assert.deepEqual(complaints, []);
 });
@@ -98,10 +98,10 @@ test("a paste with a secret waits for confirmation, and a failed upload can be r
 });
 
 test("a redaction finds text inside a gzipped UTF-16 dump and removes its analysis", async () => {
-  const evidence = await upload(room, "dump.gz", gzipSync(Buffer.from('"opensesame" #1 prio=5 runnable\n\tat a.B.c(B.java:1)\n', "utf16le")));
+  const evidence = await upload(inquest, "dump.gz", gzipSync(Buffer.from('"opensesame" #1 prio=5 runnable\n\tat a.B.c(B.java:1)\n', "utf16le")));
   const isShown = async () => JSON.stringify(await query("thread-dumps")).includes("opensesame");
   assert.ok(await isShown());
-  await room.ada.send("redact", { slug: room.slug, text: "opensesame", evidence: "", why: "A password" });
+  await inquest.ada.send("redact", { slug: inquest.slug, text: "opensesame", evidence: "", why: "A password" });
   assert.ok(!(await isShown()));
   for (const name of ["file-report", "file-links", "file-text"]) await assert.rejects(query(name, { evidence }), /404/);
 });
@@ -123,12 +123,12 @@ test("Kubernetes events go on the timeline as approximate entries", async () => 
 });
 
 test("a dump is matched with the frames that were predicted before it", async () => {
-  const predict = (text) => room.ada.send("seal-prediction", { slug: room.slug, stream: "prometheus", text, about: "the next dump" });
+  const predict = (text) => inquest.ada.send("seal-prediction", { slug: inquest.slug, stream: "prometheus", text, about: "the next dump" });
   await predict("Threads are in Journal.append, Index.flush or Cleaner.rest.");
   await predict("The lag rises.");
   const busy = '"writer" #1 prio=5\n java.lang.Thread.State: RUNNABLE\n\tat a.Journal.append(Journal.java:1)\n';
   const idle = '"cleaner" #2 prio=5\n java.lang.Thread.State: TIMED_WAITING (sleeping)\n\tat java.lang.Thread.sleep(Native Method)\n\tat a.Cleaner.rest(Cleaner.java:1)\n';
-  await upload(room, "predicted.txt", `${busy}\n${idle}`);
+  await upload(inquest, "predicted.txt", `${busy}\n${idle}`);
   await predict("Only Journal.append.");
   const { matched, missing } = (await query("thread-dumps")).view.details.prediction;
   assert.deepEqual([matched, missing.toSorted()], [["Journal.append"], ["Cleaner.rest", "Index.flush"]]);
@@ -136,19 +136,19 @@ test("a dump is matched with the frames that were predicted before it", async ()
 
 test("a pasted partition listing and a request log show their analysis", async () => {
   const paste = async (name) => {
-    await room.ada.send("add-paste", { slug: room.slug, stream: "prometheus", title: "Output", text: String(await load(name)) });
+    await inquest.ada.send("add-paste", { slug: inquest.slug, stream: "prometheus", title: "Output", text: String(await load(name)) });
     return `E-${Object.keys((await readState()).evidence).length}`;
   };
-  const readPage = async (id) => (await room.ada.get(`/i/${room.slug}/${id}`)).text();
+  const readPage = async (id) => (await inquest.ada.get(`/i/${inquest.slug}/${id}`)).text();
   const evidence = await paste("kafka/cli/topics-describe-0-baseline.txt");
   assert.match(await readPage(evidence), /295 partitions/);
   assert.match(JSON.stringify((await query("file-report", { evidence })).sections[0]), /"63".*"145".*"87"/);
   assert.match(await readPage(await paste("kafka/logs/request-log.txt")), /38 logged requests[^<]*1780\.426/);
-  assert.match(await readPage(await upload(room, "kafka-request.log", "")), /empty, which proves nothing/);
+  assert.match(await readPage(await upload(inquest, "kafka-request.log", "")), /empty, which proves nothing/);
 });
 
 test("goroutine dumps are compared on the Thread dumps page", async () => {
-  await upload(room, "dumps.txt", await load("go/debug2-twice.txt"));
+  await upload(inquest, "dumps.txt", await load("go/debug2-twice.txt"));
   const { page, complaints } = await open("thread-dumps");
   await page.getByRole("region", { name: "Dump 2" }).getByText("16 of 19").waitFor();
   const growth = page.getByRole("region", { name: "Changes across dumps" }).getByRole("row").nth(1);
@@ -157,7 +157,7 @@ test("goroutine dumps are compared on the Thread dumps page", async () => {
 });
 
 test("--max-file-mib admits a file of that size and refuses one more byte", async () => {
-  const limited = await startIdleRoom();
+  const limited = await startIdleServer();
   let server;
   try {
     await limited.terminate();

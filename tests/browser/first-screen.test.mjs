@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { answerAsQueue, buildGroup, describeSource, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
+import { answerAsQueue, buildGroup, describeSource, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 import { assertCalm, measureScreen } from "../support/calm-screen.mjs";
 import { until } from "./desk.mjs";
 import { describeMetrics, listIncidents, METRICS, openFromAlert, serveMetrics } from "./recordings.mjs";
@@ -11,17 +11,17 @@ import { dialog, submitDialog } from "./ui.mjs";
 
 const LAPTOP = { width: 1440, height: 900 };
 
-let browser, metrics, room, page, complaints;
+let browser, metrics, server, page, complaints;
 before(async () => {
   [browser, metrics] = await Promise.all([launchBrowser(), serveMetrics("parcels")]);
   const [, canary] = await listIncidents("parcels");
-  room = await openFromAlert(canary, describeMetrics(metrics));
+  server = await openFromAlert(canary, describeMetrics(metrics));
   // The first reading of the rules can redraw the leads, which must not happen in the middle of a test.
-  await until("the first reading", async () => !(await room.rest.call("/briefing")).alert?.now?.includes("not answered"), 60_000);
-  ({ page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}`));
+  await until("the first reading", async () => !(await server.rest.call("/briefing")).alert?.now?.includes("not answered"), 60_000);
+  ({ page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}`));
   await page.setViewportSize(LAPTOP);
 });
-after(() => Promise.all([browser?.close(), room?.stop(), metrics?.stop()]));
+after(() => Promise.all([browser?.close(), server?.stop(), metrics?.stop()]));
 
 const region = (name, scope = page) => scope.getByRole("region", { name, exact: true });
 const listAnswers = (question) => region("Leads").getByRole("list", { name: question, exact: true });
@@ -96,7 +96,7 @@ test("with a hypothesis, the leads and the alert's present stay", async () => {
 });
 
 test("long texts, pinned charts and pending decisions leave the hypotheses on the first screen", async () => {
-  const send = (endpoint, fields) => room.ada.send(endpoint, { slug: room.slug, ...fields });
+  const send = (endpoint, fields) => server.ada.send(endpoint, { slug: server.slug, ...fields });
   const long = "Quotes take several seconds in every region, and some customers give up before they see a price. ".repeat(3);
   for (const endpoint of ["write-impact", "write-stand", "set-next-step", "propose-action", "propose-action"]) await send(endpoint, { text: long });
   for (const text of ["The database is overloaded", "A carrier's API is slow"]) await send("propose-hypothesis", { text, observation: long, stream: METRICS });
@@ -110,7 +110,7 @@ test("long texts, pinned charts and pending decisions leave the hypotheses on th
 });
 
 test("a new incident without an alert has no empty card", async (context) => {
-  const site = await startAlertRoom(context, describeSource("metrics", "prometheus", await startWatchedSource(context, answerAsQueue)));
+  const site = await startAlertServer(context, describeSource("metrics", "prometheus", await startWatchedSource(context, answerAsQueue)));
   const opened = await site.open(browser, site.ada, `/i/${site.slug}`);
   assert.deepEqual(await listCards(opened.page), ["First steps", "Timeline", "Note and actions"]);
   await opened.page.getByRole("link", { name: "Add next step" }).click();
@@ -123,7 +123,7 @@ test("a new incident without an alert has no empty card", async (context) => {
 test("an alert's labels and name stay text", async (context) => {
   const labels = { queue: "<img src=x>" };
   const source = await startWatchedSource(context, (request) => answerAsQueue(request, labels));
-  const site = await startAlertRoom(context, describeSource("metrics", "prometheus", source));
+  const site = await startAlertServer(context, describeSource("metrics", "prometheus", source));
   const slug = await site.notify(buildGroup("<b>Backlog</b>", { labels }));
   await site.waitForEnd(slug);
   const opened = await site.open(browser, site.ada, `/i/${slug}`);

@@ -7,9 +7,9 @@ import { dialog } from "./ui.mjs";
 /** Starts Inquest in front of `source` (`{ url, stop }`). Both stop with the test. */
 export async function startInquest(context, source, settings = "") {
   context.after(() => source.stop());
-  const room = await startRoom(`[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "${source.url}"\n${settings}\n`, "prometheus");
-  context.after(() => room.stop());
-  return room;
+  const server = await startRoom(`[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "${source.url}"\n${settings}\n`, "prometheus");
+  context.after(() => server.stop());
+  return server;
 }
 
 /** Opens an incident. `take` records a reading and returns the page; `show` returns the page for a selection. */

@@ -21,7 +21,7 @@ const NOT_TEXT = new Set(["amend-finding why", "close-question how", "own-stream
 const SKIPPED_FORMS = new Set(["sign-in", "sign-out", "choose-zone", "take-leadership"]);
 const PROMQL = `up{pod=${JSON.stringify(MARKUP)}}`;
 
-let source, room, browser, parser, steps, cookies;
+let source, server, browser, parser, steps, cookies;
 const saved = { title: "Markup" };
 
 /** Answers like Prometheus and Elasticsearch, with markup in labels, warnings and documents. */
@@ -50,14 +50,14 @@ async function submit({ rpc, method = "POST", as = "ada", fields, save = {} }) {
   const body = new URLSearchParams({ command_id: randomUUID() });
   for (const [name, value] of Object.entries(fields)) body.set(name, addMarkup(rpc, name, value.replace(/\$(\w+)/g, (_, key) => saved[key])));
   const headers = { cookie: cookies[as] ?? "", accept: "application/json", "sec-fetch-site": "same-origin" };
-  const url = `${room.address}/rpc/${rpc}`;
+  const url = `${server.address}/rpc/${rpc}`;
   const response = await (method === "GET" ? fetch(`${url}?${body}`, { headers }) : fetch(url, { method, headers, body }));
   const text = await response.text();
   assert.equal(response.status, 200, `${rpc}: ${text}`);
   cookies[as] ??= response.headers.getSetCookie()[0].split(";")[0];
   const result = JSON.parse(text);
   for (const [name, path] of Object.entries(save)) saved[name] = String(path.reduce((value, key) => value[key], result)).split("/").pop();
-  if (rpc === "run-query" && result.evidence) await room.ada.answered(saved.slug, result.evidence);
+  if (rpc === "run-query" && result.evidence) await server.ada.answered(saved.slug, result.evidence);
 }
 
 before(async () => {
@@ -65,8 +65,8 @@ before(async () => {
   parser = (await openPage(browser)).page;
   const configure = (name, rest = 'kind = "prometheus"') => `[[source]]\nname = "${name}"\nurl = "${source.address}"\n${rest}\n`;
   const sources = [configure("metrics"), configure("stressed"), configure("recorded"), configure("logs", 'kind = "search"\nindex = "logs-*"')];
-  room = await startRoom(sources.join(""), "metrics");
-  cookies = { ada: room.ada.cookie, bob: room.ben.cookie };
+  server = await startRoom(sources.join(""), "metrics");
+  cookies = { ada: server.ada.cookie, bob: server.ben.cookie };
   const lines = (await readFile(new URL("../compat/forms.jsonl", import.meta.url), "utf8")).trim().split("\n");
   steps = lines.map((line) => JSON.parse(line)).filter((step) => step.status === 200 && !SKIPPED_FORMS.has(step.rpc) && (step.method === "POST" || step.save));
   for (const step of steps.splice(0, steps.findIndex(({ rpc }) => rpc === "close-incident"))) await submit(step);
@@ -74,9 +74,9 @@ before(async () => {
   await submit({ rpc: "note-hunch", fields: { slug: "$slug", text: "Perhaps" } });
   await submit({ rpc: "start-pass", fields: { slug: "$slug", title: "Second pass" } });
 });
-after(() => Promise.all([room?.stop(), browser.close(), source.close()]));
+after(() => Promise.all([server?.stop(), browser.close(), source.close()]));
 
-const read = async (path) => (await room.ada.get(path)).text();
+const read = async (path) => (await server.ada.get(path)).text();
 
 /** Lets Chromium parse a document as the server sent it. */
 const hasInjection = (text, type) =>
@@ -116,7 +116,7 @@ test("no page turns text into markup", async () => {
 
 test("text areas and titles hold the exact text, from the server and after navigating", async () => {
   const query = `\n${MARKUP}`;
-  const { page, complaints } = await room.open(browser, room.ada, `/i/${saved.slug}/s/metrics?text=${encodeURIComponent(query)}`);
+  const { page, complaints } = await server.open(browser, server.ada, `/i/${saved.slug}/s/metrics?text=${encodeURIComponent(query)}`);
   assert.equal(await page.locator("#query-text").inputValue(), query);
   await page.locator(".sidebar a", { hasText: "Recorded" }).click();
   await page.waitForFunction((name) => globalThis.document.title.includes(name), `Recorded ${MARKUP}`);
@@ -128,7 +128,7 @@ test("text areas and titles hold the exact text, from the server and after navig
 
 test("no export turns text into markup", async () => {
   const base = `/i/${saved.slug}`;
-  await room.ada.send("accept-for-customers", { slug: saved.slug, title: MARKUP, text: `${MARKUP}\n## ${MARKUP}\nText` });
+  await server.ada.send("accept-for-customers", { slug: saved.slug, title: MARKUP, text: `${MARKUP}\n## ${MARKUP}\nText` });
   assert.deepEqual(await findInjections([`${base}/timeline.svg`, `${base}/${saved.e}/chart.svg?file=true`, `${base}/${saved.a}/chart.svg?file=true`]), []);
   for (const profile of ["internal", "management", "customer"]) {
     assert.deepEqual(await findInjections([`${base}/post-mortem.html?profile=${profile}&${ALL_APPENDICES}`]), []);
@@ -144,7 +144,7 @@ test("no export turns text into markup", async () => {
   }
   const { bodies } = JSON.parse(await read(`${base}/post-mortem.json`));
   assert.ok(bodies.some((body) => atob(body.bytes).endsWith(MARKUP)));
-  assert.match((await room.ada.get(`${base}/${saved.paste}/raw`)).headers.get("content-type"), /^text\/plain/);
+  assert.match((await server.ada.get(`${base}/${saved.paste}/raw`)).headers.get("content-type"), /^text\/plain/);
 });
 
 test("closing, reopening and handing over add no markup", async () => {

@@ -28,21 +28,21 @@ const SEARCH = {
 
 const PAYMENTS = [3, 2, 1].map((second) => ({ timestamp: `179850600${second}000000000`, line: `payment ${second} failed`, labels: { app: "orders" } }));
 
-let browser, replay, room;
+let browser, replay, server;
 
 before(async () => {
   browser = await launchBrowser();
   replay = await startMcpReplay("prometheus-mcp", [SEARCH]);
-  room = await startRoom(`[[source]]\nname = "tools"\nkind = "mcp"\nurl = "${replay.url}"\ntools = ["execute_query", "execute_range_query", "search"]\n`, "tools");
+  server = await startRoom(`[[source]]\nname = "tools"\nkind = "mcp"\nurl = "${replay.url}"\ntools = ["execute_query", "execute_range_query", "search"]\n`, "tools");
 });
 after(async () => {
   await browser?.close();
-  await room?.stop();
+  await server?.stop();
   replay?.close();
 });
 
 async function open(t, search = "") {
-  const { context, page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/s/tools${search}`);
+  const { context, page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/s/tools${search}`);
   t.after(async () => {
     await context.close();
     assert.deepEqual(complaints.filter((complaint) => !complaint.includes("status of 422")), []);
@@ -124,13 +124,13 @@ test("the log lines of a reply have patterns", async (t) => {
 });
 
 test("a call is recorded for the question that opened the form", async (t) => {
-  const { ids: [question] } = await room.ada.send("ask-question", { slug: room.slug, stream: "tools", text: "Any timeouts?" });
+  const { ids: [question] } = await server.ada.send("ask-question", { slug: server.slug, stream: "tools", text: "Any timeouts?" });
   const page = await open(t, `?q=${question}`);
   await findTool(page, "search").click();
   await findField(page, "question").fill("an argument");
   await findField(page, "query").fill("timeout");
   const { evidence } = await run(page, findField(page, "query"));
-  assert.equal((await room.ada.answered(room.slug, evidence)).question, question);
+  assert.equal((await server.ada.answered(server.slug, evidence)).question, question);
   assert.equal(replay.calls.at(-1).arguments.question, "an argument");
 });
 
@@ -153,8 +153,8 @@ test("a call can be written as text", async (t) => {
 test("without JavaScript, a refusal keeps what was typed, and the corrected call is sent", async (t) => {
   const { context, page } = await openPage(browser, { javaScriptEnabled: false });
   t.after(() => context.close());
-  await room.enter(context, room.ada);
-  await page.goto(`${room.address}/i/${room.slug}/s/tools`);
+  await server.enter(context, server.ada);
+  await page.goto(`${server.address}/i/${server.slug}/s/tools`);
   await findTool(page, "search").click();
   const query = "a & b\n100% + [c]";
   await findField(page, "query").fill(query);

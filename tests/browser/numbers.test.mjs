@@ -9,23 +9,23 @@ import { findBarriers, launchBrowser } from "./support.mjs";
 
 const LOG = "pool opened\ncheckout waited 4012 ms for token hunter2\n";
 const OPEN_POINT = /F-1 has numbers that were not found in its evidence: 4 s/;
-let room, api, browser;
+let server, api, browser;
 
 const statuses = ({ numbers }) => numbers.map(({ text, status, reason }) => `${text} ${reason ?? status}`);
 
 before(async () => {
-  room = await startPrometheusRoom(async (_, response) => {
+  server = await startPrometheusRoom(async (_, response) => {
     response.writeHead(200, { "content-type": "application/json" }).end(await sample("prometheus3/range.json"));
   });
-  api = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
+  api = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`);
   await api.call("/queries", { stream: "prometheus", query: "leaders", from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:10:00Z" });
   await api.call("/evidence", { stream: "prometheus", title: "Log", text: LOG });
   browser = await launchBrowser();
 });
-after(() => Promise.all([browser?.close(), room?.stop()]));
+after(() => Promise.all([browser?.close(), server?.stop()]));
 
 test("replies trace each number, and a wrong one never blocks", async (context) => {
-  const agent = await connectHttp(room.address, createToken(room.data, "Agent", { incident: room.slug, stream: "prometheus" }));
+  const agent = await connectHttp(server.address, createToken(server.data, "Agent", { incident: server.slug, stream: "prometheus" }));
   context.after(() => agent.client.close());
   const finding = await agent.call("record_finding", { text: "Broker 1 led 864 at 13:05 and broker 2 led 771, 93 fewer. Requests waited 4 s.", evidence: ["E-1"] });
   const [found, , computed, missing] = finding.numbers;
@@ -44,7 +44,7 @@ test("replies trace each number, and a wrong one never blocks", async (context) 
 });
 
 test("a claim shows its marks, and a draft its hints", async (context) => {
-  const { page, context: profile, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/N-1`);
+  const { page, context: profile, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/N-1`);
   context.after(() => profile.close());
   await page.getByRole("button", { name: "93, computed" }).focus();
   await page.keyboard.press("ArrowRight");
@@ -55,13 +55,13 @@ test("a claim shows its marks, and a draft its hints", async (context) => {
   await page.keyboard.press("Enter");
   await page.locator(".drawer [aria-current]", { hasText: "checkout waited" }).waitFor();
 
-  await page.goto(`${room.address}/i/${room.slug}/E-1`);
+  await page.goto(`${server.address}/i/${server.slug}/E-1`);
   await page.getByRole("textbox", { name: "Finding" }).fill("Broker 2 led 771. Broker 1 had 8,640 leaders. It took 9 s.");
   await page.getByText("8,640 differs from the cited evidence. E-1 has 864.").waitFor();
   await page.getByText("9 s could not be traced to the cited evidence.").waitFor();
   await page.getByText("Found in the cited evidence: 771").waitFor();
 
-  await page.goto(`${room.address}/i/${room.slug}/post-mortem`);
+  await page.goto(`${server.address}/i/${server.slug}/post-mortem`);
   assert.match(await page.getByRole("region", { name: "Open points" }).textContent(), OPEN_POINT);
   assert.match(await page.locator(".sheet").textContent(), OPEN_POINT);
   assert.deepEqual(complaints, []);
@@ -74,13 +74,13 @@ test("an ambiguous number is no warning, and choosing a candidate confirms it", 
   const [{ status, reason, candidates }] = finding.numbers;
   assert.deepEqual([status, reason, candidates[0].citation], ["not_found", "ambiguous", `${id}:32`]);
 
-  const { page, context: profile, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/${finding.id}`);
+  const { page, context: profile, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/${finding.id}`);
   context.after(() => profile.close());
   await page.getByRole("button", { name: "41 ms, could match by chance" }).waitFor();
   assert.match(await page.locator(".number-key").innerText(), /Found in the evidence\s+Uncertain\s+Reported\s+Differs from the evidence/);
   assert.equal(await page.locator(".number-status").count(), 0);
 
-  await page.goto(`${room.address}/i/${room.slug}/${id}`);
+  await page.goto(`${server.address}/i/${server.slug}/${id}`);
   const field = page.getByRole("textbox", { name: "Finding" });
   await field.fill("It took 57 ms.");
   await page.getByRole("button", { name: `Cite ${id}:48` }).focus();
@@ -92,11 +92,11 @@ test("an ambiguous number is no warning, and choosing a candidate confirms it", 
 });
 
 test("a number that only an agent typed is marked as reported", async (context) => {
-  const agent = await connectHttp(room.address, createToken(room.data, "Typist", { incident: room.slug, stream: "prometheus" }));
+  const agent = await connectHttp(server.address, createToken(server.data, "Typist", { incident: server.slug, stream: "prometheus" }));
   context.after(() => agent.client.close());
   const { id } = await agent.call("attach_evidence", { title: "Histogram", text: "instances=731942" });
   const finding = await agent.call("record_finding", { text: "There are 731,942 instances.", evidence: [id] });
-  const { page, context: profile, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/${finding.id}`);
+  const { page, context: profile, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/${finding.id}`);
   context.after(() => profile.close());
   await page.getByRole("button", { name: "731,942, reported by an agent, not verified" }).waitFor();
   await page.getByText("Reported by an agent, not verified: 731,942").waitFor();
@@ -106,19 +106,19 @@ test("a number that only an agent typed is marked as reported", async (context) 
 
 test("an Impact that is shown without its citation keeps its numbers confirmed, also after a live change", async (context) => {
   const rest = "every one of those customers saw an error page and had to start the booking again from the very beginning";
-  await room.ada.send("write-impact", { slug: room.slug, text: `Checkout waited 4,012 ms for the pool; ${rest} (E-2).` });
-  const { page, context: profile } = await room.open(browser, room.ada, `/i/${room.slug}`);
+  await server.ada.send("write-impact", { slug: server.slug, text: `Checkout waited 4,012 ms for the pool; ${rest} (E-2).` });
+  const { page, context: profile } = await server.open(browser, server.ada, `/i/${server.slug}`);
   context.after(() => profile.close());
   const summary = page.getByRole("region", { name: "Summary" });
   const confirmed = summary.getByRole("button", { name: "4,012 ms, found in the cited evidence" });
   await confirmed.waitFor();
-  await room.ada.send("write-stand", { slug: room.slug, text: "Looking into it." });
+  await server.ada.send("write-stand", { slug: server.slug, text: "Looking into it." });
   await summary.getByText("Looking into it.").waitFor();
   await confirmed.waitFor();
 });
 
 test("a draft that cites nothing says so, instead of missing its numbers in the evidence", async (context) => {
-  const { page, context: profile } = await room.open(browser, room.ada, `/i/${room.slug}`);
+  const { page, context: profile } = await server.open(browser, server.ada, `/i/${server.slug}`);
   context.after(() => profile.close());
   await page.getByRole("link", { name: "Edit impact" }).click();
   const dialog = page.getByRole("dialog");
@@ -129,11 +129,11 @@ test("a draft that cites nothing says so, instead of missing its numbers in the 
 
 test("a number that is merely not traced is shown only to its author, and has no mark in print", async (context) => {
   const own = await api.call("/findings", { stream: "prometheus", text: "The restart took 17 s.", evidence: ["E-1"] });
-  const { page, context: profile } = await room.open(browser, room.ada, `/i/${room.slug}/${own.id}`);
+  const { page, context: profile } = await server.open(browser, server.ada, `/i/${server.slug}/${own.id}`);
   context.after(() => profile.close());
   await page.getByRole("button", { name: "17 s, not traced to the cited evidence" }).waitFor();
   assert.equal(await page.locator(".number-status, .checked.unmatched").count(), 0);
-  await page.goto(`${room.address}/i/${room.slug}/F-1`);
+  await page.goto(`${server.address}/i/${server.slug}/F-1`);
   await page.getByRole("button", { name: "93, computed" }).waitFor();
   assert.equal(await page.locator(".checked.untraced").count(), 0);
   assert.match(await api.call("/exports/findings/prometheus"), /The restart took 17 s\./);
@@ -147,7 +147,7 @@ test("actions and pass summaries are checked", async () => {
 });
 
 test("only the internal export lists unmatched numbers", () => {
-  const exported = (profile) => inquest(["export", room.slug, "--data", room.data, "--format", "md", "--profile", profile]).stdout;
+  const exported = (profile) => inquest(["export", server.slug, "--data", server.data, "--format", "md", "--profile", profile]).stdout;
   assert.match(exported("internal"), OPEN_POINT);
   assert.match(exported("internal"), /A-1 has numbers that were not found in its evidence: 9,012 ms/);
   assert.doesNotMatch(exported("internal"), /were not found in its evidence: 41 ms/);
@@ -156,7 +156,7 @@ test("only the internal export lists unmatched numbers", () => {
 });
 
 test("redacted evidence is no longer searched", async () => {
-  await room.ada.send("redact", { slug: room.slug, text: "hunter2", why: "A secret." });
+  await server.ada.send("redact", { slug: server.slug, text: "hunter2", why: "A secret." });
   assert.deepEqual((await api.call("/items/F-1")).numbers.at(-1).elsewhere, []);
   const { status, reason, unsearched } = (await api.call("/items/N-1")).numbers.at(-1);
   assert.deepEqual([status, reason, unsearched], ["not_found", "unsearched", ["E-2"]]);
@@ -165,7 +165,7 @@ test("redacted evidence is no longer searched", async () => {
 test("a contradicted number stays marked in the heading of its hypothesis", async (context) => {
   const text = "Broker 1 has 8,640 leaders.";
   const finding = await api.call("/findings", { stream: "prometheus", text, evidence: ["E-1"], meaning: "cause", hypothesis: text });
-  const { page, context: profile } = await room.open(browser, room.ada, `/i/${room.slug}/${finding.new_hypothesis}`);
+  const { page, context: profile } = await server.open(browser, server.ada, `/i/${server.slug}/${finding.new_hypothesis}`);
   context.after(() => profile.close());
   await page.locator("h3 .checked.unmatched", { hasText: "8,640" }).waitFor();
 });

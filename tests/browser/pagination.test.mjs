@@ -2,19 +2,19 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { openIncident, recordFindings, startIdleRoom, upload } from "../support/load.mjs";
+import { openIncident, recordFindings, startIdleServer, upload } from "../support/load.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 import { replaceQuery } from "./ui.mjs";
 
-let room, browser;
+let server, browser;
 before(async () => {
-  [room, browser] = await Promise.all([startIdleRoom(), launchBrowser()]);
-  for (let number = 1; number <= 52; number += 1) await upload(room, `file ${number}`, "text");
-  await recordFindings(room, 1, 30);
-  for (let number = 1; number <= 24; number += 1) await openIncident(room, `Outage ${number}`);
-  await room.ada.send("close-incident", { slug: "outage-24", why: "Resolved" });
+  [server, browser] = await Promise.all([startIdleServer(), launchBrowser()]);
+  for (let number = 1; number <= 52; number += 1) await upload(server, `file ${number}`, "text");
+  await recordFindings(server, 1, 30);
+  for (let number = 1; number <= 24; number += 1) await openIncident(server, `Outage ${number}`);
+  await server.ada.send("close-incident", { slug: "outage-24", why: "Resolved" });
 });
-after(() => Promise.all([room.stop(), browser.close()]));
+after(() => Promise.all([server.stop(), browser.close()]));
 
 const countDown = (prefix, from, to) => Array.from({ length: from - to + 1 }, (_, index) => `${prefix}${from - index}`);
 
@@ -25,11 +25,11 @@ async function turnPage(page, items, link, position) {
 }
 
 test("findings and history are paginated without losing an unsent query", async () => {
-  const { page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/s/prometheus`);
+  const { page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/s/prometheus`);
   const findings = () => page.getByRole("list", { name: "Findings" }).getByRole("listitem").evaluateAll((rows) => rows.map((row) => row.id));
   assert.deepEqual(await findings(), countDown("F-", 30, 25));
   await replaceQuery(page, "up == 0");
-  await recordFindings(room, 31, 31);
+  await recordFindings(server, 31, 31);
   await page.getByRole("link", { name: "View all 31" }).click();
   await turnPage(page, "findings", "Next", "26–31 of 31");
   await page.getByRole("link", { name: "View all 52" }).click();
@@ -42,12 +42,12 @@ test("findings and history are paginated without losing an unsent query", async 
   assert.deepEqual(await findings(), countDown("F-", 31, 7));
   assert.equal(await page.getByRole("textbox", { name: "Query text" }).innerText(), "up == 0");
   assert.deepEqual(complaints, []);
-  const { view } = await (await room.ada.get(`/rpc/stream?slug=${room.slug}&stream=prometheus`)).json();
+  const { view } = await (await server.ada.get(`/rpc/stream?slug=${server.slug}&stream=prometheus`)).json();
   assert.equal(view.findings.length, 31);
 });
 
 test("incidents are paginated with the open ones first", async () => {
-  const { page, complaints } = await room.open(browser, room.ada, "/");
+  const { page, complaints } = await server.open(browser, server.ada, "/");
   const titles = () => page.getByRole("link", { name: "Outage" }).allTextContents();
   assert.deepEqual(await titles(), countDown("Outage ", 23, 4));
   await turnPage(page, "incidents", "Next", "21–");
@@ -60,7 +60,7 @@ test("incidents are paginated with the open ones first", async () => {
 });
 
 test("the search page carries only the incidents that match", async () => {
-  const html = await (await room.ada.get("/search?q=F-30")).text();
-  assert.ok(html.includes(`href="/i/${room.slug}/F-30"`));
+  const html = await (await server.ada.get("/search?q=F-30")).text();
+  assert.ok(html.includes(`href="/i/${server.slug}/F-30"`));
   assert.ok(!html.includes("Outage"));
 });

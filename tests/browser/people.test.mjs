@@ -10,32 +10,32 @@ import { sample, startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 import { chooseFromMenu, dialog, submitDialog } from "./ui.mjs";
 
-let browser, room, page, complaints;
+let browser, server, page, complaints;
 let isSourceDown = false;
 
 before(async () => {
   browser = await launchBrowser();
-  room = await startPrometheusRoom(async (request, response, body) => {
+  server = await startPrometheusRoom(async (request, response, body) => {
     if (`${request.url}${body}`.includes("never_answered")) return;
     response.writeHead(isSourceDown ? 503 : 200, { "content-type": "application/json" });
     response.end(isSourceDown ? "" : await sample(`prometheus3/${request.url.includes("buildinfo") ? "buildinfo" : "range"}.json`));
   });
   assert.equal(cli("user", "promote", "Ada").status, 0);
-  ({ page, complaints } = await room.open(browser, room.ada, "/new"));
+  ({ page, complaints } = await server.open(browser, server.ada, "/new"));
 });
 afterEach(() => assert.deepEqual(complaints.splice(0), []));
 after(async () => {
   await browser?.close();
-  await room?.stop();
+  await server?.stop();
 });
 
-const cli = (...args) => inquest([...args, "--data", room.data]);
+const cli = (...args) => inquest([...args, "--data", server.data]);
 const row = (name) => page.getByRole("row", { name });
-const loadState = async (slug) => (await (await room.ben.get(`/i/${slug}/state`)).json()).state;
-const statusWith = async (token) => (await fetch(`${room.address}/api/v1/incidents`, { redirect: "manual", headers: { authorization: `Bearer ${token}` } })).status;
+const loadState = async (slug) => (await (await server.ben.get(`/i/${slug}/state`)).json()).state;
+const statusWith = async (token) => (await fetch(`${server.address}/api/v1/incidents`, { redirect: "manual", headers: { authorization: `Bearer ${token}` } })).status;
 
 async function visit(path) {
-  await page.goto(`${room.address}${path}`);
+  await page.goto(`${server.address}${path}`);
   await hydrated(page);
 }
 
@@ -66,14 +66,14 @@ test("the coordinator changes a role, removes a member and adds them again", asy
   await visit("/i/checkout/people");
   await act("Ben", "Change role", "Change role", (form) => form.getByLabel("Reader").check());
   await row("Ben Person Reader").waitFor();
-  await assert.rejects(room.ben.send("write-paragraph", { slug: "checkout", text: "Hello." }), /403/);
+  await assert.rejects(server.ben.send("write-paragraph", { slug: "checkout", text: "Hello." }), /403/);
   await act("Ben", "Remove from incident", "Remove");
   await row("Ben").waitFor({ state: "detached" });
   await chooseFromMenu(page, "Add person or agent", "Add a person");
   await submitDialog(dialog(page), "Add person");
   await act("Ben", "Assign a stream", "Assign");
   await row("Ben Person Investigator Prometheus").waitFor();
-  await assert.rejects(room.ada.send("set-role", { slug: "checkout", member: "nobody", role: "reader" }), /unknown or disabled/);
+  await assert.rejects(server.ada.send("set-role", { slug: "checkout", member: "nobody", role: "reader" }), /unknown or disabled/);
 });
 
 test("a handover swaps the successor's stream, and an administrator can take command back", async () => {
@@ -112,8 +112,8 @@ test("an agent connects with the configuration shown, until its token is revoked
 });
 
 test("the incident list marks a retracted citation and stops the clock of a resolved incident", async () => {
-  const slug = await openIncident(room.ben, "Disks");
-  const send = (endpoint, fields) => room.ben.send(endpoint, { slug, ...fields });
+  const slug = await openIncident(server.ben, "Disks");
+  const send = (endpoint, fields) => server.ben.send(endpoint, { slug, ...fields });
   for (const text of ["slow", "fast"]) await send("add-paste", { stream: "files", title: text, text });
   await send("record-finding", { stream: "files", text: "The disks are slow.", evidence: "E-1" });
   await send("write-stand", { text: "The cause is F-1." });
@@ -133,18 +133,18 @@ test("an administrator creates, promotes, resets and disables an account", async
   await dialog(page).getByLabel("Name").fill("Cy");
   await dialog(page).getByLabel("Password").fill("the first password");
   await submitDialog(dialog(page), "Add user");
-  const cy = await signIn(room.address, "Cy", "the first password");
+  const cy = await signIn(server.address, "Cy", "the first password");
   await assert.rejects(cy.get("/rpc/accounts"), /403/);
 
   await act("Cy", "Make administrator", "Make administrator");
   await row("Cy Administrator Active").waitFor();
   const account = (await (await cy.get("/rpc/accounts")).json()).find(({ name }) => name === "Cy").id;
   await assert.rejects(cy.send("change-account", { account, change: "disable" }), /your own/);
-  await assert.rejects(cy.send("create-account", { name: "ADA", password: room.password }), /is taken/);
+  await assert.rejects(cy.send("create-account", { name: "ADA", password: server.password }), /is taken/);
 
   await act("Cy", "Reset password", "Reset password", (form) => form.getByLabel("New password").fill("the second password"));
   await assert.rejects(cy.get("/rpc/accounts"), /401/);
-  const again = await signIn(room.address, "Cy", "the second password");
+  const again = await signIn(server.address, "Cy", "the second password");
   await act("Cy", "Disable account", "Disable account");
   await row("Cy Administrator Disabled").waitFor();
   await assert.rejects(again.get("/rpc/accounts"), /401/);
@@ -162,20 +162,20 @@ test("the sources page shows a source failing and recovering", async () => {
 });
 
 test("the command line manages tokens beside a running server and leaves its queries alone", async () => {
-  const query = { slug: room.slug, stream: "prometheus", language: "promql", text: "never_answered", from: "-10m", to: "now", step: "60" };
-  const { evidence } = await room.ada.send("run-query", query);
-  const { stdout } = cli("token", "create", "--incident", room.slug, "--name", "Metrics agent", "--stream", "prometheus", "--budget", "7");
+  const query = { slug: server.slug, stream: "prometheus", language: "promql", text: "never_answered", from: "-10m", to: "now", step: "60" };
+  const { evidence } = await server.ada.send("run-query", query);
+  const { stdout } = cli("token", "create", "--incident", server.slug, "--name", "Metrics agent", "--stream", "prometheus", "--budget", "7");
   assert.match(stdout, /^inq_[0-9a-f]{64}\n$/);
   const token = stdout.trim();
   assert.equal(await statusWith(token), 200);
-  for (const secret of [token.slice(4), Buffer.from(token.slice(4), "hex")]) assert.equal(await databaseContains(room.data, secret), false);
-  assert.equal((await loadState(room.slug)).evidence[evidence].what.run.progress, "pending");
-  await room.ada.send("cancel-query", { slug: room.slug, evidence });
+  for (const secret of [token.slice(4), Buffer.from(token.slice(4), "hex")]) assert.equal(await databaseContains(server.data, secret), false);
+  assert.equal((await loadState(server.slug)).evidence[evidence].what.run.progress, "pending");
+  await server.ada.send("cancel-query", { slug: server.slug, evidence });
 
   const [, id] = cli("token", "list").stdout.match(/^(\w+) .* 0\/7 +under-test\/prometheus +Metrics agent$/m);
   assert.equal(cli("token", "revoke", id).status, 0);
   assert.equal(await statusWith(token), 401);
-  const { streams, incident } = await loadState(room.slug);
+  const { streams, incident } = await loadState(server.slug);
   assert.equal(streams[0].owner, incident.coordinator);
 });
 
@@ -195,19 +195,19 @@ test("the command line names the cause when it cannot create a token", () => {
 
 test("a user changes their password, stays signed in and manages a personal token", async () => {
   await visit("/account");
-  await page.getByLabel("Current password").fill(room.password);
+  await page.getByLabel("Current password").fill(server.password);
   for (const field of await page.getByLabel("new password").all()) await field.fill("a better password");
   await page.getByRole("button", { name: "Change password" }).click();
   await page.locator(".toast").waitFor();
-  await assert.rejects(room.ada.get("/rpc/incidents"), /401/);
-  await signIn(room.address, "Ada", "a better password");
+  await assert.rejects(server.ada.get("/rpc/incidents"), /401/);
+  await signIn(server.address, "Ada", "a better password");
 
   await page.getByRole("button", { name: "New token" }).click();
   await dialog(page).getByLabel("Name").fill("Deploys");
   await page.getByRole("button", { name: "Create token" }).click();
   const token = await page.getByRole("textbox", { name: "token" }).inputValue();
   assert.equal(await statusWith(token), 200);
-  assert.deepEqual(await (await room.ben.get("/rpc/personal-tokens")).json(), []);
+  assert.deepEqual(await (await server.ben.get("/rpc/personal-tokens")).json(), []);
   await page.getByRole("button", { name: "Done" }).click();
   await page.getByRole("button", { name: "Revoke Deploys" }).click();
   await submitDialog(dialog(page), "Revoke");
@@ -226,14 +226,14 @@ test("a user connects their own agent once, sees it among an incident's people, 
     await dialog(page).getByRole("tab", { name }).click();
     const configuration = await dialog(page).getByRole("tabpanel", { name }).getByRole("textbox").inputValue();
     assert.match(configuration, start);
-    assert.ok(configuration.includes(`"${room.address}/mcp"`) && configuration.includes(`"Bearer ${secret}"`), configuration);
+    assert.ok(configuration.includes(`"${server.address}/mcp"`) && configuration.includes(`"Bearer ${secret}"`), configuration);
   }
   assert.deepEqual(await findBarriers(page), []);
-  assert.deepEqual(await (await room.ben.get("/rpc/agent-credentials")).json(), []);
+  assert.deepEqual(await (await server.ben.get("/rpc/agent-credentials")).json(), []);
   assert.match(cli("token", "list").stdout, /agent-of:Ada +Ada's agent/);
 
-  await restClient(room.address, secret).call(`/incidents/${room.slug}/join`, {});
-  await visit(`/i/${room.slug}/people`);
+  await restClient(server.address, secret).call(`/incidents/${server.slug}/join`, {});
+  await visit(`/i/${server.slug}/people`);
   assert.match(await row("Ada's agent").innerText(), /Works for Ada/);
   assert.doesNotMatch(await row("Ada's agent").innerText(), /Disconnected/);
 
@@ -241,7 +241,7 @@ test("a user connects their own agent once, sees it among an incident's people, 
   await page.getByRole("button", { name: "Revoke Ada's agent" }).click();
   await submitDialog(dialog(page), "Revoke");
   assert.equal(await statusWith(secret), 401);
-  await visit(`/i/${room.slug}/people`);
+  await visit(`/i/${server.slug}/people`);
   assert.match(await row("Ada's agent").innerText(), /Disconnected/);
   // A live page would report the restart of the server in a later test.
   await visit("/account");
@@ -256,7 +256,7 @@ test("`inquest token` creates and revokes an agent credential, which needs an ac
 });
 
 test("a token can be created while no server runs", async () => {
-  await room.terminate();
+  await server.terminate();
   assert.match(cli("token", "create", "--incident", "checkout", "--name", "Planner", "--role", "coordinator").stdout, /^inq_/);
   assert.match(cli("token", "create", "--user", "ben", "--name", "Script").stdout, /^inq_/);
   assert.match(cli("token", "list").stdout, /checkout:coordinator +Planner\n.*user:Ben +Script\n$/);

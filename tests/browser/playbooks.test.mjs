@@ -27,10 +27,10 @@ async function readReport({ ada, slug }, query = "") {
   };
 }
 
-async function runChecks(room, fields) {
-  await room.ada.send("run-checks", { slug: room.slug, stream: "prometheus", ...fields });
-  await until("the checks have finished", async () => !(await readReport(room)).isRunning);
-  return readReport(room);
+async function runChecks(server, fields) {
+  await server.ada.send("run-checks", { slug: server.slug, stream: "prometheus", ...fields });
+  await until("the checks have finished", async () => !(await readReport(server)).isRunning);
+  return readReport(server);
 }
 
 async function upload({ address, ada, slug }, name, body) {
@@ -44,20 +44,20 @@ function assertCheck(check, status, value, detail = /./) {
   assert.match(check.detail, detail);
 }
 
-async function checkRules(room, rules) {
-  const file = join(room.data, "rules.yml");
+async function checkRules(server, rules) {
+  const file = join(server.data, "rules.yml");
   await writeFile(file, rules);
   return execFileSync("promtool", ["check", "rules", file], { encoding: "utf8" });
 }
 
 test("playbooks on the Kafka recording", async (context) => {
-  const room = await startInquest(context, await serveRecording(), "policy = { max_window_hours = 1 }");
+  const server = await startInquest(context, await serveRecording(), "policy = { max_window_hours = 1 }");
   for (const folder of ["dumps", "logs"]) {
-    for (const name of await readdir(join(RECORDING, folder))) await upload(room, name, await readFile(join(RECORDING, folder, name)));
+    for (const name of await readdir(join(RECORDING, folder))) await upload(server, name, await readFile(join(RECORDING, folder, name)));
   }
 
   await context.test("the baseline shows only its leadership skew", async () => {
-    const report = await runChecks(room, BASELINE);
+    const report = await runChecks(server, BASELINE);
     assert.deepEqual(report.suggested, ["broker-loss"]);
     assertCheck(report["leader-skew"], "matched", 119 / 51);
     for (const id of ["lock-waiters", "completed-rebalances", "under-replicated"]) assertCheck(report[id], "not_matched", 0);
@@ -67,13 +67,13 @@ test("playbooks on the Kafka recording", async (context) => {
   });
 
   await context.test("a hot partition is not a convoy", async () => {
-    const report = await runChecks(room, { playbook: "lock-convoy", ...between("23:42:16", "23:43:46") });
+    const report = await runChecks(server, { playbook: "lock-convoy", ...between("23:42:16", "23:43:46") });
     assert.deepEqual(report.suggested, []);
     assertCheck(report["lock-waiters"], "not_matched", 0, /0 of 3 dumps/);
   });
 
   await context.test("the storm shows in the log and in the metrics", async () => {
-    const report = await runChecks(room, { playbook: "rebalance-storm", ...STORM });
+    const report = await runChecks(server, { playbook: "rebalance-storm", ...STORM });
     assert.deepEqual(report.suggested, ["rebalance-storm"]);
     assertCheck(report["logged-rebalances"], "matched", 22, /courier-dispatch/);
     // The last of the 21 falls after the last scrape in the window.
@@ -81,8 +81,8 @@ test("playbooks on the Kafka recording", async (context) => {
   });
 
   await context.test("the convoy shows on broker 24 and in one dump, despite failed scrapes", async () => {
-    await upload(room, "members.txt", await readFile(join(RECORDING, "cli/groups-convoy-members.txt")));
-    const report = await runChecks(room, { ...CONVOY, matchers: 'cluster="parcels"' });
+    await upload(server, "members.txt", await readFile(join(RECORDING, "cli/groups-convoy-members.txt")));
+    const report = await runChecks(server, { ...CONVOY, matchers: 'cluster="parcels"' });
     assert.deepEqual(report.suggested.filter((id) => id !== "broker-loss"), ["lock-convoy"]);
     assertCheck(report["lock-waiters"], "matched", 9, /handler-7.*1 of 3 dumps/);
     assert.equal(report["follower-fetch-time"].status, "matched");
@@ -94,36 +94,36 @@ test("playbooks on the Kafka recording", async (context) => {
   await context.test("a commit that took 5,001.942 ms matches the missed completion", async () => {
     const request = "RequestHeader(apiKey=OFFSET_COMMIT, apiVersion=3, clientId=billing, correlationId=7) -- {group_id=billing},response:{}";
     const times = "totalTime:5001.942,requestQueueTime:0.03,localTime:0.574,remoteTime:5001.173,throttleTime:0.0,responseQueueTime:0.058,sendTime:0.053";
-    await upload(room, "requests.log", `[2019-04-18 13:06:21,000] DEBUG Completed request:${request} from connection a-b;${times} (kafka.request.logger)\n`);
-    assertCheck((await readReport(room))["logged-commit-time"], "not_enough_data", null, /time range/);
-    const report = await readReport(room, "&files_only=true");
+    await upload(server, "requests.log", `[2019-04-18 13:06:21,000] DEBUG Completed request:${request} from connection a-b;${times} (kafka.request.logger)\n`);
+    assertCheck((await readReport(server))["logged-commit-time"], "not_enough_data", null, /time range/);
+    const report = await readReport(server, "&files_only=true");
     assert.ok(report.suggested.includes("missed-completion"));
     assertCheck(report["logged-commit-time"], "matched", 5001.173, /5001\.942 ms/);
   });
 
   await context.test("bad input and the source's limits are refused with the cause", async () => {
-    await assert.rejects(runChecks(room, between("20:00:00", "23:48:00")), /window|range/);
-    await assert.rejects(runChecks(room, { ...STORM, playbook: "nope" }), /no playbook/);
-    await assert.rejects(runChecks(room, { ...STORM, matchers: "prod" }), /label matchers/);
-    await assert.rejects(runChecks(room, { ...STORM, matchers: 'cluster="other"' }), /none of the required metrics/);
+    await assert.rejects(runChecks(server, between("20:00:00", "23:48:00")), /window|range/);
+    await assert.rejects(runChecks(server, { ...STORM, playbook: "nope" }), /no playbook/);
+    await assert.rejects(runChecks(server, { ...STORM, matchers: "prod" }), /label matchers/);
+    await assert.rejects(runChecks(server, { ...STORM, matchers: 'cluster="other"' }), /none of the required metrics/);
   });
 
   await context.test("promtool accepts the alerting rules", async () => {
-    const download = await (await room.ada.get(`/i/${room.slug}/playbooks/rules.yml`)).text();
+    const download = await (await server.ada.get(`/i/${server.slug}/playbooks/rules.yml`)).text();
     assert.match(download, /requestqueuesize\{cluster="parcels"\}\)\) >= 450/);
-    for (const rules of [download, inquest(["playbook", "rules"]).stdout]) assert.match(await checkRules(room, rules), /SUCCESS: 21 rules/);
+    for (const rules of [download, inquest(["playbook", "rules"]).stdout]) assert.match(await checkRules(server, rules), /SUCCESS: 21 rules/);
   });
 
   await context.test("the page runs checks, and one click files a hypothesis once", async () => {
     const browser = await launchBrowser();
     context.after(() => browser.close());
-    const { page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/playbooks`);
+    const { page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/playbooks`);
     const convoy = page.getByRole("group", { name: "Lock convoy" });
     await convoy.getByRole("button", { name: "Add hypothesis and questions" }).click();
     await convoy.getByRole("link", { name: "H-1" }).waitFor();
     assert.deepEqual(await findBarriers(page), []);
-    await room.ada.send("file-playbook", { slug: room.slug, playbook: "lock-convoy" });
-    const { state } = await (await room.ada.get(`/i/${room.slug}/state`)).json();
+    await server.ada.send("file-playbook", { slug: server.slug, playbook: "lock-convoy" });
+    const { state } = await (await server.ada.get(`/i/${server.slug}/state`)).json();
     assert.deepEqual([Object.keys(state.hypotheses), Object.keys(state.questions).length], [["H-1"], 4]);
     assert.deepEqual(state.hypotheses["H-1"].refuters.map(({ looks }) => looks), [[], []]);
     assert.equal(state.hypotheses["H-1"].cites.length, 2);
@@ -149,10 +149,10 @@ test("playbooks on other metric names", async (context) => {
     series('db_pool_in_use{pool="orders"}', () => 50),
     series('db_pool_size{pool="orders"}', () => 50),
   ];
-  const room = await startInquest(context, await serveSamples(`${samples.join("")}# EOF\n`));
+  const server = await startInquest(context, await serveSamples(`${samples.join("")}# EOF\n`));
 
   await context.test("prefixes, default JMX names and percentages are recognized", async () => {
-    const report = await runChecks(room, range);
+    const report = await runChecks(server, range);
     assert.deepEqual(report.suggested, ["bad-deploy"]);
     assert.equal(report["server-errors"].measured, "25%");
     assertCheck(report["processor-idle"], "matched", 0.1);
@@ -160,16 +160,16 @@ test("playbooks on other metric names", async (context) => {
 
   await context.test("the documented example validates, loads from the data folder and runs", async () => {
     const [, example] = (await readFile(new URL("../../docs/playbooks.md", import.meta.url), "utf8")).match(/```toml\n([^]*?)```/);
-    const file = join(room.data, "playbooks", "pool.toml");
-    await mkdir(join(room.data, "playbooks"));
+    const file = join(server.data, "playbooks", "pool.toml");
+    await mkdir(join(server.data, "playbooks"));
     await writeFile(file, example.replace("above", "over"));
     const refused = inquest(["playbook", "check", file]);
     assert.equal(refused.status, 2);
     assert.match(refused.stderr, /pool\.toml[^]*unknown field `over`/);
     await writeFile(file, example);
     assert.equal(inquest(["playbook", "check", file]).status, 0);
-    await room.terminate();
-    const report = await runChecks({ ...room, ada: await room.startAgain() }, { ...range, playbook: "pool-exhausted" });
+    await server.terminate();
+    const report = await runChecks({ ...server, ada: await server.startAgain() }, { ...range, playbook: "pool-exhausted" });
     assertCheck(report["pool-usage"], "matched", 100, /orders/);
   });
 });

@@ -12,7 +12,7 @@ import { sample, startRoom, startSource } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 import { chooseFromMenu, dialog, submitDialog } from "./ui.mjs";
 
-let room, stub, otto, root, ids;
+let server, stub, otto, root, ids;
 const api = {};
 const messages = [];
 // A stressed source gets no health checks, whose times would differ between two page loads.
@@ -23,20 +23,20 @@ before(async () => {
     if (request.url === "/hook") messages.push(body);
     response.writeHead(200, { "content-type": "application/json" }).end(await sample("prometheus3/range.json"));
   });
-  room = await startRoom(`[webhook]\nurl = "${stub.address}/hook"\n${configure()}`, "metrics");
-  ({ otto, root } = await addOutsiders(room));
-  for (const user of ["Ada", "Otto", "Root"]) api[user] = restClient(room.address, createToken(room.data, "Script", { user }));
+  server = await startRoom(`[webhook]\nurl = "${stub.address}/hook"\n${configure()}`, "metrics");
+  ({ otto, root } = await addOutsiders(server));
+  for (const user of ["Ada", "Otto", "Root"]) api[user] = restClient(server.address, createToken(server.data, "Script", { user }));
   ids = Object.fromEntries((await (await otto.get("/rpc/colleagues")).json()).map(({ name, id }) => [name, id]));
 });
 after(async () => {
-  await room?.stop();
+  await server?.stop();
   stub?.close();
 });
 
 const openPrivate = async (title) => (await api.Ada.call("/incidents", { title, private: true, solo: true })).slug;
-const setPrivate = (slug, value) => room.ada.send("set-visibility", { slug, private: value });
+const setPrivate = (slug, value) => server.ada.send("set-visibility", { slug, private: value });
 const canRead = (client, slug) => client.get(`/i/${slug}/state`).then(() => true, ({ message }) => (assert.match(message, /: 404 /), false));
-const invite = async (slug) => (await room.ada.send("join-link", { slug, role: "reader", hours: "1" })).address.split("/").pop();
+const invite = async (slug) => (await server.ada.send("join-link", { slug, role: "reader", hours: "1" })).address.split("/").pop();
 
 /** Every page, route and reading server function, addressed to the public incident where it takes one. */
 async function listPaths() {
@@ -47,8 +47,8 @@ async function listPaths() {
   };
   const code = [await read("app/src"), await read("server/src/http")].join();
   const find = (pattern) => [...code.matchAll(pattern)].map(([, name]) => name);
-  const query = `slug=${room.slug}&stream=metrics`;
-  const routes = find(/(?:\.route|path!)\(\s*"([^"]+)"/g).map((route) => route.replace(/\{slug\}|:slug/, room.slug));
+  const query = `slug=${server.slug}&stream=metrics`;
+  const routes = find(/(?:\.route|path!)\(\s*"([^"]+)"/g).map((route) => route.replace(/\{slug\}|:slug/, server.slug));
   return {
     pages: routes.filter((route) => !/[:{]/.test(route)).map((route) => `${route}?q=payroll`),
     functions: find(/endpoint = "([a-z-]+)",\s*input = GetUrl/g).flatMap((name) => ["payroll", "E-1"].map((text) => `/rpc/${name}?${query}&text=${text}`)),
@@ -58,15 +58,15 @@ async function listPaths() {
 async function load({ cookie }, paths) {
   const responses = {};
   for (const path of paths) {
-    responses[path] = await describeResponse(await fetch(`${room.address}${path}`, { headers: { cookie }, redirect: "manual" }));
+    responses[path] = await describeResponse(await fetch(`${server.address}${path}`, { headers: { cookie }, redirect: "manual" }));
   }
   return responses;
 }
 
 test("a private incident changes no list, count, search result or admin page of an outsider", async (context) => {
-  await room.ada.send("write-paragraph", { slug: room.slug, text: "A long public remark that mentions the payroll just once." });
-  const agent = await connectHttp(room.address, createToken(room.data, "Reader", { incident: room.slug, role: "reader" }));
-  const lasting = await connectHttp(room.address, createToken(room.data, "Lasting", { user: "Root", agent: true }));
+  await server.ada.send("write-paragraph", { slug: server.slug, text: "A long public remark that mentions the payroll just once." });
+  const agent = await connectHttp(server.address, createToken(server.data, "Reader", { incident: server.slug, role: "reader" }));
+  const lasting = await connectHttp(server.address, createToken(server.data, "Lasting", { user: "Root", agent: true }));
   context.after(() => Promise.all([agent.client.close(), lasting.client.close()]));
   const { pages, functions } = await listPaths();
   assert.ok(pages.includes("/metrics?q=payroll") && functions.some((path) => path.startsWith("/rpc/search?")));
@@ -76,7 +76,7 @@ test("a private incident changes no list, count, search result or admin page of 
     await load(otto, steady),
     await load(root, steady),
     await api.Root.call("/incidents?limit=1"),
-    await api.Otto.call(`/incidents/${room.slug}/search?text=payroll`),
+    await api.Otto.call(`/incidents/${server.slug}/search?text=payroll`),
     await agent.call("search", { text: "payroll" }),
     await lasting.call("list_incidents"),
     await lasting.call("list_incidents", { text: "payroll" }),
@@ -86,8 +86,8 @@ test("a private incident changes no list, count, search result or admin page of 
   const earlier = await observe();
 
   const slug = await openPrivate("Zebra payroll");
-  const send = (endpoint, fields) => room.ada.send(endpoint, { slug, ...fields });
-  await room.ada.run(slug, { stream: "metrics", language: "promql", text: "zebra", from: "", to: "", step: "" });
+  const send = (endpoint, fields) => server.ada.send(endpoint, { slug, ...fields });
+  await server.ada.run(slug, { stream: "metrics", language: "promql", text: "zebra", from: "", to: "", step: "" });
   // More matches than a search reads from the index.
   for (let batch = 0; batch < 5; batch++) {
     await send("add-moments", { day: "2026-09-10", text: Array.from({ length: 90 }, (_, index) => `13:05 Zebra payroll ${batch}-${index}`).join("\n") });
@@ -96,8 +96,8 @@ test("a private incident changes no list, count, search result or admin page of 
   const { info } = await send("connect-agent", { name: "Zebra agent", role: "reader", hours: "1", query_budget: "1" });
   await send("revoke-token", { id: info.id });
   await send("redact", { text: "payroll 4-89", why: "Zebra." });
-  assert.ok((await post(room.address, undefined, "join", { secret: await invite(slug), name: "Zebra guest" })).ok);
-  await (await room.ada.get(`/i/${slug}/post-mortem.md`)).text();
+  assert.ok((await post(server.address, undefined, "join", { secret: await invite(slug), name: "Zebra guest" })).ok);
+  await (await server.ada.get(`/i/${slug}/post-mortem.md`)).text();
   assert.deepEqual(await observe(), earlier);
 
   await send("set-source-mode", { source: "metrics", mode: "paused", why: "Zebra load." });
@@ -107,12 +107,12 @@ test("a private incident changes no list, count, search result or admin page of 
   };
   assert.deepEqual([await findTraces(otto), await findTraces(root)], [[], []]);
   let live = "";
-  for await (const text of (await otto.get(`/i/${room.slug}/live`)).body.pipeThrough(new TextDecoderStream())) {
+  for await (const text of (await otto.get(`/i/${server.slug}/live`)).body.pipeThrough(new TextDecoderStream())) {
     if ((live += text).includes("event: warning")) break;
   }
   assert.match(live, /Ada/);
   assert.doesNotMatch(live, /zebra/i);
-  const seenByMember = await findTraces(room.ben);
+  const seenByMember = await findTraces(server.ben);
   for (const path of ["/", "/search", "/rpc/incidents", "/rpc/source-restriction"]) assert.ok(seenByMember.includes(path), path);
   await root.send("lift-restrictions", { source: "metrics" });
   assert.equal(await canRead(root, slug), false);
@@ -121,7 +121,7 @@ test("a private incident changes no list, count, search result or admin page of 
 
 test("webhooks neither announce a private incident nor find it", async () => {
   const slug = await openPrivate("Okapi");
-  await room.ada.send("change-state", { slug, state: "mitigated", why: "Okapi." });
+  await server.ada.send("change-state", { slug, state: "mitigated", why: "Okapi." });
   const group = { version: "4", groupKey: "disk", alerts: [{ status: "firing", labels: { alertname: "DiskFull" }, startsAt: "2026-09-10T13:00:00Z" }] };
   const { incident } = await api.Ada.call("/webhooks/alertmanager", group);
   await until("the later, public notification", () => messages.some((text) => text.includes("DiskFull")));
@@ -132,34 +132,34 @@ test("webhooks neither announce a private incident nor find it", async () => {
 });
 
 test("live streams end with the loss of access and deliver nothing after it", async () => {
-  const slug = await openIncident(room.ada, "Live");
-  await room.ben.send("write-paragraph", { slug, text: "Public." });
-  const [outsider, member] = [await otto.get(`/i/${slug}/live`), await room.ben.get(`/i/${slug}/live`)];
+  const slug = await openIncident(server.ada, "Live");
+  await server.ben.send("write-paragraph", { slug, text: "Public." });
+  const [outsider, member] = [await otto.get(`/i/${slug}/live`), await server.ben.get(`/i/${slug}/live`)];
   await setPrivate(slug, true);
-  await room.ada.send("write-paragraph", { slug, text: "For members." });
+  await server.ada.send("write-paragraph", { slug, text: "For members." });
   assert.doesNotMatch(await outsider.text(), /For members|visibility/);
   let [received, removal] = [""];
   for await (const text of member.body.pipeThrough(new TextDecoderStream())) {
     received += text;
     if (removal || !received.includes("For members")) continue;
-    removal = await room.ada.send("remove-member", { slug, member: ids.Ben });
-    await room.ada.send("write-paragraph", { slug, text: "Without Ben." });
+    removal = await server.ada.send("remove-member", { slug, member: ids.Ben });
+    await server.ada.send("write-paragraph", { slug, text: "Without Ben." });
   }
   assert.ok(removal);
   assert.doesNotMatch(received, /Without Ben/);
 });
 
 test("guests who joined stay, earlier links and outsiders' tokens stop, and a new link admits", async () => {
-  const slug = await openIncident(room.ada, "Links");
-  const follow = (secret, cookie) => post(room.address, cookie, "join", { secret, name: "Gus" });
+  const slug = await openIncident(server.ada, "Links");
+  const follow = (secret, cookie) => post(server.address, cookie, "join", { secret, name: "Gus" });
   const early = await invite(slug);
-  const guest = desk(room.address, (await follow(early)).headers.getSetCookie()[0].split(";")[0]);
+  const guest = desk(server.address, (await follow(early)).headers.getSetCookie()[0].split(";")[0]);
   const issue = async (client) => ({ authorization: (await client.send("upload-token", { slug, stream: "files" })).curl.match(/Bearer [^']+/)[0] });
-  const tokens = [await issue(room.ada), await issue(otto)];
+  const tokens = [await issue(server.ada), await issue(otto)];
   await setPrivate(slug, true);
   assert.ok(await canRead(guest, slug));
-  assert.deepEqual(await Promise.all(tokens.map((headers) => upload(room.address, slug, headers))), [201, 404]);
-  const preview = (secret) => post(room.address, undefined, "preview-invitation", { secret });
+  assert.deepEqual(await Promise.all(tokens.map((headers) => upload(server.address, slug, headers))), [201, 404]);
+  const preview = (secret) => post(server.address, undefined, "preview-invitation", { secret });
   for (const request of [follow, preview, (secret) => follow(secret, otto.cookie)]) {
     assert.equal(await describeResponse(await request(early)), await describeResponse(await request("unknown")));
   }
@@ -167,18 +167,18 @@ test("guests who joined stay, earlier links and outsiders' tokens stop, and a ne
   await follow(late, otto.cookie);
   assert.ok(await canRead(otto, slug));
   await assert.rejects(otto.send("write-paragraph", { slug, text: "Hello." }), /403/);
-  await room.ada.send("remove-member", { slug, member: ids.Otto });
+  await server.ada.send("remove-member", { slug, member: ids.Otto });
   await follow(late, otto.cookie);
   assert.equal(await canRead(otto, slug), false);
 });
 
 test("an imported incident stays private until the command line gives it a coordinator", async (context) => {
-  const slug = await openIncident(room.ada, "Moved");
+  const slug = await openIncident(server.ada, "Moved");
   await setPrivate(slug, true);
   const other = await startRoom(configure(), "metrics");
   context.after(() => other.stop());
   const bundle = join(other.data, "bundle.json");
-  await writeFile(bundle, await (await room.ada.get(`/i/${slug}/post-mortem.json`)).text());
+  await writeFile(bundle, await (await server.ada.get(`/i/${slug}/post-mortem.json`)).text());
   const run = (...args) => inquest([...args, "--data", other.data]);
   assert.equal(run("import", bundle).status, 0);
   assert.equal(await canRead(other.ben, slug), false);
@@ -192,20 +192,20 @@ test("an imported incident stays private until the command line gives it a coord
 test("the coordinator creates a private incident, adds a member and opens it to everyone", async (context) => {
   const browser = await launchBrowser();
   context.after(() => browser.close());
-  const { page, complaints } = await room.open(browser, room.ada, "/new");
+  const { page, complaints } = await server.open(browser, server.ada, "/new");
   await page.getByLabel("Title", { exact: true }).fill("Leaked keys");
   await page.getByLabel("Private").check();
   await page.getByRole("button", { name: "Create incident" }).click();
   const badge = page.getByText("Private", { exact: true });
   await badge.waitFor();
   const slug = new URL(page.url()).pathname.split("/")[2];
-  assert.equal(await canRead(room.ben, slug), false);
+  assert.equal(await canRead(server.ben, slug), false);
 
   await page.getByRole("link", { name: "People", exact: true }).first().click();
   await chooseFromMenu(page, "Add person or agent", "Add a person");
   await dialog(page).getByRole("combobox").selectOption({ label: "Ben" });
   await submitDialog(dialog(page), "Add person");
-  assert.deepEqual([await canRead(room.ben, slug), await canRead(otto, slug)], [true, false]);
+  assert.deepEqual([await canRead(server.ben, slug), await canRead(otto, slug)], [true, false]);
   assert.deepEqual(await findBarriers(page), []);
   for (const [change, state] of [["Make visible", "hidden"], ["Make private", "visible"]]) {
     await page.getByRole("link", { name: change }).click();

@@ -14,13 +14,13 @@ const ZOOMED = /^(?!.*web-2).*web-1 was 3 at 13:10:00/;
 
 test("a finding keeps the range and the series of its chart", async (context) => {
   const body = JSON.stringify({ status: "success", data: { resultType: "matrix", result } });
-  const room = await startPrometheusRoom((_, response) => response.setHeader("content-type", "application/json").end(body));
+  const server = await startPrometheusRoom((_, response) => response.setHeader("content-type", "application/json").end(body));
   const browser = await launchBrowser();
-  context.after(() => Promise.all([browser.close(), room.stop()]));
-  const api = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
+  context.after(() => Promise.all([browser.close(), server.stop()]));
+  const api = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`);
   await api.call("/queries", { stream: "prometheus", query: "queue_length", from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:40:00Z", step: "60s" });
 
-  const { page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/E-1`);
+  const { page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/E-1`);
   await page.getByRole("textbox", { name: "Finding", exact: true }).fill("The queue grew.");
   await page.getByRole("button", { name: "Zoom in" }).click();
   await page.locator(".legend").getByRole("button", { name: "web-2" }).click();
@@ -28,7 +28,7 @@ test("a finding keeps the range and the series of its chart", async (context) =>
   await page.getByRole("button", { name: "Record finding" }).click();
   await page.locator(".proof-preview figure").waitFor({ state: "detached" });
 
-  await page.goto(`${room.address}/i/${room.slug}/post-mortem`);
+  await page.goto(`${server.address}/i/${server.slug}/post-mortem`);
   await hydrated(page);
   const proof = page.locator(".report-steps").getByRole("img", { name: ZOOMED });
   await proof.waitFor();

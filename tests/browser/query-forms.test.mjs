@@ -10,7 +10,7 @@ import { chooseFromMenu, replaceQuery } from "./ui.mjs";
 const REPOSITORY = fileURLToPath(new URL("../samples/parcels/repo.bundle", import.meta.url));
 const METRICS = ["request_seconds_count", "request_seconds_sum", "up"];
 
-let browser, source, room, firstResult;
+let browser, source, server, firstResult;
 
 async function answer({ url }) {
   if (url.includes("/label/__name__/")) return JSON.stringify({ status: "success", data: METRICS });
@@ -26,8 +26,8 @@ before(async () => {
   source = await startSource(async (request, response) => response.writeHead(200, { "content-type": "application/json" }).end(await answer(request)));
   const describe = (name, kind, url = `${source.address}/${name}`) => `[[source]]\nname = "${name}"\nkind = "${kind}"\nurl = "${url}"\n`;
   const sources = [describe("metrics", "prometheus"), describe("traces", "jaeger"), describe("code", "git", REPOSITORY), `${describe("logs", "search")}index = "app"\n`];
-  room = await startRoom(sources.join(""), "metrics");
-  const { slug, ada } = room;
+  server = await startRoom(sources.join(""), "metrics");
+  const { slug, ada } = server;
   const owner = (await readState()).incident.coordinator;
   for (const name of ["traces", "code", "logs"]) {
     await ada.send("open-stream", { slug, name, source: name });
@@ -37,14 +37,14 @@ before(async () => {
 });
 after(async () => {
   await browser?.close();
-  await room?.stop();
+  await server?.stop();
   source?.close();
 });
 
-const readState = async () => (await (await room.ada.get(`/i/${room.slug}/state`)).json()).state;
+const readState = async () => (await (await server.ada.get(`/i/${server.slug}/state`)).json()).state;
 
 async function open(t, path) {
-  const { context, page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/${path}`);
+  const { context, page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/${path}`);
   t.after(async () => {
     await context.close();
     assert.deepEqual(complaints, []);
@@ -184,7 +184,7 @@ for (const { stream, query, refined, unrelated } of [
   { stream: "logs", query: "api: Produce", refined: "api: Produce and level: warn", unrelated: "host: b" },
 ]) {
   test(`in ${stream}, a query from a question is recorded for it, and a later unrelated one is not`, async (t) => {
-    const { ids } = await room.ada.send("ask-question", { slug: room.slug, stream, text: "Do requests fail?" });
+    const { ids } = await server.ada.send("ask-question", { slug: server.slug, stream, text: "Do requests fail?" });
     const [question] = ids;
     const page = await open(t, `s/${stream}?q=${question}&explore=1`);
     const checkbox = page.getByRole("checkbox", { name: "Run for the question: Do requests fail?" });

@@ -37,39 +37,39 @@ export function freezeClock(time) {
 
 /**
  * Starts Inquest with `sources` (TOML), posts the incident's webhook and waits for the first look. A first look ends its windows at the current
- * time, so the clock stands at the blind cutoff, which hides the fix. Returns the room, with the `slug`, a `token` and a `rest` client of that
+ * time, so the clock stands at the blind cutoff, which hides the fix. Returns the server, with the `slug`, a `token` and a `rest` client of that
  * incident, the overview's `alert`, and the `seconds` from the webhook to the leads.
  */
 export async function openFromAlert(incident, sources) {
-  const room = await startRoom(`[api]\nrequests_per_minute = 1000000\n[alerts]\nfirst_pass = true\n${sources}`, METRICS, freezeClock(incident.blind_cutoff));
+  const server = await startRoom(`[api]\nrequests_per_minute = 1000000\n[alerts]\nfirst_pass = true\n${sources}`, METRICS, freezeClock(incident.blind_cutoff));
   try {
-    const token = createToken(room.data, "Alerts", { user: "Ada" });
+    const token = createToken(server.data, "Alerts", { user: "Ada" });
     const start = performance.now();
-    const { incident: slug } = await restClient(room.address, token).call("/webhooks/alertmanager", incident.webhook);
+    const { incident: slug } = await restClient(server.address, token).call("/webhooks/alertmanager", incident.webhook);
     const loadResult = async () => {
-      const alert = await (await room.ada.get(`/rpc/overview-alert?slug=${slug}`)).json();
+      const alert = await (await server.ada.get(`/rpc/overview-alert?slug=${slug}`)).json();
       return !alert.is_running && alert;
     };
     const alert = await until("the end of the first look", loadResult, 180_000);
     const seconds = (performance.now() - start) / 1000;
-    const rest = restClient(room.address, token, `/incidents/${slug}`);
+    const rest = restClient(server.address, token, `/incidents/${slug}`);
     const { scans } = await rest.call("/analyses/changes");
     const isPastCutoff = ({ window }) => Date.parse(window.to) > Date.parse(incident.blind_cutoff);
     if (scans.some(isPastCutoff)) throw new Error("the server's clock did not stop; install libfaketime");
-    return { ...room, slug, token, rest, alert, seconds };
+    return { ...server, slug, token, rest, alert, seconds };
   } catch (error) {
-    await room.stop();
+    await server.stop();
     throw error;
   }
 }
 
-/** Scans `streams` in a new solo incident of the room. `windows` has `from`, `to` and any other fields of a scan. Returns its `slug`, its `rest` client and the data of its `page`. */
-export async function scanStreams(room, streams, windows) {
+/** Scans `streams` in a new solo incident of the server. `windows` has `from`, `to` and any other fields of a scan. Returns its `slug`, its `rest` client and the data of its `page`. */
+export async function scanStreams(server, streams, windows) {
   const sources = Object.fromEntries(streams.map((stream, index) => [`sources[${index}]`, stream]));
-  const slug = await room.ada.send("open-incident", { title: "Recorded", severity: "2", onset: windows.from, description: "", labels: "", streams: "", solo: "on", ...sources });
-  const rest = restClient(room.address, createToken(room.data, slug, { user: "Ada" }), `/incidents/${slug}`);
+  const slug = await server.ada.send("open-incident", { title: "Recorded", severity: "2", onset: windows.from, description: "", labels: "", streams: "", solo: "on", ...sources });
+  const rest = restClient(server.address, createToken(server.data, slug, { user: "Ada" }), `/incidents/${slug}`);
   for (const stream of streams) await rest.call("/analyses/queries", { analysis: "changes", stream, ...windows });
   await until("the end of the scans", async () => !(await rest.call("/analyses/changes")).pending, 120_000);
-  const { view: page } = await (await room.ada.get(`/rpc/changes?slug=${slug}`)).json();
+  const { view: page } = await (await server.ada.get(`/rpc/changes?slug=${slug}`)).json();
   return { slug, rest, page };
 }

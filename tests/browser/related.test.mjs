@@ -9,10 +9,10 @@ import { chooseFromMenu, dialog, submitDialog } from "./ui.mjs";
 test("a responder merges a related incident, its member follows, and one alert moves out again", async (context) => {
   const [site, browser] = await Promise.all([startRelatedSite(context), launchBrowser()]);
   context.after(() => browser.close());
-  const { room } = site;
+  const { server } = site;
   const errors = await site.open("errors", buildAlert("Errors"));
   const redis = await site.open("redis", { ...buildAlert("Redis", { started: 240 }), annotations: { summary: "Redis is <b>down</b>" } });
-  const [ben, ada] = await Promise.all([room.open(browser, room.ben, `/i/${errors}`), room.open(browser, room.ada, `/i/${redis}`)]);
+  const [ben, ada] = await Promise.all([server.open(browser, server.ben, `/i/${errors}`), server.open(browser, server.ada, `/i/${redis}`)]);
   const card = ben.page.getByRole("region", { name: "Related" });
   assert.match(await card.innerText(), /Redis is <b>down<\/b>\s+It is open, and its alert fired 1 min earlier/);
   assert.deepEqual(await findBarriers(ben.page), []);
@@ -44,7 +44,7 @@ test("a responder merges a related incident, its member follows, and one alert m
 
   await ada.page.locator(".notice", { hasText: "This incident was merged into" }).getByRole("link", { name: "Errors" }).click();
   await ada.page.waitForURL(`**/i/${errors}`);
-  await ada.page.goto(`${room.address}/i/${errors}/timeline`);
+  await ada.page.goto(`${server.address}/i/${errors}/timeline`);
   const { id } = (await site.listAlerts(errors))[1];
   await chooseFromMenu(ada.page, `Actions for ${id}`, "Move to its own incident");
   await submitDialog(dialog(ada.page), "Move");

@@ -13,14 +13,14 @@ test("Review lists the guesses as text, and copies an entry", async (t) => {
   const names = [MARKUP, "go_goroutines", "own_total", ...Array.from({ length: 7 }, (_, index) => `made_up_${index}_total`)];
   const source = await startMetricsStub(names.map((name) => ({ __name__: name, job: "mail", instance: "mail-01:9000" })));
   t.after(source.close);
-  const room = await startRoom(`${describeMetricsSource(source.address)}[[metric]]\nnames = ["own_total"]\nmeaning = "messages"\n`, "metrics");
-  t.after(() => room.stop());
-  await room.ada.send("find-changes", { slug: room.slug });
-  const path = `/i/${room.slug}/changes`;
-  await until("the end of the scan", async () => (await (await room.ada.get(path)).text()).includes("Scanned 1 service, and guessed the meaning of 8 metrics"));
+  const server = await startRoom(`${describeMetricsSource(source.address)}[[metric]]\nnames = ["own_total"]\nmeaning = "messages"\n`, "metrics");
+  t.after(() => server.stop());
+  await server.ada.send("find-changes", { slug: server.slug });
+  const path = `/i/${server.slug}/changes`;
+  await until("the end of the scan", async () => (await (await server.ada.get(path)).text()).includes("Scanned 1 service, and guessed the meaning of 8 metrics"));
   const browser = await launchBrowser();
   t.after(() => browser.close());
-  const { page, context, complaints } = await room.open(browser, room.ada, path);
+  const { page, context, complaints } = await server.open(browser, server.ada, path);
   await context.grantPermissions(["clipboard-read", "clipboard-write"]);
 
   await page.getByRole("link", { name: "Review metrics" }).click();

@@ -10,8 +10,8 @@ import { sample, startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 import { chooseFromMenu, dialog, submitDialog } from "./ui.mjs";
 
-// Ada restricts the source in `room.slug`. Ben queries it in `other`.
-let room, root, other, ben;
+// Ada restricts the source in `server.slug`. Ben queries it in `other`.
+let server, root, other, ben;
 const requests = [];
 /** One function for each query of the metric `held`, which lets the source answer it. */
 const held = [];
@@ -19,28 +19,28 @@ const stream = "prometheus";
 const window = { from: "2026-09-10T13:00:00Z", to: "2026-09-10T13:10:00Z" };
 
 before(async () => {
-  room = await startPrometheusRoom(async (request, response, body) => {
+  server = await startPrometheusRoom(async (request, response, body) => {
     requests.push(new URLSearchParams(body).get("query") ?? request.url);
     if (body.includes("held")) await new Promise((release) => held.push(release));
     if (body.includes("failing")) return response.writeHead(504).end();
     response.writeHead(200, { "content-type": "application/json" }).end(await sample("prometheus3/range.json"));
   });
-  ({ root } = await addOutsiders(room));
-  other = await openIncident(room.ben, "Other", { "sources[0]": stream, solo: "on" });
-  ben = restClient(room.address, createToken(room.data, "Script", { user: "Ben" }), `/incidents/${other}`);
+  ({ root } = await addOutsiders(server));
+  other = await openIncident(server.ben, "Other", { "sources[0]": stream, solo: "on" });
+  ben = restClient(server.address, createToken(server.data, "Script", { user: "Ben" }), `/incidents/${other}`);
 });
-after(() => room?.stop());
+after(() => server?.stop());
 
-const setMode = (mode) => room.ada.send("set-source-mode", { slug: room.slug, source: stream, mode, why: "Out of memory." });
+const setMode = (mode) => server.ada.send("set-source-mode", { slug: server.slug, source: stream, mode, why: "Out of memory." });
 const run = async (query, options) => (await ben.send("/queries", { stream, query, ...window, ...options })).body;
 const waitForEnd = ({ id }) =>
   until(`the end of ${id}`, async () => {
-    const { progress } = (await (await room.ben.get(`/i/${other}/state`)).json()).state.evidence[id].what.run;
+    const { progress } = (await (await server.ben.get(`/i/${other}/state`)).json()).state.evidence[id].what.run;
     return progress !== "pending" && progress;
   });
 
 test("an agent marks a source as stressed, and another incident gets offers that pass", async (context) => {
-  const agent = await connectHttp(room.address, createToken(room.data, "Lead", { incident: room.slug, role: "coordinator" }));
+  const agent = await connectHttp(server.address, createToken(server.data, "Lead", { incident: server.slug, role: "coordinator" }));
   context.after(() => agent.client.close());
   assert.match((await agent.refuse("set_source_mode", { stream, mode: "stressed" })).detail, /reason/);
   await agent.call("set_source_mode", { stream, mode: "stressed", reason: "Slow." });
@@ -50,7 +50,7 @@ test("an agent marks a source as stressed, and another incident gets offers that
   assert.deepEqual([code, offers[0].arguments.from], ["query_rejected", "2026-09-10T12:10:00Z"]);
   for (const offer of offers) await ben.call("/queries", { stream, ...offer.arguments });
   assert.deepEqual(requests, ["max", "min", "sum"].map((name) => `${name}(rate(errors[1h]))`));
-  await assert.rejects(room.ben.send("pin-watch", { slug: other, evidence: "E-1", every_secs: "60" }), /409/);
+  await assert.rejects(server.ben.send("pin-watch", { slug: other, evidence: "E-1", every_secs: "60" }), /409/);
 });
 
 test("a stressed source gets a failed query again only with a shorter window", async () => {
@@ -106,8 +106,8 @@ test("a paused source gets no request, and only its own incident can lift the pa
   requests.length = 0;
   assert.equal((await ben.call("/source/mode", { stream, mode: "normal" })).mode, "paused");
   assert.equal((await run("sum(up)")).detail, "prometheus is paused");
-  assert.equal((await room.ben.get(`/i/${other}/s/${stream}/help/metric-names`)).status, 204);
-  await assert.rejects(room.ben.send("take-leadership", { slug: other, stream, what: "leaders" }), /paused/);
+  assert.equal((await server.ben.get(`/i/${other}/s/${stream}/help/metric-names`)).status, 204);
+  await assert.rejects(server.ben.send("take-leadership", { slug: other, stream, what: "leaders" }), /paused/);
   await root.send("check-sources", {});
   assert.deepEqual(requests, []);
 });
@@ -116,7 +116,7 @@ test("the stream page shows a restriction live and runs an offer with one click"
   await setMode("normal");
   const browser = await launchBrowser();
   context.after(() => browser.close());
-  const { page, complaints } = await room.open(browser, room.ben, `/i/${other}/s/${stream}?text=clicked`);
+  const { page, complaints } = await server.open(browser, server.ben, `/i/${other}/s/${stream}?text=clicked`);
   const notice = page.getByRole("status", { name: "Source restriction" });
   await setMode("stressed");
   await notice.getByText("Out of memory.").waitFor();
@@ -131,7 +131,7 @@ test("the stream page shows a restriction live and runs an offer with one click"
   await notice.getByText("prometheus is paused").waitFor();
   assert.deepEqual(await findBarriers(page), []);
 
-  const admin = await room.open(browser, root, "/admin/sources");
+  const admin = await server.open(browser, root, "/admin/sources");
   await admin.page.getByRole("button", { name: "Lift" }).click();
   await notice.waitFor({ state: "hidden" });
   assert.deepEqual([...complaints, ...admin.complaints], []);
@@ -139,13 +139,13 @@ test("the stream page shows a restriction live and runs an offer with one click"
 
 test("a pause survives a restart and ends when its incident is resolved", async () => {
   await setMode("paused");
-  await room.terminate();
+  await server.terminate();
   requests.length = 0;
-  const ada = await room.startAgain();
-  const query = { slug: room.slug, stream, language: "promql", text: "up", step: "", ...window };
+  const ada = await server.startAgain();
+  const query = { slug: server.slug, stream, language: "promql", text: "up", step: "", ...window };
   assert.equal((await ada.send("run-query", query)).reason.code, "paused");
   assert.deepEqual(requests, []);
-  await ada.send("resolve-incident", { slug: room.slug, summary: "Fixed." });
-  await ada.run(room.slug, query);
+  await ada.send("resolve-incident", { slug: server.slug, summary: "Fixed." });
+  await ada.run(server.slug, query);
   assert.ok(requests.includes("up"));
 });

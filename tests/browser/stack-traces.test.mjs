@@ -6,11 +6,11 @@ import { createToken, restClient } from "../support/agents.mjs";
 import { sample, startPrometheusRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 
-let browser, room;
+let browser, server;
 before(async () => {
-  [browser, room] = await Promise.all([launchBrowser(), startPrometheusRoom((_, response) => response.writeHead(404).end())]);
+  [browser, server] = await Promise.all([launchBrowser(), startPrometheusRoom((_, response) => response.writeHead(404).end())]);
 });
-after(() => Promise.all([browser?.close(), room?.stop()]));
+after(() => Promise.all([browser?.close(), server?.stop()]));
 
 test("the frames of libraries are folded, and open by keyboard", async () => {
   // Without its data source proxy, the trace is short enough to be listed whole.
@@ -21,10 +21,10 @@ test("the frames of libraries are folded, and open by keyboard", async () => {
     message: "Quote requested",
     stack_trace: level === "ERROR" ? trace : undefined,
   }));
-  const rest = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
+  const rest = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`);
   const { id } = await rest.call(`/streams/prometheus/files?name=app.log`, records.map((record) => `${JSON.stringify(record)}\n`).join(""));
 
-  const { page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/${id}`);
+  const { page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/${id}`);
   await page.getByRole("button", { name: "Explore lines" }).press("Enter");
   await page.getByRole("button", { name: `Details of ${id}:1`, exact: true }).press("Enter");
   const shown = page.locator(".stack-trace");

@@ -5,25 +5,25 @@ import { after, before, test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { readRows } from "../matrix/traces.mjs";
 import { connectHttp, createToken, restClient } from "../support/agents.mjs";
-import { startIdleRoom, upload } from "../support/load.mjs";
+import { startIdleServer, upload } from "../support/load.mjs";
 import { sample } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 
 const WINDOWS = { window_from: "2026-12-26T19:03:48Z", window_to: "2026-12-26T19:07:37Z", healthy_from: "2026-12-26T18:49:28Z", healthy_to: "2026-12-26T18:55:36Z" };
 const stream = "prometheus";
-let room, browser, script, agent, recording, all, single;
+let server, browser, script, agent, recording, all, single;
 
 before(async () => {
-  [room, browser, recording] = await Promise.all([startIdleRoom(), launchBrowser(), sample("tickets/traces.otlp.jsonl.gz")]);
-  script = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
-  agent = await connectHttp(room.address, createToken(room.data, "Reader", { incident: room.slug, role: "reader" }));
-  all = await upload(room, "traces.jsonl.gz", recording);
-  single = await upload(room, "trace.json", await sample("traces/jaeger.json"));
+  [server, browser, recording] = await Promise.all([startIdleServer(), launchBrowser(), sample("tickets/traces.otlp.jsonl.gz")]);
+  script = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`);
+  agent = await connectHttp(server.address, createToken(server.data, "Reader", { incident: server.slug, role: "reader" }));
+  all = await upload(server, "traces.jsonl.gz", recording);
+  single = await upload(server, "trace.json", await sample("traces/jaeger.json"));
 });
 after(async () => {
   await agent?.client.close();
   await browser?.close();
-  await room?.stop();
+  await server?.stop();
 });
 
 function assertNear(actual, expected) {
@@ -56,8 +56,8 @@ test("a trace is cited, checked, calculated on and drawn", async () => {
 test("the keyboard leads from a row of the comparison to a span", async () => {
   // The minutes around the onset are enough, and quicker to read for each page.
   const lines = String(gunzipSync(recording)).split("\n").filter((line) => /"startTimeUnixNano":"1798311(7[89]|8[0-7])/.test(line));
-  const evidence = await upload(room, "onset.jsonl", lines.join("\n"));
-  const { page, complaints } = await room.open(browser, room.ada, `/i/${room.slug}/analyses/traces?evidence=${evidence}&window_from=${WINDOWS.window_from}`);
+  const evidence = await upload(server, "onset.jsonl", lines.join("\n"));
+  const { page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}/analyses/traces?evidence=${evidence}&window_from=${WINDOWS.window_from}`);
   assert.deepEqual(await findBarriers(page), []);
   await page.getByRole("link", { name: "Slowest trace of pricing GET /v1/prices/:eventId" }).press("Enter");
   await page.getByRole("heading", { name: /waited .* for pricing/ }).waitFor();
@@ -67,7 +67,7 @@ test("the keyboard leads from a row of the comparison to a span", async () => {
 });
 
 test("a redaction reaches the spans", async () => {
-  await room.ada.send("redact", { slug: room.slug, evidence: single, why: "Personal data." });
+  await server.ada.send("redact", { slug: server.slug, evidence: single, why: "Personal data." });
   assert.equal((await script.send(`/analyses/trace?evidence=${single}&row=1`)).status, 404);
   assert.doesNotMatch(JSON.stringify(await script.call("/exports/post-mortem")), /storefront GET \/api\/events\/:id: 4\.0 s/);
 });

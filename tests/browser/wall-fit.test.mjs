@@ -21,10 +21,10 @@ const ROWS = 14;
 const countTo = (length) => Array.from({ length }, (_, index) => index + 1);
 const see = (page, text) => page.getByText(text).filter({ visible: true }).first().waitFor();
 
-async function pinChart(incident, desk, query) {
-  await desk.send("start-solo", { slug: incident.slug() });
+async function pinChart(incident, client, query) {
+  await client.send("start-solo", { slug: incident.slug() });
   const { id } = await incident.call("/queries", { stream: "metrics", query, from: toTime(FAULT - HOUR), to: toTime(FAULT + 1200) });
-  await desk.send("pin-chart", { slug: incident.slug(), evidence: id, pinned: "true" });
+  await client.send("pin-chart", { slug: incident.slug(), evidence: id, pinned: "true" });
 }
 
 const browser = await launchBrowser();
@@ -45,10 +45,10 @@ test("thirty brokers", async (context) => {
   const replay = await startReplay(context, store.url, FAULT + 45);
   const incident = replay.follow(listNotifications("kafka", [...spells, ...others]));
   await replay.playUntil(FAULT + 45);
-  const { room } = replay;
-  let { ada } = room;
+  const { server } = replay;
+  let { ada } = server;
   const send = (endpoint, fields) => ada.send(endpoint, { slug: incident.slug(), ...fields });
-  const openWall = async () => (await room.open(browser, ada, `/i/${incident.slug()}/wall`)).page;
+  const openWall = async () => (await server.open(browser, ada, `/i/${incident.slug()}/wall`)).page;
   let page = await openWall();
 
   await context.test("in the first minute, the two that moved have lanes, and the others share one", async () => {
@@ -65,7 +65,7 @@ test("thirty brokers", async (context) => {
     await page.close();
     await replay.playUntil(THIRD_DAY);
     // The jump of the clock has ended the idle session.
-    ada = await signIn(room.address, "Ada", room.password);
+    ada = await signIn(server.address, "Ada", server.password);
     for (const number of countTo(ROWS)) {
       await send("write-paragraph", { text: `Note ${number}. ${LONG_TEXT}` });
       await send("propose-hypothesis", { text: `The disks of rack ${number} are slower than those of the other racks`, observation: "They are idle", stream: "metrics" });
@@ -103,12 +103,12 @@ test("a recurring fault shows its three worst instances, and its quiet even besi
   const incident = replay.follow(listNotifications("mail", spells.slice(-5)));
   await replay.playUntil(FAULT + 1200);
   await incident.read();
-  const { page } = await replay.room.open(browser, replay.room.ada, `/i/${incident.slug()}/wall`);
+  const { page } = await replay.server.open(browser, replay.server.ada, `/i/${incident.slug()}/wall`);
   const chart = page.getByRole("region", { name: "Key chart" });
   await chart.filter({ hasText: /2 more.*Quiet for.*mail-3 500 at worst.*mail-4 600 at worst.*mail-5 700 at worst/ }).waitFor();
   await assertFits(page);
 
-  await pinChart(incident, replay.room.ada, "sum(queue_depth)");
+  await pinChart(incident, replay.server.ada, "sum(queue_depth)");
   await chart.filter({ hasNotText: "mail-3" }).waitFor();
   for (const text of ["3rd time in", "Quiet for"]) await see(page, text);
   await assertFits(page);

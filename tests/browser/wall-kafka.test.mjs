@@ -20,7 +20,7 @@ test("the wall follows a broker's crash without a reload", async (context) => {
   const received = String(await sample("kafka-live/webhooks.jsonl")).trim().split("\n").map((line) => JSON.parse(line));
   const incident = replay.follow(received.map(({ received_at, body }) => ({ at: Math.ceil(toSecs(received_at)), body })));
   await replay.playUntil(at("07:02:00"));
-  const { page, complaints } = await replay.room.open(browser, replay.room.ada, `/i/${incident.slug()}/wall`);
+  const { page, complaints } = await replay.server.open(browser, replay.server.ada, `/i/${incident.slug()}/wall`);
   await page.evaluate(() => (window.isFirstLoad = true));
 
   const see = (name, hasText) => page.getByRole("region", { name, exact: true }).filter({ hasText }).waitFor();

@@ -11,16 +11,16 @@ import { chooseFromMenu } from "./ui.mjs";
 
 const ROLLBACK = "Roll back rating-service to 2.7.1, restart rating-02 once it has drained, and then tell support that <b>quotes</b> work again, but only after five minutes without a slow request";
 
-let browser, metrics, room, context, page, complaints;
+let browser, metrics, server, context, page, complaints;
 before(async () => {
   [browser, metrics] = await Promise.all([launchBrowser(), serveMetrics("parcels")]);
   const [, canary] = await listIncidents("parcels");
-  room = await openFromAlert(canary, describeMetrics(metrics));
-  ({ context, page, complaints } = await room.open(browser, room.ben, `/i/${room.slug}/wall`));
+  server = await openFromAlert(canary, describeMetrics(metrics));
+  ({ context, page, complaints } = await server.open(browser, server.ben, `/i/${server.slug}/wall`));
 });
-after(() => Promise.all([browser?.close(), room?.stop(), metrics?.stop()]));
+after(() => Promise.all([browser?.close(), server?.stop(), metrics?.stop()]));
 
-const send = (endpoint, fields) => room.ada.send(endpoint, { slug: room.slug, ...fields });
+const send = (endpoint, fields) => server.ada.send(endpoint, { slug: server.slug, ...fields });
 const panel = (name) => page.getByRole("region", { name, exact: true });
 
 test("right after an alert it shows the chart and the leads", async () => {
@@ -32,8 +32,8 @@ test("right after an alert it shows the chart and the leads", async () => {
 });
 
 test("it follows the status, and says when that is out of date", async () => {
-  const { me } = await (await room.ben.get("/rpc/incidents")).json();
-  await room.ben.send("write-paragraph", { slug: room.slug, text: "I am here." });
+  const { me } = await (await server.ben.get("/rpc/incidents")).json();
+  await server.ben.send("write-paragraph", { slug: server.slug, text: "I am here." });
   await send("set-role", { member: me.actor.id, role: "reader" });
   await panel("Running note").getByText("I am here.").waitFor();
   await send("propose-hypothesis", { text: "The database is overloaded", observation: "Its CPU stays low", stream: METRICS });
@@ -63,14 +63,14 @@ test("an action is whole, and a long text shows that it was shortened", async ()
 });
 
 test("any page leads to it, and Escape leads back", async () => {
-  const coordinator = await room.open(browser, room.ada, `/i/${room.slug}/people`);
+  const coordinator = await server.open(browser, server.ada, `/i/${server.slug}/people`);
   await chooseFromMenu(coordinator.page, "Incident actions", "Wall display");
   await coordinator.page.getByRole("region", { name: "Last action" }).waitFor();
   await coordinator.page.keyboard.press("Escape");
   await coordinator.page.getByRole("tab", { name: "Running note" }).waitFor();
   await until("the end of full screen", () => coordinator.page.evaluate(() => !document.fullscreenElement));
 
-  await coordinator.page.goto(`${room.address}/i/${room.slug}/people?wall`, { waitUntil: "commit" });
+  await coordinator.page.goto(`${server.address}/i/${server.slug}/people?wall`, { waitUntil: "commit" });
   await coordinator.page.waitForURL("**/wall");
   await hydrated(coordinator.page);
   await coordinator.page.getByRole("region", { name: "Last action" }).waitFor();
@@ -78,7 +78,7 @@ test("any page leads to it, and Escape leads back", async () => {
 });
 
 test("full screen ends even if Escape comes before it has begun", async () => {
-  const coordinator = await room.open(browser, room.ada, `/i/${room.slug}/people`);
+  const coordinator = await server.open(browser, server.ada, `/i/${server.slug}/people`);
   await coordinator.page.evaluate(() => {
     const enter = () => Element.prototype.requestFullscreen.call(document.documentElement);
     const allowed = new Promise((resolve) => (window.allowFullscreen = resolve));
@@ -112,7 +112,7 @@ test("it says when it has not been updated, until it is again", async () => {
 
 test("it says when the connection is lost", async () => {
   await context.setOffline(true);
-  await room.terminate();
+  await server.terminate();
   await page.getByText("The connection was lost").waitFor();
   await assertFits(page);
 });

@@ -44,21 +44,21 @@ const CONCESSION = "The chart shows no rejections";
 const CONCLUSION = "The release renamed optedIn to consent, so notification-service took every recipient as opted out and sent nothing";
 const REPORT_TITLE = "A renamed field stopped all notifications";
 
-let browser, metrics, room, ada, max, lena, wall;
+let browser, metrics, server, ada, max, lena, wall;
 /** Whether someone could not do their part, which all later steps need. */
 let isInterrupted = false;
 
 before(async () => {
   [browser, metrics] = await Promise.all([launchBrowser(), serveMetrics("parcels")]);
   const [incident] = await listIncidents("parcels");
-  room = await openFromAlert(incident, `${describeMetrics(metrics)}[[source]]\nname = "${CODE}"\nkind = "git"\nurl = "${REPOSITORY}"\n`);
-  ada = { name: "Ada", ...(await room.open(browser, room.ada, `/i/${room.slug}`)) };
-  wall = { name: "The wall", ...(await room.open(browser, room.ada, `/i/${room.slug}/wall`)) };
+  server = await openFromAlert(incident, `${describeMetrics(metrics)}[[source]]\nname = "${CODE}"\nkind = "git"\nurl = "${REPOSITORY}"\n`);
+  ada = { name: "Ada", ...(await server.open(browser, server.ada, `/i/${server.slug}`)) };
+  wall = { name: "The wall", ...(await server.open(browser, server.ada, `/i/${server.slug}/wall`)) };
   max = { name: "Max", ...(await openPage(browser)) };
   lena = { name: "Lena", ...(await openPage(browser)) };
   for (const { page } of [ada, max, lena]) page.setDefaultTimeout(PATIENCE_MS);
 });
-after(() => Promise.all([browser?.close(), room?.stop(), metrics?.stop()]));
+after(() => Promise.all([browser?.close(), server?.stop(), metrics?.stop()]));
 
 /** One step of the story. Afterwards everyone marks their news as read. A wrong screen fails only its own step. */
 function step(name, body) {
@@ -99,7 +99,7 @@ function goTo(person, name) {
 
 function join(person, link) {
   return act(person, async (page) => {
-    await page.goto(new URL(new URL(link).pathname, room.address).href);
+    await page.goto(new URL(new URL(link).pathname, server.address).href);
     await hydrated(page);
     await page.getByLabel("Your name").fill(person.name);
     await press(page, "Join as a guest");
@@ -225,7 +225,7 @@ const readChatCopy = ({ page }) => page.getByRole("button", { name: "Copy for ch
 async function readPrinted(profile) {
   const page = await ada.context.newPage();
   await page.emulateMedia({ media: "print" });
-  await page.setContent(await (await room.ada.get(`/i/${room.slug}/post-mortem.html?profile=${profile}`)).text());
+  await page.setContent(await (await server.ada.get(`/i/${server.slug}/post-mortem.html?profile=${profile}`)).text());
   return readText(page.locator("body")).finally(() => page.close());
 }
 
@@ -434,7 +434,7 @@ step("the disputed finding is marked on each screen, in the drafts and in print"
 });
 
 step("its retraction ends the dispute everywhere, and does not flag the note that asked for it", async () => {
-  await room.ada.send("write-paragraph", { slug: room.slug, text: NOTE });
+  await server.ada.send("write-paragraph", { slug: server.slug, text: NOTE });
   await act(max, async (page) => {
     await follow(strip(max), "Retract");
     await complete(page, { fill: { Reason: CONCESSION }, submit: "Retract" });

@@ -72,14 +72,14 @@ test("every tool loads in both SDKs, and works with all its fields filled in", a
     response.writeHead(200, { "content-type": "application/json" }).end('{"candidates": [{"content": {"parts": [{"text": "Hello"}]}}]}');
   });
   context.after(gemini.close);
-  const room = await startPrometheusRoom(async (request, response, body) => {
+  const server = await startPrometheusRoom(async (request, response, body) => {
     const result = `${request.url}${body}`.includes("missing") ? "empty-no-such-metric" : "range";
     response.writeHead(200, { "content-type": "application/json" });
     const values = JSON.stringify({ status: "success", data: request.url.includes("/label/__name__/") ? METRIC_NAMES : [] });
     response.end(request.url.includes("/label/") ? values : await sample(`prometheus3/${result}.json`));
   });
-  context.after(room.stop);
-  const person = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }));
+  context.after(server.stop);
+  const person = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }));
   const roles = [];
   for (const style of ["null", "empty"]) {
     const { slug } = await person.call("/incidents", { title: `Kafka, ${style}` });
@@ -90,16 +90,16 @@ test("every tool loads in both SDKs, and works with all its fields filled in", a
       ["Lead", { role: "coordinator" }, COORDINATOR_CALLS],
       ["Reader", { role: "reader" }, READER_CALLS],
     ]) {
-      roles.push({ style, calls, token: createToken(room.data, `${name} ${style}`, { incident: slug, ...scope }) });
+      roles.push({ style, calls, token: createToken(server.data, `${name} ${style}`, { incident: slug, ...scope }) });
     }
   }
 
-  const plan = JSON.stringify({ url: `${room.address}/mcp`, gemini: gemini.address, roles });
+  const plan = JSON.stringify({ url: `${server.address}/mcp`, gemini: gemini.address, roles });
   const { stdout } = await promisify(execFile)(`${sdkFolder}/python`, [SCRIPT, plan], { env: {} });
 
   const called = roles.flatMap(({ calls }) => calls.map(([name]) => name));
   for (const [index, { strict, results }] of JSON.parse(stdout).entries()) {
-    const { client } = await connectHttp(room.address, roles[index].token);
+    const { client } = await connectHttp(server.address, roles[index].token);
     const names = (await client.listTools()).tools.map(({ name }) => name);
     await client.close();
     assert.deepEqual(strict, names);

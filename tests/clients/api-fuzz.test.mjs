@@ -32,17 +32,17 @@ test("no request causes a server error or a response outside the schema", async 
   const prometheus = await serveRecording();
   context.after(() => prometheus.stop());
   const config = `[api]\nrequests_per_minute = 1000000\n[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "${prometheus.url}"\n`;
-  const room = await startRoom(config, "prometheus");
-  context.after(() => room.stop());
-  const token = createToken(room.data, "Fuzzer", { user: "Ada", budget: 100_000 });
+  const server = await startRoom(config, "prometheus");
+  context.after(() => server.stop());
+  const token = createToken(server.data, "Fuzzer", { user: "Ada", budget: 100_000 });
 
   const deadline = Date.now() + seconds * 1000;
   for (let seed = 1; seed === 1 || Date.now() < deadline; seed += 1) {
     const effort = seconds ? ["--phases=coverage,fuzzing", "--max-examples=50"] : ["--phases=fuzzing", "--max-examples=6"];
-    const args = ["run", `${room.address}/api/v1/openapi.json`, `--header=Authorization: Bearer ${token}`, `--checks=${CHECKS}`, `--seed=${seed}`, ...effort];
-    const env = { SCHEMATHESIS_HOOKS: HOOKS, INCIDENT: await openIncident(room.address, token), PYTHONPYCACHEPREFIX: `${schemathesis}.cache`, NO_COLOR: "1" };
+    const args = ["run", `${server.address}/api/v1/openapi.json`, `--header=Authorization: Bearer ${token}`, `--checks=${CHECKS}`, `--seed=${seed}`, ...effort];
+    const env = { SCHEMATHESIS_HOOKS: HOOKS, INCIDENT: await openIncident(server.address, token), PYTHONPYCACHEPREFIX: `${schemathesis}.cache`, NO_COLOR: "1" };
     const options = ["--suppress-health-check=all", "--generation-database=none", "--request-timeout=60"];
-    const run = promisify(execFile)(schemathesis, [...args, ...options], { cwd: room.data, env });
+    const run = promisify(execFile)(schemathesis, [...args, ...options], { cwd: server.data, env });
     const { stdout } = await run.catch((error) => assert.fail(`seed ${seed}:\n${error.stdout}${error.stderr}`));
     context.diagnostic(`seed ${seed}: ${stdout.match(/[1-9]\d* generated.*/)[0]}`);
   }

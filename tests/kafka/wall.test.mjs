@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { launchBrowser } from "../browser/support.mjs";
-import { buildGroup, describeSource, startAlertRoom } from "../support/alerts.mjs";
+import { buildGroup, describeSource, startAlertServer } from "../support/alerts.mjs";
 import { SCRAPE_SECS } from "../support/kafka-settings.mjs";
 import { MAX_WAIT_MS, startKafka } from "../support/kafka.mjs";
 import { assertBecomes, assertFits, readLeaderCounts } from "../support/wall.mjs";
@@ -15,7 +15,7 @@ const MAX_DELAY_MS = 120_000;
 
 test("the open wall follows a real cluster", async (context) => {
   const kafka = await startKafka(context);
-  const site = await startAlertRoom(context, describeSource("metrics", "prometheus", { address: kafka.url }));
+  const site = await startAlertServer(context, describeSource("metrics", "prometheus", { address: kafka.url }));
   const browser = await launchBrowser();
   context.after(() => browser.close());
   assert.deepEqual(await kafka.countLeaders(), EVEN);

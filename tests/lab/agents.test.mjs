@@ -18,13 +18,13 @@ async function takeQuestion(agent) {
 }
 
 test("a coordinator and four investigators run one investigation", { timeout: 240_000 }, async (context) => {
-  const room = await startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), "prometheus-main");
-  context.after(() => room.stop());
-  const api = restClient(room.address, createToken(room.data, "Setup", { user: "Ada" }));
+  const server = await startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), "prometheus-main");
+  context.after(() => server.stop());
+  const api = restClient(server.address, createToken(server.data, "Setup", { user: "Ada" }));
   const { slug } = await api.call("/incidents", { title: "Publisher batches time out", onset: STALL });
   await api.call(`/incidents/${slug}/streams`, { name: "Code" });
   async function join(name, scope, connect, options) {
-    const agent = await connect(room.address, createToken(room.data, name, { incident: slug, ...scope }), options);
+    const agent = await connect(server.address, createToken(server.data, name, { incident: slug, ...scope }), options);
     context.after(() => agent.client.close());
     return agent;
   }
@@ -35,7 +35,7 @@ test("a coordinator and four investigators run one investigation", { timeout: 24
   const code = await join("Code", { stream: "code" }, connectBridge, NEWEST_PROTOCOL);
   const browser = await launchBrowser();
   context.after(() => browser.close());
-  const { page, complaints } = await room.open(browser, room.ada, `/i/${slug}`);
+  const { page, complaints } = await server.open(browser, server.ada, `/i/${slug}`);
   const appears = (text) => page.getByText(text).filter({ visible: true }).first().waitFor();
   let reloads = 0;
   page.on("load", () => (reloads += 1));
@@ -116,7 +116,7 @@ test("a coordinator and four investigators run one investigation", { timeout: 24
     await lead.call("end_pass", { conclusion: "It is not the producer alone." });
     await lead.call("write_note", { section: "summary", text: `Broker A is overloaded; ${id} awaits approval.` });
     await appears("awaits approval");
-    await room.ada.send("decide-action", { slug, action: id, approve: "true" });
+    await server.ada.send("decide-action", { slug, action: id, approve: "true" });
     assert.equal((await lead.call("get_item", { id })).status, "approved");
   });
 

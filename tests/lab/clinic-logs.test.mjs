@@ -22,11 +22,11 @@ test("a clinic's logs", async (context) => {
   /** Returns the `rest` client, the overview's leads as `html` and `text`, and what the `chat` gets. */
   async function open(context, number) {
     const webhook = JSON.parse(await sample(`clinic/alert-${number}.json`));
-    const room = await openFromAlert({ blind_cutoff: CUTOFFS[number - 1], webhook }, sources);
-    context.after(() => room.stop());
-    await room.ada.send("start-solo", { slug: room.slug });
-    const { leads: html } = await (await room.ada.get(`/rpc/overview-first-screen?slug=${room.slug}`)).json();
-    return { rest: room.rest, html, text: html.replaceAll(/<[^>]+>/g, ""), chat: JSON.stringify(room.alert) };
+    const server = await openFromAlert({ blind_cutoff: CUTOFFS[number - 1], webhook }, sources);
+    context.after(() => server.stop());
+    await server.ada.send("start-solo", { slug: server.slug });
+    const { leads: html } = await (await server.ada.get(`/rpc/overview-first-screen?slug=${server.slug}`)).json();
+    return { rest: server.rest, html, text: html.replaceAll(/<[^>]+>/g, ""), chat: JSON.stringify(server.alert) };
   }
 
   await context.test("the retry storm", async (context) => {

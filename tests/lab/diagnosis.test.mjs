@@ -14,26 +14,26 @@ import { WINDOW, at, callSearch, checkCase, createIndices, listSearchCases, metr
 
 const { index, remove } = await createIndices(process.env.LAB_SEARCH);
 const cases = { metrics: metricCases, logs: listSearchCases(index) };
-let prometheus, room, token, rest, slug;
+let prometheus, server, token, rest, slug;
 
 async function openIncident(title) {
   const fields = { severity: "2", onset: "", description: "", labels: "", "sources[0]": "metrics", "sources[1]": "logs", streams: "", solo: "on" };
-  slug = await room.ada.send("open-incident", { title, ...fields });
-  rest = restClient(room.address, token, `/incidents/${slug}`);
+  slug = await server.ada.send("open-incident", { title, ...fields });
+  rest = restClient(server.address, token, `/incidents/${slug}`);
 }
 
 before(async () => {
   prometheus = await serveSamples(openMetrics);
   const source = (name, kind, url) => `[[source]]\nname = "${name}"\nkind = "${kind}"\nurl = "${url}"\n`;
   const config = `${source("metrics", "prometheus", prometheus.url)}${source("logs", "search", process.env.LAB_SEARCH)}index = "${index}-app"\n`;
-  room = await startRoom(config, "metrics");
-  token = createToken(room.data, "Tests", { user: "Ada" });
+  server = await startRoom(config, "metrics");
+  token = createToken(server.data, "Tests", { user: "Ada" });
   await openIncident("Empty results");
 });
-after(() => Promise.all([room?.stop(), prometheus?.stop(), remove()]));
+after(() => Promise.all([server?.stop(), prometheus?.stop(), remove()]));
 
 const run = async (stream, query, options) => (await rest.call("/queries", { stream, query, ...WINDOW, ...options })).id;
-const readState = async () => (await (await room.ada.get(`/i/${slug}/state`)).json()).state;
+const readState = async () => (await (await server.ada.get(`/i/${slug}/state`)).json()).state;
 const compare = (id, body) => rest.call(`/evidence/${id}/comparison`, body);
 const listRows = ({ rows }) => rows.map((row) => [row.name, row.change, row.baseline ?? null, row.value ?? null]);
 
@@ -74,16 +74,16 @@ test("a runtime field is not reported as unknown", async () => {
 test("a repeated command runs no further probes, and redaction reaches the diagnosis", async () => {
   await openIncident("Repeats");
   const evidence = await run("metrics", 'shop_queue_length{pod="hunter2"}');
-  const diagnose = () => room.ada.send("diagnose-empty", { slug, evidence, command_id: "the-same-command" }).then(readState);
+  const diagnose = () => server.ada.send("diagnose-empty", { slug, evidence, command_id: "the-same-command" }).then(readState);
   assert.deepEqual(await diagnose(), await diagnose());
   assert.match((await rest.call(`/evidence/${evidence}`)).diagnosis.explanation, /hunter2/);
-  await room.ada.send("redact", { slug, text: "hunter2", why: "A password." });
+  await server.ada.send("redact", { slug, text: "hunter2", why: "A password." });
   assert.doesNotMatch(JSON.stringify(await readState()), /hunter2/);
 });
 
 test("probes obey a stressed source's limits, and none reaches a paused source", async (context) => {
   await openIncident("Overload");
-  const setMode = (mode) => Promise.all(["metrics", "logs"].map((source) => room.ada.send("set-source-mode", { slug, source, mode, why: "Overloaded" })));
+  const setMode = (mode) => Promise.all(["metrics", "logs"].map((source) => server.ada.send("set-source-mode", { slug, source, mode, why: "Overloaded" })));
   context.after(() => setMode("normal"));
   const long = { from: at("08:00") };
   const expected = [
@@ -142,7 +142,7 @@ test("a rerun shows late documents, and a failed one shows no change", async () 
 test("invalid KQL is refused with its cause, and fields are completed for any index", async () => {
   const refusal = await rest.send("/queries", { stream: "logs", language: "kql", query: "level:(a or" });
   assert.match(refusal.body.detail, /KQL.*expected a value/);
-  const listFields = async (name) => (await room.ada.get(`/i/${slug}/s/logs/help/fields?index=${name}`)).json();
+  const listFields = async (name) => (await server.ada.get(`/i/${slug}/s/logs/help/fields?index=${name}`)).json();
   assert.ok(!(await listFields("")).includes("created"));
   assert.ok((await listFields(`${index}-audit`)).includes("created"));
 });
@@ -198,7 +198,7 @@ test("in the browser, an empty KQL search is diagnosed, corrected, charted and c
   await openIncident("Browser");
   const browser = await launchBrowser();
   context.after(() => browser.close());
-  const { page, complaints } = await room.open(browser, room.ada, `/i/${slug}/s/logs?${new URLSearchParams({ ...WINDOW, language: "kql", size: 1 })}`);
+  const { page, complaints } = await server.open(browser, server.ada, `/i/${slug}/s/logs?${new URLSearchParams({ ...WINDOW, language: "kql", size: 1 })}`);
   await diagnoseAndCompare(page).catch((error) => failWithPage(error, page, complaints));
   assert.deepEqual(complaints, []);
 });

@@ -7,14 +7,14 @@ import { until } from "../browser/desk.mjs";
 const toTime = (micros) => new Date(micros / 1000).toISOString();
 
 /** Opens an incident. `explore(task, fields)` carries out a task as the page does, and `summarize` as an agent does. */
-export async function openExplorer(room, stream, onset) {
-  const slug = await room.ada.send("open-incident", { title: `Logs at ${onset}`, severity: "1", onset, description: "", labels: "", "sources[0]": stream, streams: "", solo: "on" });
-  const rest = restClient(room.address, createToken(room.data, slug, { user: "Ada" }), `/incidents/${slug}`);
+export async function openExplorer(server, stream, onset) {
+  const slug = await server.ada.send("open-incident", { title: `Logs at ${onset}`, severity: "1", onset, description: "", labels: "", "sources[0]": stream, streams: "", solo: "on" });
+  const rest = restClient(server.address, createToken(server.data, slug, { user: "Ada" }), `/incidents/${slug}`);
   async function explore(task, { filters = [], ...fields }) {
-    const started = await room.ada.send("explore", { slug, stream, task: JSON.stringify(task), filters: JSON.stringify(filters), ...fields });
+    const started = await server.ada.send("explore", { slug, stream, task: JSON.stringify(task), filters: JSON.stringify(filters), ...fields });
     assert.equal(started.is, "in_line", JSON.stringify(started));
     const result = await until(started.evidence, async () => {
-      const result = await (await room.ada.get(`/rpc/exploration?slug=${slug}&evidence=${started.evidence}`)).json();
+      const result = await (await server.ada.get(`/rpc/exploration?slug=${slug}&evidence=${started.evidence}`)).json();
       return result.status !== "pending" && result;
     }, 120_000);
     assert.equal(result.status, "complete", JSON.stringify(result.status));

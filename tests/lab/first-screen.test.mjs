@@ -140,8 +140,8 @@ test("other names, other times and a noisy exporter leave the events the same", 
     withSources("rides", await serveSamples(writeOpenMetrics(allSeries)), rewrite, async (sources) => {
       const events = [];
       for (const incident of alerts) {
-        const room = await openFromAlert(incident, sources);
-        const { order } = await loadServices(room).finally(() => room.stop());
+        const server = await openFromAlert(incident, sources);
+        const { order } = await loadServices(server).finally(() => server.stop());
         assert.ok(order.changed.length > 0 && order.moved.length > 0 && order.failing.length > 0, incident.title);
         events.push(...listEvents(order).map(({ question, service, change, chart, at }) => ({ question, service, kind: (change ?? chart)?.kind, at })));
       }

@@ -32,8 +32,8 @@ test("a cluster with three faults, and its logs", async (context) => {
 
   for (const [name, expected] of Object.entries(LOGGED)) {
     await context.test(`the ${name}`, async (context) => {
-      const room = await openIncident(context, INCIDENTS[name], describeMetrics(metrics) + logs);
-      const { lines, text } = await checkFirstScreen(room, INCIDENTS[name]);
+      const server = await openIncident(context, INCIDENTS[name], describeMetrics(metrics) + logs);
+      const { lines, text } = await checkFirstScreen(server, INCIDENTS[name]);
       if (name === "crash") assert.match(text, /code=killed, status=9\/KILL” on kafka-2/);
       const logged = lines.flatMap(({ facts }) => facts).filter(({ detail }) => detail);
       assert.deepEqual(logged.map(({ text, detail }) => `${text}: ${detail.split(",")[0]}`), expected);

@@ -10,7 +10,7 @@ const index = `kql-${randomUUID().slice(0, 8)}`;
 const seed = Number(process.env.KQL_SEED ?? 20_260_910);
 const generator = new Generator(seed);
 const documents = Array.from({ length: 60 }, (_, minute) => generator.makeDocument(minute));
-let room;
+let server;
 
 async function callIndex(method, path, body) {
   const response = await fetch(`${process.env.LAB_SEARCH}/${index}${path}`, { method, body, headers: { "content-type": "application/json" } });
@@ -22,10 +22,10 @@ async function callIndex(method, path, body) {
 before(async () => {
   await callIndex("PUT", "", JSON.stringify({ settings: { number_of_replicas: 0 }, mappings }));
   await callIndex("POST", "/_bulk?refresh=true", documents.map((document) => `{"index":{}}\n${JSON.stringify(document)}\n`).join(""));
-  room = await startRoom(`[[source]]\nname = "logs"\nkind = "search"\nurl = "${process.env.LAB_SEARCH}"\ntime_field = "ts"\n`, "logs");
+  server = await startRoom(`[[source]]\nname = "logs"\nkind = "search"\nurl = "${process.env.LAB_SEARCH}"\ntime_field = "ts"\n`, "logs");
 });
 after(async () => {
-  await room?.stop();
+  await server?.stop();
   await callIndex("DELETE", "");
 });
 
@@ -33,7 +33,7 @@ async function paste({ text = "", language = "kuery", filters = "", sort = "" })
   const query = `(language:${language},query:'${text.replace(/[!']/g, "!$&")}')`;
   const state = encodeURIComponent(`(index:${index},filters:!(${filters}),query:${query},sort:!(${sort}))`);
   const url = `http://kibana.test/app/discover#/?_g=(time:(from:'2026-09-10T13:00:00Z',to:'2026-09-10T14:00:00Z'))&_a=${state}`;
-  const pasted = await room.ada.send("read-paste", { slug: room.slug, text: url });
+  const pasted = await server.ada.send("read-paste", { slug: server.slug, text: url });
   assert.ok(pasted.query, JSON.stringify(pasted));
   return pasted.query.query;
 }
@@ -43,8 +43,8 @@ const listNewestFirst = (matches) => documents.filter(matches).map((document) =>
 
 async function pasteAndRun(state) {
   const { ask, window } = await paste(state);
-  const evidence = await room.ada.run(room.slug, { ...ask, stream: "logs", language: "dsl", from: window.start, to: window.end });
-  return listHits(await (await room.ada.get(`/i/${room.slug}/${evidence.id}/raw`)).json());
+  const evidence = await server.ada.run(server.slug, { ...ask, stream: "logs", language: "dsl", from: window.start, to: window.end });
+  return listHits(await (await server.ada.get(`/i/${server.slug}/${evidence.id}/raw`)).json());
 }
 
 test(`generated KQL returns the same documents as an independent evaluator (seed ${seed})`, async () => {

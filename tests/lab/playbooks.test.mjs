@@ -54,10 +54,10 @@ async function runChecks(person, fields) {
 
 test("playbooks on recorded faults", async (context) => {
   const [main, legacy, logs] = await Promise.all([serveMetrics(context, "kafka-live"), serveMetrics(context, "missed-completion"), serveLogs(context)]);
-  const room = await startRoom(Object.entries({ main, legacy, logs }).map(([name, keys]) => `[[source]]\nname = "${name}"\n${keys}\n`).join(""), "main");
-  context.after(() => room.stop());
-  const slug = await openIncident(room.ada, "Alone", { ...STREAMS, solo: "on" });
-  const run = (fields) => runChecks(room.ada, { slug, ...fields });
+  const server = await startRoom(Object.entries({ main, legacy, logs }).map(([name, keys]) => `[[source]]\nname = "${name}"\n${keys}\n`).join(""), "main");
+  context.after(() => server.stop());
+  const slug = await openIncident(server.ada, "Alone", { ...STREAMS, solo: "on" });
+  const run = (fields) => runChecks(server.ada, { slug, ...fields });
 
   for (const { name, stream, windows, expected } of FAULTS) {
     await context.test(`${name} suggests ${expected[0] ?? "nothing"}`, async () => {
@@ -89,11 +89,11 @@ test("playbooks on recorded faults", async (context) => {
   });
 
   await context.test("in a team, only the owner of the log stream searches it", async () => {
-    const team = await openIncident(room.ada, "Team", STREAMS);
-    const owner = (await (await room.ben.get(`/rpc/frame?slug=${team}`)).json()).me.actor.id;
+    const team = await openIncident(server.ada, "Team", STREAMS);
+    const owner = (await (await server.ben.get(`/rpc/frame?slug=${team}`)).json()).me.actor.id;
     for (const [stream, expected] of [["main", null], ["logs", 32]]) {
-      await room.ben.send("own-stream", { slug: team, stream, owner });
-      const result = await runChecks(room.ben, { slug: team, playbook: "rebalance-storm", ...STORM });
+      await server.ben.send("own-stream", { slug: team, stream, owner });
+      const result = await runChecks(server.ben, { slug: team, playbook: "rebalance-storm", ...STORM });
       assert.equal(result["logged-rebalances"].value, expected, stream);
     }
   });

@@ -8,18 +8,18 @@ import { startRoom } from "../browser/stub.mjs";
 import { at, createIndices, openMetrics } from "./diagnosis-cases.mjs";
 
 const { index, remove } = await createIndices(process.env.LAB_SEARCH);
-let prometheus, room, rest;
+let prometheus, server, rest;
 
 before(async () => {
   prometheus = await serveSamples(openMetrics);
   const source = (name, kind, url) => `[[source]]\nname = "${name}"\nkind = "${kind}"\nurl = "${url}"\n`;
-  room = await startRoom(`${source("metrics", "prometheus", prometheus.url)}${source("logs", "search", process.env.LAB_SEARCH)}index = "${index}-app"\n`, "metrics");
-  const token = createToken(room.data, "Tests", { user: "Ada" });
-  const { slug } = await restClient(room.address, token).call("/incidents", { title: "Overload", solo: true });
-  rest = restClient(room.address, token, `/incidents/${slug}`);
+  server = await startRoom(`${source("metrics", "prometheus", prometheus.url)}${source("logs", "search", process.env.LAB_SEARCH)}index = "${index}-app"\n`, "metrics");
+  const token = createToken(server.data, "Tests", { user: "Ada" });
+  const { slug } = await restClient(server.address, token).call("/incidents", { title: "Overload", solo: true });
+  rest = restClient(server.address, token, `/incidents/${slug}`);
   for (const stream of ["metrics", "logs"]) await rest.call("/source/mode", { stream, mode: "stressed", reason: "Slow." });
 });
-after(() => Promise.all([room?.stop(), prometheus?.stop(), remove()]));
+after(() => Promise.all([server?.stop(), prometheus?.stop(), remove()]));
 
 for (const [stream, query, options] of [
   ["metrics", 'rate(shop_orders_total{job=~"\\\\w*"}[1d] offset 1m) + 1 # orders'],

@@ -132,7 +132,7 @@ const EXPECTED = {
 };
 const STEPS = { "step-skips-data": "30m", "histogram-ceiling": "1m" };
 
-let prometheus, room, api;
+let prometheus, server, api;
 
 function formatSamples() {
   const lines = Object.entries(SERIES).flatMap(([series, value]) =>
@@ -151,19 +151,19 @@ before(async () => {
   await callIndex("PUT", "", { settings: { number_of_replicas: 0 }, mappings: { properties: { level: { type: "keyword" } } } });
   for (const document of DOCUMENTS) await callIndex("POST", "/_doc?refresh=true", document);
   const source = (name, kind, url) => `[[source]]\nname = "${name}"\nkind = "${kind}"\nurl = "${url}"\n`;
-  room = await startRoom(`${source("metrics", "prometheus", prometheus.url)}${source("logs", "search", process.env.LAB_SEARCH)}index = "${INDEX}"\n`, "metrics");
-  api = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
+  server = await startRoom(`${source("metrics", "prometheus", prometheus.url)}${source("logs", "search", process.env.LAB_SEARCH)}index = "${INDEX}"\n`, "metrics");
+  api = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`);
   await api.call("/streams", { name: "logs", source: "logs" });
   await api.call("/streams/logs/claim", {});
 });
-after(() => Promise.all([room?.stop(), prometheus?.stop(), callIndex("DELETE", "")]));
+after(() => Promise.all([server?.stop(), prometheus?.stop(), callIndex("DELETE", "")]));
 
 async function run({ id, language }, query) {
   const [from, to] = [iso(END - 3600), iso(END + 1)];
   const scope = language === "promql" ? { stream: "metrics", ...(STEPS[id] && { from, step: STEPS[id] }) } : { stream: "logs", from };
   const result = await api.call("/queries", { language, query: query.replace("logs-*", INDEX), to, ...scope });
   assert.equal(result.error, undefined);
-  const raw = await (await room.ada.get(`/i/${room.slug}/${result.id}/raw`)).json();
+  const raw = await (await server.ada.get(`/i/${server.slug}/${result.id}/raw`)).json();
   return { value: measure(raw), trap: result.traps?.find((trap) => trap.id === id) };
 }
 

@@ -49,7 +49,7 @@ function buildScript(slug) {
 
 /** Runs a shell command in an empty home folder, without any of the user's variables or credentials. */
 async function runCommand(command, { settings, variables }, ownVariables) {
-  const home = join(room.data, "agent");
+  const home = join(server.data, "agent");
   const settingsFile = join(home, program.settingsFile);
   await mkdir(dirname(settingsFile), { recursive: true });
   await writeFile(settingsFile, settings);
@@ -64,11 +64,11 @@ async function workAlone() {
   const removeSpaces = (text) => text.replace(/\s/g, "");
   assert.ok(removeSpaces(manual).includes(removeSpaces(fill("http://127.0.0.1:3000", "inq_…"))), "the manual differs from Connect");
 
-  const secret = createToken(room.data, program.name, { user: "Ada", agent: true });
-  const PROMPT = manual.match(/tell the agent: "(.*?)"/)[1].replace("checkout-errors", room.slug);
+  const secret = createToken(server.data, program.name, { user: "Ada", agent: true });
+  const PROMPT = manual.match(/tell the agent: "(.*?)"/)[1].replace("checkout-errors", server.slug);
   await runCommand(findCommand(basename(executable)), program.configure(fill(proxy.address, secret), model.address), { PROMPT });
 
-  const { client } = await connectHttp(room.address, secret);
+  const { client } = await connectHttp(server.address, secret);
   const { tools } = await client.listTools().finally(() => client.close());
   const missing = tools.map(({ name }) => name).filter((name) => ![...model.offered].some((offered) => offered.endsWith(name)));
   assert.deepEqual(missing, [], "the model was not offered every tool");
@@ -76,22 +76,22 @@ async function workAlone() {
 
 /** The coordinator is not offered `run_query`, so only the investigator reaches the end of the script. */
 async function workInTeam() {
-  const command = findCommand(`inquest agents run checkout-errors -- ${basename(executable)}`).replace("checkout-errors", room.slug);
-  const variables = { INQUEST_SERVER: proxy.address, INQUEST_TOKEN: createToken(room.data, "Script", { user: "Ada" }) };
+  const command = findCommand(`inquest agents run checkout-errors -- ${basename(executable)}`).replace("checkout-errors", server.slug);
+  const variables = { INQUEST_SERVER: proxy.address, INQUEST_TOKEN: createToken(server.data, "Script", { user: "Ada" }) };
   await runCommand(command, program.configure("", model.address), variables);
 }
 
 const answer = await sample("prometheus3/range.json");
-const room = await startPrometheusRoom((_, response) => response.writeHead(200, { "content-type": "application/json" }).end(answer));
-const script = buildScript(room.slug);
-const [proxy, model] = [await startSlowProxy(room.address), await startScriptedModel(script)];
+const server = await startPrometheusRoom((_, response) => response.writeHead(200, { "content-type": "application/json" }).end(answer));
+const script = buildScript(server.slug);
+const [proxy, model] = [await startSlowProxy(server.address), await startScriptedModel(script)];
 try {
   await (mode === "alone" ? workAlone() : workInTeam());
   for (const [index, { name, expected }] of script.entries()) assert.match(model.results[index] ?? `${name} was not called`, expected);
-  const { state } = await (await room.ada.get(`/i/${room.slug}/state`)).json();
+  const { state } = await (await server.ada.get(`/i/${server.slug}/state`)).json();
   assert.ok(JSON.stringify(state.findings).includes(FINDING), "the finding is not on record");
 } finally {
   proxy.close();
   model.close();
-  await room.stop();
+  await server.stop();
 }

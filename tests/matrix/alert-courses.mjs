@@ -9,7 +9,7 @@ import { setTimeout } from "node:timers/promises";
 import { until } from "../browser/desk.mjs";
 import { findFreePort } from "../browser/nginx.mjs";
 import { startSource } from "../browser/stub.mjs";
-import { describeSource, startAlertRoom, toTime } from "../support/alerts.mjs";
+import { describeSource, startAlertServer, toTime } from "../support/alerts.mjs";
 import { startAlertmanager, startShop } from "../support/live.mjs";
 import { assertNear, describeAlert, describeEffect, listStatuses, saysRecovered } from "../support/replay.mjs";
 import { buildVictoriaProgram } from "./metric-stores.mjs";
@@ -83,7 +83,7 @@ async function startLab(context, startMonitoring) {
   const [shop, alertmanager] = [await startShop(context), await startAlertmanager(context, folder, { url: relay.address })];
   context.after(() => rmSync(folder, { recursive: true }));
   const monitoring = await startMonitoring({ context, save, shop, alertmanager, rules: await save("rules", RULES), alerting: { alertmanagers: [toTargets(alertmanager)] } });
-  const site = await startAlertRoom(context, describeSource("metrics", "prometheus", { address: monitoring.store }));
+  const site = await startAlertServer(context, describeSource("metrics", "prometheus", { address: monitoring.store }));
   return { ...monitoring, site, shop, alertmanager, deliveries };
 }
 

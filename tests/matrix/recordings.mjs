@@ -24,8 +24,8 @@ async function loadRecording(url, name) {
   await callSearch(`${url}/${name}/_refresh`, "POST");
 }
 
-async function checkIncident(room, stream, { onset, blind_cutoff, baseline, healthy_window }, expected) {
-  const [explorer, range] = [await openExplorer(room, stream, onset), { from: onset, to: blind_cutoff }];
+async function checkIncident(inquest, stream, { onset, blind_cutoff, baseline, healthy_window }, expected) {
+  const [explorer, range] = [await openExplorer(inquest, stream, onset), { from: onset, to: blind_cutoff }];
   const { patterns, differences } = await followLinks(explorer, range, healthy_window ?? baseline);
   const slow = (await explorer.explore({ fields: { selection: { slowest: "" } } }, range)).content.fields.differences;
   const fields = [differences, slow].flatMap((list) => list.slice(0, 10)).map(({ value: { filter } }) => `${filter.field}=${filter.value}`);
@@ -36,12 +36,12 @@ async function checkIncident(room, stream, { onset, blind_cutoff, baseline, heal
 async function prepareRecordingChecks(t, server) {
   const [url, names] = [await server.start(t), Object.keys(LEADS)];
   for (const name of names) await loadRecording(url, name);
-  const room = await startRoom(names.map((name) => `[[source]]\nname = "${name}"\n${describeSource("search", url, `index = "${name}"`)}\n`).join(""), names[0]);
-  t.after(() => room.stop());
+  const inquest = await startRoom(names.map((name) => `[[source]]\nname = "${name}"\n${describeSource("search", url, `index = "${name}"`)}\n`).join(""), names[0]);
+  t.after(() => inquest.stop());
   const checks = {};
   for (const name of names) {
     const { incidents } = JSON.parse(await sample(`${name}/truth.json`));
-    for (const [index, incident] of incidents.entries()) checks[`${name}, incident ${index + 1}`] = () => checkIncident(room, name, incident, LEADS[name][index]);
+    for (const [index, incident] of incidents.entries()) checks[`${name}, incident ${index + 1}`] = () => checkIncident(inquest, name, incident, LEADS[name][index]);
   }
   return { Explorer: checks };
 }

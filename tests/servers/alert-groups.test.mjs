@@ -11,18 +11,18 @@ import { startPrometheusRoom } from "../browser/stub.mjs";
 const MAX_BODY_BYTES = 4 * 1024 * 1024;
 const SEED = 20_240_301;
 const [startsAt, endsAt] = ["2024-03-01T10:00:00Z", "2024-03-01T10:20:00Z"];
-let folder, room, api;
+let folder, server, api;
 
 before(async () => {
   // The limit must apply from the start, or the allocator reserves all of it at once.
   folder = await mkdtemp(join(tmpdir(), "inquest-limited-"));
   await writeFile(join(folder, "inquest"), `#!/bin/sh\nulimit -c 0\nulimit -d 1048576\nexec '${process.env.INQUEST_BIN}' "$@"\n`, { mode: 0o755 });
   process.env.INQUEST_BIN = join(folder, "inquest");
-  room = await startPrometheusRoom((request, response) => response.writeHead(503).end());
-  api = restClient(room.address, createToken(room.data, "Alerts", { user: "Ada" }));
+  server = await startPrometheusRoom((request, response) => response.writeHead(503).end());
+  api = restClient(server.address, createToken(server.data, "Alerts", { user: "Ada" }));
 });
 after(async () => {
-  await room?.stop();
+  await server?.stop();
   await rm(folder, { recursive: true });
 });
 
@@ -34,7 +34,7 @@ const randomText = (length) => repeat(length, () => LETTERS[random(LETTERS.lengt
 const alert = (labels, fields) => ({ status: "firing", startsAt, labels: { alertname: "Errors", ...labels }, ...fields });
 const notify = (groupKey, alerts, query = "") => api.call(`/webhooks/alertmanager${query}`, { groupKey, alerts });
 const readSeverity = async (slug) => (await api.call(`/incidents/${slug}`)).severity;
-const readState = async (slug) => (await (await room.ada.get(`/i/${slug}/state`)).json()).state;
+const readState = async (slug) => (await (await server.ada.get(`/i/${slug}/state`)).json()).state;
 
 /** Repeats items in place of "ITEMS" until the body is as large as permitted. */
 function fillBody(group, buildItem) {
@@ -78,7 +78,7 @@ for (const [name, build] of Object.entries(LARGEST)) {
     const stored = JSON.stringify(records).length;
     assert.ok(stored < 4 * size, `${stored} bytes of events`);
     for (const path of ["", "/timeline", "/E-1"]) {
-      const response = await room.ada.get(`/i/${slug}${path}`);
+      const response = await server.ada.get(`/i/${slug}${path}`);
       const { length } = await response.text();
       assert.ok(response.ok && length < 2 * size, `${path}: status ${response.status}, ${length} characters`);
     }
@@ -117,15 +117,15 @@ test("an import in several writes is refused before the first", async () => {
   const tomorrow = new Date(Date.now() + 86_400_000).toISOString();
   const alerts = [...repeat(500, (index) => alert({ pod: `web-${index}` })), alert({ pod: "last" }, { startsAt: tomorrow })];
   // A mere list of alerts is no notification, whose times would be replaced.
-  const request = { method: "POST", headers: { cookie: room.ada.cookie, origin: room.address }, body: JSON.stringify({ alerts }) };
-  const response = await fetch(`${room.address}/i/${room.slug}/s/prometheus/upload?name=alerts.json&timeline=alerts`, request);
+  const request = { method: "POST", headers: { cookie: server.ada.cookie, origin: server.address }, body: JSON.stringify({ alerts }) };
+  const response = await fetch(`${server.address}/i/${server.slug}/s/prometheus/upload?name=alerts.json&timeline=alerts`, request);
   assert.match(await response.text(), /Nothing went on the timeline: .*in the future/);
-  assert.deepEqual(Object.keys((await readState(room.slug)).moments), []);
+  assert.deepEqual(Object.keys((await readState(server.slug)).moments), []);
 });
 
 test("alerts that are too many for the timeline count as unknown", async () => {
   const { incident } = await notify("too many", repeat(5_001, (index) => alert({ pod: `web-${index}` })));
-  assert.match(await (await room.ada.get(`/i/${incident}?dialog=resolve`)).text(), /alerts are not on the timeline/);
+  assert.match(await (await server.ada.get(`/i/${incident}?dialog=resolve`)).text(), /alerts are not on the timeline/);
 });
 
 test("equal groups of different senders get separate incidents", async () => {

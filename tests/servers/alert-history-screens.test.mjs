@@ -31,7 +31,7 @@ for (const rule of RULES) {
 }
 await replay.playUntil(ONSET + 600);
 
-const { ada } = replay.room;
+const { ada } = replay.server;
 const read = async (incident, path = "") => (await ada.get(`/i/${incident.slug()}${path}`)).text();
 const loadScreen = async (incident) => (await ada.get(`/rpc/overview-first-screen?slug=${incident.slug()}`)).json();
 const loadHistory = async (incident) => (await incident.call("/briefing")).history;

@@ -5,7 +5,7 @@ import { after, before, describe, test } from "node:test";
 import { until } from "../browser/desk.mjs";
 import { serveSamples } from "../browser/prometheus.mjs";
 import { sample } from "../browser/stub.mjs";
-import { buildGroup, describeSource, startAlertRoom, toTime } from "../support/alerts.mjs";
+import { buildGroup, describeSource, startAlertServer, toTime } from "../support/alerts.mjs";
 
 /** Every fault begins at 08:00. */
 const ONSET = Date.parse("2026-04-07T08:00:00Z") / 1000;
@@ -34,7 +34,7 @@ before(async () => {
     "# EOF\n",
   ].join(""));
   cleanups.push(() => prometheus.stop());
-  site = await startAlertRoom({ after: (cleanup) => cleanups.push(cleanup) }, describeSource("metrics", "prometheus", { address: prometheus.url }));
+  site = await startAlertServer({ after: (cleanup) => cleanups.push(cleanup) }, describeSource("metrics", "prometheus", { address: prometheus.url }));
 });
 after(async () => {
   for (const cleanup of cleanups.toReversed()) await cleanup();

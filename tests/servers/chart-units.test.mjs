@@ -9,9 +9,9 @@ const START = Date.UTC(2026, 8, 10, 13) / 1000;
 const gauge = (name, value) => Array.from({ length: 61 }, (_, minute) => `${name} ${value(minute)} ${START + 60 * minute}\n`).join("");
 const samples = gauge("disk_used_bytes", (minute) => (minute < 30 ? 40 : 298)) + gauge("disk_size_bytes", () => 1000);
 const source = await serveSamples(`${samples}# EOF\n`);
-const room = await startRoom(`[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "${source.url}"\n`, "prometheus");
-const { ada, slug } = room;
-after(() => Promise.all([room.stop(), source.stop()]));
+const server = await startRoom(`[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "${source.url}"\n`, "prometheus");
+const { ada, slug } = server;
+after(() => Promise.all([server.stop(), source.stop()]));
 
 async function run(text, from = "13:00", to = "14:00") {
   const times = { from: `2026-09-10 ${from}`, to: `2026-09-10 ${to}`, step: "60" };

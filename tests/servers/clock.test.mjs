@@ -3,13 +3,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { until } from "../browser/desk.mjs";
-import { answerAsQueue, buildGroup, describeSource, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
+import { answerAsQueue, buildGroup, describeSource, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 import { createClock } from "../support/clock.mjs";
 
 test("after the clock is set back", async (context) => {
   const clock = await createClock(context);
   const source = await startWatchedSource(context, answerAsQueue);
-  const site = await startAlertRoom(context, describeSource("metrics", "prometheus", source), clock.env);
+  const site = await startAlertServer(context, describeSource("metrics", "prometheus", source), clock.env);
   const slug = await site.notify(buildGroup("Backlog", { started: Math.floor(Date.now() / 1000) - 7_200 }));
   await site.waitForEnd(slug);
   const look = async () => (await (await site.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json()).now;

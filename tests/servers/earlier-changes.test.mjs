@@ -38,7 +38,7 @@ const replay = await startReplay({ after }, store.url, ONSET + 600);
 const incident = replay.follow(listNotifications(RULE.name, (await store.run(RULE, GRID)).slice(-1)));
 await replay.playUntil(ONSET + 600);
 
-const { ada } = replay.room;
+const { ada } = replay.server;
 const slug = incident.slug();
 const loadScreen = async () => (await ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json();
 const loadOrder = async () => (await incident.call("/briefing")).leads.order;

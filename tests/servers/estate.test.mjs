@@ -95,7 +95,7 @@ const LEADS = {
 
 let prometheus;
 let limited;
-let room;
+let inquest;
 
 function generate(name) {
   const script = fileURLToPath(new URL(`../samples/estate/${name}.py`, import.meta.url));
@@ -124,11 +124,11 @@ before(async () => {
   prometheus = await serveSamples(`${["jobs", "exporters", "clusters"].map(generate).join("")}# EOF\n`);
   limited = await startLimitedSource();
   const second = `[[source]]\nname = "${LIMITED}"\nkind = "prometheus"\nurl = "http://127.0.0.1:${limited.address().port}"\n`;
-  room = await startRoom(`[api]\nrequests_per_minute = 1000000\n${describeMetrics(prometheus)}${second}`, METRICS);
+  inquest = await startRoom(`[api]\nrequests_per_minute = 1000000\n${describeMetrics(prometheus)}${second}`, METRICS);
 });
 
 after(async () => {
-  await room?.stop();
+  await inquest?.stop();
   limited?.close();
   limited?.closeAllConnections();
   await prometheus?.stop();
@@ -136,8 +136,8 @@ after(async () => {
 
 /** Scans one case and checks its figures. Returns the rows and the single series. */
 async function scan(name, { source = METRICS, windows = WINDOWS } = {}) {
-  const scanned = await scanStreams(room, [source], { ...windows, matchers: name.includes("=") ? name : `cluster="${name}"` });
-  await checkFigures(prometheus, room, scanned);
+  const scanned = await scanStreams(inquest, [source], { ...windows, matchers: name.includes("=") ? name : `cluster="${name}"` });
+  await checkFigures(prometheus, inquest, scanned);
   return { rows: scanned.page.services.services, series: scanned.page.view.metrics };
 }
 
@@ -188,7 +188,7 @@ test("the labels of a mesh stay out of a sentence", async () => {
 
 test("a baseline that ends just after the first samples is refused, and not called unchanged", async () => {
   const windows = { ...WINDOWS, healthy_from: "2026-12-29T00:20:30Z", healthy_to: "2026-12-29T00:30:30Z" };
-  const { page } = await scanStreams(room, [METRICS], { ...windows, matchers: 'cluster="replicas"' });
+  const { page } = await scanStreams(inquest, [METRICS], { ...windows, matchers: 'cluster="replicas"' });
   assert.match(JSON.stringify(page.view.scans[0].status), /the baseline has too few samples/);
 });
 

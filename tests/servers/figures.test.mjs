@@ -14,8 +14,8 @@ const KAFKA_PHASES = {
   "a convoy with failed scrapes": { from: "2026-12-24T23:44:17Z", to: "2026-12-24T23:45:52Z", ...KAFKA_BASELINE },
 };
 
-async function checkScan(context, prometheus, room, windows) {
-  const figures = await checkFigures(prometheus, room, await scanStreams(room, [METRICS], windows));
+async function checkScan(context, prometheus, server, windows) {
+  const figures = await checkFigures(prometheus, server, await scanStreams(server, [METRICS], windows));
   assert.ok(figures.some(({ shift }) => shift.score > 0), "nothing moved");
   context.diagnostic(`${new Set(figures.map(({ shift }) => shift.query)).size} queries`);
 }
@@ -23,9 +23,9 @@ async function checkScan(context, prometheus, room, windows) {
 /** `scans` has the windows of each subtest. */
 async function checkRecording(context, prometheus, scans) {
   context.after(() => prometheus.stop());
-  const room = await startRoom(`[api]\nrequests_per_minute = 1000000\n${describeMetrics(prometheus)}`, METRICS);
-  context.after(() => room.stop());
-  for (const [name, windows] of Object.entries(scans)) await context.test(name, (subtest) => checkScan(subtest, prometheus, room, windows));
+  const server = await startRoom(`[api]\nrequests_per_minute = 1000000\n${describeMetrics(prometheus)}`, METRICS);
+  context.after(() => server.stop());
+  for (const [name, windows] of Object.entries(scans)) await context.test(name, (subtest) => checkScan(subtest, prometheus, server, windows));
 }
 
 for (const recording of RECORDINGS) {

@@ -6,7 +6,7 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { FAULT, buildGroup, describeSource, isScan, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
+import { FAULT, buildGroup, describeSource, isScan, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 import { until } from "../browser/desk.mjs";
 import { inquest, runSql, scratchFolder } from "../support/operator.mjs";
 import { serveSamples } from "../browser/prometheus.mjs";
@@ -45,7 +45,7 @@ const forward = ({ path, form }) => fetch(`${prometheus.url}${path}?${form}`);
 
 async function start(context, rules = [], env = {}) {
   const metrics = await startWatchedSource(context, (request) => (request.path === "/api/v1/rules" ? { groups: [{ rules }] } : forward(request)));
-  return { metrics, room: await startAlertRoom(context, describeSource("metrics", "prometheus", metrics), env) };
+  return { metrics, server: await startAlertServer(context, describeSource("metrics", "prometheus", metrics), env) };
 }
 
 const minutes = (count) => FAULT + 60 * count;
@@ -65,46 +65,46 @@ const CASES = {
 
 test("the onset and the baseline precede the alert's wait and ranges", async (context) => {
   const stated = Object.entries(CASES).filter(([, { hold }]) => hold);
-  const { room } = await start(context, stated.map(([name, { expression, hold }]) => ({ name, query: expression, duration: 60 * hold })));
+  const { server } = await start(context, stated.map(([name, { expression, hold }]) => ({ name, query: expression, duration: 60 * hold })));
   for (const [name, { charts, tolerance = 60, ...alert }] of Object.entries(CASES)) {
     await context.test(name, async () => {
-      const slug = await room.notify(buildGroup(name, alert));
-      const { onset, headline, skipped } = await room.waitForEnd(slug);
-      const offset = (await room.loadState(slug)).incident.onset / 1e6 - FAULT;
+      const slug = await server.notify(buildGroup(name, alert));
+      const { onset, headline, skipped } = await server.waitForEnd(slug);
+      const offset = (await server.loadState(slug)).incident.onset / 1e6 - FAULT;
       assert.ok(Math.abs(offset) <= tolerance && onset.includes("estimated from the chart"), `${onset} ${skipped}`);
-      const [{ baseline }] = (await room.api.call(`/incidents/${slug}/analyses/changes`)).scans;
+      const [{ baseline }] = (await server.api.call(`/incidents/${slug}/analyses/changes`)).scans;
       assert.ok(Date.parse(baseline.to) / 1000 < FAULT, baseline.to);
       assert.match(headline, /orders/);
-      if (charts) assert.equal((await room.listRuns(slug)).filter(({ query }) => query.ask.language === "promql_range" && !/ALERTS|^max/.test(query.ask.text)).length, charts);
+      if (charts) assert.equal((await server.listRuns(slug)).filter(({ query }) => query.ask.language === "promql_range" && !/ALERTS|^max/.test(query.ask.text)).length, charts);
     });
   }
 });
 
 test("without a change in the chart, the onset is when the rule's condition began", async (context) => {
   const expression = "vector(1) > 0";
-  const { room } = await start(context, [{ name: "Flat", query: expression, duration: 1800 }]);
-  const slug = await room.notify(buildGroup("Flat", { expression, started: minutes(30) }));
-  const { onset, headline } = await room.waitForEnd(slug);
+  const { server } = await start(context, [{ name: "Flat", query: expression, duration: 1800 }]);
+  const slug = await server.notify(buildGroup("Flat", { expression, started: minutes(30) }));
+  const { onset, headline } = await server.waitForEnd(slug);
   assert.deepEqual([onset, /orders/.test(headline)], ["Impact began 09:55:00 UTC (when the alert's condition began)", true]);
 });
 
 async function startOnSamples(context, series) {
   const own = await serveSamples(`${series.join("")}# EOF\n`);
   context.after(() => own.stop());
-  return startAlertRoom(context, describeSource("metrics", "prometheus", { address: own.url }));
+  return startAlertServer(context, describeSource("metrics", "prometheus", { address: own.url }));
 }
 
 test("the onset is not later than the errors that a lead shows", async (context) => {
   // Half of the requests fail from a minute before the queue fills.
   const requests = (code) => `${DURATION}_count{job="orders",instance="orders:80",http_response_status_code="${code}"}`;
-  const room = await startOnSamples(context, [
+  const server = await startOnSamples(context, [
     write(requests(200), (_, index) => 1500 * index),
     write(requests(500), (secs) => 50 * Math.max(secs + 60, 0)),
     write('queue_depth{job="edge"}', (secs) => (secs > 0 ? 200 : 3)),
   ]);
-  const slug = await room.notify(buildGroup("Backlog", { expression: "queue_depth > 100", labels: { job: "edge" } }));
-  const { onset } = await room.waitForEnd(slug);
-  const offset = (await room.loadState(slug)).incident.onset / 1e6 - FAULT;
+  const slug = await server.notify(buildGroup("Backlog", { expression: "queue_depth > 100", labels: { job: "edge" } }));
+  const { onset } = await server.waitForEnd(slug);
+  const offset = (await server.loadState(slug)).incident.onset / 1e6 - FAULT;
   assert.ok(offset >= -60 && offset <= 0 && onset.includes("from the first errors"), onset);
 });
 
@@ -113,9 +113,9 @@ for (const recording of RECORDINGS) {
     const metrics = await serveMetrics(recording);
     context.after(() => metrics.stop());
     const [first, second] = await listIncidents(recording);
-    const room = await openFromAlert(second, describeMetrics(metrics));
-    context.after(() => room.stop());
-    const [{ baseline }] = (await room.rest.call("/analyses/changes")).scans;
+    const server = await openFromAlert(second, describeMetrics(metrics));
+    context.after(() => server.stop());
+    const [{ baseline }] = (await server.rest.call("/analyses/changes")).scans;
     assert.ok(baseline.to <= first.onset || baseline.from >= first.end, JSON.stringify(baseline));
   });
 }
@@ -123,96 +123,96 @@ for (const recording of RECORDINGS) {
 test("if nothing stands out, the nearest services are offered as within noise, and not as leads", async (context) => {
   // From 50 to 90 ms, which is less than the factor of three that stands out.
   const labels = '{job="orders",instance="orders:80",http_response_status_code="200"}';
-  const room = await startOnSamples(context, [
+  const server = await startOnSamples(context, [
     write(`${DURATION}_count${labels}`, (_, index) => 1500 * index),
     write(`${DURATION}_sum${labels}`, (secs, index) => 75 * index + 2 * Math.max(secs, 0)),
   ]);
-  const slug = await room.notify(buildGroup("Slower", { expression: `${latency("2m")} > 0.08` }));
-  const { headline, leads } = await room.waitForEnd(slug);
+  const slug = await server.notify(buildGroup("Slower", { expression: `${latency("2m")} > 0.08` }));
+  const { headline, leads } = await server.waitForEnd(slug);
   assert.deepEqual([headline, leads], ["Nothing stands out from the baseline.", []]);
-  const screen = await (await room.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json();
+  const screen = await (await server.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json();
   assert.match(screen.leads, /within noise.*orders/s);
 });
 
 async function runPass(context) {
-  const { room } = await start(context);
-  const slug = await room.notify(buildGroup("Slow", { expression: SLOW, labels: orders, started: minutes(5) }));
-  const alert = await room.waitForEnd(slug);
+  const { server } = await start(context);
+  const slug = await server.notify(buildGroup("Slow", { expression: SLOW, labels: orders, started: minutes(5) }));
+  const alert = await server.waitForEnd(slug);
   assert.match(alert.leads[0], /^orders-metrics: .*900\sms.*50\sms/);
-  return { room, slug, alert, scan: (await room.listRuns(slug)).findLast(isScan).id };
+  return { server, slug, alert, scan: (await server.listRuns(slug)).findLast(isScan).id };
 }
 
 test("the overview shows the leads without reading any response", async (context) => {
-  const { room, slug, alert } = await runPass(context);
-  assert.match(await room.chat.waitForReport(slug), /first look, with leads to check\n.*Where it fails:\n• .*orders-metrics.*900\sms.*Leads to check, not causes\.\nAs of /s);
-  runSql(room.data, "delete from small_blobs");
-  await rm(join(room.data, "bodies"), { recursive: true });
-  await room.restart("SIGKILL");
-  assert.deepEqual(await room.loadAlert(slug), alert);
+  const { server, slug, alert } = await runPass(context);
+  assert.match(await server.chat.waitForReport(slug), /first look, with leads to check\n.*Where it fails:\n• .*orders-metrics.*900\sms.*Leads to check, not causes\.\nAs of /s);
+  runSql(server.data, "delete from small_blobs");
+  await rm(join(server.data, "bodies"), { recursive: true });
+  await server.restart("SIGKILL");
+  assert.deepEqual(await server.loadAlert(slug), alert);
 });
 
 test("a dismissed lead leaves the overview", async (context) => {
-  const { room, slug } = await runPass(context);
-  const { view: { services } } = JSON.parse((await room.loadState(slug)).attributes.find(([name]) => name === "first_pass_leads")[1].text);
-  for (const { key } of services) await room.ada.send("dismiss-lead", { slug, key });
-  const { headline, leads, order } = await room.loadAlert(slug);
+  const { server, slug } = await runPass(context);
+  const { view: { services } } = JSON.parse((await server.loadState(slug)).attributes.find(([name]) => name === "first_pass_leads")[1].text);
+  for (const { key } of services) await server.ada.send("dismiss-lead", { slug, key });
+  const { headline, leads, order } = await server.loadAlert(slug);
   assert.deepEqual([headline, leads, order], ["The services that stand out are dismissed.", [], []]);
 });
 
 test("a dismissed answer leaves the overview and the briefing", async (context) => {
-  const { room, slug } = await runPass(context);
-  const loadScreen = async () => (await (await room.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json()).leads;
-  const loadOrder = async () => (await room.api.call(`/incidents/${slug}/briefing`)).leads.order;
+  const { server, slug } = await runPass(context);
+  const loadScreen = async () => (await (await server.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json()).leads;
+  const loadOrder = async () => (await server.api.call(`/incidents/${slug}/briefing`)).leads.order;
   assert.match(await loadScreen(), /Where it fails/);
   assert.equal((await loadOrder()).failing[0].service, "orders-metrics");
-  const { view: { order } } = JSON.parse((await room.loadState(slug)).attributes.find(([name]) => name === "first_pass_leads")[1].text);
-  for (const { key } of order.failing) await room.ada.send("dismiss-lead", { slug, key });
+  const { view: { order } } = JSON.parse((await server.loadState(slug)).attributes.find(([name]) => name === "first_pass_leads")[1].text);
+  for (const { key } of order.failing) await server.ada.send("dismiss-lead", { slug, key });
   assert.doesNotMatch(await loadScreen(), /Where it fails/);
   assert.equal((await loadOrder())?.failing, undefined);
 });
 
 test("a later scan outdates the leads", async (context) => {
-  const { room, slug } = await runPass(context);
-  await room.ada.send("start-solo", { slug });
-  await room.ada.send("own-stream", { slug, stream: "metrics", owner: (await room.loadState(slug)).incident.coordinator });
-  await room.api.call(`/incidents/${slug}/analyses/queries`, { analysis: "changes", stream: "metrics" });
-  const { headline, leads } = await room.loadAlert(slug);
+  const { server, slug } = await runPass(context);
+  await server.ada.send("start-solo", { slug });
+  await server.ada.send("own-stream", { slug, stream: "metrics", owner: (await server.loadState(slug)).incident.coordinator });
+  await server.api.call(`/incidents/${slug}/analyses/queries`, { analysis: "changes", stream: "metrics" });
+  const { headline, leads } = await server.loadAlert(slug);
   assert.deepEqual([headline, leads], ["The scans have changed since the first look.", []]);
 });
 
 test("redacting a scan erases the leads that came from it", async (context) => {
-  const { room, slug, alert, scan } = await runPass(context);
-  await room.ada.send("redact", { slug, evidence: scan, why: "Confidential." });
-  const { leads, order } = await room.loadAlert(slug);
+  const { server, slug, alert, scan } = await runPass(context);
+  await server.ada.send("redact", { slug, evidence: scan, why: "Confidential." });
+  const { leads, order } = await server.loadAlert(slug);
   assert.deepEqual([leads, order], [[], []]);
-  const state = JSON.stringify(await room.loadState(slug));
+  const state = JSON.stringify(await server.loadState(slug));
   assert.ok(!state.includes(alert.leads[0]));
   assert.doesNotMatch(state, /900\sms/);
-  assert.equal(inquest(["verify", slug, "--data", room.data]).status, 0);
+  assert.equal(inquest(["verify", slug, "--data", server.data]).status, 0);
 });
 
 test("a scan that a full disk has cost is named", async (context) => {
   const folder = await scratchFolder(context);
   const [library, flag] = [join(folder, "full-disk.so"), join(folder, "full")];
   execFileSync("cc", ["-shared", "-fPIC", "-o", library, fileURLToPath(new URL("full-disk.c", import.meta.url))]);
-  const { metrics, room } = await start(context, [], { LD_PRELOAD: library, DISK_FULL_FLAG: flag });
+  const { metrics, server } = await start(context, [], { LD_PRELOAD: library, DISK_FULL_FLAG: flag });
   metrics.answer = async (request) => {
     if (request.path === "/api/v1/metadata") await writeFile(flag, "");
     return forward(request);
   };
-  const slug = await room.notify(buildGroup("Slow", { expression: SLOW, labels: orders, started: minutes(5) }));
-  await until("the result that waits for space", async () => /unsaved\W+true/.test(await (await room.ada.get(`/i/${slug}/s/metrics`)).text()));
+  const slug = await server.notify(buildGroup("Slow", { expression: SLOW, labels: orders, started: minutes(5) }));
+  await until("the result that waits for space", async () => /unsaved\W+true/.test(await (await server.ada.get(`/i/${slug}/s/metrics`)).text()));
   await rm(flag);
-  assert.match((await room.waitForEnd(slug)).skipped.join(" "), /^metrics was not scanned: the scan could not be stored \(E-\d\)\.$/);
+  assert.match((await server.waitForEnd(slug)).skipped.join(" "), /^metrics was not scanned: the scan could not be stored \(E-\d\)\.$/);
 });
 
 test("a pass of version 0.3.0 still shows its leads", async (context) => {
-  const { room } = await start(context);
+  const { server } = await start(context);
   const bundle = join(await scratchFolder(context), "bundle.json");
   await writeFile(bundle, execFileSync("xz", ["-dc", fileURLToPath(new URL("../compat/ba209210/bundle.json.xz", import.meta.url))], { maxBuffer: Infinity }));
-  assert.equal(inquest(["import", bundle, "--data", room.data]).status, 0);
-  const { hypotheses } = await room.loadState("seat-maps-fail");
+  assert.equal(inquest(["import", bundle, "--data", server.data]).status, 0);
+  const { hypotheses } = await server.loadState("seat-maps-fail");
   const at = Object.values(hypotheses)[0].noted.at - 1;
-  const { leads, is_running } = await (await room.ada.get(`/rpc/overview-alert?slug=seat-maps-fail&at=${at}`)).json();
+  const { leads, is_running } = await (await server.ada.get(`/rpc/overview-alert?slug=seat-maps-fail&at=${at}`)).json();
   assert.deepEqual([leads.length > 0, is_running], [true, false]);
 });

@@ -17,17 +17,17 @@ const CONVOY = between("23:44:17", "23:45:52");
 const WHOLE = between("23:37:40", "23:48:35");
 
 /** Opens an incident with an agent. `impact` has the onset and, optionally, the time of the resolution. */
-async function investigate(t, room, [onset = "", resolved] = []) {
-  const slug = await openIncident(room.ada, `Kafka ${crypto.randomUUID()}`, { onset, "sources[0]": "prometheus", solo: "on" });
-  const agent = await connectHttp(room.address, createToken(room.data, `Agent ${slug.slice(-8)}`, { incident: slug, stream: "prometheus" }));
+async function investigate(t, server, [onset = "", resolved] = []) {
+  const slug = await openIncident(server.ada, `Kafka ${crypto.randomUUID()}`, { onset, "sources[0]": "prometheus", solo: "on" });
+  const agent = await connectHttp(server.address, createToken(server.data, `Agent ${slug.slice(-8)}`, { incident: slug, stream: "prometheus" }));
   t.after(() => agent.client.close());
-  if (resolved) await room.ada.send("resolve-incident", { slug, summary: "It ended.", at: resolved });
+  if (resolved) await server.ada.send("resolve-incident", { slug, summary: "It ended.", at: resolved });
   const collect = (analysis, args) => agent.call("run_analysis_queries", { analysis, ...args });
   async function run(analysis, args) {
     await collect(analysis, args);
     return agent.call(`analyze_${analysis}`);
   }
-  const page = async (name) => (await room.ada.get(`/i/${slug}/${name}`)).text();
+  const page = async (name) => (await server.ada.get(`/i/${slug}/${name}`)).text();
   return { slug, call: agent.call, collect, run, page };
 }
 
@@ -42,10 +42,10 @@ function assertEpisodes(episodes, expected, toleranceSecs) {
 }
 
 test("the analyses on the Kafka recording", async (t) => {
-  const room = await startInquest(t, await serveRecording());
+  const server = await startInquest(t, await serveRecording());
 
   await t.test("the request path shows the newest run, with or without a baseline of its own", async (t) => {
-    const { run, page } = await investigate(t, room);
+    const { run, page } = await investigate(t, server);
     await run("request_path", { ...between("23:42:00", "23:46:00"), ...HEALTHY });
     for (const [args, broker] of [[{ ...HOT, ...HEALTHY }, 22], [CONVOY, 24], [HOT, 22]]) {
       const { scope, summary, warnings } = await run("request_path", args);
@@ -58,7 +58,7 @@ test("the analyses on the Kafka recording", async (t) => {
   });
 
   await t.test("each episode has its broker and time, however wide the window is", async (t) => {
-    const { run, call, page } = await investigate(t, room);
+    const { run, call, page } = await investigate(t, server);
     for (const window of [between("23:42:00", "23:46:00"), between("23:40:40", "23:48:30"), WHOLE]) {
       const { episodes, confirmed } = await run("request_path", { ...window, ...HEALTHY });
       assertEpisodes(episodes, [["broker-22", HOT], ["broker-24", CONVOY]], 15);
@@ -71,7 +71,7 @@ test("the analyses on the Kafka recording", async (t) => {
   });
 
   await t.test("a restart, decaying percentiles and a killed broker are not episodes", async (t) => {
-    const { run } = await investigate(t, room);
+    const { run } = await investigate(t, server);
     for (const window of [between("23:40:38", "23:42:15"), between("23:46:17", "23:48:35")]) {
       assert.deepEqual((await run("request_path", { ...window, ...HEALTHY })).episodes, []);
     }
@@ -79,13 +79,13 @@ test("the analyses on the Kafka recording", async (t) => {
 
   await t.test("the request path opens at the episode of the impact", async (t) => {
     for (const [impact, broker] of [[[time("23:42:00"), time("23:44:00")], /^broker-22/], [[time("23:44:10")], /^broker-24/]]) {
-      const { run } = await investigate(t, room, impact);
+      const { run } = await investigate(t, server, impact);
       assert.match((await run("request_path", { ...WHOLE, ...HEALTHY })).summary, broker);
     }
   });
 
   await t.test("leadership opens at the stall, or else at the worst skew during the impact", async (t) => {
-    const { run, page } = await investigate(t, room);
+    const { run, page } = await investigate(t, server);
     const { at, summary, advice, stalls } = await run("leadership", WHOLE);
     assert.ok(CONVOY.from <= at && at <= time("23:46:00"), at);
     assert.match(summary, /broker-24\S* leads 119 of 204 .* slower than its baseline/);
@@ -93,25 +93,25 @@ test("the analyses on the Kafka recording", async (t) => {
     assertEpisodes(stalls, [["broker-24", CONVOY]], 30);
     assert.match(await page("leadership"), /This is the worst stall in the window/);
 
-    const outage = await investigate(t, room, [time("23:40:00"), time("23:43:00")]);
+    const outage = await investigate(t, server, [time("23:40:00"), time("23:43:00")]);
     assert.match((await outage.run("leadership", WHOLE)).summary, /broker-24\S* leads 130 of 204/);
   });
 
   await t.test("a pinned reading does not hide a newer leadership run", async (t) => {
-    const { slug, run } = await investigate(t, room);
+    const { slug, run } = await investigate(t, server);
     const { sections } = await run("leadership", between("23:38:00", "23:40:00"));
-    await room.ada.send("pin", { slug, id: sections[0].evidence[0], pinned: "true" });
+    await server.ada.send("pin", { slug, id: sections[0].evidence[0], pinned: "true" });
     assert.match((await run("leadership", between("23:47:00", "23:48:35"))).summary, /leads 128 of 204/);
   });
 
   await t.test("bundled evidence is named after what it holds", async (t) => {
-    const { evidence } = await (await investigate(t, room)).collect("request_path", { ...HOT, ...HEALTHY });
+    const { evidence } = await (await investigate(t, server)).collect("request_path", { ...HOT, ...HEALTHY });
     assert.deepEqual(evidence.map(({ title }) => title), ["Request path metrics", "Request path metrics", "Successful scrapes per broker"]);
     assert.doesNotMatch(JSON.stringify(evidence), /activecontrollercount/);
   });
 
   await t.test("a trap names the series that it applies to", async (t) => {
-    const { call, page } = await investigate(t, room);
+    const { call, page } = await investigate(t, server);
     const metric = "kafka_network_requestchannel_requestqueuesize";
     const { id, traps } = await call("run_query", { query: metric, ...CONVOY });
     assert.deepEqual(traps[0].warning.match(/broker-\d+/g), ["broker-21", "broker-22", "broker-23"]);
@@ -121,7 +121,7 @@ test("the analyses on the Kafka recording", async (t) => {
   });
 
   await t.test("consumer groups prefer a file with lag to a newer one with only states", async (t) => {
-    const { call } = await investigate(t, room);
+    const { call } = await investigate(t, server);
     for (const name of ["group-nightly-export-describe-baseline.txt", "groups-all-state.txt"]) {
       await call("attach_evidence", { title: name, file_name: name, base64: (await sample(`kafka/cli/${name}`)).toString("base64") });
     }
@@ -147,21 +147,21 @@ test("the analyses on written samples", async (t) => {
     ...pods.flatMap(([pod]) => timer("local", pod, "FetchFollower", during(pod === "b" ? [[32, 38]] : [], 14, 2))),
     ...series('kafka_consumergroup_lag{consumergroup="billing",topic="orders",partition="0"}', during([[32, 38]], 900, 3)),
   ];
-  const room = await startInquest(t, await serveSamples(`${samples.join("")}# EOF\n`));
+  const server = await startInquest(t, await serveSamples(`${samples.join("")}# EOF\n`));
 
   await t.test("timers alone show episodes, also two of one broker", async (t) => {
-    const { run } = await investigate(t, room);
+    const { run } = await investigate(t, server);
     const { episodes } = await run("request_path", { ...minutes(15, 60), healthy_from: minute(0), healthy_to: minute(15) });
     assertEpisodes(episodes, [["a", minutes(20, 25)], ["b", minutes(32, 38)], ["a", minutes(45, 49)]], 30);
   });
 
   await t.test("the headline states both the skew and a mildly elevated broker", async (t) => {
-    const { summary } = await (await investigate(t, room)).run("leadership", minutes(15, 60));
+    const { summary } = await (await investigate(t, server)).run("leadership", minutes(15, 60));
     assert.match(summary, /a leads 102 of 200 partitions, 2\.04 times an even share\. .*b leads 38 of 200 partitions, 0\.76 .* slower than its baseline/);
   });
 
   await t.test("lag that has drained is shown at its peak", async (t) => {
-    const { run, call } = await investigate(t, room);
+    const { run, call } = await investigate(t, server);
     assert.match((await run("consumer_groups", minutes(15, 60))).summary, /Most lag: billing \(3\)\..* Peak lag: billing \(900\) at 1 Mar 2024 10:38/);
     await call("run_query", { query: "kafka_consumergroup_lag", ...minutes(15, 60) });
     assert.match((await call("analyze_consumer_groups")).summary, /^1 Mar 2024 10:38:00 UTC.*Most lag: billing \(900\)/);

@@ -13,7 +13,7 @@ async function serve(context, recording) {
   return describeMetrics(metrics);
 }
 
-const load = async (room, route) => (await room.ada.get(`/rpc/${route}?slug=${room.slug}`)).json();
+const load = async (server, route) => (await server.ada.get(`/rpc/${route}?slug=${server.slug}`)).json();
 
 test("a cluster with three faults", async (context) => {
   const sources = await serve(context, "kafka-live");
@@ -30,27 +30,27 @@ test("a cluster with three faults", async (context) => {
   });
 
   await context.test("a slow follower is named, although the others have alerted", async (context) => {
-    const room = await openIncident(context, INCIDENTS.stall, sources);
-    await checkFirstScreen(room, INCIDENTS.stall);
-    assert.ok((await load(room, "consumer-groups")).view.snapshot, "a page without a line is filled too");
+    const server = await openIncident(context, INCIDENTS.stall, sources);
+    await checkFirstScreen(server, INCIDENTS.stall);
+    assert.ok((await load(server, "consumer-groups")).view.snapshot, "a page without a line is filled too");
   });
 
   await context.test("another alert starts no Kafka analysis", async (context) => {
     const alert = { status: "firing", startsAt: at("06:30:00"), labels: { alertname: "CheckoutErrors", job: "checkout" } };
-    const room = await openFromAlert({ blind_cutoff: at("06:32:00"), webhook: { groupKey: "checkout", alerts: [alert] } }, sources);
-    context.after(() => room.stop());
-    assert.deepEqual((await load(room, "consumer-groups")).view.choices, []);
+    const server = await openFromAlert({ blind_cutoff: at("06:32:00"), webhook: { groupKey: "checkout", alerts: [alert] } }, sources);
+    context.after(() => server.stop());
+    assert.deepEqual((await load(server, "consumer-groups")).view.choices, []);
   });
 });
 
 test("commits that time out are found in their own episode, and again by a later scan", async (context) => {
-  const room = await openIncident(context, INCIDENTS.timeouts, await serve(context, "missed-completion"));
-  const first = await checkFirstScreen(room, INCIDENTS.timeouts);
-  const { scans } = await room.rest.call("/analyses/changes");
+  const server = await openIncident(context, INCIDENTS.timeouts, await serve(context, "missed-completion"));
+  const first = await checkFirstScreen(server, INCIDENTS.timeouts);
+  const { scans } = await server.rest.call("/analyses/changes");
   assertNear(scans[0].window.from, toSecs(at("06:53:30")), 30, "the onset");
 
-  await room.ada.send("scan-again", { slug: room.slug });
-  await until("the end of the second look", async () => !(await load(room, "overview-alert")).is_running, 180_000);
-  const second = await checkFirstScreen(room, INCIDENTS.timeouts);
+  await server.ada.send("scan-again", { slug: server.slug });
+  await until("the end of the second look", async () => !(await load(server, "overview-alert")).is_running, 180_000);
+  const second = await checkFirstScreen(server, INCIDENTS.timeouts);
   for (const [index, { page }] of second.lines.entries()) assert.notEqual(page, first.lines[index].page);
 });

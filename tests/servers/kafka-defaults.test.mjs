@@ -19,7 +19,7 @@ async function receiveAlert(context, recording, file, clock) {
   const replay = await startReplay(context, metrics.url, at);
   const incident = replay.follow([{ at, body: JSON.parse(await sample(`${recording}/${file}`)) }]);
   await replay.playUntil(at);
-  return { room: replay.room, slug: incident.slug() };
+  return { server: replay.server, slug: incident.slug() };
 }
 
 /** The values that the text fields and checkboxes of a page would send. */
@@ -35,7 +35,7 @@ async function readFields({ ada }, path) {
   return fields;
 }
 
-/** Queries the request path in the room's own incident, whose stream Ada owns. */
+/** Queries the request path in the server's own incident, whose stream Ada owns. */
 async function compare({ ada, slug }, fields) {
   const { of, healthy } = await ada.send("take-queue-map", { slug, stream: "metrics", ...fields });
   for (const id of [of, healthy]) await ada.answered(slug, id);
@@ -48,31 +48,31 @@ function toWindows(...clocks) {
 }
 
 test("a cluster with a slow follower", async (context) => {
-  const { room, slug } = await receiveAlert(context, "kafka-live", "alert-3.json", "07:32:32");
-  const { ada } = room;
-  const readDialog = (incident, name) => readFields(room, `/i/${incident}/queue-map?dialog=query-${name}`);
+  const { server, slug } = await receiveAlert(context, "kafka-live", "alert-3.json", "07:32:32");
+  const { ada } = server;
+  const readDialog = (incident, name) => readFields(server, `/i/${incident}/queue-map?dialog=query-${name}`);
 
   await context.test("the defaults select the alert's cluster, and name kafka-3", async () => {
     const fields = await readDialog(slug, "request-path");
-    const playbooks = await readFields(room, `/i/${slug}/playbooks`);
+    const playbooks = await readFields(server, `/i/${slug}/playbooks`);
     const others = [await readDialog(slug, "leadership"), await readDialog(slug, "consumer-groups")];
     assert.deepEqual([fields.only, playbooks.matchers, ...others.map(({ only }) => only)], Array(4).fill('cluster=~"main|", env=~"prod|"'));
     assert.equal(playbooks.from, fields.from);
-    const map = await compare(room, fields);
+    const map = await compare(server, fields);
     assert.match(map.said, /^All brokers but kafka-3\S+ wait for replication/);
     assert.match(map.separating.checks[0].ask, /kafka-3/);
   });
 
   await context.test("neither the dead broker nor the rebalance storm has a slow follower", async () => {
-    const crash = await compare(room, toWindows("07:00:15", "07:02:43", "06:48:15", "06:58:15"));
+    const crash = await compare(server, toWindows("07:00:15", "07:02:43", "06:48:15", "06:58:15"));
     assert.match(crash.advice, /kafka-2\S+ has no samples/);
     assert.doesNotMatch(crash.said + crash.advice, /suspect/);
-    const storm = await compare(room, toWindows("07:14:34", "07:18:02", "07:02:34", "07:12:34"));
+    const storm = await compare(server, toWindows("07:14:34", "07:18:02", "07:02:34", "07:12:34"));
     assert.equal(storm.conclusion.kind, "no_slow_stage");
   });
 
   await context.test("a broker is starting for as long as it says so, and the filter is remembered", async () => {
-    const incident = await openIncident(room, "metrics");
+    const incident = await openIncident(server, "metrics");
     const only = 'env="prod",instance=~".+"';
     // The process is over three minutes old at these times, and its idle ratio is still 0.
     for (const clock of ["07:07:50", "07:08:07"]) {
@@ -81,7 +81,7 @@ test("a cluster with a slow follower", async (context) => {
     }
     assert.equal((await readDialog(incident.slug, "leadership")).only, only);
     assert.equal((await readDialog(incident.slug, "consumer-groups")).only, 'env="prod"');
-    assert.equal((await readFields(room, `/i/${incident.slug}/playbooks`)).matchers, 'env="prod"');
+    assert.equal((await readFields(server, `/i/${incident.slug}/playbooks`)).matchers, 'env="prod"');
   });
 
   await context.test("another system's broker does not bring up the Kafka pages", async () => {
@@ -93,7 +93,7 @@ test("a cluster with a slow follower", async (context) => {
 });
 
 test("the defaults include the request type that the alert names", async (context) => {
-  const { room, slug } = await receiveAlert(context, "missed-completion", "alert-1.json", "06:55:17");
-  const { broker, conclusion } = await compare(room, await readFields(room, `/i/${slug}/queue-map?dialog=query-request-path`));
+  const { server, slug } = await receiveAlert(context, "missed-completion", "alert-1.json", "06:55:17");
+  const { broker, conclusion } = await compare(server, await readFields(server, `/i/${slug}/queue-map?dialog=query-request-path`));
   assert.deepEqual([broker, conclusion.request, conclusion.stage], ["kafka-1.mq.example:9404", "OffsetCommit", "remote"]);
 });

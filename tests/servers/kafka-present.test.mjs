@@ -19,7 +19,7 @@ test("a Kafka incident follows the present without any setup", async (context) =
   const relay = await startRelay(metrics.url);
   context.after(() => Promise.all([relay.close(), metrics.stop()]));
   const replay = await startReplay(context, relay.address, at("07:02:00"));
-  const { ada, ben } = replay.room;
+  const { ada, ben } = replay.server;
   const slug = await ada.send("open-incident", {
     title: "Kafka refuses writes", severity: "2", onset: toTime(at("07:00:05")), description: "", labels: "", "sources[0]": "metrics", streams: "", solo: "on",
   });

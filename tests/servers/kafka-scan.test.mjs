@@ -84,24 +84,24 @@ function addGroups() {
 }
 
 let prometheus;
-let room;
+let server;
 before(async () => {
   for (const number of [1, 2, 3]) addBroker(number);
   addGroups();
   prometheus = await serveSamples(`${lines.join("")}# EOF\n`);
-  room = await startRoom(`[api]\nrequests_per_minute = 1000000\n${describeMetrics(prometheus)}`, METRICS);
+  server = await startRoom(`[api]\nrequests_per_minute = 1000000\n${describeMetrics(prometheus)}`, METRICS);
 });
 after(async () => {
-  await room?.stop();
+  await server?.stop();
   await prometheus?.stop();
 });
 
 /** Scans one case, and checks its figures and the headlines of the rows that stand out. */
 async function scan(cluster, headlines) {
-  const scanned = await scanStreams(room, [METRICS], { ...WINDOWS, matchers: `cluster="${cluster}"` });
+  const scanned = await scanStreams(server, [METRICS], { ...WINDOWS, matchers: `cluster="${cluster}"` });
   const leads = scanned.page.services.services.filter(({ state }) => state === "stands_out");
   assert.match(leads.map(({ headline }) => headline).join("\n"), headlines);
-  if (leads.length > 0) await checkFigures(prometheus, room, scanned);
+  if (leads.length > 0) await checkFigures(prometheus, server, scanned);
   return { ...scanned, lead: leads[0] };
 }
 
@@ -136,9 +136,9 @@ for (const [job, { offset }] of Object.entries(EXPORTERS)) {
     const { slug, lead } = await scan(job, /^billing stands out\..*$/);
     assert.match(lead.signals.find(({ kind }) => kind === "lag").text, /^Lag \(orders\) rose to 6,000 messages, from 0( messages)?$/);
 
-    await room.ada.send("query-consumer-groups", { slug, stream: METRICS, from: WINDOWS.healthy_from, to: WINDOWS.to, only: `cluster="${job}"` });
+    await server.ada.send("query-consumer-groups", { slug, stream: METRICS, from: WINDOWS.healthy_from, to: WINDOWS.to, only: `cluster="${job}"` });
     const summary = await until("the groups", async () => {
-      const { view } = await (await room.ada.get(`/rpc/consumer-groups?slug=${slug}`)).json();
+      const { view } = await (await server.ada.get(`/rpc/consumer-groups?slug=${slug}`)).json();
       const text = view.snapshot?.summary;
       return (!offset || text?.includes("Offsets have stopped")) && text;
     });

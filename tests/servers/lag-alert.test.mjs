@@ -36,10 +36,10 @@ test("the page opens with the groups, and names only the one that has stopped", 
     labels: { alertname: "ConsumerLag", consumergroup: "billing" },
     generatorURL: `${prometheus.url}/graph?g0.expr=${encodeURIComponent(RULE)}&g0.tab=1`,
   };
-  const room = await openFromAlert({ blind_cutoff: "2026-10-01T11:00:00Z", webhook: { groupKey: "lag", alerts: [alert] } }, describeMetrics(prometheus));
-  t.after(() => room.stop());
+  const server = await openFromAlert({ blind_cutoff: "2026-10-01T11:00:00Z", webhook: { groupKey: "lag", alerts: [alert] } }, describeMetrics(prometheus));
+  t.after(() => server.stop());
 
-  const { view } = await (await room.ada.get(`/rpc/consumer-groups?slug=${room.slug}`)).json();
+  const { view } = await (await server.ada.get(`/rpc/consumer-groups?slug=${server.slug}`)).json();
   assert.match(view.snapshot?.summary ?? "empty", /Most lag: billing \(480\)/);
   assert.match(view.snapshot.summary, /Offsets have stopped while messages wait: billing on 1 partition since 1 Oct 2026 10:52:\d\d UTC, from E-\d+\./);
 });

@@ -10,10 +10,10 @@ import { CHANGE, DEGRADED, FAULTS, START, random, simulate } from "../support/dr
 test("with 0-90% of scrapes dropped a total is right or withheld, and up to 30% it is right nine times in ten", async (context) => {
   const cases = [0, 0.15, 0.3, 0.6, 0.9].flatMap((dropped) => FAULTS.flatMap((fault) => [true, false].map((hasController) => ({ fault, dropped, hasController }))));
   const trials = cases.map((settings, index) => ({ ...settings, ...simulate(`c${index}`, settings) }));
-  const room = await startInquest(context, await serveSamples(`${trials.flatMap(({ lines }) => lines).join("\n")}\n# EOF\n`));
+  const server = await startInquest(context, await serveSamples(`${trials.flatMap(({ lines }) => lines).join("\n")}\n# EOF\n`));
   const answers = [];
   for (const { cluster, dropped, hasController, layoutAt, newest } of trials) {
-    const { take } = await openIncident(room);
+    const { take } = await openIncident(server);
     const check = async (at) => {
       const page = await take({ to: iso(at), only: `cluster="${cluster}"` });
       if (page.hasTotal) assert.deepEqual(page.leaders, layoutAt(newest(at)), `${cluster}, ${at - CHANGE} s after the change: ${page.said}`);

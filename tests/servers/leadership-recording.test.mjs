@@ -41,10 +41,10 @@ function assertRightOrWithheld(page, at) {
 }
 
 test("leadership on the Kafka recording", async (context) => {
-  const room = await startInquest(context, await serveRecording());
+  const server = await startInquest(context, await serveRecording());
 
   await context.test("every 15 s, an instant and a window reading are right or withheld", async () => {
-    const [instants, window] = [await openIncident(room), await openIncident(room)];
+    const [instants, window] = [await openIncident(server), await openIncident(server)];
     await window.take(WHOLE);
     for (let at = secs("23:37:45"); at <= secs("23:48:30"); at += 15) {
       assertRightOrWithheld(await instants.take({ to: iso(at) }), at);
@@ -56,25 +56,25 @@ test("leadership on the Kafka recording", async (context) => {
   });
 
   await context.test("the headline gives coverage, replica counts and the remedy", async () => {
-    const { take } = await openIncident(room);
+    const { take } = await openIncident(server);
     assert.match((await take({ to: time("23:45:30") })).said, /1 of 4 brokers reported; the oldest sample used is 13 s old/);
     assert.match((await take({ to: time("23:40:53") })).advice, /Under-replicated: 145\. Not on the preferred leader: 27\. Do not rebalance yet/);
     assert.match((await take({ to: time("23:48:07") })).advice, /Under-replicated: 146\. Not on the preferred leader: 28\./);
   });
 
   await context.test("a reading without samples is no data and replaces the earlier chart", async () => {
-    const { slug, take } = await openIncident(room);
+    const { slug, take } = await openIncident(server);
     await take({ to: time("23:39:00") });
     const page = await take({ to: time("23:45:00") });
     assert.deepEqual([page.said, page.sheets], ["E-2 has no leader data for 24 Dec 2026 23:45:00 UTC.", []]);
-    assert.equal((await room.ada.answered(slug, "E-2")).what.run.progress.answered.summary.outcome, "no_data");
+    assert.equal((await server.ada.answered(slug, "E-2")).what.run.progress.answered.summary.outcome, "no_data");
   });
 
   await context.test("the overview's card withholds the even share and labels missing brokers", async () => {
-    const { slug, take } = await openIncident(room);
+    const { slug, take } = await openIncident(server);
     const cardAt = async (clock) => {
       await take({ to: time(clock) });
-      return (await (await room.ada.get(`/rpc/chart-cards?slug=${slug}`)).json()).cards[0];
+      return (await (await server.ada.get(`/rpc/chart-cards?slug=${slug}`)).json()).cards[0];
     };
     const [complete, partial] = [await cardAt("23:39:00"), await cardAt("23:48:00")];
     assert.deepEqual([complete.figure, complete.detail], ["broker-24", "leads 2.33× an even share"]);
@@ -85,22 +85,22 @@ test("leadership on the Kafka recording", async (context) => {
   });
 
   await context.test("failed scrapes are counted per broker, also with a step longer than their interval", async () => {
-    const { take } = await openIncident(room);
+    const { take } = await openIncident(server);
     await take(WHOLE);
     const { sheets } = await take({ what: "scrapes", from: time("22:00:00"), to: time("23:59:00") });
     assert.deepEqual(sheets.at(-1).table.rows.map((row) => row[1].of), [35, 16, 21, 19].map((failed) => `${failed} of 133 scrapes failed`));
   });
 
   await context.test("a hand-written query gives no total for the brokers that happened to answer", async () => {
-    const { slug, show } = await openIncident(room);
+    const { slug, show } = await openIncident(server);
     const text = "kafka_server_replicamanager_leadercount";
-    await room.ada.run(slug, { stream: "prometheus", language: "promql", text, from: "", to: time("23:42:50"), step: "instant" });
+    await server.ada.run(slug, { stream: "prometheus", language: "promql", text, from: "", to: time("23:42:50"), step: "instant" });
     const page = await show();
     assert.deepEqual([page.leaders, page.hasTotal], [[30, 27], false]);
   });
 
   await context.test("a restart is not a stall, and the convoy's broker is named only during the convoy", async () => {
-    const { take, show } = await openIncident(room);
+    const { take, show } = await openIncident(server);
     await take({ what: "overview", ...WHOLE });
     const at = (clock) => show({ at: time(clock) });
     assert.match((await at("23:39:00")).said, /even share\. No stall shows/);
@@ -115,7 +115,7 @@ test("leadership on the Kafka recording", async (context) => {
 
   await context.test("an instant reading carries its own baseline, uptime and trend", async () => {
     for (const [clock, broker, state] of [["23:41:55", "23", "starting"], ["23:45:25", "24", "elevated"], ["23:47:00", "24", "recovering"]]) {
-      const { take } = await openIncident(room);
+      const { take } = await openIncident(server);
       await take({ to: time(clock) });
       assert.equal((await take({ what: "follower", to: time(clock) })).stateOf(`broker-${broker}`), state);
     }
@@ -123,26 +123,26 @@ test("leadership on the Kafka recording", async (context) => {
 
   await context.test("the post-mortem draws an even share only where the total is known", async () => {
     for (const [clock, expected] of [["23:39:00", ["Even share 51"]], ["23:48:00", null]]) {
-      const { slug, take } = await openIncident(room);
+      const { slug, take } = await openIncident(server);
       await take({ to: time(clock) });
-      await room.ada.send("pin", { slug, id: "E-1", pinned: "true" });
-      const html = await (await room.ada.get(`/i/${slug}/post-mortem.html`)).text();
+      await server.ada.send("pin", { slug, id: "E-1", pinned: "true" });
+      const html = await (await server.ada.get(`/i/${slug}/post-mortem.html`)).text();
       assert.match(html, /<svg[^]*broker-24/);
       assert.deepEqual(html.match(/Even share \d+/g)?.slice(0, 1) ?? null, expected);
     }
   });
 
   await context.test("describe output is dated by when it was taken, and may be large", async () => {
-    const { slug, show } = await openIncident(room);
+    const { slug, show } = await openIncident(server);
     const text = await readFile(`${RECORDING}/cli/topics-describe-1-broker23-stopped.txt`, "utf8");
-    await room.ada.send("add-paste-dated", { slug, stream: "prometheus", title: "Describe", text, taken_at: "2024-03-01 10:00" });
+    await server.ada.send("add-paste-dated", { slug, stream: "prometheus", title: "Describe", text, taken_at: "2024-03-01 10:00" });
     assert.match((await show()).said, /^1 Mar 2024 10:00:00 UTC: Not in any ISR: broker 23\. broker 24 leads 130 of 204/);
 
     const lines = Array.from({ length: 130_000 }, (_, n) => `\tTopic: parcel-events\tPartition: ${n}\tLeader: ${n % 2}\tReplicas: 0,1\tIsr: 0,1\n`);
     const body = `Topic: parcel-events\tPartitionCount: 130000\n${lines.join("")}`;
     assert.ok(body.length > 8 << 20);
-    const headers = { cookie: room.ada.cookie, "sec-fetch-site": "same-origin", "content-type": "text/plain" };
-    await fetch(`${room.address}/i/${slug}/s/prometheus/upload?name=describe.txt&taken_at=2024-03-01T11:00:00Z`, { method: "PUT", headers, body });
+    const headers = { cookie: server.ada.cookie, "sec-fetch-site": "same-origin", "content-type": "text/plain" };
+    await fetch(`${server.address}/i/${slug}/s/prometheus/upload?name=describe.txt&taken_at=2024-03-01T11:00:00Z`, { method: "PUT", headers, body });
     assert.match((await show()).said, /^1 Mar 2024 11:00:00 UTC: broker 0 leads 65000 of 130000/);
   });
 });

@@ -31,14 +31,14 @@ test("one reading compares kafka_exporter with the brokers and falls back to eit
   const [healthy, failedOver] = [[63, 145, 87], [154, null, 141]];
   const [agree, stale, noExporter, noBrokers, fewBrokers] = [0, 1, 2, 3, 4].map((step) => START + 600 * step);
   const brokers = (leaders, at) => [counts(COUNT, 'job="kafka"', leaders, at), `kafka_controller_kafkacontroller_globalpartitioncount 295 ${at}`];
-  const room = await startInquest(context, await serve([
+  const server = await startInquest(context, await serve([
     await exporterPage("0-baseline", agree), brokers(healthy, agree),
     await exporterPage("0-baseline", stale), brokers(failedOver, stale),
     brokers(failedOver, noExporter),
     await exporterPage("1-broker2-down", noBrokers),
     await exporterPage("1-broker2-down", fewBrokers), brokers([154], fewBrokers),
   ]));
-  const { take } = await openIncident(room);
+  const { take } = await openIncident(server);
   // All three brokers advertise the same host, so only the id identifies them.
   assert.equal((await take({ to: iso(agree) })).said, "1 Mar 2024 10:00:00 UTC: 3 of 3 brokers reported. broker 2 leads 145 of 295 partitions, 1.47 times an even share.");
   for (const [at, headline] of [
@@ -55,11 +55,11 @@ test("one reading compares kafka_exporter with the brokers and falls back to eit
 
 test("clusters are never merged", async (context) => {
   const labels = ["job", "namespace", "env", "instance"];
-  const room = await startInquest(context, await serve(labels.map((label) => [
+  const server = await startInquest(context, await serve(labels.map((label) => [
     partitions(`case="${label}",${label}="prod"`, [1, 1, 1, 1, 2, 3]),
     partitions(`case="${label}",${label}="stage"`, [1, 1, 2, 3, 2, 3]),
   ])));
-  const { take } = await openIncident(room);
+  const { take } = await openIncident(server);
   for (const label of labels) {
     const both = take({ to: iso(START), only: `case="${label}"` });
     if (label === "instance") assert.match((await both).said, /Not enough data.* several clusters/);
@@ -69,13 +69,13 @@ test("clusters are never merged", async (context) => {
 });
 
 test("each cluster is read under its own metric names, on a stressed source too", async (context) => {
-  const room = await startInquest(context, await serve([
+  const server = await startInquest(context, await serve([
     counts(COUNT, 'job="own"', [1, 2]),
     counts("kafka_server_ReplicaManager_Value", 'job="msk",name="LeaderCount"', [3, 4]),
     counts("kafka_server_replicamanager_total_leadercount_value", 'job="bitnami"', [5, 6]),
     counts("kafka_server_replicamanager_total_underreplicatedpartitions_value", 'job="bitnami"', [2, 1]),
   ]), "policy = { stressed = true }");
-  const { take, show } = await openIncident(room);
+  const { take, show } = await openIncident(server);
   await assert.rejects(take({ to: iso(START) }), /job is bitnami, msk, own/);
   for (const [job, leaders] of [["own", [1, 2]], ["msk", [3, 4]], ["bitnami", [5, 6]]]) {
     assert.deepEqual((await take({ to: iso(START), only: `job="${job}"` })).leaders, leaders);
@@ -93,11 +93,11 @@ test("a source that rejects regular expressions on metric names can be read", as
     }
     response.end(await (await fetch(`${prometheus.url}${request.url}${body && `?${body}`}`)).text());
   });
-  const room = await startInquest(context, { url: proxy.address, stop: proxy.close });
-  const { slug, take } = await openIncident(room);
+  const server = await startInquest(context, { url: proxy.address, stop: proxy.close });
+  const { slug, take } = await openIncident(server);
   assert.deepEqual((await take({ to: iso(START) })).leaders, [1, 2]);
   await take({ what: "scrapes", to: iso(START) });
-  assert.equal((await room.ada.answered(slug, "E-2")).what.run.progress.answered.summary.series, 4);
+  assert.equal((await server.ada.answered(slug, "E-2")).what.run.progress.answered.summary.series, 4);
 });
 
 async function startVictoriaMetrics() {

@@ -18,7 +18,7 @@ test("a level gets a history and verdicts, and can be corrected", async (context
   const findStall = (at) => STALLS.find(({ hours }) => ACTION + (hours - 0.5) * HOUR < at && at <= ACTION + hours * HOUR);
   await store.scrape('wait_seconds{job="mail"}', { start: ACTION - 40 * HOUR, end: ACTION + 3 * HOUR, step: MINUTE }, (at) => findStall(at)?.secs ?? 0.1);
   const replay = await startReplay(context, store.url, ACTION - 10 * MINUTE);
-  const { ada } = replay.room;
+  const { ada } = replay.server;
   const slug = await ada.send("open-incident", { title: "Slow mail", severity: "2", onset: "", description: "", labels: "", "sources[0]": "metrics", streams: "", solo: "on" });
   const call = (path, body) => replay.api.call(`/incidents/${slug}${path}`, body);
   const loadScreen = async () => (await ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json();

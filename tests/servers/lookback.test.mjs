@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { serveSamples } from "../browser/prometheus.mjs";
-import { FAULT, buildGroup, describeSource, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
+import { FAULT, buildGroup, describeSource, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 
 const HOUR = 60;
 const DAY = 24 * HOUR;
@@ -74,13 +74,13 @@ async function start(context, { policy, intercept } = {}) {
     if (path === "/api/v1/rules") return { groups: [{ rules }] };
     return intercept?.((form.get("end") - form.get("start")) / 60) || fetch(`${prometheus.url}${path}?${form}`);
   });
-  const room = await startAlertRoom(context, describeSource("metrics", "prometheus", source, policy));
+  const server = await startAlertServer(context, describeSource("metrics", "prometheus", source, policy));
   async function open(name, expression = `${name} > 100`, labels = {}) {
-    const slug = await room.notify(buildGroup(name, { expression, labels, started: FAULT }));
-    const view = await room.waitForEnd(slug, 90_000);
-    return { slug, view, lookback: await room.loadLookback(slug), call: (path) => room.api.call(`/incidents/${slug}${path}`) };
+    const slug = await server.notify(buildGroup(name, { expression, labels, started: FAULT }));
+    const view = await server.waitForEnd(slug, 90_000);
+    return { slug, view, lookback: await server.loadLookback(slug), call: (path) => server.api.call(`/incidents/${slug}${path}`) };
   }
-  return { room, open, openStalls: (name) => open(name, "stalls > 100", { cluster: "a", pod: "broker-0" }) };
+  return { server, open, openStalls: (name) => open(name, "stalls > 100", { cluster: "a", pod: "broker-0" }) };
 }
 
 const assertNear = (found, expected, tolerance) => assert.ok(Math.abs(found - expected) <= tolerance, `${found} is not within ${tolerance} of ${expected}`);
@@ -98,13 +98,13 @@ test("the episodes of a workload are those that outlast the rule's wait, and a g
   assertNear(lookback.normal, 21, 2);
 
   await context.test("four supporting requests keep the peaks, and are not the alert's chart", async () => {
-    const { run_links } = await shared.room.loadState(slug);
+    const { run_links } = await shared.server.loadState(slug);
     assert.equal(run_links.length, 4);
     assert.match(JSON.stringify(await call(`/evidence/${lookback.chart}`)), /"max":"?9[12]\d\b/);
     assert.match((await call("/briefing")).alert.worst, /^2[12]\d\b.*up from 2\d\b/);
   });
   await context.test("the chat's summary has them", async () => {
-    assert.match(await shared.room.chat.waitForReport(slug), /4th time since 21 Feb/);
+    assert.match(await shared.server.chat.waitForReport(slug), /4th time since 21 Feb/);
   });
 });
 
@@ -132,7 +132,7 @@ for (const [name, began, tolerance, expression] of [
     assertNear(Number((await call("/briefing")).alert.worst.match(/up from ([\d.]+)/)?.[1]), 20, 2);
     const [{ baseline }] = (await call("/analyses/changes")).scans;
     assert.ok(Date.parse(baseline.to) * 1000 < lookback.drift_began, baseline.to);
-    assert.ok((await shared.room.loadState(slug)).incident.onset > lookback.drift_began);
+    assert.ok((await shared.server.loadState(slug)).incident.onset > lookback.drift_began);
   });
 }
 

@@ -8,18 +8,18 @@ import { connectBridge, connectHttp, createToken } from "../support/agents.mjs";
 import { RECORDING, serveRecording } from "../browser/prometheus.mjs";
 import { startRoom } from "../browser/stub.mjs";
 
-let prometheus, room, agent;
+let prometheus, server, agent;
 const time = (clock) => `2026-12-24T${clock}Z`;
 const WHOLE = { from: time("23:37:40"), to: time("23:48:35") };
 
 before(async () => {
   prometheus = await serveRecording();
-  room = await startRoom(`[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "${prometheus.url}"\n`, "prometheus");
-  agent = await connectHttp(room.address, createToken(room.data, "Metrics", { incident: room.slug, stream: "prometheus" }));
+  server = await startRoom(`[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "${prometheus.url}"\n`, "prometheus");
+  agent = await connectHttp(server.address, createToken(server.data, "Metrics", { incident: server.slug, stream: "prometheus" }));
 });
 after(async () => {
   await agent?.client.close();
-  await room?.stop();
+  await server?.stop();
   await prometheus?.stop();
 });
 
@@ -145,5 +145,5 @@ test("an oversized line is marked as shortened, and can be read whole", async ()
 });
 
 test("the stdio bridge reports a refused token", async () => {
-  await assert.rejects(connectBridge(room.address, "inq_unknown"), /401.*expired or revoked/);
+  await assert.rejects(connectBridge(server.address, "inq_unknown"), /401.*expired or revoked/);
 });

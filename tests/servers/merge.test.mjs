@@ -10,8 +10,8 @@ import { buildAlert, startRelatedSite } from "../support/related.mjs";
 
 test("three groups of one outage become one incident, and a flapping alert keeps its own", async (context) => {
   const site = await startRelatedSite(context);
-  const webhook = { url: `${site.room.address}/api/v1/webhooks/alertmanager`, http_config: { authorization: { credentials: site.tokens.Ada } } };
-  const address = await startAlertmanager(context, site.room.data, webhook);
+  const webhook = { url: `${site.server.address}/api/v1/webhooks/alertmanager`, http_config: { authorization: { credentials: site.tokens.Ada } } };
+  const address = await startAlertmanager(context, site.server.data, webhook);
   const now = Date.now();
   const minutesAgo = (minutes) => new Date(now - minutes * 60_000).toISOString();
   async function send(alertname, started, ended) {
@@ -46,7 +46,7 @@ test("three groups of one outage become one incident, and a flapping alert keeps
 
   assert.deepEqual(await site.describeAlerts(errors), ["Errors fires"]);
   const statuses = Object.fromEntries((await listIncidents()).map(({ slug, status }) => [slug, status]));
-  assert.deepEqual(statuses, { [site.room.slug]: "investigating", [flapping]: "investigating", [redis]: "investigating", [errors]: "closed", [healthz]: "closed" });
+  assert.deepEqual(statuses, { [site.server.slug]: "investigating", [flapping]: "investigating", [redis]: "investigating", [errors]: "closed", [healthz]: "closed" });
 });
 
 /** Makes every write to an incident fail, and returns the function that ends this. */
@@ -65,15 +65,15 @@ test("a merge that a crash interrupts between the two incidents is finished afte
   const site = await startRelatedSite(context);
   const [errors, redis] = [await site.open("errors", buildAlert("Errors")), await site.open("redis", buildAlert("Redis"))];
   await Promise.all([errors, redis].map(site.chat.waitForReport));
-  const allowWrites = refuseWrites(site.room.data, errors);
+  const allowWrites = refuseWrites(site.server.data, errors);
   assert.ok((await site.ada.send(`/incidents/${errors}/merge`, { other: redis })).status >= 500);
   assert.deepEqual([await site.getStatus(redis), await site.describeAlerts(errors)], ["closed", ["Errors fires"]]);
-  const ended = site.room.terminate();
-  process.kill(site.room.pid, "SIGKILL");
+  const ended = site.server.terminate();
+  process.kill(site.server.pid, "SIGKILL");
   await ended;
   allowWrites();
 
-  site.connect((await site.room.startAgain()).address);
+  site.connect((await site.server.startAgain()).address);
   await until("the link", async () => (await site.listRelated(errors)).linked.length, 60_000);
   assert.deepEqual(await site.describeAlerts(errors), ["Errors fires", "Redis fires"]);
   assert.equal((await site.notify("redis", buildAlert("Redis", { ended: 600 }))).incident, errors);

@@ -37,42 +37,42 @@ function writeSamples() {
   return `${lines.join("")}# EOF\n`;
 }
 
-let prometheus, room;
+let prometheus, server;
 before(async () => {
   prometheus = await serveSamples(writeSamples());
-  room = await startRoom(describeSource("metrics", "prometheus", { address: prometheus.url }), "metrics");
+  server = await startRoom(describeSource("metrics", "prometheus", { address: prometheus.url }), "metrics");
 });
-after(() => Promise.all([room?.stop(), prometheus?.stop()]));
+after(() => Promise.all([server?.stop(), prometheus?.stop()]));
 
 const toSecs = (micros) => micros / 1e6;
 
 test("every alert that fired is listed, also for a single evaluation", async () => {
-  const { buttons, rows } = await loadPastAlerts(room.ada);
+  const { buttons, rows } = await loadPastAlerts(server.ada);
   assert.deepEqual(buttons.map(({ label }) => label.split(" ")[0]), ["QueueFull", "Relapsed", "Relapsed", "Interrupted", "TargetDown", "DiskFull", "DiskFull", "Crash", "Blip"]);
   assert.match(rows, /1 earlier time.*With WritesFail on service orders/);
-  assert.equal(toSecs((await investigate(room.ada, /^Blip/)).alert.at), BLIP);
+  assert.equal(toSecs((await investigate(server.ada, /^Blip/)).alert.at), BLIP);
 });
 
 test("an earlier time of an alert opens with its own start, end and shared labels", async () => {
-  const { buttons } = await loadPastAlerts(room.ada);
+  const { buttons } = await loadPastAlerts(server.ada);
   const earlier = buttons.findLast(({ label }) => label.startsWith("DiskFull"));
-  const { state, alert } = await investigate(room.ada, new RegExp(earlier.label));
+  const { state, alert } = await investigate(server.ada, new RegExp(earlier.label));
   assert.deepEqual([alert.at, alert.until].map(toSecs), [DISK, DISK + 20 * INTERVAL]);
   assert.deepEqual([state.incident.labels, state.incident.severity], [{ env: "prod" }, 1]);
 });
 
 test("an alert that ends with the scrapes is not called resolved", async () => {
-  const { alert } = await investigate(room.ada, /^Crash/);
+  const { alert } = await investigate(server.ada, /^Crash/);
   assert.deepEqual([toSecs(alert.at), alert.until ?? null], [CUT, null]);
 });
 
 test("an alert goes on across an outage of its source", async () => {
-  const { alert } = await investigate(room.ada, /^Interrupted/);
+  const { alert } = await investigate(server.ada, /^Interrupted/);
   assert.deepEqual([alert.at, alert.until].map(toSecs), [OUTAGE, OUTAGE + 72 * INTERVAL]);
 });
 
 test("a storm opens with the exact start, and only the labels that its alerts share", async () => {
-  const { state, alert } = await investigate(room.ada, /^TargetDown/);
+  const { state, alert } = await investigate(server.ada, /^TargetDown/);
   assert.equal(toSecs(alert.at), STORM);
   const resolved = STORM + (6 + 4) * INTERVAL;
   assert.ok(Math.abs(toSecs(alert.until) - resolved) <= INTERVAL, toTime(toSecs(alert.until)));
@@ -80,16 +80,16 @@ test("a storm opens with the exact start, and only the labels that its alerts sh
 });
 
 test("clicks at the same time lead to one incident, unless it is hidden from the user", async () => {
-  const [first, second] = await Promise.all([room.ada, room.ada].map((desk) => investigate(desk, /^DiskFull/)));
+  const [first, second] = await Promise.all([server.ada, server.ada].map((client) => investigate(client, /^DiskFull/)));
   assert.deepEqual([second.slug, toSecs(first.alert.at)], [first.slug, DISK + DAY]);
-  assert.equal((await investigate(room.ben, /^DiskFull/)).slug, first.slug);
-  await room.ada.send("set-visibility", { slug: first.slug, private: "true" });
-  assert.notEqual((await investigate(room.ben, /^DiskFull/)).slug, first.slug);
+  assert.equal((await investigate(server.ben, /^DiskFull/)).slug, first.slug);
+  await server.ada.send("set-visibility", { slug: first.slug, private: "true" });
+  assert.notEqual((await investigate(server.ben, /^DiskFull/)).slug, first.slug);
 });
 
 test("an alert that Alertmanager has delivered leads to its incident", async () => {
   const alerts = [{ status: "firing", labels: { alertname: "QueueFull", queue: "mail", region: "external" }, startsAt: toTime(PAGED) }];
-  const api = restClient(room.address, createToken(room.data, "Alerts", { user: "Ada" }));
+  const api = restClient(server.address, createToken(server.data, "Alerts", { user: "Ada" }));
   const { incident } = await api.call("/webhooks/alertmanager", { groupKey: "queues", alerts });
-  assert.equal((await investigate(room.ben, /^QueueFull/)).slug, incident);
+  assert.equal((await investigate(server.ben, /^QueueFull/)).slug, incident);
 });

@@ -10,7 +10,7 @@ import { RECORDING, serveRecording, serveSamples } from "../browser/prometheus.m
 
 /**
  * Runs one playbook. Returns whether it is suggested, and each check by its ID.
- * @param {any} room
+ * @param {any} server
  * @param {Record<string, string>} fields
  */
 async function runPlaybook({ ada, slug }, fields) {
@@ -22,20 +22,20 @@ async function runPlaybook({ ada, slug }, fields) {
 }
 
 test("subjects on the Kafka recording", async (context) => {
-  const room = await startInquest(context, await serveRecording());
+  const server = await startInquest(context, await serveRecording());
   const between = (from, to) => ({ playbook: "lock-convoy", from: `2026-12-24T${from}Z`, to: `2026-12-24T${to}Z` });
 
   await context.test("slow fetches just after broker 23 restarts are not a convoy", async () => {
-    const result = await runPlaybook(room, between("23:41:30", "23:42:15"));
+    const result = await runPlaybook(server, between("23:41:30", "23:42:15"));
     assert.equal(result.suggested, false);
     assert.match(result["follower-fetch-time"].detail, /Not counted: .*broker-23.*since the broker started/);
   });
 
   await context.test("the dumps of broker 22 say nothing about a convoy on 24", async () => {
     const body = await readFile(join(RECORDING, "dumps/hot-3-broker22.txt.gz"));
-    const headers = { cookie: room.ada.cookie, origin: room.address };
-    await fetch(`${room.address}/i/${room.slug}/s/prometheus/upload?name=dump.gz`, { method: "PUT", headers, body });
-    const result = await runPlaybook(room, between("23:43:00", "23:46:30"));
+    const headers = { cookie: server.ada.cookie, origin: server.address };
+    await fetch(`${server.address}/i/${server.slug}/s/prometheus/upload?name=dump.gz`, { method: "PUT", headers, body });
+    const result = await runPlaybook(server, between("23:43:00", "23:46:30"));
     assert.equal(result.suggested, true);
     assert.match(result["follower-fetch-time"].detail, /^broker-24/);
     assert.equal(result["lock-waiters"].status, "not_enough_data");
@@ -69,8 +69,8 @@ test("subjects, times and versions in invented metrics", async (context) => {
     series('kafka_server_app_info{env="new",instance="b1",version="3.9.1"}', () => 1),
     series('kafka_server_app_info{env="old",instance="b1",version="2.6.3"}', () => 1),
   ];
-  const room = await startInquest(context, await serveSamples(`${samples.join("")}# EOF\n`));
-  const run = (playbook, env) => runPlaybook(room, { playbook, matchers: `env="${env}"`, from: iso(start + 600), to: iso(start + 3_600) });
+  const server = await startInquest(context, await serveSamples(`${samples.join("")}# EOF\n`));
+  const run = (playbook, env) => runPlaybook(server, { playbook, matchers: `env="${env}"`, from: iso(start + 600), to: iso(start + 3_600) });
 
   await context.test("errors suggest a bad deploy only after a start of the same service", async () => {
     for (const [env, expected] of Object.entries({ same: true, other: false, earlier: false })) {

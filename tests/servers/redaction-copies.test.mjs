@@ -39,14 +39,14 @@ const countSmallBlobs = (data) => Number(runSql(data, "select count(*) from smal
 async function start(t, answer = answerSearch) {
   const source = await startSource(answer);
   t.after(() => source.close());
-  const room = await startRoom(`[[source]]\nname = "logs"\nkind = "search"\nurl = "${source.address}"\nindex = "logs-*"\ntime_field = "@timestamp"\n`, "logs");
-  t.after(() => room.stop());
-  const api = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
+  const server = await startRoom(`[[source]]\nname = "logs"\nkind = "search"\nurl = "${source.address}"\nindex = "logs-*"\ntime_field = "@timestamp"\n`, "logs");
+  t.after(() => server.stop());
+  const api = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`);
   const countBlobs = async () =>
     onPostgres
-      ? Number(runSql(room.data, "select count(distinct upload_id) from blob_chunks"))
-      : (await listFiles(room.data)).filter((path) => path.endsWith(".zst")).length + countSmallBlobs(room.data);
-  return { ...room, api, countBlobs };
+      ? Number(runSql(server.data, "select count(distinct upload_id) from blob_chunks"))
+      : (await listFiles(server.data)).filter((path) => path.endsWith(".zst")).length + countSmallBlobs(server.data);
+  return { ...server, api, countBlobs };
 }
 
 async function listFiles(folder) {
@@ -179,8 +179,8 @@ async function assertGone({ ada, api, data, slug }, texts) {
 
 test("the phrases that a pattern keeps of a secret are removed with it", async (t) => {
   const secret = "velvet otter 4417 marble canyon";
-  const room = await start(t, answerWithPattern((n) => `login retry with passphrase ${secret} for attempt ${n}`));
-  const { ada, api, slug } = room;
+  const server = await start(t, answerWithPattern((n) => `login retry with passphrase ${secret} for attempt ${n}`));
+  const { ada, api, slug } = server;
   const { id, data } = await api.call("/logs", { stream: "logs", show: "patterns", ...WINDOW });
   assert.match(await (await ada.get(`/i/${slug}/state`)).text(), /marble canyon for attempt/);
   const template = "login retry with passphrase velvet otter <*> marble canyon for attempt <*>";
@@ -190,13 +190,13 @@ test("the phrases that a pattern keeps of a secret are removed with it", async (
 
   await ada.send("redact", { slug, text: secret, why: "A passphrase." });
 
-  await assertGone(room, ["velvet otter", "marble canyon"]);
+  await assertGone(server, ["velvet otter", "marble canyon"]);
   assert.match(await (await ada.get(`/i/${slug}/state`)).text(), /New: `login retry with passphrase \[redacted\]/);
 });
 
 test("a redacted result takes along the requests that quote it", async (t) => {
-  const room = await start(t, answerWithPattern((n) => `notify customer ${NAME} about order ${n}`));
-  const { ada, api, slug } = room;
+  const server = await start(t, answerWithPattern((n) => `notify customer ${NAME} about order ${n}`));
+  const { ada, api, slug } = server;
   const { id } = await api.call("/logs", { stream: "logs", show: "patterns", ...WINDOW });
   assert.ok((await (await ada.get(`/i/${slug}/state`)).text()).includes(NAME));
   await ada.send("dismiss-lead", { slug, key: `pattern notify customer ${NAME} about order <*>` });
@@ -204,12 +204,12 @@ test("a redacted result takes along the requests that quote it", async (t) => {
   const { evidence } = await ada.send("redact", { slug, evidence: id, why: "A name." });
 
   assert.deepEqual(evidence, Object.keys((await (await ada.get(`/i/${slug}/state`)).json()).state.evidence));
-  await assertGone(room, [NAME]);
+  await assertGone(server, [NAME]);
 });
 
 test("a redacted file takes along the headlines and timeline entries made from it", async (t) => {
-  const room = await start(t);
-  const { ada, api, address, slug } = room;
+  const server = await start(t);
+  const { ada, api, address, slug } = server;
   const card = "4111111111119876";
   const body = `time,text,card\n2026-09-10T13:00:00Z,paid by ${NAME},${card}\n`;
   const uploaded = await fetch(`${address}/i/${slug}/s/logs/upload?name=cards.csv&timeline=moments`, { method: "PUT", headers: { cookie: ada.cookie }, body });
@@ -217,25 +217,25 @@ test("a redacted file takes along the headlines and timeline entries made from i
   const { id } = await api.call("/calculations", { stream: "logs", sql: "SELECT card FROM E_1" });
   await api.call("/calculations", { stream: "logs", sql: `SELECT card + 0 FROM ${id.replace("-", "_")}` });
   await api.call("/timeline", { at: WINDOW.from, text: "Our own words about E-1:1" });
-  assert.ok(await databaseContains(room.data, card));
+  assert.ok(await databaseContains(server.data, card));
 
   await ada.send("redact", { slug, evidence: "E-1", why: "Card numbers." });
 
-  await assertGone(room, [card, NAME]);
+  await assertGone(server, [card, NAME]);
   assert.match(await (await ada.get(`/i/${slug}/state`)).text(), /Our own words/);
 });
 
 test("a redacted result loses the labels in its summary", async (t) => {
   const result = PARTS.map((user, index) => ({ metric: { user }, value: [1_789_045_200, String(index + 1)] }));
-  const room = await startPrometheusRoom((_, response) => {
+  const server = await startPrometheusRoom((_, response) => {
     response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify({ status: "success", data: { resultType: "vector", result } }));
   });
-  t.after(room.stop);
-  const api = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
+  t.after(server.stop);
+  const api = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`);
   const { id } = await api.call("/queries", { stream: "prometheus", query: "logins" });
-  assert.ok(await databaseContains(room.data, PARTS[0]));
-  await room.ada.send("redact", { slug: room.slug, evidence: id, why: "Names." });
-  await assertGone({ ...room, api }, PARTS);
+  assert.ok(await databaseContains(server.data, PARTS[0]));
+  await server.ada.send("redact", { slug: server.slug, evidence: id, why: "Names." });
+  await assertGone({ ...server, api }, PARTS);
 });
 
 test("a copy that no event refers to is deleted, unless its content differs", { skip: onPostgres }, async (t) => {

@@ -11,21 +11,21 @@ import { startRoom } from "../browser/stub.mjs";
 
 const to = "2026-09-10T13:00:00Z";
 const trap = { retraction: "R-1", warning: "Always 0 for tenant Zanzibar.", replacement: "backlog", only_if_empty: true };
-let prometheus, room, home, other;
+let prometheus, server, home, other;
 
 async function openIncident(token, title) {
-  const { slug } = await restClient(room.address, token).call("/incidents", { title });
-  const agent = await connectHttp(room.address, createToken(room.data, title, { incident: slug, stream: "prometheus" }));
+  const { slug } = await restClient(server.address, token).call("/incidents", { title });
+  const agent = await connectHttp(server.address, createToken(server.data, title, { incident: slug, stream: "prometheus" }));
   const run = (query = 'max(depth{tenant="z"})') => agent.call("run_query", { query, to });
-  const send = (endpoint, fields) => room.ada.send(endpoint, { slug, ...fields });
-  return { slug, agent, run, send, person: restClient(room.address, token, `/incidents/${slug}`) };
+  const send = (endpoint, fields) => server.ada.send(endpoint, { slug, ...fields });
+  return { slug, agent, run, send, person: restClient(server.address, token, `/incidents/${slug}`) };
 }
 
 before(async () => {
   const samples = ['depth{tenant="z"} 0', 'depth{tenant="y"} 3', 'backlog{tenant="z"} 70'];
   prometheus = await serveSamples(`${samples.map((sample) => `${sample} ${Date.parse(to) / 1000}\n`).join("")}# EOF\n`);
-  room = await startRoom(`[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "${prometheus.url}"\n`, "prometheus");
-  const token = createToken(room.data, "Script", { user: "Ada" });
+  server = await startRoom(`[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "${prometheus.url}"\n`, "prometheus");
+  const token = createToken(server.data, "Script", { user: "Ada" });
   [home, other] = [await openIncident(token, "Home"), await openIncident(token, "Other")];
   for (const query of ['depth{tenant="z"}', "backlog"]) await home.run(query);
   await home.agent.call("record_finding", { text: "The queue is empty.", evidence: ["E-1"] });
@@ -33,7 +33,7 @@ before(async () => {
 });
 after(async () => {
   for (const incident of [home, other]) await incident?.agent.client.close();
-  await Promise.all([room?.stop(), prometheus?.stop()]);
+  await Promise.all([server?.stop(), prometheus?.stop()]);
 });
 
 test("a pattern must match the query that misled", async () => {
@@ -81,19 +81,19 @@ test("a redaction reaches the warnings of every incident", async () => {
   await home.send("redact", { text: "Zanzibar", why: "A customer's name." });
   for (const [incident, id] of [[home, "E-3"], [other, "E-2"]]) {
     assert.equal(await readWarning(incident, id), "Always 0 for tenant [redacted].");
-    assert.doesNotMatch(await (await room.ada.get(`/i/${incident.slug}/state`)).text(), /Zanzibar/);
+    assert.doesNotMatch(await (await server.ada.get(`/i/${incident.slug}/state`)).text(), /Zanzibar/);
   }
 });
 
 test("a restart keeps confirmed traps and loads trap files", async () => {
-  const file = join(room.data, "traps", "team.toml");
+  const file = join(server.data, "traps", "team.toml");
   await mkdir(join(file, ".."));
   await writeFile(file, '[[trap]]\nid = "team"\nwarning = "Zanzibar only."\nexplanation = ""\nexample = "depth"\ncounterexample = "up"\nrule = [{ match.metric = "depth" }]\n');
   assert.equal(inquest(["trap", "check", file]).status, 0);
   const found = inquest(["trap", "find", "--file", file, "up", "max(depth)"]);
   assert.deepEqual([found.status, found.stdout], [2, "max(depth)\n  team: Zanzibar only.\n"]);
-  await room.terminate();
-  const ada = await room.startAgain();
+  await server.terminate();
+  const ada = await server.startAgain();
   const { traps } = (await (await ada.get(`/rpc/traps?slug=${other.slug}`)).json()).view;
   assert.deepEqual(traps.slice(0, 2).map(({ warning }) => warning), ["Always 0 for tenant [redacted].", "Zanzibar only."]);
 });

@@ -35,9 +35,9 @@ const listLeads = (services) => services.filter(({ state }) => state === "stands
 test("an error share that rises fiftyfold to 1% stands out, given enough requests", async (context) => {
   const prometheus = await serveSamples(writeSamples());
   context.after(prometheus.stop);
-  const room = await startRoom(`[api]\nrequests_per_minute = 1000000\n${describeMetrics(prometheus)}`, METRICS);
-  context.after(() => room.stop());
-  const { page } = await scanStreams(room, [METRICS], WINDOW);
+  const server = await startRoom(`[api]\nrequests_per_minute = 1000000\n${describeMetrics(prometheus)}`, METRICS);
+  context.after(() => server.stop());
+  const { page } = await scanStreams(server, [METRICS], WINDOW);
   assert.deepEqual(listLeads(page.services.services), ["busy", "modest"]);
 });
 
@@ -45,9 +45,9 @@ test("a retry storm fails in two services, and neither the site's probe nor a br
   const prometheus = await serveMetrics("clinic");
   context.after(prometheus.stop);
   const [storm] = await listIncidents("clinic");
-  const room = await openFromAlert(storm, describeMetrics(prometheus));
-  context.after(() => room.stop());
-  const { order, services } = await loadServices(room);
+  const server = await openFromAlert(storm, describeMetrics(prometheus));
+  context.after(() => server.stop());
+  const { order, services } = await loadServices(server);
   assert.deepEqual(listLeads(services), ["availability", "book.clinic.example", "booking-web"]);
   assert.deepEqual(order.moved, []);
   assert.deepEqual(order.failing.map(({ service }) => service), ["booking-web", "availability"]);

@@ -13,11 +13,11 @@ import { startRoom } from "../browser/stub.mjs";
 
 /** Scans the five minutes before `end` on a server with this configuration. */
 async function scan(config, end) {
-  const room = await startRoom(config, METRICS, freezeClock(end));
+  const server = await startRoom(config, METRICS, freezeClock(end));
   try {
-    const rest = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
+    const rest = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`);
     await rest.call("/analyses/queries", { analysis: "changes", stream: METRICS, from: "now-5m", to: "now" });
-    const read = async (path) => (await room.ada.get(`/rpc/${path}slug=${room.slug}`)).json();
+    const read = async (path) => (await server.ada.get(`/rpc/${path}slug=${server.slug}`)).json();
     const { services } = await until("the end of the scan", async () => {
       const { view } = await read("changes?");
       return view.view.scans[0].status === "complete" && view;
@@ -25,7 +25,7 @@ async function scan(config, end) {
     const interpretation = await read(`interpretation?evidence=${services.interpretations[0].evidence}&`);
     return { services: services.services, interpretation };
   } finally {
-    await room.stop();
+    await server.stop();
   }
 }
 

@@ -11,7 +11,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { desk, until } from "../browser/desk.mjs";
 import { createToken, restClient } from "../support/agents.mjs";
-import { answerAsQueue, buildGroup, describeSource, startAlertRoom, startWatchedSource } from "../support/alerts.mjs";
+import { answerAsQueue, buildGroup, describeSource, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 import { startService } from "./service.mjs";
 
 const { privateKey, publicKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
@@ -92,7 +92,7 @@ test("an empty key set is logged as a missing signing key", async () => {
 async function openRestrictedIncident(context, ageSecs = 60) {
   const source = await startWatchedSource(context, answerAsQueue);
   const oidc = `[sign_in.oidc]\nissuer = "${issuer}"\nclient_id = "inquest"\nca_file = "${join(folder, "provider.pem")}"\nsource_groups.metrics = ["staff"]\n`;
-  const site = await startAlertRoom(context, describeSource("metrics", "prometheus", source) + oidc);
+  const site = await startAlertServer(context, describeSource("metrics", "prometheus", source) + oidc);
   const member = await openSession(site.address, { sub: "cleo", name: "Cleo" });
   const api = restClient(site.address, createToken(site.data, "Staff alerts", { user: "Cleo" }));
   const { incident: slug } = await api.call("/webhooks/alertmanager", buildGroup("Backlog", { started: Math.floor(Date.now() / 1000) - ageSecs }));

@@ -3,19 +3,19 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { until } from "../browser/desk.mjs";
-import { recordFindings, startIdleRoom, upload } from "../support/load.mjs";
+import { recordFindings, startIdleServer, upload } from "../support/load.mjs";
 import { databaseContains, runSql } from "../support/operator.mjs";
 
-let room, ada;
+let server, ada;
 before(async () => {
-  room = await startIdleRoom();
-  ada = room.ada;
-  await upload(room, "readings", "high");
-  await recordFindings(room, 1, 3);
-  await ada.send("write-stand", { slug: room.slug, text: "The key swordfish leaked, see F-2." });
-  await ada.send("write-paragraph", { slug: room.slug, text: 'Reading "swordfish" \\ größer.' });
+  server = await startIdleServer();
+  ada = server.ada;
+  await upload(server, "readings", "high");
+  await recordFindings(server, 1, 3);
+  await ada.send("write-stand", { slug: server.slug, text: "The key swordfish leaked, see F-2." });
+  await ada.send("write-paragraph", { slug: server.slug, text: 'Reading "swordfish" \\ größer.' });
 });
-after(() => room?.stop());
+after(() => server?.stop());
 
 const read = async (path) => (await ada.get(`/rpc/${path}`)).json();
 const search = async (text) => (await read(`search?text=${text}`)).hits;
@@ -23,10 +23,10 @@ const readAll = async () => [(await read("incident-page")).incidents, await sear
 
 /** A server saves outdated summaries when it starts. */
 async function restart() {
-  await room.terminate();
-  ada = await room.startAgain();
+  await server.terminate();
+  ada = await server.startAgain();
   const current = "select count(*) from summaries join ledgers using (ledger_id) where seq = last_seq and build <> 'other'";
-  await until("a current summary", () => runSql(room.data, current) === "1");
+  await until("a current summary", () => runSql(server.data, current) === "1");
 }
 
 test("after a restart, the list and search give the same results without loading the incident", async () => {
@@ -36,29 +36,29 @@ test("after a restart, the list and search give the same results without loading
   await restart();
   assert.deepEqual(await readAll(), expected);
   assert.match(await (await ada.get("/metrics")).text(), /^inquest_rooms_bytes 0$/m);
-  assert.equal(await (await ada.get(`/i/${room.slug}/E-1/raw`)).text(), "high");
+  assert.equal(await (await ada.get(`/i/${server.slug}/E-1/raw`)).text(), "high");
 });
 
 test("what another build stored is replaced", async () => {
   const expected = await readAll();
-  runSql(room.data, "update summaries set build = 'other', blobs = '[]', summary = replace(summary, 'leaked', 'wrong')");
-  runSql(room.data, "update previews set preview = replace(preview, 'agrees', 'wrong')");
+  runSql(server.data, "update summaries set build = 'other', blobs = '[]', summary = replace(summary, 'leaked', 'wrong')");
+  runSql(server.data, "update previews set preview = replace(preview, 'agrees', 'wrong')");
   assert.deepEqual(await readAll(), expected);
   await restart();
   assert.deepEqual(await readAll(), expected);
-  assert.equal(await (await ada.get(`/i/${room.slug}/E-1/raw`)).text(), "high");
+  assert.equal(await (await ada.get(`/i/${server.slug}/E-1/raw`)).text(), "high");
 });
 
 test("a new event shows at once in the previews of older items", async () => {
   assert.equal((await search("F-3"))[0].chip.cited_by, 0);
-  await recordFindings({ ...room, ada }, 4, 4);
+  await recordFindings({ ...server, ada }, 4, 4);
   assert.equal((await search("F-3"))[0].chip.cited_by, 1);
   assert.equal((await read("incident-page")).incidents[0].row.findings_live, 4);
 });
 
 test("a redaction erases the stored summary and previews", async () => {
-  for (const query of ["select summary from summaries", "select preview from previews"]) assert.match(runSql(room.data, query), /swordfish/);
-  await ada.send("redact", { slug: room.slug, text: "swordfish", why: "A key." });
-  assert.equal(await databaseContains(room.data, "swordfish"), false);
+  for (const query of ["select summary from summaries", "select preview from previews"]) assert.match(runSql(server.data, query), /swordfish/);
+  await ada.send("redact", { slug: server.slug, text: "swordfish", why: "A key." });
+  assert.equal(await databaseContains(server.data, "swordfish"), false);
   assert.doesNotMatch(JSON.stringify(await readAll()), /swordfish/);
 });

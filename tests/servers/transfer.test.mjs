@@ -153,16 +153,16 @@ test("a read-only database can be verified and backed up", async (t) => {
 
 test("an unfinished import neither spoils a backup nor pauses a source, and can be completed after a restore", async (t) => {
   const [work, data, database] = [await scratchFolder(t), await unpackFixture(t, "data"), postgres.createDatabase()];
-  const room = await startPrometheusRoom((_, response) => response.end());
-  t.after(() => room.stop());
-  const { slug } = room;
-  await room.ada.send("set-source-mode", { slug, source: "prometheus", mode: "paused", why: "Slow." });
-  await room.ada.send("add-paste", { slug, stream: "prometheus", title: "About swordfish", text: "swordfish" });
-  await room.ada.send("redact", { slug, text: "swordfish", why: "A key." });
+  const instance = await startPrometheusRoom((_, response) => response.end());
+  t.after(() => instance.stop());
+  const { slug } = instance;
+  await instance.ada.send("set-source-mode", { slug, source: "prometheus", mode: "paused", why: "Slow." });
+  await instance.ada.send("add-paste", { slug, stream: "prometheus", title: "About swordfish", text: "swordfish" });
+  await instance.ada.send("redact", { slug, text: "swordfish", why: "A key." });
   const bundle = join(work, "bundle.json");
-  succeed(["export", slug, "--format", "json", "--out", bundle, "--data", room.data]);
+  succeed(["export", slug, "--format", "json", "--out", bundle, "--data", instance.data]);
   async function loadSourcesPage(folder, flags) {
-    const server = await serve(t, [...flags, "--config", join(room.data, "inquest.toml")], folder);
+    const server = await serve(t, [...flags, "--config", join(instance.data, "inquest.toml")], folder);
     const page = await (await (await signIn(server.address, "Ada", PASSWORD)).get("/admin/sources")).text();
     await server.stop();
     return page;

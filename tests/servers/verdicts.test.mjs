@@ -88,21 +88,21 @@ async function startSite(now) {
   const config = `[api]\nrequests_per_minute = 1000000\n[alerts]\nfirst_pass = true\n[[source]]\nname = "metrics"\nkind = "prometheus"\nurl = "${prometheus.url}"\n`;
   const toClock = (secs) => freezeClock(toTime(ACTION + secs).replace(".000", ""));
   const clock = toClock(now);
-  const room = await startRoom(config, "metrics", clock);
-  const token = createToken(room.data, "Alerts", { user: "Ada" });
+  const server = await startRoom(config, "metrics", clock);
+  const token = createToken(server.data, "Alerts", { user: "Ada" });
   async function open(job, expression, started) {
     const group = buildGroup(job, { expression, labels: { job }, started: ACTION + started, base: prometheus.url });
-    const { incident: slug } = await restClient(room.address, token).call("/webhooks/alertmanager", group);
-    await until("the first look", async () => !(await (await room.ada.get(`/rpc/overview-alert?slug=${slug}`)).json()).is_running, 120_000);
-    return { ...restClient(room.address, token, `/incidents/${slug}`), slug };
+    const { incident: slug } = await restClient(server.address, token).call("/webhooks/alertmanager", group);
+    await until("the first look", async () => !(await (await server.ada.get(`/rpc/overview-alert?slug=${slug}`)).json()).is_running, 120_000);
+    return { ...restClient(server.address, token, `/incidents/${slug}`), slug };
   }
   /** Returns a client of the incident on the restarted server. */
   async function restartAt(later, slug) {
-    await room.terminate();
+    await server.terminate();
     Object.assign(clock, toClock(later));
-    return restClient((await room.startAgain()).address, token, `/incidents/${slug}`);
+    return restClient((await server.startAgain()).address, token, `/incidents/${slug}`);
   }
-  return { open, restartAt, stop: room.stop };
+  return { open, restartAt, stop: server.stop };
 }
 
 for (const [stage, now] of Object.entries({ early: 170, final: 900 })) {

@@ -7,7 +7,7 @@ import { startAlertmanager } from "../support/live.mjs";
 import { until } from "../browser/desk.mjs";
 import { startRoom, startSource } from "../browser/stub.mjs";
 
-let room, chat, token, api;
+let server, chat, token, api;
 const [messages, requested] = [[], []];
 
 /** A queue that fills at 09:55, and whose alert fires five minutes later. */
@@ -33,35 +33,35 @@ before(async () => {
     messages.push(JSON.parse(body).text);
     response.end("ok");
   });
-  room = await startRoom(`[api]\nrequests_per_minute = 1000000\n[alerts]\nfirst_pass = true\n[webhook]\nurl = "${chat.address}/hook"\n[[source]]\nname = "metrics"\nkind = "prometheus"\nnotes = "Queues are named after teams."\nurl = "${chat.address}"\n`, "metrics");
-  token = createToken(room.data, "Alerts", { user: "Ada" });
-  api = restClient(room.address, token);
+  server = await startRoom(`[api]\nrequests_per_minute = 1000000\n[alerts]\nfirst_pass = true\n[webhook]\nurl = "${chat.address}/hook"\n[[source]]\nname = "metrics"\nkind = "prometheus"\nnotes = "Queues are named after teams."\nurl = "${chat.address}"\n`, "metrics");
+  token = createToken(server.data, "Alerts", { user: "Ada" });
+  api = restClient(server.address, token);
 });
 after(async () => {
-  await room?.stop();
+  await server?.stop();
   chat?.close();
 });
 
 test("status changes and retractions reach the chat in order, as plain text", async () => {
-  const { call } = restClient(room.address, token, `/incidents/${room.slug}`);
+  const { call } = restClient(server.address, token, `/incidents/${server.slug}`);
   for (const text of ["full", "empty"]) await call("/evidence", { stream: "metrics", title: "df", text });
   await call("/findings", { stream: "metrics", text: "The disk is full.", evidence: ["E-1"] });
   await call("/retractions", { claim: "F-1", refuted_by: ["E-2"], reason: "Wrong host, <!channel> & all." });
   await call("/status", { status: "mitigated" });
   await until("three messages", () => messages.length >= 3);
   const news = ["opened as SEV2", 'F-1 was retracted: "The disk is full."\nWrong host, &lt;!channel&gt; &amp; all.', "status changed to mitigated"];
-  assert.deepEqual(messages, news.map((text) => `<${room.address}/i/${room.slug}|Under test>: ${text}`));
+  assert.deepEqual(messages, news.map((text) => `<${server.address}/i/${server.slug}|Under test>: ${text}`));
 });
 
 test("a conclusion reaches the chat in its author's words", async () => {
-  await api.call(`/incidents/${room.slug}/findings`, { stream: "metrics", text: "The disk is empty.", evidence: ["E-2"], meaning: "cause" });
-  await room.ada.send("mark-root-cause", { slug: room.slug, hypothesis: "H-1", conclusion: "A cleanup removed the queue." });
+  await api.call(`/incidents/${server.slug}/findings`, { stream: "metrics", text: "The disk is empty.", evidence: ["E-2"], meaning: "cause" });
+  await server.ada.send("mark-root-cause", { slug: server.slug, hypothesis: "H-1", conclusion: "A cleanup removed the queue." });
   await until("the conclusion", () => messages.some((text) => text.endsWith(": root cause: A cleanup removed the queue.")));
 });
 
 test("a real Alertmanager opens an incident and ends the alert on its timeline", async (context) => {
-  const webhook = { url: `${room.address}/api/v1/webhooks/alertmanager`, http_config: { authorization: { credentials: token } } };
-  const address = await startAlertmanager(context, room.data, webhook);
+  const webhook = { url: `${server.address}/api/v1/webhooks/alertmanager`, http_config: { authorization: { credentials: token } } };
+  const address = await startAlertmanager(context, server.data, webhook);
   const alert = { labels: { alertname: "Errors", severity: "critical" }, annotations: { summary: "Checkout fails" }, startsAt: "2024-03-01T10:00:00Z" };
   const send = (body) => fetch(`${address}/api/v2/alerts`, { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify([body]) });
   const listIncidents = async () => (await api.call("/incidents")).items.filter(({ title }) => title === "Checkout fails");
@@ -89,7 +89,7 @@ test("only an alert that begins after the resolution opens another incident", as
   assert.equal((await notify("firing", new Date().toISOString())).incident, "lag-2");
 });
 
-const read = async (path) => (await room.ada.get(path)).text();
+const read = async (path) => (await server.ada.get(path)).text();
 const findReport = (slug) => until("the first look", () => messages.find((text) => text.includes(`/i/${slug}|`) && text.includes("first look")));
 
 test("a storm of notifications gets one first look, with the rule from the source", async () => {
@@ -114,12 +114,12 @@ test("without an expression the onset is the alert's start, and a script is no r
 test("a person who picks a firing alert gets the same pass", async () => {
   const [[name, alert]] = JSON.parse(await read("/rpc/firing-alerts"));
   assert.deepEqual([name, JSON.parse(alert)[0].startsAt], ["Backlog (metrics)", "2024-03-01T10:00:00Z"]);
-  const slug = await room.ada.send("start-incident", { title: "Picked", severity: "2", onset: "", description: "", labels: "", "sources[0]": "metrics", private: "false", alert });
+  const slug = await server.ada.send("start-incident", { title: "Picked", severity: "2", onset: "", description: "", labels: "", "sources[0]": "metrics", private: "false", alert });
   assert.match(await findReport(slug), /Impact began 09:55:00 UTC/);
 });
 
 test("a source's notes are on its page and in its agent's instructions", async () => {
-  assert.match(await read(`/i/${room.slug}/s/metrics`), /<p class="meta">Queues are named after teams/);
-  const agent = restClient(room.address, createToken(room.data, "Agent", { incident: "managed", stream: "metrics" }), "/incidents/managed");
+  assert.match(await read(`/i/${server.slug}/s/metrics`), /<p class="meta">Queues are named after teams/);
+  const agent = restClient(server.address, createToken(server.data, "Agent", { incident: "managed", stream: "metrics" }), "/incidents/managed");
   assert.match(JSON.stringify(await agent.call("/instructions")), /Queues are named after teams/);
 });

@@ -11,11 +11,11 @@ import { startRoom } from "../browser/stub.mjs";
 /** Starts Inquest before the tests of a group. The returned object then has `scan` and `rest`. */
 function useSource(serve) {
   const session = {};
-  let prometheus, room;
+  let prometheus, server;
   before(async () => {
     prometheus = await serve();
-    room = await startRoom(describeMetrics(prometheus), METRICS);
-    session.rest = restClient(room.address, createToken(room.data, "Scan", { user: "Ada" }), `/incidents/${room.slug}`);
+    server = await startRoom(describeMetrics(prometheus), METRICS);
+    session.rest = restClient(server.address, createToken(server.data, "Scan", { user: "Ada" }), `/incidents/${server.slug}`);
     session.scan = async (fields) => {
       await session.rest.call("/analyses/queries", { analysis: "changes", stream: METRICS, ...fields });
       return until("the scan", async () => {
@@ -25,7 +25,7 @@ function useSource(serve) {
     };
   });
   after(async () => {
-    await room?.stop();
+    await server?.stop();
     await prometheus?.stop();
   });
   return session;

@@ -6,18 +6,18 @@ import { get } from "node:http";
 import process from "node:process";
 import { text } from "node:stream/consumers";
 import { test } from "node:test";
-import { openIncident, runConcurrently, startIdleRoom, upload } from "../support/load.mjs";
+import { openIncident, runConcurrently, startIdleServer, upload } from "../support/load.mjs";
 
 const LOADS = Number(process.env.INQUEST_PAGE_LOADS ?? 1_000);
 const CLIENTS = 32;
 const LOADS_PER_WRITE = 25;
 
 test(`${LOADS} page loads from ${CLIENTS} clients during writes all succeed`, async (t) => {
-  const room = await startIdleRoom();
-  t.after(() => room.stop());
-  const { slug } = room;
-  const other = await openIncident(room, "Another");
-  await upload(room, "note.txt", "The broker is slow.");
+  const server = await startIdleServer();
+  t.after(() => server.stop());
+  const { slug } = server;
+  const other = await openIncident(server, "Another");
+  await upload(server, "note.txt", "The broker is slow.");
   const pages = [
     [`/i/${slug}`, "Overview · Under test"],
     [`/i/${slug}/E-1`, "E-1 · Under test"],
@@ -30,7 +30,7 @@ test(`${LOADS} page loads from ${CLIENTS} clients during writes all succeed`, as
 
   async function load([path, title], { cookie }) {
     // Much cheaper than `fetch`, which would compete with the server for the processor.
-    const [response] = await once(get(room.address + path, { headers: { cookie } }), "response");
+    const [response] = await once(get(server.address + path, { headers: { cookie } }), "response");
     const html = await text(response);
     assert.equal(response.statusCode, 200, path);
     assert.ok(html.includes(`${title} · Inquest</title>`), `${path} has its own title`);
@@ -42,8 +42,8 @@ test(`${LOADS} page loads from ${CLIENTS} clients during writes all succeed`, as
     while (started < LOADS) {
       const number = started++;
       // This write replaces the previous one, so the pages do not grow.
-      if (number % LOADS_PER_WRITE === 0) await room.ada.send("set-update-due", { slug, at: `now+${number + 1}m` });
-      await load(pages[number % pages.length], client % 2 ? room.ada : room.ben);
+      if (number % LOADS_PER_WRITE === 0) await server.ada.send("set-update-due", { slug, at: `now+${number + 1}m` });
+      await load(pages[number % pages.length], client % 2 ? server.ada : server.ben);
     }
   });
 });

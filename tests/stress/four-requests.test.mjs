@@ -17,13 +17,13 @@ const TIMEOUT = { timeout: 240_000 };
 const list = (count, build) => Array.from({ length: count }, (_, index) => build(index));
 const sendJson = (response, body) => response.writeHead(200, { "content-type": "application/json" }).end(body);
 
-function connect(t, room) {
-  t.after(room.stop);
-  return restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
+function connect(t, server) {
+  t.after(server.stop);
+  return restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`);
 }
 
-async function measure(t, room, work) {
-  t.diagnostic(`${Math.round(await watchMemory(room.pid, work))} MiB at the peak`);
+async function measure(t, server, work) {
+  t.diagnostic(`${Math.round(await watchMemory(server.pid, work))} MiB at the peak`);
 }
 
 /** A gzip file of Zipkin's spans over 20 minutes, with a trace of ten on each line. `name` gives each span's operation. */
@@ -36,31 +36,31 @@ function buildTraces(spans, name = (span) => `get ${span % 10}`) {
 }
 
 async function startWithTraces(t, file) {
-  const room = await startPrometheusRoom((_, response) => response.writeHead(404).end());
-  const rest = connect(t, room);
-  await upload(room, "traces.json.gz", file);
-  return { room, rest };
+  const server = await startPrometheusRoom((_, response) => response.writeHead(404).end());
+  const rest = connect(t, server);
+  await upload(server, "traces.json.gz", file);
+  return { server, rest };
 }
 
 test("four comparisons of more spans than are read", TIMEOUT, async (t) => {
-  const { room, rest } = await startWithTraces(t, buildTraces(4 * MAX_SPANS));
+  const { server, rest } = await startWithTraces(t, buildTraces(4 * MAX_SPANS));
   async function compare() {
     const { warnings } = await rest.call("/analyses/traces?evidence=E-1");
     assert.match(warnings.join(" "), /Only the first 500,000 spans were read/);
   }
-  await measure(t, room, runConcurrently(4, compare));
+  await measure(t, server, runConcurrently(4, compare));
 });
 
 test("a comparison, a calculation, a number check and an export of spans that all have different names", TIMEOUT, async (t) => {
-  const { room, rest } = await startWithTraces(t, buildTraces(MAX_SPANS, (span) => `get /orders/${span}`));
+  const { server, rest } = await startWithTraces(t, buildTraces(MAX_SPANS, (span) => `get /orders/${span}`));
   const stream = "prometheus";
   const work = [
     rest.call("/analyses/traces?evidence=E-1"),
     rest.call("/calculations", { stream, sql: "SELECT count(*) FROM E_1" }).then(({ data }) => assert.match(JSON.stringify(data), new RegExp(`\\b${MAX_SPANS}\\b`))),
     rest.call("/findings", { stream, text: "The request in E-1:7 took 41 ms.", evidence: ["E-1"] }),
-    room.ada.get(`/i/${room.slug}/post-mortem.html`),
+    server.ada.get(`/i/${server.slug}/post-mortem.html`),
   ];
-  await measure(t, room, Promise.all(work));
+  await measure(t, server, Promise.all(work));
 });
 
 /** Runs four searches that find 10,000 hits with `fields`, and returns their results. */
@@ -70,15 +70,15 @@ async function searchFourTimes(t, fields) {
   assert.ok(body.length > 0.9 * MAX_RESPONSE_BYTES && body.length <= MAX_RESPONSE_BYTES, `${body.length} bytes`);
   const source = await startSource((_, response, request) => sendJson(response, request.includes("request") ? body : "{}"));
   t.after(source.close);
-  const room = await startRoom(`[[source]]\nname = "logs"\nkind = "search"\nurl = "${source.address}"\nindex = "logs"\n`, "logs");
-  const rest = connect(t, room);
+  const server = await startRoom(`[[source]]\nname = "logs"\nkind = "search"\nurl = "${source.address}"\nindex = "logs"\n`, "logs");
+  const rest = connect(t, server);
   async function search(index) {
     let result = await rest.call("/queries", { stream: "logs", language: "lucene", query: `request ${index}` });
     while (result.outcome === "pending") result = await rest.call(`/evidence/${result.id}`);
     return result;
   }
   const results = runConcurrently(4, search);
-  await measure(t, room, results);
+  await measure(t, server, results);
   return results;
 }
 
@@ -103,17 +103,17 @@ test("four lists of 60,000 firing alerts share one fetch", TIMEOUT, async (t) =>
   const rules = list(60, (rule) => ({ type: "alerting", name: `Rule${rule}`, query: "up == 0", duration: 300, labels: {}, alerts: list(1_000, buildAlert) }));
   const body = JSON.stringify({ status: "success", data: { groups: [{ name: "pods", rules }] } });
   let fetches = 0;
-  const room = await startPrometheusRoom((request, response) => {
+  const server = await startPrometheusRoom((request, response) => {
     if (!request.url.startsWith("/api/v1/rules")) return response.writeHead(404).end();
     fetches += 1;
     return sendJson(response, body);
   });
-  t.after(room.stop);
+  t.after(server.stop);
   async function listAlerts() {
-    const listed = await (await room.ada.get("/rpc/firing-alerts")).json();
+    const listed = await (await server.ada.get("/rpc/firing-alerts")).json();
     const { labels, annotations } = buildAlert(0);
     assert.deepEqual([listed.length, JSON.parse(listed[0][1])[0]], [60, { labels, annotations, startsAt: "2026-09-10T13:05:00Z" }]);
   }
-  await measure(t, room, runConcurrently(4, listAlerts));
+  await measure(t, server, runConcurrently(4, listAlerts));
   assert.equal(fetches, 1);
 });

@@ -51,12 +51,12 @@ async function createRepository(folder) {
 test("the heaviest work stays within 1 GiB and fails no write in another incident", { timeout: 300_000 }, async (t) => {
   const repository = await scratchFolder(t);
   await createRepository(repository);
-  const room = await startRoom(`[api]\nrequests_per_minute = 1000000\n[[source]]\nname = "${CODE}"\nkind = "git"\nurl = "${repository}"\n`, CODE);
-  t.after(() => room.stop());
-  const token = createToken(room.data, "Script", { user: "Ada" });
+  const server = await startRoom(`[api]\nrequests_per_minute = 1000000\n[[source]]\nname = "${CODE}"\nkind = "git"\nurl = "${repository}"\n`, CODE);
+  t.after(() => server.stop());
+  const token = createToken(server.data, "Script", { user: "Ada" });
   async function openIncident(title) {
-    const slug = await room.ada.send("open-incident", { title, severity: "3", onset: "", description: "", labels: "", "sources[0]": CODE, streams: FILES, solo: "on" });
-    const rest = restClient(room.address, token, `/incidents/${slug}`);
+    const slug = await server.ada.send("open-incident", { title, severity: "3", onset: "", description: "", labels: "", "sources[0]": CODE, streams: FILES, solo: "on" });
+    const rest = restClient(server.address, token, `/incidents/${slug}`);
     return { ...rest, slug, upload: async (name, text) => (await rest.call(`/streams/${FILES}/files?name=${name}`, text)).id };
   }
   const [heavy, other] = [await openIncident("Heavy work"), await openIncident("Ordinary work")];
@@ -80,11 +80,11 @@ test("the heaviest work stays within 1 GiB and fails no write in another inciden
   async function queryGit(query) {
     const { id } = await heavy.call("/queries", { stream: CODE, query, wait_secs: 50 });
     // It may fail because the file is too large, but it has to end.
-    await room.ada.answered(heavy.slug, id);
+    await server.ada.answered(heavy.slug, id);
   }
   async function search(task) {
     const request = { method: "POST", headers: { authorization: `Bearer ${token}` }, body: JSON.stringify({ file: searched, ...task }), signal: leave.signal };
-    const response = await fetch(`${room.address}/api/v1/incidents/${heavy.slug}/logs`, request);
+    const response = await fetch(`${server.address}/api/v1/incidents/${heavy.slug}/logs`, request);
     const [status, body] = [response.status, await response.json()];
     if (status !== 200) assert.match(body.detail, /took more than/, `${task.show}: ${body.detail}`);
   }
@@ -103,10 +103,10 @@ test("the heaviest work stays within 1 GiB and fails no write in another inciden
       await other.call("/note", { text: `Round ${round} began.` });
       const id = await other.upload(`round-${round}.txt`, `Round ${round} has the password secret-${round}-word.\n`);
       await other.call("/findings", { stream: FILES, text: `Round ${round} has a file.`, evidence: [id] });
-      await room.ada.send("redact", { slug: other.slug, text: `secret-${round}-word`, why: "A password." });
+      await server.ada.send("redact", { slug: other.slug, text: `secret-${round}-word`, why: "A password." });
     }
   }
-  const peak = await watchMemory(room.pid, Promise.all([searches, otherWork, writeMeanwhile()]));
+  const peak = await watchMemory(server.pid, Promise.all([searches, otherWork, writeMeanwhile()]));
   t.diagnostic(`${Math.round(peak)} MiB at the peak, and ${rounds} rounds of writes`);
   assert.ok(peak > 0, "the memory could not be read");
 });

@@ -5,44 +5,44 @@ import { Buffer } from "node:buffer";
 import { readFile, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, test } from "node:test";
-import { MAX_FILE_BYTES, buildFile, download, readPeakMemory, runConcurrently, startIdleRoom, upload } from "../support/load.mjs";
+import { MAX_FILE_BYTES, buildFile, download, readPeakMemory, runConcurrently, startIdleServer, upload } from "../support/load.mjs";
 
 const MEMORY_LIMIT_MIB = 320;
 
-let room;
+let server;
 beforeEach(async () => {
-  room = await startIdleRoom();
+  server = await startIdleServer();
 });
-afterEach(() => room.stop());
+afterEach(() => server.stop());
 
-const read = async (path) => (await room.ada.get(`/i/${room.slug}/${path}`)).text();
+const read = async (path) => (await server.ada.get(`/i/${server.slug}/${path}`)).text();
 
 async function assertBoundedMemory(limit = MEMORY_LIMIT_MIB) {
-  const peak = await readPeakMemory(room);
+  const peak = await readPeakMemory(server);
   assert.ok(peak < limit, `the server took ${peak} MiB`);
 }
 
 for (const format of ["csv", "json"]) {
   test(`concurrent readers see the row count of a 32 MiB ${format} file in bounded memory`, async () => {
     const { text, rows } = buildFile(format, MAX_FILE_BYTES);
-    await upload(room, `large.${format}`, text);
+    await upload(server, `large.${format}`, text);
     for (const html of await runConcurrently(2, () => read("s/prometheus"))) assert.ok(html.includes(`${rows} entries`));
     await assertBoundedMemory();
   });
 }
 
 test("a JSON file with millions of values and no entries is shown in bounded memory", async () => {
-  await read(await upload(room, "dump.json", `{"samples":[${"0,".repeat(8_000_000)}0]}`));
+  await read(await upload(server, "dump.json", `{"samples":[${"0,".repeat(8_000_000)}0]}`));
   await assertBoundedMemory();
 });
 
 test("downloads that wait for their readers hold little memory", async () => {
-  await upload(room, "large.bin", Buffer.alloc(MAX_FILE_BYTES, 0xff));
-  const headers = { cookie: room.ada.cookie, "accept-encoding": "identity" };
-  const start = (index) => fetch(`${room.address}/i/${room.slug}/${index % 2 ? "post-mortem.json" : "E-1/raw"}`, { headers });
+  await upload(server, "large.bin", Buffer.alloc(MAX_FILE_BYTES, 0xff));
+  const headers = { cookie: server.ada.cookie, "accept-encoding": "identity" };
+  const start = (index) => fetch(`${server.address}/i/${server.slug}/${index % 2 ? "post-mortem.json" : "E-1/raw"}`, { headers });
   const waiting = await runConcurrently(16, start);
   assert.ok(waiting.every((response) => response.ok));
-  assert.equal(await download(room, `/i/${room.slug}/E-1/raw`), MAX_FILE_BYTES);
+  assert.equal(await download(server, `/i/${server.slug}/E-1/raw`), MAX_FILE_BYTES);
   await Promise.all(waiting.map((response) => response.body.cancel()));
   // Streaming peaks between 250 and 340 MiB. Buffering either kind of download would add 256.
   await assertBoundedMemory(448);
@@ -51,15 +51,15 @@ test("downloads that wait for their readers hold little memory", async () => {
 test("downloads of several chunks are complete", async () => {
   const { text, rows } = buildFile("log", 500_000);
   const files = [text, "x".repeat(3 * 2 ** 17), "short"];
-  for (const file of files) assert.equal(await read(`${await upload(room, "file", file)}/raw`), file);
+  for (const file of files) assert.equal(await read(`${await upload(server, "file", file)}/raw`), file);
   const { bodies } = JSON.parse(await read("post-mortem.json"));
   assert.deepEqual(bodies.map((body) => body.bytes), files.map((file) => Buffer.from(file).toString("base64")));
   assert.equal(await read("E-1/table.csv"), `time,fields,message\n${text.replaceAll("Z ", "Z,,")}\n`, `${rows} rows`);
 });
 
 test("the download of a damaged file fails", async () => {
-  await upload(room, "file", buildFile("log", 500_000).text);
-  const folder = join(room.data, "bodies");
+  await upload(server, "file", buildFile("log", 500_000).text);
+  const folder = join(server.data, "bodies");
   for (const name of (await readdir(folder, { recursive: true })).filter((name) => name.endsWith(".json"))) {
     const facts = JSON.parse(await readFile(join(folder, name), "utf8"));
     await writeFile(join(folder, name), JSON.stringify({ ...facts, sha256: "0".repeat(64) }));
@@ -69,14 +69,14 @@ test("the download of a damaged file fails", async () => {
 });
 
 test("a redaction removes a cached result, chart and list row", async () => {
-  const { slug } = room;
-  await upload(room, "describe.txt", "Topic: hunter2pass\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\n");
-  await room.ada.send("write-stand", { slug, text: "hunter2pass has leaked" });
+  const { slug } = server;
+  await upload(server, "describe.txt", "Topic: hunter2pass\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\n");
+  await server.ada.send("write-stand", { slug, text: "hunter2pass has leaked" });
   const showsSecret = () =>
-    Promise.all(["/", `/i/${slug}/E-1`].map(async (path) => (await (await room.ada.get(path)).text()).includes("hunter2pass")));
+    Promise.all(["/", `/i/${slug}/E-1`].map(async (path) => (await (await server.ada.get(path)).text()).includes("hunter2pass")));
   assert.deepEqual(await showsSecret(), [true, true]);
   await read("E-1/chart.json");
-  await room.ada.send("redact", { slug, text: "hunter2pass", evidence: "", why: "A password" });
+  await server.ada.send("redact", { slug, text: "hunter2pass", evidence: "", why: "A password" });
   assert.deepEqual(await showsSecret(), [false, false]);
   await assert.rejects(read("E-1/chart.json"), /404/);
 });

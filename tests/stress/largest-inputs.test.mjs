@@ -92,7 +92,7 @@ const NOTES = {
   seeded: fill(list(3_000, () => pick(["> ", "- ", "1. ", ">"]), "") + "x\n", pick(["y\n", "|y|\n", "*y*\n"]), "", NOTE_CHARS),
 };
 
-let folder, room, source, token;
+let folder, server, source, token;
 
 /** Finds nothing. A search probe is told that only `match_all` has documents. */
 function answer(request, response, body) {
@@ -112,22 +112,22 @@ before(async () => {
   await writeFile(process.env.INQUEST_BIN, script, { mode: 0o755 });
   source = await startSource(answer);
   const describe = (name, kind) => `[[source]]\nname = "${name}"\nkind = "${kind}"\nurl = "${source.address}"\n`;
-  room = await startRoom(`${describe("metrics", "prometheus")}${describe("logs", "search")}index = "logs"\n`, "metrics");
-  token = createToken(room.data, "Script", { user: "Ada" });
+  server = await startRoom(`${describe("metrics", "prometheus")}${describe("logs", "search")}index = "logs"\n`, "metrics");
+  token = createToken(server.data, "Script", { user: "Ada" });
 });
 after(async () => {
   source?.close();
-  await room?.stop();
+  await server?.stop();
   await rm(folder, { recursive: true, force: true });
 });
 
 async function openIncident(title, name) {
-  const slug = await room.ada.send("open-incident", { title, severity: "3", onset: "", description: "", labels: "", "sources[0]": name, streams: "", solo: "on" });
-  return { slug, rest: restClient(room.address, token, `/incidents/${slug}`) };
+  const slug = await server.ada.send("open-incident", { title, severity: "3", onset: "", description: "", labels: "", "sources[0]": name, streams: "", solo: "on" });
+  return { slug, rest: restClient(server.address, token, `/incidents/${slug}`) };
 }
 
 async function assertBoundedMemory() {
-  const peak = await readPeakMemory(room);
+  const peak = await readPeakMemory(server);
   assert.ok(peak < MEMORY_LIMIT_MIB, `the server took ${peak} MiB`);
 }
 
@@ -135,12 +135,12 @@ async function assertBoundedMemory() {
 async function diagnose(language, shape, query) {
   const stream = language === "promql" ? "metrics" : "logs";
   const { slug, rest } = await openIncident(`${language} ${shape}`, stream);
-  const warnings = await room.ada.send("check-draft", { slug, language, text: query });
+  const warnings = await server.ada.send("check-draft", { slug, language, text: query });
   assert.ok(JSON.stringify(warnings).length < 10 * QUERY_CHARS);
   await rest.call("/queries", { stream, language, query });
   const response = await rest.send("/evidence/E-1/diagnosis", {});
   // The query, four probes and a correction.
-  assert.ok((await download(room, `/i/${slug}/state`)) < 10 * QUERY_CHARS);
+  assert.ok((await download(server, `/i/${slug}/state`)) < 10 * QUERY_CHARS);
   await assertBoundedMemory();
   return response;
 }
@@ -168,7 +168,7 @@ for (const [shape, text] of Object.entries(NOTES)) {
     const [markdown, ...otherExports] = ["md", "html", "tar"].map((format) => `/i/${slug}/post-mortem.${format}?${ALL_APPENDICES}`);
     const preview = `/rpc/post-mortem-preview?slug=${slug}&${ALL_APPENDICES}`;
     const paths = [`/i/${slug}`, `/i/${slug}/post-mortem`, preview, markdown, ...otherExports];
-    const measure = () => Promise.all(paths.map((path) => download(room, path)));
+    const measure = () => Promise.all(paths.map((path) => download(server, path)));
     const empty = await measure();
     await rest.call("/note", { text });
     const growth = (await measure()).map((bytes, index) => bytes - empty[index]);
@@ -181,10 +181,10 @@ for (const [shape, text] of Object.entries(NOTES)) {
 test("a screenshot that a note repeats is not copied into the export each time", async () => {
   const { slug, rest } = await openIncident("Repeated screenshot", "metrics");
   const image = Buffer.concat([Buffer.from("89504e470d0a1a0a", "hex"), Buffer.alloc(2 ** 20)]);
-  const headers = { cookie: room.ada.cookie, "sec-fetch-site": "same-origin", "content-type": "image/png" };
-  assert.ok((await fetch(`${room.address}/i/${slug}/s/metrics/upload?name=a.png&kind=picture`, { method: "PUT", headers, body: image })).ok);
+  const headers = { cookie: server.ada.cookie, "sec-fetch-site": "same-origin", "content-type": "image/png" };
+  assert.ok((await fetch(`${server.address}/i/${slug}/s/metrics/upload?name=a.png&kind=picture`, { method: "PUT", headers, body: image })).ok);
   await rest.call("/note", { text: fill("", "![](E-1)", "", NOTE_CHARS) });
-  const bytes = await download(room, `/i/${slug}/post-mortem.html?${ALL_APPENDICES}`);
+  const bytes = await download(server, `/i/${slug}/post-mortem.html?${ALL_APPENDICES}`);
   assert.ok(bytes > image.length && bytes < 5 * image.length, `${bytes} bytes`);
   await assertBoundedMemory();
 });

@@ -77,18 +77,18 @@ export async function startChat(context) {
 }
 
 /** A server with `sources` (TOML), of which one is called "metrics". `ada` sends the alerts. */
-export async function startAlertRoom(context, sources, env) {
+export async function startAlertServer(context, sources, env) {
   const chat = await startChat(context);
-  const room = await startRoom(`${chat.config}${sources}`, "metrics", env);
+  const server = await startRoom(`${chat.config}${sources}`, "metrics", env);
   let isRestarted = false;
   context.after(() => {
     // Otherwise it would wait for the requests that a test holds.
-    if (!isRestarted) process.kill(room.pid, "SIGKILL");
-    return room.stop();
+    if (!isRestarted) process.kill(server.pid, "SIGKILL");
+    return server.stop();
   });
-  const api = restClient(room.address, createToken(room.data, "Alerts", { user: "Ada" }));
+  const api = restClient(server.address, createToken(server.data, "Alerts", { user: "Ada" }));
   const site = {
-    ...room,
+    ...server,
     chat,
     api,
     notify: async (group) => (await api.call("/webhooks/alertmanager", group)).incident,
@@ -107,14 +107,14 @@ export async function startAlertRoom(context, sources, env) {
     },
     async restart(signal) {
       isRestarted = true;
-      const ended = room.terminate();
-      if (signal === "SIGKILL") process.kill(room.pid, signal);
+      const ended = server.terminate();
+      if (signal === "SIGKILL") process.kill(server.pid, signal);
       await ended;
-      site.ada = await room.startAgain();
+      site.ada = await server.startAgain();
     },
     signInAsAdministrator() {
-      assert.equal(inquest(["user", "add", "Root", "--admin", "--data", room.data], room.password).status, 0);
-      return signIn(room.address, "Root", room.password);
+      assert.equal(inquest(["user", "add", "Root", "--admin", "--data", server.data], server.password).status, 0);
+      return signIn(server.address, "Root", server.password);
     },
   };
   return site;

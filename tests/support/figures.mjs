@@ -133,10 +133,10 @@ function listFigures({ view, services }) {
 }
 
 /** Asserts that all figures of a page with one complete scan are right, and returns them. */
-export async function checkFigures(prometheus, room, { slug, page }) {
+export async function checkFigures(prometheus, server, { slug, page }) {
   const [{ evidence, status, windows: scanned }] = page.view.scans;
   assert.equal(status, "complete");
-  const [report] = (await (await room.ada.get(`/i/${slug}/${evidence}/raw`)).text()).split("\n", 1);
+  const [report] = (await (await server.ada.get(`/i/${slug}/${evidence}/raw`)).text()).split("\n", 1);
   const toSeconds = ({ start, end }) => ({ start: start / 1e6, end: end / 1e6 });
   const grid = { baseline: toSeconds(scanned.baseline), window: toSeconds(scanned.incident), step: JSON.parse(report).step_secs };
   const figures = listFigures(page);

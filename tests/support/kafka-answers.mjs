@@ -25,14 +25,14 @@ export const INCIDENTS = {
 };
 
 export async function openIncident(context, { alert, cutoff }, sources) {
-  const room = await openFromAlert({ blind_cutoff: at(cutoff), webhook: JSON.parse(await sample(alert)) }, sources);
-  context.after(() => room.stop());
-  return room;
+  const server = await openFromAlert({ blind_cutoff: at(cutoff), webhook: JSON.parse(await sample(alert)) }, sources);
+  context.after(() => server.stop());
+  return server;
 }
 
 /** Checks the briefing and the overview against the incident. Returns the briefing's `lines` and the overview's `text`. */
-export async function checkFirstScreen(room, { titles, playbook }) {
-  const { leads } = await room.rest.call("/briefing");
+export async function checkFirstScreen(server, { titles, playbook }) {
+  const { leads } = await server.rest.call("/briefing");
   const { changed = [], moved = [], failing = [] } = leads.order;
   const lines = [...moved, ...failing];
   const own = lines.filter(({ title }) => !title.endsWith(": Logs"));
@@ -43,8 +43,8 @@ export async function checkFirstScreen(room, { titles, playbook }) {
   assert.match(leads.summary, titles[0]);
   assert.doesNotMatch(JSON.stringify(changed), /Setting /);
 
-  const { leads: html } = await (await room.ada.get(`/rpc/overview-first-screen?slug=${room.slug}`)).json();
-  for (const { page } of own) assert.ok(html.includes(`href="/i/${room.slug}/${page.replaceAll("&", "&amp;")}"`), page);
+  const { leads: html } = await (await server.ada.get(`/rpc/overview-first-screen?slug=${server.slug}`)).json();
+  for (const { page } of own) assert.ok(html.includes(`href="/i/${server.slug}/${page.replaceAll("&", "&amp;")}"`), page);
   assert.doesNotMatch(html + leads.caution, /within noise|before the last outage|analyses are incomplete/);
   return { lines, text: html.replaceAll(/<[^>]+>/g, "") };
 }

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { startSource } from "../browser/stub.mjs";
 import { findFirst } from "../browser/support.mjs";
-import { describeSource, startAlertRoom } from "./alerts.mjs";
+import { describeSource, startAlertServer } from "./alerts.mjs";
 
 const REQUEST_INTERVAL_MS = 50;
 
@@ -90,6 +90,6 @@ export async function startLiveSite(context, timing) {
   const alertmanager = await startAlertmanager(context, folder, { url: relay.address });
   const prometheus = await startPrometheus(context, folder, { shop: shop.address, alertmanager, ...timing });
   context.after(() => [relay.close(), rmSync(folder, { recursive: true })]);
-  site = await startAlertRoom(context, describeSource("metrics", "prometheus", { address: prometheus }));
+  site = await startAlertServer(context, describeSource("metrics", "prometheus", { address: prometheus }));
   return Object.assign(site, { shop, prometheus });
 }

@@ -5,7 +5,7 @@ import { hydrated } from "../browser/demo.mjs";
 import { sample, startPrometheusRoom } from "../browser/stub.mjs";
 import { openPage } from "../browser/support.mjs";
 
-/** @typedef {Awaited<ReturnType<typeof startPrometheusRoom>>} Room */
+/** @typedef {Awaited<ReturnType<typeof startPrometheusRoom>>} Server */
 
 const QUIET_MS = 500;
 
@@ -14,13 +14,13 @@ export const MAX_FILE_BYTES = 32 * 2 ** 20;
 
 /**
  * Starts a server with one incident, for callers that run no query.
- * @returns {Promise<Room>}
+ * @returns {Promise<Server>}
  */
-export const startIdleRoom = () => startPrometheusRoom((_, response) => response.end());
+export const startIdleServer = () => startPrometheusRoom((_, response) => response.end());
 
 /**
  * Starts a server with one incident, whose source answers every query with the same few series.
- * @returns {Promise<Room>}
+ * @returns {Promise<Server>}
  */
 export async function startQueryRoom() {
   const body = await sample("prometheus2/09-up.json");
@@ -29,18 +29,18 @@ export async function startQueryRoom() {
 
 /**
  * Runs different instant queries, and waits for the last result.
- * @param {Room} room
+ * @param {Server} server
  * @param {number} first the number of the incident's next evidence
  * @param {number} last
  * @returns {Promise<void>}
  */
-export async function runQueries(room, first, last) {
+export async function runQueries(server, first, last) {
   for (let number = first; number <= last; number += 1) {
-    const fields = { slug: room.slug, stream: "prometheus", language: "promql", text: `up{job!="${number}"}`, from: "now-5m", to: "now", step: "instant" };
+    const fields = { slug: server.slug, stream: "prometheus", language: "promql", text: `up{job!="${number}"}`, from: "now-5m", to: "now", step: "instant" };
     // A full queue refuses the query.
-    while ((await room.ada.send("run-query", fields)).is !== "in_line") await room.ada.answered(room.slug, `E-${number - 1}`);
+    while ((await server.ada.send("run-query", fields)).is !== "in_line") await server.ada.answered(server.slug, `E-${number - 1}`);
   }
-  await room.ada.answered(room.slug, `E-${last}`);
+  await server.ada.answered(server.slug, `E-${last}`);
 }
 
 /**
@@ -75,11 +75,11 @@ export async function listDownloads(browser, url, signIn) {
 
 /**
  * @param {import("playwright-core").Browser} browser
- * @param {Room} room
+ * @param {Server} server
  * @returns {Promise<number>} the uncompressed bytes of everything but code that opening the incident downloads
  */
-export async function measureOpeningData(browser, room) {
-  const downloads = await listDownloads(browser, `${room.address}/i/${room.slug}`, (context) => room.enter(context, room.ada));
+export async function measureOpeningData(browser, server) {
+  const downloads = await listDownloads(browser, `${server.address}/i/${server.slug}`, (context) => server.enter(context, server.ada));
   return downloads.filter(({ isCode }) => !isCode).reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
@@ -93,39 +93,39 @@ export async function measureOpeningData(browser, room) {
 export const runConcurrently = (count, task) => Promise.all(Array.from({ length: count }, (_, index) => task(index)));
 
 /**
- * @param {Room} room
+ * @param {Server} server
  * @param {string} title
  * @returns {Promise<string>} the incident's slug
  */
-export const openIncident = (room, title) =>
-  room.ada.send("open-incident", { title, severity: "3", onset: "", description: "", labels: "", streams: "people", solo: "on" });
+export const openIncident = (server, title) =>
+  server.ada.send("open-incident", { title, severity: "3", onset: "", description: "", labels: "", streams: "people", solo: "on" });
 
 /**
- * Uploads a file to the room's stream.
- * @param {Room} room
+ * Uploads a file to the server's stream.
+ * @param {Server} server
  * @param {string} name
  * @param {string | Buffer} body
  * @returns {Promise<string>} the evidence's ID
  */
-export async function upload(room, name, body) {
-  const url = `${room.address}/i/${room.slug}/s/prometheus/upload?${new URLSearchParams({ name })}`;
-  const response = await fetch(url, { method: "PUT", headers: { cookie: room.ada.cookie, "sec-fetch-site": "same-origin" }, body });
+export async function upload(server, name, body) {
+  const url = `${server.address}/i/${server.slug}/s/prometheus/upload?${new URLSearchParams({ name })}`;
+  const response = await fetch(url, { method: "PUT", headers: { cookie: server.ada.cookie, "sec-fetch-site": "same-origin" }, body });
   const text = await response.text();
   if (!response.ok) throw new Error(`upload of ${name}: ${response.status} ${text}`);
   return text.split("\n")[0];
 }
 
 /**
- * Records findings that cite E-1 in the room's stream. Four of five also cite the previous finding.
- * @param {Room} room
+ * Records findings that cite E-1 in the server's stream. Four of five also cite the previous finding.
+ * @param {Server} server
  * @param {number} first the number of the incident's next finding
  * @param {number} last
  * @returns {Promise<void>}
  */
-export async function recordFindings(room, first, last) {
+export async function recordFindings(server, first, last) {
   for (let number = first; number <= last; number += 1) {
     const text = number % 5 === 1 ? `Reading ${number} is high.` : `Reading ${number} agrees with F-${number - 1}.`;
-    await room.ada.send("record-finding", { slug: room.slug, stream: "prometheus", text, evidence: "E-1", question: "", severity: "", observed: "" });
+    await server.ada.send("record-finding", { slug: server.slug, stream: "prometheus", text, evidence: "E-1", question: "", severity: "", observed: "" });
   }
 }
 
@@ -148,12 +148,12 @@ export function buildFile(format, bytes) {
 
 /**
  * Downloads a path without keeping it.
- * @param {Room} room
+ * @param {Server} server
  * @param {string} path
  * @returns {Promise<number>} its size in bytes
  */
-export async function download(room, path) {
-  const response = await fetch(room.address + path, { headers: { cookie: room.ada.cookie, "accept-encoding": "identity" } });
+export async function download(server, path) {
+  const response = await fetch(server.address + path, { headers: { cookie: server.ada.cookie, "accept-encoding": "identity" } });
   if (!response.ok) throw new Error(`${path}: ${response.status}`);
   let bytes = 0;
   for await (const chunk of response.body) bytes += chunk.length;
@@ -161,9 +161,9 @@ export async function download(room, path) {
 }
 
 /**
- * @param {{ pid?: number }} room
+ * @param {{ pid?: number }} server
  * @returns {Promise<number>} the server's peak resident memory in MiB
  */
-export async function readPeakMemory(room) {
-  return Number((await readFile(`/proc/${room.pid}/status`, "utf8")).match(/VmHWM:\s+(\d+)/)[1]) / 1024;
+export async function readPeakMemory(server) {
+  return Number((await readFile(`/proc/${server.pid}/status`, "utf8")).match(/VmHWM:\s+(\d+)/)[1]) / 1024;
 }

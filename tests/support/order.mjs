@@ -69,13 +69,13 @@ export function listEvents(order) {
 }
 
 /** What the page What changed gets. */
-async function loadChanges(room) {
-  return (await (await room.ada.get(`/rpc/changes?slug=${room.slug}`)).json()).view;
+async function loadChanges(server) {
+  return (await (await server.ada.get(`/rpc/changes?slug=${server.slug}`)).json()).view;
 }
 
 /** The rows and the order of events. */
-export async function loadServices(room) {
-  return (await loadChanges(room)).services;
+export async function loadServices(server) {
+  return (await loadChanges(server)).services;
 }
 
 /** Runs in the page. The text of each answer that it shows without scrolling, by key. */
@@ -99,19 +99,19 @@ export function listBaseline({ services, view }) {
 
 /** Opens the incident from its alert. Returns the `events` on its first screen, those of the `baseline`, and the `seconds` that the first look took. */
 export async function lookAtOverview(browser, incident, sources) {
-  const room = await openFromAlert(incident, sources);
+  const server = await openFromAlert(incident, sources);
   try {
-    const changes = await loadChanges(room);
+    const changes = await loadChanges(server);
     const { context, page } = await openPage(browser, { viewport: VIEWPORT });
-    await room.enter(context, room.ada);
-    await page.goto(`${room.address}/i/${room.slug}`);
+    await server.enter(context, server.ada);
+    await page.goto(`${server.address}/i/${server.slug}`);
     const texts = await page.evaluate(readVisible);
     const screen = await measureScreen(page);
     await context.close();
     const shown = listEvents(changes.services.order).filter((event) => texts[event.key] && !event.page?.includes("playbook"));
-    return { events: shown.map((event) => ({ ...event, text: texts[event.key] })), baseline: listBaseline(changes), screen, seconds: room.seconds };
+    return { events: shown.map((event) => ({ ...event, text: texts[event.key] })), baseline: listBaseline(changes), screen, seconds: server.seconds };
   } finally {
-    await room.stop();
+    await server.stop();
   }
 }
 

@@ -3,9 +3,9 @@
 import { until } from "../browser/desk.mjs";
 
 /** Waits until no source is being read. Adds the `buttons`, each with its `label` and the `alert` that it sends. */
-export async function loadPastAlerts(desk) {
+export async function loadPastAlerts(client) {
   const list = await until("the whole list of alerts", async () => {
-    const found = await (await desk.get("/rpc/past-alerts")).json();
+    const found = await (await client.get("/rpc/past-alerts")).json();
     return !found.is_reading && found;
   });
   const buttons = [...list.rows.matchAll(/value="([^"]*)" aria-label="Investigate ([^"]*)"/g)];
@@ -13,11 +13,11 @@ export async function loadPastAlerts(desk) {
 }
 
 /** Presses the first button whose label matches. Returns the incident's `slug`, its `state` and the times of its `alert`. */
-export async function investigate(desk, pattern) {
-  const { buttons } = await loadPastAlerts(desk);
+export async function investigate(client, pattern) {
+  const { buttons } = await loadPastAlerts(client);
   const button = buttons.find(({ label }) => pattern.test(label));
   if (!button) throw new Error(`no ${pattern} among: ${buttons.map(({ label }) => label).join("; ")}`);
-  const slug = await desk.send("open-past-alert", { alert: button.alert });
-  const { state } = await (await desk.get(`/i/${slug}/state`)).json();
+  const slug = await client.send("open-past-alert", { alert: button.alert });
+  const { state } = await (await client.get(`/i/${slug}/state`)).json();
   return { slug, state, alert: Object.values(state.moments).find(({ kind }) => kind === "alert").occurred };
 }

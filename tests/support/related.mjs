@@ -16,13 +16,13 @@ export function buildAlert(name, { started = 300, ended, labels = {} } = {}) {
 /** `keys` are further lines of the table `[alerts]`. */
 export async function startRelatedSite(context, keys = "", { firstLook = true } = {}) {
   const [chat, source] = await Promise.all([startChat(context), startWatchedSource(context, answerAsQueue)]);
-  const room = await startRoom(chat.config.replace("first_pass = true", `first_pass = ${firstLook}\n${keys}`) + describeSource("metrics", "prometheus", source), "metrics");
-  context.after(() => room.stop());
-  const tokens = Object.fromEntries(["Ada", "Ben"].map((user) => [user, createToken(room.data, user, { user })]));
+  const server = await startRoom(chat.config.replace("first_pass = true", `first_pass = ${firstLook}\n${keys}`) + describeSource("metrics", "prometheus", source), "metrics");
+  context.after(() => server.stop());
+  const tokens = Object.fromEntries(["Ada", "Ben"].map((user) => [user, createToken(server.data, user, { user })]));
   let administrator;
   let blips = 0;
   const site = {
-    room,
+    server,
     chat,
     tokens,
     connect(address) {
@@ -32,8 +32,8 @@ export async function startRelatedSite(context, keys = "", { firstLook = true } 
     notify: (groupKey, ...alerts) => site.ada.call("/webhooks/alertmanager", { groupKey, alerts }),
     open: async (groupKey, ...alerts) => (await site.notify(groupKey, ...alerts)).incident,
     async remove(slug) {
-      if (!administrator) inquest(["user", "add", "Root", "--admin", "--data", room.data], room.password);
-      administrator ??= signIn(room.address, "Root", room.password);
+      if (!administrator) inquest(["user", "add", "Root", "--admin", "--data", server.data], server.password);
+      administrator ??= signIn(server.address, "Root", server.password);
       await (await administrator).send("delete-incident", { slug, confirmation: slug });
     },
     waitForClosing: (slug) => until(`${slug} to close`, async () => (await site.ada.call("/incidents?limit=1"), await site.getStatus(slug)) === "closed", 60_000),
@@ -58,6 +58,6 @@ export async function startRelatedSite(context, keys = "", { firstLook = true } 
     },
     describeAlerts: async (slug) => (await site.listAlerts(slug)).map(({ name, isFiring }) => `${name} ${isFiring ? "fires" : "resolved"}`),
   };
-  site.connect(room.address);
+  site.connect(server.address);
   return site;
 }

@@ -44,9 +44,9 @@ export function listNotifications(groupKey, spells) {
 
 /** A server that reads the Prometheus at `address`, and whose clock stands at `start`. `keys` are further lines of the table `[alerts]`. */
 export async function startReplay(context, address, start, keys = "") {
-  let room;
+  let server;
   // The server must end before its clock is removed.
-  context.after(() => room?.stop());
+  context.after(() => server?.stop());
   const [clock, chat] = [await createClock(context), await startChat(context)];
   const agenda = [];
   let now = start;
@@ -57,8 +57,8 @@ export async function startReplay(context, address, start, keys = "") {
     return shifting;
   }
   await setClock(start);
-  room = await startRoom(chat.config.replace("[alerts]", `[alerts]\n${keys}`) + describeSource("metrics", "prometheus", { address }), "metrics", clock.env);
-  const api = restClient(room.address, createToken(room.data, "Alerts", { user: "Ada", budget: 100_000 }));
+  server = await startRoom(chat.config.replace("[alerts]", `[alerts]\n${keys}`) + describeSource("metrics", "prometheus", { address }), "metrics", clock.env);
+  const api = restClient(server.address, createToken(server.data, "Alerts", { user: "Ada", budget: 100_000 }));
 
   function follow(notifications, actionTimes = []) {
     let slug;
@@ -69,7 +69,7 @@ export async function startReplay(context, address, start, keys = "") {
       const { incident } = await api.call("/webhooks/alertmanager", body);
       if (slug) return assert.equal(incident, slug, "the notification went to another incident");
       slug = incident;
-      await until(`the first look of ${slug}`, async () => !(await (await room.ada.get(`/rpc/overview-alert?slug=${slug}`)).json()).is_running, WAIT_MS);
+      await until(`the first look of ${slug}`, async () => !(await (await server.ada.get(`/rpc/overview-alert?slug=${slug}`)).json()).is_running, WAIT_MS);
     }
     agenda.push(...notifications.map(({ at, body }) => ({ at, run: () => notify(body) })));
     agenda.push(...actionTimes.map((at) => ({ at, run: () => call("/actions", { text: "An action", done_at: toTime(at) }) })));
@@ -79,7 +79,7 @@ export async function startReplay(context, address, start, keys = "") {
       slug: () => slug,
       loadEffect,
       listMessages,
-      loadFirstScreen: async () => (await room.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json(),
+      loadFirstScreen: async () => (await server.ada.get(`/rpc/overview-first-screen?slug=${slug}`)).json(),
       hear: (pattern) => until(`the message ${pattern} about ${slug}`, () => listMessages().find((text) => pattern.test(text)), WAIT_MS),
       measure: (action) => call(`/actions/${action}/measurement`, {}).then(() => loadEffect(action)),
       /** The briefing's alert. A reading that a jump of the clock has overtaken is renewed only if the clock moves again. */
@@ -96,7 +96,7 @@ export async function startReplay(context, address, start, keys = "") {
 
   return {
     api,
-    room,
+    server,
     now: () => now,
     /** Schedules an incident's notifications and actions, and returns the incident. */
     follow,

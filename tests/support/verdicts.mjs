@@ -25,14 +25,14 @@ export async function testRecording(recording) {
     test(`${recording}, ${incident.id}: only the real fix reads as a recovery`, async (context) => {
       const metrics = await serveMetrics(recording);
       context.after(() => metrics.stop());
-      const room = await openFromAlert({ ...incident, blind_cutoff: toTime(toSecs(incident.end) + DUE_SECS) }, describeMetrics(metrics));
-      context.after(() => room.stop());
+      const server = await openFromAlert({ ...incident, blind_cutoff: toTime(toSecs(incident.end) + DUE_SECS) }, describeMetrics(metrics));
+      context.after(() => server.stop());
       const mitigation = incident.mitigation ?? incident.other_events?.find(({ what }) => what.startsWith("Mitigation"));
       const actions = [mitigation, incident.fix].filter(Boolean);
-      for (const { time } of actions) await room.rest.call("/actions", { text: "An action", done_at: time });
+      for (const { time } of actions) await server.rest.call("/actions", { text: "An action", done_at: time });
       const waitForEffect = (index) =>
         until(`the verdict on A-${index + 1}`, async () => {
-          const { effect } = await room.rest.call(`/items/A-${index + 1}`);
+          const { effect } = await server.rest.call(`/items/A-${index + 1}`);
           return effect.verdict && effect;
         });
       const effects = await Promise.all(actions.map((_, index) => waitForEffect(index)));

@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { performance } from "node:perf_hooks";
 import { createToken, restClient } from "../../tests/support/agents.mjs";
 import { until } from "../../tests/browser/desk.mjs";
-import { startIdleRoom } from "../../tests/support/load.mjs";
+import { startIdleServer } from "../../tests/support/load.mjs";
 import { METRICS, describeMetrics, serveMetrics } from "../../tests/browser/recordings.mjs";
 import { sample, startRoom } from "../../tests/browser/stub.mjs";
 
@@ -41,12 +41,12 @@ async function measureResolution(api, count) {
 export async function measureFirstPass(report) {
   const webhook = JSON.parse(String(await sample("tickets/alert-2.json")));
   const prometheus = await serveMetrics("tickets");
-  const room = await startRoom(`${describeMetrics(prometheus)}[alerts]\nfirst_pass = true\n`, METRICS);
+  const server = await startRoom(`${describeMetrics(prometheus)}[alerts]\nfirst_pass = true\n`, METRICS);
   try {
-    const api = restClient(room.address, createToken(room.data, "Alerts", { user: "Ada" }));
+    const api = restClient(server.address, createToken(server.data, "Alerts", { user: "Ada" }));
     const start = performance.now();
     const { incident } = await api.call("/webhooks/alertmanager", webhook);
-    const load = async () => (await room.ada.get(`/rpc/overview-alert?slug=${incident}`)).json();
+    const load = async () => (await server.ada.get(`/rpc/overview-alert?slug=${incident}`)).json();
     await until("the end of the first look", async () => !(await load()).is_running, 120_000);
     const seconds = (performance.now() - start) / 1000;
     const { leads, skipped } = await load();
@@ -55,13 +55,13 @@ export async function measureFirstPass(report) {
     const times = [];
     for (let round = 0; round < OVERVIEW_LOADS; round += 1) {
       const asked = performance.now();
-      await (await room.ada.get(`/rpc/overview-page?slug=${incident}`)).arrayBuffer();
+      await (await server.ada.get(`/rpc/overview-page?slug=${incident}`)).arrayBuffer();
       times.push(performance.now() - asked);
     }
     const median = times.toSorted((one, other) => one - other)[Math.floor(OVERVIEW_LOADS / 2)] ?? NaN;
     report("overview after a first look, median", median, "ms");
   } finally {
-    await room.stop();
+    await server.stop();
     await prometheus.stop();
   }
 }
@@ -71,12 +71,12 @@ export async function measureFirstPass(report) {
  * @returns {Promise<void>}
  */
 export async function measureAlerts(report) {
-  const room = await startIdleRoom();
+  const server = await startIdleServer();
   try {
-    const api = restClient(room.address, createToken(room.data, "Alerts", { user: "Ada" }));
+    const api = restClient(server.address, createToken(server.data, "Alerts", { user: "Ada" }));
     const [small, large] = [await measureResolution(api, 500), await measureResolution(api, 5_000)];
     report(`resolve 5,000 alerts (${small.toFixed(0)} ms for 500)`, large, "ms");
   } finally {
-    await room.stop();
+    await server.stop();
   }
 }

@@ -48,10 +48,10 @@ async function withServer(prometheus, measure) {
     response.writeHead(answer.status, { "content-type": "application/json" }).end(content);
   };
   const proxy = await startSource(forward);
-  const room = await startRoom(`[[source]]\nname = "metrics"\nkind = "prometheus"\nurl = "${proxy.address}"\n`, "metrics");
+  const server = await startRoom(`[[source]]\nname = "metrics"\nkind = "prometheus"\nurl = "${proxy.address}"\n`, "metrics");
   try {
-    usage.pid = room.pid;
-    const rest = restClient(room.address, createToken(room.data, "Bench", { user: "Ada" }), `/incidents/${room.slug}`);
+    usage.pid = server.pid;
+    const rest = restClient(server.address, createToken(server.data, "Bench", { user: "Ada" }), `/incidents/${server.slug}`);
     await measure(async (fields) => {
       await rest.call("/analyses/queries", { analysis: "changes", stream: "metrics", ...fields });
       for (; ; await sleep(100)) {
@@ -60,7 +60,7 @@ async function withServer(prometheus, measure) {
       }
     }, usage);
   } finally {
-    await room.stop();
+    await server.stop();
     proxy.close();
     await prometheus.stop();
   }

@@ -32,10 +32,10 @@ const TIMED_ROUNDS = 5;
 async function timeFirstPass(lab, incident) {
   const times = [];
   for (let round = 0; round < TIMED_ROUNDS; round += 1) {
-    const room = await openFromAlert(incident, lab.sources);
-    await room.stop();
-    if (room.alert.skipped.length > 0) throw new Error(`${incident.title}: ${room.alert.skipped.join(" ")}`);
-    times.push(room.seconds);
+    const server = await openFromAlert(incident, lab.sources);
+    await server.stop();
+    if (server.alert.skipped.length > 0) throw new Error(`${incident.title}: ${server.alert.skipped.join(" ")}`);
+    times.push(server.seconds);
   }
   return times.toSorted((one, other) => one - other)[Math.floor(TIMED_ROUNDS / 2)] ?? NaN;
 }

@@ -11,13 +11,13 @@ import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { until } from "../../tests/browser/desk.mjs";
 import { serveSamples } from "../../tests/browser/prometheus.mjs";
-import { buildGroup, describeSource, startAlertRoom } from "../../tests/support/alerts.mjs";
+import { buildGroup, describeSource, startAlertServer } from "../../tests/support/alerts.mjs";
 import { readPeakMemory } from "../../tests/support/load.mjs";
 import { follow, quantile } from "./cluster.mjs";
 import { GOALS, printFigure } from "./goals.mjs";
 
 /** @typedef {import("./goals.mjs").Report} Report */
-/** @typedef {Awaited<ReturnType<typeof startAlertRoom>>} Site */
+/** @typedef {Awaited<ReturnType<typeof startAlertServer>>} Site */
 /** @typedef {{ slug: string, viewers: EventEmitter[] }} Incident A viewer emits the marker of each write that reaches it. */
 
 const VIEWERS = 5;
@@ -177,7 +177,7 @@ export async function measureFollowing(reportAll, count = 200, seconds = 60) {
   const cleanups = [prometheus.stop];
   try {
     const context = { after: (/** @type {() => Promise<void>} */ cleanup) => cleanups.unshift(cleanup) };
-    const site = await startAlertRoom(context, describeSource("metrics", "prometheus", { address: prometheus.url }));
+    const site = await startAlertServer(context, describeSource("metrics", "prometheus", { address: prometheus.url }));
     const incidents = [];
     const waits = [];
     for (let service = 0; service < count; service += 1) {

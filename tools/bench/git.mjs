@@ -68,9 +68,9 @@ export async function measureGit(report) {
   const git = (command, input) => execFileSync("git", ["-C", folder, ...command.split(" ")], { input });
   git("init --quiet --bare --initial-branch=main");
   git("fast-import --quiet", generateHistory());
-  const room = await startRoom(`[[source]]\nname = "code"\nkind = "git"\nurl = "${folder}"\npolicy.timeout_secs = 50\n`, "code");
+  const server = await startRoom(`[[source]]\nname = "code"\nkind = "git"\nurl = "${folder}"\npolicy.timeout_secs = 50\n`, "code");
   try {
-    const rest = restClient(room.address, createToken(room.data, "Bench", { user: "Ada" }), `/incidents/${room.slug}`);
+    const rest = restClient(server.address, createToken(server.data, "Bench", { user: "Ada" }), `/incidents/${server.slug}`);
     /** @type {(query: string) => Promise<{ outcome: string, error?: { cause: string } }>} */
     const run = (query) => rest.call("/queries", { stream: "code", query });
     assert.equal((await run("show v1")).outcome, "value");
@@ -82,7 +82,7 @@ export async function measureGit(report) {
     const cut = await time(async () => assert.match((await run("show large")).error?.cause ?? "", /larger than/), 5);
     report("a 50 MB diff is cut off", cut, "ms");
   } finally {
-    await room.stop();
+    await server.stop();
     await rm(folder, { recursive: true });
   }
 }

@@ -49,7 +49,7 @@ function generateSamples(election) {
 }
 
 /**
- * @param {Awaited<ReturnType<typeof startRoom>>} room
+ * @param {Awaited<ReturnType<typeof startRoom>>} server
  * @param {Relayed[]} requests grows with each request to Prometheus
  * @param {number} election in seconds
  * @param {Report} report
@@ -84,12 +84,12 @@ export async function measureLeadership(report) {
   const election = Math.floor(Date.now() / 1000) + ELECTION_DELAY_SECS;
   const prometheus = await serveSamples(generateSamples(election));
   const relay = await startRelay(prometheus.url);
-  let room;
+  let server;
   try {
-    room = await startRoom(describeSource("metrics", "prometheus", { address: relay.address }), "metrics", undefined);
-    await watchElection(room, relay.requests, election, (what, ...figure) => report(`leadership of ${BROKERS} brokers: ${what}`, ...figure));
+    server = await startRoom(describeSource("metrics", "prometheus", { address: relay.address }), "metrics", undefined);
+    await watchElection(server, relay.requests, election, (what, ...figure) => report(`leadership of ${BROKERS} brokers: ${what}`, ...figure));
   } finally {
-    await room?.stop();
+    await server?.stop();
     relay.close();
     await prometheus.stop();
   }

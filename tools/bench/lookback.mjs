@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { serveSamples } from "../../tests/browser/prometheus.mjs";
-import { FAULT, buildGroup, describeSource, isScan, startAlertRoom } from "../../tests/support/alerts.mjs";
+import { FAULT, buildGroup, describeSource, isScan, startAlertServer } from "../../tests/support/alerts.mjs";
 import { readPeakMemory } from "../../tests/support/load.mjs";
 import { serveWeeks } from "../../tests/support/weeks.mjs";
 import { GOALS, printFigure } from "./goals.mjs";
@@ -30,7 +30,7 @@ async function readHistory(address, notification) {
   const cleanups = [];
   try {
     const context = { after: (/** @type {() => Promise<void>} */ cleanup) => cleanups.unshift(cleanup) };
-    const site = await startAlertRoom(context, describeSource("metrics", "prometheus", { address }));
+    const site = await startAlertServer(context, describeSource("metrics", "prometheus", { address }));
     const slug = await site.notify(notification);
     await site.waitForEnd(slug, WAIT_MS);
     const { attributes, evidence, run_links: links } = await site.loadState(slug);

@@ -83,16 +83,16 @@ export async function measureMcp(note, rounds = 300) {
   try {
     const prometheus = await serveSamples(generateSamples());
     cleanups.unshift(prometheus.stop);
-    const room = await startRoom(`[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "${prometheus.url}"\n`, "prometheus");
-    cleanups.unshift(room.stop);
-    const token = createToken(room.data, "Bench", { incident: room.slug, stream: "prometheus", budget: 100_000 });
+    const server = await startRoom(`[[source]]\nname = "prometheus"\nkind = "prometheus"\nurl = "${prometheus.url}"\n`, "prometheus");
+    cleanups.unshift(server.stop);
+    const token = createToken(server.data, "Bench", { incident: server.slug, stream: "prometheus", budget: 100_000 });
     const settings = { PROMETHEUS_URL: prometheus.url, FASTMCP_CHECK_FOR_UPDATES: "off" };
     const port = String(await findFreePort());
     const listening = { PROMETHEUS_MCP_SERVER_TRANSPORT: "http", PROMETHEUS_MCP_BIND_HOST: "127.0.0.1", PROMETHEUS_MCP_BIND_PORT: port };
     const relay = spawn(program, { env: { ...process.env, ...settings, ...listening }, stdio: "ignore" });
     cleanups.unshift(async () => relay.kill());
     const relayed = await until("prometheus-mcp-server", () => connectHttp(`http://127.0.0.1:${port}`, "unused").catch(() => null));
-    const own = [await connectHttp(room.address, token), await connectBridge(room.address, token)];
+    const own = [await connectHttp(server.address, token), await connectBridge(server.address, token)];
     const others = [relayed, await connectStdio(program, [], settings)];
     cleanups.unshift(...[...own, ...others].map(({ client }) => () => client.close()));
 

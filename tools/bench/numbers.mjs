@@ -32,12 +32,12 @@ export async function measureNumbers(report, rounds = 21) {
   const matrix = generateMatrix();
   const log = gunzipSync(await sample("kafka/logs/broker-1-server.log.gz")).subarray(0, EVIDENCE_BYTES).toString();
   assert.ok(log.length >= 0.99 * EVIDENCE_BYTES);
-  const room = await startPrometheusRoom((/** @type {unknown} */ _, /** @type {import("node:http").ServerResponse} */ response) => {
+  const server = await startPrometheusRoom((/** @type {unknown} */ _, /** @type {import("node:http").ServerResponse} */ response) => {
     response.writeHead(200, { "content-type": "application/json" }).end(matrix);
   });
   try {
-    const token = createToken(room.data, "Bench", { incident: room.slug, stream: "prometheus", budget: 100_000 });
-    const { call } = restClient(room.address, token, `/incidents/${room.slug}`);
+    const token = createToken(server.data, "Bench", { incident: server.slug, stream: "prometheus", budget: 100_000 });
+    const { call } = restClient(server.address, token, `/incidents/${server.slug}`);
     const kinds = {
       samples: () => call("/queries", { query: "latency_seconds", from: String(START), to: String(START + 3600), step: "15s" }),
       "a log file": () => call("/evidence", { title: "Log", file_name: "server.log", text: log }),
@@ -65,7 +65,7 @@ export async function measureNumbers(report, rounds = 21) {
       }
     }
   } finally {
-    await room.stop();
+    await server.stop();
   }
 }
 

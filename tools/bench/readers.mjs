@@ -10,7 +10,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
-import { download, readPeakMemory, startIdleRoom, upload } from "../../tests/support/load.mjs";
+import { download, readPeakMemory, startIdleServer, upload } from "../../tests/support/load.mjs";
 import { GOALS, printFigure } from "./goals.mjs";
 
 const ROUNDS = 3;
@@ -51,14 +51,14 @@ export function measureThroughput([program, ...args], bytes) {
  * @returns {Promise<number>} the peak memory in MiB of a new server that stores, analyzes and searches it
  */
 async function measureMemory(content) {
-  const room = await startIdleRoom();
+  const server = await startIdleServer();
   try {
-    const query = `slug=${room.slug}&evidence=${await upload(room, "large", content)}`;
-    await download(room, `/rpc/file-report?${query}`);
-    await download(room, `/rpc/file-text?${query}&filter[search]=lock`);
-    return await readPeakMemory(room);
+    const query = `slug=${server.slug}&evidence=${await upload(server, "large", content)}`;
+    await download(server, `/rpc/file-report?${query}`);
+    await download(server, `/rpc/file-text?${query}&filter[search]=lock`);
+    return await readPeakMemory(server);
   } finally {
-    await room.stop();
+    await server.stop();
   }
 }
 

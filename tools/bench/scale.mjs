@@ -15,69 +15,69 @@ import {
 import { launchBrowser } from "../../tests/browser/support.mjs";
 import { GOALS, printFigure } from "./goals.mjs";
 
-/** @typedef {import("../../tests/support/load.mjs").Room} Room */
+/** @typedef {import("../../tests/support/load.mjs").Server} Server */
 /** @typedef {import("./goals.mjs").Report} Report */
 
 const ROUNDS = 51;
 
 /**
  * Runs a measurement on a new server.
- * @param {(room: Room) => Promise<void>} measure
+ * @param {(server: Server) => Promise<void>} measure
  * @returns {Promise<void>}
  */
-async function withRoom(measure) {
-  const room = await startQueryRoom();
+async function withServer(measure) {
+  const server = await startQueryRoom();
   try {
-    await measure(room);
+    await measure(server);
   } finally {
-    await room.stop();
+    await server.stop();
   }
 }
 
 /**
- * @param {Room} room
+ * @param {Server} server
  * @param {Report} report
  * @returns {Promise<void>}
  */
-async function measureMemory(room, report) {
+async function measureMemory(server, report) {
   const files = [buildFile("csv", MAX_FILE_BYTES), buildFile("json", MAX_FILE_BYTES), buildFile("log", MAX_FILE_BYTES)];
-  for (let index = 0; index < 10; index += 1) await upload(room, `file ${index}`, files[index % files.length].text);
-  await runConcurrently(16, () => download(room, `/i/${room.slug}/s/prometheus`));
-  const viewing = await readPeakMemory(room);
+  for (let index = 0; index < 10; index += 1) await upload(server, `file ${index}`, files[index % files.length].text);
+  await runConcurrently(16, () => download(server, `/i/${server.slug}/s/prometheus`));
+  const viewing = await readPeakMemory(server);
   report("16 readers of a stream with ten 32 MiB files, peak memory", viewing, "MiB", GOALS.largeInputMib);
-  await Promise.all(["post-mortem.json", "E-1/table.csv"].map((file) => download(room, `/i/${room.slug}/${file}`)));
-  const exporting = await readPeakMemory(room);
+  await Promise.all(["post-mortem.json", "E-1/table.csv"].map((file) => download(server, `/i/${server.slug}/${file}`)));
+  const exporting = await readPeakMemory(server);
   report("the same after downloading its bundle and a CSV file", exporting, "MiB", GOALS.largeInputMib);
 }
 
 /**
- * Adds incidents with 400 timeline entries each, and ten times as many findings to the room's stream.
- * @param {Room} room
+ * Adds incidents with 400 timeline entries each, and ten times as many findings to the server's stream.
+ * @param {Server} server
  * @param {number} incidents
  * @returns {Promise<void>}
  */
-async function populate(room, incidents) {
+async function populate(server, incidents) {
   const text = Array.from({ length: 400 }, (_, minute) => `${new Date(minute * 60_000).toISOString().slice(11, 16)} Entry ${minute}`).join("\n");
   for (let number = 1; number <= incidents; number += 1) {
-    await room.ada.send("add-moments", { slug: await openIncident(room, `Outage ${number}`), day: "2026-09-01", zone: "", text });
+    await server.ada.send("add-moments", { slug: await openIncident(server, `Outage ${number}`), day: "2026-09-01", zone: "", text });
   }
-  await upload(room, "readings", "high");
-  await recordFindings(room, 1, 10 * incidents);
+  await upload(server, "readings", "high");
+  await recordFindings(server, 1, 10 * incidents);
 }
 
 /**
  * Loads a page from each server in turn, so that other load on the machine affects them alike.
- * @param {Room[]} rooms
+ * @param {Server[]} servers
  * @param {string} path
  * @returns {Promise<number[]>} each server's median in milliseconds
  */
-async function timePage(rooms, path) {
+async function timePage(servers, path) {
   /** @type {number[][]} */
-  const times = rooms.map(() => []);
+  const times = servers.map(() => []);
   for (let round = 0; round < ROUNDS; round += 1) {
-    for (const [index, room] of rooms.entries()) {
+    for (const [index, server] of servers.entries()) {
       const start = performance.now();
-      await download(room, path);
+      await download(server, path);
       times[index].push(performance.now() - start);
     }
   }
@@ -85,8 +85,8 @@ async function timePage(rooms, path) {
 }
 
 /**
- * @param {Room} small
- * @param {Room} large
+ * @param {Server} small
+ * @param {Server} large
  * @param {Report} report
  * @returns {Promise<void>}
  */
@@ -104,7 +104,7 @@ async function measureGrowth(small, large, report) {
 
 /**
  * Uses node:http, because `fetch` decompresses.
- * @param {Room} room
+ * @param {Server} server
  * @returns {Promise<number>} the compressed kilobytes of the state, which a page fetches at its first live event
  */
 async function measureState({ address, slug, ada }) {
@@ -114,17 +114,17 @@ async function measureState({ address, slug, ada }) {
 }
 
 /**
- * @param {Room} room
+ * @param {Server} server
  * @param {Report} report
  * @returns {Promise<void>}
  */
-async function measureDownload(room, report) {
+async function measureDownload(server, report) {
   const browser = await launchBrowser();
   try {
-    await runQueries(room, 1, 500);
-    const [before, small] = [await measureOpeningData(browser, room), await measureState(room)];
-    await runQueries(room, 501, 5000);
-    const [after, large] = [await measureOpeningData(browser, room), await measureState(room)];
+    await runQueries(server, 1, 500);
+    const [before, small] = [await measureOpeningData(browser, server), await measureState(server)];
+    await runQueries(server, 501, 5000);
+    const [after, large] = [await measureOpeningData(browser, server), await measureState(server)];
     const sizes = `${(after / 1000).toFixed(0)} and ${(before / 1000).toFixed(0)} kB uncompressed`;
     report(`data to open an incident, 5,000 against 500 queries (${sizes})`, after / before, "times");
     report(`state at the first live event with 5,000 queries (${small.toFixed(0)} kB with 500)`, large, "kB", GOALS.liveStateKb);
@@ -154,9 +154,9 @@ async function measureOverviewCode(report) {
  */
 export async function measureScale(report) {
   await measureOverviewCode(report);
-  await withRoom((room) => measureMemory(room, report));
-  await withRoom((room) => measureDownload(room, report));
-  await withRoom((small) => withRoom((large) => measureGrowth(small, large, report)));
+  await withServer((server) => measureMemory(server, report));
+  await withServer((server) => measureDownload(server, report));
+  await withServer((small) => withServer((large) => measureGrowth(small, large, report)));
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {

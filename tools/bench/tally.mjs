@@ -34,14 +34,14 @@ function generateMatrix() {
 /** @param {import("./goals.mjs").Report} report */
 export async function measureTally(report) {
   const matrix = generateMatrix();
-  const room = await startPrometheusRoom((/** @type {unknown} */ _, /** @type {import("node:http").ServerResponse} */ response) => {
+  const server = await startPrometheusRoom((/** @type {unknown} */ _, /** @type {import("node:http").ServerResponse} */ response) => {
     response.writeHead(200, { "content-type": "application/json" }).end(matrix);
   });
   try {
-    const api = restClient(room.address, createToken(room.data, "Bench", { user: "Ada" }));
+    const api = restClient(server.address, createToken(server.data, "Bench", { user: "Ada" }));
     const starts = Array.from({ length: EPISODES }, (_, index) => START + index * PERIOD_SECS);
     const slug = await openRecurring(api, "Stall", starts.map((start) => [start, start + EPISODE_SECS]));
-    const { call } = restClient(room.address, createToken(room.data, "Agent", { incident: slug, stream: "prometheus" }), `/incidents/${slug}`);
+    const { call } = restClient(server.address, createToken(server.data, "Agent", { incident: slug, stream: "prometheus" }), `/incidents/${slug}`);
     const { id } = await call("/queries", { query: "load", from: String(START), to: String(START + POINTS * STEP_SECS), step: `${STEP_SECS}s` });
     const times = [];
     for (let round = 0; round < ROUNDS; round += 1) {
@@ -53,7 +53,7 @@ export async function measureTally(report) {
     const median = times.sort((one, other) => one - other)[ROUNDS >> 1];
     report(`comparing ${SERIES} series of ${POINTS} points with ${EPISODES} episodes, p50`, median, "ms", GOALS.episodeComparisonMs);
   } finally {
-    await room.stop();
+    await server.stop();
   }
 }
 

@@ -13,27 +13,27 @@ import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
 import { createToken, restClient } from "../../tests/support/agents.mjs";
-import { download, readPeakMemory, startIdleRoom, upload } from "../../tests/support/load.mjs";
+import { download, readPeakMemory, startIdleServer, upload } from "../../tests/support/load.mjs";
 import { sample } from "../../tests/browser/stub.mjs";
 import { launchBrowser } from "../../tests/browser/support.mjs";
 import { GOALS, printFigure } from "./goals.mjs";
 import { measureThroughput } from "./readers.mjs";
 
 /** @typedef {import("./goals.mjs").Report} Report */
-/** @typedef {Awaited<ReturnType<typeof startIdleRoom>>} Room */
+/** @typedef {Awaited<ReturnType<typeof startIdleServer>>} Server */
 
 const LEADS = ["more own time", "more waiting", "slower calls", "slower to get a connection"];
 const LARGE_BYTES = 256 * 2 ** 20;
 
 /**
- * @param {(room: Room) => Promise<void>} measure runs with a new server
+ * @param {(server: Server) => Promise<void>} measure runs with a new server
  */
-async function withRoom(measure) {
-  const room = await startIdleRoom();
+async function withServer(measure) {
+  const server = await startIdleServer();
   try {
-    await measure(room);
+    await measure(server);
   } finally {
-    await room.stop();
+    await server.stop();
   }
 }
 
@@ -93,19 +93,19 @@ export async function measureTraces(report) {
   const rate = measureThroughput([process.env.INQUEST_BIN ?? "inquest", "read", "traces", join(folder, "input")], large.length);
   await rm(folder, { recursive: true });
   report("read 256 MiB of OTLP JSON", rate, "MB/s", GOALS.readingMbPerSecond);
-  await withRoom(async (room) => {
-    await download(room, `/i/${room.slug}/analyses/traces?evidence=${await upload(room, "large", large)}`);
-    const peak = await readPeakMemory(room);
+  await withServer(async (server) => {
+    await download(server, `/i/${server.slug}/analyses/traces?evidence=${await upload(server, "large", large)}`);
+    const peak = await readPeakMemory(server);
     report("peak memory to store, read and compare them", peak, "MiB", GOALS.largeInputMib);
   });
-  await withRoom(async (room) => {
+  await withServer(async (server) => {
     const lines = text.split("\n");
-    const [healthy, evidence] = [await upload(room, "before", takeThousand(lines, 0)), await upload(room, "after", takeThousand(lines, 2300))];
-    const compared = await time(() => download(room, `/i/${room.slug}/analyses/traces?evidence=${evidence}&healthy=${healthy}`));
+    const [healthy, evidence] = [await upload(server, "before", takeThousand(lines, 0)), await upload(server, "after", takeThousand(lines, 2300))];
+    const compared = await time(() => download(server, `/i/${server.slug}/analyses/traces?evidence=${evidence}&healthy=${healthy}`));
     report("compare 1,000 traces with 1,000", compared, "ms", GOALS.traceComparisonMs);
-    const path = `/i/${room.slug}/analyses/trace?evidence=${await upload(room, "trace", buildLargeTrace())}&row=1`;
+    const path = `/i/${server.slug}/analyses/trace?evidence=${await upload(server, "trace", buildLargeTrace())}&row=1`;
     const browser = await launchBrowser();
-    const { page } = await room.open(browser, room.ada, path);
+    const { page } = await server.open(browser, server.ada, path);
     const opened = await time(() => page.reload()).finally(() => browser.close());
     report("open a trace of 100,000 spans in the browser", opened, "ms", GOALS.largeTraceMs);
   });
@@ -119,12 +119,12 @@ export async function measureTraces(report) {
 async function measureAccuracy(folder, prefix) {
   /** @type {Record<string, number[]>} */
   const totals = {};
-  await withRoom(async (room) => {
-    const script = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${room.slug}`);
+  await withServer(async (server) => {
+    const script = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${server.slug}`);
     for (const name of (await readdir(folder)).filter((it) => it.includes(prefix) && existsSync(join(folder, it, "truth.json")))) {
       const truth = JSON.parse(await readFile(join(folder, name, "truth.json"), "utf8"));
       /** @param {string | string[]} files */
-      const add = async (files) => upload(room, name, Buffer.concat(await Promise.all([files].flat().map((file) => readFile(join(folder, name, file))))));
+      const add = async (files) => upload(server, name, Buffer.concat(await Promise.all([files].flat().map((file) => readFile(join(folder, name, file))))));
       const { tables } = await script.call(`/analyses/traces?healthy=${await add(truth.baseline)}&evidence=${await add(truth.window)}`);
       const [service, , change, caller] = tables[0].table.rows[0];
       const lead = LEADS.includes(change) ? (caller ?? service) : null;

@@ -24,7 +24,7 @@ const runQuery = (incident) => incident.api.call("/queries", { stream: "promethe
 const WRITES = {
   "a query over REST": runQuery,
   "a finding over REST": ({ api }) => api.call("/findings", { stream: "prometheus", text: "The instance is up.", evidence: ["E-1"] }),
-  "a paragraph from a form": ({ room }) => room.ada.send("write-paragraph", { slug: room.slug, text: "The instance is up." }),
+  "a paragraph from a form": ({ server }) => server.ada.send("write-paragraph", { slug: server.slug, text: "The instance is up." }),
 };
 
 /** @type {import("node:http").RequestListener} */
@@ -34,9 +34,9 @@ function respond(_, response) {
 
 /** Starts a server with one empty incident. */
 async function startIncident() {
-  const room = await startPrometheusRoom(respond);
-  const token = createToken(room.data, "Bench", { user: "Ada", budget: 100_000 });
-  return { room, api: restClient(room.address, token, `/incidents/${room.slug}`), queries: 0 };
+  const server = await startPrometheusRoom(respond);
+  const token = createToken(server.data, "Bench", { user: "Ada", budget: 100_000 });
+  return { server, api: restClient(server.address, token, `/incidents/${server.slug}`), queries: 0 };
 }
 
 /**
@@ -61,9 +61,9 @@ function readThreadTimes(pid) {
  * @returns {Promise<number>} the server's mean processor time per write, in milliseconds
  */
 async function measureBlock(incident, write) {
-  const before = readThreadTimes(incident.room.pid);
+  const before = readThreadTimes(incident.server.pid);
   for (let count = 0; count < WRITES_PER_BLOCK; count += 1) await write(incident);
-  const nanos = [...readThreadTimes(incident.room.pid)].reduce((sum, [thread, time]) => sum + time - (before.get(thread) ?? 0), 0);
+  const nanos = [...readThreadTimes(incident.server.pid)].reduce((sum, [thread, time]) => sum + time - (before.get(thread) ?? 0), 0);
   return nanos / 1e6 / WRITES_PER_BLOCK;
 }
 
@@ -90,7 +90,7 @@ export async function measureWrites(report, queries = 5000) {
       report(what, large / small, "times");
     }
   } finally {
-    await Promise.all(incidents.map(({ room }) => room.stop()));
+    await Promise.all(incidents.map(({ server }) => server.stop()));
   }
 }
 

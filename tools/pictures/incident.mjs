@@ -23,29 +23,29 @@ const AFTER_FIX_MS = 180_000;
 export async function showIncident(browser, sources, takePicture) {
   const [, { webhook, blind_cutoff: cutoff, fix }] = await listIncidents("rides");
   const clock = freezeClock(cutoff);
-  const room = await startRoom(`[alerts]\nfirst_pass = true\n${sources}`, METRICS, clock);
+  const server = await startRoom(`[alerts]\nfirst_pass = true\n${sources}`, METRICS, clock);
   try {
-    const api = restClient(room.address, createToken(room.data, "Alertmanager", { user: "Ada" }));
+    const api = restClient(server.address, createToken(server.data, "Alertmanager", { user: "Ada" }));
     const { incident: slug } = await api.call("/webhooks/alertmanager", webhook);
-    const hasEnded = async () => !(await (await room.ada.get(`/rpc/overview-alert?slug=${slug}`)).json()).is_running;
+    const hasEnded = async () => !(await (await server.ada.get(`/rpc/overview-alert?slug=${slug}`)).json()).is_running;
     await until("the end of the first look", hasEnded, 180_000);
-    const { page: early, context } = await room.open(browser, room.ada, `/i/${slug}`);
+    const { page: early, context } = await server.open(browser, server.ada, `/i/${slug}`);
     await takePicture("order-of-events", early.getByRole("main"), early.getByRole("region", { name: "Leads" }));
     await context.close();
 
-    await room.terminate();
+    await server.terminate();
     Object.assign(clock, freezeClock(new Date(Date.parse(fix.time) + AFTER_FIX_MS).toISOString()));
-    const responder = await room.startAgain();
+    const responder = await server.startAgain();
     await responder.send("add-action", { slug, text: "Rolled back locations and reloaded the cache", status: "done", at: fix.time });
-    const { page: late } = await room.open(browser, responder, `/i/${slug}`);
+    const { page: late } = await server.open(browser, responder, `/i/${slug}`);
     const alert = late.getByRole("region", { name: "Alert", exact: true });
     await new Visitor(late, takePicture).see("Recovered", alert);
     await takePicture("measured-fix", alert);
 
-    const { page: action } = await room.open(browser, responder, `/i/${slug}/A-1`);
+    const { page: action } = await server.open(browser, responder, `/i/${slug}/A-1`);
     const card = action.getByRole("main").locator(".card").first();
     await takePicture("actions", card, card.getByRole("table").first());
   } finally {
-    await room.stop();
+    await server.stop();
   }
 }

@@ -44,18 +44,18 @@ async function showDiagnosis() {
   const start = Date.UTC(2026, 8, 10, 13) / 1000;
   const samples = Array.from({ length: 60 }, (_, minute) => `http_errors_total{job="mailer"} ${minute} ${start + 60 * minute}\n`);
   const prometheus = await serveSamples(`${samples.join("")}# EOF\n`);
-  let room;
+  let server;
   try {
-    room = await startRoom(`[[source]]\nname = "metrics"\nkind = "prometheus"\nurl = "${prometheus.url}"\n`, "metrics");
+    server = await startRoom(`[[source]]\nname = "metrics"\nkind = "prometheus"\nurl = "${prometheus.url}"\n`, "metrics");
     const query = { stream: "metrics", language: "promql", text: 'http_errors_total{job="mialer"}', from: "2026-09-10 13:00", to: "2026-09-10 14:00" };
-    await room.ada.run(room.slug, query);
-    const { page } = await room.open(browser, room.ada, `/i/${room.slug}/s/metrics`);
+    await server.ada.run(server.slug, query);
+    const { page } = await server.open(browser, server.ada, `/i/${server.slug}/s/metrics`);
     const you = new Visitor(page, takePicture);
     await you.click("Why is this empty?");
     await you.see("mailer");
     await takePicture("results", you.main.getByRole("article"));
   } finally {
-    await Promise.all([room?.stop(), prometheus.stop()]);
+    await Promise.all([server?.stop(), prometheus.stop()]);
   }
 }
 

@@ -11,19 +11,19 @@ const [silence, canary] = incidents;
 const findTruth = (incident, what) => incident.figures.metrics.find((metric) => metric.what.includes(what));
 const shorten = (address) => address.split(".")[0];
 
-let room;
+let server;
 /** The rows, edges and remaining events of each incident. */
 const views = new Map();
 before(async () => {
   const config = await readFile(process.env.INQUEST_CONFIG, "utf8");
-  room = await startRoom(`[api]\nrequests_per_minute = 1000000\n${config}`, METRICS);
+  server = await startRoom(`[api]\nrequests_per_minute = 1000000\n${config}`, METRICS);
   const streams = [METRICS, "parcels-logs", "parcels-traces"].filter((name) => config.includes(`"${name}"`));
   for (const incident of incidents) {
-    const { page } = await scanStreams(room, streams, { from: incident.onset, to: incident.blind_cutoff });
+    const { page } = await scanStreams(server, streams, { from: incident.onset, to: incident.blind_cutoff });
     views.set(incident, page.services);
   }
 });
-after(() => room?.stop());
+after(() => server?.stop());
 
 function findRow(incident, service) {
   const { services } = views.get(incident);

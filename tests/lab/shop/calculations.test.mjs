@@ -10,10 +10,10 @@ import { sample, startRoom } from "../../browser/stub.mjs";
 const stream = "shop-logs";
 
 test("a calculation on one page of a search offers to fetch all its lines", async (t) => {
-  const room = await startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), stream);
-  t.after(room.stop);
-  const { slug, ada } = room;
-  const rest = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${slug}`);
+  const server = await startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), stream);
+  t.after(server.stop);
+  const { slug, ada } = server;
+  const rest = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${slug}`);
   const count = (id) => rest.call("/calculations", { stream, sql: `SELECT count(*) FROM ${id.replace("-", "_")}` });
 
   const start = Date.parse(JSON.parse(await sample("shop/truth.json")).incidents[0].onset);

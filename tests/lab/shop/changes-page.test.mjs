@@ -12,19 +12,19 @@ import { failWithPage } from "../../browser/ui.mjs";
 const [METRICS, LOGS] = ["prometheus-main", "shop-logs"];
 const [leak] = JSON.parse(await sample("shop/truth.json")).incidents;
 
-let room, browser, slug, page, complaints;
+let server, browser, slug, page, complaints;
 
 const openIncident = (title) =>
-  room.ada.send("open-incident", { title, severity: "1", onset: leak.onset, description: "", labels: "", "sources[0]": METRICS, "sources[1]": LOGS, streams: "" });
+  server.ada.send("open-incident", { title, severity: "1", onset: leak.onset, description: "", labels: "", "sources[0]": METRICS, "sources[1]": LOGS, streams: "" });
 
 before(async () => {
-  [room, browser] = await Promise.all([startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), METRICS), launchBrowser()]);
+  [server, browser] = await Promise.all([startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), METRICS), launchBrowser()]);
   slug = await openIncident("Orders fail");
-  ({ page, complaints } = await room.open(browser, room.ada, `/i/${slug}`));
+  ({ page, complaints } = await server.open(browser, server.ada, `/i/${slug}`));
   // Patterns take several searches, on servers that other tests share.
   page.setDefaultTimeout(120_000);
 });
-after(() => Promise.all([browser?.close(), room?.stop()]));
+after(() => Promise.all([browser?.close(), server?.stop()]));
 
 const step = (name, run) => test(name, () => run().catch((error) => failWithPage(error, page, complaints)));
 const list = (name, scope = page) => scope.getByRole("list", { name, exact: true });
@@ -57,12 +57,12 @@ step("a deploy goes to the timeline, and a service becomes a finding that cites 
   await faultyRow().getByRole("link", { name: "Record finding" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Record finding" }).click();
   await page.getByText("F-1 saved").waitFor();
-  const { state } = await (await room.ada.get(`/i/${slug}/state`)).json();
+  const { state } = await (await server.ada.get(`/i/${slug}/state`)).json();
   assert.match(state.findings["F-1"].text, /from .* \(E-\d+:\d+\)/);
 });
 
 step("a lead is dismissed for everyone, and restored", async () => {
-  const other = await room.open(browser, room.ben, `/i/${slug}/changes?all_metrics=true`);
+  const other = await server.open(browser, server.ben, `/i/${slug}/changes?all_metrics=true`);
   const count = await seriesRows(other.page).count();
   await page.getByRole("link", { name: /^Single series/ }).click();
   await seriesRows().first().locator("summary").click();
@@ -91,12 +91,12 @@ step("a lead opens as a query, and the metric browser finds another", async () =
 
 step("a coordinator asks with one click, and sees what an agent finds", async () => {
   const team = await openIncident("Orders fail for a team");
-  const agent = restClient(room.address, createToken(room.data, "Metrics", { incident: team, stream: METRICS }), `/incidents/${team}`);
+  const agent = restClient(server.address, createToken(server.data, "Metrics", { incident: team, stream: METRICS }), `/incidents/${team}`);
   const count = async (from, to) => (await agent.call(`/source?${new URLSearchParams({ filter: "db_pool", from, to })}`)).total;
   assert.ok((await count(leak.onset, leak.end)) > 0);
   assert.equal(await count("2020-01-01T00:00:00Z", "2020-01-01T01:00:00Z"), 0);
 
-  await page.goto(`${room.address}/i/${team}/changes`);
+  await page.goto(`${server.address}/i/${team}/changes`);
   await hydrated(page);
   await page.getByRole("button", { name: "Ask for a comparison" }).click();
   await page.getByText("was asked for a comparison").first().waitFor();

@@ -11,7 +11,7 @@ const [METRICS, LOGS] = ["prometheus-main", "shop-logs"];
 const [leak, slowTenant] = JSON.parse(await sample("shop/truth.json")).incidents;
 const windowsOf = ({ onset, blind_cutoff, baseline }) => ({ from: onset, to: blind_cutoff, healthy_from: baseline.start, healthy_to: baseline.end });
 
-let proxy, room, token;
+let proxy, server, token;
 /** The form bodies that reached Prometheus. */
 const received = [];
 /** Called before a request is passed on. */
@@ -26,17 +26,17 @@ before(async () => {
     response.writeHead(answer.status, { "content-type": "application/json" }).end(await answer.text());
   });
   const config = (await readFile(process.env.INQUEST_CONFIG, "utf8")).replace(`url = "${process.env.LAB_PROMETHEUS}"`, `url = "${proxy.address}"\npolicy = { permits = 1 }`);
-  room = await startRoom(config, METRICS);
-  token = createToken(room.data, "Script", { user: "Ada" });
+  server = await startRoom(config, METRICS);
+  token = createToken(server.data, "Script", { user: "Ada" });
 });
 after(async () => {
-  await room?.stop();
+  await server?.stop();
   proxy?.close();
 });
 
 async function openIncident(onset) {
-  const slug = await room.ada.send("open-incident", { title: "Shop", severity: "1", onset, description: "", labels: "", "sources[0]": METRICS, "sources[1]": LOGS, streams: "", solo: "on" });
-  const rest = restClient(room.address, token, `/incidents/${slug}`);
+  const slug = await server.ada.send("open-incident", { title: "Shop", severity: "1", onset, description: "", labels: "", "sources[0]": METRICS, "sources[1]": LOGS, streams: "", solo: "on" });
+  const rest = restClient(server.address, token, `/incidents/${slug}`);
   const readUntil = async (isReady) => {
     for (; ; await sleep(50)) {
       const result = await rest.call("/analyses/changes");
@@ -102,7 +102,7 @@ test("a scan shows early results, lets a query go first, and keeps its leads whe
   first.release();
   await second.arrived;
   assert.match(received[sent], /vector\(42\)/);
-  await room.ada.send("cancel-query", { slug, evidence: "E-1" });
+  await server.ada.send("cancel-query", { slug, evidence: "E-1" });
   const stopped = await readUntil((result) => !result.pending && result.metrics.length > 0);
   assert.match(stopped.warnings[0], /stopped: it was cancelled/);
   second.release();
@@ -119,7 +119,7 @@ test("bad input is refused, and a stressed source stops a scan and refuses the n
   const { arrived, release } = hold(READ);
   const scanning = scan(METRICS, {});
   await arrived;
-  for (const source of [METRICS, LOGS]) await room.ada.send("set-source-mode", { slug, source, mode: "stressed", why: "Out of memory." });
+  for (const source of [METRICS, LOGS]) await server.ada.send("set-source-mode", { slug, source, mode: "stressed", why: "Out of memory." });
   release();
   await scanning;
   assert.match((await read()).warnings[0], /is stressed/);

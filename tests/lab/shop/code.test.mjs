@@ -16,26 +16,26 @@ const [METRICS, LOGS, CODE] = ["prometheus-main", "shop-logs", "shop-code"];
 const [CULPRIT, CHECKOUT] = ["b70c8706710265803a847c1bdd27c770f0b9e4fd", "services/checkout/index.js"];
 const [leak] = JSON.parse(await sample("shop/truth.json")).incidents;
 
-let room, browser, slug, page, complaints;
+let server, browser, slug, page, complaints;
 
 before(async () => {
-  [room, browser] = await Promise.all([startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), CODE), launchBrowser()]);
+  [server, browser] = await Promise.all([startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), CODE), launchBrowser()]);
   // The data folder is the server's home. Git would fail if it read this file.
-  await writeFile(join(room.data, ".gitconfig"), "[unclosed");
+  await writeFile(join(server.data, ".gitconfig"), "[unclosed");
   const sources = { "sources[0]": METRICS, "sources[1]": LOGS, "sources[2]": CODE };
-  slug = await room.ada.send("open-incident", { title: "Orders fail", severity: "1", onset: leak.onset, description: "", labels: "", ...sources, streams: "", solo: "on" });
-  ({ page, complaints } = await room.open(browser, room.ada, `/i/${slug}/changes`));
+  slug = await server.ada.send("open-incident", { title: "Orders fail", severity: "1", onset: leak.onset, description: "", labels: "", ...sources, streams: "", solo: "on" });
+  ({ page, complaints } = await server.open(browser, server.ada, `/i/${slug}/changes`));
   // Patterns take several searches, on servers that other tests share.
   page.setDefaultTimeout(120_000);
 });
-after(() => Promise.all([browser?.close(), room?.stop()]));
+after(() => Promise.all([browser?.close(), server?.stop()]));
 
 const step = (name, run) => test(name, () => run().catch((error) => failWithPage(error, page, complaints)));
 const drawer = () => page.getByRole("dialog", { name: /^Evidence/ });
 const markedLines = () => drawer().locator(".code-listing > [aria-current] > code");
 
 async function visit(path) {
-  await page.goto(`${room.address}/i/${slug}/${path}`);
+  await page.goto(`${server.address}/i/${slug}/${path}`);
   await hydrated(page);
 }
 
@@ -75,8 +75,8 @@ step("a stack frame opens its line at the deployed revision", async () => {
 
 step("a dump's frame opens at the revision that the scan found for its time", async () => {
   const body = `${leak.blind_cutoff}\n"main" prio=5 tid=0x1\n java.lang.Thread.State: RUNNABLE\n\tat services.checkout.Order.save(index.js:45)\n`;
-  const headers = { cookie: room.ada.cookie, "sec-fetch-site": "same-origin" };
-  assert.ok((await fetch(`${room.address}/i/${slug}/s/${LOGS}/upload?name=dump.txt`, { method: "PUT", headers, body })).ok);
+  const headers = { cookie: server.ada.cookie, "sec-fetch-site": "same-origin" };
+  assert.ok((await fetch(`${server.address}/i/${slug}/s/${LOGS}/upload?name=dump.txt`, { method: "PUT", headers, body })).ok);
   await visit("thread-dumps");
   await page.locator(".stack-group > summary").click();
   const frame = page.getByRole("link", { name: "index.js:45", exact: true });
@@ -105,13 +105,13 @@ step("the fields write a query, and a range is cited with Shift", async () => {
 });
 
 test("an agent reads code and code references, and redaction removes a result", async () => {
-  const incident = await room.ada.send("open-incident", { title: "Review", severity: "3", onset: "", description: "", labels: "", "sources[0]": CODE, streams: "" });
-  const token = createToken(room.data, "Reviewer", { incident, stream: CODE });
-  const rest = restClient(room.address, token, `/incidents/${incident}`);
+  const incident = await server.ada.send("open-incident", { title: "Review", severity: "3", onset: "", description: "", labels: "", "sources[0]": CODE, streams: "" });
+  const token = createToken(server.data, "Reviewer", { incident, stream: CODE });
+  const rest = restClient(server.address, token, `/incidents/${incident}`);
   assert.ok((await rest.call("/source")).names.includes("checkout-v1.3.0"));
   assert.match(JSON.stringify((await rest.send("/queries", { query: "checkout main" })).body), /not a supported command.*blame/);
 
-  const mcp = await connectHttp(room.address, token);
+  const mcp = await connectHttp(server.address, token);
   const result = JSON.stringify(await mcp.call("run_query", { query: `show ${CULPRIT}` }));
   await mcp.client.close();
   assert.match(result, /discountFor\(conn, ctx\)\)\)/);
@@ -125,16 +125,16 @@ test("an agent reads code and code references, and redaction removes a result", 
   assert.doesNotMatch(await listHints("grep redemptions checkout-v1.2.0"), /unverified/);
   assert.match(await listHints("log --grep absent"), /unverified/);
 
-  await room.ada.send("redact", { slug: incident, text: "INSERT INTO redemptions", why: "Private." });
+  await server.ada.send("redact", { slug: incident, text: "INSERT INTO redemptions", why: "Private." });
   assert.doesNotMatch(JSON.stringify(await rest.call("/evidence/E-1")), /INSERT INTO/);
-  const reader = restClient(room.address, createToken(room.data, "Ben's", { user: "Ben" }), `/incidents/${incident}`);
+  const reader = restClient(server.address, createToken(server.data, "Ben's", { user: "Ben" }), `/incidents/${incident}`);
   assert.ok(!(await reader.call(`/evidence/${id}`)).data);
 });
 
 test("git gets none of the user's environment, and is named if it is missing", () => {
   const check = (env) => spawnSync(process.env.INQUEST_BIN, ["source", "check", "--config", process.env.INQUEST_CONFIG], { env, encoding: "utf8" });
-  const trace = join(room.data, "trace");
+  const trace = join(server.data, "trace");
   assert.match(check({ PATH: process.env.PATH, GIT_TRACE: trace, GIT_CONFIG_PARAMETERS: "bogus" }).stdout, /shop-code\n\s+answers/);
   assert.ok(!existsSync(trace));
-  assert.match(check({ PATH: room.data }).stderr, /needs the git program/);
+  assert.match(check({ PATH: server.data }).stderr, /needs the git program/);
 });

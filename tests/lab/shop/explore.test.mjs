@@ -20,7 +20,7 @@ const sum = (numbers) => numbers.reduce((total, number) => total + number, 0);
 const countBy = (list, key) => list.map(key).reduce((counts, name) => ({ ...counts, [name]: (counts[name] ?? 0) + 1 }), {});
 const field = (line, name) => line.fields.find(([other]) => other === name)?.[1];
 
-let proxy, room, slug, search;
+let proxy, server, slug, search;
 let requests = 0;
 /** Requests whose body matches are answered with an error. */
 let failing;
@@ -36,24 +36,24 @@ async function relay(request, response, body) {
 before(async () => {
   proxy = await startSource(relay);
   const config = await readFile(process.env.INQUEST_CONFIG, "utf8");
-  room = await startRoom(config.replace(`"${process.env.LAB_SEARCH}"`, `"${proxy.address}"`), STREAM);
-  slug = await room.ada.send("open-incident", { title: "Orders fail", severity: "1", onset: leak.onset, description: "", labels: "", "sources[0]": STREAM, streams: "", solo: "on" });
+  server = await startRoom(config.replace(`"${process.env.LAB_SEARCH}"`, `"${proxy.address}"`), STREAM);
+  slug = await server.ada.send("open-incident", { title: "Orders fail", severity: "1", onset: leak.onset, description: "", labels: "", "sources[0]": STREAM, streams: "", solo: "on" });
   search = await explore("lines", incident);
 });
 after(async () => {
-  await room?.stop();
+  await server?.stop();
   proxy?.close();
 });
 
-const get = async (path) => (await room.ada.get(path)).json();
+const get = async (path) => (await server.ada.get(path)).json();
 const read = (evidence) => get(`/rpc/exploration?slug=${slug}&evidence=${evidence}`);
-const start = (task, fields) => room.ada.send("explore", { slug, stream: STREAM, task: JSON.stringify(task), ...fields });
+const start = (task, fields) => server.ada.send("explore", { slug, stream: STREAM, task: JSON.stringify(task), ...fields });
 
 /** Runs a task, by default on the first search, and returns its result. */
 async function explore(task, fields = { of: search.evidence }) {
   const started = await start(task, fields);
   assert.equal(started.is, "in_line", JSON.stringify(started));
-  await room.ada.answered(slug, started.evidence);
+  await server.ada.answered(slug, started.evidence);
   const result = await read(started.evidence);
   assert.equal(result.status, "complete", JSON.stringify(result.status));
   return result;
@@ -99,8 +99,8 @@ test("values, indices, counts and percentiles agree with the documents", async (
     const rows = content.table.rows.filter((row) => row.some((cell) => cell.of === "checkout"));
     assert.equal(sum(rows.map((row) => Number(row.at(-1).of))), services.checkout);
     assert.ok((await get(`/i/${slug}/${evidence}/chart.json`)).series.length);
-    await room.ada.send("pin-chart", { slug, evidence, pinned: "true" });
-    await room.ada.send("pin-watch", { slug, evidence, every_secs: "3600" });
+    await server.ada.send("pin-chart", { slug, evidence, pinned: "true" });
+    await server.ada.send("pin-watch", { slug, evidence, every_secs: "3600" });
   }
 
   const durations = matching.map((document) => document.event?.duration).filter((value) => value !== undefined).sort((a, b) => a - b);
@@ -145,12 +145,12 @@ test("the leak's error is the first new pattern, within the request limit", asyn
 
   const isListed = async () => JSON.stringify((await get(`/rpc/workspace?slug=${slug}&stream=${STREAM}`)).view).includes(`"${evidence}"`);
   assert.equal(await isListed(), false);
-  await room.ada.send("record-finding", { slug, stream: STREAM, text: "Checkout cannot get connections.", evidence });
+  await server.ada.send("record-finding", { slug, stream: STREAM, text: "Checkout cannot get connections.", evidence });
   assert.equal(await isListed(), true);
 });
 
 test("every link of a pattern or field returns what was counted", async () => {
-  const { patterns } = await followLinks(await openExplorer(room, STREAM, leak.onset), incident, leak.baseline);
+  const { patterns } = await followLinks(await openExplorer(server, STREAM, leak.onset), incident, leak.baseline);
   assert.ok(patterns.slice(0, 10).every(({ filters }) => filters.length > 0));
 });
 
@@ -184,7 +184,7 @@ test("a failed histogram or baseline leaves the rest of the result", async (t) =
 });
 
 test("a calculation joins the gateway's and checkout's lines by request ID", async () => {
-  const rest = restClient(room.address, createToken(room.data, "Script", { user: "Ada" }), `/incidents/${slug}`);
+  const rest = restClient(server.address, createToken(server.data, "Script", { user: "Ada" }), `/incidents/${slug}`);
   const [start, end] = [micros(leak.onset), micros(leak.onset) + 60_000_000];
   const [from, to] = [start, end].map((time) => new Date(time / 1000).toISOString());
   const fetchLines = async (service) => {
@@ -211,7 +211,7 @@ test("a calculation joins the gateway's and checkout's lines by request ID", asy
 
 // This comes last, because the source stays stressed.
 test("a stressed source only counts", async () => {
-  await room.ada.send("set-source-mode", { slug, source: STREAM, mode: "stressed", why: "Slow." });
+  await server.ada.send("set-source-mode", { slug, source: STREAM, mode: "stressed", why: "Slow." });
   const { content, notices, evidence } = await explore("lines", incident);
   assert.deepEqual([content.lines.total.of, content.lines.lines], [matching.length, []]);
   assert.match(notices.join(), /stressed/);

@@ -19,15 +19,15 @@ const alert = {
 };
 
 test("an alert leads to the cause, a measured rollback and a post-mortem", { timeout: 240_000 }, async (t) => {
-  const room = await startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), METRICS);
-  t.after(() => room.stop());
-  const token = createToken(room.data, "Alertmanager", { user: "Ada" });
+  const server = await startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), METRICS);
+  t.after(() => server.stop());
+  const token = createToken(server.data, "Alertmanager", { user: "Ada" });
   const notification = { version: "4", status: "firing", groupKey: "{}:{}", alerts: [alert], commonLabels: alert.labels, commonAnnotations: alert.annotations };
-  const { incident: slug, opened } = await restClient(room.address, token).call("/webhooks/alertmanager", notification);
+  const { incident: slug, opened } = await restClient(server.address, token).call("/webhooks/alertmanager", notification);
   assert.ok(opened);
-  const join = (name, scope) => restClient(room.address, createToken(room.data, name, { incident: slug, ...scope }), `/incidents/${slug}`);
+  const join = (name, scope) => restClient(server.address, createToken(server.data, name, { incident: slug, ...scope }), `/incidents/${slug}`);
   const [metrics, logs] = [join("Metrics", { stream: METRICS }), join("Logs", { stream: LOGS })];
-  const commander = restClient(room.address, token, `/incidents/${slug}`);
+  const commander = restClient(server.address, token, `/incidents/${slug}`);
 
   await t.test("metrics show that the connection pools are exhausted", async () => {
     const query = 'sum(db_pool_connections{job="checkout",state="in_use"})';
@@ -47,7 +47,7 @@ test("an alert leads to the cause, a measured rollback and a post-mortem", { tim
     const { data, ...result } = await logs.call("/queries", { query: "* OR log.levle:warn", language: "lucene", from: "2026-12-25", to: "2026-12-26" });
     assert.equal(data.hits, log_count);
     assert.match(JSON.stringify(result), /has no field log\.levle/);
-    const { sources } = await (await room.ada.get(`/rpc/frame?slug=${slug}`)).json();
+    const { sources } = await (await server.ada.get(`/rpc/frame?slug=${slug}`)).json();
     assert.deepEqual(sources.find(({ name }) => name === LOGS).policy.at(-1), ["unsupported", "ES|QL"]);
   });
 

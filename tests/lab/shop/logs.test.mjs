@@ -16,14 +16,14 @@ const within = (from, to) => documents.filter(({ "@timestamp": time }) => Date.p
 const inIncident = within(leak.onset, leak.blind_cutoff);
 const isError = (document) => document.log?.level === "error";
 
-let room, browser, slug, page, complaints;
+let server, browser, slug, page, complaints;
 
 before(async () => {
-  [room, browser] = await Promise.all([startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), STREAM), launchBrowser()]);
-  slug = await room.ada.send("open-incident", { title: "Orders fail", severity: "1", onset: leak.onset, description: "", labels: "", "sources[0]": STREAM, streams: "", solo: "on" });
-  ({ page, complaints } = await room.open(browser, room.ada, `/i/${slug}/s/${STREAM}`));
+  [server, browser] = await Promise.all([startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), STREAM), launchBrowser()]);
+  slug = await server.ada.send("open-incident", { title: "Orders fail", severity: "1", onset: leak.onset, description: "", labels: "", "sources[0]": STREAM, streams: "", solo: "on" });
+  ({ page, complaints } = await server.open(browser, server.ada, `/i/${slug}/s/${STREAM}`));
 });
-after(() => Promise.all([browser?.close(), room?.stop()]));
+after(() => Promise.all([browser?.close(), server?.stop()]));
 
 const step = (name, run) => test(name, () => run().catch((error) => failWithPage(error, page, complaints)));
 const button = (name, scope = page) => scope.getByRole("button", { name, exact: true });
@@ -90,7 +90,7 @@ step("a line is expanded, read in context and cited, and its citation opens the 
 
 step("the search and the columns persist, and the page fits a phone", async () => {
   await page.setViewportSize({ width: 390, height: 800 });
-  await page.goto(`${room.address}/i/${slug}/s/${STREAM}`);
+  await page.goto(`${server.address}/i/${slug}/s/${STREAM}`);
   await hydrated(page);
   await button("Remove filter log.level: error").waitFor();
   await button("Remove column host.name").waitFor();
@@ -109,25 +109,25 @@ step("a count by field is a chart that can be pinned", async () => {
 
 step("a search works without JavaScript", async () => {
   const context = await browser.newContext({ javaScriptEnabled: false });
-  await room.enter(context, room.ada);
+  await server.enter(context, server.ada);
   const plain = await context.newPage();
-  await plain.goto(`${room.address}/i/${slug}/s/${STREAM}`);
+  await plain.goto(`${server.address}/i/${slug}/s/${STREAM}`);
   await plain.getByLabel("Query text").fill("service.name: gateway");
   await Promise.all([plain.waitForEvent("load"), searchIncident(plain)]);
-  await room.ada.answered(slug, await plain.locator(".run-row .chip").first().getAttribute("data-item"));
+  await server.ada.answered(slug, await plain.locator(".run-row .chip").first().getAttribute("data-item"));
   await plain.reload();
   await waitForTotal(inIncident.filter((document) => isError(document) && document.service.name === "gateway"), plain);
 });
 
 step("the bar returns to a KQL search that was run in the editor", async () => {
-  await room.ada.run(slug, { stream: STREAM, language: "kql", text: "log.level: warn", index: "logs-shop-*", from: leak.onset, to: leak.end, step: "" });
-  const html = await (await room.ada.get(`/i/${slug}/s/${STREAM}`)).text();
+  await server.ada.run(slug, { stream: STREAM, language: "kql", text: "log.level: warn", index: "logs-shop-*", from: leak.onset, to: leak.end, step: "" });
+  const html = await (await server.ada.get(`/i/${slug}/s/${STREAM}`)).text();
   for (const part of [">log.level: warn</textarea>", 'value="logs-shop-*"']) assert.ok(html.includes(part), part);
 });
 
 step("an uploaded log gets the same view", async () => {
   const text = gunzipSync(await sample("shop/raw/checkout-1.log.gz")).toString();
-  const upload = await fetch(`${room.address}/i/${slug}/s/${STREAM}/upload?name=checkout-1.log`, { method: "PUT", headers: { cookie: room.ada.cookie }, body: text });
+  const upload = await fetch(`${server.address}/i/${slug}/s/${STREAM}/upload?name=checkout-1.log`, { method: "PUT", headers: { cookie: server.ada.cookie }, body: text });
   assert.ok(upload.ok);
   await button("Explore lines").click();
   await page.getByRole("search", { name: "This log" }).locator(".cm-content").fill("level: error");

@@ -14,27 +14,27 @@ const STREAM = "shop-logs";
 const TIMEOUT = /timeout exceeded when trying to connect/;
 const [leak, slowTenant] = JSON.parse(await sample("shop/truth.json")).incidents;
 
-let room, browser;
+let server, browser;
 before(async () => {
-  room = await startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), STREAM);
+  server = await startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), STREAM);
   browser = await launchBrowser();
 });
 after(async () => {
   await browser?.close();
-  await room?.stop();
+  await server?.stop();
 });
 
 /** Opens the stream of a new incident. `act` presses a control by keyboard, and counts the action. */
 async function openStream({ onset, blind_cutoff }) {
-  const slug = await room.ada.send("open-incident", { title: `Shop at ${onset}`, severity: "1", onset, description: "", labels: "", "sources[0]": STREAM, streams: "", solo: "on" });
+  const slug = await server.ada.send("open-incident", { title: `Shop at ${onset}`, severity: "1", onset, description: "", labels: "", "sources[0]": STREAM, streams: "", solo: "on" });
   const { page, context, complaints } = await openPage(browser, { viewport: { width: 1440, height: 900 } });
   // Patterns take several searches, on servers that other tests share.
   page.setDefaultTimeout(120_000);
-  await room.enter(context, room.ada);
+  await server.enter(context, server.ada);
   // The default range as responders had it: from half an hour before the onset until their "now".
   const range = `${new Date(Date.parse(onset) - 1_800_000).toISOString()}|${blind_cutoff}`;
   await context.addInitScript(([key, value]) => localStorage.setItem(key, value), [`inquest:range:${slug}`, range]);
-  await page.goto(`${room.address}/i/${slug}/s/${STREAM}`);
+  await page.goto(`${server.address}/i/${slug}/s/${STREAM}`);
   await hydrated(page);
   const actions = [];
   async function act(role, name) {
@@ -50,7 +50,7 @@ async function recordFinding({ page, slug }, row, sentence) {
   await page.locator("input[name=text]:focus").waitFor();
   await page.keyboard.type(sentence);
   await Promise.all([page.waitForResponse(/record-finding/), page.keyboard.press("Enter")]);
-  await page.goto(`${room.address}/i/${slug}/F-1`);
+  await page.goto(`${server.address}/i/${slug}/F-1`);
   await hydrated(page);
   return page.locator("main a[data-line]").first();
 }
@@ -73,7 +73,7 @@ test("the leak's error is the top pattern within three actions, and becomes a fi
   assert.match(await page.locator(".drawer li.pattern[aria-current]").innerText(), TIMEOUT);
   assert.deepEqual(await findBarriers(page), []);
 
-  const reader = await room.open(browser, room.ben, search.slice(room.address.length));
+  const reader = await server.open(browser, server.ben, search.slice(server.address.length));
   await reader.page.getByRole("tab", { name: "Patterns" }).click();
   assert.match(await reader.page.locator("li.pattern").first().innerText(), TIMEOUT, "someone who cannot query sees the same result");
   assert.equal(await reader.page.locator("[aria-label=Baseline]").count(), 0);
@@ -133,7 +133,7 @@ test("the slow tenant and its stock source are found within six actions, and bec
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390);
 
   const citation = await recordFinding(stream, leading("stock_source live"), "Slow searches read live stock.");
-  await page.goto(room.address + (await citation.getAttribute("href")));
+  await page.goto(server.address + (await citation.getAttribute("href")));
   assert.match(await page.locator(".pair[aria-current]").innerText(), /stock_source\s+live/);
   assert.deepEqual(stream.complaints, []);
 });
@@ -147,10 +147,10 @@ test("the time after the logs end is not examined", async () => {
 
 test("an uploaded log has patterns too", async () => {
   const { slug, page, act } = await openStream(leak);
-  const client = restClient(room.address, createToken(room.data, "Uploader", { user: "Ada" }), `/incidents/${slug}`);
+  const client = restClient(server.address, createToken(server.data, "Uploader", { user: "Ada" }), `/incidents/${slug}`);
   const text = gunzipSync(await sample("shop/raw/checkout-1.log.gz")).toString();
   const { id } = await client.call(`/streams/${STREAM}/files?name=checkout-1.log`, text);
-  await page.goto(`${room.address}/i/${slug}/${id}`);
+  await page.goto(`${server.address}/i/${slug}/${id}`);
   await hydrated(page);
   await page.getByText("Explore lines").click();
   await act("tab", "Patterns");

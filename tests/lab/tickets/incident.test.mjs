@@ -31,21 +31,21 @@ const ALTERNATIVES = [
   ["The catalog deploy", "Catalog answered as fast as before", 'histogram_quantile(0.5, sum by (le) (rate(http_server_request_duration_seconds_bucket{job="catalog"}[1m])))'],
 ];
 
-let room, browser, slug, script;
+let server, browser, slug, script;
 before(async () => {
-  room = await startRoom(`[alerts]\nfirst_pass = true\n\n${await readFile(process.env.INQUEST_CONFIG, "utf8")}`, METRICS);
-  const token = createToken(room.data, "Alertmanager", { user: "Ada" });
+  server = await startRoom(`[alerts]\nfirst_pass = true\n\n${await readFile(process.env.INQUEST_CONFIG, "utf8")}`, METRICS);
+  const token = createToken(server.data, "Alertmanager", { user: "Ada" });
   const [, expression] = new RegExp(`${alert.name}\\s+expr: (.*)`).exec(await sample("tickets/alert-rules.yml"));
   const generatorURL = `${process.env.LAB_PROMETHEUS}/graph?${new URLSearchParams({ "g0.expr": expression })}`;
   const alerts = [{ status: "firing", labels: { alertname: alert.name, ...alert.labels }, startsAt: alert.time, generatorURL }];
-  ({ incident: slug } = await restClient(room.address, token).call("/webhooks/alertmanager", { groupKey: "{}:{}", alerts }));
-  script = restClient(room.address, token, `/incidents/${slug}`);
+  ({ incident: slug } = await restClient(server.address, token).call("/webhooks/alertmanager", { groupKey: "{}:{}", alerts }));
+  script = restClient(server.address, token, `/incidents/${slug}`);
   browser = await launchBrowser();
 });
-after(() => Promise.all([browser?.close(), room?.stop()]));
+after(() => Promise.all([browser?.close(), server?.stop()]));
 
 test("the first look finds the onset, and names the faulty service", async () => {
-  const load = async () => (await room.ada.get(`/rpc/overview-alert?slug=${slug}`)).json();
+  const load = async () => (await server.ada.get(`/rpc/overview-alert?slug=${slug}`)).json();
   await until("the end of the first look", async () => !(await load()).is_running, 120_000);
   const { onset, leads, skipped } = await load();
   const [, time] = onset.match(/(\S+) UTC \(estimated/);
@@ -123,7 +123,7 @@ async function investigate(page, act) {
 }
 
 test("a responder gets from the alert to a short post-mortem in few actions", async (t) => {
-  const { page, complaints } = await room.open(browser, room.ada, `/i/${slug}`);
+  const { page, complaints } = await server.open(browser, server.ada, `/i/${slug}`);
   // The first look and the patterns take several searches, on servers that other tests share.
   page.setDefaultTimeout(120_000);
   let actions = 0;
@@ -179,7 +179,7 @@ test("a calculation checks a finding, and the post-mortem flags only a wrong num
   const [right, wrong] = [await record(`${median} ms`), await record("908 ms")];
   assert.deepEqual([right, wrong].map(({ numbers }) => numbers[0].status), ["found", "not_found"]);
   // Neither finding is a step, so the calculation is shown only once it is added to the post-mortem.
-  await room.ada.send("pin", { slug, id, pinned: "true" });
+  await server.ada.send("pin", { slug, id, pinned: "true" });
   const document = await script.call("/exports/post-mortem");
   assert.ok(document.includes(`| checks | median ms |\n| --- | --- |\n| ${times.length} | ${median.toLocaleString("en-US")} |`), document);
   assert.ok(document.includes(`takes ${median} ms.`) && document.includes("takes 908 ms **(differs from the cited evidence)**."), document);

@@ -13,12 +13,12 @@ const INCIDENT = { from: leak.onset, to: leak.blind_cutoff };
 const documents = gunzipSync(await sample("tickets/logs.ndjson.gz")).toString().trim().split("\n").map((line) => JSON.parse(line));
 const inIncident = documents.filter(({ "@timestamp": time }) => Date.parse(time) >= Date.parse(INCIDENT.from) && Date.parse(time) < Date.parse(INCIDENT.to));
 
-let room, explorer;
+let server, explorer;
 before(async () => {
-  room = await startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), STREAM);
-  explorer = await openExplorer(room, STREAM, leak.onset);
+  server = await startRoom(await readFile(process.env.INQUEST_CONFIG, "utf8"), STREAM);
+  explorer = await openExplorer(server, STREAM, leak.onset);
 });
-after(() => room?.stop());
+after(() => server?.stop());
 
 test("every link returns what was counted, and the causes lead", async () => {
   const { patterns } = await followLinks(explorer, INCIDENT, leak.healthy_window);

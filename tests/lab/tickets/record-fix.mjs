@@ -8,13 +8,13 @@ import { sample } from "../../browser/stub.mjs";
 export async function recordFix(url, source) {
   const [, incident] = await listIncidents("tickets");
   const { end } = JSON.parse(await sample("tickets/truth.json"));
-  const room = await openFromAlert({ ...incident, blind_cutoff: end }, describeMetrics({ url }));
+  const server = await openFromAlert({ ...incident, blind_cutoff: end }, describeMetrics({ url }));
   try {
-    const read = (path) => room.ada.get(`/i/${room.slug}/${path}`);
+    const read = (path) => server.ada.get(`/i/${server.slug}/${path}`);
     const listEvidence = async () => Object.values((await (await read("state")).json()).state.evidence);
     const earlier = new Set((await listEvidence()).map(({ id }) => id));
-    await room.rest.call("/actions", { text: incident.fix.what, done_at: incident.fix.time });
-    await until("the verdict", async () => (await room.rest.call("/items/A-1")).effect.verdict);
+    await server.rest.call("/actions", { text: incident.fix.what, done_at: incident.fix.time });
+    await until("the verdict", async () => (await server.rest.call("/items/A-1")).effect.verdict);
     const answers = [];
     for (const { id, what } of (await listEvidence()).filter((record) => !earlier.has(record.id))) {
       const { raw, status, executed_at: recorded_at, took_us } = what.run.progress.answered;
@@ -23,6 +23,6 @@ export async function recordFix(url, source) {
     }
     return { fix: { text: incident.fix.what, done_at: Date.parse(incident.fix.time) * 1000, window: answers[0].query.window }, answers };
   } finally {
-    await room.stop();
+    await server.stop();
   }
 }

@@ -49,11 +49,11 @@ const MAX_VALUES = 6;
 
 const config = (await readFile(process.env.INQUEST_CONFIG, "utf8")).replace('"prometheus-main"', `"${METRICS}"`).replaceAll('name = "tickets-', 'name = "ticketshop-');
 // The first look ends its windows at the current time, so the server's clock stands still where the demo's recording ends.
-const room = await startRoom(config, METRICS, freezeClock(now));
+const server = await startRoom(config, METRICS, freezeClock(now));
 const streams = Object.fromEntries(Object.keys(SOURCES).map((name, index) => [`sources[${index}]`, name]));
-const slug = await room.ada.send("start-incident", { title: "Recording", severity: "1", onset: paged, description: "", labels: "", solo: "on", alert, ...streams });
-const rest = restClient(room.address, createToken(room.data, "Recorder", { user: "Ada" }), `/incidents/${slug}`);
-const read = async (path) => (await room.ada.get(path)).json();
+const slug = await server.ada.send("start-incident", { title: "Recording", severity: "1", onset: paged, description: "", labels: "", solo: "on", alert, ...streams });
+const rest = restClient(server.address, createToken(server.data, "Recorder", { user: "Ada" }), `/incidents/${slug}`);
+const read = async (path) => (await server.ada.get(path)).json();
 const micros = (time) => Date.parse(time) * 1000;
 
 await poll(() => read(`/rpc/overview-alert?slug=${slug}`), ({ is_running }) => is_running);
@@ -87,7 +87,7 @@ async function poll(load, isPending) {
 
 /** The queries that a page links to. */
 async function listLinks(path) {
-  const html = await (await room.ada.get(`/i/${slug}/${path}`)).text();
+  const html = await (await server.ada.get(`/i/${slug}/${path}`)).text();
   const links = [...html.matchAll(/href="[^"?]*\/s\/([^"?/]+)\?([^"]*)"/g)];
   const queries = links.map(([, stream, search]) => ({ ...Object.fromEntries(new URLSearchParams(search.replaceAll("&amp;", "&"))), stream }));
   return queries.filter(({ text }) => text);
@@ -98,7 +98,7 @@ const run = once((stream, query, { from, to }, fields) => rest.call("/queries", 
 
 /** Starts a task of the log explorer on a search or, with `of`, on its result. The latter ends before this returns. */
 const start = once(async (task, fields) => {
-  const started = await room.ada.send("explore", { slug, stream: LOGS, task: JSON.stringify(task), ...fields });
+  const started = await server.ada.send("explore", { slug, stream: LOGS, task: JSON.stringify(task), ...fields });
   assert.equal(started.is, "in_line", JSON.stringify(started));
   return started.evidence;
 });
@@ -235,7 +235,7 @@ async function save(folder, examples) {
     const { raw, status, executed_at: recorded_at, took_us, source_build, summary } = progress.answered;
     if (summary.reason || lines.has(identify(query))) continue;
     builds[source] ??= source_build;
-    const stored = Buffer.from(await (await room.ada.get(`/i/${slug}/${id}/raw`)).arrayBuffer());
+    const stored = Buffer.from(await (await server.ada.get(`/i/${slug}/${id}/raw`)).arrayBuffer());
     const steps = id === scan.evidence ? splitScan(stored) : [{ request: query, status: status ?? 200, body: stored.toString() }];
     const media_type = id === scan.evidence ? "application/json" : raw.media_type;
     for (const { request, ...response } of steps) {
@@ -273,5 +273,5 @@ try {
   for (const [source, queries] of Object.entries(EXAMPLES)) examples[source] = await Promise.all(queries.map((query) => runExample(source, query)));
   await save(process.argv[2], examples);
 } finally {
-  await room.stop();
+  await server.stop();
 }
