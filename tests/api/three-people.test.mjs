@@ -1,5 +1,5 @@
 // Ada coordinates while Max and Lena each investigate a stream, through the forms and the pages that the server renders.
-// tests/browser/war-room.test.mjs follows a longer story in three browsers.
+// tests/browser/three-people.test.mjs follows a longer story in three browsers.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

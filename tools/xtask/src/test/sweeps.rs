@@ -66,9 +66,9 @@ pub const SWEEPS: [Sweeps; 5] = [
             "tests/browser/query-forms.test.mjs",
             "tests/browser/request-path.test.mjs",
             "tests/browser/tabs.test.mjs",
+            "tests/browser/three-people.test.mjs",
             "tests/browser/traps.test.mjs",
             "tests/browser/tutorial.test.mjs",
-            "tests/browser/war-room.test.mjs",
         ],
     },
     Sweeps {
