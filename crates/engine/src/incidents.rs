@@ -1,9 +1,9 @@
-//! Keeps incidents in memory, lists and searches them, and follows their changes.
+//! Keeps incidents in memory, lists and searches them, and follows their events.
 
 pub(crate) mod alert_drawing;
 pub(crate) mod alert_facts;
-pub(crate) mod changes;
 pub(crate) mod coordination;
+pub(crate) mod event_feed;
 pub(crate) mod incident_cache;
 pub(crate) mod listing;
 pub(crate) mod search;
@@ -11,4 +11,5 @@ mod snapshots;
 mod spare_state;
 pub(crate) mod subscription;
 pub(crate) mod sweep;
+mod wait;
 pub(crate) mod webhook_counts;

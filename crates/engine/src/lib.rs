@@ -52,7 +52,7 @@ pub use commands::upload::{DEFAULT_MAX_FILE_MIB, NewUpload, UploadError, UploadR
 pub use exports::charts::draw_all;
 pub use files::images::detect_image_type;
 pub use incidents::alert_facts::SENDER_LABEL;
-pub use incidents::changes::{Change, ChangeFeed};
+pub use incidents::event_feed::{Change, ChangeFeed};
 pub use incidents::incident_cache::{CachedIncident, Tail};
 pub use incidents::subscription::{LiveStatus, Subscription, SubscriptionEnd};
 pub use parsing::{hold_memory, is_redacted, raw_of};

@@ -1,16 +1,13 @@
-//! Waits for changes to one incident, and follows the changes to all of them.
+//! Feeds the new events of all incidents to `automation::notifications`.
 
 use crate::{Engine, failed};
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::id::{LedgerId, Slug};
 use ledger::model::event::Event;
-use ledger::model::state::State;
 use ledger::replay::apply::Content;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::pin::pin;
-use std::sync::Arc;
 use std::time::Instant;
 use store::coordination::{Lease, Retention, ServerId};
 use store::{LedgerKind, LedgerRow};
@@ -47,31 +44,6 @@ pub struct Change {
 }
 
 impl Engine {
-    /// Returns the state once it satisfies `is_ready`, or as it is when `deadline` completes.
-    pub async fn wait_until(
-        &self,
-        ledger: &LedgerId,
-        is_ready: &(dyn Fn(&State) -> bool + Sync),
-        deadline: impl Future<Output = ()>,
-    ) -> Result<Arc<State>, ApiError> {
-        let incident = self.load_incident_through(ledger, 1).await?;
-        let mut folded = incident.lock().await;
-        // While a query is pending, the server follows the store for this incident anyway.
-        if folded.pending_runs.is_empty() || is_ready(&folded.state) {
-            self.catch_up(&incident, &mut folded).await?;
-        }
-        drop(folded);
-        let mut changes = incident.tail().watch();
-        let mut deadline = pin!(deadline);
-        while !is_ready(&incident.lock().await.state) {
-            tokio::select! {
-                () = &mut deadline => break,
-                _ = changes.changed() => {}
-            }
-        }
-        Ok(incident.lock().await.state.clone())
-    }
-
     /// Lets the feed start over if a deleted incident's ID is used again.
     pub(crate) async fn reset_feed_position(&self, ledger: &LedgerId) -> Result<(), ApiError> {
         let reset = |seq: &mut u64, _: &[ServerId]| *seq = 0;
