@@ -141,7 +141,7 @@ impl Engine {
             may(&folded.state, actor, Act::Redact)?;
             if self.store.find_command(ledger, command_id).await.map_err(failed)?.is_some() {
                 drop(folded);
-                return self.confirm_purged().await.map(|()| RedactionScope::default());
+                return self.purge_after_redaction().await.map(|()| RedactionScope::default());
             }
             self.extend_plan(&mut plan, ledger, &folded.state, form).await?;
             self.check_not_empty(&plan, ledger, &folded.state).await?;
@@ -167,7 +167,7 @@ impl Engine {
                 let caught_up = self.catch_up(&incident, &mut folded).await;
                 drop(folded);
                 self.audit_events(&actor.id, ledger, &events).await;
-                self.confirm_purged().await.and(caught_up)?;
+                self.purge_after_redaction().await.and(caught_up)?;
                 return Ok(summarize(&plan));
             }
             self.catch_up(&incident, &mut folded).await?;

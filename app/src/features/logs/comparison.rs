@@ -68,7 +68,7 @@ pub(super) fn render_outcome(context: LogContext, outcome: Memo<Outcome>, place:
     let status = move || render_progress(&outcome.get());
     let linked_line = use_cited_line();
     let linked_row = move || if place == Place::Evidence { linked_line.get() } else { None };
-    let is_stored = follow_storage(outcome);
+    let is_stored = watch_rows_stored(outcome);
     // A number means the same row only if the rows were stored. Otherwise, no row is marked.
     let cited = Signal::derive(move || {
         let row = linked_row()?;
@@ -88,7 +88,7 @@ pub(super) fn render_outcome(context: LogContext, outcome: Memo<Outcome>, place:
     let table = move || {
         let outcome = outcome.get();
         let result = outcome.ready()?;
-        let rows = Rows {
+        let rows = RowContext {
             context,
             place,
             window: result.window,
@@ -118,7 +118,7 @@ fn render_progress(outcome: &Outcome) -> AnyView {
 }
 
 /// Whether the result's rows are stored. `None` until it is complete and the incident's state has loaded.
-fn follow_storage(outcome: Memo<Outcome>) -> Memo<Option<bool>> {
+fn watch_rows_stored(outcome: Memo<Outcome>) -> Memo<Option<bool>> {
     let live = use_context::<Live>().unwrap_or_default();
     effect(move |_| live.request_state());
     Memo::new(move |_| {
@@ -130,7 +130,7 @@ fn follow_storage(outcome: Memo<Outcome>) -> Memo<Option<bool>> {
 
 /// What each row of a result needs. Rows are numbered from 1, and cited as in `E-28:4`.
 #[derive(Clone, Copy)]
-pub(super) struct Rows {
+pub(super) struct RowContext {
     pub(super) context: LogContext,
     pub(super) place: Place,
     pub(super) window: Window,
@@ -144,7 +144,7 @@ pub(super) struct Rows {
     is_stored: Memo<Option<bool>>,
 }
 
-impl Rows {
+impl RowContext {
     /// A list item that is marked and scrolled into view while it is the cited row.
     pub(super) fn render_item(self, number: u32, class: &'static str, content: AnyView) -> AnyView {
         let item = NodeRef::<html::Li>::new();
@@ -221,8 +221,8 @@ fn describe_sample([selected, others]: [SampleSize; 2]) -> String {
     } else {
         String::new()
     };
-    let key = if is_sampled(selected) || is_sampled(others) { " · ~ estimated" } else { "" };
-    format!("Read {} lines{compared}{key}", describe(selected))
+    let legend = if is_sampled(selected) || is_sampled(others) { " · ~ estimated" } else { "" };
+    format!("Read {} lines{compared}{legend}", describe(selected))
 }
 
 pub(super) fn is_sampled(size: SampleSize) -> bool {

@@ -1,7 +1,7 @@
 //! The Fields tab: the values that set some lines apart from others.
 
 use super::baseline::render_picker;
-use super::comparison::{Place, Rows, is_sampled, render_outcome, render_sample};
+use super::comparison::{Place, RowContext, is_sampled, render_outcome, render_sample};
 use super::context::LogContext;
 use super::filters::render_filter_buttons;
 use super::task::Outcome;
@@ -140,7 +140,7 @@ fn list_selections(field: &FieldSummary) -> Vec<Selection> {
 }
 
 /// Each difference, followed by the values that go with it unless it is shown beside the patterns.
-pub(super) fn render_differences(rows: Rows, view: &FieldsView) -> AnyView {
+pub(super) fn render_differences(rows: RowContext, view: &FieldsView) -> AnyView {
     if view.differences.is_empty() {
         let is_empty = view.selection.total == 0 || view.others.total == 0;
         let note = if is_empty {
@@ -177,7 +177,7 @@ pub(super) fn render_differences(rows: Rows, view: &FieldsView) -> AnyView {
     .into_any()
 }
 
-fn render_value(rows: Rows, number: u32, value: &FieldValue, view: &FieldsView) -> AnyView {
+fn render_value(rows: RowContext, number: u32, value: &FieldValue, view: &FieldsView) -> AnyView {
     let bars = [
         render_share("series-1", &view.selection_label, value.selection_share, view.selection),
         render_share("neutral", &view.others_label, value.others_share, view.others),

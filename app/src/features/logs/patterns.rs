@@ -4,7 +4,7 @@ pub(super) mod row;
 mod values;
 
 use super::baseline::render_picker;
-use super::comparison::{Place, Rows, render_outcome, render_sample};
+use super::comparison::{Place, RowContext, render_outcome, render_sample};
 use super::context::LogContext;
 use super::task::Outcome;
 use crate::ui::count::grouped_len;
@@ -57,7 +57,7 @@ pub(super) fn render_patterns_tab(context: LogContext) -> AnyView {
 }
 
 /// The changed patterns, with the others in a fold. If none changed, the others.
-pub(super) fn render_patterns(rows: Rows, view: &PatternsView) -> AnyView {
+pub(super) fn render_patterns(rows: RowContext, view: &PatternsView) -> AnyView {
     if view.patterns.is_empty() {
         return view! { <p class="comparison-note meta">"No lines to group."</p> }.into_any();
     }
@@ -94,7 +94,7 @@ pub(super) fn render_patterns(rows: Rows, view: &PatternsView) -> AnyView {
 
 /// The first `limit` rows, and the rest in a fold.
 fn render_list(
-    rows: Rows,
+    rows: RowContext,
     mut list: NumberedRows,
     limit: usize,
     rest_label: &'static str,
@@ -105,7 +105,7 @@ fn render_list(
 }
 
 /// Renders its rows once it is opened, because there may be thousands.
-fn render_fold(rows: Rows, list: NumberedRows, label: &'static str) -> AnyView {
+fn render_fold(rows: RowContext, list: NumberedRows, label: &'static str) -> AnyView {
     if list.is_empty() {
         return ().into_any();
     }

@@ -35,8 +35,8 @@ pub fn entry_page(page: TimelineEntryPage, context: StreamContext) -> AnyView {
         live_view(kind.into(), move |live| Some(Category::of(&live.state, id.into(), kind)));
     let menu = (!context.reads_only.get() && entry.fallen.is_none()).then(|| render_menu(&entry));
     let properties = render_properties(&entry);
-    let original = live_view(None, move |live| Some(live.state.find_original(id)));
-    let merged = move || Some(render_merged(id, original.get()?, !context.reads_only.get()));
+    let merged_into = live_view(None, move |live| Some(live.state.find_original(id)));
+    let merged = move || Some(render_merged(id, merged_into.get()?, !context.reads_only.get()));
     view! {
         <div class="cluster">
             {move || render_category(category.get())} {render_milestones(&entry.milestones)}
@@ -54,7 +54,7 @@ pub fn entry_page(page: TimelineEntryPage, context: StreamContext) -> AnyView {
     .into_any()
 }
 
-fn render_merged(id: TimelineEntryId, original: AnyId, can_write: bool) -> AnyView {
+fn render_merged(id: TimelineEntryId, merged_into: AnyId, can_write: bool) -> AnyView {
     let undo = can_write.then(|| {
         let action = Submission::to::<AnnotateItem>();
         view! {
@@ -64,7 +64,7 @@ fn render_merged(id: TimelineEntryId, original: AnyId, can_write: bool) -> AnyVi
             </CommandForm>
         }
     });
-    (notice(Tone::Info, ("Merged into ", id_chip(original))), undo).into_any()
+    (notice(Tone::Info, ("Merged into ", id_chip(merged_into))), undo).into_any()
 }
 
 pub(crate) fn render_menu(entry: &TimelineEntryView) -> AnyView {
@@ -85,16 +85,16 @@ pub(crate) fn render_menu(entry: &TimelineEntryView) -> AnyView {
 fn render_properties(entry: &TimelineEntryView) -> AnyView {
     let origin = &entry.told;
     let text = |value: &str| (!value.is_empty()).then(|| value.to_owned().into_any());
-    let author = |step: &Attribution| {
-        view! { {step.by.name.clone()} " · " {short_time(step.at)} }.into_any()
+    let render_attribution = |attribution: &Attribution| {
+        view! { {attribution.by.name.clone()} " · " {short_time(attribution.at)} }.into_any()
     };
     let link = (!origin.link.is_empty())
         .then(|| external_link(origin.link.clone(), "Open original".to_owned()));
     let rows = [
         ("Time (UTC)", text(&entry.occurred.full())),
         ("Stream", entry.stream.as_ref().map(|stream| stream_link(stream).into_any())),
-        ("Recorded", Some(author(&entry.recorded))),
-        ("Edited", entry.corrected.as_ref().map(author)),
+        ("Recorded", Some(render_attribution(&entry.recorded))),
+        ("Edited", entry.corrected.as_ref().map(render_attribution)),
         ("Author", text(&origin.who)),
         ("Source", link),
         ("Source edited", origin.edited.map(short_time)),

@@ -60,7 +60,7 @@ impl Engine {
             engine.forget_incident(&deletion.ledger).await;
             engine.sources.refresh_modes().await;
             let is_removed = engine.remove_remains(&deletion.ledger).await.is_ok();
-            engine.confirm_deleted(is_removed).await
+            engine.purge_after_deletion(is_removed).await
         });
         task.await.map_err(failed)?
     }

@@ -24,7 +24,7 @@ pub struct ChangeFeed {
     engine: Engine,
     started: Micros,
     /// When this server began to follow the feed, by a clock that cannot be set.
-    joined: Instant,
+    following_since: Instant,
     lease: Option<Lease>,
     /// The last sequence number read from each ledger.
     positions: BTreeMap<LedgerId, u64>,
@@ -51,7 +51,7 @@ impl Engine {
     }
 
     pub async fn follow_changes(&self) -> Result<ChangeFeed, ApiError> {
-        let (now, joined) = (self.clock.now(), Instant::now());
+        let (now, following_since) = (self.clock.now(), Instant::now());
         let ledgers = self.store.list_ledgers().await.map_err(failed)?;
         let positions = ledgers.into_iter().map(|row| (row.ledger, row.last_seq)).collect();
         let own = Origin { started: now, positions };
@@ -61,7 +61,7 @@ impl Engine {
         let Origin { started, positions } =
             self.coordination().update(FEED, Retention::Durable, agree).await.map_err(failed)?;
         let started = started.max(now.plus_secs(-MAX_BACKLOG_SECS));
-        Ok(ChangeFeed { engine: self.clone(), started, joined, lease: None, positions })
+        Ok(ChangeFeed { engine: self.clone(), started, following_since, lease: None, positions })
     }
 }
 
@@ -109,8 +109,9 @@ impl ChangeFeed {
     }
 
     /// The time before which events are history. It moves back with a clock that is set back.
-    fn find_start(&self) -> Micros {
-        let elapsed_us = i64::try_from(self.joined.elapsed().as_micros()).unwrap_or(i64::MAX);
+    fn find_cutoff(&self) -> Micros {
+        let elapsed_us =
+            i64::try_from(self.following_since.elapsed().as_micros()).unwrap_or(i64::MAX);
         self.started.min(Micros(self.engine.clock.now().0.saturating_sub(elapsed_us)))
     }
 
@@ -123,7 +124,7 @@ impl ChangeFeed {
     ) -> Result<u64, ApiError> {
         let engine = &self.engine;
         let ledger = &row.ledger;
-        if engine.store.head(ledger).await.map_err(failed)?.at < self.find_start() {
+        if engine.store.head(ledger).await.map_err(failed)?.at < self.find_cutoff() {
             return Ok(row.last_seq);
         }
         let acknowledged: u64 = engine.coordination().get(&to_key(ledger)).await.map_err(failed)?;
@@ -131,7 +132,7 @@ impl ChangeFeed {
         for entry in engine.read_without_ratings(ledger, seq, BATCH_SIZE).await? {
             seq = entry.seq;
             if let Content::Event(event) = entry.event
-                && entry.wall >= self.find_start()
+                && entry.wall >= self.find_cutoff()
             {
                 changes.push(Change { ledger: ledger.clone(), seq, event });
             }

@@ -62,7 +62,7 @@ impl Engine {
         for blob in redacted_blobs(&event) {
             if let Err(error) = self.bodies.remove(ledger, blob).await {
                 tracing::error!(%ledger, %blob, %error, "could not remove a redacted blob yet");
-                self.0.purge.retry_removal(ledger, blob).await;
+                self.0.purge.queue_removal(ledger, blob).await;
             }
         }
         self.clear_derived_caches(ledger);

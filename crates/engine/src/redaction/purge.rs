@@ -37,7 +37,7 @@ impl PurgeStatus {
         self.requested.store(true, Ordering::Relaxed);
     }
 
-    pub(super) async fn retry_removal(&self, ledger: &LedgerId, blob: &BlobId) {
+    pub(super) async fn queue_removal(&self, ledger: &LedgerId, blob: &BlobId) {
         self.unremoved.lock().await.push((ledger.clone(), blob.clone()));
     }
 }
@@ -73,7 +73,7 @@ impl Engine {
 
     /// Fails if redacted content is still on disk, leaving it to
     /// [`keep_purging`](Self::keep_purging).
-    pub(super) async fn confirm_purged(&self) -> Result<(), ApiError> {
+    pub(super) async fn purge_after_redaction(&self) -> Result<(), ApiError> {
         if self.purge(ATTEMPTS).await {
             return Ok(());
         }
@@ -86,8 +86,11 @@ impl Engine {
         .into())
     }
 
-    /// Like [`confirm_purged`](Self::confirm_purged), after a deletion.
-    pub(crate) async fn confirm_deleted(&self, is_evidence_removed: bool) -> Result<(), ApiError> {
+    /// Like [`purge_after_redaction`](Self::purge_after_redaction), after a deletion.
+    pub(crate) async fn purge_after_deletion(
+        &self,
+        is_evidence_removed: bool,
+    ) -> Result<(), ApiError> {
         if self.purge(ATTEMPTS).await && is_evidence_removed {
             return Ok(());
         }

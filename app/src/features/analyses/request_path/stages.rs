@@ -93,9 +93,9 @@ pub(super) fn describe_default(map: &QueueMap) -> Option<String> {
         (find_deciding_stage(map)?.stage, choose_default(map, &list_choices(map)));
     let row = map.rows.get(selection.row)?;
     let cell = row.cells.iter().find(|cell| cell.stage == Some(stage))?;
-    let [before, after] = selection.values(cell).map(format_time);
+    let [baseline, incident] = selection.values(cell).map(format_time);
     let (name, percentile) = (stage.label(), f64::from(selection.permille) / 10.0);
-    Some(format!("{name}, {} p{percentile}: {before} → {after}.", row.request))
+    Some(format!("{name}, {} p{percentile}: {baseline} → {incident}.", row.request))
 }
 
 /// The deciding percentile, or else about p99. Prefers a request type that shows both the first slow
@@ -106,8 +106,8 @@ fn choose_default(map: &QueueMap, choices: &[(Selection, String)]) -> Selection 
         let has_risen = |row: &RequestRow, stage: Stage| {
             let selection = Selection { row: 0, permille: slow.permille };
             row.cells.iter().filter(|cell| cell.stage == Some(stage)).any(|cell| {
-                let [before, after] = selection.values(cell);
-                cell.verdict.moved() && after > before
+                let [baseline, incident] = selection.values(cell);
+                cell.verdict.moved() && incident > baseline
             })
         };
         let shows_both =
@@ -156,16 +156,16 @@ fn tiles(map: &QueueMap, selection: Selection) -> Vec<AnyView> {
         let [baseline, incident] = selection.values(cell).map(format_time);
         let title = format!("{number}. {}", stage.label());
         let state = (timer_status(cell), mark_bottleneck(map, stage)).into_any();
-        let is_first = cell.verdict == Verdict::First && cell.qualifier.is_none();
+        let is_first_slow = cell.verdict == Verdict::First && cell.qualifier.is_none();
         let detail = format!("Baseline {baseline}, p{}", f64::from(selection.permille) / 10.0);
-        tiles.push(tile(&title, &incident, &detail, state, is_first));
+        tiles.push(tile(&title, &incident, &detail, state, is_first_slow));
     }
     tiles
 }
 
-fn tile(title: &str, figure: &str, detail: &str, state: AnyView, is_first: bool) -> AnyView {
+fn tile(title: &str, figure: &str, detail: &str, state: AnyView, is_first_slow: bool) -> AnyView {
     view! {
-        <section class="card" class:danger=is_first>
+        <section class="card" class:danger=is_first_slow>
             <header class="card-header"><h2>{title.to_owned()}</h2></header>
             <div class="card-body stack tight">
                 <p class="figure">{figure.to_owned()}</p>
@@ -194,7 +194,7 @@ fn plot(row: &RequestRow, selection: Selection) -> AnyView {
         let values = selection.values(cell);
         let [baseline, incident] = values.map(|ms| ms.map(percent));
         let [from, to] = [baseline.or(incident), incident.or(baseline)].map(|at| at.unwrap_or(0.0));
-        let [before, during] = values.map(format_time);
+        let [baseline_text, incident_text] = values.map(format_time);
         view! {
             <li>
                 <span>{name}</span>
@@ -202,7 +202,7 @@ fn plot(row: &RequestRow, selection: Selection) -> AnyView {
                     {baseline.map(|_| view! { <i class="baseline"></i> })}
                     {incident.map(|_| view! { <i class="incident"></i> })}
                 </span>
-                <span><span class="meta">{before} " → "</span> {during}</span>
+                <span><span class="meta">{baseline_text} " → "</span> {incident_text}</span>
             </li>
         }
     };

@@ -1,7 +1,7 @@
 //! One pattern: its change, counts, trend, message and actions.
 
 use super::values::render_values;
-use crate::features::logs::comparison::{Place, Rows, format_window};
+use crate::features::logs::comparison::{Place, RowContext, format_window};
 use crate::features::logs::filters::add_filters;
 use crate::features::logs::line::severity_style;
 use crate::features::logs::search::{OpenPattern, Tab};
@@ -19,7 +19,7 @@ const PLACEHOLDER: &str = "<*>";
 /// The height of the trend's coordinate system.
 const TREND_HEIGHT: u64 = 20;
 
-pub(super) fn render(rows: Rows, number: u32, pattern: &PatternRow) -> AnyView {
+pub(super) fn render(rows: RowContext, number: u32, pattern: &PatternRow) -> AnyView {
     // A pattern that is gone has lines only in the baseline.
     let (window, tally) = match rows.baseline {
         Some(baseline) if pattern.current.count == 0 => (baseline, pattern.baseline),
@@ -54,14 +54,14 @@ pub(super) fn render(rows: Rows, number: u32, pattern: &PatternRow) -> AnyView {
 /// Leads to the lines that a row has counted.
 #[derive(Clone, Copy)]
 struct Link {
-    rows: Rows,
+    rows: RowContext,
     /// The window in which they were counted, if the search's does not contain it. It replaces that.
     outside: Option<Window>,
     pattern: StoredValue<OpenPattern>,
 }
 
 impl Link {
-    fn new(rows: Rows, window: Window, pattern: &PatternRow) -> Self {
+    fn new(rows: RowContext, window: Window, pattern: &PatternRow) -> Self {
         let result = rows.context.result.get_untracked();
         let result = result.ready();
         let searched = result.map_or(window, |result| result.window);
@@ -135,7 +135,7 @@ fn render_link(link: Link, open: RwSignal<Option<u32>>) -> AnyView {
 }
 
 fn list_searches(link: Link, pattern: &PatternRow) -> Vec<MenuItem> {
-    let Rows { context, place, .. } = link.rows;
+    let RowContext { context, place, .. } = link.rows;
     let mut items = vec![MenuItem::action("Show lines", move || link.show_lines())];
     if place == Place::Tab && pattern.current.count > 0 {
         let filters = pattern.filters.clone();

@@ -331,7 +331,7 @@ fn list_versioned_metrics(listing: &Listing) -> Vec<&str> {
         || !listing.names.contains("target_info")
             && listing.list_labels().any(|label| is_named(label, "service_version"));
     let is_request_count = |name: &&str| {
-        has_version && name.ends_with("_count") && listing.describe(name).times_requests()
+        has_version && name.ends_with("_count") && listing.describe(name).is_traffic_histogram()
     };
     let ordinary = names().filter(is_request_count).take(MAX_ORDINARY_METRICS);
     names().filter(|name| name.ends_with("_info")).chain(ordinary).collect()

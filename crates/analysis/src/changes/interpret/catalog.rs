@@ -162,8 +162,8 @@ impl Metric {
     }
 
     /// Whether it is a histogram of requests, calls or messages.
-    pub fn times_requests(&self) -> bool {
-        self.list_entries().any(Entry::times_requests)
+    pub fn is_traffic_histogram(&self) -> bool {
+        self.list_entries().any(Entry::is_traffic_histogram)
     }
 
     /// The type that the catalog gives it, rather than a guess.

@@ -125,7 +125,7 @@ impl<'a> Reader<'a> {
             vec![usage]
         } else if !self.is_counter {
             [self.read_gauge(member)].into_iter().chain(self.read_usage(member)).collect()
-        } else if member.entry.is_share_of_time(self.name) {
+        } else if member.entry.is_busy_time(self.name) {
             let sums = member.raw.to_increases(self.grid);
             vec![Reading::new(SignalKind::Saturation, Measure::Rate, sums, Vec::new())]
         } else if let Some(counts) = self.find_counts(member) {

@@ -86,7 +86,7 @@ impl<'a> ShareReader<'a> {
         let pool = self.pools.get(&PoolKey::of(member))?;
         let (mut wholes, limit) = if entry.share_of_time {
             let secs = self.grid.recent.step as f64 * pool.parts.len() as f64;
-            (vec![secs * entry.count_per_second(); pool.amounts.sums.len()], None)
+            (vec![secs * entry.units_in_one_second(); pool.amounts.sums.len()], None)
         } else {
             let (limit, series) = entry.limit.iter().find_map(|limit| {
                 Some((limit, self.limits.get(&limit.metric)?.get(&keep_joining(entry, labels))?))

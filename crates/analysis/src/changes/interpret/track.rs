@@ -124,8 +124,8 @@ impl<'a> Track<'a> {
     pub fn find_factor(&self) -> f64 {
         if self.key.kind == SignalKind::Restarts {
             60.0
-        } else if self.entry.is_share_of_time(self.key.metric) {
-            1.0 / self.entry.count_per_second()
+        } else if self.entry.is_busy_time(self.key.metric) {
+            1.0 / self.entry.units_in_one_second()
         } else {
             1.0
         }
@@ -449,7 +449,7 @@ impl<'a> Builder<'a, '_> {
     /// their service is reported.
     fn finish(&self, key: Key<'a>, members: Vec<Member<'a>>) -> Option<Track<'a>> {
         let entry = Arc::clone(&members.first()?.entry);
-        let mut values = if entry.is_share_of_time(key.metric) {
+        let mut values = if entry.is_busy_time(key.metric) {
             combine_busiest(&members)
         } else if key.measure == Measure::Down && entry.cluster_wide {
             combine_reports(&members, entry.meaning)

@@ -80,7 +80,7 @@ pub(in crate::changes) fn write_query(describer: &Describer<'_>, part: &Part<'_>
     let total = format!("sum({})", rate("count", ""));
     let selector = select(name, &matchers);
     match track.key.measure {
-        Measure::Rate if track.entry.is_share_of_time(track.key.metric) => {
+        Measure::Rate if track.entry.is_busy_time(track.key.metric) => {
             finish_rate(part, write_busiest(part, &rate("sum", "")))
         }
         Measure::Rate => finish_rate(part, total),
@@ -172,8 +172,8 @@ fn write_usage(describer: &Describer<'_>, part: &Part<'_>, matchers: &str, secs:
             let limits = read(metric, &join_matchers(&own, describer.matchers));
             format!("{share} / on ({labels}) group_left () max by ({labels}) ({limits} > 0)")
         };
-    } else if entry.share_of_time && entry.count_per_second() != 1.0 {
-        share = format!("{share} / {}", entry.count_per_second());
+    } else if entry.share_of_time && entry.units_in_one_second() != 1.0 {
+        share = format!("{share} / {}", entry.units_in_one_second());
     }
     if entry.meaning == Meaning::Remaining {
         format!("clamp_min(1 - min({share}), 0)")

@@ -238,7 +238,7 @@ fn choose_totals<'a>(all: &[Candidate<'a>]) -> Vec<Candidate<'a>> {
             key.callee.is_some(),
             is_idle,
             is_own_lag,
-            !entry.times_requests(),
+            !entry.is_traffic_histogram(),
             guess::rank_name(key.metric),
             entry.is_guess,
             key.metric,

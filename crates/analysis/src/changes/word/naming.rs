@@ -204,7 +204,7 @@ pub(super) fn find_unit(Track { key, entry, .. }: &Track<'_>) -> String {
         Measure::Total if unit.is_empty() => "messages".to_owned(),
         Measure::Rate if key.kind == SignalKind::Restarts => "/min".to_owned(),
         Measure::Rate if entry.meaning == Meaning::Cpu && unit == "s" => "cores".to_owned(),
-        Measure::Rate if entry.is_share_of_time(key.metric) => "ratio".to_owned(),
+        Measure::Rate if entry.is_busy_time(key.metric) => "ratio".to_owned(),
         Measure::Rate => format!("{unit}/s"),
         Measure::Mean | Measure::Level | Measure::Total => unit,
     }

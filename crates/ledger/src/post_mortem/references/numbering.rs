@@ -21,12 +21,12 @@ pub(in crate::post_mortem) fn resolve(
     report: &mut Report,
     state: &State,
     names: &Names,
-    lists_evidence: bool,
+    has_evidence_appendix: bool,
 ) {
     // A number would present retracted evidence like any other, so an aside gets a caution instead.
     let evidence = state.evidence.keys().map(|id| AnyId::from(*id));
     let numbered: BTreeSet<AnyId> =
-        evidence.filter(|id| lists_evidence && !state.is_retracted(*id)).collect();
+        evidence.filter(|id| has_evidence_appendix && !state.is_retracted(*id)).collect();
     let appendices =
         report.sections.iter().filter(|section| section.placement == Placement::Appendix);
     let mut listed_in_appendices = numbered.clone();
@@ -38,14 +38,14 @@ pub(in crate::post_mortem) fn resolve(
         Rewriter { state, names, profile: report.profile, listed, impact: &impact }
             .rewrite_section(section);
     }
-    if lists_evidence {
+    if has_evidence_appendix {
         let listed = Some(&listed_in_appendices);
         let rewriter = Rewriter { state, names, profile: report.profile, listed, impact: &impact };
         let named = rewriter.tabulate_named(report);
         report.sections.push(named);
     }
     let mentioned = list_mentions(report, state);
-    if lists_evidence {
+    if has_evidence_appendix {
         let records = mentioned.iter().filter_map(|id| match id {
             AnyId::EvidenceId(id) => state.evidence.get(id),
             _ => None,
@@ -56,7 +56,7 @@ pub(in crate::post_mortem) fn resolve(
 }
 
 /// The evidence that the proof for `request` might show.
-pub(super) fn list_candidates(state: &State, request: &ProofRequest) -> Vec<EvidenceId> {
+pub(super) fn list_proof_evidence(state: &State, request: &ProofRequest) -> Vec<EvidenceId> {
     match request {
         ProofRequest::Claim(claim) => claim.evidence.iter().map(|cited| cited.id).collect(),
         ProofRequest::KeyChart(id) => vec![*id],
@@ -77,8 +77,9 @@ fn list_mentions(report: &Report, state: &State) -> Vec<AnyId> {
         match piece {
             Piece::Text(text) => mentions.extend(citations(&text.0).into_iter().map(|(id, _)| id)),
             Piece::Proof(proof) => {
-                mentions
-                    .extend(list_candidates(state, &proof.request).into_iter().map(AnyId::from));
+                mentions.extend(
+                    list_proof_evidence(state, &proof.request).into_iter().map(AnyId::from),
+                );
             }
         }
     }
@@ -106,7 +107,7 @@ impl Rewriter<'_> {
         // With one candidate, it is certain which evidence the proof shows.
         let proof = step.proof.iter();
         let shown: Vec<EvidenceId> =
-            proof.flat_map(|proof| list_candidates(self.state, &proof.request)).collect();
+            proof.flat_map(|proof| list_proof_evidence(self.state, &proof.request)).collect();
         let is_flagged = step.tags.iter().any(|tag| DEPENDENCY_FLAG.contains(&tag.text));
         let scope = Scope { is_flagged, shows_supplier: shown.len() == 1, ..Scope::default() };
         self.rewrite_text(&mut step.text, scope);

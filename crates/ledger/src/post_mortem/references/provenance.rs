@@ -1,7 +1,7 @@
 //! Says where a piece of evidence came from and why to doubt it, for its proof and its row in the
 //! appendix. People appear by role.
 
-use super::numbering::list_candidates;
+use super::numbering::list_proof_evidence;
 use crate::model::actor::Names;
 use crate::model::event::{Material, Profile};
 use crate::model::state::{Evidence, EvidenceKind, Run, State};
@@ -30,7 +30,7 @@ pub(in crate::post_mortem) fn place_proof(
     request: ProofRequest,
 ) -> PlacedProof {
     let mut cautions = Vec::new();
-    for id in list_candidates(state, &request) {
+    for id in list_proof_evidence(state, &request) {
         let Some(record) = state.evidence.get(&id) else { continue };
         let caution = |tag, detail| EvidenceCaution { evidence: id, tag, detail };
         if let Some(tag) = tag_supply(state, names, record) {

@@ -158,7 +158,7 @@ impl Unit {
     }
 
     /// The number of these units in one second; `None` unless this is a unit of time.
-    pub fn per_second(self) -> Option<f64> {
+    pub fn units_in_one_second(self) -> Option<f64> {
         match self {
             Self::Seconds => Some(1.0),
             Self::Milliseconds => Some(1e3),
@@ -257,7 +257,7 @@ impl Entry {
     }
 
     /// Whether the series with this name holds the time that an instance was busy.
-    pub fn is_share_of_time(&self, name: &str) -> bool {
+    pub fn is_busy_time(&self, name: &str) -> bool {
         self.meaning == Meaning::Busy && !self.is_histogram_count(name)
     }
 
@@ -281,8 +281,8 @@ impl Entry {
 
     /// The number of the entry's units in one second. An entry without a unit of time is assumed to
     /// use seconds.
-    pub fn count_per_second(&self) -> f64 {
-        self.unit.and_then(Unit::per_second).unwrap_or(1.0)
+    pub fn units_in_one_second(&self) -> f64 {
+        self.unit.and_then(Unit::units_in_one_second).unwrap_or(1.0)
     }
 
     /// Whether the entry belongs to no family of the catalog. That is true of a guess, and of a
@@ -301,7 +301,7 @@ impl Entry {
     }
 
     /// Whether it is a histogram of requests, calls or messages.
-    pub fn times_requests(&self) -> bool {
+    pub fn is_traffic_histogram(&self) -> bool {
         self.meaning.is_traffic() && self.metric_type == Some(MetricType::Histogram)
     }
 

@@ -137,7 +137,7 @@ fn settle(read: &ReadMetric<'_>, guessed: &Entry) -> Entry {
     }
     let is_foreign = |series: &ReadSeries<'_>| guess::has_foreign_status(guessed, series.labels);
     if entry.meaning.is_traffic() && read.series.iter().any(is_foreign) {
-        let is_mean = entry.times_requests() && read.name.ends_with("_sum");
+        let is_mean = entry.is_traffic_histogram() && read.name.ends_with("_sum");
         if !is_mean {
             entry.meaning = Meaning::Other;
         }

@@ -45,7 +45,7 @@ pub(super) fn find_floor(track: &Track<'_>) -> Option<f64> {
     let Key { measure, kind, .. } = track.key;
     let unit = find_unit(track);
     let is_whole = || track.values.sums.iter().all(|sum| sum.is_nan() || sum.fract() == 0.0);
-    match (measure, unit.per_second()) {
+    match (measure, unit.units_in_one_second()) {
         (Measure::Share, _) => Some(SHARE),
         (Measure::Shortfall(_), _) => Some(SHORTFALL),
         (Measure::Down, _) => Some(INSTANCES),
