@@ -1,5 +1,7 @@
 //! The Kafka analyses. They select and load stored evidence for the calculations in
 //! [`evidence::kafka`].
+//!
+//! Parsing and arithmetic belong there, and whatever needs an incident's state belongs here.
 
 pub mod answers;
 pub(crate) mod clusters;

@@ -9,7 +9,8 @@
 //! | [`field_differences`] | The field values that set some records apart from others |
 //!
 //! Timestamps and the keys of JSON records are parsed in the crate `evidence`, whose import of
-//! timeline entries needs them too.
+//! timeline entries needs them too. [`evidence::logs`] also reads stack traces, while grouping and
+//! comparing records belongs here.
 
 pub(crate) mod bytes;
 pub mod exceptions;

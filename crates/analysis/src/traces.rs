@@ -8,6 +8,9 @@
 //! `compare`, which ranks the operations; `scan` and `signals` bring them to "What changed". One trace
 //! goes from its [timeline](crate::files::spans::timeline) through `path` to `explanation` and `waterfall`.
 //! This file reads the parameters and assembles the results.
+//!
+//! Parsing and the tree of spans are in [`evidence::traces`], and this module draws conclusions
+//! from them.
 
 mod assessment;
 mod calls;

@@ -4,6 +4,9 @@
 //! `-1` or nothing. A broker that did not report must not be counted as leading zero partitions.
 //!
 //! Without the `readers` feature, only the queue map remains, which the browser renders.
+//!
+//! This module calculates from the data that it is given, while `analysis::kafka` selects and loads
+//! that data from an incident.
 
 #[cfg(feature = "readers")]
 mod brokers;

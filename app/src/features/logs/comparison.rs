@@ -63,6 +63,7 @@ pub(super) enum Place {
 /// Progress, notices and the table.
 pub(super) fn render_outcome(context: LogContext, outcome: Memo<Outcome>, place: Place) -> AnyView {
     if place == Place::Tab {
+        // While this tab is open, a new finding cites its result.
         context.show(outcome);
     }
     let status = move || render_progress(&outcome.get());
@@ -186,6 +187,8 @@ impl RowContext {
 /// The name is log text, so it is quoted as code, in which nothing is a citation or markup.
 fn write_citation(name: &str, evidence: EvidenceId, row: Option<u32>) -> String {
     let row = row.map(|row| format!(":{row}")).unwrap_or_default();
+    // `one_line` strips markup. This first pair of backticks protects the name from that and is
+    // itself stripped, so the shortened name is quoted again.
     let code = format!("`{}`", name.replace('`', "'").replace(['\n', '\r'], " "));
     format!("`{}` {evidence}{row}", one_line(&code, MAX_QUOTED_CHARS))
 }
@@ -202,6 +205,7 @@ pub(super) fn render_sample(outcome: Memo<Outcome>) -> AnyView {
             Content::Fields(view) => [view.selection, view.others],
             _ => return None,
         };
+        // With the window as its own reference, the start is printed without its day.
         let window = format_window(result.window, result.window);
         Some(format!("{window} · {}", describe_sample(sizes)))
     };

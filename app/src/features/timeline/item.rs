@@ -35,6 +35,8 @@ pub fn entry_page(page: TimelineEntryPage, context: StreamContext) -> AnyView {
         live_view(kind.into(), move |live| Some(Category::of(&live.state, id.into(), kind)));
     let menu = (!context.reads_only.get() && entry.fallen.is_none()).then(|| render_menu(&entry));
     let properties = render_properties(&entry);
+    // This "original" is the item that the entry duplicates. "Open original" is unrelated: it links
+    // to the entry's external source.
     let merged_into = live_view(None, move |live| Some(live.state.find_original(id)));
     let merged = move || Some(render_merged(id, merged_into.get()?, !context.reads_only.get()));
     view! {
@@ -56,6 +58,7 @@ pub fn entry_page(page: TimelineEntryPage, context: StreamContext) -> AnyView {
 
 fn render_merged(id: TimelineEntryId, merged_into: AnyId, can_write: bool) -> AnyView {
     let undo = can_write.then(|| {
+        // The form sends no `value`, which clears the attribute and so undoes the merge.
         let action = Submission::to::<AnnotateItem>();
         view! {
             <CommandForm action name=format!("unmerge-{id}")>

@@ -11,7 +11,8 @@ use evidence::telemetry::{FieldRole, Roles};
 use ledger::id::EvidenceId;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The roles that a source's `roles` can change, with their names for users.
+/// What a field can be read as, each with the name that the command prints. A source's
+/// configuration can choose the field for each of these.
 const ROLES: [(FieldRole, &str); 7] = [
     (FieldRole::Message, "Message"),
     (FieldRole::Level, "Level"),
@@ -41,8 +42,10 @@ pub struct RoleUse {
     pub fields: BTreeMap<String, usize>,
 }
 
-/// Reads documents that have all their fields.
+/// Counts the fields that play each role. The documents must be whole, with the message still among
+/// their fields. `roles` holds the choices from the source's configuration.
 pub fn describe_fields(documents: Vec<Line>, roles: &Roles) -> FieldUse {
+    // These documents are not recorded as evidence, so the ID is only a placeholder.
     let read = |document| read_document(EvidenceId(0), document, roles);
     let lines: Vec<LogLine> = documents.into_iter().map(read).collect();
     let count = |(role, name): (FieldRole, &'static str)| {

@@ -16,12 +16,15 @@ use store::{LedgerKind, LedgerRow};
 const BATCH_SIZE: u32 = 2_000;
 /// Older changes are skipped at startup, in case nobody followed the feed for a while.
 const MAX_BACKLOG_SECS: i64 = 3_600;
+/// The name of the feed's lease and stored positions, on which all servers must agree.
 const FEED: &str = "changes";
 
 /// The events that all incidents record. One server at a time receives them, and its successor
 /// continues after the last acknowledged one. For the server's own use: it checks no access.
 pub struct ChangeFeed {
     engine: Engine,
+    /// When the first server began to follow the feed, but at most `MAX_BACKLOG_SECS` before this
+    /// one did.
     started: Micros,
     /// When this server began to follow the feed, by a clock that cannot be set.
     following_since: Instant,
@@ -37,6 +40,7 @@ struct Origin {
     positions: BTreeMap<LedgerId, u64>,
 }
 
+/// One new event of an incident.
 pub struct Change {
     pub ledger: LedgerId,
     pub seq: u64,
@@ -71,8 +75,11 @@ impl ChangeFeed {
         self.engine.find_slug(ledger).await
     }
 
-    /// Reads the events since the last poll, except the history of imported incidents. Empty while
-    /// another server receives them. An incident that cannot be read is left for the next poll.
+    /// Reads the events since the last poll. Events recorded before the feed began are skipped,
+    /// such as the old events of an incident that was just imported.
+    ///
+    /// The result is empty while another server holds the lease. An incident that cannot be read is
+    /// left for the next poll.
     pub async fn poll(&mut self) -> Result<Vec<Change>, ApiError> {
         let mut changes = Vec::new();
         if !self.take_lease().await? {
@@ -84,7 +91,8 @@ impl ChangeFeed {
             let known = self.positions.get(&row.ledger).filter(|seq| **seq <= row.last_seq);
             let mut seq = known.copied().unwrap_or(0);
             if row.kind == LedgerKind::Incident && row.last_seq > seq {
-                // A failure is logged, and one damaged incident must not hold up the others.
+                // `failed` has already logged any error. One damaged incident must not hold up the
+                // others.
                 seq = self.read_changes(&row, seq, &mut changes).await.unwrap_or(seq);
             }
             reached.insert(row.ledger, seq);
@@ -102,13 +110,16 @@ impl ChangeFeed {
 
     async fn take_lease(&mut self) -> Result<bool, ApiError> {
         if let Some(lease) = &self.lease {
+            // A lost lease is kept, because renewing asks for it again. This server regains it once
+            // the other holder releases it or dies.
             return lease.renew().await.map_err(failed);
         }
         self.lease = self.engine.coordination().try_lock(FEED).await.map_err(failed)?;
         Ok(self.lease.is_some())
     }
 
-    /// The time before which events are history. It moves back with a clock that is set back.
+    /// The time before which events are skipped. It is `started`, unless the clock was set back so
+    /// far that new events would seem older than that.
     fn find_cutoff(&self) -> Micros {
         let elapsed_us =
             i64::try_from(self.following_since.elapsed().as_micros()).unwrap_or(i64::MAX);
@@ -124,11 +135,14 @@ impl ChangeFeed {
     ) -> Result<u64, ApiError> {
         let engine = &self.engine;
         let ledger = &row.ledger;
+        // An entry's `wall` is what the clock showed, and its `at` is the highest `wall` so far. So
+        // if the last `at` is before the cutoff, every entry is.
         if engine.store.head(ledger).await.map_err(failed)?.at < self.find_cutoff() {
             return Ok(row.last_seq);
         }
         let acknowledged: u64 = engine.coordination().get(&to_key(ledger)).await.map_err(failed)?;
         let mut seq = after.max(acknowledged);
+        // Not everyone may see how a person rated evidence, and the feed checks no access.
         for entry in engine.read_without_ratings(ledger, seq, BATCH_SIZE).await? {
             seq = entry.seq;
             if let Content::Event(event) = entry.event

@@ -15,13 +15,14 @@ impl Engine {
         is_ready: &(dyn Fn(&State) -> bool + Sync),
         deadline: impl Future<Output = ()>,
     ) -> Result<Arc<State>, ApiError> {
+        // Sequence numbers start at 1, so this reads the store only if no event is cached yet.
         let incident = self.load_incident_through(ledger, 1).await?;
-        let mut folded = incident.lock().await;
+        let mut cached = incident.lock().await;
         // While a query is pending, the server follows the store for this incident anyway.
-        if folded.pending_runs.is_empty() || is_ready(&folded.state) {
-            self.catch_up(&incident, &mut folded).await?;
+        if cached.pending_runs.is_empty() || is_ready(&cached.state) {
+            self.catch_up(&incident, &mut cached).await?;
         }
-        drop(folded);
+        drop(cached);
         let mut changes = incident.tail().watch();
         let mut deadline = pin!(deadline);
         while !is_ready(&incident.lock().await.state) {

@@ -23,8 +23,10 @@ const REMEDY: &str = "Inquest keeps retrying and erases the text as soon as it c
 
 #[derive(Default)]
 pub(crate) struct PurgeStatus {
+    /// Whether the last purge failed. While it is set, users are warned and the purge is retried.
     pending: AtomicBool,
-    /// Set on seeing a redaction, whose server may die before it has purged.
+    /// Whether a purge is due that has not been tried yet. It is set on seeing a redaction, because
+    /// the server that recorded it may die before it has purged.
     requested: AtomicBool,
     /// Held during a purge, so that an earlier success cannot overwrite a later failure.
     running: Mutex<()>,
@@ -37,6 +39,7 @@ impl PurgeStatus {
         self.requested.store(true, Ordering::Relaxed);
     }
 
+    /// Leaves the blob for the next purge to remove.
     pub(super) async fn queue_removal(&self, ledger: &LedgerId, blob: &BlobId) {
         self.unremoved.lock().await.push((ledger.clone(), blob.clone()));
     }
@@ -71,7 +74,7 @@ impl Engine {
             .then(|| format!("Redacted text may still be on the server's disk: {CAUSE}. {REMEDY}"))
     }
 
-    /// Fails if redacted content is still on disk, leaving it to
+    /// Purges now. Fails if redacted content is still on disk, leaving it to
     /// [`keep_purging`](Self::keep_purging).
     pub(super) async fn purge_after_redaction(&self) -> Result<(), ApiError> {
         if self.purge(ATTEMPTS).await {
@@ -86,7 +89,8 @@ impl Engine {
         .into())
     }
 
-    /// Like [`purge_after_redaction`](Self::purge_after_redaction), after a deletion.
+    /// Purges now, and fails if a deleted incident's content is still stored. `is_evidence_removed`
+    /// says whether the caller succeeded in removing the incident's blobs.
     pub(crate) async fn purge_after_deletion(
         &self,
         is_evidence_removed: bool,
@@ -105,13 +109,15 @@ impl Engine {
 
     async fn finish_removals(&self) -> Result<(), BlobError> {
         let unremoved = self.0.purge.unremoved.lock().await.clone();
-        for blob in unremoved {
-            self.bodies.remove(&blob.0, &blob.1).await?;
-            self.0.purge.unremoved.lock().await.retain(|other| *other != blob);
+        for removal in unremoved {
+            let (ledger, blob) = &removal;
+            self.bodies.remove(ledger, blob).await?;
+            self.0.purge.unremoved.lock().await.retain(|other| *other != removal);
         }
         self.bodies.finish_removals().await
     }
 
+    /// Removes the queued blobs, then purges the database. Returns whether everything is erased.
     async fn purge(&self, attempts: u32) -> bool {
         let status = &self.0.purge;
         let _running = status.running.lock().await;
@@ -121,17 +127,20 @@ impl Engine {
             status.pending.store(true, Ordering::Relaxed);
             return false;
         }
+        // The loop needs no pause, because the store waits for readers within each attempt.
         for _ in 0..attempts {
             match self.store.purge_redacted().await {
                 Ok(true) => {
                     status.pending.store(false, Ordering::Relaxed);
                     return true;
                 }
+                // A reader still keeps the old content in use.
                 Ok(false) => {}
                 Err(error) => tracing::warn!(%error, "a purge failed"),
             }
         }
-        if !status.pending.swap(true, Ordering::Relaxed) {
+        let was_pending = status.pending.swap(true, Ordering::Relaxed);
+        if !was_pending {
             tracing::warn!("redacted content may remain in the database files: {CAUSE}");
         }
         false

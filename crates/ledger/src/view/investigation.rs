@@ -1,4 +1,5 @@
-//! The war room.
+//! Summarizes an investigation across all its streams: the impact and status, the remaining
+//! hypotheses, the actions, and the latest findings and timeline entries.
 
 use crate::id::ActorId;
 use crate::model::actor::Names;
@@ -19,13 +20,14 @@ use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
+// The released names `WarRoom` and `war_room` keep working, but stay out of the documentation.
 #[doc(hidden)]
 pub use crate::compat::view_war_room::*;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct InvestigationView {
     pub impact: Option<WrittenView>,
-    /// The latest status summary.
+    /// The latest status summary, which says where things stand.
     pub stand: Option<WrittenView>,
     /// In opening order.
     pub streams: Vec<StreamCard>,
@@ -37,17 +39,20 @@ pub struct InvestigationView {
     pub retractions: Vec<RetractionRow>,
     /// The hypotheses that may still be the cause.
     pub hypotheses: Vec<HypothesisRow>,
+    /// The open question that is recommended next, to tell the hypotheses apart or refute one.
     pub next: Option<NextQuestion>,
     /// Unexplained contradictions, oldest first.
     pub contradictions: Vec<ContradictionRow>,
     /// Undecided actions first.
     pub actions: Vec<ActionRow>,
-    /// The latest timeline entries, newest first.
+    /// The latest timeline entries, newest first. "Moment" is the serialized name for an entry.
     pub moments: Vec<TimelineEntryView>,
     pub retraction_count: u32,
-    /// `None` unless a pass is in progress.
+    /// The prefilled summary of the current pass, which is one round of questions. `None` unless a
+    /// pass is in progress.
     pub draft: Option<PassDraft>,
-    /// Median time to retraction in microseconds.
+    /// The median time for which a claim stood before it was retracted, in microseconds. `None` if
+    /// nothing was retracted.
     pub median_stood_us: Option<i64>,
     /// Previews for everything except the note, which has its own.
     pub chips: Chips,

@@ -1,4 +1,7 @@
 //! Views of predictions and their scores.
+//!
+//! A prediction is *sealed* when it is recorded: its content and time are hashed, so that it cannot
+//! be adjusted to fit the result. A person later *scores* it by comparing it with the evidence.
 
 use crate::id::{ActorId, AnyId, EvidenceId, HypothesisId, PredictionId};
 use crate::model::actor::Names;
@@ -20,21 +23,22 @@ pub struct PredictionRow {
     pub stream: StreamLink,
     pub text: Prose,
     pub hypothesis: Option<HypothesisId>,
-    /// The query it refers to or was submitted with.
+    /// The query whose result is predicted: the one that the author named, or else that of `run`.
     pub concerns: Option<PredictedQuery>,
-    /// A free-text subject; may be empty.
+    /// The subject in the author's words, which need not be a query. It may be empty.
     pub about: Prose,
     /// The run submitted with the prediction.
     pub run: Option<EvidenceLine>,
+    /// When the prediction was recorded.
     pub sealed: Micros,
     /// Hex SHA-256 of the sealed content.
     pub seal: String,
     /// An earlier run of the same query and its execution time. If set, hit rates exclude the
     /// prediction.
     pub already_seen: Option<(EvidenceId, Option<Micros>)>,
-    /// The score, unless its evidence was retracted.
+    /// The score that counts, which is the latest one whose evidence is not retracted.
     pub scored: Option<ScoredRow>,
-    /// Number of times it was scored.
+    /// How many scores were given, including those that no longer count.
     pub scores: u32,
 }
 
@@ -92,6 +96,7 @@ pub(super) fn predictions(context: &ViewContext<'_>) -> Predictions {
             .map(AsRef::as_ref)
             .filter(|prediction| prediction.stream == stream.key)
             .peekable();
+        // A stream without predictions is skipped.
         own.peek()?;
         Some((context.stream_link(&stream.key), hit_rate(state, own)))
     });

@@ -1,4 +1,16 @@
 //! The stage tiles and the chart of time per stage, for one request type and percentile.
+//!
+//! A request passes through a broker's stages in order. Three terms describe a slowdown.
+//!
+//! The *first slow stage* is the earliest one that is slower than its baseline.
+//!
+//! The *bottleneck* is the stage to blame for that, which [`Stage::mark`] gives. It is the same
+//! stage, except that a slow queue is blamed on the stage whose threads drain it.
+//!
+//! The *deciding* stage, request type and percentile are the measurement on which the analysis
+//! based its conclusion. The default selection starts from them.
+//!
+//! The two windows are the *baseline*, which [`StageCell`] calls `healthy`, and the *incident*.
 
 use super::labels::{gauge_status, list_timers, timer_status};
 use super::{exporter_rules, find_deciding_stage, tables};
@@ -22,13 +34,14 @@ const METHOD: &str = "Each value is the median of a percentile over its window. 
 
 #[derive(Clone, Copy, Default, PartialEq)]
 struct Selection {
+    /// The request type, as an index into the map's rows.
     row: usize,
     /// The percentile in thousandths.
     permille: u16,
 }
 
 impl Selection {
-    /// The baseline and the incident value in milliseconds.
+    /// The percentile's median over the baseline and over the incident, in milliseconds.
     fn values(self, cell: &StageCell) -> [Option<f64>; 2] {
         let find = |all: &[(u16, Spread)]| {
             all.iter().find(|(permille, _)| *permille == self.permille).map(|(_, at)| at.middle)
@@ -104,19 +117,25 @@ fn choose_default(map: &QueueMap, choices: &[(Selection, String)]) -> Selection 
     let slow = find_deciding_stage(map);
     let row = slow.and_then(|slow| {
         let has_risen = |row: &RequestRow, stage: Stage| {
+            // `values` reads only the percentile, so any row number will do.
             let selection = Selection { row: 0, permille: slow.permille };
             row.cells.iter().filter(|cell| cell.stage == Some(stage)).any(|cell| {
                 let [baseline, incident] = selection.values(cell);
                 cell.verdict.moved() && incident > baseline
             })
         };
+        let bottleneck = slow.stage.mark();
         let shows_both =
-            |row: &RequestRow| has_risen(row, slow.stage) && has_risen(row, slow.stage.mark());
+            |row: &RequestRow| has_risen(row, slow.stage) && has_risen(row, bottleneck);
         let deciding = || map.rows.iter().position(|row| row.request == slow.request);
         map.rows.iter().position(shows_both).or_else(deciding)
     });
     let permille = slow.map_or(P99, |slow| slow.permille);
-    let rank = |one: &Selection| (Some(one.row) != row, one.row, one.permille.abs_diff(permille));
+    let rank = |one: &Selection| {
+        let is_other_request = Some(one.row) != row;
+        let percentile_distance = one.permille.abs_diff(permille);
+        (is_other_request, one.row, percentile_distance)
+    };
     choices.iter().map(|(choice, _)| *choice).min_by_key(rank).unwrap_or_default()
 }
 
@@ -142,7 +161,9 @@ fn selector(choices: Vec<(Selection, String)>, selection: RwSignal<Selection>) -
 fn tiles(map: &QueueMap, selection: Selection) -> Vec<AnyView> {
     let unmeasured = status(Tone::Neutral, Icon::None, "Not measured");
     let mut tiles = vec![tile("1. Client socket", "–", "Not timed by Kafka", unmeasured, false)];
-    tiles.extend(map.states.first().map(|state| {
+    // `states` has the gauges of threads and queues in path order, network threads first.
+    let network_threads = map.states.first();
+    tiles.extend(network_threads.map(|state| {
         let (figure, label) = state.figures.first().cloned().unwrap_or(("–".into(), String::new()));
         let (figure, detail) = match figure.split_once(" → ") {
             Some((baseline, incident)) => (incident, format!("{label}; baseline {baseline}")),
@@ -156,6 +177,7 @@ fn tiles(map: &QueueMap, selection: Selection) -> Vec<AnyView> {
         let [baseline, incident] = selection.values(cell).map(format_time);
         let title = format!("{number}. {}", stage.label());
         let state = (timer_status(cell), mark_bottleneck(map, stage)).into_any();
+        // A qualifier puts the verdict in doubt, for example because the broker restarted.
         let is_first_slow = cell.verdict == Verdict::First && cell.qualifier.is_none();
         let detail = format!("Baseline {baseline}, p{}", f64::from(selection.permille) / 10.0);
         tiles.push(tile(&title, &incident, &detail, state, is_first_slow));
@@ -177,9 +199,13 @@ fn tile(title: &str, figure: &str, detail: &str, state: AnyView, is_first_slow: 
     .into_any()
 }
 
+/// A badge if `stage` is the bottleneck, which says whether related signals confirm that.
 fn mark_bottleneck(map: &QueueMap, stage: Stage) -> Option<AnyView> {
     let is_disputed = map.neighbours.iter().any(|one| one.verdict == Agreement::DoesNotAgree);
-    (map.first?.mark() == stage).then(|| match (map.named, is_disputed) {
+    let first_slow = map.first?;
+    let bottleneck = first_slow.mark();
+    let is_confirmed = map.named;
+    (bottleneck == stage).then(|| match (is_confirmed, is_disputed) {
         (true, _) => badge(Tone::Danger, Icon::Target, "Bottleneck"),
         (false, true) => badge(Tone::Unknown, Icon::Ask, "Signals disagree"),
         (false, false) => badge(Tone::Unknown, Icon::Ask, "Unconfirmed"),
@@ -206,6 +232,7 @@ fn plot(row: &RequestRow, selection: Selection) -> AnyView {
             </li>
         }
     };
+    let request_rates = row.work.clone();
     let powers = (0..20).take_while(|power| f64::from(*power) <= decades);
     let tick = |power| view! { <span>{format_tick(MIN_MS * 10_f64.powi(power), "ms")}</span> };
     view! {
@@ -216,7 +243,7 @@ fn plot(row: &RequestRow, selection: Selection) -> AnyView {
         <ul class="legend">
             <li>{status(Tone::Neutral, Icon::Ring, "Baseline")}</li>
             <li>{status(Tone::Info, Icon::Dot, "Incident")}</li>
-            <li>"Requests: " {row.work.clone()}</li>
+            <li>"Requests: " {request_rates}</li>
         </ul>
     }
     .into_any()

@@ -55,6 +55,7 @@ impl From<Window> for TimeRange {
 
 /// The arguments of run_query that repeat a query.
 #[derive(Serialize, ToSchema)]
+// The published schema keeps the name under which it was released.
 #[schema(as = QuerySpec)]
 pub(crate) struct RepeatArguments {
     pub query: String,
@@ -63,14 +64,19 @@ pub(crate) struct RepeatArguments {
     from: Option<String>,
     /// Has no effect on a query without a time range.
     to: String,
+    // The step of a range query, such as `15s`. It reads `15s in pieces of 3600s` if the window was
+    // fetched in several requests.
     pub step: Option<String>,
     pub index: Option<String>,
     /// `-` if the window is not applied.
+    // `None` differs from `-`: the query has no such setting, as in PromQL.
     pub time_field: Option<String>,
+    // The maximum number of lines or rows to return.
     pub size: Option<u32>,
 }
 
 /// A connector's language, or one of Inquest's own, such as `calculation`.
+// This type is never constructed. It only gives `language` a schema that accepts any string.
 struct RecordedLanguage;
 
 impl PartialSchema for RecordedLanguage {
@@ -99,6 +105,8 @@ impl From<&Query> for RepeatArguments {
             from: has_start.then(|| query.window.start.rfc3339()),
             to: query.window.end.rfc3339(),
             step,
+            // A calculation stores the IDs of its inputs in this field. The result reports them
+            // separately, as `inputs`.
             index: spec.find_field(FieldName::Index).filter(|_| !spec.is_calculation()),
             time_field: spec.find_field(FieldName::TimeField),
             size: spec.find_field(FieldName::Size).and_then(|size| size.parse().ok()),

@@ -1,4 +1,8 @@
 //! Issues and looks up agent credentials.
+//!
+//! A credential belongs to one person's agent. It expires, has a daily query limit, and stops
+//! working when its owner loses access. API tokens are a separate kind of secret, issued in
+//! `api_tokens`. The module `token` generates and hashes the secrets of both.
 
 use super::{Auth, AuthError, name, new_actor, token};
 use api::credentials::{CredentialInfo, NewCredential};
@@ -6,7 +10,7 @@ use api::records::Me;
 use evidence::time::Micros;
 use store::credentials::CredentialRow;
 
-/// Starts as a token's does, so that secret scanners and `inquest add` recognize both.
+/// API tokens also start with `inq_`, so secret scanners and `inquest add` recognize both kinds.
 pub(crate) const CREDENTIAL_PREFIX: &str = "inq_agent_";
 const ID_BYTES: usize = 6;
 const NAME_SUFFIX: &str = "'s agent";
@@ -22,9 +26,11 @@ impl Auth {
         let (secret, secret_sha256) = token::random()?;
         let mut id = [0; ID_BYTES];
         getrandom::fill(&mut id)?;
+        let owner_name = &owner.name.name;
+        let agent_name = new.name.unwrap_or_else(|| name_agent(owner_name));
         let row = CredentialRow {
             id: hex::encode(id),
-            name: name::parse(&new.name.unwrap_or_else(|| name_agent(&owner.name.name)))?,
+            name: name::parse(&agent_name)?,
             agent: new_actor(),
             owner: owner.actor.id.clone(),
             created_at: now,

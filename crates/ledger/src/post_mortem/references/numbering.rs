@@ -1,4 +1,17 @@
 //! Resolves the citations of a report, and numbers its evidence.
+//!
+//! An *aside* is a citation in brackets or after the last full stop. A *named item* is one whose ID
+//! is part of the sentence itself; it keeps its ID and is listed in an appendix. If the finding F-3
+//! rests on E-4 and E-7:
+//!
+//! | Step | Text |
+//! |---|---|
+//! | As typed | `H-1 is wrong (F-3)` |
+//! | After [`resolve`] | `H-1 is wrong (E-4, E-7)` |
+//! | As rendered | `H-1 is wrong [1, 2]` |
+//!
+//! No number is written into the text here. A renderer prints the position of the evidence in
+//! [`Report::references`], which is in order of first mention.
 
 use super::cautions::Scope;
 use super::{Rewriter, build_reference};
@@ -16,7 +29,8 @@ use crate::text::citations;
 use std::collections::BTreeSet;
 
 /// Resolves the asides, lists the named items, and fills in [`Report::references`] and
-/// [`Report::retracted`]. Call it once, when the report has all its sections.
+/// [`Report::retracted`]. Call it once, when the report has all its sections. Without an evidence
+/// appendix, nothing is numbered and no named items are listed.
 pub(in crate::post_mortem) fn resolve(
     report: &mut Report,
     state: &State,
@@ -34,6 +48,8 @@ pub(in crate::post_mortem) fn resolve(
     let impact = RetractionImpact::of(state);
     for section in &mut report.sections {
         let is_appendix = section.placement == Placement::Appendix;
+        // These are the IDs that an aside may keep. The main text keeps only numbered evidence, and
+        // an appendix also keeps the items that have a row in an appendix.
         let listed = Some(if is_appendix { &listed_in_appendices } else { &numbered });
         Rewriter { state, names, profile: report.profile, listed, impact: &impact }
             .rewrite_section(section);
@@ -46,6 +62,8 @@ pub(in crate::post_mortem) fn resolve(
     }
     let mentioned = list_mentions(report, state);
     if has_evidence_appendix {
+        // Retracted evidence is included if a sentence still names it or a proof may show it, so
+        // that the reader can look it up.
         let records = mentioned.iter().filter_map(|id| match id {
             AnyId::EvidenceId(id) => state.evidence.get(id),
             _ => None,
@@ -104,7 +122,8 @@ impl Rewriter<'_> {
     }
 
     fn rewrite_step(&self, step: &mut ReportStep) {
-        // With one candidate, it is certain which evidence the proof shows.
+        // A proof names the supplier of its evidence, such as the person who pasted it. The text
+        // can leave that out only if it is certain which evidence the proof shows.
         let proof = step.proof.iter();
         let shown: Vec<EvidenceId> =
             proof.flat_map(|proof| list_proof_evidence(self.state, &proof.request)).collect();
@@ -114,7 +133,8 @@ impl Rewriter<'_> {
         step.retracted.iter_mut().for_each(|claim| self.rewrite_retracted(claim));
     }
 
-    /// The claim is struck through, so its text needs no warning.
+    /// The claim is struck through, so its text needs no warning. `lists_retractions` turns the
+    /// warnings off, as it does in the section that lists the retracted claims.
     fn rewrite_retracted(&self, claim: &mut RetractedClaim) {
         let scope = Scope { lists_retractions: true, ..Scope::default() };
         self.rewrite_text(&mut claim.text, scope);

@@ -7,40 +7,71 @@ use regex::Regex;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// The fields are the keys of `docs/instrumentation.md`.
+/// One `[[metric]]` table, in the format of `docs/instrumentation.md`. A field described as
+/// "labels" holds the names of labels, whose values are read from each series.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub(in crate::changes) struct Entry {
+    /// The names of the metrics, without `_sum` or `_count`. `*` matches any text.
     pub names: Vec<String>,
+    /// The library or exporter to display, such as `Micrometer`.
     pub family: String,
+    /// The matchers that select the series. An empty condition selects all.
     pub when: Condition,
+    /// What the series measure.
     pub meaning: Meaning,
+    /// The type is guessed if this is `None`.
     #[serde(rename = "type")]
     pub metric_type: Option<MetricType>,
+    /// The unit is taken from the metric's name if this is `None`.
     pub unit: Option<Unit>,
+    /// The chart's title. If it is empty, the metric's name is used.
     pub title: String,
+    /// The wording for a change, such as `The spool is {value} full`.
     pub sentence: String,
+    /// Labels that name the service, in order of preference.
     pub service: Vec<String>,
+    /// A word to put before the service's name, such as `node`.
     pub service_prefix: String,
+    /// Labels that name the instance.
     pub instance: Vec<String>,
+    /// Labels that name the service being called.
     pub callee: Vec<String>,
+    /// Labels that name the client.
     pub caller: Vec<String>,
+    /// Patterns that extract a service's name from the value of a `callee` or `caller` label.
     pub name_patterns: Vec<NamePattern>,
+    /// Labels that hold other names of the service, such as its consumer group.
     pub alias: Vec<String>,
+    /// Whether the callee, or else the service, is a database.
     pub database: bool,
+    /// Whether an `*_info` metric holds the version of a runtime rather than of the application.
     pub runtime: bool,
+    /// Labels that name the topic that the service reads.
     pub consumes: Vec<String>,
+    /// Labels that name the topic that the service writes.
     pub publishes: Vec<String>,
+    /// The metrics that hold this metric's limit, in order of preference.
     pub limit: Vec<Limit>,
+    /// Labels that join a series to its limit. If there are none, all labels are used.
     pub limit_on: Vec<String>,
+    /// Labels to sum over before a share is calculated.
     pub add_up: Vec<String>,
+    /// Whether a `saturation` or `remaining` counter of time is divided by the elapsed time.
     pub share_of_time: bool,
+    /// Whether the service label holds a probed URL, whose host identifies the service.
     pub probe: bool,
+    /// Whether a series describes a whole cluster rather than one instance.
     pub cluster_wide: bool,
+    /// Labels that name the route or operation.
     pub route: Vec<String>,
+    /// Labels whose series are combined, such as a CPU's number.
     pub merge: Vec<String>,
+    /// A series counts failures if it matches any of these conditions.
     pub failure: Vec<Condition>,
+    /// Labels that say how a request ended, besides those in `failure`.
     pub status: Vec<String>,
+    /// Whether Inquest guessed this entry. A file cannot set it.
     #[serde(skip)]
     pub is_guess: bool,
     /// Whether a `callee` label counts only if it names a service that the scan has seen.
@@ -50,28 +81,50 @@ pub(in crate::changes) struct Entry {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(in crate::changes) enum Meaning {
+    /// Requests that the service served.
     Requests,
+    /// Messages that the service handled.
     Messages,
+    /// Outgoing calls to the callee.
     Calls,
+    /// Another delay, such as the wait for a connection.
     Latency,
+    /// A count of failures only.
     Errors,
+    /// The share of requests that succeed.
     Success,
+    /// The CPU use of an instance.
     Cpu,
+    /// The memory use of an instance.
     Memory,
+    /// How often an instance has restarted.
     Restarts,
+    /// A value of 1 while an instance works.
     Ready,
+    /// Messages that wait for a consumer.
     Lag,
+    /// The used part of a resource.
     Saturation,
+    /// The free part of a resource, which is shown as the percentage used.
     Remaining,
+    /// Queued work, such as threads that wait for a connection.
     Waiting,
+    /// Time spent working, which is shown as a share of the elapsed time.
     Busy,
+    /// A value above 0 while something is wrong.
     Alarm,
+    /// A value above 0 once an instance has completed, so that it does not count as down.
     Finished,
+    /// Any other level, which stands out if it rises steeply.
     #[default]
     Other,
+    /// Work done, which stands out if it was steady and stops.
     Work,
+    /// A percentile or maximum, which never makes a service stand out.
     Percentile,
+    /// Internals of a runtime or exporter, which never make a service stand out.
     Detail,
+    /// A metric that scans skip.
     Ignore,
 }
 
@@ -207,6 +260,7 @@ impl TryFrom<String> for Limit {
     type Error = String;
 
     fn try_from(text: String) -> Result<Self, String> {
+        // A bare `name` is read as `name{}`, in which only `}` follows the opening brace.
         let (metric, matchers) = text.split_once('{').unwrap_or((&text, "}"));
         match matchers.strip_suffix('}') {
             Some(matchers) if !metric.is_empty() && !metric.contains(char::is_whitespace) => {
@@ -241,6 +295,7 @@ impl Peer<'_> {
         let names = namespaces
             .iter()
             .filter_map(|namespace| start?.strip_prefix(namespace.as_str())?.strip_prefix('-'));
+        // The longest namespace leaves the shortest name.
         let name = names.filter(|name| !name.is_empty()).min_by_key(|name| name.len());
         name.map_or_else(|| self.service.clone(), normalize_service)
     }
@@ -344,7 +399,8 @@ impl Entry {
         peers
     }
 
-    /// The unit of the series with this name, if the entry says. A histogram's count has none.
+    /// The unit of the series with this name, if it is known. A histogram's `_count` is a plain
+    /// count, whatever unit the histogram measures in.
     pub fn find_unit(&self, name: &str) -> Option<Unit> {
         if self.is_histogram_count(name) {
             return Some(Unit::Count);
