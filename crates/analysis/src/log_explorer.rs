@@ -22,12 +22,12 @@
 //! record's message, level and service from `crates/analysis/src/logs/record.rs`.
 
 mod annotation;
-pub(crate) mod cluster;
 mod counts;
 pub(crate) mod differences;
 mod field_use;
 mod file;
 mod filter;
+pub(crate) mod kubernetes;
 mod levels;
 mod lines;
 mod members;

@@ -3,8 +3,8 @@
 //! The annotation is a key of the recorded body, and is removed before the request is sent. It lets a
 //! result be read from the ledger and the stored responses alone.
 
-use super::cluster::Topic;
 use super::filter::is_whole_index;
+use super::kubernetes::Topic;
 use crate::logs::patterns::Grouping;
 use api::explore::{Baseline, Filter, Language, LineRef, LogSearch, Selection, Sort, Task};
 use evidence::query::explore::ANNOTATION_KEY;

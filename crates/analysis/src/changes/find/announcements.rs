@@ -12,7 +12,7 @@ use super::cluster::cite_line;
 use super::events::sort_events;
 use crate::changes::interpret::directory::address::name_instance;
 use crate::input::text::{before, shorten_quotation};
-use crate::log_explorer::cluster::ClusterLines;
+use crate::log_explorer::kubernetes::ClusterLines;
 use crate::log_explorer::settings::{mask_message, read_assignments};
 use crate::logs::record;
 use api::changes::{Event, EventKind, Instance};

@@ -18,7 +18,7 @@ use super::announcements;
 use super::events::sort_events;
 use super::titles::find_service;
 use crate::framework::registry::Context;
-use crate::log_explorer::cluster::{ClusterEvent, ClusterLines, load_cluster_lines};
+use crate::log_explorer::kubernetes::{ClusterEvent, ClusterLines, load_cluster_lines};
 use api::changes::{Event, EventKind, Instance, Scan, ScanStatus};
 use api::explore::LineRef;
 use evidence::display::format_count;

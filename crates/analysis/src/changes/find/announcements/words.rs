@@ -1,6 +1,6 @@
 //! Reads what one line says about a change: its kind, the names in it and its revision.
 
-use crate::log_explorer::cluster::{DEPLOY_PHRASES, EXIT_PHRASES};
+use crate::log_explorer::kubernetes::{DEPLOY_PHRASES, EXIT_PHRASES};
 use evidence::query::code::is_hash;
 use evidence::telemetry::normalize_service;
 

@@ -4,7 +4,7 @@
 //! 10:00 and has no event for its end, so it has not finished.
 
 use super::{Cluster, cite_line};
-use crate::log_explorer::cluster::{ClusterEvent, Object, Reason};
+use crate::log_explorer::kubernetes::{ClusterEvent, Object, Reason};
 use api::changes::{Event, EventKind};
 use evidence::display::{format_count, format_duration};
 use evidence::telemetry::workload_of_job;

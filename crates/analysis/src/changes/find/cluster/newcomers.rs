@@ -5,7 +5,7 @@
 
 use super::{Cluster, cite_line};
 use crate::changes::interpret::directory::address::find_instance;
-use crate::log_explorer::cluster::ClusterLines;
+use crate::log_explorer::kubernetes::ClusterLines;
 use crate::logs::record;
 use api::changes::{Event, EventKind};
 use api::explore::{LogLine, Severity};

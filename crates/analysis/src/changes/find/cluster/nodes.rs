@@ -9,7 +9,7 @@
 
 use super::rollouts::Step;
 use super::{Cluster, cite_line};
-use crate::log_explorer::cluster::{ClusterEvent, Object, Reason};
+use crate::log_explorer::kubernetes::{ClusterEvent, Object, Reason};
 use api::changes::{Event, EventKind};
 use evidence::display::format_count;
 use evidence::telemetry::{normalize_service, workload_of_pod};

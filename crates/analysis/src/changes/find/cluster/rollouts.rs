@@ -7,7 +7,7 @@
 
 use super::{Cluster, cite_line};
 use crate::changes::find::deploys::find_tag;
-use crate::log_explorer::cluster::{ClusterEvent, Object, Reason};
+use crate::log_explorer::kubernetes::{ClusterEvent, Object, Reason};
 use api::changes::{Event, EventKind};
 use evidence::display::format_count;
 use std::collections::{BTreeMap, BTreeSet};

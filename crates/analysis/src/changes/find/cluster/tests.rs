@@ -1,5 +1,5 @@
 use super::*;
-use crate::log_explorer::cluster::{Object, Reason};
+use crate::log_explorer::kubernetes::{Object, Reason};
 use api::explore::{LogLine, Severity};
 use ledger::id::EvidenceId;
 
