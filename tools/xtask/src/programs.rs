@@ -92,6 +92,8 @@ pub const NSPAWN: Program = Program {
 };
 pub const NSENTER: Program =
     Program { names: &["nsenter"], packages: &["util-linux"], purpose: "commands in a container" };
+pub const BUILDAH: Program =
+    Program { names: &["buildah"], packages: &["buildah"], purpose: "the container image" };
 pub const PNGQUANT: Program =
     Program { names: &["pngquant"], packages: &["pngquant"], purpose: "small screenshots" };
 

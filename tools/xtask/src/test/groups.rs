@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use crate::programs::{
-    ALERTMANAGER, CHROMIUM, DEBOOTSTRAP, FAKETIME, GIT, JDK, MAVEN, NGINX, NSENTER, NSPAWN,
-    OPENSSL, PGBOUNCER, POSTGRES, PROMETHEUS, PROMTOOL, PYTHON, Program, VALGRIND,
+    ALERTMANAGER, BUILDAH, CHROMIUM, DEBOOTSTRAP, FAKETIME, GIT, JDK, MAVEN, NGINX, NSENTER,
+    NSPAWN, OPENSSL, PGBOUNCER, POSTGRES, PROMETHEUS, PROMTOOL, PYTHON, Program, VALGRIND,
     VICTORIA_METRICS, VIRTUALENV,
 };
 use crate::step::Failure;
@@ -183,7 +183,7 @@ impl Group {
             Self::Clients => &[PROMETHEUS, VIRTUALENV],
             Self::Kafka => &[CHROMIUM, PROMETHEUS, JDK, MAVEN],
             Self::Counts => &[PROMETHEUS, VALGRIND, FAKETIME],
-            Self::Package => &[DEBOOTSTRAP, NSPAWN, NSENTER],
+            Self::Package => &[DEBOOTSTRAP, NSPAWN, NSENTER, BUILDAH],
         }
     }
 }
