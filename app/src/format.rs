@@ -33,6 +33,22 @@ pub fn age(at: Micros, now: Micros) -> String {
     span(now.0.saturating_sub(at.0))
 }
 
+/// Whether a screen gives the date of `at` instead of its age.
+pub(crate) fn is_long_ago(at: Micros, now: Micros) -> bool {
+    /// In an incident of a few weeks, an age shows what is neglected. Later it only hides the date.
+    const MAX_AGE_SECS: i64 = 30 * 86_400;
+    now.secs() - at.secs() > MAX_AGE_SECS
+}
+
+/// Formats a date as `10 Sep` in the year of `now`, and otherwise as `10 Sep 2026`.
+pub(crate) fn short_date(at: Micros, now: Micros) -> String {
+    let day = at.day();
+    match day.rsplit_once(' ') {
+        Some((date, year)) if now.day().ends_with(year) => date.to_owned(),
+        _ => day,
+    }
+}
+
 /// Formats a time as `17:50`.
 pub(crate) fn hour_and_minute(at: Micros) -> String {
     at.clock().chars().take("17:50".len()).collect()
@@ -112,6 +128,15 @@ mod tests {
     fn a_countdown_has_seconds() {
         assert_eq!(countdown(245_000_000), "4:05");
         assert_eq!(countdown(3_845_000_000), "1:04:05");
+    }
+
+    #[test]
+    fn a_date_replaces_an_age_after_thirty_days_and_names_another_year() {
+        let day = |number: i64| Micros::from_secs(number * 86_400);
+        assert!(!is_long_ago(day(0), day(30)));
+        assert!(is_long_ago(day(0), day(31)));
+        assert_eq!(short_date(day(0), day(364)), "1 Jan");
+        assert_eq!(short_date(day(0), day(365)), "1 Jan 1970");
     }
 
     #[test]

@@ -36,10 +36,23 @@ pub mod format {
 }
 
 pub mod time {
+    use crate::ui::time::use_clock;
+    use evidence::time::Micros;
+    use leptos::prelude::*;
+
     pub use crate::ui::time::{
         LocalZone as BesideUtc, TimeFormat as Form, Timestamp as TimeOf,
         TimestampProps as TimeOfProps, format_local as by_own_clock, local_zone_name as own_zone,
     };
+
+    /// The time elapsed since `at`.
+    #[component]
+    pub fn Age(at: Micros) -> impl IntoView {
+        let clock = use_clock();
+        // The memo keeps clock ticks from touching the DOM.
+        let text = Memo::new(move |_| crate::format::age(at, clock.get()));
+        view! { <time datetime=at.rfc3339()>{text}</time> }
+    }
 }
 
 pub mod toast {

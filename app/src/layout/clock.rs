@@ -5,7 +5,9 @@ use crate::format::hour_and_minute;
 use crate::glue;
 use crate::ui::dialog::DialogForm;
 use crate::ui::field::{TextField, hidden};
-use crate::ui::page::use_url;
+use crate::ui::icon::Icon;
+use crate::ui::page::{PageContext, use_url};
+use crate::ui::status::{Tone, status};
 use crate::ui::submission::Submission;
 use crate::ui::time::{format_local, use_wall_clock};
 use evidence::time::Zone;
@@ -21,6 +23,12 @@ pub fn PageClock() -> impl IntoView {
         format!("{} UTC{}", hour_and_minute(clock.get()), local.unwrap_or_default())
     };
     view! { <span class="meta clock">{text}</span> }
+}
+
+/// The label of a running clock. The demo's clock continues from its recordings, so it is not live.
+pub(crate) fn render_clock_label(page: PageContext) -> AnyView {
+    let is_demo = page.frame.try_with_value(|frame| !frame.demo.is_empty()).unwrap_or_default();
+    status(Tone::Success, Icon::Dot, if is_demo { "Demo" } else { "Live" })
 }
 
 /// Chooses the zone shown beside UTC, suggesting the browser's.

@@ -1,6 +1,6 @@
 //! Controls for viewing an incident as of an earlier time.
 
-use super::clock::PageClock;
+use super::clock::{PageClock, render_clock_label};
 use super::navigation::use_navigation;
 use crate::live::{Connection, Live, Log, Move};
 use crate::ui::as_of::{parse_time_param, sync_time_with_url};
@@ -68,9 +68,7 @@ pub fn TimeMenu(page: PageContext) -> impl IntoView {
         (None, Connection::Lost { .. } | Connection::Reload { .. }) => {
             status(Tone::Warning, Icon::Warn, "Offline")
         }
-        (None, _) => {
-            view! { {status(Tone::Success, Icon::Dot, "Live")} " " <PageClock/> }.into_any()
-        }
+        (None, _) => view! { {render_clock_label(page)} " " <PageClock/> }.into_any(),
     };
     move || {
         let go = |text: &str, to| MenuItem::action(text, move || live.travel(to));

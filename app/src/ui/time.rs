@@ -88,7 +88,7 @@ pub(crate) fn short_time(at: Micros) -> AnyView {
     })
 }
 
-/// Such as `2 h 40 min ago`.
+/// Such as `2 h 40 min ago`, or `10 Sep` for a time long ago.
 pub(crate) fn time_ago(at: Micros) -> AnyView {
     const DAY_SECS: i64 = 86_400;
     /// Beyond a week, the hours tell nothing.
@@ -96,6 +96,7 @@ pub(crate) fn time_ago(at: Micros) -> AnyView {
     render_relative(at, |at, now| match now.secs() - at.secs() {
         ..60 => "just now".to_owned(),
         60..MAX_PRECISE_SECS => format!("{} ago", format::age(at, now)),
+        _ if format::is_long_ago(at, now) => format::short_date(at, now),
         secs => format!("{} days ago", secs / DAY_SECS),
     })
 }
@@ -107,15 +108,6 @@ fn render_relative(at: Micros, describe: fn(Micros, Micros) -> String) -> AnyVie
     let title =
         format_local(at, Zone::day_time).unwrap_or_else(|| format!("{} UTC", at.day_time()));
     view! { <time datetime=at.rfc3339() title=title>{text}</time> }.into_any()
-}
-
-/// The time elapsed since `at`.
-#[component]
-pub fn Age(at: Micros) -> impl IntoView {
-    let clock = use_clock();
-    // The memo keeps clock ticks from touching the DOM.
-    let text = Memo::new(move |_| format::age(at, clock.get()));
-    view! { <time datetime=at.rfc3339()>{text}</time> }
 }
 
 /// Provides a clock that starts at the server's time and ticks in the browser.

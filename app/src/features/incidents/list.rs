@@ -3,14 +3,14 @@
 use super::create::{Choices, load_choices, new_incident};
 use crate::api::read;
 use crate::features::charts::refresh::{PRESENT_INTERVAL, poll, reload_when_stale};
-use crate::format::{age, capitalize, count, severity_class, state_class, state_word};
+use crate::format::{age, capitalize, count, is_long_ago, severity_class, state_class, state_word};
 use crate::layout::site_page::{SitePage, in_site_frame};
 use crate::ui::icon::{Icon, icon};
 use crate::ui::pager::{Pager, use_page_number};
 use crate::ui::prose::InlineProse;
 use crate::ui::reactive::{For, Show, resource};
 use crate::ui::status::{Tone, badge, empty_state, notice, status};
-use crate::ui::time::{Age, time_ago, use_clock};
+use crate::ui::time::{time_ago, use_clock};
 use api::records::{IncidentListing, IncidentRemarks, IncidentSummary, Incidents};
 use evidence::time::Micros;
 use ledger::id::Slug;
@@ -175,7 +175,7 @@ fn incident_row(incident: IncidentSummary, remarks: IncidentRemarks) -> AnyView 
             </div>
             <div class="incident-activity">
                 {coordinator}
-                <p class="meta">"Updated " <Age at=row.last_at/> " ago"</p>
+                <p class="meta">"Updated " {time_ago(row.last_at)}</p>
             </div>
         </li>
     }
@@ -191,12 +191,13 @@ fn describe_progress(row: &IncidentRow, ended: Option<Micros>) -> Memo<String> {
     };
     Memo::new(move |_| {
         let duration = match ended {
-            Some(ended) => format!("declared over after {}", age(began, ended)),
-            None => format!("{} ago", age(began, clock.get())),
+            Some(ended) => format!(" · declared over after {}", age(began, ended)),
+            None if is_long_ago(began, clock.get()) => String::new(),
+            None => format!(" · {} ago", age(began, clock.get())),
         };
         let started = Occurred::point(began, Precision::Minute);
         let time = if started.is_in_year_of(clock.get()) { began.short() } else { started.full() };
-        format!("{verb} {time} UTC · {duration}{questions}")
+        format!("{verb} {time} UTC{duration}{questions}")
     })
 }
 

@@ -5,6 +5,7 @@ use crate::api::incident::{SetNextStep, SetTitle};
 use crate::api::related::{MergeIncident, MoveAlert, load_title};
 use crate::api::write::{WriteImpact, WriteStand};
 use crate::features::note::composer::Composer;
+use crate::format::is_long_ago;
 use crate::ui::dialog::{Dialog, DialogForm, DialogRequest};
 use crate::ui::field::{TextField, hidden};
 use crate::ui::list::CollectView;
@@ -13,7 +14,7 @@ use crate::ui::raw_text::TextArea;
 use crate::ui::reactive::resource;
 use crate::ui::status::{Tone, notice};
 use crate::ui::submission::Submission;
-use crate::ui::time::{short_time, time_ago};
+use crate::ui::time::{short_time, time_ago, use_clock};
 use ledger::id::{AnyId, Slug, TimelineEntryId};
 use ledger::model::transfers::find_movable_alert;
 use ledger::rules::drafts::draft_summary;
@@ -77,8 +78,10 @@ fn show_summary(request: &DialogRequest<'_>) -> Option<Dialog> {
     ];
     let fields = fields.into_iter().filter_map(|(title, written, warning)| {
         let written = written?;
-        let byline =
-            view! { {written.by.name} " · " {short_time(written.at)} ", " {time_ago(written.at)} };
+        let at = written.at;
+        let has_age = !is_long_ago(at, use_clock().get_untracked());
+        let age = has_age.then(|| view! { ", " {time_ago(at)} });
+        let byline = view! { {written.by.name} " · " {short_time(at)} {age} };
         Some(view! {
             <section>
                 <h3>{title} " " <span class="meta">{byline}</span></h3>

@@ -9,7 +9,7 @@ use crate::ui::page::PageContext;
 use crate::ui::reactive::For;
 use crate::ui::status::{Tone, badge, status};
 use crate::ui::table::action_table;
-use crate::ui::time::Age;
+use crate::ui::time::time_ago;
 use api::credentials::MemberAgent;
 use api::records::{AgentRole, MemberKind, Roster, RosterMember, TokenInfo, TokenScope};
 use ledger::access::agents::SeatRole;
@@ -58,7 +58,7 @@ fn member_row(page: PageContext, row: &MemberRow) -> AnyView {
         let href = page.path(&format!("s/{key}"));
         view! { {(index > 0).then_some(", ")} <a href=href>{name.clone()}</a> }
     });
-    let last_active = member.last_active.map(|at| view! { <Age at/> " ago" });
+    let last_active = member.last_active.map(time_ago);
     let actions = list_actions(page, member, row.can_manage);
     view! {
         <tr>

@@ -1,6 +1,7 @@
 //! A question in a list.
 
 use super::forms::{list_actions, render_query_link};
+use crate::format::{is_long_ago, short_date};
 use crate::layout::navigation::use_question_status;
 use crate::ui::chip::{Chip, chip_list, id_chip};
 use crate::ui::icon::Icon;
@@ -10,6 +11,7 @@ use crate::ui::page::PageContext;
 use crate::ui::prose::InlineProse;
 use crate::ui::status::{Tone, status};
 use crate::ui::time::use_clock;
+use evidence::time::Micros;
 use ledger::model::event::QuestionEnd;
 use ledger::view::chip::Chips;
 use ledger::view::question::{QuestionRow, QuestionState};
@@ -40,7 +42,7 @@ pub(crate) fn render_question(
     };
     let prefix = reads_as_fact(&row).then_some("Check whether: ");
     let (clock, asked) = (use_clock(), row.asked.at);
-    let age = move || format_age(clock.get().secs() - asked.secs());
+    let age = move || format_age(asked, clock.get());
     let tests = row.refutes.map(|id| view! { <span>"Tests " <Chip id chips/></span> });
     view! {
         <li class="row multiline question" aria-current=is_selected.then_some("true")>
@@ -84,8 +86,12 @@ fn reads_as_fact(row: &QuestionRow) -> bool {
     row.refutes.is_some() && !row.text.0.ends_with('?')
 }
 
-/// Keeps only the largest unit: `4m`, `3h`, `2d`.
-fn format_age(secs: i64) -> String {
+/// Keeps only the largest unit: `4m`, `3h`, `2d`. A question from long ago gets its date.
+fn format_age(asked: Micros, now: Micros) -> String {
+    if is_long_ago(asked, now) {
+        return short_date(asked, now);
+    }
+    let secs = now.secs() - asked.secs();
     let unit = [(86_400, 'd'), (3_600, 'h'), (60, 'm')].into_iter().find(|(size, _)| secs >= *size);
     unit.map_or_else(|| "now".to_owned(), |(size, name)| format!("{}{name}", secs / size))
 }

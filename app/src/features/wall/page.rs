@@ -4,7 +4,7 @@ use super::fit::fit_wall;
 use crate::api::wall::{WallScreen, load_wall_screen};
 use crate::features::charts::refresh::{keep_current, poll};
 use crate::format::{capitalize, severity_class, state_class, state_word};
-use crate::layout::clock::PageClock;
+use crate::layout::clock::{PageClock, render_clock_label};
 use crate::layout::connection::ConnectionNotice;
 use crate::layout::frame::in_bare_frame;
 use crate::layout::header::{format_duration, label_duration};
@@ -17,7 +17,7 @@ use crate::ui::icon::{Icon, icon};
 use crate::ui::page::{PageContext, use_slug};
 use crate::ui::raw_text::PageTitle;
 use crate::ui::reactive::{effect, is_hydrating, resource};
-use crate::ui::status::{Tone, notice, status};
+use crate::ui::status::{Tone, notice};
 use crate::ui::time::{use_clock, use_wall_clock};
 use evidence::time::Micros;
 use leptos::ev::{keydown, resize};
@@ -179,7 +179,7 @@ fn render_header(page: PageContext, is_live: Memo<bool>) -> AnyView {
                 <b>{move || format_duration(&header.read(), clock.get())}</b>
             </p>
             <p>
-                {move || is_live.get().then(|| status(Tone::Success, Icon::Dot, "Live"))}
+                {move || is_live.get().then(|| render_clock_label(page))}
                 <b><PageClock/></b>
             </p>
             <a class="icon-button" href=page.path("") aria-label="Exit wall display">

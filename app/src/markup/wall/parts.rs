@@ -1,6 +1,6 @@
 //! The pieces of markup that the sections of the wall share.
 
-use crate::format::{age, describe_omitted, hour_and_minute};
+use crate::format::{age, describe_omitted, hour_and_minute, is_long_ago};
 use crate::markup::overview::present::draw_label;
 use crate::ui::icon::Icon;
 use crate::ui::status::Tone;
@@ -72,6 +72,9 @@ pub(super) fn draw_time(at: Micros, now: Micros) -> String {
 
 /// Such as `07:09, 2 min ago`. It counts no seconds, which would jump with every drawing.
 pub(super) fn draw_age(at: Micros, now: Micros) -> String {
+    if is_long_ago(at, now) {
+        return format!("<span class=\"meta\">{}</span>", draw_time(at, now));
+    }
     let elapsed = match (now.secs() - at.secs()) / 60 {
         ..=0 => "just now".to_owned(),
         minutes => format!("{} ago", age(at, at.plus_secs(minutes * 60))),
