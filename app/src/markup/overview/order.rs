@@ -1,4 +1,8 @@
 //! Draws the order of events that the first look recorded, as markup in which all text is escaped.
+//!
+//! If the alert's card and its leads have too many words, the overview leaves out counts of log lines,
+//! then older changes, and then further answers to a question. Three changes, any that may have begun
+//! an old fault, and the first answer to each question always stay.
 
 use super::present::draw_fold;
 use crate::markup::changes::answers::{draw_answer, draw_passing_on, name_question};

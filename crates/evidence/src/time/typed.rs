@@ -1,4 +1,7 @@
 //! The parser of every time field in pages, the API and the command line.
+//!
+//! A time of day that is up to 14 hours ahead of now may be in the user's own zone. The parser then
+//! asks for a date or a zone instead of assuming yesterday, unless yesterday's time is near the onset.
 
 use super::parse::{Edge, order_window, parse_edge, shorten};
 use super::{LocalError, Micros, TimeError, Window, Zone, read_offset};

@@ -1,4 +1,7 @@
 //! Proposes the level of a series. It is the same whichever way the series is compared.
+//!
+//! The level is halfway through the series' range, which for a job begins at zero. If every episode
+//! stands out and only a high peak would hide that, it lies between the episodes and the usual values.
 
 use super::marks::{Between, Judge};
 use super::signals::Signal;

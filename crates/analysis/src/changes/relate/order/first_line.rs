@@ -3,6 +3,9 @@
 //! It must come from the failing service or from one that stopped working with it, and begin no later
 //! than the failure. For example, `mail` stops sending at 10:02, and has logged the notice `quota
 //! used up` since 10:01.
+//!
+//! A service that moved first counts too. A message below the level of a warning must keep recurring,
+//! unlike the lines of a start.
 
 use super::Viewpoint;
 use super::failing::Focus;

@@ -7,6 +7,9 @@
 //!
 //! For example, `cart` fails from 10:02. The memory of `cache` rose from 10:00 until it was full, and
 //! the CPU use of `cart` tripled at 10:01. Both are answers, and without the CPU there is only one.
+//!
+//! A service is under strain if it is saturated or down, or if its CPU use rose before the onset. A
+//! signal is too late if it begins more than a step after both the onset and the failure's first sample.
 
 use super::failing::{Focus, SAME_TIME_SECS, can_fail_itself, is_troubled_call};
 use super::graph::{Graph, is_machine};

@@ -5,6 +5,8 @@
 //! before the drift. The drift is the last stretch in which most samples have a clear excess. Each
 //! depends on the other, so the two are estimated in turn. Counting samples, instead of fitting a
 //! line, treats a climb, a step and the sawtooth of restarts alike.
+//!
+//! A drift must exceed the noise, and cover a third of the way to the alert.
 
 use super::{DAY_SECS, HOUR_SECS, STEP_SECS, Sample, find_median, list_values, select};
 use evidence::values::statistics::{median, percentile};
