@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { connectHttp, createToken } from "../support/agents.mjs";
 import { FAULT, answerAsQueue, buildGroup, createGate, describeSource, hang, isScan, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
 import { until } from "../browser/desk.mjs";
 
@@ -31,6 +32,41 @@ test("a redaction ends the pass, which does not bring the text back", async (con
   assert.deepEqual(skipped, ["The first look ended early: something was redacted.", "The alert was not charted.", "metrics was not scanned."]);
   assert.deepEqual((await server.listRuns(slug)).map(({ progress }) => Object.keys(progress)), [["ended"]]);
 });
+
+for (const { moment, scans } of [{ moment: "before its scan", scans: 0 }, { moment: "after its scan", scans: 1 }]) {
+  test(`What changed is pending while a first look waits ${moment}`, async (context) => {
+    const [held, released] = [createGate(), createGate()];
+    // The alert's expression is queried for its chart before the scan, and for its history afterwards.
+    const { metrics, server } = await start(context, async (request) => {
+      if (isOfAlert(request) && (scans === 0 || metrics.requests.some(isOfScan))) {
+        held.resolve();
+        await released.promise;
+      }
+      return answerAsQueue(request);
+    });
+    const slug = await server.notify(buildGroup("Backlog"));
+    const agent = await connectHttp(server.address, createToken(server.data, "Reader", { incident: slug, role: "reader" }));
+    context.after(() => agent.client.close());
+    const loadResults = () => Promise.all([server.api.call(`/incidents/${slug}/analyses/changes`), agent.call("analyze_changes", {})]);
+    const loadPage = async () => (await server.ada.get(`/i/${slug}/changes`)).text();
+    const running = /First look running|The first look is still running/;
+
+    await held.promise;
+    for (const result of await loadResults()) {
+      assert.deepEqual([result.pending, result.scans.length], [true, scans]);
+      assert.match(result.summary, running);
+    }
+    assert.match(await loadPage(), running);
+
+    released.resolve();
+    assert.doesNotMatch(JSON.stringify(await server.waitForEnd(slug)), running);
+    for (const result of await loadResults()) {
+      assert.deepEqual([result.pending, result.scans.length], [false, 1]);
+      assert.doesNotMatch(result.summary, running);
+    }
+    assert.doesNotMatch(await loadPage(), running);
+  });
+}
 
 test("every query of the alert's expression is on record", async (context) => {
   const { metrics, server } = await start(context);

@@ -51,6 +51,8 @@ pub struct SharedState {
     pub can_start_solo: bool,
     /// Changes when anyone starts or cancels a scan.
     pub pending_queries: Vec<EvidenceId>,
+    #[serde(default)]
+    pub is_first_look_running: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -100,6 +102,7 @@ impl SharedState {
             dismissed: dismissed.map(|(_, key)| key.text.clone()).collect(),
             can_start_solo: ledger::access::team::can_start_solo(state),
             pending_queries: pending.map(|record| record.id).collect(),
+            is_first_look_running: state.is_first_look_running(),
         }
     }
 

@@ -101,6 +101,8 @@ impl Analysis for ChangesAnalysis {
         let mut result = with_details(&details)?;
         result.headline = view::summarize(&details);
         result.drafts = details.list_drafts();
+        // A first look also has work before, between and after its scans.
+        result.is_pending = context.evidence().state().is_first_look_running();
         let scans = view
             .scans
             .iter()

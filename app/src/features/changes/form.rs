@@ -206,6 +206,7 @@ pub(super) fn render_form(leads: Leads, settings: Settings) -> AnyView {
             let is_new = leads.axis.read().is_none() && shared.pending_queries.is_empty();
             is_live
                 && is_new
+                && !shared.is_first_look_running
                 && page.header.read().onset.is_some()
                 && access.get() == Some(Access::Run)
                 // Opening the page must not take a stream.

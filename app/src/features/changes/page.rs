@@ -105,9 +105,14 @@ impl Leads {
             || self.services.read().comparisons.iter().any(|scan| is_running(&scan.status))
     }
 
+    /// Whether more leads may come. A first look can start a scan while none is running.
+    pub fn is_pending(self) -> bool {
+        self.is_running() || self.shared.read().is_first_look_running
+    }
+
     /// Whether the scans have ended without a service that stands out.
     pub fn is_quiet(self) -> bool {
-        !self.is_running() && self.services.read().find_first_lead(&|_| true).is_none()
+        !self.is_pending() && self.services.read().find_first_lead(&|_| true).is_none()
     }
 
     /// A key that changes when all rows must be redrawn. It covers the scans, whether they can be
@@ -190,8 +195,10 @@ fn follow(page: PageContext, first: ChangesPage) -> Leads {
         async move { loading.await.map(|page| page.view) }
     });
     // The default windows follow the onset.
-    let trigger =
-        Memo::new(move |_| (shared.read().pending_queries.clone(), page.header.read().onset));
+    let trigger = Memo::new(move |_| {
+        let SharedState { pending_queries, is_first_look_running, .. } = shared.get();
+        (pending_queries, is_first_look_running, page.header.read().onset)
+    });
     effect(move |previous: Option<()>| {
         trigger.with(|_| ());
         if previous.is_some() {

@@ -27,8 +27,13 @@ struct Figure {
 
 pub(super) fn render_scene(leads: Leads) -> AnyView {
     let is_shown = move |key: &str| !leads.is_dismissed(key);
-    let headline =
-        Memo::new(move |_| leads.services.read().summarize(&leads.view.read(), &is_shown));
+    let headline = Memo::new(move |_| {
+        if leads.shared.read().is_first_look_running {
+            leads.services.read().summarize_so_far(&leads.view.read(), &is_shown)
+        } else {
+            leads.services.read().summarize(&leads.view.read(), &is_shown)
+        }
+    });
     let second_line = Memo::new(move |_| {
         let services = leads.services.read();
         let first = services.find_first_lead(&is_shown).filter(|_| !leads.is_running());

@@ -81,10 +81,10 @@ pub(super) fn render_section(leads: Leads) -> AnyView {
     let to_check = select(is_to_check);
     let nearest = select(|state| state == ServiceState::WithinNoise);
     let unchanged = select(|state| state == ServiceState::Unchanged);
-    let is_running = Memo::new(move |_| leads.is_running());
+    let is_pending = Memo::new(move |_| leads.is_pending());
     let header = move |title: &'static str, is_first: bool| {
         let progress =
-            move || is_running.get().then(|| status(Tone::Info, Icon::Clock, "Early results"));
+            move || is_pending.get().then(|| status(Tone::Info, Icon::Clock, "Early results"));
         let notes = is_first.then(
             || view! { {progress} <div class="cluster push">{render_review(leads.services)}</div> },
         );

@@ -22,7 +22,12 @@ use leptos::prelude::*;
 
 pub(super) fn render_empty(leads: Leads) -> AnyView {
     let access = Memo::new(move |_| (Access::find(leads), leads.shared.read().streams.is_empty()));
+    let is_pending = Memo::new(move |_| leads.is_pending());
     let content = move || {
+        if is_pending.get() {
+            let text = "The leads appear here as the sources answer.";
+            return empty_state(Icon::Clock, "First look running", text, None);
+        }
         let (text, action) = match access.get() {
             (_, true) => (
                 "A comparison needs a stream with metrics or logs.",

@@ -42,6 +42,16 @@ impl ServicesView {
         self.services.iter().filter(|service| service.state == ServiceState::StandsOut)
     }
 
+    /// The headline during a first look, which must not yet say that nothing stands out.
+    pub fn summarize_so_far(&self, leads: &ChangesView, is_shown: &dyn Fn(&str) -> bool) -> String {
+        if self.find_first_lead(is_shown).is_some() {
+            return self.summarize(leads, is_shown);
+        }
+        self.order.summarize_analyses(is_shown).unwrap_or_else(|| {
+            "The first look is still running, so the leads are incomplete.".to_owned()
+        })
+    }
+
     /// The headline for the leads whose key `is_shown`.
     pub fn summarize(&self, leads: &ChangesView, is_shown: &dyn Fn(&str) -> bool) -> String {
         let mut statuses: Vec<&ScanStatus> = leads.scans.iter().map(|scan| &scan.status).collect();

@@ -25,6 +25,7 @@ use utoipa::ToSchema;
 
 const NO_SCAN: &str = "No scan yet. The owner of a metrics or logs stream starts one with \
     run_analysis_queries and `analysis` set to `changes`.";
+const NO_LEADS_YET: &str = "The first look is still running, and has no leads yet.";
 /// MCP's default size limit. REST uses the same limit, so that both give the same result.
 const DEFAULT_BYTES: usize = 8_000;
 
@@ -42,7 +43,7 @@ pub(super) struct WhatChanged {
     second_line: Option<String>,
     /// What changed, what moved first and where it fails. Start here.
     order: Option<EventOrder>,
-    /// Whether a scan is still running. If so, call again.
+    /// Whether a scan or first look is running. If so, call again.
     pending: bool,
     /// What was checked.
     coverage: String,
@@ -142,7 +143,8 @@ impl WhatChanged {
 }
 
 fn describe_all(state: &State, scans: LatestScans) -> WhatChanged {
-    let summary = scans.summarize(state).unwrap_or_else(|| NO_SCAN.to_owned());
+    let without_scan = if state.is_first_look_running() { NO_LEADS_YET } else { NO_SCAN };
+    let summary = scans.summarize(state).unwrap_or_else(|| without_scan.to_owned());
     let second_line = scans.find_second_line(state);
     let order = EventOrder::new(state, &scans);
     let LatestScans { result, view, by_service, rows } = scans;

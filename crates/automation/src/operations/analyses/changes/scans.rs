@@ -34,9 +34,8 @@ impl LatestScans {
         }
         loop {
             let result = analyze(context).await?;
-            let is_running = result.is_pending || context.state.is_first_look_running();
             let pause = tokio::time::sleep(POLL_INTERVAL);
-            if !is_running || context.limit_to_deadline(pause).await.is_none() {
+            if !result.is_pending || context.limit_to_deadline(pause).await.is_none() {
                 return Self::read(context, result).await;
             }
             context.refresh().await?;
@@ -60,7 +59,11 @@ impl LatestScans {
         if self.result.headline.is_empty() {
             return None;
         }
-        Some(self.by_service.summarize(&self.view, &|key| !state.is_lead_dismissed(key)))
+        let is_shown = |key: &str| !state.is_lead_dismissed(key);
+        if state.is_first_look_running() {
+            return Some(self.by_service.summarize_so_far(&self.view, &is_shown));
+        }
+        Some(self.by_service.summarize(&self.view, &is_shown))
     }
 
     pub fn find_second_line(&self, state: &State) -> Option<String> {
