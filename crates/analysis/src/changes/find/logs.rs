@@ -139,6 +139,11 @@ pub(in crate::changes) async fn add_leads(
             (Task::Fields { selection: Selection::Slowest(_) }, [_, slot @ None]) => slot,
             _ => continue,
         };
+        // A running scan compares the fields itself and stores the rows. Reading them before that
+        // would parse and compare the samples a second time.
+        if is_running && context.evidence().state().find_stored_rows(id).is_none() {
+            continue;
+        }
         let Exploration { status, content, .. } = read(context.evidence(), id).await?;
         is_running |= status == Status::Pending;
         if let Content::Fields(fields) = content {
