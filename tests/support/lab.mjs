@@ -11,7 +11,7 @@ import { fileURLToPath } from "node:url";
 /**
  * Serves a recording as `cargo xtask lab` does.
  * @param {string} recording
- * @returns {Promise<{ sources: string, stop: () => Promise<void> }>}
+ * @returns {Promise<{ sources: string, pid?: number, stop: () => Promise<void> }>}
  */
 export async function startLab(recording) {
   const folder = await mkdtemp(join(tmpdir(), "inquest-lab-"));
@@ -24,6 +24,7 @@ export async function startLab(recording) {
   });
   return {
     sources: await readFile(join(folder, "inquest.toml"), "utf8"),
+    pid: lab.pid,
     async stop() {
       lab.kill();
       await ended;

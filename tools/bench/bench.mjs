@@ -5,7 +5,7 @@
 
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { cpus, tmpdir, totalmem } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -16,6 +16,7 @@ import { findChromium, launchBrowser, openPage } from "../../tests/browser/suppo
 import { measureAlerts, measureFirstPass } from "./alerts.mjs";
 import { measureChanges } from "./changes.mjs";
 import { measureCluster } from "./cluster.mjs";
+import { measureFirstLookCpu } from "./first-look.mjs";
 import { measureFirstScreen } from "./first-screen.mjs";
 import { measureFollowing } from "./following.mjs";
 import { measureLeadership } from "./leadership.mjs";
@@ -32,6 +33,7 @@ import { measureReaders } from "./readers.mjs";
 import { measureScale } from "./scale.mjs";
 import { measureTally } from "./tally.mjs";
 import { measureTraces } from "./traces.mjs";
+import { readMemory } from "./usage.mjs";
 import { measureWrites } from "./writes.mjs";
 
 const binary = process.env.INQUEST_BIN;
@@ -65,12 +67,6 @@ async function start(program, args, pattern) {
 
 const serve = (data, config) =>
   start(binary, ["serve", "--listen", "127.0.0.1:0", "--data", data, "--config", config, "--log", "warn"], /listening on (http:\S+?),/);
-
-/** Resident memory in MiB. */
-async function resident(pid) {
-  const kib = (await readFile(`/proc/${pid}/status`, "utf8")).match(/VmRSS:\s+(\d+)/)[1];
-  return Number(kib) / 1024;
-}
 
 /** Follows an incident; `seen` maps each seq to the time it arrived. */
 async function follow(address, cookie, slug, after, seen, onEntry = () => {}) {
@@ -138,8 +134,11 @@ for (let round = 0; round < 10; round += 1) {
 }
 note("start to ready, median of 10", quantile(starts, 0.5), "ms");
 let server = await serve(data, config);
-const idleMemory = await resident(server.child.pid);
-note("idle memory", idleMemory, "MiB");
+const idleMemory = await readMemory(server.child.pid);
+note("idle memory", idleMemory.total, "MiB");
+note("idle memory: heap", idleMemory.heap, "MiB", GOALS.idleHeapMib);
+note("idle memory: part of the heap in huge pages", idleMemory.hugePages, "MiB");
+note("idle memory: mapped binary and other files", idleMemory.mapped, "MiB");
 
 // A large incident.
 const ada = await signIn(server.captured, "Ada", password);
@@ -371,6 +370,7 @@ await prometheus.stop();
 const parts = [
   measureCluster, measureMcp, measureWrites, measureNumbers, measureScale, measureHistory, measureReaders, measurePatterns, measureGit,
   measureChanges, measureParsing, measureAlerts, measureFirstPass, measureFirstScreen, measureFollowing, measureLeadership, measureLookback, measureTally, measureTraces,
+  measureFirstLookCpu,
 ];
 for (const measure of parts) {
   // One failure must not lose the other figures.

@@ -33,7 +33,7 @@ const DELIVERY_TIMEOUT_MS = 60_000;
 /** All viewers begin to poll at once, as after a restart. The server has one interval of its readings to renew them. */
 const CATCH_UP_MS = 15_000;
 const SCRAPE_SECS = 15;
-/** The samples reach this far to both sides of the fault, so that they cover the alert's chart and stay current throughout a run. */
+/** The samples reach this far to both sides of the fault, so that they cover the alert's chart and the opening of all incidents. */
 const SPAN_SECS = 3600;
 const FAULT_AGE_SECS = 600;
 const ALERT_DELAY_SECS = 120;
@@ -41,13 +41,14 @@ const ALERT_DELAY_SECS = 120;
 /**
  * @param {number} services
  * @param {number} fault in seconds
+ * @param {number} seconds for which the incidents are followed once they are open
  * @returns {string} OpenMetrics in which each service has 20 requests a second, of which half fail after `fault`
  */
-function generateSamples(services, fault) {
+function generateSamples(services, fault, seconds) {
   let text = "";
   for (let service = 0; service < services; service += 1) {
     for (const code of [200, 500]) {
-      for (let offset = -SPAN_SECS; offset <= SPAN_SECS; offset += SCRAPE_SECS) {
+      for (let offset = -SPAN_SECS; offset <= SPAN_SECS + seconds; offset += SCRAPE_SECS) {
         const failed = 10 * Math.max(0, offset);
         const count = code === 500 ? failed : 20 * (offset + SPAN_SECS) - failed;
         text += `http_requests_total{job="shop-${service}",code="${code}"} ${count} ${fault + offset}\n`;
@@ -143,17 +144,26 @@ async function readSourceLoad(prometheus) {
   };
 }
 
-/** @type {(site: Site, incidents: Incident[], seconds: number, report: Report) => Promise<void>} */
-async function measureViewers(site, incidents, seconds, report) {
+/** @type {(site: Site, incidents: Incident[], seconds: number) => Promise<{ isCurrent: boolean, millis: number }[]>} */
+export async function pollAsViewers(site, incidents, seconds) {
   const viewers = incidents.length * VIEWERS;
-  const [deliveries, polls] = await Promise.all([
-    sendSteadily(incidents, { seconds, intervalMs: WRITE_INTERVAL_MS }, (incident, turn) => timeDelivery(site, incident, `marker${turn}`)),
+  const [polls] = await Promise.all([
     sendSteadily(incidents, { seconds, intervalMs: ALERT_POLL_MS / viewers }, async ({ slug }) => {
       const start = performance.now();
       const isCurrent = await showsPresent(site, slug);
       return { isCurrent, millis: performance.now() - start };
     }),
     sendSteadily(incidents, { seconds, intervalMs: RELATED_POLL_MS / viewers }, ({ slug }) => load(site, `/rpc/related-incidents?slug=${slug}`)),
+  ]);
+  return polls;
+}
+
+/** @type {(site: Site, incidents: Incident[], seconds: number, report: Report) => Promise<void>} */
+async function measureViewers(site, incidents, seconds, report) {
+  const viewers = incidents.length * VIEWERS;
+  const [deliveries, polls] = await Promise.all([
+    sendSteadily(incidents, { seconds, intervalMs: WRITE_INTERVAL_MS }, (incident, turn) => timeDelivery(site, incident, `marker${turn}`)),
+    pollAsViewers(site, incidents, seconds),
   ]);
   report("a write reaches its viewers, p99", quantile(deliveries.flat(), 0.99), "ms", GOALS.deliveryMs);
   report("a poll of the present state, p99", quantile(polls.map(({ millis }) => millis), 0.99), "ms");
@@ -164,16 +174,15 @@ async function measureViewers(site, incidents, seconds, report) {
 }
 
 /**
- * @param {Report} reportAll
- * @param {number} count of incidents
- * @param {number} seconds for which they are followed
+ * Opens `count` incidents with their viewers, which `measure` can follow for `seconds`. Its `waits` are the seconds from each alert to its
+ * present state.
+ * @param {{ count: number, seconds: number }} size
+ * @param {(opened: { site: Site, incidents: Incident[], prometheus: { url: string }, waits: number[] }) => Promise<void>} measure
  * @returns {Promise<void>}
  */
-export async function measureFollowing(reportAll, count = 200, seconds = 60) {
-  /** @type {Report} */
-  const report = (what, ...figure) => reportAll(`${count} incidents with ${VIEWERS} viewers each: ${what}`, ...figure);
+export async function withFollowedIncidents({ count, seconds }, measure) {
   const fault = Math.floor(Date.now() / 1000) - FAULT_AGE_SECS;
-  const prometheus = await serveSamples(generateSamples(count, fault));
+  const prometheus = await serveSamples(generateSamples(count, fault, seconds));
   const cleanups = [prometheus.stop];
   try {
     const context = { after: (/** @type {() => Promise<void>} */ cleanup) => cleanups.unshift(cleanup) };
@@ -186,6 +195,22 @@ export async function measureFollowing(reportAll, count = 200, seconds = 60) {
       incidents.push({ slug, viewers: await Promise.all(Array.from({ length: VIEWERS }, () => connectViewer(site, slug))) });
     }
     assert.equal(new Set(incidents.map(({ slug }) => slug)).size, count, "each service needs an incident of its own");
+    await measure({ site, incidents, prometheus, waits });
+  } finally {
+    for (const cleanup of cleanups) await cleanup();
+  }
+}
+
+/**
+ * @param {Report} reportAll
+ * @param {number} count of incidents
+ * @param {number} seconds for which they are followed
+ * @returns {Promise<void>}
+ */
+export async function measureFollowing(reportAll, count = 200, seconds = 60) {
+  /** @type {Report} */
+  const report = (what, ...figure) => reportAll(`${count} incidents with ${VIEWERS} viewers each: ${what}`, ...figure);
+  await withFollowedIncidents({ count, seconds }, async ({ site, incidents, prometheus, waits }) => {
     reportAll(`alert to present state, p95 of ${count}`, quantile(waits, 0.95), "s", GOALS.presentSeconds);
 
     const before = await readSourceLoad(prometheus.url);
@@ -196,9 +221,7 @@ export async function measureFollowing(reportAll, count = 200, seconds = 60) {
     const queries = (after.requests - before.requests) / count / (elapsed / READING_SECS);
     report(`queries for an incident of ${RULE_LIMITS.length} rules`, queries, `every ${READING_SECS} s`, GOALS.queriesPerReading);
     report("CPU of Prometheus", (100 * (after.cpuSeconds - before.cpuSeconds)) / elapsed, "% of a core");
-  } finally {
-    for (const cleanup of cleanups) await cleanup();
-  }
+  });
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {

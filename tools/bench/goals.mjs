@@ -16,6 +16,7 @@ const atLeast = (limit) => ({ text: `>= ${limit}`, isMetBy: (value) => value >= 
 /** A goal that several figures share, such as one for each recording, is met only if all of them meet it. */
 export const GOALS = {
   leadsSeconds: atMost(2),
+  firstLookCpuRatio: atMost(0.25),
   presentSeconds: atMost(1),
   explainedIncidents: atLeast(FIRST_SCREEN.incidents),
   unconnectedEvents: atMost(FIRST_SCREEN.unconnected),
@@ -34,6 +35,8 @@ export const GOALS = {
 
   writeMs: under(10),
   deliveryMs: atMost(100),
+  // An idle server once fitted in this much with its binary, so its heap alone must.
+  idleHeapMib: atMost(42),
   followedIncidentsMib: atMost(500),
   queriesPerReading: atMost(3),
   electionSeconds: atMost(15),
@@ -53,6 +56,9 @@ export const GOALS = {
   traceComparisonMs: under(500),
   largeTraceMs: under(1000),
 };
+
+/** The goal of steady-memory.mjs, which runs alone. It leaves room for an allocator that takes and returns several MiB at once. */
+export const HEAP_GROWTH_PERCENT = atMost(5);
 
 /** @type {Report} */
 export function printFigure(what, value, unit, goal) {
