@@ -1,4 +1,4 @@
-// Takes the manual's pictures: all of them, or those named in the arguments. Run it with `cargo xtask pictures`.
+// Takes the manual's pictures and exports its example: all of them, or those named in the arguments. Run it with `cargo xtask pictures`.
 
 import { mkdir } from "node:fs/promises";
 import { hydrated, startDemo } from "../../tests/browser/demo.mjs";
@@ -7,10 +7,12 @@ import { startRoom } from "../../tests/browser/stub.mjs";
 import { launchBrowser, openPage } from "../../tests/browser/support.mjs";
 import { startLab } from "../../tests/support/lab.mjs";
 import { savePicture } from "./camera.mjs";
+import { EXAMPLE, exportExample } from "./example.mjs";
 import { INCIDENT_PICTURES, showIncident } from "./incident.mjs";
 import { SCREENS } from "./screens.mjs";
 import { TUTORIAL } from "./tutorial.mjs";
 import { Visitor } from "./visitor.mjs";
+import { showWall } from "./wall.mjs";
 
 const FOLDER = new URL("../../docs/images/", import.meta.url);
 const viewport = { width: 1440, height: 900 };
@@ -70,7 +72,13 @@ async function showTutorial() {
 await mkdir(FOLDER, { recursive: true });
 const [browser, demo] = await Promise.all([launchBrowser(), startDemo()]);
 try {
+  // The export comes first, because some screens add to the incident.
+  if (isWanted(EXAMPLE)) {
+    await exportExample(demo.address, await demo.be("demo-coordinator"));
+    missing.delete(EXAMPLE);
+  }
   await showScreens();
+  if (isWanted("wall")) await showWall(browser, takePicture);
   if (isWanted("results")) await showDiagnosis();
   if (INCIDENT_PICTURES.some(isWanted)) {
     const lab = await startLab("rides");

@@ -25,6 +25,14 @@ export const SCREENS = {
   people: { path: "/people", user: "demo-coordinator", frame: ({ main }) => [main, main.locator(".card").last()] },
   leadership: { path: "/leadership", frame: ({ main }) => [main, main.locator(".card", { hasText: "Leaders per broker over time" }).last()] },
   "request-path": { path: "/queue-map", frame: ({ main }) => [main, main.locator(".card", { hasText: "Time per stage" }).last()] },
+  "refuted-by-episodes": {
+    path: "/H-2",
+    async prepare({ page }) {
+      for (const id of ["F-31", "E-115"]) await page.getByText(id).filter({ visible: true }).first().click();
+      await page.getByText("Not raised in episode").waitFor();
+    },
+    frame: ({ main }) => [main.locator(".."), main.locator(".card").first()],
+  },
   traps: {
     path: "/s/metrics",
     async prepare({ main }) {
