@@ -1,5 +1,5 @@
 // Boots a minimal system with systemd-nspawn, to install the Debian package in. The container has no network but its own loopback,
-// and its changes are kept only in memory. Run one at a time: containers that start in one control group would share their units' groups.
+// and its changes are kept only in memory.
 
 import { execFile, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -18,9 +18,14 @@ export const TARGET = resolve(process.env.CARGO_TARGET_DIR ?? join(CHECKOUT, "ta
 
 /** The init system, what the package depends on or recommends, and the servers that the tests connect Inquest to. */
 const PACKAGES = "systemd,systemd-sysv,dbus,ca-certificates,git,openssh-server,nginx,dnsmasq-base,postgresql";
-const HOST_PROGRAMS = ["apt-get", "debootstrap", "systemd-nspawn", "nsenter"];
+const HOST_PROGRAMS = ["apt-get", "debootstrap", "systemd-nspawn", "nsenter", "buildah"];
 const SYSTEM_PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
 const BOOT_LIMIT_MS = 180_000;
+/** The other test may have to build the system first. `cargo xtask test` ends a job of this group after 30 minutes. */
+const TURN_LIMIT_MS = 25 * 60_000;
+
+/** Arguments of `unshare`. In namespaces of its own, an interrupted program leaves no mount or process behind. */
+export const ISOLATED = ["--mount-proc", "--pid", "--kill-child"];
 
 /** Runs a program on this machine and returns its output. The error of a failure includes all that the program printed. */
 export async function run(program, args, options = {}) {
@@ -38,8 +43,26 @@ export function requireContainers() {
   if (missing.length) throw new Error(`not in the search path: ${missing.join(", ")}; run \`cargo xtask setup\` on Debian`);
 }
 
+/**
+ * Waits until no other test process uses containers, and keeps the others waiting until this process ends. The tests share the cached
+ * system, and containers that start in one control group would share their units' groups.
+ */
+export async function waitForTurn() {
+  // The lock is an abstract socket, which the kernel releases even if the process is killed.
+  async function tryLock() {
+    try {
+      await once(createServer().unref().listen("\0inquest-package-tests"), "listening");
+      return true;
+    } catch (error) {
+      if (error.code !== "EADDRINUSE") throw error;
+      return false;
+    }
+  }
+  await until("the other container test to end", tryLock, TURN_LIMIT_MS);
+}
+
 /** Builds the system on the first call. It is this machine's release, because the package needs this machine's glibc. */
-async function prepareSystem() {
+export async function prepareSystem() {
   const release = await run("sh", ["-c", '. /etc/os-release; echo "$VERSION_CODENAME"']);
   const system = join(TARGET, "package", `${release}-${createHash("sha256").update(PACKAGES).digest("hex").slice(0, 8)}`);
   if (existsSync(system)) return system;
@@ -52,9 +75,7 @@ async function prepareSystem() {
   // Other users must not reach the system's setuid programs, which get no updates.
   await mkdir(join(TARGET, "package"), { recursive: true, mode: 0o700 });
   await run("rm", ["-rf", "--one-file-system", unfinished]);
-  // In namespaces of its own, an interrupted run leaves no mount or process behind.
-  const isolated = ["--mount-proc", "--pid", "--kill-child"];
-  await run("unshare", [...isolated, "debootstrap", "--variant=minbase", `--include=${PACKAGES}`, release, unfinished, mirror]);
+  await run("unshare", [...ISOLATED, "debootstrap", "--variant=minbase", `--include=${PACKAGES}`, release, unfinished, mirror]);
   await rename(unfinished, system);
   return system;
 }

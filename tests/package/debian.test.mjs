@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { signIn, until } from "../browser/desk.mjs";
 import { restClient } from "../support/agents.mjs";
-import { CHECKOUT, TARGET, bootContainer, requireContainers, run } from "./container.mjs";
+import { CHECKOUT, TARGET, bootContainer, requireContainers, run, waitForTurn } from "./container.mjs";
 
 /** On the scale of `systemd-analyze security`, where 10 means no protection. */
 const MAX_EXPOSURE = 3;
@@ -46,6 +46,7 @@ async function mountAssets() {
 before(async () => {
   requireContainers();
   assert.ok(process.env.INQUEST_BIN, "INQUEST_BIN names no server; run `cargo xtask test package`");
+  await waitForTurn();
   folder = await mkdtemp(join(tmpdir(), "inquest-package-"));
   // Compressing a development build would take minutes.
   const env = { ...process.env, DPKG_DEB_COMPRESSOR_TYPE: "none" };
