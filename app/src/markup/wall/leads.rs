@@ -4,7 +4,7 @@ use super::parts::{List, Priority, draw_meta, draw_row, draw_warning, format_tim
 use crate::markup::changes::facts::draw_sentence;
 use crate::markup::overview::first_screen::Scene;
 use api::alerts::FirstLeads;
-use api::changes::{OrderOfEvents, Question, Sentence, ServiceState};
+use api::changes::{Answer, OrderOfEvents, Question, Sentence, ServiceState};
 use evidence::time::Micros;
 use ledger::text::escape_html;
 
@@ -38,9 +38,13 @@ pub(super) fn draw_leads(scene: &Scene<'_>, now: Micros) -> String {
 fn draw_answers(order: &OrderOfEvents, now: Micros) -> Vec<String> {
     let mut rows = Vec::new();
     for question in Question::ALL {
-        let mut priority =
-            if question == Question::Failing { Priority::High } else { Priority::Normal };
-        for answer in order.answers_to(question) {
+        for (index, answer) in order.answers_to(question).iter().enumerate() {
+            let priority = match (question, index) {
+                (Question::Changed, _) => rank_change(answer, &order.changed),
+                (Question::Failing, 0) => Priority::High,
+                (_, 0) => Priority::Normal,
+                _ => Priority::Detail,
+            };
             let time = answer.at.map(|at| format_time(at, now));
             let place =
                 order.describe_timing(answer).unwrap_or_else(|| question.title().to_owned());
@@ -50,10 +54,20 @@ fn draw_answers(order: &OrderOfEvents, now: Micros) -> Vec<String> {
                 "",
                 &(caption + &draw_lead(&answer.title, answer.list_additions().next())),
             ));
-            priority = Priority::Detail;
         }
     }
     rows
+}
+
+/// The last change before a fault is its likeliest trigger, so a full wall drops the older ones.
+fn rank_change(change: &Answer, changes: &[Answer]) -> Priority {
+    let is_later = |other: &&Answer| other.precedes == change.precedes && other.at > change.at;
+    match changes.iter().filter(is_later).count() {
+        0 => Priority::Normal,
+        1 => Priority::Detail,
+        2 => Priority::OldChange,
+        _ => Priority::OldEvent,
+    }
 }
 
 /// The headline, and the services that changed beyond their noise.
@@ -67,4 +81,20 @@ fn draw_services(leads: &FirstLeads) -> impl Iterator<Item = String> {
 fn draw_lead(title: &str, fact: Option<&Sentence>) -> String {
     let fact = fact.map(draw_sentence).unwrap_or_default();
     format!("<h3>{}</h3><p>{fact}</p>", escape_html(title))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_full_wall_drops_the_oldest_change_first() {
+        let changes = [10, 20, 30, 40].map(|time| {
+            let mut change = Answer::default();
+            change.at = Some(Micros(time));
+            change
+        });
+        let priorities = changes.each_ref().map(|change| rank_change(change, &changes) as u8);
+        assert!(priorities.is_sorted_by(|older, newer| older < newer), "{priorities:?}");
+    }
 }

@@ -14,6 +14,7 @@ pub(super) enum Priority {
     EliminatedHypothesis,
     OldNote,
     UntestedHypothesis,
+    OldChange,
     Detail,
     Normal,
     /// The first row of its section, or one that warns.
