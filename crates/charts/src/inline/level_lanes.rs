@@ -40,12 +40,22 @@ pub fn draw_level_lanes(
              <text class=\"label strong\" x=\"-{NAME_WIDTH}\" y=\"28\">{}</text>{}</g>",
             colour(index),
             TOP + LANE_HEIGHT * index as f64,
-            escape(&shorten(name, name_width)),
+            escape(&shorten_name(name, name_width)),
             lane.draw(axis, unit)
         ));
     }
     let description = "The first series of the table below, with their levels and the episodes";
     wrap_svg(&shapes, bottom + 22.0, NAME_WIDTH, description)
+}
+
+/// A long name such as `pod=web-0` loses its label before its value. The table has the whole name.
+fn shorten_name(name: &str, width: f64) -> String {
+    match name.split_once('=') {
+        Some((_, value)) if measure(name) > width && !name.contains(['{', ' ', ',']) => {
+            shorten(value, width)
+        }
+        _ => shorten(name, width),
+    }
 }
 
 fn draw_episodes(episodes: &[Window], window: Window, axis: TimeAxis, bottom: f64) -> String {
@@ -101,5 +111,17 @@ impl LevelLane<'_> {
             escape(&format_tick(self.level, unit)),
             stretch_paths(&path, LANE_HEIGHT),
         )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_name_loses_its_label_only_if_it_is_too_long() {
+        let width = measure("pod=web-0");
+        assert_eq!(shorten_name("pod=web-0", width), "pod=web-0");
+        assert_eq!(shorten_name("pod=mailer-0", width), "mailer-0");
     }
 }
