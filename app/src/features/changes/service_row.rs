@@ -137,9 +137,9 @@ fn render_sentence(
     };
     let target = Target::of_sentence(&view, service, sentence);
     let text = link.unwrap_or_else(|| render_text(Link::new(leads, target), "fact", html));
-    let guess = sentence.is_guess.then(
-        || view! { <span class="guess" title=GUESS_HINT>"meaning guessed from its name"</span> },
-    );
+    let guess = sentence
+        .is_guess
+        .then(|| view! { <span class="guess" title=GUESS_HINT>"(unfamiliar metric)"</span> });
     view! { {text} " " <span class="meta">{sentence.detail.clone()}</span> " " {guess} }.into_any()
 }
 

@@ -86,9 +86,8 @@ pub(super) fn draw_qualifiers(sentence: &Sentence) -> String {
         html += &format!(" <span class=\"meta\">{}</span>", escape_html(&sentence.detail));
     }
     if sentence.is_guess {
-        html += &format!(
-            " <span class=\"guess\" title=\"{GUESS_HINT}\">meaning guessed from its name</span>"
-        );
+        html +=
+            &format!(" <span class=\"guess\" title=\"{GUESS_HINT}\">(unfamiliar metric)</span>");
     }
     html
 }

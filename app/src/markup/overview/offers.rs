@@ -96,7 +96,11 @@ fn offer_rollback(state: &State, leads: &FirstLeads) -> Option<Offer> {
         .max_by_key(|change| change.at)?;
     let text = format!("{} ({})", name_event(change), change.cite()?);
     Some(Offer {
-        label: format!("{} was rolled back at {}. Record it", change.subject, change.at.clock()),
+        label: format!(
+            "Record {}'s rollback at {} as an action",
+            change.subject,
+            change.at.clock()
+        ),
         dialog: dialog_url("measure-change", &[("text", &text), ("time", &change.at.day_time())]),
         ..Offer::default()
     })

@@ -87,7 +87,7 @@ impl<'a> ShownOrder<'a> {
              <div class=\"order\">{parts}{}</div>{}",
             draw_passing_on(slug, &self.order),
             if self.is_brief {
-                draw_fold("scene meta", "Leads may be missing", skipped)
+                draw_fold("scene meta", "The scan is incomplete", skipped)
             } else {
                 draw_skipped(skipped)
             },
@@ -174,7 +174,7 @@ pub(super) fn align_charts(alert: Axis, scanned: Axis) -> Option<String> {
     (is_aligned && fits).then(|| format!("--scanned:{width:.2}%"))
 }
 
-/// Counts what the scans found besides the answers, such as `2 more services and 1 more change`.
+/// Counts what the scans found besides the answers, such as `2 more leads and 1 more change`.
 pub(super) fn count_others(view: &ServicesView) -> String {
     let order = &view.order;
     let services = view.services.iter().filter(|row| {
@@ -184,7 +184,7 @@ pub(super) fn count_others(view: &ServicesView) -> String {
     // A list of changes has its own count.
     let changes = if order.changed.is_empty() { order.other_changes } else { 0 };
     let mut counts = Vec::new();
-    for (count, noun) in [(services.count(), "more service"), (changes, "more change")] {
+    for (count, noun) in [(services.count(), "more lead"), (changes, "more change")] {
         if count > 0 {
             counts.push(format_count(count, noun));
         }

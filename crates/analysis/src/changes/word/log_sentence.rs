@@ -21,7 +21,7 @@ pub(crate) fn describe(lead: &PatternLead, scanned: Window) -> Sentence {
     let count = pattern.current.format_count();
     let lines = format!("{count} line{}", if pattern.current.count == 1 { "" } else { "s" });
     let before = pattern.baseline.format_count();
-    let compared = format!("{lines}, {before} in the baseline");
+    let compared = format!("{lines} (baseline: {before})");
     let (start, detail) = match (pattern.change, pattern.current.last) {
         (Some(Change::Gone), _) => {
             ("No longer logs".to_owned(), format!("{before} in the baseline"))

@@ -41,7 +41,7 @@ pub(super) fn quote_pattern(lead: &PatternLead, began: Option<Micros>, row: &Row
     answer
 }
 
-/// Such as `mail-2: Queued tasks (outbox)` or `mail: Failed calls (seen by web)`.
+/// Such as `mail-2: Queued tasks (outbox)` or `mail: Failed calls (from web)`.
 fn name_measurement(signal: &Signal, service: &str) -> String {
     let title = &signal.shift.title;
     let quantity = title.strip_suffix(&format!(" to {service}")).unwrap_or(title);
@@ -58,7 +58,8 @@ fn name_measurement(signal: &Signal, service: &str) -> String {
         qualifiers.push(format!("to {callee}"));
     }
     if signal.service != service {
-        qualifiers.push(format!("seen by {}", signal.service));
+        let relation = if signal.callee.as_deref() == Some(service) { "from" } else { "seen by" };
+        qualifiers.push(format!("{relation} {}", signal.service));
     }
     if qualifiers.is_empty() {
         return format!("{subject}: {quantity}");
@@ -128,7 +129,7 @@ mod tests {
         calls.callee = Some("db".to_owned());
         assert_eq!(quote_signal(&calls, "web").title, "web: Failed calls to db 0 → 1");
         calls.instance = Some("db-2".to_owned());
-        assert_eq!(quote_signal(&calls, "db").title, "db-2: Failed calls (seen by web) 0 → 1");
+        assert_eq!(quote_signal(&calls, "db").title, "db-2: Failed calls (from web) 0 → 1");
     }
 
     #[test]

@@ -203,7 +203,7 @@ pub(super) fn describe(movement: &Movement<'_>, failed: Option<Micros>) -> Answe
     answer.at = failed.and_then(|failed| find_early_sample(movement, failed)).or(answer.at);
     if movement.unlinked_from.is_some() {
         let mut sentence = Sentence::default();
-        "Possibly a coincidence".clone_into(&mut sentence.text);
+        "May be unrelated".clone_into(&mut sentence.text);
         answer.sentences.push(sentence);
     }
     answer
