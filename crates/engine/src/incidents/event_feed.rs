@@ -1,4 +1,8 @@
 //! Feeds the new events of all incidents to `automation::notifications`.
+//!
+//! A running server receives each event once, by the positions in its memory. A server that starts
+//! or takes over skips only what was acknowledged, so it may receive an event again. Before the
+//! first acknowledgement, it starts from the stored `Origin`.
 
 use crate::{Engine, failed};
 use api::error::ApiError;
@@ -48,7 +52,8 @@ pub struct Change {
 }
 
 impl Engine {
-    /// Lets the feed start over if a deleted incident's ID is used again.
+    /// Lets the feed start over if a deleted incident's ID is used again. This resets the stored
+    /// position. `poll` resets the one in memory once it finds the incident missing or shorter.
     pub(crate) async fn reset_feed_position(&self, ledger: &LedgerId) -> Result<(), ApiError> {
         let reset = |seq: &mut u64, _: &[ServerId]| *seq = 0;
         self.coordination().update(&to_key(ledger), Retention::Durable, reset).await.map_err(failed)

@@ -1,4 +1,6 @@
 //! A recorded query and its outcome.
+//!
+//! Doc comments here go into the published schemas, whose size is limited. Other comments do not.
 
 use crate::operations::queries::Language;
 use api::plan::IN_PIECES;
@@ -69,7 +71,8 @@ pub(crate) struct RepeatArguments {
     pub step: Option<String>,
     pub index: Option<String>,
     /// `-` if the window is not applied.
-    // `None` differs from `-`: the query has no such setting, as in PromQL.
+    // This names the timestamp field by which a search is limited to its window. With `-`, the
+    // search gets no such filter. `None` means that the query has no such setting, as in PromQL.
     pub time_field: Option<String>,
     // The maximum number of lines or rows to return.
     pub size: Option<u32>,

@@ -73,7 +73,8 @@ pub(in crate::post_mortem) fn resolve(
     report.retracted = mentioned.into_iter().filter(|id| state.is_retracted(*id)).collect();
 }
 
-/// The evidence that the proof for `request` might show.
+/// A proof is the chart, table or excerpt beneath a claim. The engine builds it later, from some of
+/// the evidence that this function returns.
 pub(super) fn list_proof_evidence(state: &State, request: &ProofRequest) -> Vec<EvidenceId> {
     match request {
         ProofRequest::Claim(claim) => claim.evidence.iter().map(|cited| cited.id).collect(),
@@ -122,11 +123,13 @@ impl Rewriter<'_> {
     }
 
     fn rewrite_step(&self, step: &mut ReportStep) {
-        // A proof names the supplier of its evidence, such as the person who pasted it. The text
-        // can leave that out only if it is certain which evidence the proof shows.
+        // Rewriting adds who supplied the evidence, such as the person who pasted it. A proof says
+        // that too, so the text omits it if it is certain which evidence the proof shows.
         let proof = step.proof.iter();
         let shown: Vec<EvidenceId> =
             proof.flat_map(|proof| list_proof_evidence(self.state, &proof.request)).collect();
+        // A step with the tag "Depends on a retracted claim" needs no second warning. The constant
+        // is that text with Markdown around it.
         let is_flagged = step.tags.iter().any(|tag| DEPENDENCY_FLAG.contains(&tag.text));
         let scope = Scope { is_flagged, shows_supplier: shown.len() == 1, ..Scope::default() };
         self.rewrite_text(&mut step.text, scope);
