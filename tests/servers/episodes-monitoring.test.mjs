@@ -118,7 +118,7 @@ test("following alerts", async (context) => {
     await readAt(context, incident, onset + 600);
     source.answer = () => 502;
     await replay.playUntil(onset + 900);
-    const message = await incident.hear(/resolved|may be outdated/);
+    const message = await incident.hear(/resolved|last reported/);
     context.diagnostic(message);
     assert.doesNotMatch(message, RESOLVED);
     for (const blip of blips) {
