@@ -86,10 +86,11 @@ fn reads_as_fact(row: &QuestionRow) -> bool {
     row.refutes.is_some() && !row.text.0.ends_with('?')
 }
 
-/// Keeps only the largest unit: `4m`, `3h`, `2d`. A question from long ago gets its date.
+/// Keeps only the largest unit: `4m`, `3h`, `2d`. A question from long ago gets its month.
 fn format_age(asked: Micros, now: Micros) -> String {
     if is_long_ago(asked, now) {
-        return short_date(asked, now);
+        let date = short_date(asked, now);
+        return date.split_once(' ').map_or(date.as_str(), |(_day, month)| month).to_owned();
     }
     let secs = now.secs() - asked.secs();
     let unit = [(86_400, 'd'), (3_600, 'h'), (60, 'm')].into_iter().find(|(size, _)| secs >= *size);
