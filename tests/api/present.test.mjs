@@ -40,7 +40,7 @@ describe("an incident that goes on", { concurrency: true }, () => {
     assert.equal(count(), before + 3);
   });
 
-  for (const [name, answer, expected] of [["fails", () => 500, /could not be read/], ["hangs", hang, /Waiting for data from/]]) {
+  for (const [name, answer, expected] of [["fails", () => 500, /could not be read/], ["hangs", hang, /Still querying/]]) {
     test(`a source that ${name} gives no value`, async (context) => {
       const site = await openIncident(context);
       site.source.answer = answer;

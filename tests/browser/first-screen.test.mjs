@@ -17,7 +17,7 @@ before(async () => {
   const [, canary] = await listIncidents("parcels");
   server = await openFromAlert(canary, describeMetrics(metrics));
   // The first reading of the rules can redraw the leads, which must not happen in the middle of a test.
-  await until("the first reading", async () => !(await server.rest.call("/briefing")).alert?.now?.includes("Waiting for data"), 60_000);
+  await until("the first reading", async () => !(await server.rest.call("/briefing")).alert?.now?.includes("Still querying"), 60_000);
   ({ page, complaints } = await server.open(browser, server.ada, `/i/${server.slug}`));
   await page.setViewportSize(LAPTOP);
 });

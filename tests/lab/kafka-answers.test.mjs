@@ -12,8 +12,8 @@ import { callSearch } from "./diagnosis-cases.mjs";
 const BATCH_LINES = 4000;
 /** The counts are those of the raw lines between the onset and the cutoff. */
 const LOGGED = {
-  crash: ["New warning “Connection to node … (/kafka-2.mq.example:9092) could not be established. Node may not be available.”: 22 lines", "audit-trail's logs: refused writes: 502 lines"],
-  storm: ["fraud-scorer's logs: poll timeouts: 33 lines", "fraud-scorer's logs: failed commits: 28 lines"],
+  crash: ["New warning “Connection to node … (/kafka-2.mq.example:9092) could not be established. Node may not be available.”: 22 lines", "audit-trail logged write errors: 502 lines"],
+  storm: ["fraud-scorer logged poll timeouts: 33 lines", "fraud-scorer logged failed commits: 28 lines"],
   stall: [],
 };
 

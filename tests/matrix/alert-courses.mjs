@@ -99,7 +99,7 @@ async function prepare(context, { startMonitoring, isSilenced }) {
   let lastSaid;
   async function read() {
     await setTimeout(1000);
-    const alert = await until("a reading", () => call("/briefing").then(({ alert }) => !alert.now?.includes("Waiting for data") && alert));
+    const alert = await until("a reading", () => call("/briefing").then(({ alert }) => !alert.now?.includes("Still querying") && alert));
     if (describeAlert(alert) !== lastSaid) context.diagnostic((lastSaid = describeAlert(alert)));
     return alert;
   }

@@ -31,7 +31,7 @@ test("a level gets a history and verdicts, and can be corrected", async (context
   /** A reading that a jump of the clock has overtaken is renewed only if the clock moves again. */
   const waitForStatus = (status) => until(`the status ${status}`, async () => {
     const { alert } = await call("/briefing");
-    if (alert.now.includes("Waiting for data")) return false;
+    if (alert.now.includes("Still querying")) return false;
     return alert.rules[0].status === status ? alert : replay.playUntil(replay.now() + RENEWAL_SECS);
   }, WAIT_MS);
 

@@ -14,8 +14,7 @@ const WAIT_MS = 90_000;
 
 export const toSecs = (time) => Date.parse(time) / 1000;
 export const listStatuses = ({ rules = [] }) => rules.map(({ status }) => status);
-/** "Looked better" is said of a rule that still fires, and claims no recovery. */
-export const saysRecovered = ({ now, recovered_at }) => Boolean(recovered_at) || /(?<!looked better )since about|recovered at/i.test(now);
+export const saysRecovered = ({ now, recovered_at }) => Boolean(recovered_at) || /since about|recovered at/i.test(now);
 export const describeEffect = ({ summary, change }) => `${summary}: ${change}`;
 
 export function describeAlert({ state, now, rules = [] }) {
@@ -87,7 +86,7 @@ export async function startReplay(context, address, start, keys = "") {
       async read() {
         for (let renewals = 0; ; renewals += 1) {
           const asked = now;
-          const alert = await until(`a reading of ${slug}`, () => call("/briefing").then(({ alert }) => !alert.now?.includes("Waiting for data") && alert), WAIT_MS);
+          const alert = await until(`a reading of ${slug}`, () => call("/briefing").then(({ alert }) => !alert.now?.includes("Still querying") && alert), WAIT_MS);
           if (renewals === MAX_RENEWALS || !listStatuses(alert).includes("not_read")) return alert;
           await setClock(asked + RENEWAL_SECS);
         }

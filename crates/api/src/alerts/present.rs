@@ -305,7 +305,7 @@ impl Present {
         let stopped = self.lanes.list_outages().last().and_then(|last| last.stopped);
         match self.outages.as_slice() {
             [.., Outage { ended: None, .. }] if self.has_rules() && !self.is_failing => {
-                let describe = |at| format!(". It has looked better since about {}", time(at));
+                let describe = |at| format!(". It began to improve at about {}", time(at));
                 text.extend(stopped.map(describe));
             }
             [earlier @ .., Outage { ended: None, .. }] if !self.is_failing => {

@@ -38,7 +38,7 @@ const SYMPTOMS: [Symptom; 3] = [
     Symptom {
         fault: Fault::RefusedWrites,
         markers: &["NOT_ENOUGH_REPLICAS", "NotEnoughReplicas", "Not enough in-sync replicas"],
-        name: "refused writes",
+        name: "write errors",
     },
     Symptom {
         fault: Fault::LaggingGroup,
@@ -182,7 +182,7 @@ fn describe_logs(line: &Line, patterns: &[PatternLead], scanned: Window) -> Vec<
             texts.iter().any(|text| contains_any(text, symptom.markers))
         })?;
         let mut sentence = describe_pattern(lead, scanned);
-        sentence.text = format!("{}'s logs: {}", find_service(lead)?, symptom.name);
+        sentence.text = format!("{} logged {}", find_service(lead)?, symptom.name);
         sentence.emphasis.clear();
         Some(sentence)
     };

@@ -86,7 +86,7 @@ impl Engine {
             }
         };
         if !is_recent(reading.read_at(), MAX_AGE_SECS, self.clock.now()) {
-            return Ok(reading.outdate(now, format!("Waiting for data from {source}.")));
+            return Ok(reading.outdate(now, format!("Still querying {source}.")));
         }
         Ok(reading)
     }
