@@ -108,7 +108,7 @@ test("the alert's figure and chart end with its data", async (context) => {
   const [{ figure, detail, html }] = dashboard.charts.cards;
   assert.deepEqual([figure, detail], ["500", "at worst, up from 3, as of 10:01:00"]);
   assert.ok(html.includes(`data-range="${(FAULT - 600) * 1000} ${(FAULT + 360) * 1000}"`), html.slice(0, 200));
-  assert.match(alert.caption, /"figure">500<.*up from 3<.*>As of 10:01:00</);
+  assert.match(alert.caption, /"figure">500<.*\(up from 3\)<.*>As of 10:01:00</);
   assert.match(alert.plot, /Alerts above 100/);
   assert.deepEqual(Object.keys(released), ["runbook", "onset", "is_running", "headline", "leads", "skipped", "scanned_until", "order"]);
 });

@@ -33,8 +33,8 @@ test("firing rules come first, then the latest to clear, and those beyond six ar
   await site.notify("storm", buildAlert("First"), ...cleared, buildAlert("Last<img>", { started: 500 }));
   const lanes = await listLanes();
   assert.deepEqual(lanes.map((text) => text.match(/^\w+/)[0]), ["First", "Last", "Day6", "Day5", "Day4", "Day3"]);
-  assert.equal(lanes[0], "First Firing (may be outdated)");
-  assert.match(lanes[2], /^Day6 Cleared .* \(may be outdated\)$/);
+  assert.equal(lanes[0], "First Firing (last known state)");
+  assert.match(lanes[2], /^Day6 Cleared .* \(last known state\)$/);
   const markup = (await loadScreen()).other_alerts;
   assert.match(markup, /class="rule-times"><span>\d+ \w{3} \d\d:\d\d</);
   assert.doesNotMatch(markup, /<img|success/);

@@ -21,7 +21,7 @@ test("a cluster with three faults", async (context) => {
   await context.test("a killed broker is named once, with the topic that refuses writes", async (context) => {
     const { lines, text } = await checkFirstScreen(await openIncident(context, INCIDENTS.crash, sources), INCIDENTS.crash);
     assertNear(lines[0].at, toSecs(at("07:00:05")), 45, "the loss of the broker");
-    assert.match(text, /led 14 partitions.*Under-replicated partitions: 40.*NOT_ENOUGH_REPLICAS/s);
+    assert.match(text, /led 14 partitions.*40 are under-replicated.*NOT_ENOUGH_REPLICAS/s);
     assert.doesNotMatch(text, /stopped answering scrapes/);
   });
 

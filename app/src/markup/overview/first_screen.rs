@@ -186,11 +186,14 @@ impl Scene<'_> {
         }
         let as_of =
             chart.points.last().map(|(at, _)| format!("As of {}", at.clock_on(chart.fired)));
+        let comparison = match chart.comparison.as_str() {
+            "" => String::new(),
+            comparison => format!("({})", escape_html(comparison)),
+        };
         format!(
             "{heading}<p class=\"now-value\">Reached <span class=\"figure\">{}</span> \
-             <span class=\"dim\">{}</span> <span class=\"meta\">{}</span></p>{onset}",
+             <span class=\"dim\">{comparison}</span> <span class=\"meta\">{}</span></p>{onset}",
             escape_html(&chart.figure),
-            escape_html(&chart.comparison),
             as_of.unwrap_or_default(),
         )
     }

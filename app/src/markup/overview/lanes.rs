@@ -214,7 +214,7 @@ impl ShownLanes {
             && !matches!(lane.status, RuleStatus::NotRead | RuleStatus::ResultEnded)
         {
             match lane.as_of {
-                None => text += " (may be outdated)",
+                None => text += " (last known state)",
                 Some(at) if !self.is_current => text += &format!(", as of {}", time(at)),
                 Some(_) => {}
             }

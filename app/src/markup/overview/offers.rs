@@ -97,7 +97,7 @@ fn offer_rollback(state: &State, leads: &FirstLeads) -> Option<Offer> {
     let text = format!("{} ({})", name_event(change), change.cite()?);
     Some(Offer {
         label: format!(
-            "{} rolled back at {}. Measure the effect",
+            "Check whether the {} rollback at {} helped",
             change.subject,
             change.at.clock()
         ),

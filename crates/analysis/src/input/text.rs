@@ -2,6 +2,8 @@
 
 /// Bounds the memory of a name or message that is copied from a file.
 const MAX_FIELD_BYTES: usize = 500;
+/// About two lines of a lead. A gap in a shorter message is harder to read than the words it saves.
+const MAX_WHOLE_QUOTATION_CHARS: usize = 160;
 /// Together they make about sixteen words. The end gets more, since the reason is usually there.
 const QUOTED_START_BYTES: usize = 40;
 const QUOTED_END_BYTES: usize = 60;
@@ -28,17 +30,19 @@ pub(crate) fn truncate(text: &str, max_bytes: usize) -> &str {
     text.get(..text.floor_char_boundary(max_bytes)).unwrap_or(text)
 }
 
-/// Leaves out the middle of a long message. It cuts between words where each part has several, or
-/// else between the segments of a path.
+/// Leaves out the middle of a long message. The brackets tell the gap from a pattern's wildcard.
 pub(crate) fn shorten_quotation(text: &str) -> String {
-    if text.chars().count() <= QUOTED_START_BYTES + QUOTED_END_BYTES {
+    if text.chars().count() <= MAX_WHOLE_QUOTATION_CHARS {
         return text.to_owned();
     }
     let start = truncate(text, QUOTED_START_BYTES);
     let (_, end) = text.split_at(text.ceil_char_boundary(text.len() - QUOTED_END_BYTES));
     let start = start.rsplit_once(' ').map_or(start, |(words, _)| words);
-    let end = end.split_once(' ').or_else(|| end.split_once('/')).map_or(end, |(_, words)| words);
-    format!("{} … {}", start.trim_end_matches([' ', '…']), end.trim_start_matches([' ', '…']))
+    // The end reads best from the start of a clause, unless that leaves less than half of it.
+    let mut ends = [": ", " ", "/"].into_iter().filter_map(|boundary| after(end, boundary));
+    let long_end = ends.find(|rest| rest.len() >= QUOTED_END_BYTES / 2);
+    let end = long_end.or_else(|| after(end, " ")).unwrap_or(end);
+    format!("{} […] {}", start.trim_end_matches([' ', '…']), end.trim_start_matches([' ', '…']))
 }
 
 pub(crate) fn copy_field(text: &str) -> String {

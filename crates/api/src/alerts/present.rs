@@ -178,7 +178,7 @@ impl Firing {
             (false, true) => " about",
             (false, false) => "",
         };
-        let origin = if self.is_reported { " (may be outdated)" } else { "" };
+        let origin = if self.is_reported { " (last known state)" } else { "" };
         format!("{state}{hedge} {}{origin}", Present::format_time(self.since, now))
     }
 }
@@ -302,12 +302,9 @@ impl Present {
             return text;
         }
         text.extend(self.normal.map(|normal| format!(", normally {}", format(normal))));
-        let stopped = self.lanes.list_outages().last().and_then(|last| last.stopped);
         match self.outages.as_slice() {
-            [.., Outage { ended: None, .. }] if self.has_rules() && !self.is_failing => {
-                let describe = |at| format!(". It began to improve at about {}", time(at));
-                text.extend(stopped.map(describe));
-            }
+            // The lanes say whether the rules may be recovering.
+            _ if self.has_rules() && !self.is_failing => {}
             [earlier @ .., Outage { ended: None, .. }] if !self.is_failing => {
                 text += ". It is too early to call this a recovery";
                 if !earlier.is_empty() {

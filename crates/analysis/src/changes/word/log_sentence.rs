@@ -163,12 +163,24 @@ mod tests {
     #[test]
     fn a_plain_message_is_quoted_with_its_start_and_its_end() {
         let sentence = describe(&lead(PatternRow {
-            template: format!("Call failed: {} pool is empty", "é".repeat(99)),
+            template: format!("Call failed: {} pool is empty", "é".repeat(199)),
             severity: Severity::Warn,
             baseline: tally(2, 0, 9),
             change: Some(Change::Grown),
             ..PatternRow::default()
         }));
-        assert_eq!(sentence.text, "Spike in warnings: “Call failed: … pool is empty”");
+        assert_eq!(sentence.text, "Spike in warnings: “Call failed: […] pool is empty”");
+    }
+
+    #[test]
+    fn a_message_is_cut_only_if_it_is_long_and_resumes_at_a_clause() {
+        let quote = |template: &str| {
+            name_pattern(&PatternRow { template: template.to_owned(), ..PatternRow::default() })
+        };
+        let reason = "the certificate of the peer has expired";
+        let short = format!("Upload failed: {} in 3): {reason}", "x".repeat(60));
+        assert_eq!(quote(&short), format!("“{short}”"));
+        let long = format!("Upload failed: {} in 3): {reason}", "x".repeat(160));
+        assert_eq!(quote(&long), format!("“Upload failed: […] {reason}”"));
     }
 }

@@ -59,13 +59,15 @@ impl History<'_> {
         let began = losses.iter().map(|loss| loss.at).min()?;
         let subject = self.name(losses.iter().map(|loss| loss.broker));
         let led = losses.iter().map(|loss| loss.led).fold(0, u64::saturating_add);
-        let mut fact = format!("Previously led {}", format_count(led, "partition"));
+        let pronoun = if losses.len() == 1 { "It" } else { "They" };
+        let mut fact = format!("{pronoun} led {}", format_count(led, "partition"));
         if !is_gone {
-            fact += ", and none now despite being up";
+            fact += " before, and none now despite being up";
         }
         let lacking = self.count_under_replicated();
         if lacking > 0 {
-            fact += &format!(". Under-replicated partitions: {lacking}");
+            let verb = if lacking == 1 { "is" } else { "are" };
+            fact += &format!(". Cluster-wide, {lacking} {verb} under-replicated");
         }
         let fault = if is_gone || lacking > 0 { Fault::LostBroker } else { Fault::Skew };
         let event =
