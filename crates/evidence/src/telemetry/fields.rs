@@ -22,10 +22,11 @@ pub(crate) static ORIGINS: LazyLock<Vec<&str>> =
 /// The fields that name a line's service, in order of preference.
 pub(crate) static SERVICES: LazyLock<Vec<&str>> =
     LazyLock::new(|| select(SERVICE_NAMES, |name| name.is_field));
-/// In the form that [`normalize`] gives.
-static PODS: LazyLock<Vec<String>> = LazyLock::new(|| {
-    select(INSTANCE_NAMES, |name| name.is_field && name.is_pod).into_iter().map(normalize).collect()
-});
+static POD_FIELDS: LazyLock<Vec<&str>> =
+    LazyLock::new(|| select(INSTANCE_NAMES, |name| name.is_field && name.is_pod));
+/// [`POD_FIELDS`] in the form that [`normalize`] gives.
+static PODS: LazyLock<Vec<String>> =
+    LazyLock::new(|| POD_FIELDS.iter().copied().map(normalize).collect());
 const TRACE_IDS: [&str; 19] = [
     "trace.id",
     "trace_id",
@@ -219,14 +220,11 @@ fn restore_dots(name: &str) -> Cow<'_, str> {
 /// since `@version` and `_version` belong to Logstash and Elasticsearch.
 fn is_same_name(known: &str, name: &str) -> bool {
     fn list_letters(name: &str) -> impl Iterator<Item = u8> {
-        let letters = name.bytes().filter(|byte| !matches!(byte, b'.' | b'_'));
+        // Names often share their start, such as `kubernetes.`, so they are compared from the end.
+        let letters = name.bytes().rev().filter(|byte| !matches!(byte, b'.' | b'_'));
         letters.map(|byte| byte.to_ascii_lowercase())
     }
     !name.starts_with(['.', '_']) && list_letters(known).eq(list_letters(name))
-}
-
-fn is_pod_field(name: &str) -> bool {
-    INSTANCE_NAMES.iter().any(|known| known.is_pod && known.text == name)
 }
 
 /// What a field of a flattened record is used for.
@@ -269,8 +267,8 @@ impl FieldRole {
             Self::Service => find(&SERVICES),
             // Other names must match exactly, because `Host` is usually a header of a request.
             Self::Origin => find(&ORIGINS).or_else(|| {
-                let is_pod = |name: &&str| is_same_name(name, inner) && is_pod_field(name);
-                ORIGINS.iter().position(is_pod)
+                let pod = POD_FIELDS.iter().find(|name| is_same_name(name, inner))?;
+                ORIGINS.iter().position(|name| name == pod)
             }),
             Self::TraceId => find(&TRACE_IDS),
             Self::StackTrace => STACK_TRACES.iter().position(|name| is_same_name(name, inner)),

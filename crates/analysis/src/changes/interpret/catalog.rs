@@ -109,8 +109,8 @@ impl Catalog {
     }
 
     /// Lets guesses find failures in those of a source's labels that are named like a status.
-    pub fn with_labels(self, labels: &[String]) -> Result<Self, CatalogError> {
-        Ok(Self { guesser: Arc::new(Guesser::for_labels(labels)?), ..self })
+    pub fn with_labels(self, labels: &[String]) -> Self {
+        Self { guesser: Arc::new(self.guesser.with_labels(labels)), ..self }
     }
 
     fn parse(families: &[Family<'_>]) -> Result<Self, CatalogError> {

@@ -87,7 +87,7 @@ impl Listing {
         let probe = client.fetch::<serde::de::IgnoredAny>(&probe);
         let labels: Vec<String> = labels.unwrap_or_default();
         let metadata = metadata.unwrap_or_default();
-        let catalog = catalog.with_labels(&labels).map_err(|error| report(&error))?;
+        let catalog = catalog.with_labels(&labels);
         Ok(Self { catalog, names, roles, labels, metadata, needs_exact_names: probe.is_err() })
     }
 

@@ -114,6 +114,9 @@ struct Errors {
 /// The first error in a body, as a clause. Either API can report one with the status 200, and
 /// version 3 can do so on a line after its results.
 pub(super) fn find_error(body: &[u8]) -> Option<String> {
+    if !may_have_error(body) {
+        return None;
+    }
     let documents = serde_json::Deserializer::from_slice(body).into_iter::<Errors>();
     let error = documents
         .map_while(Result::ok)
@@ -121,6 +124,18 @@ pub(super) fn find_error(body: &[u8]) -> Option<String> {
     let message = error.get("msg").or(error.get("message")).unwrap_or(&error);
     let text = message.as_str().map_or_else(|| message.to_string(), str::to_owned);
     Some(format!("Jaeger reported \"{}\"", shorten(&text, MAX_MESSAGE_CHARS)))
+}
+
+/// Whether a member of [`Errors`] is set at any depth. This saves parsing most replies a second time.
+fn may_have_error(body: &[u8]) -> bool {
+    const NAME_START: &[u8] = b"\"error";
+    let read_value = |position: usize| {
+        let rest = body.get(position + NAME_START.len()..)?;
+        let rest = rest.strip_prefix(b"\"").or_else(|| rest.strip_prefix(b"s\""))?;
+        Some(rest.trim_ascii_start().strip_prefix(b":")?.trim_ascii_start())
+    };
+    let mut values = memchr::memmem::find_iter(body, NAME_START).filter_map(read_value);
+    values.any(|value| !value.starts_with(b"null"))
 }
 
 pub(super) fn mentions(response: &Response, text: &str) -> bool {
@@ -132,4 +147,20 @@ pub(super) fn reports_no_match(response: &Response) -> bool {
     response.failure.is_none()
         && matches!(response.status, Some(404 | 500))
         && (mentions(response, "trace not found") || mentions(response, "No traces found"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_error_is_found_in_any_layout_but_not_in_a_span() {
+        for body in
+            [r#"{"errors":[{"msg":"full"}]}"#, "{\"errors\":null}\n{ \"error\" :\n\"full\" }"]
+        {
+            assert_eq!(find_error(body.as_bytes()).unwrap(), "Jaeger reported \"full\"");
+        }
+        assert_eq!(find_error(br#"{"data":[{"error":true}]}"#), None);
+        assert!(!may_have_error(br#"{"data":[{"key":"error","value":true}],"errors": null}"#));
+    }
 }

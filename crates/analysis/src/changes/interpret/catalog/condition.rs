@@ -8,6 +8,9 @@ use promql_parser::parser::{Expr, parse};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
+/// Stands for the name of a label in a condition that serves as a template.
+pub(super) const PLACEHOLDER: &str = "__placeholder__";
+
 /// Matchers that must all hold. Without any, it holds for every series.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
@@ -39,6 +42,18 @@ impl TryFrom<String> for Condition {
 impl Condition {
     pub fn is_empty(&self) -> bool {
         self.matchers.is_empty()
+    }
+
+    /// Puts a plain label in place of [`PLACEHOLDER`]. Unlike parsing, this compiles no regular expression.
+    pub(super) fn fill_placeholder(&self, label: &str) -> Self {
+        let fill = |matcher: &Matcher| Matcher {
+            name: matcher.name.replace(PLACEHOLDER, label),
+            ..matcher.clone()
+        };
+        Self {
+            text: self.text.replace(PLACEHOLDER, label).into(),
+            matchers: self.matchers.iter().map(fill).collect(),
+        }
     }
 
     pub fn matches(&self, labels: &Labels) -> bool {

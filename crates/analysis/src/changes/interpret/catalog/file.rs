@@ -35,19 +35,28 @@ struct File {
 
 pub(super) fn parse(file: &str, text: &str) -> Result<Vec<Entry>, CatalogError> {
     let fail = |place: &str, cause: String| CatalogError::new(file, place, &cause);
-    let File { defaults, metric } =
+    let File { mut defaults, metric } =
         toml::from_str(text).map_err(|cause| fail("top level", cause.to_string()))?;
     if defaults.contains_key("names") {
         return Err(fail("defaults", "`names` belongs in an entry".to_owned()));
     }
-    deserialize(defaults.clone()).map_err(|cause| fail("defaults", cause))?;
+    let inherited = deserialize(defaults.clone()).map_err(|cause| fail("defaults", cause))?;
+    // Entries share these two as they are parsed, since their regular expressions are slow to compile.
+    defaults.remove("when");
+    defaults.remove("name_patterns");
     let mut entries = Vec::new();
     for (index, own) in metric.into_iter().enumerate() {
         let place = format!("entry {} ({})", index + 1, name_entry(&own));
         let mut table = defaults.clone();
-        table.extend(own);
-        let spelled = parse_entry(table).and_then(spellings::expand);
-        entries.extend(spelled.map_err(|cause| fail(&place, cause))?);
+        table.extend(own.clone());
+        let mut entry = parse_entry(table).map_err(|cause| fail(&place, cause))?;
+        if !own.contains_key("when") {
+            entry.when.clone_from(&inherited.when);
+        }
+        if !own.contains_key("name_patterns") {
+            entry.name_patterns.clone_from(&inherited.name_patterns);
+        }
+        entries.extend(spellings::expand(entry).map_err(|cause| fail(&place, cause))?);
     }
     Ok(entries)
 }

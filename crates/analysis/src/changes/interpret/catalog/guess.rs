@@ -8,6 +8,7 @@
 //! For example, `mail_request_seconds_sum` has a `_count` beside it, so it is a histogram. Its name
 //! has "request" and "seconds", so it times requests, and its series with `status="503"` are failures.
 
+use super::condition::PLACEHOLDER;
 use super::file::CatalogError;
 use super::{Condition, Entry, Limit, Meaning, MetricType, Unit};
 use crate::changes::fetch::labels::{Labels, find_first};
@@ -85,29 +86,51 @@ const RISES_PER_RESET_IF_DECLARED: usize = 4;
 const RAMP_STEPS: usize = 6;
 
 /// Holds the conditions that all guesses share, which are parsed once.
+#[derive(Clone)]
 pub(super) struct Guesser {
+    /// The conditions that mark a series as counting failures. Each starts with the label that it tests.
     failure: Vec<Condition>,
+    /// The template for a label that names a failure with a word.
+    failure_word: Condition,
     no_error: Condition,
 }
 
 impl Guesser {
+    /// A numeric status decides where there is one, so `status="404",outcome="ERROR"` is no failure.
     pub fn new() -> Result<Self, CatalogError> {
-        Self::for_labels(&[])
+        let parse = |text: String| {
+            Condition::try_from(text)
+                .map_err(|cause| CatalogError::new("the guess", "failure", &cause))
+        };
+        let exclusions = CODE_LABELS.iter().map(|label| format!(r#"{label}!~"[1-4]..""#));
+        let unanswered = exclusions.collect::<Vec<_>>().join(",");
+        let code = parse(format!(r#"{PLACEHOLDER}=~"5..""#))?;
+        let grpc = parse(format!(r#"{PLACEHOLDER}=~"{GRPC_FAILURES}""#))?;
+        let exception = parse(format!(r#"{PLACEHOLDER}!~"(?i)|none|4..",{unanswered}"#))?;
+        let failure_word = parse(format!(
+            r#"{PLACEHOLDER}=~"{FAILURE_WORDS}",{PLACEHOLDER}!~"{HARMLESS_WORDS}",{unanswered}"#
+        ))?;
+        let mut failure = Vec::new();
+        for (template, labels) in [
+            (&code, CODE_LABELS),
+            (&grpc, GRPC_LABELS),
+            (&exception, EXCEPTION_LABELS),
+            (&failure_word, CODE_LABELS),
+            (&failure_word, OUTCOME_LABELS),
+        ] {
+            failure.extend(labels.iter().map(|label| template.fill_placeholder(label)));
+        }
+        Ok(Self { failure, failure_word, no_error: parse(r#"error=~"(?i)none""#.to_owned())? })
     }
 
-    /// For a source that has these labels.
-    pub fn for_labels(labels: &[String]) -> Result<Self, CatalogError> {
-        let parse = |text: String| {
-            Condition::try_from(text).map_err(|cause| CatalogError {
-                file: "the guess".to_owned(),
-                place: "failure".to_owned(),
-                cause,
-            })
-        };
-        Ok(Self {
-            failure: write_failures(labels).into_iter().map(parse).collect::<Result<_, _>>()?,
-            no_error: parse(r#"error=~"(?i)none""#.to_owned())?,
-        })
+    /// Adds the other status labels of a source. Only a word counts in them, since a number may be
+    /// any code, such as an area's.
+    pub fn with_labels(&self, labels: &[String]) -> Self {
+        let mut guesser = self.clone();
+        for label in list_other_status_labels(labels) {
+            guesser.failure.push(self.failure_word.fill_placeholder(&label));
+        }
+        guesser
     }
 
     /// `name` has underscores for dots.
@@ -212,36 +235,6 @@ fn list_other_status_labels(labels: &[String]) -> Vec<String> {
 
 fn to_strings(names: &[&str]) -> Vec<String> {
     names.iter().map(|name| (*name).to_owned()).collect()
-}
-
-/// Writes the conditions that mark a series as counting failures. Each starts with the label that
-/// it tests. A numeric status decides where there is one, so `status="404",outcome="ERROR"` is no
-/// failure.
-fn write_failures(source_labels: &[String]) -> Vec<String> {
-    let exclude = |codes: &str| {
-        let matchers = CODE_LABELS.iter().map(|label| format!(r#"{label}!~"{codes}""#));
-        matchers.collect::<Vec<_>>().join(",")
-    };
-    let unanswered = exclude("[1-4]..");
-    let mut failures = Vec::new();
-    for label in CODE_LABELS {
-        failures.push(format!(r#"{label}=~"5..""#));
-    }
-    for label in GRPC_LABELS {
-        failures.push(format!(r#"{label}=~"{GRPC_FAILURES}""#));
-    }
-    for label in EXCEPTION_LABELS {
-        failures.push(format!(r#"{label}!~"(?i)|none|4..",{unanswered}"#));
-    }
-    // In the other labels only a word counts, since a number may be any code, such as an area's.
-    let others = list_other_status_labels(source_labels);
-    let usual = CODE_LABELS.iter().chain(OUTCOME_LABELS).copied();
-    for label in usual.chain(others.iter().map(String::as_str)) {
-        failures.push(format!(
-            r#"{label}=~"{FAILURE_WORDS}",{label}!~"{HARMLESS_WORDS}",{unanswered}"#
-        ));
-    }
-    failures
 }
 
 /// `name` is in lowercase.
