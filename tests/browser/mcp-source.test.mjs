@@ -80,7 +80,7 @@ test("a tool is chosen and called by keyboard, and its result offers no other ti
   await card.getByRole("tab", { name: "Chart" }).waitFor();
   const offers = (await card.locator(".menu-item").allTextContents()).join();
   assert.match(offers, /Run again/);
-  assert.doesNotMatch(offers, /Compare|Watch|Follow|curl/);
+  assert.doesNotMatch(offers, /Compare time ranges|Watch|Follow|curl/);
   assert.deepEqual(await findBarriers(page), []);
   await card.getByRole("tab", { name: "Raw" }).click();
   assert.match(await card.getByRole("group", { name: "Raw response" }).innerText(), /"jsonrpc"/);

@@ -25,7 +25,7 @@ def fill(schema, given, style):
         return [fill(schema["items"], item, style) for item in given or []]
     if given is not None:
         return given
-    return schema["enum"][0] if "enum" in schema else {"string": "", "integer": 0, "boolean": False}[kind]
+    return schema["enum"][0] if "enum" in schema else {"string": "", "integer": 0, "number": 0, "boolean": False}[kind]
 
 
 async def use_role(plan, role):

@@ -24,6 +24,7 @@ export async function describeResponse(response, slug = "SLUG") {
     .replaceAll(slug, "SLUG")
     .replace(/nonce(-|=")[\w-]+/g, "NONCE")
     .replace(/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/g, "UUID")
+    .replace(/\b\d+ (s|min) ago\b/g, "AGE")
     .replace(/\b\d{16}\b/g, "TIME");
 }
 
