@@ -75,7 +75,15 @@ pub(super) fn find_companion<'a>(
     if !graph.is_unmapped(&focus.row.name) || !focus.path.is_empty() {
         return None;
     }
-    let is_near = |at: Micros| (at.secs() - focus.find_onset().secs()).abs() <= SAME_TIME_SECS;
+    // The scan's steps can be coarser than those of the chart that gave the onset. So the time at which
+    // the scan saw the alert's own metric move counts too.
+    let alerted =
+        focus.row.own.iter().filter(|signal| viewpoint.metrics.contains(&signal.shift.name));
+    let scanned_onset = alerted.filter_map(|signal| signal.shift.began).min();
+    let is_near = |at: Micros| {
+        let mut onsets = scanned_onset.into_iter().chain([focus.find_onset()]);
+        onsets.any(|onset| (at.secs() - onset.secs()).abs() <= SAME_TIME_SECS)
+    };
     let fails_too = |signal: &&Signal| {
         signal.kind == SignalKind::Errors
             && signal.is_total

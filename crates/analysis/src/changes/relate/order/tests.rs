@@ -226,6 +226,18 @@ fn without_measured_calls_a_service_that_began_to_fail_at_the_same_time_is_named
 }
 
 #[test]
+fn a_failure_is_also_timed_against_the_scans_own_reading_of_the_alert() {
+    let list_failing = |secs| {
+        let mut queue = rise("relay", Gauge, 50);
+        queue.shift.name = WATCHED.to_owned();
+        let signals = vec![queue, rise("mail", Errors, secs)];
+        ask(&Findings { signals, ..fill_cache() }, "relay", "none").failing
+    };
+    assert_eq!(name(&list_failing(100)), ["mail"]);
+    assert_eq!(list_failing(150), []);
+}
+
+#[test]
 fn a_guess_answers_only_if_nothing_known_does() {
     let mut findings = fill_cache();
     let mut guess = rise("cart", Gauge, -90);
