@@ -92,7 +92,7 @@ fn write_figures(mechanism: Mechanism, slow: &SlowStage) -> String {
     let percentile = f64::from(slow.permille) / 10.0;
     let [before, during] = [slow.healthy_ms, slow.incident_ms].map(format_latency);
     let quantity = match mechanism {
-        Mechanism::SlowFollower => "Replication wait on the other brokers",
+        Mechanism::SlowFollower => "Time that the other brokers wait for replicas",
         Mechanism::SlowStage(_) => "Time spent",
     };
     format!("{quantity}: {before} → {during} ({request} p{percentile})")
