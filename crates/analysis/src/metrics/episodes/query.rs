@@ -13,8 +13,9 @@ use ledger::id::TimelineEntryId;
 use ledger::model::event::Direction;
 use ledger::rules::episodes::{AlertRule, Histories, History, RuleQuery, RuleStatus};
 
-/// The label that says to which rule and part a series belongs.
+/// The label that says to which rules and parts a series belongs.
 const PART_LABEL: &str = "inquest_rule";
+const NAME_SEPARATOR: &str = ",";
 /// The first reading starts this long before the rule can have noticed the fault, for the normal level.
 const BASELINE_SECS: i64 = 1_800;
 /// A rule with a longer range is assumed to notice a fault within this time.
@@ -60,13 +61,34 @@ impl Part {
 
     /// Whether the series is this part of the rule at `position`.
     pub fn is_of(self, position: usize, series: &Series) -> bool {
-        (series.labels.iter())
-            .any(|(name, value)| name == PART_LABEL && *value == self.name(position))
+        let wanted = self.name(position);
+        series.labels.iter().any(|(label, names)| {
+            label == PART_LABEL && names.split(NAME_SEPARATOR).any(|name| name == wanted)
+        })
     }
 }
 
 pub(super) fn tag(position: usize, part: Part, text: &str) -> String {
-    format!(r#"label_replace({text}, "{PART_LABEL}", "{}", "", "")"#, part.name(position))
+    Term { text: text.to_owned(), names: vec![part.name(position)] }.write()
+}
+
+/// An expression, and the names of the parts that it answers. The rules of one service often share
+/// their inputs, targets and traffic, which the source then evaluates only once.
+#[derive(Clone)]
+struct Term {
+    text: String,
+    names: Vec<String>,
+}
+
+impl Term {
+    fn write(&self) -> String {
+        let names = self.names.join(NAME_SEPARATOR);
+        format!(r#"label_replace({}, "{PART_LABEL}", "{names}", "", "")"#, self.text)
+    }
+}
+
+fn write_union(terms: &[Term]) -> String {
+    Vec::from_iter(terms.iter().map(Term::write)).join("\nor ")
 }
 
 /// What a source allows of one query.
@@ -84,16 +106,19 @@ impl Limits {
     }
 }
 
-struct Member {
+/// A rule in a batch.
+pub(super) struct Member {
     id: TimelineEntryId,
-    rule: AlertRule,
+    pub rule: AlertRule,
     history: History,
+    /// Whether the query has a [`Part::Failing`] for it.
+    pub has_quick_form: bool,
 }
 
 /// The rules that one query reads.
 pub struct Batch {
     members: Vec<Member>,
-    text: String,
+    terms: Vec<Term>,
     window: Window,
     step_secs: i64,
     is_catching_up: bool,
@@ -134,7 +159,7 @@ impl Batch {
         let end =
             end.min(start + if is_catching_up { measure_length(step_secs) } else { fine_secs });
         let window = Window { start: align(start), end: align(end) };
-        Self { members: Vec::new(), text: String::new(), window, step_secs, is_catching_up, now }
+        Self { members: Vec::new(), terms: Vec::new(), window, step_secs, is_catching_up, now }
     }
 
     /// Adds the rule, unless it does not suit the window or would make the query too large.
@@ -147,18 +172,32 @@ impl Batch {
                 Some(through) => through < self.window.end,
                 None => rule.first_fired < self.window.end && !self.is_catching_up,
             };
-        let mut parts = Vec::from_iter(self.members.first().map(|_| self.text.clone()));
+        if !is_suited {
+            return;
+        }
         let mut own = list_parts(rule, query, history.through.is_none());
         if self.is_catching_up && !query.condition.contains("timestamp(") {
             for (_, text) in &mut own {
                 *text = estimate_timestamps(text, history.progress.interval_secs);
             }
         }
-        parts.extend(own.iter().map(|(part, text)| tag(self.members.len(), *part, text)));
-        let text = parts.join("\nor ");
-        if is_suited && check_structure(&text).is_ok() {
-            self.text = text;
-            self.members.push(Member { id, rule: rule.clone(), history: history.clone() });
+        let has_quick_form = own.iter().any(|(part, _)| matches!(part, Part::Failing));
+        let mut terms = self.terms.clone();
+        for (part, text) in own {
+            let name = part.name(self.members.len());
+            match terms.iter_mut().find(|term| term.text == text) {
+                Some(shared) => shared.names.push(name),
+                None => terms.push(Term { text, names: vec![name] }),
+            }
+        }
+        if check_structure(&write_union(&terms)).is_ok() {
+            self.terms = terms;
+            self.members.push(Member {
+                id,
+                rule: rule.clone(),
+                history: history.clone(),
+                has_quick_form,
+            });
         }
     }
 
@@ -173,7 +212,8 @@ impl Batch {
     /// `None` without rules.
     pub fn to_query(&self) -> Option<Query> {
         self.members.first()?;
-        let spec = QuerySpec::promql_range(&self.text, u32::try_from(self.step_secs).ok()?);
+        let step_secs = u32::try_from(self.step_secs).ok()?;
+        let spec = QuerySpec::promql_range(write_union(&self.terms), step_secs);
         Some(Query { ask: spec, window: self.window })
     }
 
@@ -181,11 +221,14 @@ impl Batch {
     /// time before `onset`.
     pub fn read(self, result: &[Series], onset: Option<Micros>) -> Histories {
         let mut histories = Histories::new();
-        for (position, Member { id, rule, mut history }) in self.members.into_iter().enumerate() {
+        for (position, member) in self.members.into_iter().enumerate() {
+            let rule = &member.rule;
             let Some(query) = &rule.query else { continue };
-            let reading = Reading::new(&rule, query, position, result, self.window, self.step_secs);
+            let reading =
+                Reading::new(&member, query, position, result, self.window, self.step_secs);
+            let mut history = member.history;
             if history.through.is_none() {
-                let healthy_end = find_healthy_end(&rule);
+                let healthy_end = find_healthy_end(rule);
                 history.progress.transient_inputs = reading.list_transient_inputs(healthy_end);
                 history.normal = reading.find_normal(onset.unwrap_or(healthy_end).min(healthy_end));
             }
@@ -193,8 +236,8 @@ impl Batch {
                 history.progress.interval_secs =
                     history.progress.interval_secs.max(reading.find_interval());
             }
-            advance(&mut history, &rule, query, &reading);
-            histories.insert(id, history);
+            advance(&mut history, rule, query, &reading);
+            histories.insert(member.id, history);
         }
         histories
     }
@@ -207,7 +250,7 @@ fn find_healthy_end(rule: &AlertRule) -> Micros {
 }
 
 /// `None` if the rule has no quicker form than its own.
-pub(super) fn write_failing(query: &RuleQuery) -> Option<String> {
+fn write_failing(query: &RuleQuery) -> Option<String> {
     write_quick_condition(&parse(&query.condition).ok()?)
 }
 
@@ -256,4 +299,39 @@ fn list_parts(rule: &AlertRule, query: &RuleQuery, has_level: bool) -> Vec<(Part
         parts.extend(has_level.then(|| (Part::Level, format!("{worst}({text})"))));
     }
     parts
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn rules_with_the_same_targets_read_them_once() {
+        let describe_rule = |limit: u32| {
+            let (mut rule, mut query) = (AlertRule::default(), RuleQuery::default());
+            query.condition = format!("queue_length > {limit}");
+            query.targets = Some("up".to_owned());
+            rule.query = Some(query);
+            rule
+        };
+        let (history, limits) = (History::default(), Limits::new(10, 1_000, 86_400));
+        let mut batch = Batch::open(&describe_rule(10), &history, limits, Micros::default());
+        batch.add(TimelineEntryId(1), &describe_rule(10), &history);
+        batch.add(TimelineEntryId(2), &describe_rule(50), &history);
+
+        let query = batch.to_query().unwrap();
+        let text = query.ask.text();
+        for expression in ["queue_length > 10", "queue_length > 50", "count(up == 0)"] {
+            assert_eq!(text.matches(expression).count(), 1, "{expression} in {text}");
+        }
+        assert!(text.contains(r#""0 down,1 down""#), "{text}");
+    }
+
+    #[test]
+    fn a_shared_series_belongs_only_to_the_rules_that_it_names() {
+        let labels = vec![(PART_LABEL.to_owned(), "2 down,11 down".to_owned())];
+        let series = Series::new(labels, Vec::new(), 0);
+        let owners = (0..20).filter(|position| Part::Down.is_of(*position, &series));
+        assert_eq!(Vec::from_iter(owners), [2, 11]);
+    }
 }

@@ -1,11 +1,11 @@
 //! Reads what the result of a batch shows of one rule at each step. Times are in seconds.
 
-use super::query::{Part, write_failing};
+use super::query::{Member, Part};
 use super::scope::Scope;
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
 use evidence::values::statistics::{median, percentile};
-use ledger::rules::episodes::{AlertRule, RuleQuery};
+use ledger::rules::episodes::RuleQuery;
 use std::collections::BTreeMap;
 
 /// One scrape may be lost and the next one late. Data that is older than that has ended.
@@ -84,14 +84,14 @@ impl Scrapes {
 
 impl Reading {
     pub fn new(
-        rule: &AlertRule,
+        member: &Member,
         query: &RuleQuery,
         position: usize,
         result: &[Series],
         window: Window,
         step_secs: i64,
     ) -> Self {
-        let scope = Scope::of_names(&rule.labels, &query.own_labels);
+        let scope = Scope::of_names(&member.rule.labels, &query.own_labels);
         let select = |part: Part| result.iter().filter(move |series| part.is_of(position, series));
         let read = |part| collect(select(part).filter(|series| scope.allows(&series.labels)));
         let read_state = |state: &str| {
@@ -106,7 +106,7 @@ impl Reading {
             held: read(Part::Held),
             firing: read_state("firing"),
             pending: read_state("pending"),
-            failing: write_failing(query).map(|_| read(Part::Failing)),
+            failing: member.has_quick_form.then(|| read(Part::Failing)),
             inputs: (0..query.inputs.len()).map(Part::Input).map(read_scrapes).collect(),
             targets: read_scrapes(Part::Scraped),
             down: read(Part::Down),
