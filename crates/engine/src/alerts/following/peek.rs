@@ -7,6 +7,7 @@ use crate::queries::effects::series_of;
 use evidence::kafka::reduce_to_measurement;
 use evidence::query::Query;
 use evidence::reading::{Reading, Series};
+use evidence::responses::prometheus::{self, Endpoint};
 use ledger::id::{ActorId, LedgerId, StreamKey};
 use sources::{Initiator, QueryOutcome, QueryRequest};
 use store::blobs::{BlobStore, TransientBlobStore};
@@ -62,7 +63,7 @@ impl Engine {
         Peeked { outcome: Initiator::Inquest.scope(run).await, blobs }
     }
 
-    /// The error says why there is no complete answer.
+    /// Sends PromQL that is not split into pieces. The error says why there is no complete answer.
     pub(crate) async fn peek_series(
         &self,
         reader: Reader<'_>,
@@ -90,7 +91,9 @@ impl Engine {
         let (status, media_type) = (answer.status.unwrap_or(200), raw.media_type.clone());
         let mut summary = answer.summary.clone();
         let parse = move |bytes: &[u8]| {
-            let reading = sources::parse_response(&query, status, &media_type, bytes, usize::MAX);
+            // `sources::parse_response` would also parse the query for its unit, which costs far more.
+            let endpoint = query.ask.step_secs().map_or(Endpoint::Query, |_| Endpoint::QueryRange);
+            let reading = prometheus::read(endpoint, status, Some(&media_type), bytes);
             if !summary.missing.is_empty() {
                 let shortfalls = list_shortfalls(&reading, &query);
                 summary.missing.retain(|remark| !shortfalls.contains(remark));
