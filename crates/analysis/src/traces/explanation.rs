@@ -10,7 +10,7 @@
 use super::path::{Part, Segment, Step, find_critical_path, list_parts};
 use super::peers::{PeerKind, name_database};
 use crate::files::spans::timeline::{Timeline, is_unfinished};
-use crate::files::spans::timing::{list_answers, to_ms};
+use crate::files::spans::timing::{gave_up_before, list_answers, to_ms};
 use evidence::display::{format_count, format_latency};
 use evidence::traces::{Span, SpanKind, Trace};
 use ledger::id::EvidenceId;
@@ -84,7 +84,7 @@ impl<'t, 'a> Explanation<'t, 'a> {
             return format!("{caller} waited {time}.");
         };
         let callee = answer.service;
-        if client.is_failed && client.has_end && answer.start > client.end {
+        if gave_up_before(client, answer) {
             return format!(
                 "{caller} waited {} for {callee}, which started {} after {caller} gave up.",
                 format_micros(client.micros()),

@@ -5,7 +5,7 @@
 
 use super::explanation::{Explanation, describe_skew, name_span};
 use super::path::Step;
-use crate::files::spans::timing::{is_entry, list_answers, measure_waiting, to_ms};
+use crate::files::spans::timing::{gave_up_before, is_entry, list_answers, measure_waiting, to_ms};
 use api::traces::{SpanNote, SpanRow, TraceNotes, Waterfall};
 use evidence::display::{format_count, format_grouped};
 use evidence::time::{Micros, Window};
@@ -162,7 +162,7 @@ impl<'e, 't, 'a> Layout<'e, 't, 'a> {
             critical: critical.collect(),
             is_critical: self.critical_micros.get(index).is_some_and(|micros| *micros > 0),
             is_failed: span.is_failed,
-            waiting_ms: measure_waiting(trace, span).map(to_ms),
+            waiting_ms: find_waiting_ms(trace, span),
             flags: list_flags(span),
             folded,
             attributes: None,
@@ -249,6 +249,13 @@ fn fold<'t, 'a>(
     rows
 }
 
+/// A call that failed before its callee began has spent all its time waiting.
+fn find_waiting_ms(trace: &Trace<'_>, span: &Span<'_>) -> Option<f64> {
+    let gave_up = list_answers(trace, span).any(|answer| gave_up_before(span, answer));
+    let micros = if gave_up { span.duration_micros() } else { measure_waiting(trace, span) };
+    micros.map(to_ms)
+}
+
 fn list_flags(span: &Span<'_>) -> Vec<String> {
     let mut flags = Vec::new();
     if !span.has_end {
@@ -264,4 +271,20 @@ fn list_flags(span: &Span<'_>) -> Vec<String> {
         flags.push(format!("Clock {}", describe_skew(micros)));
     }
     flags
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::files::spans::testing::{read, span};
+
+    #[test]
+    fn work_that_began_after_a_timeout_is_not_subtracted_from_the_call() {
+        for (work, expected) in [(500..3_500, 1_000.0), (25_000..28_000, 4_000.0)] {
+            let call = span(0, "CLIENT web", 0..4_000).failed(true);
+            let traces = read([vec![call, span(1, "SERVER api", work)]]);
+            let trace = traces.find(1).unwrap();
+            assert_eq!(find_waiting_ms(&trace, trace.spans.first().unwrap()), Some(expected));
+        }
+    }
 }

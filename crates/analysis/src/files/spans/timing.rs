@@ -51,6 +51,11 @@ pub(crate) fn list_answers<'t, 'a>(
     trace.list_children(span).filter(move |child| is_answer(trace, child))
 }
 
+/// Whether the client had already failed when its answer started.
+pub(crate) fn gave_up_before(client: &Span<'_>, answer: &Span<'_>) -> bool {
+    client.is_failed && client.has_end && answer.start > client.end
+}
+
 /// The duration of a client span minus that of its answers. Clock skew does not affect it.
 pub(crate) fn measure_waiting(trace: &Trace<'_>, span: &Span<'_>) -> Option<i64> {
     let mut answers = list_answers(trace, span).peekable();
