@@ -101,9 +101,15 @@ test("a recurring fault shows its three worst instances, and its quiet even besi
   const spells = await store.run(QUEUE_FULL, grid);
   const replay = await startReplay(context, store.url, FAULT + 120);
   const incident = replay.follow(listNotifications("mail", spells.slice(-5)));
-  await replay.playUntil(FAULT + 1200);
+  await replay.playUntil(FAULT + 610);
   await incident.read();
   const { page } = await replay.server.open(browser, replay.server.ada, `/i/${incident.slug()}/wall`);
+  // This is the longest status that a lane can have.
+  await page.getByRole("region", { name: "Alerts", exact: true }).filter({ hasText: "May be recovering" }).waitFor();
+  await assertFits(page);
+
+  await replay.playUntil(FAULT + 1200);
+  await incident.read();
   const chart = page.getByRole("region", { name: "Key chart" });
   await chart.filter({ hasText: /2 more.*Quiet for.*mail-3 500 at worst.*mail-4 600 at worst.*mail-5 700 at worst/ }).waitFor();
   await assertFits(page);
