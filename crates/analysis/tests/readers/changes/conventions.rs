@@ -100,7 +100,7 @@ fn list_cases() -> Vec<Case> {
         ),
         case(
             &["ingress"],
-            &[calls(ingress, "checkout", Errors, 1.0)],
+            &[calls(ingress, "checkout", Errors, 1.0), own(ingress, Errors, 10.0 / 310.0)],
             &[calls(ingress, "web", Errors, 0.0), own(ingress, Traffic, 310.0)],
         ),
         case(
