@@ -188,7 +188,8 @@ impl<'a> Fact<'a> {
         if signal.kind == SignalKind::Restarts && is_lead && row.events.iter().any(is_kill) {
             sentence.text.push_str(", with out-of-memory kills");
         }
-        if is_after_alert {
+        // Even the alert's own metric can first show its change a step after the alert.
+        if row.times.is_after_alert(shift.began, METRIC_DELAY_SECS) {
             "began after the alert".clone_into(&mut sentence.detail);
         }
         let began = match shift.began {

@@ -207,6 +207,12 @@ fn what_began_after_the_alert_leads_neither_its_row_nor_the_page() {
 }
 
 #[test]
+fn a_change_that_shows_one_scrape_after_the_alert_is_not_called_later() {
+    let services = view(find(vec![since(ALERT_SECS + 30, signal("mail", Latency, 3.0))])).services;
+    assert_eq!(services[0].sentences[0].detail, "");
+}
+
+#[test]
 fn an_instance_is_the_only_one_on_its_version_if_all_others_are_known() {
     let write_headline = |peer_version: &str| {
         let mut heap = signal("mail", Saturation, 3.0);
