@@ -24,8 +24,9 @@ const FLOOR_LINES_PER_MINUTE: f64 = 3.0;
 /// The score of a stop that only supports other evidence. It applies to a log line that stopped,
 /// which a release may have reworded, and to work that a caller no longer asks for.
 const SUPPORTING_SCORE: f64 = 1.0;
-/// A metric shows a change up to a minute late, so that much after the alert is still in time.
-const ALERT_GRACE_SECS: i64 = 60;
+/// A metric shows a change up to this much later than logs and traces do, so a change that shows
+/// this long after the alert may still have come before it.
+pub(super) const METRIC_DELAY_SECS: i64 = 60;
 /// Onsets that are less than two common scrape intervals apart cannot be put in order.
 pub(super) const SAME_TIME_SECS: i64 = 30;
 /// What began after the alert is mostly an effect, or a response such as a restart.
@@ -171,7 +172,7 @@ impl<'a> Row<'a> {
     }
 
     fn list_evidence(&self) -> Vec<Evidence> {
-        let is_late = |began| self.times.is_after_alert(began, ALERT_GRACE_SECS);
+        let is_late = |began| self.times.is_after_alert(began, METRIC_DELAY_SECS);
         let have_calls_stopped = self.seen.iter().any(|signal| signal.kind == SignalKind::Stopped);
         let mut evidence = Vec::new();
         for Signal { kind, shift, .. } in self.own.iter().copied().chain(self.list_seen_by_most()) {

@@ -11,8 +11,8 @@
 //! went out at 09:56. The row has the heap, the latency and the release.
 
 use super::row::{
-    Pattern, Row, SAME_TIME_SECS, find_consumed_topic, find_published_topic, has_moved,
-    has_recovered,
+    METRIC_DELAY_SECS, Pattern, Row, SAME_TIME_SECS, find_consumed_topic, find_published_topic,
+    has_moved, has_recovered,
 };
 use crate::changes::word::log_sentence;
 use api::changes::{
@@ -22,8 +22,6 @@ use evidence::time::Micros;
 use std::collections::BTreeSet;
 
 const MAX_SENTENCES: usize = 3;
-/// A metric shows a change up to this much later than logs and traces do.
-const METRIC_DELAY_SECS: i64 = 60;
 /// A part, such as a route, is described instead of its total if it moved twice as far.
 const TOTAL_BONUS: f64 = 1.0;
 /// A resource that was half full cannot triple its use, so reaching this share of its limit counts
