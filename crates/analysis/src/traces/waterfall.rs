@@ -5,7 +5,9 @@
 
 use super::explanation::{Explanation, describe_skew, name_span};
 use super::path::Step;
-use crate::files::spans::timing::{gave_up_before, is_entry, list_answers, measure_waiting, to_ms};
+use crate::files::spans::timing::{
+    gave_up_before, is_entry, list_answers, measure_time_outside, to_ms,
+};
 use api::traces::{SpanNote, SpanRow, TraceNotes, Waterfall};
 use evidence::display::{format_count, format_grouped};
 use evidence::time::{Micros, Window};
@@ -249,11 +251,9 @@ fn fold<'t, 'a>(
     rows
 }
 
-/// A call that failed before its callee began has spent all its time waiting.
+/// An answer that began after its call had failed took none of the call's time.
 fn find_waiting_ms(trace: &Trace<'_>, span: &Span<'_>) -> Option<f64> {
-    let gave_up = list_answers(trace, span).any(|answer| gave_up_before(span, answer));
-    let micros = if gave_up { span.duration_micros() } else { measure_waiting(trace, span) };
-    micros.map(to_ms)
+    measure_time_outside(trace, span, |answer| !gave_up_before(span, answer)).map(to_ms)
 }
 
 fn list_flags(span: &Span<'_>) -> Vec<String> {
@@ -286,5 +286,15 @@ mod tests {
             let trace = traces.find(1).unwrap();
             assert_eq!(find_waiting_ms(&trace, trace.spans.first().unwrap()), Some(expected));
         }
+    }
+
+    #[test]
+    fn an_attempt_before_the_timeout_is_subtracted_although_its_retry_came_after() {
+        let call = span(0, "CLIENT web", 0..4_000).failed(true);
+        let attempt = span(1, "SERVER api", 500..3_500);
+        let retry = span(1, "SERVER api", 25_000..28_000);
+        let traces = read([vec![call, attempt, retry]]);
+        let trace = traces.find(1).unwrap();
+        assert_eq!(find_waiting_ms(&trace, trace.spans.first().unwrap()), Some(1_000.0));
     }
 }

@@ -58,9 +58,18 @@ pub(crate) fn gave_up_before(client: &Span<'_>, answer: &Span<'_>) -> bool {
 
 /// The duration of a client span minus that of its answers. Clock skew does not affect it.
 pub(crate) fn measure_waiting(trace: &Trace<'_>, span: &Span<'_>) -> Option<i64> {
+    measure_time_outside(trace, span, |_| true)
+}
+
+/// The duration of a client span minus that of the chosen answers, if it has any answer at all.
+pub(crate) fn measure_time_outside(
+    trace: &Trace<'_>,
+    span: &Span<'_>,
+    is_chosen: impl Fn(&Span<'_>) -> bool,
+) -> Option<i64> {
     let mut answers = list_answers(trace, span).peekable();
     answers.peek()?;
-    answers.try_fold(span.duration_micros()?, |left, answer| {
+    answers.filter(|answer| is_chosen(answer)).try_fold(span.duration_micros()?, |left, answer| {
         Some((left - answer.duration_micros()?).max(0))
     })
 }
