@@ -1,9 +1,7 @@
 // A real nginx on loopback.
 
 import { execFileSync, spawn } from "node:child_process";
-import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
-import { createServer } from "node:net";
 import { join } from "node:path";
 import { until } from "./desk.mjs";
 
@@ -11,14 +9,6 @@ import { until } from "./desk.mjs";
 export function createCertificate(folder, name, flags = "") {
   const command = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=${name} -keyout ${name}.key -out ${name}.crt ${flags}`;
   execFileSync("openssl", command.trim().split(" "), { cwd: folder, stdio: "pipe" });
-}
-
-export async function findFreePort() {
-  const listener = createServer().listen(0, "127.0.0.1");
-  await once(listener, "listening");
-  const { port } = listener.address();
-  await once(listener.close(), "close");
-  return port;
 }
 
 export async function startNginx(t, folder, serverBlock) {

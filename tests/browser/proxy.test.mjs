@@ -6,8 +6,9 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { hydrated } from "./demo.mjs";
 import { signIn } from "./desk.mjs";
-import { createCertificate, findFreePort, startNginx } from "./nginx.mjs";
+import { createCertificate, startNginx } from "./nginx.mjs";
 import { inquest, openIncident, scratchFolder } from "../support/operator.mjs";
+import { findFreePort } from "../support/ports.mjs";
 import { launchBrowser, openPage, startServer } from "./support.mjs";
 
 const form = { name: "Ada", password: "a password for tests" };

@@ -5,7 +5,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { until } from "../browser/desk.mjs";
-import { findFreePort } from "../browser/nginx.mjs";
+import { findFreePort } from "../support/ports.mjs";
 import { buildGoProgram, createCacheFolder, runTool, startProcess } from "./processes.mjs";
 
 const KINDS = { 2: "SERVER", 3: "CLIENT", 4: "PRODUCER", 5: "CONSUMER" };

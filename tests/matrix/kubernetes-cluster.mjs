@@ -8,7 +8,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { request } from "node:https";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { findFreePort } from "../browser/nginx.mjs";
+import { findFreePort } from "../support/ports.mjs";
 import { objects } from "./kubernetes-objects.mjs";
 import { startProcess } from "./processes.mjs";
 

@@ -7,7 +7,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { homedir, tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { setInterval } from "node:timers/promises";
-import { findFreePort } from "../browser/nginx.mjs";
+import { findFreePort } from "../support/ports.mjs";
 
 const START_TIMEOUT_MS = 300_000;
 

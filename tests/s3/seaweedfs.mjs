@@ -6,7 +6,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { retry } from "../support/cluster.mjs";
-import { findFreePort } from "../support/postgres.mjs";
+import { findFreePort } from "../support/ports.mjs";
 
 const CREDENTIALS = { accessKey: "inquest", secretKey: "a-secret-for-tests" };
 

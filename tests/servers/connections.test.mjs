@@ -13,9 +13,10 @@ import { pipeline } from "node:stream";
 import { test } from "node:test";
 import { brotliCompressSync, deflateSync, gzipSync } from "node:zlib";
 import { checkSource, connect, describeSource } from "../support/connected.mjs";
-import { createCertificate, findFreePort, startNginx } from "../browser/nginx.mjs";
+import { createCertificate, startNginx } from "../browser/nginx.mjs";
 import { scratchFolder } from "../support/operator.mjs";
 import { sample, startSource } from "../browser/stub.mjs";
+import { findFreePort } from "../support/ports.mjs";
 
 const aws4 = createRequire(new URL("../../app/web/package.json", import.meta.url))("aws4");
 const metrics = await sample("prometheus3/ratio.json");

@@ -9,8 +9,9 @@ import { createInterface } from "node:readline";
 import { after, test } from "node:test";
 import { retry } from "../support/cluster.mjs";
 import { openIncident, scratchFolder } from "../support/operator.mjs";
-import { findFreePort, findProgram, psql, startPostgres } from "../support/postgres.mjs";
+import { findProgram, psql, startPostgres } from "../support/postgres.mjs";
 import { runCommand, startInstallation } from "../browser/storage.mjs";
+import { findFreePort } from "../support/ports.mjs";
 
 const postgres = await startPostgres();
 after(() => postgres.stop());

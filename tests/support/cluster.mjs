@@ -10,8 +10,9 @@ import { createInterface } from "node:readline";
 import { setTimeout } from "node:timers/promises";
 import { desk, post } from "../browser/desk.mjs";
 import { openIncident } from "./operator.mjs";
-import { findFreePort, startPostgres } from "./postgres.mjs";
+import { startPostgres } from "./postgres.mjs";
 import { sample, startSource } from "../browser/stub.mjs";
+import { findFreePort } from "./ports.mjs";
 
 export const PASSWORD = "a password for tests";
 const POLL_MS = 25;

@@ -5,13 +5,13 @@ import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { closeSync, existsSync, openSync } from "node:fs";
 import { mkdtemp, readFile, rename, rm, writeFile } from "node:fs/promises";
-import { createServer } from "node:net";
 import { homedir, hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { until } from "../browser/desk.mjs";
 import { EXPORTER_SETTINGS, LOG_SETTINGS, describeNode, describePrometheus } from "./kafka-settings.mjs";
+import { findFreePort } from "./ports.mjs";
 
 /** A broker has taken over three minutes to start on two overloaded cores. */
 export const MAX_WAIT_MS = 360_000;
@@ -38,11 +38,8 @@ async function fetchJars() {
 
 /** Kafka's nodes must know each other's ports before they start. */
 async function findFreeAddresses(count) {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, "127.0.0.1"));
-  await Promise.all(servers.map((server) => once(server, "listening")));
-  const addresses = servers.map((server) => `127.0.0.1:${server.address().port}`);
-  await Promise.all(servers.map((server) => once(server.close(), "close")));
-  return addresses;
+  const ports = await Promise.all(Array.from({ length: count }, findFreePort));
+  return ports.map((port) => `127.0.0.1:${port}`);
 }
 
 /** Runs programs in one folder. Each has a name, and its output is in `NAME.log`. */

@@ -3,11 +3,11 @@
 import { execFile, execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { chownSync, existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { promisify } from "node:util";
+import { findFreePort } from "./ports.mjs";
 
 const DEBIAN_VERSIONS = "/usr/lib/postgresql";
 const SHUTDOWN_SIGNALS = { fast: "SIGINT", immediate: "SIGQUIT" };
@@ -103,12 +103,4 @@ function chooseOwner() {
   if (process.getuid() !== 0) return { uid: process.getuid(), gid: process.getgid() };
   const [uid, gid] = ["-u", "-g"].map((flag) => Number(execFileSync("id", [flag, "postgres"])));
   return { uid, gid };
-}
-
-export async function findFreePort() {
-  const listener = createServer().listen(0, "127.0.0.1");
-  await once(listener, "listening");
-  const { port } = listener.address();
-  await once(listener.close(), "close");
-  return port;
 }

@@ -13,6 +13,7 @@ import { fileURLToPath } from "node:url";
 import { signIn } from "../../tests/browser/desk.mjs";
 import { hydrated } from "../../tests/browser/demo.mjs";
 import { findChromium, launchBrowser, openPage } from "../../tests/browser/support.mjs";
+import { findFreePort } from "../../tests/support/ports.mjs";
 import { measureAlerts, measureFirstPass } from "./alerts.mjs";
 import { measureChanges } from "./changes.mjs";
 import { measureCluster } from "./cluster.mjs";
@@ -108,14 +109,7 @@ const data = join(folder, "data");
 const config = join(folder, "inquest.toml");
 const scrape = join(folder, "prometheus.yml");
 await writeFile(scrape, "scrape_configs: []\n");
-const free = await new Promise((resolve) => {
-  import("node:net").then(({ createServer }) => {
-    const probe = createServer().listen(0, "127.0.0.1", () => {
-      const { port } = probe.address();
-      probe.close(() => resolve(port));
-    });
-  });
-});
+const free = await findFreePort();
 const prometheus = await start(
   "prometheus",
   [`--config.file=${scrape}`, `--storage.tsdb.path=${join(folder, "tsdb")}`, `--web.listen-address=127.0.0.1:${free}`],

@@ -7,10 +7,10 @@ import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { connectBridge, connectHttp, connectStdio, createToken } from "../../tests/support/agents.mjs";
 import { until } from "../../tests/browser/desk.mjs";
-import { findFreePort } from "../../tests/browser/nginx.mjs";
 import { serveSamples } from "../../tests/browser/prometheus.mjs";
 import { installPythonProgram } from "../../tests/browser/python.mjs";
 import { startRoom } from "../../tests/browser/stub.mjs";
+import { findFreePort } from "../../tests/support/ports.mjs";
 import { GOALS, printFigure } from "./goals.mjs";
 
 /** @typedef {import("./goals.mjs").Report} Reporter */

@@ -6,7 +6,8 @@ use std::time::Duration;
 
 use crate::error::LabError;
 use crate::http;
-use crate::process::{Log, Server, create_folder, free_port, remove_folder, run, write_file};
+use crate::port::Port;
+use crate::process::{Log, Server, create_folder, remove_folder, run, write_file};
 use crate::recording::Recording;
 use crate::search::cache_folder;
 
@@ -47,8 +48,8 @@ impl Jaeger {
         let log = Log::claim("Jaeger", folder.join("jaeger.log"))?;
         remove_folder(&data)?;
         create_folder(&data)?;
-        let [query, grpc, otlp] =
-            [free_port()?, free_port()?, free_port()?].map(|it| it.to_string());
+        let ports = [Port::reserve()?, Port::reserve()?, Port::reserve()?];
+        let [query, grpc, otlp] = ports.each_ref().map(Port::to_string);
         let text = include_str!("../jaeger.yaml").replace("QUERY_PORT", &query);
         write_file(&config, &text.replace("GRPC_PORT", &grpc).replace("OTLP_PORT", &otlp))?;
         let mut command = Command::new("env");

@@ -14,6 +14,7 @@ pub mod data;
 mod error;
 mod http;
 pub mod jaeger;
+mod port;
 mod process;
 pub mod prometheus;
 mod recording;

@@ -2,7 +2,6 @@
 
 use std::fs::{File, TryLockError};
 use std::io::ErrorKind;
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::thread;
@@ -158,12 +157,6 @@ pub fn run(
     }
     let printed = [output.stdout, output.stderr].concat();
     Err(LabError::Step { step, output: end_of(&printed) })
-}
-
-/// Finds a port of the loopback interface that is free now.
-pub fn free_port() -> Result<u16, LabError> {
-    let listener = TcpListener::bind(("127.0.0.1", 0)).map_err(LabError::Port)?;
-    Ok(listener.local_addr().map_err(LabError::Port)?.port())
 }
 
 pub fn create_folder(path: &Path) -> Result<(), LabError> {

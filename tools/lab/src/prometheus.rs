@@ -6,8 +6,9 @@ use std::time::Duration;
 
 use crate::data::metrics::openmetrics;
 use crate::error::LabError;
+use crate::port::Port;
 use crate::process::{
-    Log, Server, create_folder, file_equals, free_port, remove_file, remove_folder, run, write_file,
+    Log, Server, create_folder, file_equals, remove_file, remove_folder, run, write_file,
 };
 use crate::{digest, http};
 
@@ -77,7 +78,8 @@ impl Prometheus {
         let settings = folder.join("prometheus.yml");
         // No scrape targets: all data is backfilled.
         write_file(&settings, "global: {}\n")?;
-        let address = format!("127.0.0.1:{}", free_port()?);
+        let port = Port::reserve()?;
+        let address = format!("127.0.0.1:{port}");
         let mut command = Command::new("prometheus");
         command
             .arg(format!("--config.file={}", settings.display()))

@@ -11,8 +11,9 @@ use ureq::Agent;
 
 use crate::data::logs;
 use crate::error::LabError;
+use crate::port::Port;
 use crate::process::{
-    Log, Server, create_file, create_folder, file_equals, free_port, remove_folder, run, write_file,
+    Log, Server, create_file, create_folder, file_equals, remove_folder, run, write_file,
 };
 use crate::{digest, http};
 
@@ -78,7 +79,7 @@ impl Search {
 
         // Check that the program exists; otherwise the shell's error would only appear in the log.
         run("checking the Java version", Command::new("java").arg("-version"), "java", JDK_HINT)?;
-        let port = free_port()?;
+        let port = Port::reserve()?;
         let mut command = Command::new("java");
         command
             .args(JVM_FLAGS)
