@@ -46,14 +46,15 @@ test("an action is added, done and measured", async () => {
   await submitDialog(dialog(page), "Mark done");
   await list.getByText("Effect not measured").waitFor();
   await assert.rejects(send("measure-action", { action: "A-1" }), /the first reading of A-1 is possible at|no data in either window/);
+  // The form accepts an early request, because the server measures by itself as soon as it can.
+  await choose("Measure effect");
+  await submitDialog(dialog(page), "Measure");
 
   await choose("Correct the time");
   await dialog(page).getByLabel("Time (UTC)").fill(DONE);
   await submitDialog(dialog(page), "Save");
   await list.getByText("17:41").waitFor();
   await assert.rejects(room.ben.send("measure-action", { slug: room.slug, action: "A-1" }), /403/);
-  await choose("Measure effect");
-  await submitDialog(dialog(page), "Measure");
   await list.getByText("Improved (metric chosen afterwards)").waitFor();
 
   await list.getByRole("link", { name: "A-1" }).click();
