@@ -4,6 +4,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { until } from "../browser/desk.mjs";
 import { ACTION, DAY, generateCase, HOUR, MINUTE } from "../support/episode-cases.mjs";
 import { assertNear, describeAlert, describeEffect, listNotifications, listStatuses, saysRecovered, startReplay, toSecs } from "../support/replay.mjs";
 import { startRuleStore } from "../support/rule-store.mjs";
@@ -84,8 +85,16 @@ function checkPlainAnswers(scenario, { alert, effects, now, holds, isBlind }) {
   assert.equal(alert.rules[0].episodes.length, scenario.relapses ? 2 : 1);
 }
 
+/** The server waits only a second for a renewal, and then answers with its last reading. After a jump of the clock, a whole batch is due. */
+async function awaitReading(incident) {
+  const isRead = (alert) => !listStatuses(alert).includes("not_read");
+  const first = await incident.read();
+  if (isRead(first)) return first;
+  return until(`the renewed reading of ${incident.slug()}`, () => incident.call("/briefing").then(({ alert }) => isRead(alert) && alert), 60_000);
+}
+
 async function observe({ incident, actions, rule, job, losesTraffic }, store, replay) {
-  const alert = await incident.read();
+  const alert = await awaitReading(incident);
   const [now, effects] = [replay.now(), []];
   // After days, the verdict on record must still be right.
   const findEffect = now < ACTION + DAY ? incident.measure : incident.loadEffect;
