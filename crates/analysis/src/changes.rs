@@ -19,7 +19,7 @@
 //! The other modules drive the stages, and no stage imports them. `scan` runs a scan of metrics,
 //! and `earlier` the part of one that finds the changes before a fault that began days ago.
 //! `view` builds the page from the stored scans and the latest comparison of traces. `result_view` and
-//! `proof` let a finding cite a report.
+//! `proof` let a finding cite a report. `scope` finds where in a shared source the scans look.
 
 mod earlier;
 mod fetch;
@@ -30,6 +30,7 @@ mod proof;
 mod relate;
 mod result_view;
 mod scan;
+mod scope;
 mod view;
 mod word;
 
@@ -42,6 +43,7 @@ pub use find::events::sort_events;
 pub use interpret::catalog::{CatalogError, CustomEntries, find_catalog_title, find_metric_title};
 pub use measure::onset::{Onset, estimate_onset};
 pub use scan::{Limits, scan, scan_with_entries, scan_with_roles};
+pub use scope::{Neighbour, ScopeSearch};
 
 pub(crate) use find::key::to_key;
 pub(crate) use find::logs::find_service;
@@ -49,7 +51,7 @@ pub(crate) use word::log_sentence::describe as describe_pattern;
 
 use crate::framework::registry::{Analysis, Context, Source, with_details};
 use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest};
-use api::changes::{NAME, ScanStatus};
+use api::changes::{NAME, SCOPE_OPTION, ScanStatus};
 use api::error::ApiError;
 use api::records::RunStarted;
 use async_trait::async_trait;
@@ -67,6 +69,7 @@ impl Analysis for ChangesAnalysis {
             .option("healthy_from", "Baseline start")
             .option("healthy_to", "Baseline end")
             .option("baseline", "`changes` only: `yesterday` or `last_week`.")
+            .option(SCOPE_OPTION, "`incident` scans only the incident's scope.")
             .unlisted()
     }
 

@@ -35,6 +35,10 @@ use serde::{Deserialize, Serialize};
 
 /// The name of the analysis.
 pub const NAME: &str = "changes";
+/// The option of a scan that says where it looks. Without it, a scan reads the whole source.
+pub const SCOPE_OPTION: &str = "scope";
+/// The value of [`SCOPE_OPTION`] that selects the incident's scope.
+pub const INCIDENT_SCOPE: &str = "incident";
 /// An entry of [`Scan::skipped`] that puts the whole comparison in doubt.
 pub const UNHEALTHY_BASELINE: &str =
     "The baseline has errors that the window lacks, so it may not be healthy.";

@@ -17,6 +17,7 @@ pub(crate) mod restrictions;
 pub(crate) mod results;
 pub(crate) mod runs;
 mod scan;
+pub(crate) mod scope;
 mod services;
 pub(crate) mod source_cards;
 mod tool_form;

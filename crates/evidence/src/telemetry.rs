@@ -37,7 +37,7 @@ pub use identity::{MACHINE_NOUNS, SUBJECT_NOUNS, find_subject_noun};
 pub use labels::LabelRole;
 pub use metrics::{POD_SUFFIX, is_instance_label};
 pub use roles::Roles;
-pub use services::{normalize_service, workload_of_job, workload_of_pod};
+pub use services::{is_proxy_name, normalize_service, workload_of_job, workload_of_pod};
 #[cfg(feature = "readers")]
 pub(crate) use spans::reading::{
     HTTP_STATUS_KEYS, PEER_SERVICE_KEY, PORT_KEYS, SERVICE_KEY, URL_KEYS, is_connection_span,

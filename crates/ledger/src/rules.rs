@@ -36,6 +36,7 @@ mod relevance;
 pub mod resolution;
 pub(crate) mod retraction_impact;
 mod ruling;
+pub mod scope;
 pub mod stale;
 pub mod steps;
 pub mod supplier;

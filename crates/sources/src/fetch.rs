@@ -8,10 +8,12 @@ mod client;
 mod credentials;
 mod decode;
 mod endpoint;
+mod patience;
 
 pub use annotations::parse_retry_after;
 pub use credentials::Authorization;
 pub(crate) use endpoint::Endpoint;
+pub use patience::wait_out_rate_limits;
 
 use crate::Source;
 use crate::clock::Clock;
@@ -134,6 +136,20 @@ impl Source {
     /// Fails without sending it if the source has been paused or marked as stressed since the query
     /// began. Call it on the task that called the [`Client`](crate::connectors::Client).
     pub async fn send(&self, request: &Request) -> Response {
+        let mut waited = Duration::ZERO;
+        loop {
+            let response = self.send_by_any_method(request).await;
+            let delay = patience::choose_delay(&response, waited, self.config.policy.timeout);
+            let Some(delay) = delay else { return response };
+            tokio::time::sleep(delay).await;
+            waited += delay;
+            if let Err(refused) = self.check_scan_mode() {
+                return Response::refused(refused.reason);
+            }
+        }
+    }
+
+    async fn send_by_any_method(&self, request: &Request) -> Response {
         let response = self.send_once(request).await;
         match request {
             // Some proxies and old servers accept queries only by GET.

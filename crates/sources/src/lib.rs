@@ -51,7 +51,7 @@ pub use admission::Admission;
 pub use completion::{CompletionItem, CompletionRequest};
 pub use connectors::LookupScope;
 pub use execute::{Answer, QueryOutcome, QueryRequest};
-pub use fetch::parse_retry_after;
+pub use fetch::{parse_retry_after, wait_out_rate_limits};
 pub use health::{Health, HealthState};
 pub use initiator::Initiator;
 pub use offload::offload_if_large;

@@ -1,7 +1,7 @@
 //! The requests of a scan, which are many, belong to one result, and give way to other queries.
 
 use crate::execute::fetch_query;
-use crate::fetch::{Request, Response};
+use crate::fetch::{Request, Response, wait_out_rate_limits};
 use crate::health::HealthState;
 use crate::policy::max_window_secs;
 use crate::queue::{Entry, Ticket};
@@ -28,7 +28,7 @@ pub enum ScanStep<'a> {
 }
 
 impl Source {
-    fn check_scan_mode(&self) -> Result<(), QueryRejection> {
+    pub(crate) fn check_scan_mode(&self) -> Result<(), QueryRejection> {
         match self.mode() {
             SourceMode::Paused => Err(self.reject_paused()),
             SourceMode::Normal if !self.config.policy.stressed => Ok(()),
@@ -157,6 +157,6 @@ impl Sources {
                 join(target.fetch_scan_step(step, permit), join_all(others)).await;
             Ok((first?, others.into_iter().map_while(Result::ok).collect()))
         };
-        self.0.stopping.run_until_cancelled(send).await.ok_or_else(unavailable)?
+        self.0.stopping.run_until_cancelled(wait_out_rate_limits(send)).await.ok_or_else(unavailable)?
     }
 }

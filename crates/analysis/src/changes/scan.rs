@@ -1,5 +1,5 @@
-//! Runs a scan of metrics: lists them, finds discrete changes, reads the samples, and ends by asking
-//! the source for the figures of what it shows.
+//! Runs a scan of metrics: lists them, reads the samples, and asks the source for the figures of what
+//! it shows. The search for the day's changes has the dearest queries, so it comes last.
 
 use super::fetch::client::{Client, Range, Transport, explain};
 use super::fetch::report::Report;
@@ -129,7 +129,6 @@ fn compare(
     let scrape_secs =
         typical.map_or(60, |(name, _)| find_scrape_interval(client, name, matchers, ranges[0]));
     let search = Search::new(listing, request, scrape_secs, max_secs, max_points);
-    let changes = find_changes(client, &search);
     let grid = Grid::new(*windows, scrape_secs, max_secs, max_points);
     let report = Report { total: metrics.len(), step_secs: grid.recent.step, ..Report::default() };
     let mut scan = Scan {
@@ -143,13 +142,12 @@ fn compare(
         published: Instant::now(),
         report,
     };
-    set_events(&mut scan.report, &changes);
     client.transport.publish(&scan.report);
-    let (small, large) = split_by_size(&metrics, listing, grid);
-    scan.read_whole(client, small);
+    let (small, mut large) = split_by_size(&metrics, listing, grid);
+    scan.read_whole(client, small, &mut large);
     scan.read_totals(client, &large);
     scan.screen(client, &large);
-    scan.finish(client, &metrics, &changes)
+    scan.finish(client, &metrics, &search)
 }
 
 /// Stores the changes in the report, using `report.instances` to write their titles.
@@ -219,11 +217,20 @@ struct Scan<'a> {
 }
 
 impl Scan<'_> {
-    fn read_whole(&mut self, client: &mut Client<'_>, mut metrics: Vec<SizedMetric<'_>>) {
+    /// Moves to `large` what would use up the budget for screening it, as series with long labels can.
+    fn read_whole<'m>(&mut self, client: &mut Client<'_>, mut metrics: Vec<SizedMetric<'m>>, large: &mut Vec<SizedMetric<'m>>) {
+        let bytes_before = client.bytes;
         let Grid { baseline, recent, .. } = self.grid;
         // A sum and its count then arrive together.
         metrics.sort_unstable();
         for mut batch in split(metrics.into_iter(), self.grid.count_series(POINTS_PER_REQUEST)) {
+            let series: usize = batch.iter().map(|(_, size)| size).sum();
+            let bytes_per_series = (client.bytes - bytes_before) / self.series.max(1);
+            if !large.is_empty() && !client.can_read(series * bytes_per_series) {
+                large.append(&mut batch);
+                large.sort_by_key(|(_, size)| *size);
+                continue;
+            }
             if self.report.checked > 0 {
                 self.publish(client, 0);
             }
@@ -267,6 +274,9 @@ impl Scan<'_> {
             let has_count = count.map(|count| self.samples.list(&count).next().is_some());
             if !has_count.unwrap_or(position < MAX_TOTALLED_METRICS) {
                 continue;
+            }
+            if !client.can_read(0) {
+                return client.skip(format!("Skipped the totals of each service in {name} and smaller metrics."));
             }
             match screen.read_totals(client, name, room, &mut self.samples) {
                 Some(series) => room = room.saturating_sub(series),
@@ -366,7 +376,7 @@ impl Scan<'_> {
         self,
         client: &mut Client<'_>,
         metrics: &[SizedMetric<'_>],
-        changes: &Changes,
+        search: &Search<'_>,
     ) -> Report {
         let Self { listing, grid, matchers, .. } = self;
         let (tracks, mut directory) = self.build_tracks();
@@ -383,6 +393,15 @@ impl Scan<'_> {
             selection.describe(&Describer { answers: &fetched.answers, ..describer }),
         );
 
+        client.transport.publish(&report);
+        let was_running = client.stopped.is_none();
+        let changes = &find_changes(client, search);
+        client.record_unused();
+        if was_running && client.has_given_up() {
+            // The measurements are complete, and nothing more is sent.
+            client.stopped = None;
+            client.skip("The search for changes ended early, because its queries failed.".to_owned());
+        }
         for version in &changes.versions {
             if let Some(instance) = directory.find_instance(&version.instance) {
                 instance.version.clone_from(&version.version);
@@ -404,10 +423,14 @@ impl Scan<'_> {
         }
         if selection.crowded > 0 {
             let count = format_count(selection.crowded, "service");
-            client.skip(format!(
+            client.leave_out(format!(
                 "Left out some calls and topics of {count} with too many to show, first those that did not move."
             ));
         }
+        report.gap = match report.total - report.checked {
+            0 => client.first_gap.clone(),
+            unread => Some(format!("It skipped {} of {}.", format_grouped(unread as u64), format_count(report.total, "metric"))),
+        };
         report.skipped.clone_from(&client.skipped);
         report.stopped.clone_from(&client.stopped);
         let names: Vec<&str> = metrics.iter().map(|(name, _)| *name).collect();

@@ -24,6 +24,7 @@ use evidence::query::promql::metric_names;
 use evidence::secrets::mask_in_place;
 use ledger::model::state::{Evidence, Progress, State};
 use serde::Serialize;
+use std::collections::BTreeMap;
 
 /// The JSON of this struct can be deserialized as either of its two views.
 #[derive(Serialize)]
@@ -42,6 +43,7 @@ struct Collected {
     instances: Vec<Instance>,
     interpretations: Vec<InterpretationSummary>,
     origin: Option<Origin>,
+    gaps: BTreeMap<String, String>,
 }
 
 pub(super) async fn build(context: &dyn Context) -> Result<Details, ApiError> {
@@ -116,7 +118,7 @@ fn build_rows(
     messages: &logs::Messages,
     view: &mut ChangesView,
 ) -> ServicesView {
-    let Collected { signals, mut events, instances, interpretations, mut origin } = found;
+    let Collected { signals, mut events, instances, interpretations, mut origin, gaps } = found;
     timeline::add_entries(state, windows.incident, &mut events);
     sort_events(&mut events, windows.incident.start);
     if let Some(Origin { events: earlier, .. }) = &mut origin {
@@ -145,6 +147,7 @@ fn build_rows(
     let mut services = relate::build(findings, times, viewpoint);
     services.events.extend(origin.into_iter().flat_map(|origin| origin.events));
     services.interpretations = interpretations;
+    services.gaps = gaps;
     services
 }
 
@@ -229,6 +232,7 @@ async fn add_metric_leads(
         let parts = [reason.what.as_str(), reason.todo.trim_end_matches('.')];
         scan.status = ScanStatus::Stopped(parts.join(". ").trim_end_matches(". ").to_owned());
     }
+    found.gaps.extend(report.gap.map(|gap| (scan.source.clone(), gap)));
     scan.coverage = report.coverage;
     scan.skipped = report.skipped;
     view.metrics.extend(report.leads.into_iter().map(|(shift, similar)| MetricLead {

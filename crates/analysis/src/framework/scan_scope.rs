@@ -3,12 +3,13 @@
 use crate::framework::baseline::choose_windows;
 use crate::framework::registry::{Source, refuse};
 use api::analyses::QueryRequest;
-use api::changes::Windows;
+use api::changes::{INCIDENT_SCOPE, SCOPE_OPTION, Windows};
 use api::error::ApiError;
 use api::explore::Baseline;
 use evidence::query::promql::are_matchers;
 use evidence::time::{Micros, Window};
 use ledger::model::state::State;
+use ledger::rules::scope::{Extent, Scope};
 
 /// The operation named in refusals.
 pub(crate) const OPERATION: &str = "scan for changes";
@@ -99,6 +100,32 @@ pub(crate) fn check_matchers(text: &str) -> Result<String, ApiError> {
         return Ok(text.to_owned());
     };
     Err(refuse(OPERATION, why, "Write it like cluster=\"prod\", namespace=~\"web|api\"."))
+}
+
+/// The incident's scope, if the request asks for it.
+pub(crate) fn resolve_scope(
+    source: &dyn Source,
+    request: &QueryRequest,
+) -> Result<Option<Scope>, ApiError> {
+    match request.options.0.get(SCOPE_OPTION).map_or("", String::as_str) {
+        "" => Ok(None),
+        INCIDENT_SCOPE => {
+            let scope = source.state().scope();
+            if scope.extent == Extent::Undecided {
+                let why = "the source is large, and nobody has chosen where to look";
+                return Err(refuse(
+                    OPERATION,
+                    why,
+                    "Choose the incident's scope, or give a label filter instead.",
+                ));
+            }
+            Ok(Some(scope))
+        }
+        other => {
+            let why = format!("\"{other}\" is not a scope");
+            Err(refuse(OPERATION, why, "Write \"incident\", or leave the scope out."))
+        }
+    }
 }
 
 pub(crate) fn choose_default(state: &State, now: Micros) -> Windows {

@@ -8,6 +8,7 @@ use evidence::display::format_count;
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, StreamKey};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 const MAX_NAMED_SERVICES: usize = 3;
 /// A healthy service rarely fails this share of its requests for minutes.
@@ -30,6 +31,9 @@ pub struct ServicesView {
     /// How each finished scan of metrics read its source.
     pub interpretations: Vec<InterpretationSummary>,
     pub order: OrderOfEvents,
+    /// By source, a sentence that says what its scan could not read.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub gaps: BTreeMap<String, String>,
 }
 
 impl ServicesView {

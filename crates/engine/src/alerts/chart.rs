@@ -10,7 +10,7 @@
 //! The chart ends ten minutes after the alert began, or after it resolved if it already has.
 //!
 //! An earlier incident need not show in this chart, so one more query counts the alerts that fired
-//! during it, and the healthy time avoids them.
+//! during it in the incident's scope, and the healthy time avoids them.
 
 use super::first_look::{FirstLook, Skip};
 use super::lanes::{Lane, Turn};
@@ -60,8 +60,6 @@ const EVALUATION_SECS: i64 = 60;
 /// How far errors can move the onset back. A rate can show a fault about one range later than the
 /// logs do. Still older errors are often transient ones from a rollout.
 const MAX_ERROR_LEAD_SECS: i64 = 60;
-/// One small series, however many alerts there are.
-const FIRING_ALERTS: &str = r#"count(ALERTS{alertstate="firing"})"#;
 
 type Labels = Vec<(String, String)>;
 
@@ -141,13 +139,15 @@ impl FirstLook {
             estimate.at = earlier;
             self.record(|state| update_alert(state, |alert| alert.onset = Some(earlier))).await?;
         }
+        *timing = Timing { estimate: Some(estimate), hidden_secs: measurement.hidden_secs() };
+        self.settle_scope(self.place_own_windows(*timing).await).await;
         // If this query fails, the chart alone gives the healthy time.
         if estimate.healthy.is_some()
             && let Ok(Some(healthy)) = self.avoid_alerts(&turn, &rule, &measurement, &chart).await
         {
             estimate.healthy = Some(healthy);
         }
-        *timing = Timing { estimate: Some(estimate), hidden_secs: measurement.hidden_secs() };
+        timing.estimate = Some(estimate);
         Ok(())
     }
 
@@ -247,7 +247,12 @@ impl FirstLook {
         chart: &Chart,
     ) -> Result<Option<Window>, Skip> {
         let window = chart.window;
-        let query = Query { ask: QuerySpec::promql_range(FIRING_ALERTS, chart.step_secs), window };
+        let matchers = self.read_scope().await.write_matchers_for(&turn.source);
+        // A recording has only the count of all its alerts.
+        let is_narrowed = !matchers.is_empty() && !rule.target.is_recording;
+        let filter = if is_narrowed { format!(", {matchers}") } else { String::new() };
+        let text = format!("count(ALERTS{{alertstate=\"firing\"{filter}}})");
+        let query = Query { ask: QuerySpec::promql_range(text, chart.step_secs), window };
         let take_first = |all: Vec<Series>| all.into_iter().next();
         let Some(firing) = self.read_series(turn, rule, query, take_first).await?.found else {
             return Ok(None);

@@ -5,13 +5,14 @@ use super::lanes::Lane;
 use super::scans::Target;
 use crate::commands::execute::system_actor;
 use crate::requests::ids;
-use analysis::changes::{EarlierSearch, suggest_matchers};
+use analysis::changes::EarlierSearch;
 use analysis::framework::registry::Source;
 use api::changes::{NAME, Start, StartKind};
 use api::error::ApiError;
 use api::records::RunStarted;
 use evidence::time::{Micros, Window};
 use futures::future::join_all;
+use ledger::rules::scope::Extent;
 
 /// Of each hour that a source allows in a query, at most this much is spent after the start.
 const MAX_LATE_SECS_PER_HOUR: i64 = 900;
@@ -20,6 +21,9 @@ impl FirstLook {
     /// Records one search of each live source of metrics, or notes why it could not. The history that
     /// gives `start` must be on record.
     pub(super) async fn read_earlier_changes(&self, start: Micros) {
+        if self.read_scope().await.extent == Extent::Undecided {
+            return;
+        }
         let mut targets = self.list_targets().await;
         targets.retain(|target| target.has_metrics && !target.is_recording);
         let outcomes =
@@ -49,8 +53,8 @@ impl FirstLook {
         let max_late_secs = i64::from(max_hours.unwrap_or(u32::MAX)) * MAX_LATE_SECS_PER_HOUR;
         let end =
             start.plus_secs(origin.error_secs().min(max_late_secs)).min(engine.query_now(&state));
-        let (place_matchers, _component_matchers) = suggest_matchers(&state);
-        let query = EarlierSearch::new(Window { start, end }, place_matchers).to_query()?;
+        let matchers = state.scope().write_matchers_for(&target.source);
+        let query = EarlierSearch::new(Window { start, end }, matchers).to_query()?;
         let (actor, command_id) = (system_actor(), ids::command());
         let source =
             engine.open_source(&actor, (ledger, &state), &command_id, &target.stream).await?;

@@ -13,6 +13,7 @@ use ledger::id::LedgerId;
 use ledger::model::event::{Event, QueryEnd};
 use ledger::model::state::State;
 use ledger::rules::alert::FirstLookStatus;
+use ledger::rules::scope::Extent;
 use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
@@ -31,6 +32,7 @@ const MAX_SENTENCE_CHARS: usize = 300;
 #[derive(Default)]
 pub(super) struct Omissions {
     pub onset: Option<Skip>,
+    pub scope: Option<Skip>,
     pub earlier_changes: Option<Skip>,
     pub kafka: Option<Skip>,
     /// By source.
@@ -176,6 +178,10 @@ impl Engine {
         } else if state.alert().is_some_and(|alert| alert.chart.is_none()) {
             sentences.push("The alert was not charted.".to_owned());
         }
+        // A source that could not be scanned either gets one sentence for both, below.
+        if let Some(skip) = omissions.scope.as_ref().filter(|_| omissions.scans.is_empty()) {
+            sentences.push(format!("The scope could not be measured: {skip}."));
+        }
         if let Some(skip) = &omissions.earlier_changes {
             sentences.push(format!("Changes before the fault began may be missing: {skip}."));
         }
@@ -185,7 +191,12 @@ impl Engine {
         if let Err(error) = ranking {
             sentences.push(format!("The scans could not be read: {}.", Skip::from(error.clone())));
         }
-        for target in self.list_scan_targets(state) {
+        let mut targets = self.list_scan_targets(state);
+        if state.scope().extent == Extent::Undecided {
+            sentences.push("The scans wait until somebody chooses where to look.".to_owned());
+            targets.clear();
+        }
+        for target in targets {
             let source = &target.source;
             let status = ranking.map(|ranking| ranking.statuses.get(source));
             sentences.push(match (omissions.scans.get(source), status) {
@@ -193,7 +204,10 @@ impl Engine {
                     format!("{source} was not scanned for the estimated onset: {skip}.")
                 }
                 (Some(skip), _) => format!("{source} was not scanned: {skip}."),
-                (None, Ok(Some(ScanStatus::Complete)) | Err(_)) => continue,
+                (None, Ok(Some(ScanStatus::Complete)) | Err(_)) => match ranking.ok().and_then(|ranking| ranking.gaps.get(source)) {
+                    Some(gap) => format!("The scan of {source} is incomplete. {gap}"),
+                    None => continue,
+                },
                 (None, Ok(Some(ScanStatus::Stopped(why)))) => {
                     format!("The scan of {source} stopped: {why}.")
                 }

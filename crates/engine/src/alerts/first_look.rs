@@ -6,14 +6,17 @@
 //! in one of the `lanes`, and `ending` records what was left out. First looks that need the same
 //! scan copy it from each other, in `crates/engine/src/queries/runs/shared.rs`.
 //!
+//! The scans read only the incident's `scope`, which is measured once the onset is known.
+//!
 //! After the scan of the rule's source, `lookback` reads the two weeks before the alert. For an
-//! alert about Kafka, `kafka` and `playbooks` run then too.
+//! alert about Kafka, `kafka` and `playbooks` do not wait for any scan.
 //!
 //! The ledger says whether a first look is running, and `may` limits how long it can query. Its
 //! server holds a lease from before it records the start until it has recorded the end.
 
 mod kafka;
 mod playbooks;
+mod scope;
 
 use super::ending::Omissions;
 use super::lanes::Lanes;
@@ -38,7 +41,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 use store::coordination::Lease;
-use tokio::sync::Notify;
+use tokio::sync::{Notify, OnceCell};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
@@ -73,6 +76,8 @@ pub(super) struct FirstLook {
     pub charted_rule: OnceLock<Rule>,
     /// Wakes the task that publishes the leads.
     pub scan_ended: Notify,
+    /// Set once the scope has been measured, or could not be.
+    scope_settled: OnceCell<()>,
     /// Never held across an await.
     omissions: Mutex<Omissions>,
 }
@@ -142,6 +147,7 @@ impl FirstLook {
             given_windows: None,
             charted_rule: OnceLock::new(),
             scan_ended: Notify::new(),
+            scope_settled: OnceCell::new(),
             omissions: Mutex::default(),
         }
     }
@@ -191,11 +197,13 @@ impl FirstLook {
     /// must.
     async fn work(&self) {
         let windows = async {
-            if self.is_rescan {
+            let windows = if self.is_rescan {
                 self.choose_latest_windows().await
             } else {
                 self.choose_windows(self.chart().await).await
-            }
+            };
+            self.settle_scope(windows).await;
+            windows
         };
         let windows = windows.boxed().shared();
         let targets = self.list_targets().await;
@@ -212,17 +220,7 @@ impl FirstLook {
             self.look_back().await
         };
         let history = history.boxed().shared();
-        let kafka = async {
-            let windows = windows.clone().await;
-            // Like the history, the analyses must not delay the first leads of their source.
-            let charted = self.charted_rule.get().map(|rule| &rule.target.source);
-            for (target, scan) in targets.iter().zip(&scans) {
-                if charted.map_or(target.has_metrics, |source| *source == target.source) {
-                    scan.clone().await;
-                }
-            }
-            self.analyze_kafka(windows).await;
-        };
+        let kafka = async { self.analyze_kafka(windows.clone().await).await };
         tokio::select! {
             _ = join(kafka.boxed(), join_all(scans.clone())) => {}
             _ = join(history.clone(), self.keep_publishing_leads()) => {}

@@ -1,6 +1,6 @@
 //! Queues the requests of all first looks by source, and leaves a failing source alone.
 //!
-//! Each source has a lane each for rules, charts, scans, histories and analyses. A first look takes a
+//! Each source has a lane each for rules, charts, scopes, scans, histories and analyses. A first look takes a
 //! [`Turn`] in a lane, and the answers that it gets are counted for all servers. For example, 50
 //! alerts arrive while Prometheus is down. Two first looks at a time ask for their charts. After
 //! three failures in a row, the others send nothing, until a minute has passed.
@@ -56,6 +56,7 @@ const SOURCE_FAILURES: [&str; 13] = [
 pub(super) enum Lane {
     Rules,
     Charts,
+    Scopes,
     Scans,
     Lookbacks,
     Analyses,

@@ -23,6 +23,8 @@ pub(super) struct Ranking {
     pub leads: Leads,
     /// The status of each source's latest scan.
     pub statuses: BTreeMap<String, ScanStatus>,
+    /// By source, what that scan could not read.
+    pub gaps: BTreeMap<String, String>,
     /// When the errors began that the leads mention.
     pub error_starts: Vec<Micros>,
     /// Whether no stored response was missing.
@@ -69,6 +71,7 @@ impl Engine {
             Ok(Ranking {
                 leads: Leads::new(state, &changes, &rows),
                 statuses: scans.chain(comparisons).collect(),
+                gaps: rows.gaps.clone(),
                 error_starts: list_error_starts(&changes, &rows),
                 has_read_all: has_read_all(),
             })

@@ -4,7 +4,7 @@
 //! scan compares the windows before and after it. So that one slow source does not hold up the
 //! others, a source that has waited ten seconds for the chart is scanned without it: around the
 //! incident's onset if it has one, or else the alert's start. It is scanned again only if the chart
-//! then gives clearly different windows.
+//! then gives clearly different windows, or the scope turns out to be narrower.
 
 use super::chart::Timing;
 use super::first_look::{FirstLook, Skip};
@@ -13,9 +13,8 @@ use super::windows::are_alike;
 use crate::Engine;
 use crate::commands::execute::system_actor;
 use crate::requests::ids;
-use analysis::changes::suggest_matchers;
 use api::analyses::{Params, QueryRequest};
-use api::changes::{NAME, Windows};
+use api::changes::{INCIDENT_SCOPE, NAME, SCOPE_OPTION, Windows};
 use api::error::ApiError;
 use api::records::RunStarted;
 use futures::future::{BoxFuture, Shared};
@@ -99,11 +98,14 @@ impl FirstLook {
                 // The default timing has no estimate from a chart.
                 None => self.choose_windows(Timing::default()).await,
             };
+            let early_scope = self.read_scope().await;
             let result = self.scan_windows(turn, target, early_windows).await;
-            if are_alike(early_windows, from_chart.clone().await) {
+            if are_alike(early_windows, from_chart.clone().await)
+                && early_scope.write_matchers() == self.read_scope().await.write_matchers()
+            {
                 return result;
             }
-            // The early scan compared other windows, so only the outcome of the next one counts.
+            // The early scan compared other windows or series, so only the outcome of the next one counts.
         }
         let windows = from_chart.await;
         let turn = self.wait_for_turn(&target.source, Lane::Scans).await?;
@@ -156,18 +158,17 @@ impl FirstLook {
     async fn submit_scan(&self, target: &Target, windows: Windows) -> Result<RunStarted, ApiError> {
         let Self { engine, ledger, .. } = self;
         let state = engine.state(ledger).await?;
-        // The options by which "What changed" takes its baseline.
-        let baseline = [
+        let options = [
+            (SCOPE_OPTION.to_owned(), INCIDENT_SCOPE.to_owned()),
             ("healthy_from".to_owned(), windows.baseline.start.rfc3339()),
             ("healthy_to".to_owned(), windows.baseline.end.rfc3339()),
         ];
-        let (place_matchers, _component_matchers) = suggest_matchers(&state);
         let request = QueryRequest {
             stream: target.stream.clone(),
             from: windows.incident.start.rfc3339(),
             to: windows.incident.end.rfc3339(),
-            matchers: place_matchers,
-            options: Params(baseline.into()),
+            matchers: String::new(),
+            options: Params(options.into()),
         };
         let actor = system_actor();
         let command_id = ids::command();

@@ -71,6 +71,11 @@ pub(super) fn are_alike(one: Windows, other: Windows) -> bool {
 
 impl FirstLook {
     pub(super) async fn choose_windows(&self, timing: Timing) -> Windows {
+        self.engine.0.first_looks.windows.align(self.place_own_windows(timing).await)
+    }
+
+    /// The windows for this alert alone, which no other first look takes over.
+    pub(super) async fn place_own_windows(&self, timing: Timing) -> Windows {
         // An error is ignored: without the state, no scan can be recorded either.
         let state = self.engine.state(&self.ledger).await.unwrap_or_default();
         let onset = timeline::onset(&state);
@@ -84,7 +89,7 @@ impl FirstLook {
             ended: self.firing.ended,
             now: Micros::from_secs(self.engine.query_now(&state).secs()),
         };
-        self.engine.0.first_looks.windows.align(place_windows(times, timing))
+        place_windows(times, timing)
     }
 
     /// `None` if the baseline is clear of the fault, or if no better one is known.

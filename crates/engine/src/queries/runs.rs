@@ -395,9 +395,13 @@ impl Engine {
             Some(scan) => Box::pin(self.run_scan(evidence, scan, request, cancel.clone())).await,
             None => {
                 let initiator = find_initiator(&request);
-                initiator
-                    .scope(self.sources.run_query(request, self.bodies.as_ref(), cancel.clone()))
-                    .await
+                let run = self.sources.run_query(request, self.bodies.as_ref(), cancel.clone());
+                let run = Box::pin(initiator.scope(run));
+                match initiator {
+                    // Nobody is there to send an automatic query again.
+                    Initiator::Inquest => sources::wait_out_rate_limits(run).await,
+                    _ => run.await,
+                }
             }
         };
         if let (Some(key), QueryOutcome::Answered(answer)) = (&shared, &outcome)

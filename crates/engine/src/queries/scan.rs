@@ -42,13 +42,8 @@ impl Engine {
             Limits { max_window_hours: policy.max_window_hours, max_points: policy.max_points };
         let (executed_at, started) = (self.clock.now(), Instant::now());
         let search = EarlierSearch::from_query(&request.query);
-        let mut transport = SourceTransport {
-            engine: self.clone(),
-            runtime: Handle::current(),
-            evidence,
-            request,
-            cancel: cancel.clone(),
-        };
+        let mut transport = SourceTransport::new(self.clone(), request, cancel.clone());
+        transport.evidence = Some(evidence);
         let roles = self.sources.roles(&source);
         let custom = self.0.custom_entries.get().cloned().unwrap_or_default();
         let run = tokio::task::spawn_blocking(move || match search {
@@ -118,15 +113,20 @@ fn fail(what: &str, error: &dyn std::error::Error, hint: &str) -> QueryOutcome {
 }
 
 /// Used on a blocking thread.
-struct SourceTransport {
+pub(super) struct SourceTransport {
     engine: Engine,
     runtime: Handle,
-    evidence: EvidenceId,
+    /// The scan whose progress is shared.
+    evidence: Option<EvidenceId>,
     request: QueryRequest,
     cancel: CancellationToken,
 }
 
 impl SourceTransport {
+    pub fn new(engine: Engine, request: QueryRequest, cancel: CancellationToken) -> Self {
+        Self { engine, runtime: Handle::current(), evidence: None, request, cancel }
+    }
+
     fn read_reply(&self, response: Response) -> Result<Reply, Reason> {
         let explain =
             |failure| evidence::responses::transport::reading(&self.request.source, failure).reason;
@@ -168,12 +168,9 @@ impl Transport for SourceTransport {
     }
 
     fn publish(&mut self, report: &Report) {
+        let Some(evidence) = self.evidence else { return };
         let progress = serde_json::to_string(report).ok();
-        self.runtime.block_on(self.engine.set_progress(
-            &self.request.ledger,
-            self.evidence,
-            progress,
-        ));
+        self.runtime.block_on(self.engine.set_progress(&self.request.ledger, evidence, progress));
     }
 }
 

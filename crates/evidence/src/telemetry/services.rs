@@ -2,6 +2,8 @@
 
 /// Kubernetes generates suffixes without vowels, so that they never spell a word.
 const GENERATED: &[u8] = b"bcdfghjklmnpqrstvwxz2456789";
+/// "Gateway" is missing because many ordinary services have it, as `payment-gateway` does.
+const PROXY_WORDS: [&str; 9] = ["ingress", "ingressgateway", "edge", "haproxy", "nginx", "traefik", "envoy", "kong", "contour"];
 
 /// The name of a pod without the suffixes that its Deployment, DaemonSet, StatefulSet, Job or
 /// CronJob added.
@@ -29,6 +31,11 @@ pub fn normalize_service(name: &str) -> String {
     let is_in_cluster = host.split('.').skip(1).any(|part| part == "svc");
     let host = host.split_once('.').filter(|_| is_in_cluster).map_or(host, |it| it.0);
     host.strip_suffix("-exporter").or(host.strip_suffix("_exporter")).unwrap_or(host).to_owned()
+}
+
+/// Whether a service or a namespace is named like a proxy that stands in front of others.
+pub fn is_proxy_name(name: &str) -> bool {
+    name.split(['-', '_', '/']).any(|word| PROXY_WORDS.contains(&word))
 }
 
 fn strip_last(name: &str, is_suffix: impl Fn(&str) -> bool) -> Option<&str> {

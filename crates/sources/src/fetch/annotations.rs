@@ -11,7 +11,7 @@ use std::time::SystemTime;
 #[derive(Debug, Default)]
 pub(crate) struct Annotations {
     pub warnings: Vec<String>,
-    retry_after_secs: Option<u32>,
+    pub(super) retry_after_secs: Option<u32>,
     /// Describes data that the query could not have matched.
     pub missing: Option<String>,
 }

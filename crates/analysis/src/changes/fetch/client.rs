@@ -17,12 +17,14 @@ use std::time::{Duration, Instant};
 
 const MAX_REQUESTS: usize = 500;
 const MAX_BYTES: usize = 9_500_000;
+/// Reading whole metrics and totals ends here, so that screening has a share of the budget.
+const READING_BYTES: usize = 7_000_000;
 /// Screening ends here, so that the series that it found can still be fetched.
-const SCREENING_REQUESTS: usize = 440;
-const SCREENING_BYTES: usize = 6_500_000;
+const SCREENING_REQUESTS: usize = 380;
+const SCREENING_BYTES: usize = 8_000_000;
 const SCREENING_TIME: Duration = Duration::from_secs(300);
-/// After this many bytes, figures are estimated instead of fetched, so that fetching them never
-/// stops a scan.
+/// From here on, figures are estimated instead of fetched, which leaves room for the search for changes.
+const FIGURE_REQUESTS: usize = 440;
 const FIGURE_BYTES: usize = 9_000_000;
 /// A source that keeps failing is probably overloaded.
 const MAX_FAILURES_IN_A_ROW: usize = 3;
@@ -130,6 +132,8 @@ pub(in crate::changes) struct Client<'a> {
     pub requests: usize,
     pub bytes: usize,
     pub skipped: Vec<String>,
+    /// The first of those notes that is about something unread.
+    pub first_gap: Option<String>,
     /// Once set, nothing more is sent.
     pub stopped: Option<Reason>,
     pub last_failure: Option<Reason>,
@@ -152,6 +156,7 @@ impl<'a> Client<'a> {
             requests: 0,
             bytes: 0,
             skipped: Vec::new(),
+            first_gap: None,
             stopped: None,
             last_failure: None,
             failures_in_a_row: 0,
@@ -215,7 +220,8 @@ impl<'a> Client<'a> {
             Err(reason) => {
                 self.skip(format!("Skipped {subject}: {}.", reason.what));
                 self.failures_in_a_row += 1;
-                if self.failures_in_a_row == MAX_FAILURES_IN_A_ROW {
+                // The transport has already waited for a rate limit as long as the policy allows.
+                if self.failures_in_a_row == MAX_FAILURES_IN_A_ROW || reason.code == "rate_limited" {
                     self.stopped = Some(reason.clone());
                 }
                 self.last_failure = Some(reason);
@@ -295,6 +301,21 @@ impl<'a> Client<'a> {
         }
     }
 
+    /// Whether this many more bytes would leave screening its share.
+    pub fn can_read(&self, bytes: usize) -> bool {
+        self.bytes + bytes < READING_BYTES
+    }
+
+    /// The bytes that are left for the series that screening has found.
+    pub fn count_spare_bytes(&self) -> usize {
+        FIGURE_BYTES.saturating_sub(self.bytes)
+    }
+
+    /// Whether the scan has stopped because its queries failed, rather than by a limit or an order.
+    pub fn has_given_up(&self) -> bool {
+        self.stopped.is_some() && self.stopped == self.last_failure
+    }
+
     pub fn can_screen(&self) -> bool {
         self.stopped.is_none()
             && self.requests < SCREENING_REQUESTS
@@ -304,10 +325,17 @@ impl<'a> Client<'a> {
 
     /// Whether the scan's limits leave room for the two requests that a batch of figures needs.
     pub fn can_fetch_figures(&self) -> bool {
-        self.stopped.is_none() && self.requests + 2 <= MAX_REQUESTS && self.bytes < FIGURE_BYTES
+        self.stopped.is_none() && self.requests + 2 <= FIGURE_REQUESTS && self.bytes < FIGURE_BYTES
     }
 
+    /// Notes something that the scan could not read.
     pub fn skip(&mut self, note: String) {
+        self.first_gap.get_or_insert_with(|| note.clone());
+        self.leave_out(note);
+    }
+
+    /// Notes something that the scan read, and has no room to show.
+    pub fn leave_out(&mut self, note: String) {
         if self.skipped.len() < MAX_NOTES && !self.skipped.contains(&note) {
             self.skipped.push(note);
         }

@@ -3,6 +3,7 @@
 use super::labels::Labels;
 use evidence::query::promql::{check_structure, quote};
 use evidence::telemetry::POD_SUFFIX;
+use ledger::rules::scope::match_values;
 use std::collections::BTreeSet;
 
 /// Carries a metric's name through operators that drop or ignore it.
@@ -13,7 +14,7 @@ pub(in crate::changes) const WORKLOAD_LABEL: &str = "scanned_workload";
 const MAX_JOINED_CHARS: usize = 14_000;
 const MAX_JOINED_PARTS: usize = 50;
 
-pub(super) fn is_identifier(text: &str) -> bool {
+pub(in crate::changes) fn is_identifier(text: &str) -> bool {
     text.starts_with(|first: char| !first.is_ascii_digit())
         && text.chars().all(|char| char.is_ascii_alphanumeric() || char == '_')
 }
@@ -39,16 +40,18 @@ pub(in crate::changes) fn match_any(label: &str, values: &BTreeSet<&str>, suffix
     format!("{}=~{}", write_label(label), quote(&format!("({}){suffix}", escaped.join("|"))))
 }
 
-/// Matches the value, and series without the label.
-pub(super) fn match_if_present(label: &str, value: &str) -> String {
-    let pattern = format!("{}|", regex::escape(value).replace("\\-", "-"));
-    format!("{label}=~{}", quote(&pattern))
-}
-
 /// Leaves out the matchers of a suggested `filter` that every series with these `labels` passes.
 pub(in crate::changes) fn remove_implied(filter: &str, labels: &Labels) -> String {
-    let is_implied =
-        |matcher: &str| labels.iter().any(|(name, value)| matcher == match_if_present(name, value));
+    let is_implied = |matcher: &str| {
+        labels.iter().any(|(name, value)| {
+            let alternatives = (matcher.strip_prefix(name.as_str()))
+                .and_then(|rest| rest.strip_prefix("=~\"")?.strip_suffix('"'))
+                .filter(|pattern| !pattern.contains(['"', '(', '[', '\\']));
+            alternatives.is_some_and(|pattern| pattern.split('|').any(|one| one == value))
+                || matcher == match_values(name, [value.as_str()])
+                || matcher == match_values(name, [value.as_str(), ""])
+        })
+    };
     filter.split(", ").filter(|matcher| !is_implied(matcher)).collect::<Vec<_>>().join(", ")
 }
 
@@ -126,6 +129,7 @@ mod tests {
     fn a_filter_does_not_repeat_a_label() {
         let labels = Labels::from([("env".to_owned(), "prod".to_owned())]);
         assert_eq!(remove_implied(r#"cluster=~"eu|", env=~"prod|""#, &labels), r#"cluster=~"eu|""#);
+        assert_eq!(remove_implied(r#"env=~"dev|prod", env="prod""#, &labels), "");
         let other = r#"env=~"test|", team="a, b""#;
         assert_eq!(remove_implied(other, &labels), other);
     }

@@ -38,6 +38,9 @@ pub struct Report {
     pub step_secs: i64,
     /// How the source was read. Absent from results so far, and from scans of 0.3.0 and earlier.
     pub interpretation: Option<Interpretation>,
+    /// The sentence with which the overview says that something could not be read.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(in crate::changes) gap: Option<String>,
     /// Whether the scan was asked for changes only, and so compared no metrics.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(in crate::changes) has_only_changes: bool,

@@ -1,8 +1,8 @@
 //! What a scan compares, and how it is recorded.
 
-use super::promql::{is_identifier, match_if_present};
+use super::promql::{is_identifier, join_matchers};
 use crate::framework::registry::{Source, refuse};
-use crate::framework::scan_scope::{OPERATION, check_matchers, resolve_windows};
+use crate::framework::scan_scope::{OPERATION, check_matchers, resolve_scope, resolve_windows};
 use api::analyses::QueryRequest;
 use api::changes::Windows;
 use api::error::ApiError;
@@ -11,6 +11,7 @@ use evidence::query::{Query, SCAN, SettingError, Statement};
 use evidence::telemetry::LabelRole;
 use evidence::time::Window;
 use ledger::model::state::State;
+use ledger::rules::scope::Scope;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScanRequest {
@@ -22,7 +23,12 @@ pub struct ScanRequest {
 impl ScanRequest {
     pub(crate) fn resolve(source: &dyn Source, request: &QueryRequest) -> Result<Self, ApiError> {
         let windows = resolve_windows(source, request)?;
-        Ok(Self { windows, matchers: check_matchers(&request.matchers)? })
+        let scope = resolve_scope(source, request)?.unwrap_or_default();
+        let typed = check_matchers(&request.matchers)?;
+        Ok(Self {
+            windows,
+            matchers: join_matchers(&scope.write_matchers_for(source.name()), &typed),
+        })
     }
 
     pub(in crate::changes) fn to_query(&self) -> Result<Query, ApiError> {
@@ -63,17 +69,15 @@ pub(in crate::changes) fn refuse_setting(error: SettingError) -> ApiError {
 /// A filter for the place of the incident's alert, and matchers for its component.
 pub fn suggest_matchers(state: &State) -> (String, Vec<String>) {
     let labels = state.incident.iter().flat_map(|incident| &incident.labels);
-    let (mut place, mut component) = (Vec::new(), Vec::new());
+    let place = Scope::of_labels(labels.clone()).write_matchers();
+    let mut component = Vec::new();
     for (name, value) in labels.filter(|(name, value)| is_identifier(name) && !value.is_empty()) {
         // Nodes, proxies and DNS have namespaces of their own.
         if name == "namespace" || LabelRole::AlertComponent.includes(name) {
             component.push(format!("{name}={}", quote(value)));
-        } else if LabelRole::AlertPlace.includes(name) {
-            // An alert also has external labels, which the series at its source lack.
-            place.push(match_if_present(name, value));
         }
     }
-    (place.join(", "), component)
+    (place, component)
 }
 
 #[cfg(test)]

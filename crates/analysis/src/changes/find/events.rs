@@ -312,7 +312,7 @@ pub(in crate::changes) fn find_changes(client: &mut Client<'_>, search: &Search<
     changes.extend(live);
     if !omitted.is_empty() {
         let count = format_count(omitted.len(), "more distant event");
-        client.skip(format!("Left out {count}, such as restarts and alerts."));
+        client.leave_out(format!("Left out {count}, such as restarts and alerts."));
     }
     Changes { changes, versions }
 }

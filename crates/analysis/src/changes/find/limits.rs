@@ -46,7 +46,7 @@ pub(in crate::changes) fn add_limits(
     limits.sort_by_key(|limit| limit.at.0.abs_diff(search.request.windows.incident.start.0));
     if limits.len() > MAX_EVENTS {
         let count = format_count(limits.len() - MAX_EVENTS, "more distant change");
-        client.skip(format!("Left out {count} of limits and settings."));
+        client.leave_out(format!("Left out {count} of limits and settings."));
         limits.truncate(MAX_EVENTS);
     }
     for limit in &mut limits {

@@ -23,7 +23,7 @@ pub(in crate::changes) use evidence::telemetry::{shorten_instance, strip_port};
 /// Labels that hold the port of a callee's host.
 pub(super) const PORT_LABELS: [&str; 2] = ["server_port", "net_peer_port"];
 /// Labels that name the interface of a remote procedure call, on both its client and its server.
-const INTERFACE_LABELS: [&str; 2] = ["rpc_service", "grpc_service"];
+pub(in crate::changes) const INTERFACE_LABELS: [&str; 2] = ["rpc_service", "grpc_service"];
 /// An instance whose samples end this long before the last of its service is gone, rather than late.
 const GONE_SECS: i64 = 120;
 /// Bounds the size of a report.

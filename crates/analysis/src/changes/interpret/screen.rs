@@ -22,6 +22,8 @@ const CANDIDATES_PER_REQUEST: usize = 25;
 const MAX_CANDIDATES: usize = 600;
 /// The samples that the candidates of a scan may have in all.
 const MAX_POINTS: i64 = 60_000;
+/// A sample in a response, with its share of the labels.
+const BYTES_PER_POINT: usize = 32;
 /// The doublings by which the average of a candidate must move.
 const MIN_DOUBLINGS: f64 = 0.5;
 
@@ -162,7 +164,8 @@ impl Screen<'_> {
     /// Fetches the best candidates. Those on new instances get the baseline of their predecessors.
     pub fn fetch(&self, client: &mut Client<'_>, candidates: Vec<Series>) -> Samples {
         let Grid { baseline, recent, .. } = self.grid;
-        let limit = self.grid.count_series(MAX_POINTS).min(MAX_CANDIDATES);
+        let affordable = i64::try_from(client.count_spare_bytes() / BYTES_PER_POINT).unwrap_or(0);
+        let limit = self.grid.count_series(MAX_POINTS.min(affordable)).min(MAX_CANDIDATES);
         let mut wanted: BTreeSet<(String, Labels)> = BTreeSet::new();
         for Series { name, labels, .. } in interleave(candidates) {
             if wanted.len() >= limit {

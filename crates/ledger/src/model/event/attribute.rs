@@ -145,6 +145,8 @@ pub enum Attribute {
     StandIn,
     /// `true` before a write of the coordinator whose author and time the state does not keep.
     CoordinatorActive,
+    /// The [`Scope`](crate::rules::scope::Scope) of the incident's scans.
+    Scope,
 }
 
 impl Attribute {
@@ -224,6 +226,7 @@ impl Attribute {
             Self::ReportTitle => "title of the report",
             Self::DescribesImpact => "impact mark",
             Self::Lookback => "history of the alert",
+            Self::Scope => "scope",
             Self::SetAside => "choice of unrelated episodes",
             Self::ReportedStart => "reported start",
             Self::Conclusion => "conclusion",
@@ -258,6 +261,7 @@ impl Attribute {
             | Self::Transfers
             | Self::AlertGaps
             | Self::Lookback
+            | Self::Scope
             | Self::Level
             | Self::Fixes
             | Self::ImpactPeriods
@@ -326,7 +330,7 @@ impl Attribute {
             || matches!(self, Self::StandIn | Self::CoordinatorActive)
             || matches!(self, Self::StoredVersion | Self::AgentAmendment)
             || matches!(self, Self::Assessment | Self::ReportEdition | Self::Transfers)
-            || matches!(self, Self::AlertGaps | Self::ReportedStart)
+            || matches!(self, Self::AlertGaps | Self::ReportedStart | Self::Scope)
             || matches!(self, Self::AlertRule | Self::Episodes | Self::Lookback | Self::Level)
     }
 

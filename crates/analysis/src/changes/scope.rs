@@ -1,0 +1,196 @@
+//! Asks a source of metrics where an incident lies, and what has happened elsewhere.
+//!
+//! A `census` of the scraped targets says how large the source is, and which of the alert's labels name
+//! its `environment`. A small source is read whole. On a large one, the scope starts with what the alert
+//! names, and with what fails behind its `ingress`. It then grows along measured `calls`. Its `contents`
+//! give the names by which logs and traces are selected.
+//!
+//! For example, an alert fires in the namespace `books`, whose pods a MySQL server in `data` lists as its
+//! clients. The scope is `books` and `data`. The namespace `billing` uses that server too, so it heads the
+//! list of what lies `elsewhere`.
+//!
+//! Outside the scope, the queries read only a few samples for each target. Their responses support no
+//! claim, and are not stored.
+
+mod calls;
+mod census;
+mod contents;
+mod elsewhere;
+mod environment;
+mod ingress;
+
+pub use elsewhere::Neighbour;
+
+use super::fetch::client::{Client, Range, Transport};
+use super::fetch::labels::Labels;
+use super::fetch::series::Series;
+use super::interpret::catalog::CustomEntries;
+use super::interpret::listing::Listing;
+use api::changes::Windows;
+use census::Census;
+use evidence::reading::Reason;
+use evidence::telemetry::Roles;
+use ledger::rules::scope::{Extent, Link, Origin, Scope};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// At a usual 200 series each, this many targets still fit into one scan. It also allows for one
+/// application with its replicas, databases and machines.
+const MAX_TARGETS_READ_WHOLE: usize = 100;
+/// A namespace with more services than this is a company's, as `default` often is, and not a team's.
+const MAX_SERVICES_OF_TEAM: usize = 50;
+/// The longest range that every source's policy allows.
+const MAX_RANGE_SECS: i64 = 3_600;
+
+/// What is known before a source is asked. Its methods block.
+#[non_exhaustive]
+pub struct ScopeSearch {
+    pub source: String,
+    /// The scope to start from.
+    pub scope: Scope,
+    pub windows: Windows,
+    /// The labels of the alert.
+    pub labels: BTreeMap<String, String>,
+    /// By the name or address of a callee that traces have shown, the service that calls it.
+    pub traced_calls: BTreeMap<String, String>,
+    pub roles: Roles,
+    pub custom: CustomEntries,
+}
+
+impl ScopeSearch {
+    pub fn new(source: String, scope: Scope, windows: Windows) -> Self {
+        Self {
+            source,
+            scope,
+            windows,
+            labels: Labels::new(),
+            traced_calls: BTreeMap::new(),
+            roles: Roles::default(),
+            custom: CustomEntries::default(),
+        }
+    }
+
+    /// Measures the scope's contents, and finds its members unless somebody has chosen them.
+    ///
+    /// # Errors
+    /// If the source does not list its targets.
+    pub fn measure(&self, transport: &mut dyn Transport) -> Result<Scope, Reason> {
+        let mut surveyor = Surveyor::start(self, transport)?;
+        if self.scope.origin == Origin::Alert {
+            surveyor.find_members();
+        } else {
+            surveyor.place_chosen_services();
+        }
+        surveyor.measure_contents();
+        Ok(surveyor.scope)
+    }
+
+    /// Lists what lies outside the scope in its environment, the most relevant first.
+    ///
+    /// # Errors
+    /// If the source does not list its targets.
+    pub fn list_neighbours(&self, transport: &mut dyn Transport) -> Result<Vec<Neighbour>, Reason> {
+        Ok(Surveyor::start(self, transport)?.list_neighbours())
+    }
+}
+
+/// One search in progress.
+struct Surveyor<'a> {
+    search: &'a ScopeSearch,
+    client: Client<'a>,
+    census: Census,
+    scope: Scope,
+    is_incomplete: bool,
+}
+
+impl<'a> Surveyor<'a> {
+    fn start(search: &'a ScopeSearch, transport: &'a mut dyn Transport) -> Result<Self, Reason> {
+        let mut client = Client::new(transport);
+        let mut scope = search.scope.clone();
+        let mut census = Census::take(&mut client, search)?;
+        environment::add_places(&mut scope, &census, &search.labels);
+        census.keep_within(&scope.places);
+        census.other_stages = environment::list_other_stages(&census, &search.labels);
+        let contents = scope.contents.get_or_insert_default();
+        contents.source.clone_from(&search.source);
+        contents.namespace_label.clone_from(&census.namespace_label);
+        contents.service_label.clone_from(&census.service_label);
+        contents.other_stages.clone_from(&census.other_stages);
+        Ok(Self { search, client, census, scope, is_incomplete: false })
+    }
+
+    /// Members that an earlier search found stay, because a failed service may have vanished since.
+    fn find_members(&mut self) {
+        if self.scope.members.is_empty() && self.narrow_to_small_environment() {
+            self.scope.extent = Extent::Whole;
+            return;
+        }
+        for member in self.census.list_named(&self.search.labels, MAX_SERVICES_OF_TEAM) {
+            self.scope.add_member(member.with_link(Link::HasAlert));
+        }
+        if self.scope.members.is_empty() {
+            self.scope.extent = Extent::Undecided;
+            return;
+        }
+        let ScopeSearch { windows, roles, custom, .. } = self.search;
+        match Listing::load(&mut self.client, *windows, roles.clone(), custom) {
+            Ok(listing) => {
+                self.look_behind_ingress(&listing);
+                self.follow_calls(&listing);
+                self.leave_out_other_backends(&listing);
+            }
+            Err(_) => self.is_incomplete = true,
+        }
+    }
+
+    /// Returns whether the environment is small enough to be read whole. Outside Kubernetes, a large one
+    /// is first narrowed to the targets that have its labels. In Kubernetes, that would lose what the
+    /// kubelet says about a pod, whose own labels it does not repeat.
+    fn narrow_to_small_environment(&mut self) -> bool {
+        let is_small = |census: &Census| census.targets.len() <= MAX_TARGETS_READ_WHOLE;
+        if !is_small(&self.census) && !self.search.labels.contains_key(&self.census.namespace_label)
+        {
+            for place in &mut self.scope.places {
+                place.is_required = self.census.has_label(&place.label, &place.value);
+                self.census.keep_within(std::slice::from_ref(place));
+            }
+        }
+        is_small(&self.census)
+    }
+
+    /// A team may name a service without its namespace, which the scope's selector needs.
+    fn place_chosen_services(&mut self) {
+        for member in std::mem::take(&mut self.scope.members) {
+            let mut placed = Vec::new();
+            if member.namespace.is_none() && self.census.list_in(&member).next().is_none() {
+                let parts = self.census.list_own_stage().map(|target| &target.part);
+                placed.extend(parts.filter(|part| part.service == member.service).cloned());
+            }
+            if placed.is_empty() {
+                placed.push(member);
+            }
+            for member in placed {
+                self.scope.add_member(member);
+            }
+        }
+    }
+
+    /// The label sets that a query returns at the start or the end of the window.
+    fn query_labels(&mut self, text: &str) -> Vec<Series> {
+        let series = self.client.query_range("", text, choose_edges(self.search.windows));
+        self.is_incomplete |= series.is_none();
+        series.unwrap_or_default()
+    }
+
+    /// The values of a label among the series of a selector. The empty value stands for its absence.
+    fn query_values(&mut self, label: &str, selector: &str) -> BTreeSet<String> {
+        let all = self.query_labels(&format!("count by ({label}) ({selector})"));
+        all.into_iter().map(|mut series| series.labels.remove(label).unwrap_or_default()).collect()
+    }
+}
+
+/// Two times, so that a search sees both what the fault has ended and what it has brought.
+fn choose_edges(windows: Windows) -> Range {
+    let end = windows.incident.end.secs();
+    let step = (end - windows.baseline.end.secs()).clamp(1, MAX_RANGE_SECS);
+    Range { start: end - step, end, step }
+}

@@ -1,0 +1,113 @@
+//! Names the services and machines in a scope, by which its log lines and traces are selected.
+
+use super::Surveyor;
+use super::census::Target;
+use crate::changes::fetch::promql::{join_matchers, select};
+use evidence::telemetry::{normalize_service, parse_ip, shorten_instance};
+use ledger::rules::scope::{Contents, Extent, Link, Origin, match_values};
+use std::collections::BTreeSet;
+
+/// The lists must fit into one event, and into a search of the logs.
+const MAX_NAMES: usize = 150;
+
+impl Surveyor<'_> {
+    pub(super) fn measure_contents(&mut self) {
+        let mut contents = self.scope.contents.clone().unwrap_or_default();
+        // The backends were chosen for the members that Inquest had found.
+        if self.scope.origin != Origin::Alert {
+            contents.backend_filter.clear();
+        }
+        contents.service_values = self.list_service_values();
+        for names in list_name_sets(&mut contents) {
+            names.clear();
+        }
+        if self.scope.is_narrow() && self.scope.extent != Extent::Undecided {
+            self.scope.contents = Some(contents.clone());
+            self.name_services_and_hosts(&mut contents);
+            contents.services.extend(self.list_clients_of_alerting());
+            contents.nodes = self.list_nodes();
+        }
+        for names in list_name_sets(&mut contents) {
+            names.remove("");
+            self.is_incomplete |= names.len() > MAX_NAMES;
+            *names = std::mem::take(names).into_iter().take(MAX_NAMES).collect();
+        }
+        contents.is_incomplete = self.is_incomplete;
+        self.scope.contents = Some(contents);
+    }
+
+    /// The census cannot give these, because the kubelet's series lie in other namespaces than its own.
+    fn list_service_values(&mut self) -> BTreeSet<String> {
+        let mut whole = self.scope.members.clone();
+        whole.retain(|member| member.service.is_none());
+        if whole.is_empty() || whole.len() == self.scope.members.len() {
+            return BTreeSet::new();
+        }
+        let selector = format!("{{{}}}", self.select_members(&whole));
+        self.query_values(&self.census.service_label.clone(), &selector)
+    }
+
+    fn name_services_and_hosts(&mut self, contents: &mut Contents) {
+        // Only the source can apply a team's own matchers.
+        let selected = (!self.scope.label_filter.is_empty())
+            .then(|| self.query_values("instance", &select("up", &self.scope.write_matchers())));
+        let mut jobs = BTreeSet::new();
+        for Target { labels, part, names, .. } in &self.census.targets {
+            let instance = labels.get("instance").map_or("", String::as_str);
+            if self.scope.contains(part)
+                && selected.as_ref().is_none_or(|all| all.contains(instance))
+            {
+                contents.services.extend(names.iter().cloned());
+                if part.namespace.is_none() {
+                    contents.hosts.extend(name_host(instance));
+                    jobs.extend(part.service.as_deref());
+                }
+            }
+        }
+        // A team may name a service that only writes logs.
+        let named = self.scope.members.iter().filter_map(|member| member.service.as_deref());
+        contents.services.extend(named.map(normalize_service));
+        if !jobs.is_empty() {
+            let everywhere = select("up", &match_values(&self.census.service_label, jobs));
+            let instances = self.query_values("instance", &everywhere);
+            let hosts = instances.iter().filter_map(|instance| name_host(instance));
+            contents.other_hosts = hosts.filter(|host| !contents.hosts.contains(host)).collect();
+        }
+    }
+
+    /// When a queue or a database has the alert, the logs and deploys of its clients belong to the
+    /// incident. The other clients of one that is merely called do not.
+    fn list_clients_of_alerting(&mut self) -> Vec<String> {
+        let mut alerting = self.scope.members.clone();
+        alerting.retain(|member| member.link == Some(Link::HasAlert));
+        if alerting.is_empty() && self.scope.extent == Extent::Members {
+            return Vec::new();
+        }
+        let calls = self.list_clients_in(&self.select_members(&alerting));
+        let name_client = |written: &str| match self.census.resolve(written, &[]) {
+            Some(client) => Some(normalize_service(client.name())),
+            None => parse_ip(written).is_none().then(|| normalize_service(written)),
+        };
+        calls.iter().filter_map(|call| name_client(&call.caller)).collect()
+    }
+
+    fn list_nodes(&mut self) -> BTreeSet<String> {
+        let namespaces = self.scope.members.iter().filter_map(|member| member.namespace.as_deref());
+        let namespaces = Vec::from_iter(namespaces);
+        if namespaces.is_empty() {
+            return BTreeSet::new();
+        }
+        let matchers =
+            join_matchers(&self.scope.write_environment(), &match_values("namespace", namespaces));
+        self.query_values("node", &select("kube_pod_info", &matchers))
+    }
+}
+
+fn list_name_sets(contents: &mut Contents) -> [&mut BTreeSet<String>; 4] {
+    [&mut contents.services, &mut contents.hosts, &mut contents.other_hosts, &mut contents.nodes]
+}
+
+/// `None` for a probed URL.
+fn name_host(instance: &str) -> Option<String> {
+    (!instance.contains('/')).then(|| shorten_instance(instance).to_owned())
+}

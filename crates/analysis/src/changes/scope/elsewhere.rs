@@ -1,0 +1,162 @@
+//! Counts the changes and alerts outside a scope, so that a person can decide where else to look.
+//!
+//! A scan's search for changes reads hours of every series. These counts read only the latest sample of
+//! each process and workload, so they miss a change that neither starts a process nor edits a Deployment.
+
+use super::{MAX_SERVICES_OF_TEAM, Surveyor};
+use crate::changes::fetch::labels::Labels;
+use crate::changes::fetch::promql::{join_matchers, select};
+use evidence::telemetry::{LabelRole, normalize_service};
+use evidence::time::Micros;
+use ledger::rules::scope::{Extent, Link, Member};
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A change can precede its harm, so the counts begin this long before the window.
+const LEAD_IN_SECS: i64 = 900;
+
+/// A namespace or service that could be added to a scope.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Neighbour {
+    /// Its link is `None` unless it shares a database or a queue with the scope.
+    pub member: Member,
+    pub targets: usize,
+    /// Whether it belongs to staging or the like. Nothing is counted there.
+    pub is_of_other_stage: bool,
+    /// The counts run from this time to the end of the window.
+    pub since: Micros,
+    /// The services that were deployed, scaled or restarted. `None` if they could not be read.
+    pub changed: Option<BTreeSet<String>>,
+    /// The rules that began to fire, and still do. `None` if they could not be read.
+    pub alerts: Option<BTreeSet<String>>,
+}
+
+/// A change or an alert.
+struct Occurrence {
+    part: Member,
+    name: String,
+}
+
+impl Surveyor<'_> {
+    pub(super) fn list_neighbours(&mut self) -> Vec<Neighbour> {
+        let since = self.search.windows.incident.start.plus_secs(-LEAD_IN_SECS);
+        let mut neighbours = self.group_targets_outside(since);
+        if neighbours.iter().all(|neighbour| neighbour.is_of_other_stage) {
+            return neighbours;
+        }
+        let (changes, alerts) = (self.list_changes(since), self.list_alerts(since));
+        for neighbour in neighbours.iter_mut().filter(|neighbour| !neighbour.is_of_other_stage) {
+            let name_own = |all: &Vec<Occurrence>| {
+                let own = all.iter().filter(|one| neighbour.member.contains(&one.part));
+                BTreeSet::from_iter(own.map(|one| one.name.clone()))
+            };
+            neighbour.changed = changes.as_ref().map(name_own);
+            neighbour.alerts = alerts.as_ref().map(name_own);
+        }
+        if self.scope.extent == Extent::Members {
+            self.link_fellow_clients(&mut neighbours);
+        }
+        neighbours.sort_by_key(
+            |Neighbour { member, is_of_other_stage, changed, alerts, .. }| {
+                let count: usize = changed.iter().chain(alerts).map(BTreeSet::len).sum();
+                (*is_of_other_stage, member.link.is_none(), Reverse(count))
+            },
+        );
+        neighbours
+    }
+
+    /// A team's namespace is one neighbour. Every other service is a neighbour of its own.
+    fn group_targets_outside(&self, since: Micros) -> Vec<Neighbour> {
+        let mut namespaces: BTreeMap<Option<&str>, BTreeMap<Option<&str>, usize>> = BTreeMap::new();
+        for part in self.census.targets.iter().map(|target| &target.part) {
+            if !self.scope.contains(part) && !part.name().is_empty() {
+                let services = namespaces.entry(part.namespace.as_deref()).or_default();
+                *services.entry(part.service.as_deref()).or_default() += 1;
+            }
+        }
+        let mut neighbours = Vec::new();
+        for (namespace, mut services) in namespaces {
+            if namespace.is_some() && services.len() <= MAX_SERVICES_OF_TEAM {
+                services = [(None, services.values().sum())].into();
+            }
+            for (service, targets) in services {
+                let member = Member::new(namespace, service);
+                let is_of_other_stage = !self.census.is_of_own_stage(&member);
+                neighbours.push(Neighbour {
+                    member,
+                    targets,
+                    is_of_other_stage,
+                    since,
+                    changed: None,
+                    alerts: None,
+                });
+            }
+        }
+        neighbours
+    }
+
+    fn link_fellow_clients(&mut self, neighbours: &mut [Neighbour]) {
+        for call in self.list_clients_in(&self.scope.write_matchers()) {
+            let likely = Vec::from_iter(call.callee.namespace.as_deref());
+            if let Some(client) = self.census.resolve(&call.caller, &likely)
+                && !self.scope.contains(client)
+                && let Some(neighbour) =
+                    neighbours.iter_mut().find(|one| one.member.contains(client))
+            {
+                neighbour.member.link = Some(Link::Shares(call.callee.name().to_owned()));
+            }
+        }
+    }
+
+    fn list_changes(&mut self, since: Micros) -> Option<Vec<Occurrence>> {
+        let (environment, by) =
+            (self.scope.write_environment(), self.census.write_locating_labels());
+        let starts = select("process_start_time_seconds", &environment);
+        let generations = select("kube_deployment_status_observed_generation", &environment);
+        let (end, since) = (self.search.windows.incident.end.secs(), since.secs());
+        let edited = format!("{generations} > {generations} offset {}s", end - since);
+        let text = format!(
+            "count by ({by}) ({starts} > {since}) or count by (namespace, deployment) ({edited})"
+        );
+        self.query_occurrences(&text, |labels, part| {
+            normalize_service(
+                part.service.as_ref().or(labels.get("deployment")).map_or("", String::as_str),
+            )
+        })
+    }
+
+    fn list_alerts(&mut self, since: Micros) -> Option<Vec<Occurrence>> {
+        let matchers = join_matchers("alertstate=\"firing\"", &self.scope.write_environment());
+        let firing = select("ALERTS", &matchers);
+        let secs = self.search.windows.incident.end.secs() - since.secs();
+        let by = format!(
+            "alertname, {}, {}",
+            self.census.namespace_label,
+            LabelRole::Service.names().join(", ")
+        );
+        let text = format!("count by ({by}) ({firing} unless {firing} offset {secs}s)");
+        self.query_occurrences(&text, |labels, _| {
+            labels.get("alertname").cloned().unwrap_or_default()
+        })
+    }
+
+    fn query_occurrences(
+        &mut self,
+        text: &str,
+        name: fn(&Labels, &Member) -> String,
+    ) -> Option<Vec<Occurrence>> {
+        let mut occurrences = Vec::new();
+        for series in
+            self.client.query_instant("", text, self.search.windows.incident.end.secs())?
+        {
+            let labels = &series.labels;
+            // No namespace is small enough to stand for its service here.
+            let part = self.census.list_named(labels, 0).into_iter().next();
+            if let Some(part) = part.filter(|part| !self.scope.contains(part)) {
+                occurrences.push(Occurrence { name: name(labels, &part), part });
+            }
+        }
+        Some(occurrences)
+    }
+}

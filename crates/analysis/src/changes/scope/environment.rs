@@ -1,0 +1,152 @@
+//! Tells the alert's environment from the others in its source.
+//!
+//! Teams choose the names of these labels, and some mark staging only in the name of a namespace.
+
+use super::census::Census;
+use crate::changes::fetch::labels::Labels;
+use evidence::telemetry::LabelRole;
+use ledger::rules::scope::{Place, Scope};
+use std::collections::BTreeSet;
+
+/// A label with one of these words in its name is a place, as `k8s_cluster` is.
+const PLACE_WORDS: [&str; 9] =
+    ["cluster", "datacenter", "dc", "env", "environment", "region", "site", "stage", "tenant"];
+/// A label with one of these words divides the copies of a service that work together.
+const REPLICA_WORDS: [&str; 16] = [
+    "az",
+    "container",
+    "endpoint",
+    "host",
+    "hostname",
+    "instance",
+    "ip",
+    "namespace",
+    "node",
+    "pod",
+    "rack",
+    "replica",
+    "role",
+    "shard",
+    "version",
+    "zone",
+];
+/// Fewer services may share a label for reasons of their own, as a database and its pooler do.
+const MIN_COPIED_SERVICES: usize = 3;
+const PRODUCTION_WORDS: [&str; 4] = ["prod", "production", "prd", "live"];
+const OTHER_STAGE_WORDS: [&str; 11] = [
+    "staging",
+    "stage",
+    "stg",
+    "dev",
+    "development",
+    "test",
+    "testing",
+    "qa",
+    "uat",
+    "preprod",
+    "sandbox",
+];
+
+/// Adds the alert's labels that name a place under an unusual name.
+pub(super) fn add_places(scope: &mut Scope, census: &Census, alert: &Labels) {
+    for (label, value) in alert {
+        let is_new = scope.places.iter().all(|place| place.label != *label);
+        if is_new && census.has_label(label, value) && is_place(census, label, value) {
+            scope.places.push(Place::new(label, value));
+        }
+    }
+}
+
+fn is_place(census: &Census, label: &str, value: &str) -> bool {
+    let has_word = |words: &[&str]| label.split('_').any(|word| words.contains(&word));
+    // The clients and connectors of a Kafka cluster have other values than its brokers.
+    let is_of_component =
+        LabelRole::Workload.includes(label) || LabelRole::KafkaCluster.includes(label);
+    if is_of_component || has_word(&REPLICA_WORDS) {
+        return false;
+    }
+    has_word(&PLACE_WORDS) || PRODUCTION_WORDS.contains(&value) || has_copies(census, label, value)
+}
+
+/// Whether the same services run again under another value of the label.
+fn has_copies(census: &Census, label: &str, value: &str) -> bool {
+    let (mut here, mut elsewhere) = (BTreeSet::new(), BTreeSet::new());
+    for target in &census.targets {
+        if let Some(own) = target.labels.get(label) {
+            let side = if own == value { &mut here } else { &mut elsewhere };
+            side.insert((&target.part.namespace, &target.part.service));
+        }
+    }
+    here.intersection(&elsewhere).count() >= MIN_COPIED_SERVICES
+}
+
+/// The namespaces that are of another stage than the alert. Only a namespace that is named after another
+/// counts, as `shop-test` beside `shop`, because `load-test` may well be what overloads production.
+pub(super) fn list_other_stages(census: &Census, alert: &Labels) -> BTreeSet<String> {
+    let namespaces = census.list_namespaces();
+    let names = Vec::from_iter(namespaces.iter().map(|namespace| StagedName::parse(namespace)));
+    let own_namespace = alert.get(&census.namespace_label);
+    let own_stage = match own_namespace {
+        Some(namespace) => StagedName::parse(namespace).stage,
+        None => alert.values().map(String::as_str).find(|value| OTHER_STAGE_WORDS.contains(value)),
+    };
+    let is_other = |name: &&StagedName<'_>| {
+        let has_twin = names.iter().any(|twin| twin.stem == name.stem && twin.stage == own_stage);
+        name.stage != own_stage && (has_twin || name.stem.is_empty() && names.len() > 1)
+    };
+    names.iter().filter(is_other).map(|name| name.whole.to_owned()).collect()
+}
+
+struct StagedName<'a> {
+    whole: &'a str,
+    /// The words that name no stage.
+    stem: Vec<&'a str>,
+    /// `None` stands for production.
+    stage: Option<&'a str>,
+}
+
+impl<'a> StagedName<'a> {
+    fn parse(whole: &'a str) -> Self {
+        let mut stem = Vec::from_iter(whole.split(['-', '_']));
+        let stage = stem.iter().copied().find(|word| OTHER_STAGE_WORDS.contains(word));
+        stem.retain(|word| !OTHER_STAGE_WORDS.contains(word) && !PRODUCTION_WORDS.contains(word));
+        Self { whole, stem, stage }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::changes::fetch::labels::parse_labels;
+    use crate::changes::scope::census::tests::take_census;
+
+    #[test]
+    fn a_place_is_known_by_its_name_or_by_the_copies_that_it_divides() {
+        let census = take_census(&[
+            "job=a cell=one zone=x team=red k8s_cluster=eu",
+            "job=b cell=one zone=x team=red",
+            "job=c cell=one zone=x team=blue",
+            "job=a cell=two zone=y team=red",
+            "job=b cell=two zone=y team=red",
+            "job=c cell=two zone=y team=blue",
+        ]);
+        let mut scope = Scope::default();
+        let alert = parse_labels("job=a cell=one zone=x team=red k8s_cluster=eu envoy_cluster=b");
+        add_places(&mut scope, &census, &alert);
+        assert_eq!(scope.places, [Place::new("cell", "one"), Place::new("k8s_cluster", "eu")]);
+    }
+
+    #[test]
+    fn a_namespace_of_another_stage_is_named_after_one_of_the_alerts_stage() {
+        let census = take_census(&[
+            "namespace=shop-prod",
+            "namespace=shop-staging",
+            "namespace=load-test",
+            "namespace=dev",
+            "namespace=data",
+        ]);
+        let list = |alert| Vec::from_iter(list_other_stages(&census, &parse_labels(alert)));
+        assert_eq!(list("namespace=shop-prod"), ["dev", "shop-staging"]);
+        assert_eq!(list("namespace=shop-staging"), ["dev", "shop-prod"]);
+    }
+}

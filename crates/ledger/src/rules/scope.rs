@@ -1,0 +1,220 @@
+//! The part of a shared source that an incident is about.
+//!
+//! One scope selects the incident's metrics, log lines, traces and changes. It has an environment, such
+//! as `cluster="eu-1"`, and on a large source also members within it, such as the namespace `shop` and
+//! the service `postgres`. The first look measures it, unless a team has declared it or a person has
+//! chosen it. It never applies to a query that somebody typed.
+
+mod matchers;
+
+pub use matchers::match_values;
+
+use crate::model::event::{Attribute, Event};
+use crate::model::state::State;
+use evidence::telemetry::LabelRole;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::collections::BTreeSet;
+
+/// A scope is stored, so its JSON must stay readable. The default selects everything.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Scope {
+    pub origin: Origin,
+    pub extent: Extent,
+    /// The cluster, the environment and the like.
+    pub places: Vec<Place>,
+    /// The list is empty unless the extent is [`Extent::Members`].
+    pub members: Vec<Member>,
+    /// Valid PromQL matchers without braces, which a team or a person added.
+    pub label_filter: String,
+    /// A search that a team gave for its log lines. It replaces the selection by members.
+    pub log_filter: String,
+    /// `None` until a source of metrics has been asked what the scope contains.
+    pub contents: Option<Contents>,
+}
+
+/// Who decided on the members. Inquest adds members only to a scope that comes from the alert.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Origin {
+    #[default]
+    Alert,
+    Configuration,
+    /// A coordinator chose it for the alert's rule, in an earlier incident.
+    Remembered,
+    Person,
+}
+
+/// How much of its environment a scope selects.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Extent {
+    #[default]
+    Whole,
+    Members,
+    /// The source is large, and no label says where to look. Scans wait until a person chooses.
+    Undecided,
+}
+
+/// One label of the environment.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Place {
+    pub label: String,
+    pub value: String,
+    /// Whether a series without the label is outside. It usually is not, because an alert also has
+    /// external labels, which the series at its source lack.
+    pub is_required: bool,
+}
+
+/// A whole namespace, one service of a namespace, or a service that has no namespace.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Member {
+    pub namespace: Option<String>,
+    /// A value of the scope's [service label](Scope::service_label).
+    pub service: Option<String>,
+    pub link: Option<Link>,
+}
+
+/// What ties a member to the incident. The text names a service.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Link {
+    HasAlert,
+    CalledBy(String),
+    /// Its failures rose by about as many as those of the ingress that has the alert.
+    FailsWithIngress,
+    /// It is another client of a database or a broker in the scope.
+    Shares(String),
+}
+
+/// What a source of metrics has said about a scope.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Contents {
+    pub source: String,
+    pub namespace_label: String,
+    pub service_label: String,
+    /// The values of the service label in the whole namespaces, if other members are single services.
+    pub service_values: BTreeSet<String>,
+    /// Matchers that leave out the other teams' backends of a shared ingress.
+    pub backend_filter: String,
+    /// The namespaces of other stages that a whole environment leaves out, such as `shop-staging`.
+    pub other_stages: BTreeSet<String>,
+    /// The services inside, and the clients of an alerting broker or database, in normalized form. This
+    /// and the following lists select logs and traces. They are empty if the source is read whole.
+    pub services: BTreeSet<String>,
+    /// The short names of the machines that run those services outside Kubernetes.
+    pub hosts: BTreeSet<String>,
+    /// The machines that run a service of the same name for somebody else.
+    pub other_hosts: BTreeSet<String>,
+    /// The Kubernetes nodes that run the members' pods. The list is empty if they are unknown.
+    pub nodes: BTreeSet<String>,
+    /// Whether a failed query or a limit may have hidden something that belongs inside.
+    pub is_incomplete: bool,
+}
+
+impl Place {
+    pub fn new(label: &str, value: &str) -> Self {
+        Self { label: label.to_owned(), value: value.to_owned(), is_required: false }
+    }
+}
+
+impl Member {
+    pub fn new(namespace: Option<&str>, service: Option<&str>) -> Self {
+        Self {
+            namespace: namespace.map(str::to_owned),
+            service: service.map(str::to_owned),
+            link: None,
+        }
+    }
+
+    pub fn with_link(self, link: Link) -> Self {
+        Self { link: Some(link), ..self }
+    }
+
+    /// The name of its service, or else of its namespace.
+    pub fn name(&self) -> &str {
+        self.service.as_deref().or(self.namespace.as_deref()).unwrap_or_default()
+    }
+
+    /// Whether `other` is this member or a part of it.
+    pub fn contains(&self, other: &Self) -> bool {
+        self.namespace == other.namespace
+            && (self.service.is_none() || self.service == other.service)
+    }
+}
+
+impl Scope {
+    /// The whole environment that these labels name under the usual label names.
+    pub fn of_labels<'a>(labels: impl IntoIterator<Item = (&'a String, &'a String)>) -> Self {
+        let places = labels.into_iter().filter(|(label, value)| {
+            *label != "namespace" && LabelRole::AlertPlace.includes(label) && !value.is_empty()
+        });
+        let places = places.map(|(label, value)| Place::new(label, value)).collect();
+        Self { places, ..Self::default() }
+    }
+
+    pub fn namespace_label(&self) -> &str {
+        self.contents.as_ref().map_or("namespace", |contents| &contents.namespace_label)
+    }
+
+    /// The label that tells the source's services apart.
+    pub fn service_label(&self) -> &str {
+        self.contents.as_ref().map_or("job", |contents| &contents.service_label)
+    }
+
+    /// Whether the scope selects this part of its environment, apart from its label filter.
+    pub fn contains(&self, part: &Member) -> bool {
+        match self.extent {
+            Extent::Whole => (self.contents.as_ref().zip(part.namespace.as_ref()))
+                .is_none_or(|(contents, namespace)| !contents.other_stages.contains(namespace)),
+            Extent::Members => self.members.iter().any(|member| member.contains(part)),
+            Extent::Undecided => false,
+        }
+    }
+
+    /// Whether it leaves out more than the series that name another environment or stage.
+    pub fn is_narrow(&self) -> bool {
+        self.extent == Extent::Members
+            || !self.label_filter.is_empty()
+            || self.places.iter().any(|place| place.is_required)
+    }
+
+    /// Adds a member in place of its parts. Returns `false` if another member already contains it.
+    pub fn add_member(&mut self, member: Member) -> bool {
+        if self.members.iter().any(|known| known.contains(&member)) {
+            return false;
+        }
+        self.members.retain(|known| !member.contains(known));
+        self.members.push(member);
+        self.extent = Extent::Members;
+        true
+    }
+
+    pub fn to_event(&self) -> Event {
+        let value = json!(self).to_string();
+        Event::AttributeSet { item: None, attribute: Attribute::Scope, value, cites: Vec::new() }
+    }
+}
+
+impl State {
+    /// The recorded scope, or else the whole environment that the incident's labels name.
+    pub fn scope(&self) -> Scope {
+        self.find_recorded_scope().unwrap_or_else(|| {
+            Scope::of_labels(self.incident.iter().flat_map(|incident| &incident.labels))
+        })
+    }
+
+    pub fn find_recorded_scope(&self) -> Option<Scope> {
+        serde_json::from_str(self.attribute(None, Attribute::Scope)?).ok()
+    }
+}
