@@ -44,6 +44,11 @@ export function serveWritable(rules) {
   return serve(writeRules, "prometheus", ["rules.yml"], flags);
 }
 
+/** Serves the folder `tsdb` that `create(folder)` writes. Returns `{ url, pid, stop }`. */
+export function serveGenerated(create) {
+  return serve(create);
+}
+
 async function serve(createDatabase, program = "prometheus", ruleFiles = [], moreFlags = []) {
   const folder = await mkdtemp(join(tmpdir(), "inquest-prometheus-"));
   await createDatabase(folder);
@@ -62,6 +67,7 @@ async function serve(createDatabase, program = "prometheus", ruleFiles = [], mor
   });
   return {
     url,
+    pid: server.pid,
     async stop() {
       server.kill();
       await ended;

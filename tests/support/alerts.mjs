@@ -50,7 +50,7 @@ export async function startWatchedSource(context, answer) {
     const result = await source.answer(seen);
     const headers = { "content-type": "application/json" };
     if (typeof result === "number") response.writeHead(result, { "retry-after": "60" }).end();
-    else if (result instanceof Response) response.writeHead(result.status, headers).end(await result.text());
+    else if (result instanceof Response) response.writeHead(result.status, { ...Object.fromEntries(result.headers), ...headers }).end(await result.text());
     else response.writeHead(200, headers).end(JSON.stringify({ status: "success", data: result }));
   });
   context.after(() => server.close());

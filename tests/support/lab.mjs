@@ -11,19 +11,20 @@ import { fileURLToPath } from "node:url";
 /**
  * Serves a recording as `cargo xtask lab` does.
  * @param {string} recording
- * @returns {Promise<{ sources: string, pid?: number, stop: () => Promise<void> }>}
+ * @returns {Promise<{ sources: string, searchUrl: string, pid?: number, stop: () => Promise<void> }>}
  */
 export async function startLab(recording) {
   const folder = await mkdtemp(join(tmpdir(), "inquest-lab-"));
   const cwd = fileURLToPath(new URL("../..", import.meta.url));
   const lab = spawn("cargo", ["run", "--quiet", "--bin", "lab", "--", folder, recording], { cwd, stdio: ["ignore", "pipe", "inherit"] });
   const ended = once(lab, "exit");
-  await new Promise((resolve, reject) => {
-    createInterface({ input: lab.stdout }).on("line", (line) => line.startsWith("Search engine:") && resolve(undefined));
+  const searchUrl = await new Promise((resolve, reject) => {
+    createInterface({ input: lab.stdout }).on("line", (line) => line.startsWith("Search engine:") && resolve(line.split(" ").at(-1)));
     ended.then(() => reject(new Error(`the lab of ${recording} ended before it was ready`)), reject);
   });
   return {
     sources: await readFile(join(folder, "inquest.toml"), "utf8"),
+    searchUrl,
     pid: lab.pid,
     async stop() {
       lab.kill();

@@ -18,6 +18,7 @@ import { measureAlerts, measureFirstPass } from "./alerts.mjs";
 import { measureChanges } from "./changes.mjs";
 import { measureCluster } from "./cluster.mjs";
 import { measureFirstLookCpu } from "./first-look.mjs";
+import { measureCompany } from "./company.mjs";
 import { measureFirstScreen } from "./first-screen.mjs";
 import { measureFollowing } from "./following.mjs";
 import { measureLeadership } from "./leadership.mjs";
@@ -364,7 +365,7 @@ await prometheus.stop();
 const parts = [
   measureCluster, measureMcp, measureWrites, measureNumbers, measureScale, measureHistory, measureReaders, measurePatterns, measureGit,
   measureChanges, measureParsing, measureAlerts, measureFirstPass, measureFirstScreen, measureFollowing, measureLeadership, measureLookback, measureTally, measureTraces,
-  measureFirstLookCpu,
+  measureFirstLookCpu, measureCompany,
 ];
 for (const measure of parts) {
   // One failure must not lose the other figures.

@@ -39,3 +39,10 @@ export async function readCpuSeconds(pids) {
   }
   return ticks / TICKS_PER_SECOND;
 }
+
+/** @type {(pid: number | undefined) => Promise<number>} */
+export async function readPeakMib(pid) {
+  const found = (await readFile(`/proc/${pid}/status`, "utf8")).match(/^VmHWM:\s+(\d+) kB/m);
+  assert.ok(found, "the kernel does not report VmHWM");
+  return Number(found[1]) / 1024;
+}

@@ -1,0 +1,43 @@
+// A scan survives a brief rate limit and a failed search for changes, and the overview says what it could not read.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { answerAsQueue, buildGroup, describeSource, startAlertServer, startWatchedSource } from "../support/alerts.mjs";
+
+const NAMES = ["depth", "up", "process_start_time_seconds", "node_boot_time_seconds", "node_vmstat_oom_kill"];
+const readsSamples = ({ query }) => query.includes('__name__=~"depth"');
+const seeksChanges = ({ query }) => query.startsWith("topk(20,");
+
+/** Runs a first look. `intercept` may answer in place of the source. */
+async function look(context, intercept) {
+  const answer = (request) => (request.path.includes("__name__") ? NAMES : answerAsQueue(request, { __name__: "depth", job: "mail" }));
+  const metrics = await startWatchedSource(context, (request) => intercept(request) ?? answer(request));
+  const server = await startAlertServer(context, describeSource("metrics", "prometheus", metrics, "permits = 1, timeout_secs = 10"));
+  const slug = await server.notify(buildGroup("Backlog"));
+  const { skipped } = await server.waitForEnd(slug);
+  const [{ evidence }] = (await server.api.call(`/incidents/${slug}/analyses/changes`)).scans;
+  const [report] = (await (await server.ada.get(`/i/${slug}/${evidence}/raw`)).text()).split("\n");
+  return { skipped, report: JSON.parse(report), requests: metrics.requests };
+}
+
+test("after a 429, a scan waits as long as the source asks, and goes on", async (context) => {
+  const times = [];
+  const { skipped, report } = await look(context, (request) => {
+    const isFirstRead = readsSamples(request) && times.push(performance.now()) === 1;
+    return isFirstRead ? new Response("", { status: 429, headers: { "retry-after": "2" } }) : undefined;
+  });
+  assert.deepEqual([report.checked, report.stopped, skipped], [1, null, []]);
+  assert.ok(times[1] - times[0] >= 2000, `the scan waited ${times[1] - times[0]} ms`);
+});
+
+test("a source that asks for a longer pause than its timeout gets no further request of the scan", async (context) => {
+  const { report, requests } = await look(context, (request) => (readsSamples(request) ? 429 : undefined));
+  assert.equal(report.stopped.code, "rate_limited");
+  assert.deepEqual([requests.filter(readsSamples).length, requests.filter(seeksChanges).length], [1, 0]);
+});
+
+test("a failed search for changes keeps the measurements", async (context) => {
+  const { skipped, report } = await look(context, (request) => (seeksChanges(request) ? 503 : undefined));
+  assert.deepEqual([report.checked, report.leads.length, report.stopped], [1, 1, null]);
+  assert.match(skipped.join(" "), /scan of metrics is incomplete/);
+});

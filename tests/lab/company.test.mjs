@@ -1,0 +1,48 @@
+// The incidents of rides on sources that staging and other teams share.
+
+import assert from "node:assert/strict";
+import process from "node:process";
+import { after, before, test } from "node:test";
+import { until } from "../browser/desk.mjs";
+import { openFromAlert } from "../browser/recordings.mjs";
+import { launchBrowser } from "../browser/support.mjs";
+import { judgeLeads, serveCompany } from "../support/company.mjs";
+
+const FLAGS = ["--series", "30000", "--lines", "8000", "--deploy-minutes", "3", "--layers", "bulk", "changes", "staging", "shared-database"];
+const LIMIT = { timeout: 240_000 };
+
+let company;
+before(async () => {
+  company = await serveCompany("rides", process.env.LAB_SEARCH, FLAGS);
+}, LIMIT);
+after(() => company?.stop(), LIMIT);
+
+async function open(context, index) {
+  const server = await openFromAlert(company.incidents[index], company.sources);
+  context.after(() => server.stop(), LIMIT);
+  const { state } = await (await server.ada.get(`/i/${server.slug}/state`)).json();
+  const [, recorded] = state.attributes.find(([name]) => name === "scope");
+  return { server, namespaces: JSON.parse(recorded.text).members.map(({ namespace }) => namespace) };
+}
+
+test("an alert of the shared ingress leads to the team that fails, and to its databases", LIMIT, async (context) => {
+  const { server, namespaces } = await open(context, 1);
+  assert.deepEqual(namespaces, ["ingress", "rides", "data"]);
+  const { texts, ...judgement } = await judgeLeads(server, company, 1);
+  assert.deepEqual(judgement, { hasTrigger: true, hasMechanism: true, foreign: [] }, texts.join("\n"));
+});
+
+test("another team's deploy that overloads a shared database is the first place to look next", LIMIT, async (context) => {
+  const { server, namespaces } = await open(context, 0);
+  assert.deepEqual(namespaces, ["rides", "data"]);
+  const { hasMechanism, foreign, texts } = await judgeLeads(server, company, 0);
+  assert.deepEqual({ hasMechanism, foreign }, { hasMechanism: true, foreign: [] }, texts.join("\n"));
+
+  const browser = await launchBrowser();
+  context.after(() => browser.close(), LIMIT);
+  const { page } = await server.open(browser, server.ada, `/i/${server.slug}`);
+  await page.getByText(/^Elsewhere/).click();
+  await page.getByRole("button", { name: /Look there too/ }).first().click();
+  const showsDeploy = async () => (await page.locator(".overview-leads .answer").allInnerTexts()).some((text) => text.includes(company.culprit.service));
+  await until("the other team's deploy", showsDeploy, 120_000);
+});
