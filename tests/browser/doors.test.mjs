@@ -412,6 +412,7 @@ const queries = [
   ["file-links", "evidence=E-1", MEMBERS],
   ["file-text", "evidence=E-1", MEMBERS],
   ["exploration", "evidence=E-1", MEMBERS],
+  ["explorer-scope", "stream=prometheus", MEMBERS],
   ["episode-comparison", "evidence=E-2", MEMBERS.map((status) => (status === 200 ? 422 : status))],
   ["calculation", "evidence=E-2", MEMBERS],
   ["thread-dumps", "", MEMBERS],

@@ -6,9 +6,10 @@ use super::codec::Text;
 use api::error::ApiError;
 use api::explore::{Exploration, Language};
 use api::records::RunStarted;
-use evidence::time::Micros;
-use ledger::id::{CommandId, EvidenceId, Slug};
+use evidence::time::{Micros, Window};
+use ledger::id::{CommandId, EvidenceId, Slug, StreamKey};
 use leptos::prelude::*;
+use serde::{Deserialize, Serialize};
 use server_fn::codec::GetUrl;
 
 /// Starts a task on the result `of`, or else on the search that the other fields describe.
@@ -28,9 +29,9 @@ pub async fn explore(
     #[server(default)] from: String,
     #[server(default)] to: String,
     #[server(default)] question: String,
+    #[server(default)] scoped: bool,
 ) -> Result<RunStarted, ApiError> {
     use api::explore::{ExploreRequest, LogQuery, LogSearch, Scope};
-    use ledger::id::StreamKey;
 
     let (backend, session) = super::request::request_context().await?;
     let (filters, sort) = (parse("the filters", &filters)?, parse("the sort order", &sort)?);
@@ -42,6 +43,7 @@ pub async fn explore(
     let request = ExploreRequest { scope, task: parse("the task", &task)? };
     let explorer = backend.explorer()?;
     match super::request::parse_id(&question)? {
+        question if scoped => explorer.explore_in_scope(&session, &slug, &command_id, request, question).await,
         Some(id) => explorer.explore_for_question(&session, &slug, &command_id, request, id).await,
         None => explorer.explore(&session, &slug, &command_id, request).await,
     }
@@ -64,6 +66,35 @@ pub async fn read_exploration(
     }
     let (query, task) = (parse("the search", &query)?, parse("the task", &task)?);
     explorer.explore_file(&session, &slug, &state, evidence, query, task).await
+}
+
+/// Whether the searches of a stream start within the incident's scope.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct ScopeOffer {
+    pub is_offered: bool,
+    /// The windows of the stream's latest scan, if that read all lines. The links of its leads do so too.
+    pub unscoped_windows: Vec<Window>,
+}
+
+#[server(name = ReadScopeOffer, prefix = "/rpc", endpoint = "explorer-scope", input = GetUrl, output = Text)]
+pub async fn read_scope_offer(slug: Slug, stream: StreamKey) -> Result<ScopeOffer, ApiError> {
+    let (backend, session) = super::request::request_context().await?;
+    let state = backend.load_snapshot(&session, &slug, None).await?.state;
+    let own = state.primary_evidence().rev().filter(|record| record.stream == stream);
+    let mut queries = own.filter_map(|record| record.run()).map(|run| &run.query);
+    let unscoped_windows = queries.find_map(list_unscoped_windows).unwrap_or_default();
+    Ok(ScopeOffer { is_offered: state.scope().is_selective(), unscoped_windows })
+}
+
+/// `None` unless the query is a scan.
+#[cfg(feature = "ssr")]
+fn list_unscoped_windows(query: &evidence::query::Query) -> Option<Vec<Window>> {
+    use api::explore::{Baseline, Task};
+
+    let annotation = query.ask.annotation().filter(|note| note.get("is_ad_hoc").is_none())?;
+    let task = Task::deserialize(annotation.get("task")?).ok()?;
+    let Task::Patterns { baseline: Baseline::Window(baseline) } = task else { return None };
+    Some(if query.ask.is_scoped_exploration() { Vec::new() } else { vec![baseline, query.window] })
 }
 
 /// An empty argument stands for the default.

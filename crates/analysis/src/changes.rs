@@ -34,6 +34,7 @@ mod scope;
 mod view;
 mod word;
 
+pub use crate::traces::list_traced_calls;
 pub use earlier::EarlierSearch;
 pub use fetch::client::{Interruption, Reply, Request, Transport};
 pub use fetch::report::{Report, read_response};
@@ -50,6 +51,7 @@ pub(crate) use find::logs::find_service;
 pub(crate) use word::log_sentence::describe as describe_pattern;
 
 use crate::framework::registry::{Analysis, Context, Source, with_details};
+use crate::framework::scan_scope::resolve_scope;
 use api::analyses::{AnalysisResult, Descriptor, Params, QueryRequest};
 use api::changes::{NAME, SCOPE_OPTION, ScanStatus};
 use api::error::ApiError;
@@ -79,10 +81,13 @@ impl Analysis for ChangesAnalysis {
         request: QueryRequest,
     ) -> Result<Vec<RunStarted>, ApiError> {
         let scan = ScanRequest::resolve(source, &request)?;
+        let scope = resolve_scope(source, &request)?;
         let started = if source.has_metrics() {
             source.submit("", scan.to_query()?).await?
         } else if source.has_language(api::traces::NAME) {
-            crate::traces::submit(source, "", scan.windows).await?
+            crate::traces::submit(source, scan.windows, scope.as_ref()).await?
+        } else if let Some(scope) = &scope {
+            source.compare_logs_within(scan.windows, scope).await?
         } else {
             source.compare_logs(scan.windows).await?
         };

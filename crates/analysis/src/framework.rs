@@ -4,11 +4,12 @@
 //!   queries. [`views`] has the trait of a result with a view of its own.
 //! - [`proofs`] and [`excerpts`] choose the part of a result that is shown beneath a claim.
 //! - [`selection`], [`metric_lookup`], `baseline` and `scan_scope` choose the evidence, the series
-//!   and the windows to analyze.
+//!   and the windows to analyze. `places` finds the environment of a scope in logs and traces.
 
 pub(crate) mod baseline;
 pub mod excerpts;
 pub mod metric_lookup;
+pub(crate) mod places;
 pub mod proofs;
 pub mod registry;
 pub(crate) mod scan_scope;

@@ -38,6 +38,7 @@ mod read;
 pub(crate) mod result_view;
 mod sample;
 mod schema;
+mod scope;
 mod selector;
 pub(crate) mod settings;
 mod stored;
@@ -60,6 +61,7 @@ pub use plan::{Plan, Planner, shrink_sample};
 pub use read::read;
 pub use sample::Sample;
 pub use schema::Schema;
+pub use scope::{LogScope, ScopeSurvey};
 pub use stored::list_supporting;
 pub use windows::find_active_window;
 

@@ -29,12 +29,14 @@ mod peers;
 mod proof;
 mod scan;
 mod scatter;
+mod scope;
 mod signals;
 mod tables;
 mod view;
 mod waterfall;
 
 pub(crate) use scan::list_scans;
+pub use scan::list_traced_calls;
 pub(crate) use view::TracesView;
 
 use crate::framework::proofs::{Wording, find_settings};
@@ -53,12 +55,14 @@ use evidence::formats::limits::SizeLimits;
 use evidence::query::connector::FieldName;
 use evidence::query::{Query, Statement};
 use evidence::time::Window;
-use evidence::traces::{BASELINE_SETTING, MAX_SPANS, Search, Trace};
+use evidence::traces::{BASELINE_SETTING, MAX_SPANS, SERVICES_SETTING, Search, Trace};
 use explanation::Explanation;
 use ledger::id::EvidenceId;
 use ledger::model::state::{Evidence, Progress, State};
 use ledger::proof::{Claim, Proof};
+use ledger::rules::scope::Scope;
 use overview::Selection;
+use scope::SCOPE_SETTING;
 use serde::Serialize;
 use waterfall::{Focus, Layout};
 
@@ -274,10 +278,19 @@ impl Analysis for TraceAnalysis {
 /// Records and queues the search of both windows for "What changed".
 pub(crate) async fn submit(
     source: &dyn Source,
-    text: &str,
     windows: Windows,
+    scope: Option<&Scope>,
 ) -> Result<RunStarted, ApiError> {
-    source.submit("", build_query(source, text, windows, Some(SCAN_TRACES))?).await
+    let mut query = build_query(source, "", windows, Some(SCAN_TRACES))?;
+    if let Some(scope) = scope.filter(|scope| scope.is_selective() && !source.is_replayed())
+        && let Some(search) = query.ask.statement()
+    {
+        let search = (search.try_with(SCOPE_SETTING, scope))
+            .and_then(|search| search.try_with(SERVICES_SETTING, &scope.list_services()))
+            .map_err(|error| refuse("search for traces", error.to_string(), "Change the scope."))?;
+        query.ask = search.into();
+    }
+    source.submit("", query).await
 }
 
 /// Without a number of `traces` for each window, the source's default applies.
@@ -317,6 +330,12 @@ fn find_windows(query: &Query) -> Result<Option<Windows>, ApiError> {
         refuse("show traces", error.to_string(), "Run a new comparison, and retract this search.")
     })?;
     Ok(baseline.map(|baseline| Windows { baseline, incident: query.window }))
+}
+
+/// The scope to which a search was limited. Fails if it cannot be read.
+fn find_scope(query: &Query) -> Result<Option<Scope>, ApiError> {
+    let Some(search) = query.ask.statement_in(NAME) else { return Ok(None) };
+    search.try_get(SCOPE_SETTING).map_err(|error| refuse("show traces", error.to_string(), "Scan again."))
 }
 
 /// The files with traces, and the searches that are neither retracted nor redacted, newest first.

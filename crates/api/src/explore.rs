@@ -49,6 +49,19 @@ pub trait Explorer: Send + Sync {
     ) -> Result<RunStarted, ApiError> {
         Err(ApiError::Missing)
     }
+    /// Like [`explore`](Self::explore), and limits a new search to the incident's scope. A task on an
+    /// earlier result always has the scope of that result. The default is for implementations that
+    /// predate this method.
+    async fn explore_in_scope(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _command_id: &CommandId,
+        _request: ExploreRequest,
+        _question: Option<QuestionId>,
+    ) -> Result<RunStarted, ApiError> {
+        Err(ApiError::Missing)
+    }
     /// Reads a result from the responses in `state`, and sends nothing. `Missing` unless
     /// [`explore`](Self::explore) recorded the evidence.
     async fn read_exploration(

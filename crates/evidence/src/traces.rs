@@ -19,7 +19,7 @@ pub use attributes::SpanAttributes;
 pub use detect::{is_trace_json, resembles_traces};
 pub use probes::is_probe_name;
 pub use reader::TraceReader;
-pub use search::{RESOURCE_PREFIX, Search, SearchReport, parse_id};
+pub use search::{RESOURCE_PREFIX, Search, SearchReport, is_service_among, parse_id};
 pub use tree::{Span, Trace};
 
 use crate::display::shorten;
@@ -31,6 +31,8 @@ use std::ops::Range;
 
 /// The key, among the settings of a search's statement, of a second window to fetch.
 pub const BASELINE_SETTING: &str = "baseline";
+/// The key of the normalized names of the services to which a search of all services is limited.
+pub const SERVICES_SETTING: &str = "services";
 /// The longest name of a service, an operation or an attribute. It is short because many spans can
 /// share one name, and each row of a page or table repeats it.
 pub const MAX_NAME_CHARS: usize = 200;
@@ -221,7 +223,12 @@ impl Traces {
         if *search == Search::default() {
             return 0;
         }
-        let others = self.iter().filter(|trace| !search.matches(trace));
+        self.retain_where(|trace| search.matches(trace))
+    }
+
+    /// Like [`retain`](Self::retain), for any condition.
+    pub fn retain_where(&mut self, keep: impl Fn(&Trace<'_>) -> bool) -> usize {
+        let others = self.iter().filter(|trace| !keep(trace));
         let others: Vec<u128> = others.map(|trace| trace.id).collect();
         self.records.retain(|record| others.binary_search(&record.trace).is_err());
         others.len()

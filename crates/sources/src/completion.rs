@@ -75,9 +75,22 @@ pub(super) async fn complete(
 
 /// The fields of an index as they were last fetched, however long ago. Empty if they never were.
 pub(super) fn recall_fields(target: &Source, index: &str) -> Vec<CompletionItem> {
-    let key = (CompletionRequest::Fields, Scope { index: index.to_owned(), ..Scope::default() });
-    let items = target.with_completions(|cache| cache.get(&key).map(|entry| entry.items.clone()));
+    let items = target.with_completions(|cache| {
+        let lists = cache.iter().filter(|((kind, scope), _)| {
+            *kind == CompletionRequest::Fields && scope.index == index && scope.words.is_empty()
+        });
+        // The list for a window is the one from which searches were built.
+        let latest = lists.max_by_key(|((_, scope), entry)| (scope.range.is_some(), entry.at));
+        latest.map(|(_, entry)| entry.items.clone())
+    });
     items.unwrap_or_default()
+}
+
+/// Widens a window to whole hours, so that similar searches share a cached list.
+pub(super) fn round_outwards(Window { start, end }: Window) -> (Micros, Micros) {
+    const HOUR_SECS: i64 = 3_600;
+    let round_down = |at: Micros| Micros::from_secs(at.secs().div_euclid(HOUR_SECS) * HOUR_SECS);
+    (round_down(start), round_down(end).plus_secs(HOUR_SECS))
 }
 
 pub(super) async fn complete_within(

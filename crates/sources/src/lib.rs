@@ -452,7 +452,25 @@ impl Sources {
         completion::complete(target, &self.0.clock, CompletionRequest::Fields, index).await
     }
 
-    /// The last result of [`complete_fields`](Self::complete_fields), if any. Sends no request.
+    /// Like [`complete_fields`](Self::complete_fields), without the indices that have no documents in
+    /// the window. That works only for the source's own time field.
+    ///
+    /// # Errors
+    /// Why the source could not be asked.
+    pub async fn list_fields_within(
+        &self,
+        source: &str,
+        index: &str,
+        time_field: &str,
+        window: evidence::time::Window,
+    ) -> Result<Vec<CompletionItem>, Reason> {
+        let target = self.target(source).map_err(|refused| refused.reason)?;
+        let range = (target.config.time_field == time_field).then(|| completion::round_outwards(window));
+        let scope = completion::Scope { index: index.to_owned(), range, words: Vec::new() };
+        completion::complete_within(target, &self.0.clock, CompletionRequest::Fields, scope).await
+    }
+
+    /// The fields that were last listed for the index, if any. Sends no request.
     pub fn recall_fields(&self, source: &str, index: &str) -> Vec<CompletionItem> {
         self.find(source).map(|target| completion::recall_fields(target, index)).unwrap_or_default()
     }

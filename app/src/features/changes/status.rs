@@ -138,6 +138,8 @@ pub(super) fn render_gaps(leads: Leads) -> AnyView {
             if let ScanStatus::Stopped(why) = &scan.status {
                 let why = why.trim_end_matches('.');
                 texts.push(format!("The scan of {} stopped: {why}.", scan.source));
+            } else if let Some(gap) = leads.services.read().gaps.get(&scan.source) {
+                texts.push(format!("The scan of {} is incomplete. {gap}", scan.source));
             }
             texts.extend(
                 scan.skipped.iter().filter(|text| text.starts_with(UNHEALTHY_BASELINE)).cloned(),

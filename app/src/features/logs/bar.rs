@@ -43,6 +43,7 @@ pub(crate) fn SearchBar(
                 {hidden("command_id", command_id(&seed, "explore", 0).0)}
                 {hidden("filters", to_json(&search.filters.get_untracked()))}
                 {hidden("sort", to_json(&search.sort.get_untracked()))}
+                {hidden("scoped", search.is_scoped.get_untracked())}
                 {search.purpose.map(|purpose| purpose.render(draft.text))}
                 <QueryControls text range=draft>
                     <SearchOptions search source/>

@@ -47,6 +47,8 @@ pub(super) struct LogContext {
     pub(super) search: Search,
     /// Changes when a later request of the stream starts or ends.
     activity: Memo<Option<Activity>>,
+    /// Whether the result is limited to the incident's scope. `None` until the incident has loaded.
+    is_scoped: Memo<Option<bool>>,
 }
 
 /// The runs of a result's stream, from that result on.
@@ -75,6 +77,9 @@ impl LogContext {
         let activity = Memo::new(move |_| {
             live.with_displayed(|incident| measure_activity(&incident?.state, evidence))
         });
+        let is_scoped = Memo::new(move |_| {
+            live.with_displayed(|incident| Some(incident?.state.find_run(evidence)?.query.ask.is_scoped_exploration()))
+        });
         let preloaded = use_context::<PreloadedLines>().and_then(|preloaded| preloaded.0);
         let preloaded = preloaded.filter(|result| result.evidence == evidence);
         let loaded =
@@ -97,7 +102,7 @@ impl LogContext {
             }
         });
         let can_query = Memo::new(move |_| search.is_file() || (can_write() && stream.can_query()));
-        Self { evidence, subject, result, lines, can_query, cite, search, activity }
+        Self { evidence, subject, result, lines, can_query, cite, search, activity, is_scoped }
     }
 
     /// Makes a finding cite `outcome` for as long as the calling tab is open.
@@ -161,6 +166,9 @@ impl LogContext {
         let query = self.search.file_query.map(|query| query.get_untracked()).or_else(recorded);
         if let Some(mut query) = query {
             change(&mut query);
+            if let Some(is_scoped) = self.is_scoped.get_untracked() {
+                self.search.is_scoped.set(is_scoped);
+            }
             self.search.start(query);
         }
     }

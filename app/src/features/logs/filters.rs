@@ -95,7 +95,26 @@ pub(super) fn FilterRow(search: Search) -> impl IntoView {
         }
         chips
     };
-    view! { <div class="cluster" role="group" aria-label="Filters">{chips} <AddFilter search/></div> }
+    let scope = move || render_scope(search);
+    view! { <div class="cluster" role="group" aria-label="Filters">{scope} {chips} <AddFilter search/></div> }
+}
+
+/// The incident's scope as a chip, or the button that brings it back.
+fn render_scope(search: Search) -> Option<AnyView> {
+    let is_scoped = search.is_scoped.get();
+    let toggle = move || {
+        search.is_scoped.set(!is_scoped);
+        search.submit();
+    };
+    if is_scoped {
+        let label = "Remove filter Incident's scope".to_owned();
+        let remove = render_icon_button(label, Icon::Close, Box::new(toggle));
+        return Some(view! { <span class="filter"><span>"Incident's scope"</span> {remove}</span> }.into_any());
+    }
+    search.offers_scope.then(|| {
+        view! { <button type="button" class="link needs-script" on:click=move |_| toggle()>"Limit to scope"</button> }
+            .into_any()
+    })
 }
 
 /// Its button takes the filters in `removed` out of the search, and runs that again.

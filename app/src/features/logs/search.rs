@@ -66,6 +66,9 @@ pub(crate) struct Search {
     /// The text, language, index and times, as they are typed.
     pub(super) draft: Draft,
     pub(super) filters: RwSignal<Vec<Filter>>,
+    /// Whether the search is limited to the incident's scope, and whether the bar offers that.
+    pub(crate) is_scoped: RwSignal<bool>,
+    pub(super) offers_scope: bool,
     /// The pattern that was opened last.
     pub(super) pattern: RwSignal<OpenPattern>,
     pub(super) sort: RwSignal<Sort>,
@@ -89,6 +92,8 @@ impl Search {
         Self {
             draft: Draft::new(to_fields(&query)),
             filters: RwSignal::new(query.search.filters),
+            is_scoped: RwSignal::new(false),
+            offers_scope: false,
             pattern: RwSignal::default(),
             sort: RwSignal::new(query.search.sort),
             tab: RwSignal::new(Tab::Lines),
@@ -104,6 +109,10 @@ impl Search {
 
     pub(crate) fn with_purpose(self, purpose: Purpose) -> Self {
         Self { purpose: Some(purpose), ..self }
+    }
+
+    pub(crate) fn offering_scope(self, offers_scope: bool) -> Self {
+        Self { offers_scope, ..self }
     }
 
     pub(super) fn in_file() -> Self {
@@ -137,12 +146,13 @@ impl Search {
 
     /// Shows the search of a result that was just expanded. After a search from the bar, the bar
     /// keeps its relative times and whatever has been typed since.
-    pub(crate) fn follow(self, result: EvidenceId, query: LogQuery) {
+    pub(crate) fn follow(self, result: EvidenceId, query: LogQuery, is_scoped: bool) {
         if self.tab.get_untracked() == Tab::Count {
             self.tab.set(Tab::Lines);
         }
         if untrack(|| self.started()) != Some(result) && !self.run.pending.get_untracked() {
             self.put(query);
+            self.is_scoped.set(is_scoped);
         }
     }
 
@@ -209,6 +219,7 @@ impl Search {
                 ("from", &from),
                 ("to", &to),
                 ("question", &question),
+                ("scoped", &self.is_scoped.get_untracked().to_string()),
             ],
             note_run,
         );

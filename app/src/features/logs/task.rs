@@ -98,6 +98,7 @@ impl Subject {
                 blank(),
                 blank(),
                 blank(),
+                false,
             );
             match started.await {
                 Ok(RunStarted::InLine { evidence, .. }) => self.read(evidence).await,

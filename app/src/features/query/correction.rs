@@ -22,7 +22,8 @@ impl Correction {
         let in_explorer = search.and_then(|search| {
             let typed = search.get("text")?.as_str()?;
             let text = find_typed_correction(typed, &fields.text, &corrected)?;
-            Some((text, format!("&explore=1&search={}", Url::escape(&search.to_string()))))
+            let scope = if query.ask.is_scoped_exploration() { "&scope=incident" } else { "" };
+            Some((text, format!("{scope}&explore=1&search={}", Url::escape(&search.to_string()))))
         });
         let (text, explorer_params) = in_explorer.unwrap_or((corrected, String::new()));
         let params = Fields { text: text.clone(), ..fields }.to_url(question);

@@ -1,6 +1,7 @@
 //! Chooses between the log explorer and the query editor, and restores the last search.
 
 use crate::api::codec::from_json;
+use crate::api::explore::ScopeOffer;
 use crate::api::streams::StreamData;
 use crate::features::charts::time_range::extend_to_now;
 use crate::features::logs::{Search, SearchBar, find_any_search, find_search};
@@ -46,6 +47,7 @@ impl Explorer {
         is_recording: bool,
         purpose: Purpose,
         linked_run: LinkedRun,
+        scope: ScopeOffer,
     ) -> Self {
         let expanded = Memo::new(move |_| find_expanded_search(&data.read()));
         let history = data.read_untracked().workspace.history.clone();
@@ -66,19 +68,28 @@ impl Explorer {
         };
         let last = linked
             .get_untracked()
-            .or_else(|| expanded.get_untracked().map(|(_, query)| resume(query)))
+            .or_else(|| expanded.get_untracked().map(|shown| resume(shown.query)))
             .or_else(|| own().find_map(find_any_search).map(resume));
-        let search = Search::new(last.unwrap_or_default()).with_purpose(purpose);
+        let search = Search::new(last.unwrap_or_default()).with_purpose(purpose).offering_scope(scope.is_offered);
+        let is_scoped = (linked.get_untracked())
+            .map(|query| is_link_scoped(&url.read_untracked(), &query, &scope))
+            .or_else(|| expanded.get_untracked().map(|shown| shown.is_scoped))
+            .or_else(|| {
+                let resumed = own().find(|query| find_any_search(query).is_some());
+                resumed.map(|query| query.ask.is_scoped_exploration())
+            });
+        search.is_scoped.set(is_scoped.unwrap_or(scope.is_offered));
         provide_context(search);
         effect(move |has_run: Option<()>| {
-            if let (Some((id, query)), Some(())) = (expanded.get(), has_run) {
-                search.follow(id, resume(query));
+            if let (Some(shown), Some(())) = (expanded.get(), has_run) {
+                search.follow(shown.id, resume(shown.query), shown.is_scoped);
             }
         });
         let stream = expect_context::<StreamContext>();
         effect(move |has_run: Option<()>| {
             let Some(query) = linked.get() else { return };
             if take_run_request(&query.search.text) && untrack(|| stream.can_query()) {
+                search.is_scoped.set(is_link_scoped(&url.get_untracked(), &query, &scope));
                 // When the page opens, the bar has the search already, and a default time range.
                 untrack(|| if has_run.is_some() { search.start(query) } else { search.submit() });
                 linked_run.wait_for(search.submission());
@@ -142,6 +153,16 @@ fn find_linked_search(url: &str) -> Option<LogQuery> {
     (!search.text.is_empty()).then_some(LogQuery { search, from, to })
 }
 
+/// Whether a link asks for the incident's scope, or for that of the scan which gave its lead.
+fn is_link_scoped(url: &str, query: &LogQuery, scope: &ScopeOffer) -> bool {
+    let mut unscoped_ends = scope.unscoped_windows.iter().map(|window| Fields::of_window(*window).to);
+    match find_param(url, "scope").as_deref() {
+        Some("incident") => scope.is_offered,
+        Some("scan") => scope.is_offered && unscoped_ends.all(|end| end != query.to),
+        _ => false,
+    }
+}
+
 /// Points the URL at the new result, so that the page can be reloaded and shared.
 fn link_after_search(search: Search) {
     let (url, navigate) = (use_location().search, use_navigate());
@@ -149,7 +170,7 @@ fn link_after_search(search: Search) {
         let Some(evidence) = search.started() else { return };
         let url = url.get_untracked();
         let is_current = |pair: &&str| {
-            !["language", "text", "from", "to", "search", "q"]
+            !["language", "text", "from", "to", "search", "scope", "q"]
                 .contains(&pair.split('=').next().unwrap_or_default())
         };
         let kept: Vec<_> = url.split('&').filter(is_current).collect();
@@ -165,8 +186,16 @@ fn link_after_search(search: Search) {
     });
 }
 
-fn find_expanded_search(data: &StreamData) -> Option<(EvidenceId, LogQuery)> {
+#[derive(Clone, PartialEq)]
+struct ExpandedSearch {
+    id: EvidenceId,
+    query: LogQuery,
+    is_scoped: bool,
+}
+
+fn find_expanded_search(data: &StreamData) -> Option<ExpandedSearch> {
     let (record, _) = data.expanded.as_ref()?;
     let EvidenceBody::Run(run) = &record.body else { return None };
-    Some((record.id, find_search(&run.query)?))
+    let is_scoped = run.query.ask.is_scoped_exploration();
+    Some(ExpandedSearch { id: record.id, query: find_search(&run.query)?, is_scoped })
 }

@@ -5,6 +5,7 @@ use super::explorer::{Explorer, has_explorer};
 use super::header::StreamHeader;
 use super::rail::{RailToggle, StreamRail};
 use super::restriction::follow_restriction;
+use crate::api::explore::{ScopeOffer, read_scope_offer};
 use crate::api::read::read_paste;
 use crate::api::restrictions::read_restriction;
 use crate::api::streams::{StreamData, StreamSelection, read_workspace};
@@ -72,6 +73,7 @@ struct Loaded {
     lines: PreloadedLines,
     restriction: SourceRestriction,
     tool_form: Option<ToolForm>,
+    scope: ScopeOffer,
 }
 
 async fn load(
@@ -93,10 +95,11 @@ async fn load(
     let warnings = PreloadedWarnings::load(&slug, expanded).await;
     let lines = PreloadedLines::load(&slug, expanded, at).await;
     let tool_form = preload_tool_form(&frame, &data.workspace.card, &search).await;
+    let scope = preload_scope_offer(&frame, &data.workspace.card).await.unwrap_or_default();
     let restriction = read_restriction(slug, data.workspace.card.key.clone()).await?;
     Ok(Page {
         frame,
-        view: Loaded { data, examples, paste, results, warnings, lines, restriction, tool_form },
+        view: Loaded { data, examples, paste, results, warnings, lines, restriction, tool_form, scope },
     })
 }
 
@@ -110,6 +113,15 @@ async fn preload_tool_form(frame: &Frame, card: &StreamCard, search: &str) -> Op
     read_tool_form(frame.slug.clone(), card.key.clone(), text).await.ok()
 }
 
+/// `None` unless the stream has a live source of logs.
+async fn preload_scope_offer(frame: &Frame, card: &StreamCard) -> Option<ScopeOffer> {
+    let source = frame.sources.iter().find(|source| Some(&source.name) == card.source.as_ref())?;
+    if !has_explorer(&source.describe(), &[]) {
+        return None;
+    }
+    read_scope_offer(frame.slug.clone(), card.key.clone()).await.ok()
+}
+
 fn parse_selection(stream: StreamKey, query: &ParamsMap) -> StreamSelection {
     let number = |name| query.get_str(name)?.parse().ok();
     let evidence = query.get_str("e").and_then(|id| id.parse().ok());
@@ -117,7 +129,7 @@ fn parse_selection(stream: StreamKey, query: &ParamsMap) -> StreamSelection {
 }
 
 fn render(page: PageContext, loaded: Loaded) -> AnyView {
-    let Loaded { data, examples, paste, results, warnings, lines, restriction, tool_form } = loaded;
+    let Loaded { data, examples, paste, results, warnings, lines, restriction, tool_form, scope } = loaded;
     let initial = data.workspace.card.clone();
     let code_links = CodeLinks::new(page, initial.key.clone(), None);
     let (data, selected) = follow_stream(page, data, code_links);
@@ -151,7 +163,7 @@ fn render(page: PageContext, loaded: Loaded) -> AnyView {
     let explorer =
         source.filter(|source| has_explorer(&source.read_untracked(), &examples)).map(|source| {
             let is_recording = source.read_untracked().recording;
-            Explorer::new(page, data, is_recording, purpose, linked_run)
+            Explorer::new(page, data, is_recording, purpose, linked_run, scope)
         });
     let editor = move || match (access.get(), source) {
         (QueryAccess::Runs, Some(source)) if can_write.get() => match explorer {

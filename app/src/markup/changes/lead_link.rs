@@ -21,7 +21,7 @@ impl LeadLink {
             Target::Query { stream, kind, text, window } => {
                 let (language, view) = match kind {
                     ScanKind::Metrics => ("promql", ""),
-                    ScanKind::Logs => ("kql", "&explore=1"),
+                    ScanKind::Logs => ("kql", "&scope=scan&explore=1"),
                 };
                 let language = language.to_owned();
                 let fields = Fields { language, text, ..Fields::of_window(window) };

@@ -14,6 +14,7 @@ use super::relate::{self, Origin, Viewpoint};
 use crate::add_specialist_answers;
 use crate::framework::registry::Context;
 use crate::framework::scan_scope::choose_default;
+use crate::log_explorer::LogScope;
 use api::changes::{
     ChangesView, Event, Instance, InterpretationSummary, MetricLead, Scan, ScanKind, ScanStatus,
     ServicesView, Signal, Target, Windows,
@@ -66,12 +67,17 @@ pub(super) async fn build(context: &dyn Context) -> Result<Details, ApiError> {
     let mut messages = logs::Messages::default();
     let hosts = Hosts::new(&found.instances, &found.signals);
     for scan in scans.iter_mut().filter(|scan| scan.kind == ScanKind::Logs) {
+        let scope = LogScope::of_result(state, scan.evidence);
         let settings =
-            logs::add_leads(context, scan, &mut view, &mut messages, &found.instances).await?;
+            logs::add_leads(context, scan, &scope, &mut view, &mut messages, &found.instances).await?;
         found.events.extend(settings);
         cluster::add_changes(context, scan, &found.instances, &mut found.events).await;
+        if !matches!(scan.status, ScanStatus::Stopped(_)) {
+            found.gaps.extend(scope.describe_gap().map(|gap| (scan.source.clone(), gap)));
+        }
     }
     let traces = crate::traces::list_scans(context).await?;
+    found.gaps.extend(traces.gaps);
     found.signals.extend(traces.signals);
     found.instances.extend(traces.instances);
     // A sentence can quote a span's error message, or a label that holds a URL.

@@ -5,6 +5,7 @@
 
 use super::filter::is_whole_index;
 use super::kubernetes::Topic;
+use super::scope::LogScope;
 use crate::logs::patterns::Grouping;
 use api::explore::{Baseline, Filter, Language, LineRef, LogSearch, Selection, Sort, Task};
 use evidence::query::explore::ANNOTATION_KEY;
@@ -48,6 +49,9 @@ pub(super) struct Annotation {
     /// Set for a scan's search for Kubernetes events, announced changes or first lines.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster_topic: Option<Topic>,
+    /// Set for a result within the incident's scope. Its other parts need the room for their patterns.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub scope: Option<LogScope>,
 }
 
 /// The role of a request in its task.
@@ -106,6 +110,19 @@ impl Annotation {
 
     pub fn for_cluster(self, topic: Topic) -> Self {
         Self { title: topic.title().to_owned(), cluster_topic: Some(topic), ..self }
+    }
+
+    pub fn set_scope(&mut self, scope: &LogScope) {
+        let ignores_search = matches!(
+            self.task,
+            Task::Surrounding { .. } | Task::Trace { .. } | Task::Complete { .. } | Task::Indices
+        );
+        if self.part.is_result() && !ignores_search {
+            self.scope = Some(scope.clone());
+            if scope.is_selective() {
+                self.title.push_str(" in the incident's scope");
+            }
+        }
     }
 
     /// `None` unless the explorer made the query.

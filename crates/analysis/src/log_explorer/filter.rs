@@ -22,9 +22,12 @@ pub(super) fn is_whole_index(search: &LogSearch) -> bool {
     search.text.trim().is_empty() && search.filters.is_empty()
 }
 
-/// The clause that selects the lines of a search.
+/// The clause that selects the lines of a search, within the schema's scope.
 pub(super) fn build_query(search: &LogSearch, schema: &Schema) -> Result<Value, String> {
     let mut clauses = Vec::new();
+    if let Some(scope) = schema.find_selection() {
+        clauses.push(scope.to_dsl(&search.time_field)?);
+    }
     if !search.text.trim().is_empty() {
         clauses.push(translate_text(search)?);
     }

@@ -11,12 +11,14 @@ mod announcement;
 mod record;
 
 pub(crate) use announcement::{DEPLOY_PHRASES, EXIT_PHRASES};
+pub(super) use record::list_object_fields;
 pub(crate) use record::{ClusterEvent, Object, Reason};
 
 use super::annotation::{Annotation, Part};
 use super::filter::build_query;
 use super::plan::Planner;
 use super::schema::{FieldType, Schema};
+use super::scope::LogScope;
 use super::settings::LOOKBACKS_SECS;
 use super::stored::{find_annotation, load_page};
 use crate::framework::registry::EvidenceStore;
@@ -75,6 +77,7 @@ pub(crate) struct ClusterLines {
     pub declared: Vec<LogLine>,
     pub announced: Vec<LogLine>,
     pub roles: Roles,
+    pub scope: LogScope,
     /// One sentence for each request that failed or filled its page.
     pub gaps: Vec<String>,
 }
@@ -84,7 +87,7 @@ pub(crate) async fn load_cluster_lines(
     scan: EvidenceId,
 ) -> ClusterLines {
     let state = store.state();
-    let mut found = ClusterLines::default();
+    let mut found = ClusterLines { scope: LogScope::of_result(state, scan), ..ClusterLines::default() };
     for (id, _) in state.run_links.iter().filter(|(_, link)| *link == RunLink::ProbeOf(scan)) {
         let Some(Annotation { cluster_topic: Some(topic), roles, unknown_fields, .. }) =
             find_annotation(state, *id)
@@ -127,6 +130,10 @@ impl ClusterLines {
             match topic {
                 Topic::Declared => self.declared = lines,
                 Topic::Announced => self.announced = lines,
+                Topic::Unparsed => {
+                    let events = lines.iter().rev().filter_map(ClusterEvent::read);
+                    self.events.extend(events.filter(|event| self.scope.has_event_namespace(&event.namespace)));
+                }
                 _ => self.events.extend(lines.iter().rev().filter_map(ClusterEvent::read)),
             }
         }
@@ -155,9 +162,16 @@ impl Planner<'_> {
 
     fn plan_topics(&self, searches: &[(Topic, String)]) -> Vec<Vec<Query>> {
         let list_forms = |(topic, text): &(Topic, String)| -> Vec<Query> {
+            let scope = self.schema.scope.as_ref().map(|scope| match topic {
+                Topic::Announced | Topic::Declared => scope.with_mentions(self.schema),
+                Topic::Unparsed => scope.with_unparsed_events(self.schema),
+                _ => scope.clone(),
+            });
+            let schema = self.schema.clone().with_scope(scope);
+            let planner = Planner { schema: &schema, ..*self };
             let request = |secs: &i64| {
                 let window = Window { start: self.window.start.plus_secs(-secs), ..self.window };
-                self.request_topic(*topic, text, window)
+                planner.request_topic(*topic, text, window)
             };
             LOOKBACKS_SECS.iter().filter_map(request).collect()
         };
@@ -192,12 +206,7 @@ fn find_service_field(schema: &Schema) -> Option<String> {
 /// The KQL for each topic of events that the index may hold.
 fn write_event_searches(schema: &Schema) -> Vec<(Topic, String)> {
     let mut fields: Vec<String> = schema.list_names().flat_map(record::name_reason_field).collect();
-    // The mapping does not list the members of a flattened field, such as OpenTelemetry's body.
-    for name in schema.list_names().filter(|name| name.to_lowercase().starts_with("body")) {
-        if schema.list_types(name).iter().any(|written| written.starts_with("flat")) {
-            fields.extend([format!("{name}.reason"), format!("{name}.object.reason")]);
-        }
-    }
+    fields.extend(record::list_flattened_prefixes(schema).map(|prefix| prefix + "reason"));
     fields.truncate(MAX_FIELDS);
     let join = |topics: &[Topic]| {
         let reasons = record::REASONS.iter().filter(|(_, _, topic)| topics.contains(topic));

@@ -8,6 +8,7 @@
 
 use super::filter::fits_keyword_form;
 use super::schema::{FieldType, Schema};
+use super::scope::LogScope;
 use api::explore::{Condition, Filter, Language, LogSearch};
 use evidence::import::paste::is_distinctly_kql;
 use evidence::telemetry::FieldRole;
@@ -49,7 +50,8 @@ impl QueryWriter {
             return None;
         }
         let of_search = self.search.filters.iter().map(|filter| self.write_exactly(filter));
-        let conditions = of_search.chain(conditions).collect::<Vec<_>>().join(" and ");
+        let of_scope = self.schema.find_selection().map(LogScope::to_kql);
+        let conditions = of_search.chain(conditions).chain(of_scope).collect::<Vec<_>>().join(" and ");
         let text = self.search.text.trim();
         if text.is_empty() {
             return Some(conditions);

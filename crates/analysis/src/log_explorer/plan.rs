@@ -168,13 +168,16 @@ impl Planner<'_> {
     ) -> Query {
         let LogSearch { text, time_field, language, filters, .. } = self.search;
         annotation.roles.clone_from(&self.schema.roles);
+        if let Some(scope) = &self.schema.scope {
+            annotation.set_scope(scope);
+        }
         if let Ok(query) = build_query(self.search, self.schema) {
             annotation.unknown_fields = self.schema.list_unknown_fields(&query);
         }
         let mut entries = Map::new();
         // A search that is nothing but KQL is shown, checked for traps and diagnosed as KQL.
         let is_kql = *language == Language::Kql && filters.is_empty() && !text.trim().is_empty();
-        if is_kql && annotation.task == Task::Lines {
+        if is_kql && annotation.task == Task::Lines && self.schema.find_selection().is_none() {
             entries.insert(evidence::query::kql::TEXT_KEY.to_owned(), json!(text));
         }
         if let Value::Object(body) = body {

@@ -9,6 +9,7 @@ mod patterns;
 
 use super::annotation::{Annotation, Part};
 use super::sample::Sample;
+use super::scope::LogScope;
 use super::stored::{Loaded, find_annotation, find_part, list_supporting, load, load_sample};
 use super::values::{read_values, tabulate};
 use crate::framework::registry::EvidenceStore;
@@ -83,7 +84,8 @@ impl<'a> Reader<'a> {
         let query = &store.state().find_run(id)?.query;
         let annotation = Annotation::find(query)?;
         let unknown = annotation.unknown_fields.iter();
-        let notices = unknown.map(|field| describe_unknown(field)).collect();
+        let gap = annotation.scope.as_ref().and_then(LogScope::describe_gap);
+        let notices = unknown.map(|field| describe_unknown(field)).chain(gap).collect();
         let status = Status::Complete;
         Some(Self { store, id, window: query.window, annotation, notices, status })
     }

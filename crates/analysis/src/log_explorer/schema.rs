@@ -1,5 +1,6 @@
 //! What the mapping of an index says about its fields.
 
+use super::scope::LogScope;
 use evidence::responses::elasticsearch::fields;
 use evidence::telemetry::{FieldRole, Roles};
 use serde_json::Value;
@@ -12,6 +13,8 @@ pub struct Schema {
     types: BTreeMap<String, Vec<String>>,
     /// The names that the source's configuration gives to roles.
     pub(super) roles: Roles,
+    /// The part of the index to which every search is limited, as by a filtered alias.
+    pub(super) scope: Option<LogScope>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,13 +53,24 @@ impl Schema {
         }
         // The source lists them in no fixed order.
         types.values_mut().for_each(|written| written.sort());
-        Self { types, roles: Roles::default() }
+        Self { types, ..Self::default() }
     }
 
     /// Adds the names that the source's configuration gives to roles.
     #[must_use]
     pub fn with_roles(self, roles: Roles) -> Self {
         Self { roles, ..self }
+    }
+
+    /// Limits the searches that are built with this schema to an incident's scope.
+    #[must_use]
+    pub fn with_scope(self, scope: Option<LogScope>) -> Self {
+        Self { scope, ..self }
+    }
+
+    /// The scope, unless it selects all lines.
+    pub(super) fn find_selection(&self) -> Option<&LogScope> {
+        self.scope.as_ref().filter(|scope| scope.is_selective())
     }
 
     pub(super) fn list_names(&self) -> impl Iterator<Item = &str> {

@@ -1,6 +1,7 @@
 //! Loads the traces of a search or a file.
 
-use super::{find_windows, is_search};
+use super::scope::{Boundary, narrow};
+use super::{find_scope, find_windows, is_search};
 use crate::files::spans::read_traces;
 use crate::framework::registry::{EvidenceStore, refuse};
 use crate::framework::selection::find_impact;
@@ -21,6 +22,7 @@ pub(super) struct Dataset {
     pub extent: Window,
     /// What to compare, unless nothing says when the trouble began.
     pub windows: Option<Windows>,
+    pub boundary: Boundary,
 }
 
 impl Dataset {
@@ -30,15 +32,17 @@ impl Dataset {
         let search: Search =
             query.and_then(|query| query.ask.text().parse().ok()).unwrap_or_default();
         let conditions = search.clone();
-        let read = move |body: &mut dyn Read| -> io::Result<Traces> {
+        let scope = query.map(find_scope).transpose()?.flatten();
+        let read = move |body: &mut dyn Read| -> io::Result<(Traces, Boundary)> {
             let options = Options::default();
             let mut input = Input::open(body, &options)?;
             let mut traces = read_traces(&mut input)?;
             traces.missing.extend(input.describe_losses());
             traces.retain(&conditions);
-            Ok(traces)
+            let boundary = scope.as_ref().map(|scope| narrow(&mut traces, scope));
+            Ok((traces, boundary.unwrap_or_default()))
         };
-        let traces = store.scan(id, read).await?;
+        let (traces, boundary) = store.scan(id, read).await?;
         let searched = query.filter(|query| !query.ask.is_timeless()).map(|query| query.window);
         let extent = searched.or(traces.find_window()).or(query.map(|query| query.window));
         let is_search_or_file = is_search(record) || query.is_none();
@@ -62,7 +66,7 @@ impl Dataset {
             impact.filter(|impact| extent.start < impact.start && impact.start < extent.end);
         let at_onset = impact.map(|impact| split(extent, impact.start, impact.end.min(extent.end)));
         let windows = stated.or(at_onset);
-        Ok(Self { id, traces, search, extent, windows })
+        Ok(Self { id, traces, search, extent, windows, boundary })
     }
 
     pub fn find_only_trace(&self) -> Option<Trace<'_>> {

@@ -3,16 +3,20 @@
 #[cfg(test)]
 mod tests;
 
+use super::calls::Target;
+use super::compare::Row;
 use super::dataset::Dataset;
 use super::find_windows;
 use super::headline::describe_change;
 use super::overview::Selection;
+use super::scope::{Boundary, NOT_NARROWED};
 use super::signals::list_signals;
 use crate::framework::registry::{Builder, Context, Shared};
 use api::changes::{Comparison, Instance, ScanStatus, Signal, Windows};
 use api::error::ApiError;
 use api::traces::{Change, NAME};
 use ledger::model::state::{Evidence, Progress, Run};
+use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
 /// Comparisons with conditions of their own are not scans.
@@ -23,6 +27,9 @@ pub(crate) struct TraceScans {
     pub comparisons: Vec<Comparison>,
     pub signals: Vec<Signal>,
     pub instances: Vec<Instance>,
+    /// By source, why its scan says nothing about the scope.
+    pub gaps: BTreeMap<String, String>,
+    calls_outside: BTreeMap<String, String>,
 }
 
 /// What one scan found.
@@ -32,6 +39,15 @@ struct Outcome {
     coverage: String,
     signals: Vec<Signal>,
     instances: Vec<Instance>,
+    boundary: Boundary,
+}
+
+/// By the name or address of each callee outside the scope of the latest scans of traces, its caller.
+///
+/// # Errors
+/// If a stored scan cannot be read.
+pub async fn list_traced_calls(context: &dyn Context) -> Result<BTreeMap<String, String>, ApiError> {
+    Ok(list_scans(context).await?.calls_outside)
 }
 
 pub(crate) async fn list_scans(context: &dyn Context) -> Result<TraceScans, ApiError> {
@@ -56,6 +72,10 @@ pub(crate) async fn list_scans(context: &dyn Context) -> Result<TraceScans, ApiE
         };
         scans.signals.extend(outcome.signals);
         scans.instances.extend(outcome.instances);
+        scans.calls_outside.extend(outcome.boundary.calls);
+        if outcome.boundary.is_unknown {
+            scans.gaps.insert(run.source.clone(), NOT_NARROWED.to_owned());
+        }
         scans.comparisons.push(Comparison {
             evidence: record.id,
             stream: record.stream.clone(),
@@ -106,7 +126,7 @@ async fn compare_once(context: &dyn Context, record: &Evidence) -> Result<Outcom
 
 impl Outcome {
     fn empty(status: ScanStatus) -> Self {
-        Self { status, coverage: String::new(), signals: Vec::new(), instances: Vec::new() }
+        Self { status, coverage: String::new(), signals: Vec::new(), instances: Vec::new(), boundary: Boundary::default() }
     }
 
     fn stopped(why: &str) -> Self {
@@ -116,7 +136,14 @@ impl Outcome {
     /// A search that stopped early keeps the signals of the traces that it has.
     fn compare(dataset: &Dataset) -> Self {
         let comparison = Selection::of(dataset).compare(dataset, None);
-        let rows = &comparison.ranking.rows;
+        let is_inside = |service: &String| !dataset.boundary.outsiders.contains(service);
+        // A database has no spans of its own, so it belongs to whoever calls it.
+        let concerns_scope = |row: &&Row| {
+            let is_peer = matches!(row.target, Target::External | Target::Database);
+            row.callers.iter().any(|caller| is_inside(&caller.service))
+                || is_inside(&row.service) && (!is_peer || row.callers.is_empty())
+        };
+        let rows = Vec::from_iter(comparison.ranking.rows.iter().filter(concerns_scope));
         let has_enough_data = comparison.ranking.has_enough_data;
         let mut outcome = match &dataset.traces.report.stopped {
             Some(why) => Self::stopped(why),
@@ -125,7 +152,7 @@ impl Outcome {
         };
         // An unconfirmed slowdown may get no row on the page, so the coverage names it.
         let unconfirmed =
-            rows.first().filter(|row| row.operation.change == Some(Change::Unconfirmed));
+            rows.first().copied().filter(|row| row.operation.change == Some(Change::Unconfirmed));
         let mut sentences = vec![comparison.coverage];
         sentences.extend(comparison.warnings);
         sentences.extend(unconfirmed.and_then(describe_change));
@@ -133,7 +160,10 @@ impl Outcome {
         if has_enough_data {
             outcome.signals = rows.iter().flat_map(|row| list_signals(dataset.id, row)).collect();
             outcome.instances = comparison.ranking.instances;
+            outcome.signals.retain(|signal| is_inside(&signal.service));
+            outcome.instances.retain(|instance| is_inside(&instance.service));
         }
+        outcome.boundary = dataset.boundary.clone();
         outcome
     }
 }

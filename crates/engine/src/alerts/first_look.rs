@@ -17,6 +17,7 @@
 mod kafka;
 mod playbooks;
 mod scope;
+mod traced_calls;
 
 use super::ending::Omissions;
 use super::lanes::Lanes;
@@ -221,8 +222,12 @@ impl FirstLook {
         };
         let history = history.boxed().shared();
         let kafka = async { self.analyze_kafka(windows.clone().await).await };
+        let all_scans = async {
+            join_all(scans.clone()).await;
+            self.follow_traced_calls(windows.clone().await).await;
+        };
         tokio::select! {
-            _ = join(kafka.boxed(), join_all(scans.clone())) => {}
+            _ = join(kafka.boxed(), all_scans.boxed()) => {}
             _ = join(history.clone(), self.keep_publishing_leads()) => {}
         }
         let rest = async {

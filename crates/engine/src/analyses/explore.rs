@@ -3,13 +3,14 @@
 
 mod job;
 mod scan;
+mod scope;
 
 use crate::parsing::{StoredEvidence, hold_memory, require_reads};
 use crate::queries::runs::source_of;
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use analysis::log_explorer;
+use analysis::log_explorer::{self, LogScope};
 use api::backend::Session;
 use api::error::ApiError;
 use api::explore::{Exploration, ExploreRequest, Explorer, LogQuery, LogSearch, Scope, Task};
@@ -33,7 +34,7 @@ impl Explorer for Engine {
         command_id: &CommandId,
         request: ExploreRequest,
     ) -> Result<RunStarted, ApiError> {
-        self.start_task(session, slug, command_id, request, None).await
+        self.start_task(session, slug, command_id, request, None, false).await
     }
 
     async fn explore_for_question(
@@ -44,7 +45,18 @@ impl Explorer for Engine {
         request: ExploreRequest,
         question: QuestionId,
     ) -> Result<RunStarted, ApiError> {
-        self.start_task(session, slug, command_id, request, Some(question)).await
+        self.start_task(session, slug, command_id, request, Some(question), false).await
+    }
+
+    async fn explore_in_scope(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: &CommandId,
+        request: ExploreRequest,
+        question: Option<QuestionId>,
+    ) -> Result<RunStarted, ApiError> {
+        self.start_task(session, slug, command_id, request, question, true).await
     }
 
     async fn read_exploration(
@@ -84,6 +96,7 @@ impl Engine {
         command_id: &CommandId,
         ExploreRequest { scope, task }: ExploreRequest,
         question: Option<QuestionId>,
+        is_scoped: bool,
     ) -> Result<RunStarted, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         let actor = signed_in(session)?.actor.clone();
@@ -93,10 +106,11 @@ impl Engine {
         };
         self.authorize_lookup(&state, &actor, &stream).await?;
         let source = source_of(&state, &stream)?;
-        let request = match scope {
+        let needs_scope = is_scoped && matches!(scope, Scope::Stream(..));
+        let mut request = match scope {
             Scope::Stream(_, query) => {
                 let (search, window) = self.resolve_log_query(session, &state, &source, query)?;
-                TaskRequest { task, search, window, parent: None }
+                TaskRequest { task, search, window, parent: None, scope: None }
             }
             Scope::Result(id) => apply_to_result(&state, id, task)?,
         };
@@ -111,6 +125,9 @@ impl Engine {
             is_scan: false,
             question,
         };
+        if needs_scope {
+            request.scope = job.translate_scope(&job.state.scope(), &request).await;
+        }
         // It is spawned, so that the later requests follow even if the client disconnects.
         tokio::spawn(job.run(request)).await.map_err(failed)?
     }
@@ -147,7 +164,8 @@ fn apply_to_result(state: &State, id: EvidenceId, task: Task) -> Result<TaskRequ
         return Err(refuse(OPERATION, why, "Choose a log search."));
     };
     let parent = if task.is_standalone() { None } else { Some(id) };
-    Ok(TaskRequest { task, search, window, parent })
+    let scope = state.find_run(id).and_then(|run| LogScope::find(&run.query));
+    Ok(TaskRequest { task, search, window, parent, scope })
 }
 
 /// The typed text without surrounding space, or the default if that leaves nothing.

@@ -21,6 +21,7 @@ use ledger::model::actor::Actor;
 use ledger::model::linked_runs::{AnalysisRun, PlaybookCheck};
 use ledger::model::state::State;
 use ledger::rules::kafka_defaults::KafkaPage;
+use ledger::rules::scope::Scope;
 use sources::LookupScope;
 use tokio::sync::Mutex;
 
@@ -126,6 +127,10 @@ impl Source for StreamSource<'_> {
         source.is_some_and(|source| source.descriptor().has_metrics())
     }
 
+    fn is_replayed(&self) -> bool {
+        !self.engine.is_live_source(&self.name)
+    }
+
     fn has_language(&self, key: &str) -> bool {
         let source = self.engine.sources.find(&self.name);
         source.is_some_and(|source| source.descriptor().find_language(key).is_some())
@@ -221,7 +226,11 @@ impl Source for StreamSource<'_> {
     }
 
     async fn compare_logs(&self, windows: Windows) -> Result<RunStarted, ApiError> {
+        self.compare_logs_within(windows, &Scope::default()).await
+    }
+
+    async fn compare_logs_within(&self, windows: Windows, scope: &Scope) -> Result<RunStarted, ApiError> {
         let Self { engine, actor, ledger, command_id, stream, .. } = self;
-        engine.compare_logs(actor, ledger, command_id, stream, windows).await
+        engine.compare_logs(actor, ledger, command_id, stream, windows, scope).await
     }
 }

@@ -152,7 +152,7 @@ impl RunRequest {
 }
 
 /// The queries that Inquest records under its own name are automatic work.
-pub(super) fn find_initiator(request: &QueryRequest) -> Initiator {
+pub(crate) fn find_initiator(request: &QueryRequest) -> Initiator {
     if request.who.0 == ids::SYSTEM { Initiator::Inquest } else { Initiator::User }
 }
 

@@ -44,6 +44,11 @@ impl QuerySpec {
         Label::from_annotation(&self.annotation()?)
     }
 
+    /// Whether the explorer limited this result to the incident's scope.
+    pub fn is_scoped_exploration(&self) -> bool {
+        self.annotation().is_some_and(|annotation| annotation.get("scope").is_some())
+    }
+
     /// The names that the source's configuration gave to roles when the explorer made the request.
     pub fn roles(&self) -> Roles {
         let stored = self.annotation().and_then(|it| Roles::deserialize(it.get("roles")?).ok());

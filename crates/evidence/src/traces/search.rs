@@ -10,9 +10,11 @@ pub use report::SearchReport;
 
 use super::{Span, Trace, shorten_name, shorten_value};
 use crate::query::code::quote;
+use crate::telemetry::normalize_service;
 use crate::values::units;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
+use std::collections::BTreeSet;
 use std::fmt;
 use std::str::FromStr;
 
@@ -57,6 +59,15 @@ pub fn parse_id(text: &str) -> Option<u128> {
     let bytes =
         BASE64_STANDARD.decode(text).ok().filter(|bytes| bytes.len() <= size_of::<u128>())?;
     Some(bytes.into_iter().fold(0, |id, byte| (id << 8) | u128::from(byte)))
+}
+
+/// Whether a tracer's name for a service stands for one of these normalized names. A mesh appends the
+/// namespace, as in `cart.shop`, and a program may call itself `CartService`.
+pub fn is_service_among(traced: &str, names: &BTreeSet<String>) -> bool {
+    let name = normalize_service(traced);
+    let short = name.split('.').next().unwrap_or_default();
+    let stem = short.trim_end_matches("service").trim_end_matches(['-', '_']);
+    [name.as_str(), short, stem].into_iter().any(|form| names.contains(form))
 }
 
 impl Search {

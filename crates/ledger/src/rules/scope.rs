@@ -11,7 +11,7 @@ pub use matchers::match_values;
 
 use crate::model::event::{Attribute, Event};
 use crate::model::state::State;
-use evidence::telemetry::LabelRole;
+use evidence::telemetry::{LabelRole, normalize_service};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -112,6 +112,8 @@ pub struct Contents {
     /// The services inside, and the clients of an alerting broker or database, in normalized form. This
     /// and the following lists select logs and traces. They are empty if the source is read whole.
     pub services: BTreeSet<String>,
+    /// Those of the services that are only clients, and so may run in any namespace.
+    pub clients: BTreeSet<String>,
     /// The short names of the machines that run those services outside Kubernetes.
     pub hosts: BTreeSet<String>,
     /// The machines that run a service of the same name for somebody else.
@@ -187,6 +189,21 @@ impl Scope {
         self.extent == Extent::Members
             || !self.label_filter.is_empty()
             || self.places.iter().any(|place| place.is_required)
+    }
+
+    /// Whether it may leave out any log line or trace.
+    pub fn is_selective(&self) -> bool {
+        self.is_narrow()
+            || !self.places.is_empty()
+            || !self.log_filter.is_empty()
+            || self.contents.iter().any(|contents| !contents.other_stages.is_empty())
+    }
+
+    /// The normalized names of the services that are known to be inside. Empty unless it is narrow.
+    pub fn list_services(&self) -> BTreeSet<String> {
+        let named = self.members.iter().filter_map(|member| member.service.as_deref());
+        let measured = self.contents.iter().flat_map(|contents| &contents.services);
+        named.map(normalize_service).chain(measured.filter(|_| self.is_narrow()).cloned()).collect()
     }
 
     /// Adds a member in place of its parts. Returns `false` if another member already contains it.

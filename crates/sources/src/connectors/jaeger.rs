@@ -23,9 +23,10 @@ use evidence::display::format_count;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Headline, Outcome, Reading, Remark, Total};
 use evidence::time::Window;
-use evidence::traces::{BASELINE_SETTING, Search, SearchReport, Traces};
+use evidence::traces::{BASELINE_SETTING, SERVICES_SETTING, Search, SearchReport, Traces};
 use requests::Api;
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 const DEFAULT_TRACES: usize = 500;
@@ -165,6 +166,8 @@ struct Plan {
     windows: Vec<Window>,
     /// How many traces to fetch for each window.
     traces: usize,
+    /// The services to search, if the search names none. Empty for all.
+    services: BTreeSet<String>,
 }
 
 impl Plan {
@@ -179,7 +182,8 @@ impl Plan {
         let baseline =
             statement.try_get::<Window>(BASELINE_SETTING).map_err(|error| error.to_string())?;
         let windows = [query.window].into_iter().chain(baseline);
-        Ok(Self { search: statement.text.parse()?, windows: windows.collect(), traces })
+        let services = statement.try_get(SERVICES_SETTING).map_err(|error| error.to_string())?;
+        Ok(Self { search: statement.text.parse()?, windows: windows.collect(), traces, services: services.unwrap_or_default() })
     }
 }
 

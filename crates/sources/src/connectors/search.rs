@@ -3,6 +3,7 @@
 mod allow_list;
 mod client;
 mod esql;
+mod field_list;
 mod form;
 mod msearch;
 mod stressed;

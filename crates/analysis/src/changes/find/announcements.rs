@@ -39,6 +39,8 @@ struct Quoted {
     text: String,
     /// Whether it gives a flag or setting a value.
     has_setting: bool,
+    /// Whether it comes from the incident's scope, or is about it.
+    is_inside: bool,
 }
 
 /// Adds the changes to `known`. Returns one sentence for each thing that it left out.
@@ -52,6 +54,11 @@ pub(super) fn join_changes(
     let mut quoted = Vec::from_iter(lines.announced.iter().filter_map(|line| reader.guess(line)));
     let mut skipped = Vec::from_iter(remove_frequent(&mut quoted));
     quoted.extend(lines.declared.iter().filter_map(|line| reader.read(line)));
+    let outside = quoted.extract_if(.., |line| !line.is_inside).count();
+    if outside > 0 {
+        let count = format_count(outside, "announcement");
+        skipped.push(format!("Left out {count} that may be outside the incident's scope."));
+    }
     known.retain(|change| !quoted.iter().any(|line| is_read_from(change, line)));
     let mut quoted = remove_repeats(quoted);
     // A deploy from the metrics knows the version before it, and so all the commits of the release.
@@ -112,6 +119,7 @@ impl<'a> Reader<'a> {
         let words = Words::new(&text);
         let subject =
             self.find_named(&words, line).unwrap_or_else(|| normalize_service(&line.service));
+        let is_inside = self.lines.scope.is_from_member(line) || self.is_about_scope(line, &words, &subject);
         let mut event = cite_line(EventKind::Announcement, &subject, line.id, line.at?);
         event.title = format!("“{}”", shorten_quotation(&text));
         if words.report_exit() {
@@ -123,14 +131,26 @@ impl<'a> Reader<'a> {
             words.find_revision().unwrap_or_default().clone_into(&mut event.after);
         }
         let has_setting = !read_assignments(&line.message, &line.fields).is_empty();
-        Some(Quoted { event, text, has_setting })
+        Some(Quoted { event, text, has_setting, is_inside })
+    }
+
+    /// Whether a line from outside announces a service of the scope. One that speaks of its own service
+    /// comes from a namesake, unless the source's `changes` query vouches for it.
+    fn is_about_scope(&self, line: &LogLine, words: &Words<'_>, subject: &str) -> bool {
+        let ClusterLines { scope, declared, .. } = self.lines;
+        let is_namesake = normalize_service(&line.service) == subject
+            && declared.iter().all(|other| other.id != line.id);
+        scope.has_service(subject)
+            && !is_namesake
+            && !scope.is_of_other_stage(line, &Vec::from_iter(words.list_names()))
     }
 
     /// The first service that the message names, other than the tool that logged it.
     fn find_named(&self, words: &Words<'_>, line: &LogLine) -> Option<String> {
         let logger = normalize_service(&line.service);
         words.list_names().find(|name| {
-            self.measured.contains(name) || self.logging.contains(name) && *name != logger
+            let is_known = self.logging.contains(name) || self.lines.scope.has_service(name);
+            self.measured.contains(name) || is_known && *name != logger
         })
     }
 }

@@ -18,6 +18,7 @@ use super::announcements;
 use super::events::sort_events;
 use super::titles::find_service;
 use crate::framework::registry::Context;
+use crate::log_explorer::LogScope;
 use crate::log_explorer::kubernetes::{ClusterEvent, ClusterLines, load_cluster_lines};
 use api::changes::{Event, EventKind, Instance, Scan, ScanStatus};
 use api::explore::LineRef;
@@ -66,6 +67,13 @@ pub(super) fn cite_line(kind: EventKind, subject: &str, line: LineRef, at: Micro
     }
 }
 
+/// Removes the changes that only their time ties to the scope, and returns a sentence that counts them.
+pub(super) fn keep_admitted(changes: &mut Vec<Event>, scope: &LogScope, noun: &str) -> Option<String> {
+    let removed = changes.extract_if(.., |change| !scope.admits(&change.subject)).count();
+    let count = format_count(removed, noun);
+    (removed > 0).then(|| format!("Left out {count} that may be outside the incident's scope."))
+}
+
 /// Adds the changes of a scan of logs to `known`, and tells a complete scan what was left out.
 pub(in crate::changes) async fn add_changes(
     context: &dyn Context,
@@ -108,6 +116,7 @@ fn join_changes(
     let mut newcomers = newcomers::find_changes(&cluster, lines);
     newcomers.retain(|change| !is_explained(&change.subject));
     found.append(&mut newcomers);
+    skipped.extend(keep_admitted(&mut found, &lines.scope, "event"));
 
     sort_events(&mut found, window.start);
     if found.len() > MAX_CHANGES {

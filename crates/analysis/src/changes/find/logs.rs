@@ -6,13 +6,14 @@
 
 mod totals;
 
+use super::cluster::keep_admitted;
 use super::key::to_key;
 use super::settings;
 use super::trend::clear_cut_trend;
 use crate::changes::interpret::directory::address::find_instance;
 use crate::framework::registry::Context;
 use crate::log_explorer::settings::{load_setting_lines, mask_message};
-use crate::log_explorer::{describe_members, find_comparison, load_gap_counts, read};
+use crate::log_explorer::{LogScope, describe_members, find_comparison, load_gap_counts, read};
 use crate::logs::http::is_method;
 use api::changes::{
     ChangesView, Event, FieldLead, Instance, PatternLead, Scan, ScanStatus, UNHEALTHY_BASELINE,
@@ -89,6 +90,7 @@ pub(in crate::changes) fn find_windows(query: &Query) -> Option<Windows> {
 pub(in crate::changes) async fn add_leads(
     context: &dyn Context,
     scan: &mut Scan,
+    scope: &LogScope,
     view: &mut ChangesView,
     messages: &mut Messages,
     instances: &[Instance],
@@ -100,20 +102,22 @@ pub(in crate::changes) async fn add_leads(
     is_running |= status == Status::Pending;
     let mut done = 0;
     let mut skipped = notices;
+    let within = if scope.is_selective() { " in the incident's scope" } else { "" };
     let setting_lines = load_setting_lines(context.evidence(), evidence).await;
     if !is_running {
         skipped.extend(setting_lines.describe_gap(scan.windows.incident.start));
     }
-    let events = settings::find_events(&setting_lines, instances, &mut skipped);
+    let mut events = settings::find_events(&setting_lines, instances, &mut skipped);
+    skipped.extend(keep_admitted(&mut events, scope, "changed setting"));
     if let Content::Patterns(patterns) = content {
-        scan.coverage = describe_coverage(&patterns);
+        scan.coverage = describe_coverage(&patterns, within);
         if patterns.baseline.is_some_and(|(_, size)| size.total == 0) {
             scan.status =
-                ScanStatus::Stopped("the baseline has no lines. Choose another".to_owned());
+                ScanStatus::Stopped(format!("the baseline has no lines{within}. Choose another"));
             return Ok(events);
         }
         if patterns.sample.total == 0 {
-            scan.status = ScanStatus::Stopped("the window has no lines. Choose another".to_owned());
+            scan.status = ScanStatus::Stopped(format!("the window has no lines{within}. Choose another"));
             return Ok(events);
         }
         skipped.extend(doubt_baseline(&patterns));
@@ -128,7 +132,12 @@ pub(in crate::changes) async fn add_leads(
             clear_cut_trend(row, scan.windows.incident.start, data_end);
         }
         let leads = to_leads(context, evidence, rows, scan.windows, instances).await;
-        messages.add(leads, &chosen, view);
+        let (inside, unplaced): (Vec<_>, Vec<_>) = (leads.into_iter())
+            .partition(|counted| scope.admits(&find_service(&counted.lead).unwrap_or_default()));
+        messages.add(inside, &chosen, view);
+        // These are listed apart from the services and the order of events.
+        let unplaced = unplaced.into_iter().map(|counted| counted.lead);
+        view.patterns.extend(unplaced.filter(|lead| chosen.contains(&lead.pattern.id)));
         done += 1;
     }
     let window = Selection::Window(Baseline::Window(scan.windows.baseline));
@@ -345,7 +354,7 @@ fn add_fields(changed: Vec<FieldLead>, slow: Vec<FieldLead>, leads: &mut Vec<Fie
     }
 }
 
-fn describe_coverage(PatternsView { sample, baseline, .. }: &PatternsView) -> String {
+fn describe_coverage(PatternsView { sample, baseline, .. }: &PatternsView, within: &str) -> String {
     let [sampled, total] = [sample.sampled, sample.total].map(format_grouped);
     let baseline = baseline.map_or(String::new(), |(_, size)| {
         format!(
@@ -354,5 +363,5 @@ fn describe_coverage(PatternsView { sample, baseline, .. }: &PatternsView) -> St
             format_grouped(size.total)
         )
     });
-    format!("Patterns from {sampled} of {total} lines{baseline}.")
+    format!("Patterns from {sampled} of {total} lines{within}{baseline}.")
 }

@@ -4,6 +4,7 @@
 
 use super::census::Census;
 use crate::changes::fetch::labels::Labels;
+use crate::framework::places::{PRODUCTION, parse_stage};
 use evidence::telemetry::LabelRole;
 use ledger::rules::scope::{Place, Scope};
 use std::collections::BTreeSet;
@@ -32,20 +33,6 @@ const REPLICA_WORDS: [&str; 16] = [
 ];
 /// Fewer services may share a label for reasons of their own, as a database and its pooler do.
 const MIN_COPIED_SERVICES: usize = 3;
-const PRODUCTION_WORDS: [&str; 4] = ["prod", "production", "prd", "live"];
-const OTHER_STAGE_WORDS: [&str; 11] = [
-    "staging",
-    "stage",
-    "stg",
-    "dev",
-    "development",
-    "test",
-    "testing",
-    "qa",
-    "uat",
-    "preprod",
-    "sandbox",
-];
 
 /// Adds the alert's labels that name a place under an unusual name.
 pub(super) fn add_places(scope: &mut Scope, census: &Census, alert: &Labels) {
@@ -65,7 +52,7 @@ fn is_place(census: &Census, label: &str, value: &str) -> bool {
     if is_of_component || has_word(&REPLICA_WORDS) {
         return false;
     }
-    has_word(&PLACE_WORDS) || PRODUCTION_WORDS.contains(&value) || has_copies(census, label, value)
+    has_word(&PLACE_WORDS) || parse_stage(value) == Some(PRODUCTION) || has_copies(census, label, value)
 }
 
 /// Whether the same services run again under another value of the label.
@@ -88,13 +75,17 @@ pub(super) fn list_other_stages(census: &Census, alert: &Labels) -> BTreeSet<Str
     let own_namespace = alert.get(&census.namespace_label);
     let own_stage = match own_namespace {
         Some(namespace) => StagedName::parse(namespace).stage,
-        None => alert.values().map(String::as_str).find(|value| OTHER_STAGE_WORDS.contains(value)),
+        None => alert.values().map(String::as_str).find_map(parse_other_stage),
     };
     let is_other = |name: &&StagedName<'_>| {
         let has_twin = names.iter().any(|twin| twin.stem == name.stem && twin.stage == own_stage);
         name.stage != own_stage && (has_twin || name.stem.is_empty() && names.len() > 1)
     };
     names.iter().filter(is_other).map(|name| name.whole.to_owned()).collect()
+}
+
+fn parse_other_stage(word: &str) -> Option<&'static str> {
+    parse_stage(word).filter(|stage| *stage != PRODUCTION)
 }
 
 struct StagedName<'a> {
@@ -108,8 +99,8 @@ struct StagedName<'a> {
 impl<'a> StagedName<'a> {
     fn parse(whole: &'a str) -> Self {
         let mut stem = Vec::from_iter(whole.split(['-', '_']));
-        let stage = stem.iter().copied().find(|word| OTHER_STAGE_WORDS.contains(word));
-        stem.retain(|word| !OTHER_STAGE_WORDS.contains(word) && !PRODUCTION_WORDS.contains(word));
+        let stage = stem.iter().copied().find_map(parse_other_stage);
+        stem.retain(|word| parse_stage(word).is_none());
         Self { whole, stem, stage }
     }
 }

@@ -9,6 +9,7 @@ use evidence::reading::Reason;
 use evidence::telemetry::Roles;
 use evidence::time::{Micros, TimeContext, Window};
 use ledger::model::state::State;
+use ledger::rules::scope::Scope;
 
 /// The source of a stream that the caller may query. Its policy and queue apply to every call.
 #[async_trait]
@@ -20,6 +21,10 @@ pub trait Source: Sync {
     fn has_metrics(&self) -> bool;
     /// Whether the source has the query language with this key.
     fn has_language(&self, _key: &str) -> bool {
+        false
+    }
+    /// Whether the source replays recorded responses, and so answers no other queries.
+    fn is_replayed(&self) -> bool {
         false
     }
     /// The labels and fields that the source's configuration names.
@@ -56,6 +61,11 @@ pub trait Source: Sync {
     /// Compares the patterns and fields of a search source's lines, as one result of the log
     /// explorer. A slow comparison goes on after this returns.
     async fn compare_logs(&self, windows: Windows) -> Result<RunStarted, ApiError>;
+    /// Like [`compare_logs`](Self::compare_logs), for the lines of a scope. The default is for
+    /// implementations that predate this method.
+    async fn compare_logs_within(&self, _windows: Windows, _scope: &Scope) -> Result<RunStarted, ApiError> {
+        Err(ApiError::Missing)
+    }
 }
 
 /// The series that a lookup covers.

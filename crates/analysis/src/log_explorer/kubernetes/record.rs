@@ -11,6 +11,7 @@
 //! others describe the exporter's own pod and node.
 
 use super::Topic;
+use crate::log_explorer::schema::Schema;
 use api::explore::{LineRef, LogLine};
 use evidence::time::{Micros, parse_timestamp};
 
@@ -111,6 +112,38 @@ pub(super) fn name_reason_field(name: &str) -> Option<String> {
         return Some(name.to_owned());
     }
     split_kind_field(name).map(|(prefix, _)| format!("{prefix}reason"))
+}
+
+/// The fields in which one exporter describes the object of an event.
+pub(in crate::log_explorer) struct ObjectFields {
+    pub kind: String,
+    pub name: String,
+    /// `None` if the object's namespace is in the same field as that of any other line.
+    pub namespace: Option<String>,
+}
+
+pub(in crate::log_explorer) fn list_object_fields(schema: &Schema) -> Vec<ObjectFields> {
+    let describe = |object: String| ObjectFields {
+        kind: format!("{object}.kind"),
+        name: format!("{object}.name"),
+        namespace: (!object.ends_with("k8s.object")).then(|| format!("{object}.namespace")),
+    };
+    let mapped = (schema.list_names())
+        .filter(|name| split_kind_field(name).is_some() || name.ends_with("k8s.object.kind"))
+        .map(|name| name.trim_end_matches(".kind").to_owned());
+    let flattened = list_flattened_prefixes(schema)
+        .flat_map(|prefix| OBJECT_KEYS.map(|key| format!("{prefix}{key}")));
+    mapped.chain(flattened).map(describe).collect()
+}
+
+/// Where a flattened field, such as OpenTelemetry's body, may hold events. No mapping lists its members.
+pub(super) fn list_flattened_prefixes(schema: &Schema) -> impl Iterator<Item = String> {
+    let is_flattened_body = move |name: &&str| {
+        name.to_lowercase().starts_with("body")
+            && schema.list_types(name).iter().any(|written| written.starts_with("flat"))
+    };
+    let bodies = schema.list_names().filter(is_flattened_body);
+    bodies.flat_map(|name| [format!("{name}."), format!("{name}.object.")])
 }
 
 /// Splits `a.regarding.kind` into `a.` and `regarding`.

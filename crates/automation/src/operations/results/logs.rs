@@ -7,7 +7,7 @@ use crate::context::{Context, non_empty};
 use crate::paging::Pager;
 use crate::problem::Problem;
 use crate::share::round_share;
-use analysis::log_explorer::{QueryWriter, Schema};
+use analysis::log_explorer::{LogScope, QueryWriter, Schema};
 use api::explore::{
     Change, Content, Exploration, Explorer, FieldDifference, FieldValue, FieldsView, PatternRow,
     PatternsView, SampleSize, Severity, Status, ValueCount, ValuesView,
@@ -107,7 +107,8 @@ pub(in crate::operations) fn find_query_writer(
     };
     let fields = context.engine().sources.recall_fields(&run.source, &search.index);
     let schema = Schema::new(fields.into_iter().map(|field| (field.name, field.detail)));
-    QueryWriter::new(search, schema.with_roles(run.query.ask.roles()))
+    let schema = schema.with_roles(run.query.ask.roles()).with_scope(LogScope::find(&run.query));
+    QueryWriter::new(search, schema)
 }
 
 /// Each difference with the number of its row. Its equivalent and shared values have the next ones.

@@ -13,7 +13,7 @@ use crate::analyses::IncidentContext;
 use crate::parsing::{hold_memory, is_redacted, raw_of, require_reads};
 use crate::queries::runs::RunRequest;
 use crate::requests::ids;
-use analysis::log_explorer::{self, Plan, Planner, Schema};
+use analysis::log_explorer::{self, LogScope, Plan, Planner, Schema};
 use api::error::ApiError;
 use api::explore::{LogSearch, Task};
 use api::records::RunStarted;
@@ -37,6 +37,8 @@ pub(super) struct TaskRequest {
     pub window: Window,
     /// The earlier result that the task supports. Without one, its result is ordinary evidence.
     pub parent: Option<EvidenceId>,
+    /// Set if the search is limited to the incident's scope.
+    pub scope: Option<LogScope>,
 }
 
 /// A task whose main request has been queued or refused.
@@ -73,7 +75,7 @@ impl Job {
 
     /// Plans the task, and queues its main request.
     pub async fn start(&self, mut request: TaskRequest) -> Result<StartedTask, ApiError> {
-        let schema = self.load_schema(&request.search.index).await;
+        let schema = self.load_schema(&request).await;
         let [onset, ..] = ledger::rules::milestone_times(&self.state).map(|milestone| milestone.at);
         let store = self.open(&self.state);
         // The parts of a scan all have its window.
@@ -193,14 +195,6 @@ impl Job {
         Ok(())
     }
 
-    /// Empty if the source cannot be asked. Requests then take forms that work for most fields.
-    async fn load_schema(&self, index: &str) -> Schema {
-        let sources = &self.engine.sources;
-        let fields = sources.complete_fields(&self.source, index).await.unwrap_or_default();
-        Schema::new(fields.into_iter().map(|field| (field.name, field.detail)))
-            .with_roles(sources.roles(&self.source))
-    }
-
     /// The stored responses of the incident, as of `state`.
     fn open<'a>(&'a self, state: &'a State) -> IncidentContext<'a> {
         self.engine.open_context(&self.ledger, state)
@@ -216,7 +210,7 @@ impl Job {
     }
 
     /// The first query that the source's policy permits, or else the first, to get its refusal.
-    async fn choose(&self, alternatives: Vec<Query>) -> Result<Query, ApiError> {
+    pub async fn choose(&self, alternatives: Vec<Query>) -> Result<Query, ApiError> {
         self.engine.sources.refresh_modes().await;
         for query in &alternatives {
             if self.engine.find_refusal(&self.state, &self.source, query).await?.is_none() {

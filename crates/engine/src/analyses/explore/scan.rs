@@ -1,4 +1,4 @@
-//! The scan of logs for "What changed". It compares the patterns of all lines with a baseline. As
+//! The scan of logs for "What changed". It compares the patterns of the lines with a baseline. As
 //! probes of that result, and at the same time, it searches for lines that change a setting, and
 //! compares the fields of the windows and of the slowest lines.
 
@@ -17,6 +17,7 @@ use ledger::id::{CommandId, EvidenceId, LedgerId, StreamKey};
 use ledger::model::actor::Actor;
 use ledger::model::event::QueryEnd;
 use ledger::model::state::{Progress, State};
+use ledger::rules::scope::Scope;
 use std::time::Duration;
 use tokio::sync::oneshot;
 
@@ -33,6 +34,7 @@ impl Engine {
         command_id: &CommandId,
         stream: &StreamKey,
         Windows { baseline, incident }: Windows,
+        scope: &Scope,
     ) -> Result<RunStarted, ApiError> {
         let state = self.state(ledger).await?;
         let source = source_of(&state, stream)?;
@@ -48,7 +50,7 @@ impl Engine {
         let search =
             LogSearch { index: card.index, time_field: card.time_field, ..LogSearch::default() };
         let task = Task::Patterns { baseline: Baseline::Window(baseline) };
-        let request = TaskRequest { task, search, window: incident, parent: None };
+        let mut request = TaskRequest { task, search, window: incident, parent: None, scope: None };
         let job = Job {
             engine: self.clone(),
             actor: actor.clone(),
@@ -60,6 +62,7 @@ impl Engine {
             is_scan: true,
             question: None,
         };
+        request.scope = job.translate_scope(scope, &request).await;
         let (sender, queued) = oneshot::channel();
         let scan = tokio::spawn(job.scan(request, baseline, sender));
         let started = queued.await.map_err(failed)?;

@@ -8,7 +8,7 @@ use crate::connectors::Response;
 use evidence::display::{format_count, shorten};
 use evidence::responses::transport::{self, Failure};
 use evidence::time::Window;
-use evidence::traces::{RESOURCE_PREFIX, Search, SearchReport, Slice, is_probe_name};
+use evidence::traces::{RESOURCE_PREFIX, Search, SearchReport, Slice, is_probe_name, is_service_among};
 use serde_json::json;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashSet, VecDeque};
@@ -30,7 +30,11 @@ const ONLY_ROOTS: &str = "This server's searches return only the root span of ea
     time includes calls, and conditions on other spans fail. Fetch a trace by its ID for all its spans.";
 
 /// `known` are the services that the server lists.
-pub(super) async fn fetch(session: Session<'_>, plan: &Plan, known: Vec<String>) -> Response {
+pub(super) async fn fetch(session: Session<'_>, plan: &Plan, mut known: Vec<String>) -> Response {
+    // If the server has other names for all of them, the spans may still show which are meant.
+    if known.iter().any(|service| is_service_among(service, &plan.services)) {
+        known.retain(|service| is_service_among(service, &plan.services));
+    }
     let mut result = Response::text("");
     result.status = Some(200);
     let warnings = &mut result.annotations.warnings;
@@ -251,8 +255,9 @@ impl SearchRun<'_> {
         }
         totals.retain(|operation, _| {
             // A search of one service also returns the spans of others.
-            let is_asked_for =
-                self.plan.search.service.as_ref().is_none_or(|asked| *asked == operation.service);
+            let Plan { search, services, .. } = self.plan;
+            let is_asked_for = search.service.as_ref().is_none_or(|asked| *asked == operation.service)
+                && (services.is_empty() || is_service_among(&operation.service, services));
             is_asked_for && tallies.iter().any(|tally| tally.lacks(operation))
         });
         let mut rare: Vec<_> = totals.into_iter().collect();

@@ -3,7 +3,8 @@
 use super::allow_list::AllowList;
 use super::time_field::VerifiedFields;
 use super::{
-    AGGREGATION_ERRORS, field_caps_path, msearch, parse, reports_error, search_path, unknown_fields,
+    AGGREGATION_ERRORS, field_caps_path, field_list, msearch, parse, reports_error, search_path,
+    unknown_fields,
 };
 use crate::completion::unsupported;
 use crate::connectors::{Client, Request, Response, async_trait};
@@ -11,6 +12,7 @@ use crate::{CompletionRequest, QueryRejection, RequestPreview, Source};
 use evidence::query::{Query, dsl};
 use evidence::reading::Reason;
 use evidence::responses::elasticsearch::{self, Endpoint, sample};
+use evidence::time::Window;
 use futures::future::BoxFuture;
 use serde_json::{Value, json};
 use std::sync::OnceLock;
@@ -123,6 +125,16 @@ impl Client for SearchClient {
         kind: &CompletionRequest,
         index: &str,
     ) -> Result<BoxFuture<'a, Response>, Reason> {
+        self.fetch_completions_within(source, kind, index, None)
+    }
+
+    fn fetch_completions_within<'a>(
+        &'a self,
+        source: &'a Source,
+        kind: &CompletionRequest,
+        index: &str,
+        window: Option<Window>,
+    ) -> Result<BoxFuture<'a, Response>, Reason> {
         if *kind != CompletionRequest::Fields {
             return Err(unsupported(&source.config.name));
         }
@@ -130,8 +142,7 @@ impl Client for SearchClient {
             list.check_index(index).map_err(|refused| refused.reason)?;
         }
         let path = field_caps_path(if index.is_empty() { "_all" } else { index })?;
-        let request = Request::Get { path, params: vec![("fields".to_owned(), "*".to_owned())] };
-        Ok(Box::pin(async move { source.send(&request).await }))
+        Ok(Box::pin(field_list::fetch(source, path, window)))
     }
 }
 

@@ -1,0 +1,229 @@
+//! Decides which lines are inside a scope.
+//!
+//! | Line | Is inside by |
+//! |---|---|
+//! | With a namespace | That namespace, and also its service where the member is a single service |
+//! | A Kubernetes event | The namespace and name of its object, and not those of its exporter |
+//! | An event of a node | The scope's nodes, or any node if they are unknown |
+//! | Without a namespace | Its host or its service |
+//! | From a client of the alerting broker or database | Its service |
+//!
+//! No line is inside that names another place, another stage or somebody else's host.
+
+use super::LogScope;
+use super::clause::Clause;
+use super::fields::{Field, Role};
+use crate::framework::places::{Division, Expectation, find_own_stage};
+use evidence::query::MAX_QUERY_CHARS;
+use evidence::telemetry::{normalize_service, shorten_instance};
+use ledger::rules::scope::{Contents, Scope};
+use serde_json::json;
+use std::collections::BTreeSet;
+
+/// A recorded request holds the selection twice, as a clause and in its annotation. The rest is needed
+/// for the task itself.
+const MAX_CHARS: usize = MAX_QUERY_CHARS / 3;
+
+pub(super) struct Selector<'a> {
+    scope: &'a Scope,
+    fields: &'a [Field],
+    contents: Contents,
+    /// Those of all members, including single services.
+    namespaces: BTreeSet<String>,
+}
+
+impl<'a> Selector<'a> {
+    pub fn new(scope: &'a Scope, fields: &'a [Field]) -> Self {
+        let mut contents = scope.contents.clone().unwrap_or_default();
+        contents.services = scope.list_services();
+        for hosts in [&mut contents.hosts, &mut contents.other_hosts] {
+            *hosts = hosts.iter().map(|host| normalize_host(host)).collect();
+        }
+        let namespaces = scope.members.iter().filter_map(|member| member.namespace.clone());
+        let namespaces = BTreeSet::from_iter(namespaces);
+        // A person may have added a namespace of another stage.
+        contents.other_stages.retain(|namespace| !namespaces.contains(namespace));
+        Self { scope, fields, contents, namespaces }
+    }
+
+    pub fn select(&self, time_field: &str) -> LogScope {
+        let mut selected = LogScope {
+            environment: self.select_environment(),
+            stage: find_own_stage(self.scope).map(str::to_owned),
+            ..LogScope::default()
+        };
+        let is_by_members = self.scope.log_filter.is_empty();
+        if !is_by_members {
+            selected.members = Clause::Kql(self.scope.log_filter.clone());
+        } else if self.scope.is_narrow() {
+            selected.members = self.select_members();
+        }
+        selected.gap = match selected.to_dsl(time_field) {
+            Err(why) => Some(format!("the scope's log filter cannot be read ({why})")),
+            Ok(_) if selected.members.is_nothing() => {
+                Some("no line names one of its namespaces, services or hosts".to_owned())
+            }
+            Ok(clause) if clause.to_string().len() + self.count_name_chars() > MAX_CHARS => {
+                Some("it has too many names for one search".to_owned())
+            }
+            Ok(_) => None,
+        };
+        if selected.gap.is_some() {
+            selected.members = Clause::default();
+        }
+        if is_by_members || selected.gap.is_some() {
+            selected.services.clone_from(&self.contents.services);
+            selected.namespaces.clone_from(&self.namespaces);
+        }
+        selected
+    }
+
+    /// The search for deploys adds the names of the services to the selection.
+    fn count_name_chars(&self) -> usize {
+        json!(self.contents.services).to_string().len()
+    }
+
+    fn select_environment(&self) -> Clause {
+        let Contents { other_stages, other_hosts, clients, .. } = &self.contents;
+        let mut conditions = Vec::from_iter(self.list(Role::Place).map(|one| self.match_place(one)));
+        // A company has many other stages, which need no mention if whole names select the members.
+        let is_by_namespace =
+            !self.namespaces.is_empty() && clients.is_empty() && self.scope.log_filter.is_empty();
+        for field in self.list(Role::Namespace).chain(self.list(Role::ObjectNamespace)) {
+            if !is_by_namespace || field.exact.is_none() {
+                conditions.push(exclude(field, other_stages, &self.namespaces, str::to_owned));
+            }
+        }
+        for field in self.list(Role::Host) {
+            conditions.push(exclude(field, other_hosts, &self.contents.hosts, normalize_host));
+        }
+        Clause::all(conditions)
+    }
+
+    fn match_place(&self, field: &Field) -> Clause {
+        let Some(expected) = Expectation::find(self.scope, &field.name) else {
+            return Clause::default();
+        };
+        let Division { mut own, foreign } = expected.divide(&field.values);
+        if own.is_empty() || field.is_complete && foreign.len() <= own.len() {
+            return field.match_values(foreign).negate();
+        }
+        own.extend(field.values.get("").cloned());
+        Clause::any([field.match_values(own), Clause::Exists(field.name.clone()).negate()])
+    }
+
+    fn select_members(&self) -> Clause {
+        let by_namespace = self.select_in_namespaces(Role::Namespace, &|name| self.match_member(name));
+        let lines = Clause::any([by_namespace, self.select_by_name()]);
+        // Events alone would pass for a complete scan of services whose own lines were never found.
+        if lines.is_nothing() {
+            return lines;
+        }
+        let lines = Clause::all([lines, self.has(Role::ObjectNamespace).negate()]);
+        Clause::any([lines, self.select_events()])
+    }
+
+    /// `match_service` selects the lines of a single service within its namespace.
+    fn select_in_namespaces(&self, role: Role, match_service: &dyn Fn(&str) -> Clause) -> Clause {
+        let (mut whole, mut alternatives) = (BTreeSet::new(), Vec::new());
+        for namespace in &self.namespaces {
+            let members = self.scope.members.iter();
+            let own = members.filter(|member| member.namespace.as_ref() == Some(namespace));
+            let services: Option<Vec<&str>> = own.map(|member| member.service.as_deref()).collect();
+            let Some(services) = services else {
+                whole.insert(namespace.clone());
+                continue;
+            };
+            let services = services.into_iter().map(|name| match_service(&normalize_service(name)));
+            let within = self.match_names(role, &[namespace.clone()].into(), str::to_owned);
+            alternatives.push(Clause::all([within, Clause::any(services)]));
+        }
+        alternatives.push(self.match_names(role, &whole, str::to_owned));
+        Clause::any(alternatives)
+    }
+
+    /// A member has the name of its job. If no line has that, its pods or its other names stand in.
+    fn match_member(&self, name: &str) -> Clause {
+        let named = self.match_names(Role::Service, &[name.to_owned()].into(), normalize_service);
+        if !named.is_nothing() {
+            return named;
+        }
+        let aliases = self.match_names(Role::Service, &self.contents.services, normalize_service);
+        Clause::any([self.match_workload(Role::Pod, name), aliases])
+    }
+
+    fn select_by_name(&self) -> Clause {
+        let Contents { services, hosts, clients, .. } = &self.contents;
+        let on_hosts = self.match_names(Role::Host, hosts, normalize_host);
+        // The metrics do not say where the services run, so they may be in any namespace.
+        if self.namespaces.is_empty() && on_hosts.is_nothing() {
+            return self.match_names(Role::Service, services, normalize_service);
+        }
+        let has_namespace = self.has(Role::Namespace);
+        let is_of_pods = |field: &Field| field.name.starts_with("kubernetes.");
+        let fields =
+            self.list(Role::Service).filter(|field| has_namespace.is_nothing() || !is_of_pods(field));
+        let named = fields.map(|field| field.match_names(services, normalize_service));
+        let named = Clause::any(named.chain([on_hosts]));
+        let of_clients = self.match_names(Role::Service, clients, normalize_service);
+        Clause::any([Clause::all([named, has_namespace.negate()]), of_clients])
+    }
+
+    fn select_events(&self) -> Clause {
+        let Contents { nodes, services, clients, .. } = &self.contents;
+        let match_objects = |names: &BTreeSet<String>| {
+            Clause::any(self.list(Role::ObjectName).map(|field| field.match_values(names.clone())))
+        };
+        if self.namespaces.is_empty() {
+            return match_objects(services);
+        }
+        let is_node = self.match_names(Role::ObjectKind, &["Node".to_owned()].into(), str::to_owned);
+        let is_own = if nodes.is_empty() { Clause::default() } else { match_objects(nodes) };
+        let match_service = |name: &str| self.match_workload(Role::ObjectName, name);
+        Clause::any([
+            self.select_in_namespaces(Role::ObjectNamespace, &match_service),
+            Clause::all([is_node, is_own]),
+            match_objects(clients),
+        ])
+    }
+
+    fn list(&self, role: Role) -> impl Iterator<Item = &Field> {
+        self.fields.iter().filter(move |field| field.role == role)
+    }
+
+    fn has(&self, role: Role) -> Clause {
+        Clause::any(self.list(role).map(|field| Clause::Exists(field.name.clone())))
+    }
+
+    fn match_names(
+        &self,
+        role: Role,
+        names: &BTreeSet<String>,
+        normalize: fn(&str) -> String,
+    ) -> Clause {
+        Clause::any(self.list(role).map(|field| field.match_names(names, normalize)))
+    }
+
+    fn match_workload(&self, role: Role, name: &str) -> Clause {
+        Clause::any(self.list(role).map(|field| field.match_workload(name)))
+    }
+}
+
+/// Leaves out the `others`. In a text field, `db-1` would take the scope's `own` host `eu-db-1` with it.
+fn exclude(
+    field: &Field,
+    others: &BTreeSet<String>,
+    own: &BTreeSet<String>,
+    normalize: fn(&str) -> String,
+) -> Clause {
+    let seen = field.values.iter().filter(|value| others.contains(&normalize(value)));
+    let unseen = others.iter().filter(|_| !field.is_complete);
+    let is_distinct = |value: &&String| {
+        field.exact.is_some() || own.iter().all(|name| !name.contains(value.as_str()))
+    };
+    field.match_values(seen.chain(unseen).filter(is_distinct).cloned().collect()).negate()
+}
+
+fn normalize_host(host: &str) -> String {
+    shorten_instance(host).to_lowercase()
+}

@@ -1,0 +1,177 @@
+//! Asks an index for the values of the fields that say whose a line is.
+//!
+//! The response supports no claim, and is not stored.
+
+use super::LogScope;
+use super::fields::{Field, Role, list_fields};
+use super::selection::Selector;
+use crate::framework::places::Expectation;
+use crate::log_explorer::filter::exists;
+use crate::log_explorer::schema::Schema;
+use crate::log_explorer::settings::LOOKBACKS_SECS;
+use api::explore::LogSearch;
+use evidence::query::{Query, QuerySpec};
+use evidence::time::Window;
+use ledger::model::state::State;
+use ledger::rules::scope::Scope;
+use serde::Deserialize;
+use serde_json::{Map, Value, json};
+use std::collections::BTreeMap;
+use std::hash::{DefaultHasher, Hash, Hasher};
+
+/// All fields together stay below the 65,536 buckets that a source allows by default. A rarer value is
+/// selected only under the name that the metrics have for it.
+const MAX_VALUES: usize = 1_000;
+
+/// Translates an incident's scope for the index of a search.
+pub struct ScopeSurvey<'a> {
+    scope: &'a Scope,
+    search: &'a LogSearch,
+    fields: Vec<Field>,
+    has_mapping: bool,
+}
+
+#[derive(Deserialize)]
+struct Response {
+    #[serde(default)]
+    timed_out: bool,
+    #[serde(default, rename = "_shards")]
+    shards: Shards,
+    /// By the position of the field.
+    aggregations: BTreeMap<String, Usage>,
+}
+
+#[derive(Default, Deserialize)]
+struct Shards {
+    failed: u64,
+}
+
+/// The lines that have a field.
+#[derive(Deserialize)]
+struct Usage {
+    doc_count: u64,
+    listed: Option<Listed>,
+    guessed: Option<Guessed>,
+}
+
+#[derive(Deserialize)]
+struct Listed {
+    sum_other_doc_count: u64,
+    buckets: Vec<Bucket>,
+}
+
+#[derive(Deserialize)]
+struct Guessed {
+    buckets: BTreeMap<String, Bucket>,
+}
+
+#[derive(Deserialize)]
+struct Bucket {
+    #[serde(default)]
+    key: String,
+    doc_count: u64,
+}
+
+impl<'a> ScopeSurvey<'a> {
+    pub fn new(scope: &'a Scope, search: &'a LogSearch, schema: &Schema) -> Self {
+        let has_mapping = schema.list_names().next().is_some();
+        Self { scope, search, fields: list_fields(schema, scope), has_mapping }
+    }
+
+    /// The latest translation of this scope for the same index. With it, the link of a lead finds
+    /// exactly the lines that the scan counted.
+    pub fn recall(&self, state: &State, source: &str) -> Option<LogScope> {
+        let digest = self.digest();
+        let runs = state.primary_evidence().rev().filter_map(|record| record.run());
+        let mut scopes =
+            runs.filter(|run| run.source == source).filter_map(|run| LogScope::find(&run.query));
+        scopes.find(|scope| scope.digest == digest).filter(|scope| scope.gap.is_none())
+    }
+
+    /// Forms of the request. Send the first that the source's policy permits. Empty if none is needed.
+    pub fn plan(&self, window: Window) -> Vec<Query> {
+        if self.fields.is_empty() {
+            return Vec::new();
+        }
+        let numbered = self.fields.iter().enumerate();
+        let aggregations =
+            Map::from_iter(numbered.map(|(number, field)| (number.to_string(), self.count(field))));
+        let body = json!({ "size": 0, "aggs": aggregations }).to_string();
+        let ask = QuerySpec::dsl(&self.search.index, body, &self.search.time_field);
+        let request = |secs: &i64| {
+            let window = Window { start: window.start.plus_secs(-secs), ..window };
+            Query { ask: ask.clone(), window }
+        };
+        LOOKBACKS_SECS.iter().map(request).collect()
+    }
+
+    /// Without a readable response, the selection rests on the mapping and the scope's own names.
+    pub fn finish(mut self, response: Option<&[u8]>) -> LogScope {
+        let response = response.and_then(|body| serde_json::from_slice::<Response>(body).ok());
+        let is_surveyed = self.has_mapping && (self.fields.is_empty() || response.is_some());
+        if let Some(response) = response {
+            self.read(response);
+        }
+        let selector = Selector::new(self.scope, &self.fields);
+        let mut selected = selector.select(&self.search.time_field);
+        if is_surveyed {
+            selected.digest = self.digest();
+        } else if !self.has_mapping {
+            selected.gap = Some("the source did not list its fields".to_owned());
+        } else if self.fields.iter().any(|field| field.role == Role::Place) {
+            selected.gap = Some("the source did not list its environments".to_owned());
+        }
+        selected
+    }
+
+    fn count(&self, field: &Field) -> Value {
+        let values = match (&field.exact, Expectation::find(self.scope, &field.name)) {
+            // These have too many values to list.
+            _ if matches!(field.role, Role::Pod | Role::ObjectName) => json!({}),
+            (Some(exact), _) => {
+                json!({ "listed": { "terms": { "field": exact, "size": MAX_VALUES } } })
+            }
+            (None, Some(expected)) => {
+                let name = field.name.as_str();
+                let seek =
+                    |value: &str| (value.to_owned(), json!({ "match_phrase": { name: value } }));
+                let filters = Map::from_iter(expected.list_likely().map(seek));
+                json!({ "guessed": { "filters": { "filters": filters } } })
+            }
+            (None, None) => json!({}),
+        };
+        json!({ "filter": exists(&field.name), "aggs": values })
+    }
+
+    /// Also drops the fields that no line has, of which a predefined mapping lists many.
+    fn read(&mut self, Response { timed_out, shards, mut aggregations }: Response) {
+        let is_whole = !timed_out && shards.failed == 0;
+        for (number, mut field) in std::mem::take(&mut self.fields).into_iter().enumerate() {
+            match aggregations.remove(&number.to_string()) {
+                Some(Usage { doc_count: 0, .. }) if is_whole => continue,
+                Some(Usage { doc_count, listed: Some(listed), .. }) => {
+                    let counted: u64 = listed.buckets.iter().map(|bucket| bucket.doc_count).sum();
+                    field.is_complete = is_whole && listed.sum_other_doc_count == 0;
+                    // One of the indices has the field only as text.
+                    if counted + listed.sum_other_doc_count < doc_count {
+                        (field.exact, field.is_complete) = (None, false);
+                    }
+                    field.values = listed.buckets.into_iter().map(|bucket| bucket.key).collect();
+                }
+                Some(Usage { guessed: Some(mut guessed), .. }) => {
+                    guessed.buckets.retain(|_, bucket| bucket.doc_count > 0);
+                    field.values = guessed.buckets.into_keys().collect();
+                }
+                _ => {}
+            }
+            self.fields.push(field);
+        }
+    }
+
+    /// Another build may hash differently, which only costs a survey.
+    fn digest(&self) -> String {
+        let mut hasher = DefaultHasher::new();
+        json!([self.scope, self.search.index]).to_string().hash(&mut hasher);
+        format!("{:x}", hasher.finish())
+    }
+}
