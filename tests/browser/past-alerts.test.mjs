@@ -68,6 +68,8 @@ test("one click after creating the account shows a past outage's leads and its r
     assert.equal(await page.locator("html").evaluate((root) => root.scrollWidth), 390);
     await page.setViewportSize({ width: 1440, height: 900 });
 
+    await page.getByRole("searchbox", { name: "Filter alerts" }).fill("booking");
+    await page.getByRole("button", { name: /^Investigate ApiLatencyHigh/ }).waitFor({ state: "detached" });
     await investigateBookings(page).press("Enter");
     await page.waitForURL("**/i/*");
     await waitForLeads(page, bookings);

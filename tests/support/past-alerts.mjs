@@ -3,9 +3,12 @@
 import { until } from "../browser/desk.mjs";
 
 /** Waits until no source is being read. Adds the `buttons`, each with its `label` and the `alert` that it sends. */
-export async function loadPastAlerts(client) {
+export const loadPastAlerts = (client) => filterPastAlerts(client, "");
+
+/** Like `loadPastAlerts`, with a text in the filter. */
+export async function filterPastAlerts(client, filter) {
   const list = await until("the whole list of alerts", async () => {
-    const found = await (await client.get("/rpc/past-alerts")).json();
+    const found = await (await client.get(`/rpc/past-alerts?${new URLSearchParams({ filter })}`)).json();
     return !found.is_reading && found;
   });
   const buttons = [...list.rows.matchAll(/value="([^"]*)" aria-label="Investigate ([^"]*)"/g)];

@@ -42,8 +42,8 @@ export function listNotifications(groupKey, spells) {
   });
 }
 
-/** A server that reads the Prometheus at `address`, and whose clock stands at `start`. `keys` are further lines of the table `[alerts]`. */
-export async function startReplay(context, address, start, keys = "") {
+/** A server that reads the Prometheus at `address`, and whose clock stands at `start`. `keys` are further lines of the table `[alerts]`, and `sourceKeys` of the source. */
+export async function startReplay(context, address, start, keys = "", sourceKeys = "") {
   let server;
   // The server must end before its clock is removed.
   context.after(() => server?.stop());
@@ -57,7 +57,7 @@ export async function startReplay(context, address, start, keys = "") {
     return shifting;
   }
   await setClock(start);
-  server = await startRoom(chat.config.replace("[alerts]", `[alerts]\n${keys}`) + describeSource("metrics", "prometheus", { address }), "metrics", clock.env);
+  server = await startRoom(chat.config.replace("[alerts]", `[alerts]\n${keys}`) + describeSource("metrics", "prometheus", { address }).replace("[[source]]", `[[source]]\n${sourceKeys}`), "metrics", clock.env);
   const api = restClient(server.address, createToken(server.data, "Alerts", { user: "Ada", budget: 100_000 }));
 
   function follow(notifications, actionTimes = []) {

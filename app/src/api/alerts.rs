@@ -22,9 +22,9 @@ use server_fn::codec::GetUrl;
 use {ledger::id::TimelineEntryId, std::collections::BTreeMap};
 
 #[server(prefix = "/rpc", endpoint = "past-alerts", input = GetUrl, output = Text)]
-pub async fn load_past_alerts() -> Result<AlertList, ApiError> {
+pub async fn load_past_alerts(#[server(default)] filter: String) -> Result<AlertList, ApiError> {
     let (backend, session) = request_context().await?;
-    let list = backend.alerts()?.list_past_alerts(&session).await?;
+    let list = backend.alerts()?.filter_past_alerts(&session, &filter).await?;
     Ok(crate::markup::past_alerts::draw_alert_list(&list))
 }
 

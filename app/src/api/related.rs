@@ -59,6 +59,6 @@ pub(super) async fn draw_related(
         backend.load_snapshot(session, slug, None).await?;
         return Ok(RelatedScreen::default());
     }
-    let relatives = backend.related()?.list_related(session, slug).await?;
+    let relatives = backend.related()?.list_related_in_scope(session, slug).await?;
     Ok(crate::markup::overview::related_list::draw(&relatives))
 }

@@ -62,7 +62,12 @@ fn draw_notes(list: &PastAlerts) -> String {
     markup.extend(list.sources.is_empty().then(|| draw_note(NO_SOURCE)));
     if list.omitted_rows > 0 {
         let omitted = format_count(list.omitted_rows, "older row");
-        markup += &draw_note(&format!("The list is too long, and leaves out {omitted}."));
+        markup += &draw_note(&format!("The list leaves out {omitted}, which the filter can find."));
+    }
+    if list.filtered_out > 0 {
+        let outcome = if list.rows.is_empty() { "No alert matches. " } else { "" };
+        let hidden = format_count(list.filtered_out, "firing");
+        markup += &draw_note(&format!("{outcome}The filter hides {hidden}."));
     }
     markup
 }

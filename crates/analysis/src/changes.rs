@@ -44,7 +44,7 @@ pub use find::events::sort_events;
 pub use interpret::catalog::{CatalogError, CustomEntries, find_catalog_title, find_metric_title};
 pub use measure::onset::{Onset, estimate_onset};
 pub use scan::{Limits, scan, scan_with_entries, scan_with_roles};
-pub use scope::{Neighbour, ScopeSearch};
+pub use scope::{AlertLocation, Neighbour, ScopeSearch, ServiceKey};
 
 pub(crate) use find::key::to_key;
 pub(crate) use find::logs::find_service;

@@ -11,6 +11,8 @@ pub mod request_path;
 #[cfg(test)]
 mod test_store;
 
+pub use clusters::list_undecided_labels;
+
 use crate::framework::metric_lookup::refuse_failed_lookup;
 use crate::framework::registry::{Lookup, Source};
 use api::error::ApiError;

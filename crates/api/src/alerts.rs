@@ -46,6 +46,10 @@ pub trait Alerts: Send + Sync {
     async fn list_past_alerts(&self, _session: &Session) -> Result<PastAlerts, ApiError> {
         Ok(PastAlerts::default())
     }
+    /// Like [`Self::list_past_alerts`], for the alerts whose labels have all words of the filter.
+    async fn filter_past_alerts(&self, session: &Session, _filter: &str) -> Result<PastAlerts, ApiError> {
+        self.list_past_alerts(session).await
+    }
     /// Opens a solo incident for an [`AlertEpisode::choice`] and starts its first look, unless the
     /// caller may see an incident that has the alert. Streams that they may not query are left out.
     async fn open_past_alert(

@@ -15,6 +15,10 @@ use {
 pub trait Related: Send + Sync {
     /// Leaves out every incident that the caller may not see.
     async fn list_related(&self, session: &Session, slug: &Slug) -> Result<Relatives, ApiError>;
+    /// Like [`Self::list_related`], but sets apart the nearby incidents outside the incident's scope.
+    async fn list_related_in_scope(&self, session: &Session, slug: &Slug) -> Result<Relatives, ApiError> {
+        self.list_related(session, slug).await
+    }
     /// Moves the alerts of `other` to `slug`, and closes `other`. Repeating it changes nothing.
     async fn merge_incident(
         &self,
@@ -39,6 +43,12 @@ pub struct Relatives {
     pub nearby: Vec<Nearby>,
     /// How many more of those there are.
     pub unlisted: usize,
+    /// How many began at about the same time outside the incident's scope, if that was asked for.
+    #[serde(default)]
+    pub outside_count: usize,
+    /// The nearest few of those.
+    #[serde(default)]
+    pub outside: Vec<Nearby>,
     /// The incidents that alerts have moved to or from.
     pub links: Vec<Link>,
     /// Whether `nearby` may change without an event in this incident.

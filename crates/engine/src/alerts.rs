@@ -75,7 +75,11 @@ impl Alerts for Engine {
     }
 
     async fn list_past_alerts(&self, session: &Session) -> Result<PastAlerts, ApiError> {
-        self.read_past_alerts(session).await
+        self.read_past_alerts(session, "").await
+    }
+
+    async fn filter_past_alerts(&self, session: &Session, filter: &str) -> Result<PastAlerts, ApiError> {
+        self.read_past_alerts(session, filter).await
     }
 
     async fn open_past_alert(

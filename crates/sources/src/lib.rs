@@ -332,6 +332,19 @@ impl Sources {
         self.find(source).map(|source| source.options.roles.clone()).unwrap_or_default()
     }
 
+    /// The names of places and of the service for an alert, which need not say from which source it comes.
+    pub fn merge_roles(&self) -> Roles {
+        let mut merged = Roles::default();
+        for source in self.list() {
+            if source.descriptor().has_metrics() {
+                let roles = &source.options.roles;
+                merged.places.extend(roles.places.iter().cloned());
+                merged.service = merged.service.or_else(|| roles.service.clone());
+            }
+        }
+        merged
+    }
+
     /// The base URLs that pasted links are matched against.
     pub fn known(&self) -> Vec<KnownSource> {
         let can_paste =

@@ -16,6 +16,7 @@ use api::error::ApiError;
 use api::records::{Colleague, Incidents, SourceCard};
 use leptos::html;
 use leptos::prelude::*;
+use leptos_router::hooks::use_query_map;
 use serde::{Deserialize, Serialize};
 
 const SEVERITIES: [(&str, &str); 5] = [
@@ -33,16 +34,20 @@ const SUGGESTED_STREAMS: [&str; 5] =
 pub(super) struct Choices {
     colleagues: Vec<Colleague>,
     alerts: AlertList,
+    /// The filter with which the alerts were listed.
+    filter: String,
 }
 
 #[component]
 pub fn NewIncidentPage() -> impl IntoView {
-    let page = resource(|| (), |()| load_site_page(load_choices()));
+    let query = use_query_map();
+let filter = move || query.read().get("filter").unwrap_or_default();
+let page = resource(filter, |filter| load_site_page(load_choices(filter)));
     in_site_frame("New incident", page, |site, choices| new_incident("New incident", site, choices))
 }
 
-pub(super) async fn load_choices() -> Result<Choices, ApiError> {
-    Ok(Choices { colleagues: list_colleagues().await?, alerts: load_alert_list().await })
+pub(super) async fn load_choices(filter: String) -> Result<Choices, ApiError> {
+    Ok(Choices { colleagues: list_colleagues().await?, alerts: load_alert_list(filter.clone()).await, filter })
 }
 
 /// The form comes first, so that a list that is still growing never moves it.
@@ -54,7 +59,7 @@ pub(super) fn new_incident(heading: &'static str, site: Incidents, choices: Choi
             <a class="link push" href="/connect-alertmanager">"Connect Alertmanager"</a>
         </header>
         <div class="with-rail new-incident">
-            {incident_form(site, choices.colleagues)} {past_alerts(choices.alerts)}
+            {incident_form(site, choices.colleagues)} {past_alerts(choices.alerts, choices.filter)}
         </div>
     }
     .into_any()

@@ -3,17 +3,13 @@
 use crate::markup::fragments::RelatedScreen;
 use crate::ui::dialog::dialog_url;
 use api::related::{Link, LinkKind, Nearby, PreviousIncident, Relatives};
-use evidence::display::format_duration;
+use evidence::display::{format_count, format_duration};
 use evidence::time::Micros;
 use ledger::id::Slug;
 use ledger::text::escape_html;
 
 pub(crate) fn draw(relatives: &Relatives) -> RelatedScreen {
-    let mut list: String = relatives.nearby.iter().map(draw_nearby).collect();
-    if relatives.unlisted > 0 {
-        let count = relatives.unlisted;
-        list += &format!("<li><a href=\"/\">{count} more began at about the same time</a></li>");
-    }
+    let mut list = draw_nearest(&relatives.nearby, relatives.unlisted);
     let mut notice = String::new();
     for Link { slug, title, kind, .. } in &relatives.links {
         let link = draw_link(slug, title);
@@ -28,8 +24,25 @@ pub(crate) fn draw(relatives: &Relatives) -> RelatedScreen {
         };
         list += &format!("<li><div>{link}<p class=\"meta\">{remark}</p></div></li>");
     }
+    list.extend((relatives.outside_count > 0).then(|| draw_outside(relatives)));
     let previous = relatives.previous.as_ref().map(draw_previous).unwrap_or_default();
     RelatedScreen { notice, list, previous, may_change: relatives.may_change }
+}
+
+fn draw_nearest(listed: &[Nearby], unlisted: usize) -> String {
+    let mut items: String = listed.iter().map(draw_nearby).collect();
+    if unlisted > 0 {
+        items += &format!("<li><a href=\"/\">{unlisted} more began at about the same time</a></li>");
+    }
+    items
+}
+
+fn draw_outside(Relatives { outside, outside_count, .. }: &Relatives) -> String {
+    format!(
+        "<li><details><summary>{} outside the scope</summary><ul>{}</ul></details></li>",
+        format_count(*outside_count, "incident"),
+        draw_nearest(outside, outside_count.saturating_sub(outside.len()))
+    )
 }
 
 fn draw_previous(previous: &PreviousIncident) -> String {

@@ -12,13 +12,16 @@
 //! Outside the scope, the queries read only a few samples for each target. Their responses support no
 //! claim, and are not stored.
 
+mod alerts;
 mod calls;
 mod census;
 mod contents;
 mod elsewhere;
 mod environment;
 mod ingress;
+mod kafka;
 
+pub use alerts::{AlertLocation, ServiceKey};
 pub use elsewhere::Neighbour;
 
 use super::fetch::client::{Client, Range, Transport};
@@ -81,6 +84,7 @@ impl ScopeSearch {
             surveyor.place_chosen_services();
         }
         surveyor.measure_contents();
+        surveyor.find_kafka_cluster();
         Ok(surveyor.scope)
     }
 

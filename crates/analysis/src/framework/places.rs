@@ -5,21 +5,10 @@
 //! search engine. A value is therefore foreign only if it names another stage, or if the same field has
 //! the scope's own value elsewhere.
 
+use evidence::telemetry::{PRODUCTION, STAGES, parse_stage};
 use ledger::rules::scope::{Place, Scope};
 use std::collections::BTreeSet;
 
-/// The spellings of each stage, with its usual one first.
-const STAGES: [&[&str]; 8] = [
-    &[PRODUCTION, "production", "prd", "live"],
-    &["staging", "stage", "stg"],
-    &["dev", "development"],
-    &["test", "testing"],
-    &["preprod", "preproduction", "nonprod", "nonproduction"],
-    &["qa"],
-    &["uat"],
-    &["sandbox"],
-];
-pub(crate) const PRODUCTION: &str = "prod";
 const ENVIRONMENT_NOUNS: &[&str] = &["env", "environment", "stage"];
 const SYNONYMS: [&[&str]; 2] = [ENVIRONMENT_NOUNS, &["dc", "datacenter"]];
 /// The words that shippers put around the noun. Any other, as in `upstream_cluster`, changes its meaning.
@@ -98,15 +87,10 @@ pub(crate) fn find_stage(name: &str) -> Option<&'static str> {
     stages.min_by_key(|stage| *stage == PRODUCTION)
 }
 
-/// The usual spelling of the stage, if the whole word is one.
-pub(crate) fn parse_stage(word: &str) -> Option<&'static str> {
-    STAGES.iter().find(|spellings| spellings.contains(&word))?.first().copied()
-}
-
 fn list_words(value: &str) -> BTreeSet<String> {
     let value = value.to_lowercase().replace('_', "-");
     let value = value.replace("pre-prod", "preprod").replace("non-prod", "nonprod");
-    split(&value).map(|word| respell(word, &STAGES)).collect()
+    split(&value).map(|word| respell(word, STAGES)).collect()
 }
 
 fn list_nouns(name: &str) -> Vec<String> {

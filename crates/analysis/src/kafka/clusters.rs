@@ -7,9 +7,10 @@ use crate::framework::selection::query_of;
 use api::error::ApiError;
 use evidence::kafka::has_leader_counts;
 use evidence::query::promql;
-use evidence::telemetry::LabelRole;
+use evidence::telemetry::{LabelRole, Roles};
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
+use ledger::rules::kafka_defaults::is_default_filter;
 use promql_parser::label::{MatchOp, Matcher};
 use std::collections::BTreeSet;
 
@@ -55,18 +56,29 @@ fn list_selected(query: &str, label: &str) -> Vec<String> {
     matchers.filter(|matcher| matcher.name == label).filter_map(read_value).collect()
 }
 
-/// Refuses if the series of these metrics come from several clusters. Labels that the lookup's
-/// matchers name are not checked.
+/// The labels in which the series of one cluster must agree. A person who names a label in the filter
+/// has decided about it, but the default filter decides only by selecting a single value.
+pub fn list_undecided_labels(state: &State, roles: &Roles, matchers: &str) -> Vec<String> {
+    let selector = format!("up{{{matchers}}}");
+    let is_default = is_default_filter(state, matchers);
+    let is_undecided = |label: &&str| {
+        !promql::has_matcher_on(&selector, label) || is_default && list_selected(&selector, label).is_empty()
+    };
+    let configured = roles.places.iter().map(String::as_str);
+    let labels = configured.chain(LabelRole::KafkaCluster.names().iter().copied());
+    labels.filter(is_undecided).map(str::to_owned).collect()
+}
+
+/// Refuses if the series of these metrics come from several clusters.
 pub(crate) async fn check_one_cluster(
     source: &dyn Source,
     lookup: Lookup<'_>,
     metrics: &[String],
 ) -> Result<(), ApiError> {
-    let selector = format!("up{{{}}}", lookup.matchers);
-    for &label in LabelRole::KafkaCluster.names() {
-        if metrics.is_empty() || promql::has_matcher_on(&selector, label) {
-            continue;
-        }
+    if metrics.is_empty() {
+        return Ok(());
+    }
+    for label in &list_undecided_labels(source.state(), &source.roles(), lookup.matchers) {
         let mut clusters = list_values(source, lookup, label, metrics).await?;
         if label == JOB && clusters.len() > 1 {
             clusters = replace_controller_jobs(source, lookup, clusters).await?;

@@ -28,5 +28,6 @@ mod survey;
 
 pub use lookback::{LookbackPlan, LookbackRule};
 pub use query::{Batch, Limits};
-pub use scope::{add_labels, identify_rule, is_place_label};
+pub use evidence::telemetry::is_place_label;
+pub use scope::{add_labels, identify_rule};
 pub use survey::{RuleMetric, Survey};

@@ -12,6 +12,8 @@ pub struct PastAlerts {
     pub rows: Vec<AlertRow>,
     /// How many older rows are left out.
     pub omitted_rows: usize,
+    /// How many episodes the filter has left out.
+    pub filtered_out: usize,
 }
 
 /// How far the alerts of one source have been read.
@@ -48,7 +50,7 @@ pub struct AlertRow {
     pub episodes: Vec<AlertEpisode>,
     /// How many there are in all, including those that another alert began.
     pub count: usize,
-    /// Such as `5 pods of kafka`, if the count covers several pods.
+    /// Such as `5 pods of kafka`, if the count covers several pods or other subjects.
     pub workload: Option<String>,
     /// Whether it fired in each of the last 14 spans of 24 hours, oldest first.
     pub days: [bool; 14],

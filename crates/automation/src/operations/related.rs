@@ -1,6 +1,5 @@
 //! The incidents that may be the same outage, and moving alerts between incidents.
 
-use super::NoInput;
 use super::incidents::Incident;
 use crate::context::Context;
 use crate::operation::{Access, Operation, Route};
@@ -35,12 +34,28 @@ pub(super) fn operations() -> Vec<Operation> {
     operations.map(Operation::rest_only).into()
 }
 
+#[derive(Deserialize, ToSchema)]
+struct ListRelated {
+    /// `incident` lists only the nearby incidents in this incident's scope, and counts the others.
+    #[schema(inline)]
+    scope: Option<RelatedScope>,
+}
+
+#[derive(Clone, Copy, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+enum RelatedScope {
+    Incident,
+}
+
 #[derive(Serialize, ToSchema)]
 struct RelatedIncidents {
     /// The nearest in time first.
     nearby: Vec<NearbyIncident>,
     /// How many more of those there are.
     unlisted: usize,
+    /// With `scope`, how many nearby incidents lie outside it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    outside_scope: Option<usize>,
     linked: Vec<LinkedIncident>,
 }
 
@@ -71,8 +86,12 @@ enum IncidentLink {
     AlertMovedFrom,
 }
 
-async fn list_related(context: Context, _: NoInput) -> Result<RelatedIncidents, Problem> {
-    let relatives = context.engine().list_related(context.session(), &context.slug).await?;
+async fn list_related(context: Context, input: ListRelated) -> Result<RelatedIncidents, Problem> {
+    let (engine, session) = (context.engine(), context.session());
+    let relatives = match input.scope {
+        Some(RelatedScope::Incident) => engine.list_related_in_scope(session, &context.slug).await?,
+        None => engine.list_related(session, &context.slug).await?,
+    };
     let nearby = relatives.nearby.into_iter().map(|other| NearbyIncident {
         slug: other.slug.0,
         title: other.title,
@@ -89,8 +108,7 @@ async fn list_related(context: Context, _: NoInput) -> Result<RelatedIncidents, 
             LinkKind::AlertMovedFrom => IncidentLink::AlertMovedFrom,
         },
     });
-    let unlisted = relatives.unlisted;
-    Ok(RelatedIncidents { nearby: nearby.collect(), unlisted, linked: linked.collect() })
+    Ok(RelatedIncidents { nearby: nearby.collect(), unlisted: relatives.unlisted, outside_scope: input.scope.map(|_| relatives.outside_count), linked: linked.collect() })
 }
 
 #[derive(Deserialize, ToSchema)]
@@ -104,7 +122,7 @@ async fn merge_incident(
     input: MergeIncident,
 ) -> Result<RelatedIncidents, Problem> {
     context.engine().merge_incident(context.session(), &context.slug, &Slug(input.other)).await?;
-    list_related(context, NoInput {}).await
+    list_related(context, ListRelated { scope: None }).await
 }
 
 #[derive(Deserialize, ToSchema)]

@@ -4,6 +4,7 @@
 //! `opening` turns a chosen episode into Alertmanager's JSON, which starts the usual first look.
 
 mod episodes;
+mod filter;
 mod opening;
 mod rows;
 
@@ -13,6 +14,7 @@ use api::backend::Session;
 use api::error::ApiError;
 use evidence::display::{format_count, shorten};
 use evidence::reading::Reason;
+use filter::Filter;
 use ledger::id::ActorId;
 use sources::alert_history::{AlertHistory, name_rule};
 use std::time::Duration;
@@ -23,7 +25,7 @@ const REUSE_TIME: Duration = Duration::from_secs(30);
 const MAX_DETAIL_CHARS: usize = 200;
 
 impl Engine {
-    pub(super) async fn read_past_alerts(&self, session: &Session) -> Result<PastAlerts, ApiError> {
+    pub(super) async fn read_past_alerts(&self, session: &Session, filter: &str) -> Result<PastAlerts, ApiError> {
         let me = &self.require_account(session, "could not list the alerts")?.actor.id;
         let mut histories = Vec::new();
         for source in self.sources.list() {
@@ -36,10 +38,11 @@ impl Engine {
         }
         let mut list = PastAlerts::default();
         list.now = self.clock.now();
+        let (sources, filter) = (self.sources.clone(), Filter::parse(filter));
         let arrange = move || {
             for (source, history) in &histories {
                 list.sources.push(describe_source(source, history));
-                list.rows.extend(rows::list_rows(source, history));
+                rows::add_rows(&mut list, source, history, &sources.roles(source), &filter);
             }
             list.omitted_rows = rows::keep_first_rows(&mut list.rows, list.now);
             list

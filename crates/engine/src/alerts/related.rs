@@ -10,10 +10,11 @@ mod gaps;
 mod moving;
 mod previous;
 mod routing;
+mod scope;
 
 pub use routing::{AlertRoute, Episode};
 
-use crate::incidents::alert_facts::SENDER_LABEL;
+use crate::incidents::alert_facts::{SENDER_LABEL, Whereabouts};
 use crate::incidents::listing::Summary;
 use crate::requests::actors::signed_in;
 use crate::{Engine, failed};
@@ -21,7 +22,7 @@ use api::backend::Session;
 use api::error::ApiError;
 use api::related::{Link, LinkKind, Nearby, Related, Relatives};
 use async_trait::async_trait;
-use evidence::telemetry::LabelRole;
+use evidence::telemetry::is_usual_place_label;
 use evidence::time::Micros;
 use ledger::decide::transfers::check_merge;
 use ledger::id::{LedgerId, Slug, TimelineEntryId};
@@ -51,42 +52,12 @@ impl Summary {
 #[async_trait]
 impl Related for Engine {
     async fn list_related(&self, session: &Session, slug: &Slug) -> Result<Relatives, ApiError> {
-        let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let transfers = state.transfers();
-        let is_ongoing = (state.incident.as_ref())
-            .is_some_and(|found| found.closed.is_none() && found.state != IncidentState::Resolved);
-        let began = state.find_first_firing().or(timeline::onset(&state)).filter(|_| is_ongoing);
-        let mut relatives = Relatives::default();
-        if began.is_none() && state.alert().is_none() && transfers == Transfers::default() {
-            return Ok(relatives);
-        }
-        let summaries = self.list_summaries(session).await?;
-        relatives.links = list_links(&transfers, &summaries);
-        let own = summaries.iter().find(|summary| summary.ledger == ledger);
-        let Some(own) = own else { return Ok(relatives) };
-        relatives.previous = self.find_previous(own, &summaries).await;
-        let Some(began) = began else { return Ok(relatives) };
+        self.find_relatives(session, slug, &|_, _| true).await
+    }
 
-        let is_linked =
-            |other: &Summary| relatives.links.iter().any(|link| link.slug == other.row.slug);
-        let others = summaries.iter().filter(|other| other.ledger != ledger && !is_linked(other));
-        let mut nearby = Vec::from_iter(
-            others.filter_map(|other| Some((measure_offset(own, other)?, other.as_ref()))),
-        );
-        nearby.sort_by_key(|(offset_secs, _)| offset_secs.abs());
-        relatives.unlisted = nearby.len().saturating_sub(MAX_NEARBY);
-        relatives.may_change = !nearby.is_empty()
-            || self.clock.now() < began.plus_secs(NEARBY_SECS + MAX_NOTIFICATION_DELAY_SECS);
-        let actor = &signed_in(session)?.actor;
-        for (offset_secs, other) in nearby.into_iter().take(MAX_NEARBY) {
-            let other_incident = self.load_incident_through(&other.ledger, other.seq).await?;
-            let other_state = other_incident.lock().await.state.clone();
-            let mut row = Nearby::new(other.row.slug.clone(), other.row.title.clone(), offset_secs);
-            row.has_alert = other.alerts.first_fired.is_some();
-            row.can_merge = check_merge(&other_state, &state, actor).is_ok();
-            relatives.nearby.push(row);
-        }
-        Ok(relatives)
+    async fn list_related_in_scope(&self, session: &Session, slug: &Slug) -> Result<Relatives, ApiError> {
+        let roles = self.sources.merge_roles();
+        self.find_relatives(session, slug, &|own, other| scope::shares_scope(own, other, &roles)).await
     }
 
     async fn merge_incident(
@@ -123,6 +94,60 @@ impl Related for Engine {
 }
 
 impl Engine {
+    /// `is_inside` takes this incident and a nearby one.
+    async fn find_relatives(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        is_inside: &(dyn Fn(&Whereabouts, &Whereabouts) -> bool + Sync),
+    ) -> Result<Relatives, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let transfers = state.transfers();
+        let is_ongoing = (state.incident.as_ref())
+            .is_some_and(|found| found.closed.is_none() && found.state != IncidentState::Resolved);
+        let began = state.find_first_firing().or(timeline::onset(&state)).filter(|_| is_ongoing);
+        let mut relatives = Relatives::default();
+        if began.is_none() && state.alert().is_none() && transfers == Transfers::default() {
+            return Ok(relatives);
+        }
+        let summaries = self.list_summaries(session).await?;
+        relatives.links = list_links(&transfers, &summaries);
+        let own = summaries.iter().find(|summary| summary.ledger == ledger);
+        let Some(own) = own else { return Ok(relatives) };
+        relatives.previous = self.find_previous(own, &summaries).await;
+        let Some(began) = began else { return Ok(relatives) };
+
+        let is_linked =
+            |other: &Summary| relatives.links.iter().any(|link| link.slug == other.row.slug);
+        let others = summaries.iter().filter(|other| other.ledger != ledger && !is_linked(other));
+        let mut nearby = Vec::from_iter(
+            others.filter_map(|other| Some((measure_offset(own, other)?, other.as_ref()))),
+        );
+        nearby.sort_by_key(|(offset_secs, _)| offset_secs.abs());
+        relatives.may_change = !nearby.is_empty()
+            || self.clock.now() < began.plus_secs(NEARBY_SECS + MAX_NOTIFICATION_DELAY_SECS);
+        let actor = &signed_in(session)?.actor;
+        for (offset_secs, other) in nearby {
+            let rows = if is_inside(&own.alerts.whereabouts, &other.alerts.whereabouts) {
+                relatives.unlisted += usize::from(relatives.nearby.len() == MAX_NEARBY);
+                &mut relatives.nearby
+            } else {
+                relatives.outside_count += 1;
+                &mut relatives.outside
+            };
+            if rows.len() == MAX_NEARBY {
+                continue;
+            }
+            let other_incident = self.load_incident_through(&other.ledger, other.seq).await?;
+            let other_state = other_incident.lock().await.state.clone();
+            let mut row = Nearby::new(other.row.slug.clone(), other.row.title.clone(), offset_secs);
+            row.has_alert = other.alerts.first_fired.is_some();
+            row.can_merge = check_merge(&other_state, &state, actor).is_ok();
+            rows.push(row);
+        }
+        Ok(relatives)
+    }
+
     /// Finishes the moves that a crash has interrupted. With `close_after`, it also closes the incidents
     /// that nobody has touched, once their alerts have been resolved for that long. Runs forever.
     pub async fn keep_tidying_alerts(self, close_after: Option<Duration>) {
@@ -155,6 +180,7 @@ impl Engine {
 }
 
 /// How long after `own` the other incident began, if that is near and both are in one environment.
+/// Only the usual labels of places hide an incident. Any other puts it outside the `scope`, where it is counted.
 fn measure_offset(own: &Summary, other: &Summary) -> Option<i64> {
     // At least one incident must have an alert. If people opened both, they meant them to be
     // separate.
@@ -162,15 +188,10 @@ fn measure_offset(own: &Summary, other: &Summary) -> Option<i64> {
     let began = |summary: &Summary| summary.alerts.first_fired.or(summary.row.onset);
     let offset_secs = began(other)?.secs() - began(own)?.secs();
     let is_elsewhere = own.labels.iter().any(|(name, value)| {
-        is_environment_label(name) && other.labels.get(name).is_some_and(|theirs| theirs != value)
+        (name == SENDER_LABEL || is_usual_place_label(name)) && other.labels.get(name).is_some_and(|theirs| theirs != value)
     });
     (other.ended().is_none() && offset_secs.abs() <= NEARBY_SECS && !is_elsewhere)
         .then_some(offset_secs)
-}
-
-/// A namespace is no environment here, because one outage often spans several.
-fn is_environment_label(name: &str) -> bool {
-    name == SENDER_LABEL || name != "namespace" && LabelRole::AlertPlace.includes(name)
 }
 
 fn list_links(transfers: &Transfers, visible: &[Arc<Summary>]) -> Vec<Link> {

@@ -9,7 +9,7 @@ use super::lanes::{BUSY_DELAY, Lane, Turn};
 use super::scans::Target;
 use crate::alerts::following::{Reader, describe_rule, fit_event, write_survey};
 use crate::failed;
-use analysis::metrics::episodes::{RuleMetric, Survey, add_labels, is_place_label};
+use analysis::metrics::episodes::{RuleMetric, Survey, add_labels};
 use evidence::import::paste::FiringAlert;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
@@ -28,6 +28,8 @@ pub(super) struct Rule {
     pub condition: String,
     /// Its `for`, or 0 if that is unknown.
     pub hold_secs: i64,
+    /// The names of the labels that the rule sets itself, if its source lists it.
+    added_labels: Vec<String>,
 }
 
 /// A rule with the alert's name and labels.
@@ -72,9 +74,10 @@ impl FirstLook {
         own_labels: &[(String, String)],
     ) -> Option<String> {
         let Target { stream, source, .. } = &rule.target;
+        let mut survey = Survey::new(&rule.condition, &describe_rule(&self.firing).labels)?
+            .with_source(&self.engine.sources.roles(source), &rule.added_labels);
         let mut added = self.firing.labels.iter().filter(|label| !own_labels.contains(label));
-        added.find(|(name, _)| is_place_label(name) && self.engine.is_live_source(source))?;
-        let mut survey = Survey::new(&rule.condition, &describe_rule(&self.firing).labels)?;
+        added.find(|(name, _)| survey.may_separate_by(name) && self.engine.is_live_source(source))?;
         let reader = Reader { ledger: &self.ledger, who: &self.opener, stream, source };
         let result =
             self.engine.peek_series(reader, write_survey(&survey, self.firing.started)).await;
@@ -89,8 +92,9 @@ impl FirstLook {
             && let Some(target) = targets.first()
         {
             let listed = timeout(MAX_WAIT_FOR_HOLD, self.search_rules(&targets)).await;
-            let hold_secs = listed.ok().and_then(Result::ok).map_or(0, |rule| rule.hold_secs);
-            return Ok(Rule { target: target.clone(), condition: condition.clone(), hold_secs });
+            let listed = listed.ok().and_then(Result::ok);
+let (hold_secs, added_labels) = listed.map(|rule| (rule.hold_secs, rule.added_labels)).unwrap_or_default();
+            return Ok(Rule { target: target.clone(), condition: condition.clone(), hold_secs, added_labels });
         }
         self.search_rules(&targets).await
     }
@@ -169,6 +173,7 @@ async fn fetch_candidates(
             target: target.clone(),
             condition: rule.query.clone(),
             hold_secs: rule.hold_secs(),
+added_labels: rule.list_label_names(),
         };
         Some(Candidate { rule, is_certain })
     });

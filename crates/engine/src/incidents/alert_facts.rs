@@ -2,12 +2,13 @@
 
 use crate::parsing::alert_payload::Identity;
 use crate::requests::ids;
-use evidence::telemetry::LabelRole;
+use evidence::telemetry::{LabelRole, is_place_label};
 use evidence::time::Micros;
 use ledger::access::solo::is_unattended;
 use ledger::model::state::State;
 use ledger::model::transfers::Transfers;
 use ledger::rules::alert::KnownFirings;
+use ledger::rules::scope::Scope;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,6 +33,29 @@ pub(crate) struct AlertFacts {
     pub is_closed_by_inquest: bool,
     /// When the newest of its firing alerts began, if it has had a first look.
     pub firing_since: Option<Micros>,
+    /// This is empty once the incident is closed, which keeps the many old summaries small.
+    pub whereabouts: Whereabouts,
+}
+
+/// Where an incident lies.
+#[derive(Default, Serialize, Deserialize)]
+pub(crate) struct Whereabouts {
+    /// The labels of the incident and of its first alert's series.
+    pub labels: BTreeMap<String, String>,
+    pub scope: Scope,
+}
+
+impl Whereabouts {
+    fn of(state: &State) -> Self {
+        let shared = state.incident.iter().flat_map(|incident| incident.labels.clone());
+        let own = state.alert().and_then(|alert| alert.labels).unwrap_or_default();
+        Self { labels: shared.chain(own).collect(), scope: state.scope() }
+    }
+}
+
+/// Whether the label names the environment of an incident that has this scope.
+pub(crate) fn is_environment_label(name: &str, scope: &Scope) -> bool {
+    name == SENDER_LABEL || is_place_label(name) || scope.places.iter().any(|place| place.label == name)
 }
 
 impl AlertFacts {
@@ -51,6 +75,7 @@ impl AlertFacts {
             firing_since: state
                 .first_look_status()
                 .and_then(|_| firing.iter().map(|alert| alert.since).max()),
+whereabouts: if closed.is_some() { Whereabouts::default() } else { Whereabouts::of(state) },
             is_closed_by_inquest: closed.is_some_and(|(stamp, _)| stamp.by.0 == ids::SYSTEM),
         }
     }
@@ -81,12 +106,10 @@ pub(crate) struct OpeningAlert {
 impl OpeningAlert {
     fn of(state: &State) -> Option<Self> {
         let alert = state.find_fired_alert()?;
-        let mut scope = state.incident.as_ref()?.labels.clone();
-        scope.extend(alert.labels.unwrap_or_default());
-        let roles = [LabelRole::AlertPlace, LabelRole::Service, LabelRole::Workload];
-        scope
-            .retain(|name, _| name == SENDER_LABEL || roles.iter().any(|role| role.includes(name)));
-        Some(Self { name: alert.name, fired: alert.started, scope })
+        let Whereabouts { mut labels, scope } = Whereabouts::of(state);
+        let roles = [LabelRole::Namespace, LabelRole::Workload];
+        labels.retain(|name, _| is_environment_label(name, &scope) || roles.iter().any(|role| role.includes(name)));
+        Some(Self { name: alert.name, fired: alert.started, scope: labels })
     }
 
     pub fn repeats(&self, earlier: &Self) -> bool {

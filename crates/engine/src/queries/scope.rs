@@ -44,6 +44,7 @@ impl Engine {
         search.labels = state.incident.as_ref()?.labels.clone();
         search.labels.extend(state.alert().and_then(|alert| alert.labels).unwrap_or_default());
         search.roles = self.sources.roles(&search.source);
+        search.add_configured_places();
         search.custom = self.0.custom_entries.get().cloned().unwrap_or_default();
         Some(ScopeLookup {
             search,

@@ -53,6 +53,8 @@ pub enum LabelRole {
     KafkaCluster,
     /// The labels of a cluster that playbooks group by.
     PlaybookCluster,
+    /// A Kubernetes namespace.
+    Namespace,
 }
 
 impl LabelRole {
@@ -96,9 +98,11 @@ impl LabelRole {
                 "node_name",
             ],
             Self::KafkaCluster => {
-                &["strimzi_io_cluster", "kafka_cluster", "cluster", "env", "namespace", "job"]
+                &["strimzi_io_cluster", "kafka_cluster", "cluster", "cluster_name", "env", "namespace", "job"]
             }
             Self::PlaybookCluster => &["cluster", "namespace", "strimzi_io_cluster"],
+            // The spellings of the Prometheus operator, of Prometheus's example, and of OpenTelemetry.
+            Self::Namespace => &["namespace", "kubernetes_namespace", "k8s_namespace_name", "k8s_namespace"],
         }
     }
 

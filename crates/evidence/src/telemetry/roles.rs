@@ -27,6 +27,9 @@ pub struct Roles {
     pub duration: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     duration_unit: Option<DurationUnit>,
+    /// Further labels that name a cluster, an environment or the like.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub places: Vec<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,7 +56,19 @@ impl Roles {
         if self.duration_unit.is_some() && duration.is_none() {
             return Err("has duration_unit without duration");
         }
+        let is_label = |name: &String| {
+            name.starts_with(|first: char| !first.is_ascii_digit())
+                && name.chars().all(|letter| letter.is_ascii_alphanumeric() || letter == '_')
+        };
+        if !self.places.iter().all(is_label) {
+            return Err("has an entry in places that is not a label name such as k8s_cluster");
+        }
         Ok(self)
+    }
+
+    /// Whether the configuration says that the label is a place.
+    pub fn names_place(&self, label: &str) -> bool {
+        self.places.iter().any(|place| place == label)
     }
 
     /// The labels with this role, in order of preference.

@@ -3,12 +3,12 @@
 use crate::id::EvidenceId;
 use crate::model::event::Attribute;
 use crate::model::state::State;
+use crate::rules::kafka_pages::shows_kafka_views;
 use crate::rules::onset;
 use evidence::kafka::{MORE_REQUESTS, REQUESTS};
-use evidence::telemetry::LabelRole;
+use evidence::telemetry::{LabelRole, is_place_label};
 use evidence::time::Window;
 use serde::Deserialize;
-use serde_json::Value;
 use std::collections::BTreeMap;
 
 /// Only brokers and controllers have metrics with these prefixes.
@@ -55,9 +55,11 @@ pub fn find_first_look_windows(state: &State) -> Option<FirstLookWindows> {
 }
 
 /// PromQL matchers without braces: those last entered on the page, or else the cluster last entered
-/// on another page, or else the alert's cluster. May be empty.
+/// on another page, or else the cluster of the incident's scope. May be empty.
 pub fn choose_filter(state: &State, page: KafkaPage) -> String {
     let active = state.evidence.keys().rev().filter(|id| !state.is_retracted(**id));
+// The first look used the default of its time, and the scope may have changed since.
+let active = active.filter(|id| !state.is_from_first_look(**id));
     let mut shared = None;
     for entered in active.filter_map(|id| EnteredFilter::find(state, *id)) {
         if entered.page == page {
@@ -65,7 +67,14 @@ pub fn choose_filter(state: &State, page: KafkaPage) -> String {
         }
         shared = shared.or_else(|| entered.select_cluster());
     }
-    shared.unwrap_or_else(|| select_alert_cluster(state))
+    shared.unwrap_or_else(|| select_scope(state, page))
+}
+
+/// Whether these matchers come from the scope. Unlike a person's, they do not say that all the brokers
+/// which they select are one cluster.
+pub fn is_default_filter(state: &State, matchers: &str) -> bool {
+    let pages = [KafkaPage::Leadership, KafkaPage::Playbooks];
+    pages.into_iter().any(|page| select_scope(state, page) == matchers)
 }
 
 /// The usual request types, and the one that the alert names.
@@ -114,32 +123,29 @@ impl EnteredFilter {
 
 /// The brokers, the controllers and the exporter of one cluster often have a job each.
 fn is_cluster_label(name: &str) -> bool {
-    name != "job" && LabelRole::KafkaCluster.includes(name) || LabelRole::AlertPlace.includes(name)
+    name != "job" && LabelRole::KafkaCluster.includes(name) || is_place_label(name)
 }
 
-fn select_alert_cluster(state: &State) -> String {
+fn select_scope(state: &State, page: KafkaPage) -> String {
+    // The labels that a person gave an incident are free text, until a scope has been measured from them.
+    if state.alert().is_none() && state.find_recorded_scope().is_none() {
+        return String::new();
+    }
+    let scope = state.scope();
+    let mut cluster = scope.locate_kafka();
     let query = find_alert_query(state).unwrap_or_default();
-    let mut labels = list_alert_labels(state);
-    labels.retain(|name, value| is_cluster_label(name) && !value.is_empty());
-    // The namespace of any other alert may be that of a client.
-    if !SERVER_PREFIXES.iter().any(|prefix| query.contains(prefix)) {
-        labels.remove("namespace");
-    }
-    let matchers = labels.iter().map(|(name, value)| match_value_or_none(name, value));
-    matchers.collect::<Vec<_>>().join(", ")
-}
-
-/// An alert also has external labels, which the series at its source lack.
-fn match_value_or_none(name: &str, value: &str) -> String {
-    let mut pattern = String::new();
-    for character in value.chars() {
-        if r"\.+*?()|[]{}^$".contains(character) {
-            pattern.push('\\');
+    let is_of_server = SERVER_PREFIXES.iter().any(|prefix| query.contains(prefix));
+    for (name, value) in list_alert_labels(state) {
+        // The namespace of any other alert may be that of a client.
+        if is_cluster_label(&name) && !value.is_empty() && (is_of_server || name != "namespace") {
+            cluster.select_if_present(&name, &value);
         }
-        pattern.push(character);
     }
-    // A JSON string is also a valid PromQL string.
-    format!("{name}=~{}", Value::from(pattern + "|"))
+    match page {
+        KafkaPage::Playbooks if shows_kafka_views(state) => scope.write_matchers_with(&cluster),
+        KafkaPage::Playbooks if scope.contents.is_some() || scope.is_narrow() => scope.write_matchers(),
+        _ => cluster.write_matchers(),
+    }
 }
 
 /// The labels of the alert's own series take precedence over those of the incident.
@@ -169,10 +175,5 @@ mod tests {
         assert_eq!(select(r#"job="kafka",env != "test", pod="a""#).unwrap(), r#"env != "test""#);
         assert_eq!(select(r#"job="kafka""#), None);
         assert_eq!(select(r#"team="a,env=",rack="b""#), None);
-    }
-
-    #[test]
-    fn the_value_of_a_label_stays_text() {
-        assert_eq!(match_value_or_none("env", r#"eu-1.a"}"#), r#"env=~"eu-1\\.a\"\\}|""#);
     }
 }

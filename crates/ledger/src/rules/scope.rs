@@ -5,13 +5,15 @@
 //! the service `postgres`. The first look measures it, unless a team has declared it or a person has
 //! chosen it. It never applies to a query that somebody typed.
 
+mod kafka;
 mod matchers;
 
+pub use kafka::KafkaCluster;
 pub use matchers::match_values;
 
 use crate::model::event::{Attribute, Event};
 use crate::model::state::State;
-use evidence::telemetry::{LabelRole, normalize_service};
+use evidence::telemetry::{is_usual_place_label, normalize_service};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -120,6 +122,8 @@ pub struct Contents {
     pub other_hosts: BTreeSet<String>,
     /// The Kubernetes nodes that run the members' pods. The list is empty if they are unknown.
     pub nodes: BTreeSet<String>,
+    /// `None` if the environment shows no Kafka under a known naming scheme.
+    pub kafka: Option<KafkaCluster>,
     /// Whether a failed query or a limit may have hidden something that belongs inside.
     pub is_incomplete: bool,
 }
@@ -159,7 +163,7 @@ impl Scope {
     /// The whole environment that these labels name under the usual label names.
     pub fn of_labels<'a>(labels: impl IntoIterator<Item = (&'a String, &'a String)>) -> Self {
         let places = labels.into_iter().filter(|(label, value)| {
-            *label != "namespace" && LabelRole::AlertPlace.includes(label) && !value.is_empty()
+            is_usual_place_label(label) && !value.is_empty()
         });
         let places = places.map(|(label, value)| Place::new(label, value)).collect();
         Self { places, ..Self::default() }

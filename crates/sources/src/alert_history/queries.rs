@@ -5,7 +5,9 @@ use crate::Source;
 use evidence::query::promql::quote;
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::{Data, Reason, Series};
+use evidence::telemetry::LabelRole;
 use evidence::time::{Micros, Window};
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 /// People's queries go first. A source that has no free permit for this long is reported as busy.
@@ -29,6 +31,18 @@ impl<'a> Session<'a> {
     pub async fn query_at(&mut self, text: String, at: Micros) -> Result<Vec<Series>, Reason> {
         let window = Window { start: at, end: at };
         self.send(Query { ask: QuerySpec::promql_instant(text), window }).await
+    }
+
+    /// Counts the targets by place, namespace and job. One that pushes its metrics has no `up`.
+    pub async fn count_targets(&mut self, at: Micros) -> Result<BTreeMap<AlertLabels, usize>, Reason> {
+        let mut kept = BTreeSet::from(["job"]);
+        kept.extend(LabelRole::AlertPlace.names().iter().chain(LabelRole::Namespace.names()));
+        kept.extend(self.source.options.roles.places.iter().map(String::as_str));
+        let kept = Vec::from_iter(kept).join(", ");
+        let text = format!("count by ({kept}) (up or on (job, instance) target_info)");
+        let all = self.query_at(text, at).await?;
+        let read = |series: &Series| Some((read_labels(series), series.points.last()?.value.text().parse().ok()?));
+        Ok(all.iter().filter_map(read).collect())
     }
 
     /// Whether the source scraped its targets just before `window`, and not within it.

@@ -66,6 +66,10 @@ impl Reader<'_> {
     async fn read_pieces(&mut self, now: Micros) -> Result<(), Reason> {
         let started = Instant::now();
         self.read_newest(now).await?;
+        if self.history.targets.is_none() {
+            // The alerts can be listed without this count, and the next reading asks again.
+            self.history.targets = Session::new(self.session.source).count_targets(now).await.ok();
+        }
         let config = &self.session.source.config;
         let max_steps = i64::from(config.policy.max_points.saturating_sub(1).max(1));
         let max_secs = (max_steps * i64::from(AlertTrack::ROUGH_SECS))

@@ -11,11 +11,8 @@ use evidence::telemetry::{
 use ledger::rules::scope::{Member, Place, Scope};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The spellings of the Prometheus operator, of Prometheus's example, and of OpenTelemetry.
-const NAMESPACE_LABELS: [&str; 4] =
-    ["namespace", "kubernetes_namespace", "k8s_namespace_name", "k8s_namespace"];
 /// Labels of an alert that name what it is about, when its own labels are those of an exporter or proxy.
-const SUBJECT_LABELS: [&str; 8] = [
+pub(super) const SUBJECT_LABELS: [&str; 8] = [
     "exported_service",
     "exported_job",
     "exported_pod",
@@ -47,7 +44,7 @@ pub(super) struct Census {
 impl Census {
     /// Lists the targets that do not name another environment.
     pub fn take(client: &mut Client<'_>, search: &ScopeSearch) -> Result<Self, Reason> {
-        let mut kept = BTreeSet::from(NAMESPACE_LABELS);
+        let mut kept = BTreeSet::from_iter(search.roles.list_labels(LabelRole::Namespace));
         kept.extend(search.roles.list_labels(LabelRole::Service));
         kept.extend(search.roles.list_labels(LabelRole::Instance));
         kept.extend(search.labels.keys().map(String::as_str));
@@ -74,7 +71,7 @@ impl Census {
         let (mut namespace_label, mut service_label) =
             (scope.namespace_label(), scope.service_label());
         if scope.contents.is_none() {
-            let spellings = NAMESPACE_LABELS.into_iter().rev();
+            let spellings = LabelRole::Namespace.names().iter().copied().rev();
             namespace_label = spellings.max_by_key(|label| count_values(label)).unwrap_or_default();
             // Every series has a job. Another label is taken only where a few jobs scrape everything.
             let jobs = count_values(service_label);
@@ -156,7 +153,7 @@ impl Census {
     /// The namespaces and services that the labels of an alert name.
     pub fn list_named(&self, labels: &Labels, max_services: usize) -> Vec<Member> {
         let mut namespaces = Vec::from_iter(list_namespace_hints(labels));
-        namespaces.extend(find_first(labels, NAMESPACE_LABELS).map(|(_, namespace)| namespace));
+        namespaces.extend(LabelRole::Namespace.find(|label| labels.get(label)).map(String::as_str));
         let resolve = |label: &&str| self.resolve(labels.get(*label)?, &namespaces);
         let own_labels = LabelRole::Workload.names().iter().chain(LabelRole::Instance.names());
         let mut services = Vec::from_iter(own_labels.filter_map(resolve));

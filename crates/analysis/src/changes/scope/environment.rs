@@ -2,37 +2,27 @@
 //!
 //! Teams choose the names of these labels, and some mark staging only in the name of a namespace.
 
+use super::ScopeSearch;
 use super::census::Census;
 use crate::changes::fetch::labels::Labels;
-use crate::framework::places::{PRODUCTION, parse_stage};
-use evidence::telemetry::LabelRole;
+use evidence::telemetry::{PRODUCTION, can_name_place, parse_stage, suggests_place};
 use ledger::rules::scope::{Place, Scope};
 use std::collections::BTreeSet;
 
-/// A label with one of these words in its name is a place, as `k8s_cluster` is.
-const PLACE_WORDS: [&str; 9] =
-    ["cluster", "datacenter", "dc", "env", "environment", "region", "site", "stage", "tenant"];
-/// A label with one of these words divides the copies of a service that work together.
-const REPLICA_WORDS: [&str; 16] = [
-    "az",
-    "container",
-    "endpoint",
-    "host",
-    "hostname",
-    "instance",
-    "ip",
-    "namespace",
-    "node",
-    "pod",
-    "rack",
-    "replica",
-    "role",
-    "shard",
-    "version",
-    "zone",
-];
 /// Fewer services may share a label for reasons of their own, as a database and its pooler do.
 const MIN_COPIED_SERVICES: usize = 3;
+
+impl ScopeSearch {
+    /// Adds the alert's labels that the source's configuration calls places.
+    pub fn add_configured_places(&mut self) {
+        for (label, value) in &self.labels {
+            let is_new = self.scope.places.iter().all(|place| place.label != *label);
+            if is_new && self.roles.names_place(label) && !value.is_empty() {
+                self.scope.places.push(Place::new(label, value));
+            }
+        }
+    }
+}
 
 /// Adds the alert's labels that name a place under an unusual name.
 pub(super) fn add_places(scope: &mut Scope, census: &Census, alert: &Labels) {
@@ -45,14 +35,7 @@ pub(super) fn add_places(scope: &mut Scope, census: &Census, alert: &Labels) {
 }
 
 fn is_place(census: &Census, label: &str, value: &str) -> bool {
-    let has_word = |words: &[&str]| label.split('_').any(|word| words.contains(&word));
-    // The clients and connectors of a Kafka cluster have other values than its brokers.
-    let is_of_component =
-        LabelRole::Workload.includes(label) || LabelRole::KafkaCluster.includes(label);
-    if is_of_component || has_word(&REPLICA_WORDS) {
-        return false;
-    }
-    has_word(&PLACE_WORDS) || parse_stage(value) == Some(PRODUCTION) || has_copies(census, label, value)
+    suggests_place(label, value) || can_name_place(label) && has_copies(census, label, value)
 }
 
 /// Whether the same services run again under another value of the label.

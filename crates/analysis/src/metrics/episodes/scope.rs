@@ -5,18 +5,13 @@
 
 use evidence::query::promql::{parse, quote, selectors};
 use evidence::reading::Series;
-use evidence::telemetry::{LabelRole, POD_SUFFIX, workload_of_pod};
+use evidence::telemetry::{LabelRole, POD_SUFFIX, is_place_label, workload_of_pod};
 use ledger::rules::episodes::LabelValues;
 use promql_parser::label::{MatchOp, Matcher};
 use std::collections::BTreeSet;
 
 /// A label with more values than this says little about the workload, and would fill the query.
 const MAX_VALUES: usize = 20;
-
-/// Whether the label names a cluster or the like, which a store may add after the rule has run.
-pub fn is_place_label(name: &str) -> bool {
-    name != "namespace" && LabelRole::AlertPlace.includes(name)
-}
 
 /// The labels that tell a rule from those with the same name, and from itself in other clusters.
 pub fn identify_rule(labels: &[(String, String)]) -> BTreeSet<(String, String)> {

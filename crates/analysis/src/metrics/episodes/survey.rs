@@ -8,13 +8,14 @@ use super::ranges::{
     find_mildest_threshold, find_shortest_window, measure_range, measure_recorded_range,
     write_quick_condition,
 };
-use super::scope::{Scope, is_place_label, write_names, write_selector};
+use super::scope::{Scope, write_names, write_selector};
 use crate::metrics::recovery::{choose_live_sibling, fill_absent_errors, is_error_rate};
 use evidence::query::promql::{
     Threshold, check_structure, edit_selectors, find_threshold, infer_firing_side, narrow, parse,
     remove_threshold, selectors,
 };
 use evidence::reading::Series;
+use evidence::telemetry::{Roles, can_name_place, is_place_label, is_usual_place_label};
 use ledger::model::event::Direction;
 use ledger::rules::episodes::{LabelValues, RuleQuery, Symptom};
 use promql_parser::parser::{Expr, VectorSelector};
@@ -25,6 +26,10 @@ use std::collections::BTreeSet;
 const MAX_TARGETS: usize = 50;
 /// The usual libraries weight a percentile towards about the last five minutes.
 const PERCENTILE_LAG_SECS: i64 = 300;
+/// Rules commonly set these to route their alerts, and many stores do not list what a rule sets.
+const ROUTING_LABELS: [&str; 9] = ["category", "component", "level", "owner", "priority", "severity", "team", "tier", "type"];
+/// These usually divide replicas, but a team may also run one Prometheus for each of their values.
+const ZONE_LABELS: [&str; 4] = ["availability_zone", "az", "shard", "zone"];
 
 /// What a rule compares with its threshold.
 #[non_exhaustive]
@@ -63,6 +68,10 @@ impl RuleMetric {
 pub struct Survey {
     condition: Expr,
     labels: LabelValues,
+    /// The names of those labels that a store may have added after the rule had run.
+    possible_places: BTreeSet<String>,
+    /// The names of those that are known to be places.
+    places: BTreeSet<String>,
 }
 
 impl Survey {
@@ -70,7 +79,23 @@ impl Survey {
     pub fn new(expression: &str, labels: &LabelValues) -> Option<Self> {
         let mut labels = labels.clone();
         labels.remove("alertname");
-        Some(Self { condition: parse(expression).ok()?, labels })
+        let select = |test: fn(&str) -> bool| labels.keys().filter(|name| test(name)).cloned().collect();
+        let (places, possible_places) = (select(is_place_label), select(may_be_external));
+        Some(Self { condition: parse(expression).ok()?, labels, possible_places, places })
+    }
+
+    /// Adds what the source knows: its configured places, and the labels that the rule sets itself. Such
+    /// a label may match some of the rule's inputs by chance, and so divides none.
+    pub fn with_source(mut self, roles: &Roles, rule_labels: &[String]) -> Self {
+        self.possible_places.retain(|name| is_usual_place_label(name) || !rule_labels.contains(name));
+        self.possible_places.extend(roles.places.iter().cloned());
+        self.places.extend(roles.places.iter().cloned());
+        self
+    }
+
+    /// Whether [`Self::separate_clusters`] would use this label if it divided the rule's inputs.
+    pub fn may_separate_by(&self, label: &str) -> bool {
+        self.possible_places.contains(label)
     }
 
     pub fn write_condition(&self) -> String {
@@ -100,9 +125,12 @@ impl Survey {
             let found = list_values(&inputs, name);
             // Without any series of the alert's place, the rule itself has set the label.
             let has_own = !found.is_disjoint(own) || self.tests_absence();
+            // A store adds its label to every series.
+            let is_place = self.places.contains(name) || inputs.iter().all(|series| series.label(name).is_some());
             let is_mixed = list_values(&measured, name).is_empty() && !found.is_subset(own);
-            is_place_label(name) && has_own && is_mixed
+            self.may_separate_by(name) && is_place && has_own && is_mixed
         });
+        self.places.extend(places.keys().cloned());
         let matchers = Scope::new(&places).list_lenient_matchers();
         edit_selectors(&mut self.condition, &|selector| {
             selector.matchers.matchers.extend(matchers.iter().cloned());
@@ -135,7 +163,7 @@ impl Survey {
                 scraped.extend(own);
             }
         }
-        query.targets = write_targets(&scraped);
+        query.targets = write_targets(&scraped, &self.places);
         query.own_labels = own_labels;
         (!query.inputs.is_empty() || self.tests_absence()).then_some(query)
     }
@@ -155,6 +183,10 @@ impl Survey {
         })?;
         Some(closest.labels.iter().filter(is_shared).map(|(name, _)| name.clone()).collect())
     }
+}
+
+fn may_be_external(label: &str) -> bool {
+    ZONE_LABELS.contains(&label) || can_name_place(label) && !ROUTING_LABELS.contains(&label)
 }
 
 pub(super) fn tests_absence(condition: &str) -> bool {
@@ -200,14 +232,19 @@ fn list_values(all: &[&Series], label: &str) -> BTreeSet<String> {
 }
 
 /// A selector for the `up` series of the targets that reported `scraped`.
-fn write_targets(scraped: &[&Series]) -> Option<String> {
+fn write_targets(scraped: &[&Series], places: &BTreeSet<String>) -> Option<String> {
+    let names_target = |name: &str| ["job", "instance"].contains(&name);
     let mut labels = LabelValues::new();
     for (name, _) in &scraped.first()?.labels {
-        if ["job", "instance"].contains(&name.as_str()) || is_place_label(name) {
+        if names_target(name) || places.contains(name) {
             labels.insert(name.clone(), list_values(scraped, name));
         }
     }
     labels.retain(|_, values| values.len() <= MAX_TARGETS);
-    let names_targets = labels.keys().any(|name| !is_place_label(name));
-    names_targets.then(|| write_selector("up", &Scope::new(&labels).list_matchers()))
+    labels.keys().find(|name| names_target(name))?;
+    // An exporter may write a label such as `site` itself, and `up` then lacks it.
+    let (usual, unusual): (LabelValues, LabelValues) =
+        labels.into_iter().partition(|(name, _)| names_target(name) || is_usual_place_label(name));
+    let matchers = [Scope::new(&usual).list_matchers(), Scope::new(&unusual).list_lenient_matchers()];
+    Some(write_selector("up", &matchers.concat()))
 }

@@ -33,6 +33,7 @@ impl FirstLook {
         for (label, value) in &self.firing.labels {
             lookup.search.labels.entry(label.clone()).or_insert_with(|| value.clone());
         }
+        lookup.search.add_configured_places();
         let turn = self.wait_for_turn(&lookup.search.source, Lane::Scopes).await?;
         turn.check_source().await?;
         let (earlier, measured) = (state.scope(), lookup.measure(&ids::SYSTEM.into()).await?);

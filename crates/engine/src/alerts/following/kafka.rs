@@ -12,7 +12,7 @@ use crate::parsing::compute;
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use analysis::framework::selection::query_of;
-use analysis::kafka::{consumer_groups, leadership};
+use analysis::kafka::{list_undecided_labels, consumer_groups, leadership};
 use api::analyses::{Analyses, Params, QueryRequest};
 use api::backend::Session;
 use api::error::ApiError;
@@ -87,11 +87,14 @@ impl Engine {
     }
 
     fn find_cluster(&self, ledger: &LedgerId, state: &State, topic: Topic) -> Option<Cluster> {
+        let stream = self.find_followed_stream(state, topic.analysis())?;
+        let matchers = topic.choose_filter(state);
         Some(Cluster {
-            stream: self.find_followed_stream(state, topic.analysis())?,
+            undecided_labels: list_undecided_labels(state, &self.sources.roles(&stream.source), &matchers),
+            stream,
             ledger: ledger.clone(),
             topic,
-            matchers: topic.choose_filter(state),
+            matchers,
             onset: find_onset(state),
             at: None,
             redaction_count: state.redactions.len(),

@@ -15,6 +15,7 @@ use api::error::ApiError;
 use evidence::import::paste::{Context, FiringAlert, read_alert};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Series;
+use evidence::telemetry::Roles;
 use evidence::time::{Micros, Window};
 use ledger::id::{ActorId, EvidenceId, LedgerId, TimelineEntryId};
 use ledger::model::event::Event;
@@ -43,9 +44,10 @@ impl Engine {
         if rules.len() >= MAX_RULES {
             return Ok(false);
         }
+        let roles = self.sources.merge_roles();
         let mut changed = BTreeSet::new();
         for Notified { place, firing } in self.read_unassigned(ledger, &state).await? {
-            let known = rules.iter().find(|(_, rule)| is_rule_of(rule, &firing)).map(|(id, _)| *id);
+            let known = rules.iter().find(|(_, rule)| is_rule_of(rule, &firing, &roles)).map(|(id, _)| *id);
             let Some(id) = known.or((rules.len() < MAX_RULES).then_some(place.entry)) else {
                 continue;
             };
@@ -129,7 +131,8 @@ impl Engine {
         (rule.is_surveyed, rule.query) = (true, None);
         let Some(target) = self.locate_rule(state, who, &mut rule).await? else { return Ok(rule) };
         let survey = rule.expression.as_ref().and_then(|text| Survey::new(text, &rule.labels));
-        let Some(mut survey) = survey else { return Ok(rule) };
+        let Some(survey) = survey else { return Ok(rule) };
+let mut survey = survey.with_source(&self.sources.roles(&target.source), &rule.added_labels);
         let reader = Reader { ledger, who, stream: &target.stream, source: &target.source };
         let mut result = self.peek_series(reader, write_survey(&survey, rule.last_added)).await?;
         if survey.separate_clusters(&result) {
@@ -196,6 +199,7 @@ impl Engine {
         let found = same.or(firing).or(listed.first().filter(|_| listed.len() == 1));
         if let Some(found) = found {
             rule.hold_secs = found.hold_secs();
+rule.added_labels = found.list_label_names();
             // The source's copy of the expression could contain redacted text.
             if state.redactions.is_empty() {
                 rule.expression.get_or_insert_with(|| found.query.clone());
@@ -237,12 +241,17 @@ fn copies_safe_names(
         .all(|value| safe.allows(recorded, value) || !text.contains(&value.replace('\\', "")))
 }
 
-fn is_rule_of(rule: &AlertRule, alert: &FiringAlert) -> bool {
+fn is_rule_of(rule: &AlertRule, alert: &FiringAlert, roles: &Roles) -> bool {
+    let identify = |labels: &[(String, String)]| {
+        let mut identity = identify_rule(labels);
+        identity.extend(labels.iter().filter(|(name, _)| roles.names_place(name)).cloned());
+        identity
+    };
     rule.name == alert.name
         && rule.alerts.len() < MAX_ALERTS_PER_RULE
         && (alert.expression.is_none() || alert.expression == rule.expression)
         && (alert.source.is_none() || alert.source == rule.source)
-        && identify_rule(&rule.list_common_labels()) == identify_rule(&alert.labels)
+        && identify(&rule.list_common_labels()) == identify(&alert.labels)
 }
 
 /// A rule whose labels or expression do not fit in an event follows its notifications.

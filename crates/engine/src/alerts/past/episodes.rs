@@ -1,15 +1,16 @@
 //! Groups the firings of a source's alerts into episodes.
 //!
 //! A firing joins an episode if it begins within five minutes of the episode's first, before all its
-//! alerts have ended, and in the same environment. Alerts that flap or always fire would join others
+//! alerts have ended, and in the same scope. Alerts that flap or always fire would join others
 //! by chance, so they stay alone. However late, a pod continues the episode in which another pod of
 //! its workload still fires.
 //!
 //! For example, bookings fail from 18:48:09 to 18:50:19 and a proxy reports errors from 18:48:19.
 //! These are one episode. The proxy's next alert, at 18:56:19, begins another.
 
+use analysis::changes::{AlertLocation, ServiceKey};
 use api::alerts::AlertPattern;
-use evidence::telemetry::{LabelRole, workload_of_pod};
+use evidence::telemetry::{LabelRole, Roles, workload_of_pod};
 use evidence::time::{Micros, Window};
 use sources::alert_history::{AlertHistory, AlertLabels, AlertTrack, name_rule};
 use std::collections::BTreeMap;
@@ -22,7 +23,8 @@ const EVALUATION_SECS: i64 = 60;
 const BRIEF_SECS: i64 = 900;
 /// An alert flaps if it has this many brief firings in the two weeks, however they are spread.
 const MIN_FLAPS: usize = 10;
-/// A rule flaps if its alerts, such as those of short-lived pods, do so at this many separate times.
+/// A rule flaps for a service if its alerts there, such as those of short-lived pods, fire at this many
+/// separate times.
 const MIN_RULE_FLAPS: usize = 50;
 /// Less than all of the time, because a restart of Prometheus interrupts every alert.
 const CONSTANT_PERCENT: i64 = 90;
@@ -34,6 +36,7 @@ pub(super) type Workload<'a> = Vec<(&'a str, &'a str)>;
 #[derive(Clone, Copy)]
 pub(super) struct Firing<'a> {
     pub labels: &'a AlertLabels,
+    pub location: &'a AlertLocation<'a>,
     pub track: &'a AlertTrack,
     /// From its first to its last evaluation.
     pub evaluated: Window,
@@ -59,6 +62,10 @@ impl<'a> Firing<'a> {
         Micros(self.evaluated.end.0.saturating_add(self.track.interval_us.unwrap_or(0)))
     }
 
+    pub fn identify_service(&self) -> ServiceKey<'a> {
+        self.location.identify_service()
+    }
+
     pub fn identify_workload(&self) -> Workload<'a> {
         let has_pod = self.labels.keys().any(|name| LabelRole::Pod.includes(name));
         let generalize = |(name, value): (&'a String, &'a String)| {
@@ -73,15 +80,6 @@ impl<'a> Firing<'a> {
 
     fn is_brief(&self) -> bool {
         self.evaluated.secs() < BRIEF_SECS
-    }
-
-    /// A namespace is no environment: a fault in one shows in those of its callers too.
-    fn shares_environment(&self, other: &Self) -> bool {
-        let mut names = LabelRole::AlertPlace.names().iter().filter(|name| **name != "namespace");
-        names.all(|name| {
-            let values = self.labels.get(*name).zip(other.labels.get(*name));
-            values.is_none_or(|(own, others)| own == others)
-        })
     }
 }
 
@@ -104,19 +102,24 @@ impl<'a> Episode<'a> {
             && self.start() > history.covered.start.plus_secs(TOGETHER_SECS)
     }
 
-    fn accepts(&self, firing: &Firing<'_>) -> bool {
+    fn accepts(&self, firing: &Firing<'a>) -> bool {
         self.first.pattern == AlertPattern::Occasional
             && firing.evaluated.start <= self.end.plus_secs(EVALUATION_SECS)
-            && self.first.shares_environment(firing)
+            && self.first.location.shares_scope(firing.location)
             // The first alert may have no environment, and must not join those of two others.
-            && self.others.last().is_none_or(|last| last.shares_environment(firing))
+            && self.others.last().is_none_or(|last| last.location.shares_environment(firing.location))
     }
 }
 
-/// Oldest first.
-pub(super) fn list_episodes(history: &AlertHistory) -> Vec<Episode<'_>> {
+/// The locations are in the order of the history's alerts. A source of unknown size counts as small.
+pub(super) fn locate_alerts<'a>(history: &'a AlertHistory, roles: &Roles) -> Vec<AlertLocation<'a>> {
+    AlertLocation::read_all(history.alerts.keys(), roles, history.targets.as_ref().unwrap_or(&BTreeMap::new()))
+}
+
+/// Oldest first. The locations are those of [`locate_alerts`].
+pub(super) fn list_episodes<'a>(history: &'a AlertHistory, locations: &'a [AlertLocation<'a>]) -> Vec<Episode<'a>> {
     let mut episodes: Vec<Episode<'_>> = Vec::new();
-    for firing in list_firings(history) {
+    for firing in list_firings(history, locations) {
         let earliest = firing.evaluated.start.plus_secs(-TOGETHER_SECS);
         let mut recent = episodes.iter_mut().rev().take_while(|one| one.start() >= earliest);
         let may_join = firing.pattern == AlertPattern::Occasional;
@@ -165,11 +168,12 @@ fn join_siblings<'a>(episodes: Vec<Episode<'a>>, history: &AlertHistory) -> Vec<
 }
 
 /// Oldest first.
-fn list_firings(history: &AlertHistory) -> Vec<Firing<'_>> {
+fn list_firings<'a>(history: &'a AlertHistory, locations: &'a [AlertLocation<'a>]) -> Vec<Firing<'a>> {
     let mut all = Vec::new();
-    for (labels, track) in &history.alerts {
+    for ((labels, track), location) in history.alerts.iter().zip(locations) {
         let to_firing = |evaluated: &Window| Firing {
             labels,
+            location,
             track,
             evaluated: *evaluated,
             is_firing: track.is_firing && track.firings.last() == Some(evaluated),
@@ -196,19 +200,20 @@ fn mark_flapping(firing: &mut Firing<'_>) {
 }
 
 /// `firings` are in the order of their starts.
-fn mark_flapping_rules(firings: &mut [Firing<'_>]) {
-    let mut starts = BTreeMap::<&str, Vec<Micros>>::new();
+fn mark_flapping_rules<'a>(firings: &mut [Firing<'a>]) {
+    let identify = |firing: &Firing<'a>| (firing.rule(), firing.identify_service());
+    let mut starts = BTreeMap::<_, Vec<Micros>>::new();
     for firing in firings
         .iter()
         .filter(|firing| firing.is_brief() && firing.pattern == AlertPattern::Occasional)
     {
-        let (separate, start) = (starts.entry(firing.rule()).or_default(), firing.evaluated.start);
+        let (separate, start) = (starts.entry(identify(firing)).or_default(), firing.evaluated.start);
         if separate.last().is_none_or(|last| last.plus_secs(TOGETHER_SECS) < start) {
             separate.push(start);
         }
     }
     starts.retain(|_, separate| separate.len() >= MIN_RULE_FLAPS);
-    firings.iter_mut().filter(|firing| starts.contains_key(firing.rule())).for_each(mark_flapping);
+    firings.iter_mut().filter(|firing| starts.contains_key(&identify(firing))).for_each(mark_flapping);
 }
 
 #[cfg(test)]
@@ -243,7 +248,9 @@ pub(super) mod tests {
         let name = |episode: &Episode<'_>| {
             Vec::from_iter(episode.list_firings().map(Firing::rule)).join("+")
         };
-        list_episodes(&build_history(alerts)).iter().map(name).collect()
+        let history = build_history(alerts);
+let locations = locate_alerts(&history, &Roles::default());
+list_episodes(&history, &locations).iter().map(name).collect()
     }
 
     #[test]
@@ -293,7 +300,8 @@ pub(super) mod tests {
             let alerts: Vec<_> =
                 names.iter().zip(&times).map(|(name, own)| (name.as_str(), &own[..])).collect();
             let history = build_history(&alerts);
-            assert!(list_episodes(&history).iter().all(|one| one.first.pattern == expected));
+            let locations = locate_alerts(&history, &Roles::default());
+assert!(list_episodes(&history, &locations).iter().all(|one| one.first.pattern == expected));
         }
     }
 
@@ -304,7 +312,8 @@ pub(super) mod tests {
             ("Old", &[(10, 5_000)]),
             ("New", &[(DAY + 610, DAY + 700)]),
         ]);
-        let episodes = list_episodes(&history);
+        let locations = locate_alerts(&history, &Roles::default());
+let episodes = list_episodes(&history, &locations);
         let known = episodes.iter().filter(|episode| episode.has_known_start(&history));
         assert_eq!(Vec::from_iter(known.map(|episode| episode.first.rule())), ["New"]);
     }

@@ -1,6 +1,6 @@
 //! Opens an incident for a chosen episode, or finds the one that it already has.
 
-use super::episodes::{Firing, list_episodes};
+use super::episodes::{Firing, list_episodes, locate_alerts};
 use super::explain;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
@@ -11,6 +11,7 @@ use api::error::ApiError;
 use api::services::Commands;
 use evidence::import::paste::{FiringAlert, parse_severity, title_alerts};
 use evidence::reading::Reason;
+use evidence::telemetry::Roles;
 use evidence::time::{Micros, Window};
 use ledger::id::Slug;
 use ledger::model::command::{Command, NewIncident, NewStream};
@@ -100,8 +101,9 @@ impl Choice {
     }
 
     /// `None` unless the history has the episode and its start.
-    fn find_alerts(&self, history: &AlertHistory) -> Option<Vec<ChosenAlert>> {
-        let mut episodes = list_episodes(history).into_iter();
+    fn find_alerts(&self, history: &AlertHistory, roles: &Roles) -> Option<Vec<ChosenAlert>> {
+let locations = locate_alerts(history, roles);
+        let mut episodes = list_episodes(history, &locations).into_iter();
         let episode =
             episodes.find(|episode| episode.list_firings().any(|firing| self.matches(firing)))?;
         let to_alert = |firing: &Firing<'_>| ChosenAlert {
@@ -197,7 +199,7 @@ impl Engine {
             let is_fresh = history.covered.end >= clicked || started.elapsed() > MAX_OPTIONAL_WAIT;
             let is_current = history.covered.end > clicked.plus_secs(-CURRENT_SECS);
             if (is_fresh || is_last_try)
-                && let Some(alerts) = choice.find_alerts(&history)
+                && let Some(alerts) = choice.find_alerts(&history, &self.sources.roles(&choice.source))
                 && (is_current || alerts.iter().all(|alert| !alert.is_firing))
             {
                 return Ok(alerts);

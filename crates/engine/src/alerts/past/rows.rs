@@ -1,17 +1,19 @@
 //! Arranges episodes in rows: one for each rule and workload that was the first of an episode.
 
-use super::episodes::{Episode, Firing, Workload, list_episodes};
+use super::episodes::{Episode, Firing, Workload, list_episodes, locate_alerts};
+use super::filter::Filter;
 use super::opening::Choice;
-use api::alerts::{AlertEpisode, AlertPattern, AlertRow};
+use analysis::changes::ServiceKey;
+use api::alerts::{AlertEpisode, AlertPattern, AlertRow, PastAlerts};
 use evidence::display::{format_count, shorten};
-use evidence::telemetry::{LabelRole, name_subject};
+use evidence::telemetry::{LabelRole, Roles, name_subject};
 use evidence::time::{Micros, Window};
 use sources::alert_history::{AlertHistory, AlertLabels, name_rule};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 const DAY_SECS: i64 = 86_400;
-/// A rule that would have more rows has one, so that it does not crowd out the others.
+/// A rule that would have more rows for one service has one, so that it does not crowd out the others.
 const MAX_ROWS_PER_RULE: usize = 5;
 /// Together these keep the page below half a megabyte.
 const MAX_OCCASIONAL_ROWS: usize = 100;
@@ -27,8 +29,20 @@ const MAX_TELLING_LABELS: usize = 2;
 struct RowKey<'a> {
     pattern: AlertPattern,
     rule: &'a str,
-    /// `None` in the row of a whole rule.
+    service: ServiceKey<'a>,
+    /// `None` in the row of a whole service.
     workload: Option<Workload<'a>>,
+}
+
+impl<'a> RowKey<'a> {
+    fn of_service(firing: &Firing<'a>) -> Self {
+        let service = firing.identify_service();
+        Self { pattern: firing.pattern, rule: firing.rule(), service, workload: None }
+    }
+
+    fn of_workload(firing: &Firing<'a>) -> Self {
+        Self { workload: Some(firing.identify_workload()), ..Self::of_service(firing) }
+    }
 }
 
 /// For each rule, the labels in which its alerts differ.
@@ -63,30 +77,23 @@ impl<'a> Subjects<'a> {
     }
 }
 
-pub(super) fn list_rows(source: &str, history: &AlertHistory) -> Vec<AlertRow> {
-    let episodes = list_episodes(history);
-    let mut leaders = BTreeMap::<_, BTreeSet<_>>::new();
-    for Episode { first, .. } in &episodes {
-        leaders.entry((first.pattern, first.rule())).or_default().insert(first.identify_workload());
-    }
-    let mut groups = BTreeMap::<RowKey<'_>, Vec<&Episode<'_>>>::new();
-    for episode in episodes.iter().rev() {
-        let (pattern, rule) = (episode.first.pattern, episode.first.rule());
-        let has_few =
-            leaders.get(&(pattern, rule)).is_some_and(|alerts| alerts.len() <= MAX_ROWS_PER_RULE);
-        // An alert that still fires must not hide behind a later one of its rule.
-        let is_current = pattern == AlertPattern::Occasional && episode.is_firing();
-        let workload = (has_few || is_current).then(|| episode.first.identify_workload());
-        groups.entry(RowKey { pattern, rule, workload }).or_default().push(episode);
-    }
+/// Adds the rows of the episodes in which any alert passes the filter.
+pub(super) fn add_rows(list: &mut PastAlerts, source: &str, history: &AlertHistory, roles: &Roles, filter: &Filter) {
+    let locations = locate_alerts(history, roles);
+    let all = list_episodes(history, &locations);
+    let mut wanted = Vec::from_iter(&all);
+    wanted.retain(|episode| episode.list_firings().any(|firing| filter.accepts(firing.labels)));
+    list.filtered_out += all.len() - wanted.len();
     let subjects = Subjects::new(history);
-    let times = list_times(&episodes);
-    let mut rows = Vec::new();
-    for (key, episodes) in groups {
+    let times = list_times(&all);
+    for (key, episodes) in group_episodes(&wanted) {
         let mut row = AlertRow::default();
         let counted = times.get(&key).unwrap_or(&episodes);
         (row.source, row.pattern, row.count) = (source.to_owned(), key.pattern, counted.len());
-        row.workload = key.workload.and_then(|workload| name_pods(&workload, counted));
+        row.workload = match &key.workload {
+            Some(workload) => name_pods(workload, counted),
+            None => count_alerts(&key, counted),
+        };
         for (fired, days_ago) in row.days.iter_mut().rev().zip(0..) {
             let end = history.covered.end.plus_secs(-days_ago * DAY_SECS);
             let start = end.plus_secs(-DAY_SECS);
@@ -96,25 +103,45 @@ pub(super) fn list_rows(source: &str, history: &AlertHistory) -> Vec<AlertRow> {
         let latest = episodes.iter().take(shown);
         row.episodes =
             latest.map(|one| describe_episode(source, history, &subjects, one)).collect();
-        rows.push(row);
+        list.rows.push(row);
     }
-    rows
+}
+
+/// Each row has its newest episode first.
+fn group_episodes<'a>(episodes: &[&'a Episode<'a>]) -> BTreeMap<RowKey<'a>, Vec<&'a Episode<'a>>> {
+    let mut leaders = BTreeMap::<_, BTreeSet<_>>::new();
+    for Episode { first, .. } in episodes {
+        leaders.entry(RowKey::of_service(first)).or_default().insert(first.identify_workload());
+    }
+    let mut groups = BTreeMap::<_, Vec<_>>::new();
+    for &episode in episodes.iter().rev() {
+        let shared = RowKey::of_service(&episode.first);
+        let has_few = leaders.get(&shared).is_some_and(|alerts| alerts.len() <= MAX_ROWS_PER_RULE);
+        // An alert that still fires must not hide behind a later one of its rule.
+        let is_current = shared.pattern == AlertPattern::Occasional && episode.is_firing();
+        let key = if has_few || is_current { RowKey::of_workload(&episode.first) } else { shared };
+        groups.entry(key).or_default().push(episode);
+    }
+    groups
 }
 
 /// The episodes in which each rule fired for each workload, including those that another alert began.
 fn list_times<'a>(episodes: &'a [Episode<'a>]) -> BTreeMap<RowKey<'a>, Vec<&'a Episode<'a>>> {
-    let to_key = |firing: &Firing<'a>| RowKey {
-        pattern: firing.pattern,
-        rule: firing.rule(),
-        workload: Some(firing.identify_workload()),
-    };
     let mut times = BTreeMap::<_, Vec<_>>::new();
     for episode in episodes {
-        for key in BTreeSet::from_iter(episode.list_firings().map(to_key)) {
+        for key in BTreeSet::from_iter(episode.list_firings().map(RowKey::of_workload)) {
             times.entry(key).or_default().push(episode);
         }
     }
     times
+}
+
+/// Says that the count of a whole service's row is not that of its latest alert alone.
+fn count_alerts<'a>(key: &RowKey<'a>, episodes: &[&Episode<'a>]) -> Option<String> {
+    let firings = episodes.iter().flat_map(|episode| episode.list_firings());
+    let own = firings.filter(|firing| RowKey::of_service(firing) == *key);
+    let alerts = BTreeSet::from_iter(own.map(|firing| firing.labels)).len();
+    (alerts > 1).then(|| format_count(alerts, "different alert"))
 }
 
 /// Such as `5 pods of kafka`. `None` unless several pods of the workload fired.
@@ -194,9 +221,10 @@ mod tests {
 
     fn arrange(alerts: &[(&str, &[(i64, i64)])]) -> (Vec<AlertRow>, usize) {
         let history = build_history(alerts);
-        let mut rows = list_rows("metrics", &history);
-        let omitted = keep_first_rows(&mut rows, history.covered.end);
-        (rows, omitted)
+        let mut list = PastAlerts::default();
+add_rows(&mut list, "metrics", &history, &Roles::default(), &Filter::parse(""));
+        let omitted = keep_first_rows(&mut list.rows, history.covered.end);
+        (list.rows, omitted)
     }
 
     #[test]
@@ -250,5 +278,6 @@ mod tests {
         let (rows, omitted) = arrange(&alerts);
         assert_eq!((rows.len(), omitted), (100, 11));
         assert_eq!((rows[0].count, rows[0].episodes[0].subject.as_str()), (20, "pod 129"));
+assert_eq!(rows[0].workload.as_deref(), Some("20 different alerts"));
     }
 }

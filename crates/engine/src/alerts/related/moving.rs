@@ -3,6 +3,7 @@
 //! The departure is recorded first, and decides the move. Every later step can be repeated, so whoever
 //! finds a departure incomplete finishes it: a retry, the next notification, or the server's own loop.
 
+use crate::incidents::alert_facts::is_environment_label;
 use crate::commands::upload::UploadError;
 use crate::parsing::alert_payload::Payload;
 use crate::parsing::parse_evidence;
@@ -227,7 +228,8 @@ impl Engine {
             |name: String| NewStream { name: name.clone(), source: Some(name), owner: None };
         let sources = self.list_sources(None).into_iter().map(|found| to_stream(found.name));
         let mut labels = incident.labels.clone();
-        labels.retain(|name, _| super::is_environment_label(name));
+        let (scope, roles) = (source.scope(), self.sources.merge_roles());
+labels.retain(|name, _| is_environment_label(name, &scope) || roles.names_place(name));
         let now = self.clock.now();
         let first = Payload::parse(notification).and_then(|payload| payload.list_alerts().next());
         let alert = first.map(|(_, alert)| alert).unwrap_or_default();

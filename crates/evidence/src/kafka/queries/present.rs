@@ -48,13 +48,18 @@ pub struct CountChange {
 impl PresentQueries {
     /// `None` if the brokers' own counts are not among these metric names.
     pub fn new(names: &[String], matchers: &str) -> Option<Self> {
+        Self::with_places(names, matchers, &[])
+    }
+
+    /// Like [`Self::new`], but the counts also keep these labels, by which a team tells clusters apart.
+    pub fn with_places(names: &[String], matchers: &str, places: &[String]) -> Option<Self> {
         let source =
             Source { names, only: QueryFilter { series: matchers, ..QueryFilter::default() } };
         let led = source.select_leader_count()?;
         let signals = [LeadershipMetric::ProcessorIdle, LeadershipMetric::FollowerLocalTime];
         let signals =
             signals.into_iter().filter_map(|signal| write_signal(&source, signal, &led)).collect();
-        Some(Self { counts: write_counts(&source, &led), led, signals })
+        Some(Self { counts: write_counts(&source, &led, places), led, signals })
     }
 
     /// An instant query.
@@ -116,8 +121,9 @@ impl PresentCounts {
 }
 
 /// The counts with just the context that their total needs, and just the labels that name a broker.
-fn write_counts(source: &Source<'_>, led: &str) -> String {
-    let labels = [LabelRole::Broker.names(), LabelRole::KafkaCluster.names()].concat().join(", ");
+fn write_counts(source: &Source<'_>, led: &str, places: &[String]) -> String {
+let places = Vec::from_iter(places.iter().map(String::as_str));
+    let labels = [LabelRole::Broker.names(), LabelRole::KafkaCluster.names(), &places].concat().join(", ");
     let trim = |vector: &str| format!("max by ({labels}) ({vector})");
     let tag = |role: Role, vector: String| role.tag(&trim(&vector));
     let mut parts = vec![

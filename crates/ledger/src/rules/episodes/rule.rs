@@ -31,6 +31,9 @@ pub struct AlertRule {
     pub expression: Option<String>,
     /// Its `for`, or 0 if that is unknown.
     pub hold_secs: i64,
+    /// The names of the labels that the rule sets itself, if its source lists it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub added_labels: Vec<String>,
     /// Whether the source has been asked about the rule with its present labels.
     pub is_surveyed: bool,
     /// How to read the rule. A surveyed rule without it follows its notifications.

@@ -79,7 +79,7 @@ pub fn match_values<'a>(label: &str, values: impl IntoIterator<Item = &'a str>) 
     }
 }
 
-fn write_pattern(values: &BTreeSet<&str>) -> Value {
+pub(super) fn write_pattern(values: &BTreeSet<&str>) -> Value {
     let present = values.iter().filter(|value| !value.is_empty());
     let alternatives = Vec::from_iter(present.chain(values.get("")).map(|value| escape(value)));
     alternatives.join("|").into()
@@ -96,7 +96,7 @@ fn escape(value: &str) -> String {
     escaped
 }
 
-fn join(mut matchers: Vec<String>) -> String {
+pub(super) fn join(mut matchers: Vec<String>) -> String {
     matchers.retain(|matcher| !matcher.is_empty());
     matchers.join(", ")
 }

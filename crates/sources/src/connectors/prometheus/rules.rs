@@ -74,6 +74,11 @@ impl AlertRule {
         held.as_secs().try_into().unwrap_or(0)
     }
 
+    /// The names of the labels that the rule adds to its alerts.
+    pub fn list_label_names(&self) -> Vec<String> {
+        self.labels.iter().map(|(name, _)| name.to_owned()).collect()
+    }
+
     /// Its firing alerts, as Alertmanager writes them.
     pub fn list_firing(&self) -> impl Iterator<Item = Value> {
         self.firing.iter().map(|alert| {

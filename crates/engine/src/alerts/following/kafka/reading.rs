@@ -15,9 +15,8 @@ use api::kafka_readings::PageReading;
 use api::leaders::Leaders;
 use async_trait::async_trait;
 use evidence::kafka::PresentQueries;
-use evidence::query::{Query, QuerySpec, promql};
+use evidence::query::{Query, QuerySpec};
 use evidence::reading::Series;
-use evidence::telemetry::LabelRole;
 use evidence::time::{Micros, Window};
 use ledger::id::{ActorId, LedgerId};
 use ledger::model::record::has_redaction_mark;
@@ -66,6 +65,8 @@ pub(super) struct Cluster {
     pub stream: MetricStream,
     pub topic: Topic,
     pub matchers: String,
+    /// Several values of one of these labels mean several clusters.
+    pub undecided_labels: Vec<String>,
     pub onset: Micros,
     /// `None` for the present.
     pub at: Option<Micros>,
@@ -188,7 +189,8 @@ impl Attempt<'_> {
     }
 
     async fn read_leaders(&mut self) -> Result<Leaders, String> {
-        let queries = PresentQueries::new(&self.reading.names, &self.cluster.matchers);
+        let places = self.engine.sources.roles(self.reader.source).places;
+        let queries = PresentQueries::with_places(&self.reading.names, &self.cluster.matchers, &places);
         let queries = queries.ok_or_else(|| self.note_lack("leader counts from the brokers"))?;
         let snapshot = self.send_snapshot(queries.write_snapshot()).await?;
         self.check_one_cluster(&snapshot, PresentQueries::is_count)?;
@@ -282,17 +284,16 @@ impl Attempt<'_> {
         Ok(Steps { window, secs: u32::try_from(step).unwrap_or(u32::MAX) })
     }
 
-    /// Two clusters must not be counted as one. Labels that the filter names are not checked.
+    /// Two clusters must not be counted as one.
     fn check_one_cluster(
         &self,
         series: &[Series],
         counts: fn(&Series) -> bool,
     ) -> Result<(), String> {
-        let selector = format!("up{{{}}}", self.cluster.matchers);
-        for label in LabelRole::KafkaCluster.names() {
+        for label in &self.cluster.undecided_labels {
             let counted = series.iter().filter(|one| counts(one));
             let values: BTreeSet<&str> = counted.filter_map(|one| one.label(label)).collect();
-            if values.len() > 1 && !promql::has_matcher_on(&selector, label) {
+            if values.len() > 1 {
                 return Err(format!(
                     "The label {label} shows several clusters. Query the metrics once with a label filter."
                 ));
