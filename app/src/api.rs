@@ -43,6 +43,7 @@ pub(crate) mod resolution;
 pub mod restrictions;
 pub(crate) mod results;
 pub(crate) mod root_cause;
+pub(crate) mod scope;
 pub(crate) mod steps;
 pub(crate) mod streams;
 pub(crate) mod tally;

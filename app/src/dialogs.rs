@@ -38,6 +38,7 @@ pub(crate) fn build(request: &DialogRequest<'_>) -> Option<Dialog> {
         crate::features::note::dialogs::build,
         crate::features::overview::dialogs::build,
         crate::features::questions::dialogs::build,
+        crate::features::scope::dialog::build,
         crate::features::steps::dialogs::build,
         crate::features::changes::review::build_dialog,
     ];

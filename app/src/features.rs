@@ -27,6 +27,7 @@ pub(crate) mod playbooks;
 pub(crate) mod post_mortem;
 pub(crate) mod query;
 pub(crate) mod questions;
+pub(crate) mod scope;
 pub(crate) mod steps;
 pub(crate) mod streams;
 pub(crate) mod thread_dumps;

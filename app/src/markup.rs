@@ -12,6 +12,8 @@ pub(crate) mod overview;
 #[cfg(feature = "ssr")]
 pub(crate) mod past_alerts;
 #[cfg(feature = "ssr")]
+pub(crate) mod scope;
+#[cfg(feature = "ssr")]
 pub(crate) mod tally;
 #[cfg(feature = "ssr")]
 pub(crate) mod wall;

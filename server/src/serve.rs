@@ -4,7 +4,7 @@ mod file_limit;
 mod startup;
 mod tasks;
 
-pub(crate) use startup::load_custom_entries;
+pub(crate) use startup::{load_custom_entries, load_declared_scopes};
 
 use crate::http::build_router;
 use crate::oidc::Provider;

@@ -264,6 +264,9 @@ const writes = [
   // The incident has no alert to scan for.
   ["scan-origin", {}, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],
   ["scan-again", {}, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],
+  ["forget-scope", {}, COORDINATOR.with(6, 422)],
+  // The label filter is no list of matchers.
+  ["change-scope", { labels: "team" }, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],
   // The level is no number.
   ["set-level", { evidence: "E-1", name: "Depth", side: "above", level: "high" }, CONTRIBUTORS.map((status) => (status === 200 ? 422 : status))],
   // The entry is no alert, and the other incident is this one.
@@ -402,6 +405,8 @@ const queries = [
   ["comparison", "evidence=E-2&baseline=E-2", MEMBERS],
   ...["overview-page", "overview-steps", "overview-alert", "overview-first-screen", "related-incidents", "incident-title", "wall", "wall-screen", "trigger-choices", "ticket-template", "own-sections"].map((name) => [name, "", MEMBERS]),
   ["steps", "id=H-1", MEMBERS],
+  ["scope-lines", "", MEMBERS],
+  ["scope-form", "", CONTRIBUTORS],
   ["cause-times", "id=H-1", MEMBERS],
   ["steps-of-explanation", "", MEMBERS],
   ["hypothesis-board", "", MEMBERS],

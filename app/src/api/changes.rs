@@ -3,6 +3,7 @@
 #![expect(clippy::too_many_arguments, reason = "one argument per form field")]
 
 use super::codec::Text;
+use crate::markup::fragments::ScopeLines;
 use api::alerts::AlertChart;
 use api::changes::{ChangesView, NAME, ServicesView};
 use api::error::ApiError;
@@ -24,6 +25,8 @@ use api::analyses::{Params, QueryRequest};
 #[cfg(feature = "ssr")]
 use api::batch::Batch;
 #[cfg(feature = "ssr")]
+use api::changes::{INCIDENT_SCOPE, SCOPE_OPTION, Windows};
+#[cfg(feature = "ssr")]
 use api::records::RunStarted;
 #[cfg(feature = "ssr")]
 use ledger::model::command::Command;
@@ -38,6 +41,8 @@ pub struct ChangesPage {
     pub services: ServicesView,
     pub alert: Option<AlertChart>,
     pub shared: SharedState,
+    #[serde(default)]
+    pub scope: ScopeLines,
 }
 
 /// The part of the page that follows from the incident's events alone.
@@ -136,14 +141,16 @@ pub async fn read_changes(
         Err(_) => None,
     };
     let shared = SharedState::new(&snapshot.state, &snapshot.frame.sources);
-    Ok(Page { frame: snapshot.frame, view: ChangesPage { view, services, alert, shared } })
+    let scope =
+        super::scope::draw_scope_lines(&slug, &snapshot.state, at).await.unwrap_or_default();
+    Ok(Page { frame: snapshot.frame, view: ChangesPage { view, services, alert, shared, scope } })
 }
 
 /// Scans each source of the caller's streams. `how` may also be `solo` or `take`, to first take the
 /// streams without an owner, or `ask`, to ask the other streams, or only `stream`, for a scan.
 ///
 /// `window` is empty for the default, `recent` or `custom`. `baseline` is empty, `yesterday`,
-/// `last_week` or `custom`.
+/// `last_week` or `custom`. `scope` is `incident`, or empty for all that `matchers` and `narrower` select.
 #[server(prefix = "/rpc", endpoint = "find-changes")]
 pub async fn find_changes(
     slug: Slug,
@@ -158,6 +165,7 @@ pub async fn find_changes(
     #[server(default)] healthy_to: String,
     #[server(default)] matchers: String,
     #[server(default)] narrower: Vec<String>,
+    #[server(default)] scope: String,
 ) -> Result<(), ApiError> {
     let (from, to) = match window.as_str() {
         "" => Default::default(),
@@ -165,11 +173,12 @@ pub async fn find_changes(
         "custom" => (from, to),
         _ => return Err(invalid("read the window", "it must be empty, recent or custom")),
     };
-    let options = match baseline.as_str() {
+    let mut options = match baseline.as_str() {
         "" => Vec::new(),
         "custom" => vec![("healthy_from", healthy_from), ("healthy_to", healthy_to)],
         _ => vec![("baseline", baseline)],
     };
+    options.extend((!scope.is_empty()).then_some((SCOPE_OPTION, scope)));
     let options =
         Params(options.into_iter().map(|(name, value)| (name.to_owned(), value)).collect());
     let matchers = std::iter::once(matchers).chain(narrower).filter(|text| !text.trim().is_empty());
@@ -238,6 +247,25 @@ async fn plan_taking_streams(slug: &Slug) -> Result<Vec<Command>, ApiError> {
     let take =
         |stream: ScanStream| Command::OwnStream { stream: stream.key, owner: Some(me.clone()) };
     Ok(free.map(take).collect())
+}
+
+/// Scans the incident's scope in the caller's streams. Without `windows`, the default ones apply.
+#[cfg(feature = "ssr")]
+pub(super) async fn scan_scope(slug: &Slug, windows: Option<Windows>) -> Result<(), ApiError> {
+    let mut request = QueryRequest {
+        stream: StreamKey(String::new()),
+        from: String::new(),
+        to: String::new(),
+        matchers: String::new(),
+        options: Params([(SCOPE_OPTION.to_owned(), INCIDENT_SCOPE.to_owned())].into()),
+    };
+    if let Some(Windows { baseline, incident }) = windows {
+        (request.from, request.to) = (incident.start.rfc3339(), incident.end.rfc3339());
+        let edges = [("healthy_from", baseline.start), ("healthy_to", baseline.end)];
+        request.options.0.extend(edges.map(|(name, at)| (name.to_owned(), at.rfc3339())));
+    }
+    let command_id = CommandId(super::load_snapshot(slug, None).await?.frame.command_seed);
+    run_scans(slug, &command_id, request).await
 }
 
 /// A source that refuses its scan does not stop the others.

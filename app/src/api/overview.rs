@@ -2,7 +2,7 @@
 
 use super::charts::ChartStatus;
 use super::codec::Text;
-use crate::markup::fragments::{AlertScreen, LeadersCard, RelatedScreen};
+use crate::markup::fragments::{AlertScreen, LeadersCard, RelatedScreen, ScopeLines};
 #[cfg(feature = "ssr")]
 use crate::markup::overview::leader_bars::draw_leaders_card;
 use api::alerts::AlertView;
@@ -51,6 +51,8 @@ pub struct OverviewData {
     pub(crate) related: RelatedScreen,
     #[serde(default)]
     pub(crate) leaders: LeadersCard,
+    #[serde(default)]
+    pub(crate) scope: ScopeLines,
 }
 
 /// `notes` limits the entries of the running note.
@@ -78,7 +80,14 @@ pub async fn load_overview_page(
         crate::markup::overview::history::draw_without_alert(&slug, state)
     };
     let related = super::related::draw_related(backend.as_ref(), &session, &slug, at).await;
+    // Without an alert, the overview has no leads, and names only a scope that leaves something out.
+    let scope = if alert.is_some() || !state.scope().is_everything() {
+        super::scope::draw_scope_lines(&slug, state, at).await.unwrap_or_default()
+    } else {
+        ScopeLines::default()
+    };
     let view = OverviewData {
+        scope,
         leaders: draw_leaders_card(backend.as_ref(), &session, &slug, state, at).await,
         related: related.unwrap_or_default(),
         alert,

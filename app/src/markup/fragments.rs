@@ -96,6 +96,43 @@ pub struct RelatedScreen {
     pub(crate) may_change: bool,
 }
 
+/// Where the scans look. The texts are markup in which all user text is escaped, or empty. They depend
+/// on the viewer's access.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ScopeLines {
+    pub(crate) sentence: String,
+    pub(crate) controls: String,
+    pub(crate) elsewhere: String,
+    /// Whether `elsewhere` is still being read.
+    pub(crate) is_counting: bool,
+    pub(crate) is_scanning: bool,
+}
+
+/// What the dialog for the scope begins with. All texts are plain.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct ScopeForm {
+    /// The members, and then the neighbours.
+    pub(crate) options: Vec<ScopeOption>,
+    /// Why the neighbours are missing.
+    pub(crate) problem: Option<String>,
+    pub(crate) is_everything: bool,
+    pub(crate) may_remember: bool,
+    /// Describes the scope that is remembered for the alert's rule.
+    pub(crate) remembered: Option<String>,
+    pub(crate) seen_change: u64,
+    pub(crate) labels: String,
+    pub(crate) logs: String,
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) struct ScopeOption {
+    pub value: String,
+    pub name: String,
+    pub kind: String,
+    pub remark: String,
+    pub is_member: bool,
+}
+
 /// The overview's card "Partitions led".
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct LeadersCard {

@@ -133,7 +133,7 @@ impl Submission<CommandResult> {
 }
 
 /// Submits a form that has no place of its own for a result. Each call is a new command.
-pub(super) fn submit_with_toast(url: &'static str, event: &SubmitEvent, toasts: Toasts) {
+pub(crate) fn submit_with_toast(url: &'static str, event: &SubmitEvent, toasts: Toasts) {
     let Some(fields) = take_fields(event) else { return };
     extend_command_id(&fields, &NEXT_VERSION.fetch_add(1, Ordering::Relaxed).to_string());
     spawn_local(async move {

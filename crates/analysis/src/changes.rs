@@ -19,8 +19,11 @@
 //! The other modules drive the stages, and no stage imports them. `scan` runs a scan of metrics,
 //! and `earlier` the part of one that finds the changes before a fault that began days ago.
 //! `view` builds the page from the stored scans and the latest comparison of traces. `result_view` and
-//! `proof` let a finding cite a report. `scope` finds where in a shared source the scans look.
+//! `proof` let a finding cite a report. `scope` finds where in a shared source the scans look, unless
+//! a team has `declared` that. `coverage` says whether the stored scans looked there.
 
+mod coverage;
+mod declared;
 mod earlier;
 mod fetch;
 mod find;
@@ -35,6 +38,8 @@ mod view;
 mod word;
 
 pub use crate::traces::list_traced_calls;
+pub use coverage::{choose_scope_windows, measure_coverage};
+pub use declared::{DeclaredScopes, check_label_filter, check_log_filter};
 pub use earlier::EarlierSearch;
 pub use fetch::client::{Interruption, Reply, Request, Transport};
 pub use fetch::report::{Report, read_response};

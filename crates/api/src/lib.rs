@@ -12,7 +12,7 @@
 //! | `analyses`, `changes`, `playbooks` | Analyses, What changed and playbooks |
 //! | `explore`, `traces`, `files`, `thread_dumps` | Logs, traces and files |
 //! | `consumer_groups`, `leaders`, `kafka_readings` | Kafka |
-//! | `alerts`, `related` | Alerts and related incidents |
+//! | `alerts`, `related`, `scope` | Alerts, related incidents, and where scans look |
 //! | `sign_in`, `credentials` | The access of people and their agents |
 //! | `administration`, `audit`, `storage` | Administration |
 //! | `compat` | Released names that have moved or changed |
@@ -49,6 +49,7 @@ pub mod records;
 pub mod related;
 pub mod restrictions;
 pub mod results;
+pub mod scope;
 #[cfg(feature = "backend")]
 pub mod services;
 pub mod sign_in;

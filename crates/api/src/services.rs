@@ -48,6 +48,7 @@ use crate::explore::Explorer;
 use crate::files::Files;
 use crate::numbers::Numbers;
 use crate::related::Related;
+use crate::scope::Scopes;
 use evidence::time::{Micros, Zone};
 
 /// Everything that the pages need from a server.
@@ -88,6 +89,9 @@ pub trait Services:
     fn files(&self) -> Result<&dyn Files, ApiError>;
     fn numbers(&self) -> Result<&dyn Numbers, ApiError>;
     fn related(&self) -> Result<&dyn Related, ApiError> {
+        Err(ApiError::Missing)
+    }
+    fn scopes(&self) -> Result<&dyn Scopes, ApiError> {
         Err(ApiError::Missing)
     }
     fn administration(&self) -> Result<&dyn Administration, ApiError>;

@@ -22,6 +22,7 @@ pub(crate) mod related;
 mod rescan;
 mod rule;
 mod scans;
+mod scope;
 mod shared_drawing;
 mod windows;
 
@@ -111,6 +112,7 @@ impl Alerts for Engine {
             refuse("could not read the alert", "it is not Alertmanager's JSON", "Paste it again.")
         })?;
         let mut alert = Alert::new(&firing.name, firing.started, &firing.runbook);
+        alert.set_further_labels(&state, &firing.labels);
         if !runs_first_pass {
             return self.record_alert(&ledger, &alert).await.map(drop);
         }

@@ -67,6 +67,7 @@ impl Analyses for Engine {
     ) -> Result<Vec<RunStarted>, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         let (actor, stream) = (&signed_in(session)?.actor, request.stream.clone());
+        let state = Box::pin(self.settle_requested_scope(actor, &ledger, state, &request)).await?;
         let source = self.open_source(actor, (&ledger, &state), command_id, &stream).await?;
         let analysis = self.registry().find(name).ok_or(ApiError::Missing)?;
         let source = source.in_zone_of(session).for_filtered_analysis(name, &request.matchers);

@@ -7,7 +7,7 @@ mod tools;
 use super::error::CliError;
 use super::serve::SourceUrls;
 use super::{EXIT_CHECK_FAILED, EXIT_SUCCESS};
-use crate::serve::load_custom_entries;
+use crate::serve::{load_custom_entries, load_declared_scopes};
 use analysis::changes::CustomEntries;
 use clap::{Args, Subcommand};
 use sources::clock::Clock;
@@ -55,7 +55,9 @@ type LoadedConfig = Result<(Config, SourceOptionsMap), ConfigError>;
 impl Configured {
     /// `read` decides how complete the file must be.
     fn load(path: &Path, read: fn(&Path) -> LoadedConfig) -> Result<Self, CliError> {
-        Self::new(read(path), load_custom_entries(path)).map_err(|error| {
+        // No command here uses the scopes, but a check must refuse what a server would.
+        let custom = load_declared_scopes(path).and_then(|_| load_custom_entries(path));
+        Self::new(read(path), custom).map_err(|error| {
             let context = format!("could not use the configuration {}", path.display());
             CliError::new(context, &error, "Correct the problem and check again.")
         })

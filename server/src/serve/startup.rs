@@ -2,7 +2,7 @@
 
 use super::{Flags, Options, ServeError};
 use crate::http::build_id;
-use analysis::changes::CustomEntries;
+use analysis::changes::{CustomEntries, DeclaredScopes};
 use analysis::playbooks::{Playbook, load_folder};
 use engine::access::auth::Auth;
 use engine::{Engine, Parts};
@@ -25,6 +25,7 @@ pub(super) struct Settings {
     source_options: SourceOptionsMap,
     sign_in: SignInConfig,
     custom_entries: CustomEntries,
+    declared_scopes: DeclaredScopes,
     playbook_folder: PathBuf,
     max_file_mib: Option<u32>,
     demo: bool,
@@ -50,6 +51,7 @@ impl Settings {
             source_options,
             sign_in: file.map(SignInConfig::load).transpose()?.unwrap_or_default(),
             custom_entries: file.map(load_custom_entries).transpose()?.unwrap_or_default(),
+            declared_scopes: file.map(load_declared_scopes).transpose()?.unwrap_or_default(),
             playbook_folder: options.data.join("playbooks"),
             max_file_mib: flags.max_file_mib,
             demo: options.demo,
@@ -68,6 +70,7 @@ impl Settings {
         engine.set_playbooks(playbooks);
         engine.add_traps(traps);
         engine.set_custom_entries(self.custom_entries.clone());
+        engine.set_declared_scopes(self.declared_scopes.clone());
         if let Some(limit) = self.max_file_mib {
             engine.set_max_file_mib(limit);
         }
@@ -153,6 +156,13 @@ pub(crate) fn load_custom_entries(path: &Path) -> Result<CustomEntries, ConfigEr
         file: error.file,
         message: format!("{}: {}", error.place, error.cause),
     })
+}
+
+pub(crate) fn load_declared_scopes(path: &Path) -> Result<DeclaredScopes, ConfigError> {
+    let text = std::fs::read_to_string(path)
+        .map_err(|source| ConfigError::Unreadable { path: path.to_owned(), source })?;
+    let file = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
+    DeclaredScopes::parse(&text).map_err(|message| ConfigError::Syntax { file, message })
 }
 
 pub(super) async fn announce(engine: &Engine, address: SocketAddr, location: &Location) {

@@ -1,16 +1,16 @@
-//! Chooses the two windows and a label filter, and starts or requests a comparison.
+//! Chooses the two windows, and starts or requests a comparison within the incident's scope.
 
 use super::page::Leads;
 use crate::api::changes::{FindChanges, ScanStream};
 use crate::features::charts::time_range::time_field;
-use crate::ui::field::Checkbox;
+use crate::ui::field::hidden;
 use crate::ui::form::CommandForm;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
 use crate::ui::query_fields::Fields;
 use crate::ui::reactive::{Show, effect};
 use crate::ui::submission::Submission;
-use api::changes::{ScanKind, Windows};
+use api::changes::{INCIDENT_SCOPE, SCOPE_OPTION, Windows};
 use evidence::time::{Micros, Window, parse_timestamp};
 use leptos::html;
 use leptos::prelude::*;
@@ -111,7 +111,6 @@ impl Range {
 pub(super) struct Settings {
     pub baseline: Range,
     pub incident: Range,
-    matchers: RwSignal<String>,
 }
 
 impl Settings {
@@ -119,18 +118,15 @@ impl Settings {
     pub fn new(leads: Leads) -> Self {
         let settings = Self::default();
         let shown = Memo::new(move |_| {
-            let view = leads.view.read();
             let header = leads.page.header.read();
             let shared = leads.shared.read();
             let mut own =
                 shared.streams.iter().filter(|stream| header.me.asks.contains(&stream.key));
             let requested = own.find_map(|stream| stream.request?.1);
-            let scan = view.scans.iter().find(|scan| scan.kind == ScanKind::Metrics);
-            let matchers = scan.map_or(&view.default_matchers, |scan| &scan.matchers).clone();
-            (leads.axis.get().map(|axis| axis.windows), requested, matchers)
+            (leads.axis.get().map(|axis| axis.windows), requested)
         });
         let apply = move || {
-            let (scanned, requested, matchers) = shown.get();
+            let (scanned, requested) = shown.get();
             let defaults = leads.view.read_untracked().default_windows;
             let windows = scanned.or(defaults);
             settings
@@ -139,7 +135,6 @@ impl Settings {
             let incident = requested.or(windows.map(|windows| windows.incident));
             let is_default = incident == defaults.map(|windows| windows.incident);
             settings.incident.put(if is_default { "" } else { CUSTOM }, incident);
-            settings.matchers.set(matchers);
         };
         untrack(apply);
         effect(
@@ -225,7 +220,7 @@ pub(super) fn render_form(leads: Leads, settings: Settings) -> AnyView {
         <Show when=move || access.read().is_some() fallback=read_only>
             <CommandForm action name="find-changes" label="Comparison" class="pickers push" answers_here=true>
                 <input type="hidden" name="how" value=move || texts().0/>
-                {render_filter(leads, settings.matchers)}
+                {hidden(SCOPE_OPTION, INCIDENT_SCOPE)}
                 {render_range("Baseline", baseline, settings.baseline, &BASELINES, ["baseline", "healthy_from", "healthy_to"])}
                 {render_range("Incident", incident, settings.incident, &WINDOWS, ["window", "from", "to"])}
                 <button class="button primary" disabled=is_requested node_ref=button>{move || texts().1}</button>
@@ -275,32 +270,4 @@ fn render_range(
         </div>
     };
     render_picker(label, summary, fields.into_any())
-}
-
-fn render_filter(leads: Leads, matchers: RwSignal<String>) -> AnyView {
-    let summary = Signal::derive(move || {
-        // The empty alternative in `env=~"prod|"` would look like a typing error.
-        Some(matchers.read().replace("|\"", "\" or unset"))
-            .filter(|text| !text.trim().is_empty())
-            .unwrap_or_else(|| "All".to_owned())
-    });
-    let offered = Memo::new(move |_| leads.view.read().narrower_matchers.clone());
-    let narrower = move || {
-        let unused =
-            offered.get().into_iter().filter(|matcher| !matchers.read().contains(matcher.as_str()));
-        let boxes = unused
-            .map(|matcher| view! { <Checkbox name="narrower[]" label=matcher.clone() value=matcher/> })
-            .collect_view();
-        (!boxes.is_empty()).then(|| {
-            view! { <fieldset class="field"><legend><b>"From the alert"</b></legend> {boxes}</fieldset> }
-        })
-    };
-    let fields = view! {
-        <div class="stack tight">
-            {time_field("Label filter", "matchers", matchers)}
-            <span class="meta">"For example " <code>"cluster=\"prod\""</code></span>
-            {narrower}
-        </div>
-    };
-    render_picker("Series", summary, fields.into_any())
 }

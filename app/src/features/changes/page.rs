@@ -9,6 +9,7 @@ use super::toggle::Toggle;
 use super::{logs, metrics, order, services};
 use crate::api::changes::{ChangesPage, SharedState, read_changes};
 use crate::features::charts::refresh::keep_current;
+use crate::features::scope::lines::{follow_scope, render_scope};
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::live_view;
 use crate::markup::changes::axis::Axis;
@@ -138,6 +139,7 @@ pub(crate) fn ChangesPageView() -> impl IntoView {
 }
 
 fn render(page: PageContext, loaded: ChangesPage) -> AnyView {
+    let scope = follow_scope(page, loaded.scope.clone(), page.frame.read_value().seq);
     let leads = follow(page, loaded);
     let settings = Settings::new(leads);
     view! {
@@ -147,6 +149,7 @@ fn render(page: PageContext, loaded: ChangesPage) -> AnyView {
                 <span class="meta">"Leads to check, not causes"</span>
                 {render_form(leads, settings)}
             </header>
+            {scope.map(render_scope)}
             {render_requests(leads)}
             {render_progress(leads)}
             <Show when=move || leads.axis.read().is_some() fallback=move || render_empty(leads)>

@@ -229,7 +229,7 @@ fn render_missing(leads: Leads, stream: ScanStream) -> AnyView {
         view! {
             <CommandForm action name answers_here=true>
                 {hidden("how", "ask")} {hidden("stream", stream.key)} {hidden("window", "custom")}
-                {hidden("from", from)} {hidden("to", to)}
+                {hidden("from", from)} {hidden("to", to)} {hidden("scope", api::changes::INCIDENT_SCOPE)}
                 <button class="link">"Ask its owner"</button>
             </CommandForm>
         }

@@ -158,7 +158,7 @@ fn build_rows(
 }
 
 /// One for each source, the newest first.
-fn list_latest_scans(state: &State) -> Vec<Scan> {
+pub(super) fn list_latest_scans(state: &State) -> Vec<Scan> {
     let records = state.primary_evidence().rev();
     let active = records.filter(|record| !state.fallen.contains_key(&record.id.into()));
     let mut scans: Vec<Scan> = Vec::new();

@@ -16,7 +16,8 @@ pub use survey::ScopeSurvey;
 
 use super::annotation::Annotation;
 use super::schema::{FieldType, Schema};
-use crate::framework::places::{PRODUCTION, find_stage};
+use crate::framework::places::find_stage;
+use evidence::telemetry::PRODUCTION;
 use api::explore::LogLine;
 use clause::Clause;
 use evidence::query::Query;

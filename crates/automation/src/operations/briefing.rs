@@ -6,6 +6,7 @@ mod history;
 mod leads;
 mod opening;
 mod rules;
+mod scope;
 
 pub(super) use changes::fetch_commits;
 
@@ -29,6 +30,7 @@ use leads::Leads;
 use ledger::model::event::Attribute;
 use ledger::rules::stale::check_live_summary;
 use opening::build_opening;
+use scope::{IncidentScope, describe_scope};
 use serde::Serialize;
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
@@ -51,6 +53,8 @@ pub(super) struct Briefing {
     alert: Option<OpeningAlert>,
     /// Whether the fault has occurred before, or has built up.
     history: Option<FaultHistory>,
+    /// Where a scan with `scope` set to `incident` looks.
+    scope: Option<IncidentScope>,
     /// From the latest scans, until a person marks a root cause.
     leads: Option<Leads>,
     /// The most relevant deploys, flags, settings and restarts, in the order of time.
@@ -143,6 +147,7 @@ fn describe_investigation(context: &Context) -> Result<Briefing, Problem> {
     Ok(Briefing {
         alert: None,
         history: None,
+        scope: describe_scope(state),
         leads: None,
         changes: None,
         omitted_changes: None,

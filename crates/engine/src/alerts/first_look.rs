@@ -23,6 +23,7 @@ use super::ending::Omissions;
 use super::lanes::Lanes;
 use super::ranking::Ranker;
 use super::rule::Rule;
+use super::scope::Listings;
 use super::windows::RecentWindows;
 use crate::requests::ids;
 use crate::{Engine, failed};
@@ -60,6 +61,7 @@ pub(crate) struct FirstLooks {
     pub(super) lanes: Lanes,
     pub(super) windows: RecentWindows,
     pub(super) ranker: Ranker,
+    pub(super) listings: Listings,
     pub(super) stopping: CancellationToken,
 }
 
@@ -122,11 +124,17 @@ impl Engine {
         ledger: &LedgerId,
         alert: &Alert,
     ) -> Result<bool, ApiError> {
+        let declared = Box::pin(self.find_declared_scope(ledger, alert)).await?;
         let is_first = AtomicBool::new(false);
         let derive = |state: &State| {
             let has_none = state.alert().is_none();
             is_first.store(has_none, Ordering::Relaxed);
-            if has_none { alert.list_first_events(state) } else { Vec::new() }
+            if !has_none {
+                return Vec::new();
+            }
+            // The scope is part of the same write, so that no scan can start without it.
+            let scope = declared.iter().filter(|_| state.find_recorded_scope().is_none());
+            scope.map(|scope| scope.to_event()).chain(alert.list_first_events(state)).collect()
         };
         self.record_events(ledger, &ids::SYSTEM.into(), derive).await?;
         Ok(is_first.into_inner())

@@ -7,6 +7,7 @@ use crate::requests::actors::signed_in;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
+use analysis::changes::measure_coverage;
 use api::backend::Session;
 use api::changes::{Start, Windows};
 use api::error::ApiError;
@@ -28,6 +29,8 @@ pub(super) enum Period {
     Latest,
     /// The first episode or the start of a climb.
     Origin,
+    /// The time of the latest scans, so that only the scope differs.
+    Scanned,
 }
 
 fn choose_origin_windows(state: &State) -> Result<Windows, ApiError> {
@@ -55,7 +58,7 @@ impl Engine {
 
     /// Does nothing while a first look is running. The first look uses only the sources that the
     /// actor may use.
-    async fn restart_first_look(
+    pub(super) async fn restart_first_look(
         &self,
         actor: &Actor,
         ledger: LedgerId,
@@ -71,6 +74,7 @@ impl Engine {
         }
         let given_windows = match period {
             Period::Latest => None,
+            Period::Scanned => measure_coverage(state).windows.filter(|_| alert.deadline.is_some()),
             Period::Origin => Some(choose_origin_windows(state)?),
         };
         // Without a chart, the whole first look runs, which needs the alert's labels and

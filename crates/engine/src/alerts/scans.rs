@@ -84,7 +84,8 @@ impl FirstLook {
 
     /// Scans a source, or notes why it could not.
     pub(super) async fn scan(&self, target: &Target, from_chart: ChartWindows<'_>) {
-        if let Err(skip) = self.try_scan(target, from_chart).await {
+        let outcome = self.run_until_superseded(Box::pin(self.try_scan(target, from_chart))).await;
+        if let Err(skip) = outcome.unwrap_or_else(|| Err(Skip::because("the scope was changed"))) {
             self.omissions().scans.insert(target.source.clone(), skip);
         }
     }

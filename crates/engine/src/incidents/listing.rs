@@ -17,6 +17,7 @@ use ledger::id::{ActorId, AnyId, LedgerId, Slug};
 use ledger::model::actor::Names;
 use ledger::model::event::IncidentState;
 use ledger::model::state::State;
+use ledger::rules::scope::RuleChoice;
 use ledger::rules::stale::check_live_summary;
 use ledger::rules::state_since;
 use ledger::text::citations;
@@ -67,6 +68,9 @@ pub(crate) struct Summary {
     /// The due dates of the open follow-ups.
     #[serde(default)]
     due_dates: Vec<Micros>,
+    /// Few incidents have one, so it is boxed.
+    #[serde(default)]
+    pub rule_choice: Option<Box<RuleChoice>>,
 }
 
 impl Summary {
@@ -91,6 +95,7 @@ impl Summary {
             alerts: AlertFacts::of(state),
             status_at: state.stand.last().map(|status| status.stamp.at),
             status_warning: check_live_summary(state).status,
+            rule_choice: state.find_rule_choice().map(Box::new),
             due_dates: open_follow_ups.filter_map(|task| task.due).collect(),
         })
     }

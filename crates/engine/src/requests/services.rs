@@ -11,6 +11,7 @@ use api::explore::Explorer;
 use api::files::Files;
 use api::numbers::Numbers;
 use api::related::Related;
+use api::scope::Scopes;
 use api::services::Services;
 use evidence::time::{Micros, Zone};
 use std::sync::Arc;
@@ -54,6 +55,10 @@ impl Services for Engine {
     }
 
     fn numbers(&self) -> Result<&dyn Numbers, ApiError> {
+        Ok(self)
+    }
+
+    fn scopes(&self) -> Result<&dyn Scopes, ApiError> {
         Ok(self)
     }
 

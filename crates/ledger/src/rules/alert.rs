@@ -28,8 +28,10 @@ use serde_json::json;
 #[doc(hidden)]
 pub use crate::compat::alert::*;
 
-/// An alert comes from outside, so these two bound what is recorded of it.
+/// An alert comes from outside, so these bound what is recorded of it.
 const MAX_NAME_CHARS: usize = 120;
+const MAX_LABELS: usize = 40;
+const MAX_LABEL_BYTES: usize = 300;
 const MAX_URL_BYTES: usize = 2_000;
 /// How much a chart shows after the last thing that is known to have happened.
 pub const AFTERMATH_SECS: i64 = 600;
@@ -78,6 +80,9 @@ pub struct Alert {
     /// The labels that select its series, and so its own state among those of its rule.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub labels: Option<Vec<(String, String)>>,
+    /// The labels with which it fired that the incident lacks, because other alerts of its group differ.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub further_labels: Vec<(String, String)>,
     /// The last event after which Inquest has brought the chart up to date.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub charted_through: Option<u64>,
@@ -97,6 +102,15 @@ impl Alert {
         let name = printable(name).take(MAX_NAME_CHARS).collect();
         let runbook = if runbook.len() > MAX_URL_BYTES { "" } else { runbook }.trim().to_owned();
         Self { name, started, runbook, ..Self::default() }
+    }
+
+    /// Keeps those of its `labels` that are not among the incident's.
+    pub fn set_further_labels(&mut self, state: &State, labels: &[(String, String)]) {
+        let further = labels.iter().filter(|(name, value)| {
+            let is_known = state.incident.iter().any(|incident| incident.labels.contains_key(name));
+            !is_known && name != "alertname" && name.len() + value.len() <= MAX_LABEL_BYTES
+        });
+        self.further_labels = further.take(MAX_LABELS).cloned().collect();
     }
 
     pub fn find_runbook(&self) -> Option<&str> {

@@ -6,10 +6,15 @@
 //! chosen it. It never applies to a query that somebody typed.
 
 mod kafka;
+mod change;
 mod matchers;
+mod remembered;
+mod wording;
 
 pub use kafka::KafkaCluster;
+pub use change::{FilterEdit, MAX_CHOSEN_MEMBERS, ScopeChange, ScopeEdit};
 pub use matchers::match_values;
+pub use remembered::{RuleChoice, RuleKey};
 
 use crate::model::event::{Attribute, Event};
 use crate::model::state::State;
@@ -35,6 +40,11 @@ pub struct Scope {
     pub log_filter: String,
     /// `None` until a source of metrics has been asked what the scope contains.
     pub contents: Option<Contents>,
+    /// The sequence number of the last event before a person's latest change, or 0 without a change.
+    pub changed_after: u64,
+    /// The scope to return to, while a person has Inquest search everything.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub before_everything: Option<Box<Scope>>,
 }
 
 /// Who decided on the members. Inquest adds members only to a scope that comes from the alert.
@@ -126,6 +136,8 @@ pub struct Contents {
     pub kafka: Option<KafkaCluster>,
     /// Whether a failed query or a limit may have hidden something that belongs inside.
     pub is_incomplete: bool,
+    /// Whether the members were chosen after this measurement, so that only its label names still hold.
+    pub is_outdated: bool,
 }
 
 impl Place {

@@ -9,6 +9,7 @@ use crate::model::event::{
 use crate::model::state::{EvidenceKind, Progress, State};
 use crate::replay::apply::{Content, Entry};
 use crate::rules::episodes::{ChartLevel, SetAside};
+use crate::rules::scope::{Origin, RuleChoice, Scope};
 use crate::rules::{HypothesisState, state_of};
 use crate::text::{Prose, one_line};
 use crate::view::chip::Chips;
@@ -460,6 +461,20 @@ fn describe_edit_event(context: &ViewContext<'_>, event: &Event) -> Description 
         Event::AttributeSet { attribute: Attribute::Level, value, .. } => {
             let level = ChartLevel::parse(value)?;
             item_row(level.entry, "level set", &format_code(&level.describe()))
+        }
+        Event::AttributeSet { attribute: Attribute::Scope, value, .. } => {
+            let scope: Scope = serde_json::from_str(value).ok()?;
+            // Inquest records a person's scope a second time, once it has measured it.
+            if scope.origin != Origin::Person || scope.is_measured() {
+                return None;
+            }
+            row(None, "scope changed", &scope.describe(&format_code))
+        }
+        Event::AttributeSet { attribute: Attribute::RememberedScope, value, .. } => {
+            match RuleChoice::parse_scope(value) {
+                Some(scope) => row(None, "scope remembered", &scope.describe(&format_code)),
+                None => row(None, "scope forgotten", ""),
+            }
         }
         Event::AttributeSet { item, attribute: Attribute::SetAside, value, .. } => {
             let verb = if value.is_empty() { "restored" } else { "set aside" };

@@ -61,6 +61,9 @@ struct FileTable {
     // Read by `CustomEntries` of the `analysis` crate.
     #[serde(default, rename = "metric")]
     _metric: IgnoredAny,
+    // Read by `DeclaredScopes` of the `analysis` crate.
+    #[serde(default, rename = "scope")]
+    _scope: IgnoredAny,
 }
 
 #[derive(Default, Deserialize)]

@@ -77,7 +77,14 @@ impl Census {
             let jobs = count_values(service_label);
             let mut others = roles.list_labels(LabelRole::Service);
             let finer = others.find(|label| count_values(label) > 2 * jobs);
-            service_label = finer.unwrap_or(service_label);
+            // The jobs that a team has declared stay jobs.
+            let mut declared = scope.members.iter().filter_map(|member| member.service.as_ref());
+            let has_jobs = declared.any(|name| {
+                let has_value =
+                    |label: &str| all.iter().any(|labels| labels.get(label) == Some(name));
+                has_value(service_label) && !finer.is_some_and(has_value)
+            });
+            service_label = finer.filter(|_| !has_jobs).unwrap_or(service_label);
         }
         let mut census = Self {
             targets: Vec::new(),

@@ -34,6 +34,7 @@ impl Surveyor<'_> {
             *names = std::mem::take(names).into_iter().take(MAX_NAMES).collect();
         }
         contents.is_incomplete = self.is_incomplete;
+        contents.is_outdated = false;
         self.scope.contents = Some(contents);
     }
 

@@ -24,7 +24,7 @@ use services::ChangedService;
 use utoipa::ToSchema;
 
 const NO_SCAN: &str = "No scan yet. The owner of a metrics or logs stream starts one with \
-    run_analysis_queries and `analysis` set to `changes`.";
+    run_analysis_queries: `analysis` is `changes`, and `scope` is `incident`.";
 const NO_LEADS_YET: &str = "The first look is still running, and has no leads yet.";
 /// MCP's default size limit. REST uses the same limit, so that both give the same result.
 const DEFAULT_BYTES: usize = 8_000;

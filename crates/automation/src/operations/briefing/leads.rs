@@ -17,8 +17,7 @@ const NOT_CAUSES: &str =
     "Leads to check, not causes. Metrics can show a start a minute later than logs.";
 const WITHIN_NOISE: &str = "These came nearest, but are within noise. They are not leads.";
 const WAIT_HINT: &str = "More may follow. Call analyze_changes until it is not `pending`.";
-const SCAN_HINT: &str =
-    "Whoever may query starts one with run_analysis_queries and `analysis` set to `changes`.";
+const SCAN_HINT: &str = "Whoever may query starts one with run_analysis_queries: `analysis` is `changes`, and `scope` is `incident`.";
 const MORE_HINT: &str = "analyze_changes has the rest, and with `service` all signals of one.";
 
 #[derive(Serialize, ToSchema)]

@@ -147,6 +147,8 @@ pub enum Attribute {
     CoordinatorActive,
     /// The [`Scope`](crate::rules::scope::Scope) of the incident's scans.
     Scope,
+    /// The [scope for later alerts](crate::rules::scope::RuleChoice) of the incident's rule.
+    RememberedScope,
 }
 
 impl Attribute {
@@ -227,6 +229,7 @@ impl Attribute {
             Self::DescribesImpact => "impact mark",
             Self::Lookback => "history of the alert",
             Self::Scope => "scope",
+            Self::RememberedScope => "scope of the alert rule",
             Self::SetAside => "choice of unrelated episodes",
             Self::ReportedStart => "reported start",
             Self::Conclusion => "conclusion",
@@ -262,6 +265,7 @@ impl Attribute {
             | Self::AlertGaps
             | Self::Lookback
             | Self::Scope
+            | Self::RememberedScope
             | Self::Level
             | Self::Fixes
             | Self::ImpactPeriods
@@ -330,7 +334,8 @@ impl Attribute {
             || matches!(self, Self::StandIn | Self::CoordinatorActive)
             || matches!(self, Self::StoredVersion | Self::AgentAmendment)
             || matches!(self, Self::Assessment | Self::ReportEdition | Self::Transfers)
-            || matches!(self, Self::AlertGaps | Self::ReportedStart | Self::Scope)
+            || matches!(self, Self::AlertGaps | Self::ReportedStart)
+            || matches!(self, Self::Scope | Self::RememberedScope)
             || matches!(self, Self::AlertRule | Self::Episodes | Self::Lookback | Self::Level)
     }
 

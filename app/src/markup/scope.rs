@@ -1,0 +1,212 @@
+//! Draws the line that says where Inquest looked, and the line that counts what happened elsewhere.
+
+use crate::markup::fragments::{ScopeForm, ScopeLines, ScopeOption};
+use crate::ui::dialog::dialog_url;
+use api::scope::{Candidate, Elsewhere, ScopeChoices, ScopeReport};
+use evidence::display::format_count;
+use evidence::time::Window;
+use ledger::id::Slug;
+use ledger::rules::scope::{Extent, Link, Member, Origin, Scope};
+use ledger::text::escape_html;
+use serde_json::json;
+use std::collections::BTreeSet;
+
+/// The dialog lists the other neighbours.
+const MAX_ROWS: usize = 6;
+/// A row names this many of its changed services and alerts, and stays about one line long.
+const MAX_EXAMPLES: usize = 3;
+
+pub(crate) fn draw_lines(slug: &Slug, report: &ScopeReport, elsewhere: &Elsewhere) -> ScopeLines {
+    let ScopeReport { scope, coverage, .. } = report;
+    let counts = match elsewhere {
+        Elsewhere::Counted { period, candidates } => {
+            draw_elsewhere(slug, scope, *period, candidates)
+        }
+        _ => None,
+    };
+    ScopeLines {
+        sentence: draw_sentence(report),
+        controls: if report.may_change { draw_controls(slug, report) } else { String::new() },
+        elsewhere: counts.unwrap_or_default(),
+        is_counting: matches!(elsewhere, Elsewhere::Pending),
+        is_scanning: coverage.is_scanning,
+    }
+}
+
+fn emphasize(name: &str) -> String {
+    format!("<b>{}</b>", escape_html(name))
+}
+
+fn draw_sentence(ScopeReport { scope, coverage, .. }: &ScopeReport) -> String {
+    if scope.extent == Extent::Undecided {
+        return "<b>Where should Inquest look?</b> The source is large, and no label of this incident names a part of it.".to_owned();
+    }
+    let is_open = scope.origin == Origin::Alert && !scope.is_measured() && !coverage.is_scanned;
+    let place = scope.describe(&emphasize);
+    let origin = match scope.origin {
+        Origin::Configuration => ", as configured",
+        Origin::Remembered => ", as remembered for this alert rule",
+        _ => "",
+    };
+    let mut text = match (is_open, coverage.is_scanning) {
+        (true, true) => "Inquest is finding out where to look.".to_owned(),
+        (true, false) => "The next scan finds out where to look.".to_owned(),
+        (false, true) => format!("Inquest is looking at {place}{origin}."),
+        _ if coverage.is_scanned => format!("Inquest looked at {place}{origin}."),
+        _ => format!("The next scan looks at {place}{origin}."),
+    };
+    let mut warn =
+        |warning: &str| text += &format!(" <span class=\"scope-warning\">{warning}</span>");
+    if !coverage.differing_sources.is_empty() {
+        let sources =
+            Vec::from_iter(coverage.differing_sources.iter().map(|name| escape_html(name)));
+        warn(&format!("The last scan of {} had another scope.", sources.join(" and ")));
+    }
+    if scope.contents.as_ref().is_some_and(|contents| contents.is_incomplete) {
+        warn("Some services that belong here may be missing.");
+    }
+    text
+}
+
+fn draw_controls(slug: &Slug, ScopeReport { scope, coverage, .. }: &ScopeReport) -> String {
+    let url = dialog_url("scope", &[]);
+    if scope.extent == Extent::Undecided {
+        return format!("<a class=\"button primary\" href=\"{url}\">Choose where to look</a>");
+    }
+    let mut controls = format!(
+        "<a class=\"link\" href=\"{url}\" aria-label=\"Change where Inquest looks\">Change</a>"
+    );
+    if scope.before_everything.is_some() {
+        let verb = if coverage.is_scanning { "Cancel" } else { "Undo" };
+        controls += &draw_button(slug, verb, "the search of everything", &[("how", "cancel")]);
+    }
+    controls
+}
+
+/// A form that changes the scope. Only screen readers hear the `subject`.
+fn draw_button(slug: &Slug, text: &str, subject: &str, fields: &[(&str, &str)]) -> String {
+    let mut inputs = String::new();
+    for (name, value) in [("slug", slug.0.as_str())].iter().chain(fields) {
+        inputs +=
+            &format!("<input type=\"hidden\" name=\"{name}\" value=\"{}\">", escape_html(value));
+    }
+    format!(
+        "<form method=\"post\" action=\"/rpc/change-scope\">{inputs}\
+         <button class=\"link\" aria-label=\"{text}: {}\">{text}</button></form>",
+        escape_html(subject)
+    )
+}
+
+/// `None` if there is no neighbour, or nothing could be counted.
+fn draw_elsewhere(slug: &Slug, scope: &Scope, period: Window, all: &[Candidate]) -> Option<String> {
+    let totals = Counts::of(all).describe(0)?;
+    let has_news = |candidate: &&Candidate| list_news(candidate).next().is_some();
+    let notable = Vec::from_iter(
+        all.iter().filter(|candidate| candidate.member.link.is_some() || has_news(candidate)),
+    );
+    let mut summary = format!(
+        "Elsewhere, the metrics show {totals} from {} to {}.",
+        period.start.clock_on(period.end),
+        period.end.clock()
+    );
+    let Some(first) = notable.first() else { return Some(format!("<p>{summary}</p>")) };
+    if first.member.link.is_some() && has_news(first) {
+        summary += &format!(" {}.", describe_candidate(first));
+    }
+    let mut rows = String::new();
+    for candidate in notable.iter().take(MAX_ROWS) {
+        rows += &draw_row(slug, scope, candidate);
+    }
+    if notable.len() > MAX_ROWS {
+        let (url, rest) = (dialog_url("scope", &[]), notable.len() - MAX_ROWS);
+        rows += &format!("<li><a class=\"link\" href=\"{url}\">List {rest} more</a></li>");
+    }
+    Some(format!("<details><summary>{summary}</summary><ul>{rows}</ul></details>"))
+}
+
+fn draw_row(slug: &Slug, scope: &Scope, candidate: &Candidate) -> String {
+    let mut examples = Vec::from_iter(list_news(candidate).take(MAX_EXAMPLES));
+    examples.extend(list_news(candidate).nth(MAX_EXAMPLES).map(|_| "…"));
+    let (member, seen) = (json!(candidate.member).to_string(), scope.changed_after.to_string());
+    let fields = [("members[]", member.as_str()), ("seen_change", seen.as_str())];
+    format!(
+        "<li>{}. <span class=\"meta\">{}</span> {}</li>",
+        describe_candidate(candidate),
+        escape_html(&examples.join(", ")),
+        draw_button(slug, "Look there too", &candidate.member.to_string(), &fields)
+    )
+}
+
+/// The names of its changed services and of its alerts.
+fn list_news(candidate: &Candidate) -> impl Iterator<Item = &str> {
+    candidate.changed.iter().chain(&candidate.alerts).flatten().map(String::as_str)
+}
+
+/// Such as `billing shares postgres, and had 1 change`.
+fn describe_candidate(candidate: &Candidate) -> String {
+    format!(
+        "{} {}",
+        emphasize(&candidate.member.to_string()),
+        escape_html(&write_remark(candidate))
+    )
+}
+
+fn write_remark(candidate: &Candidate) -> String {
+    let counts = Counts::of(std::slice::from_ref(candidate)).describe(1);
+    let link = candidate.member.link.iter().map(Link::describe);
+    Vec::from_iter(link.chain(counts.map(|counts| format!("had {counts}")))).join(", and ")
+}
+
+/// A count is `None` if it is unknown.
+struct Counts {
+    changes: Option<usize>,
+    alerts: Option<usize>,
+}
+
+impl Counts {
+    fn of(candidates: &[Candidate]) -> Self {
+        let sum = |names: fn(&Candidate) -> Option<&BTreeSet<String>>| {
+            candidates.iter().filter_map(names).map(BTreeSet::len).reduce(|sum, count| sum + count)
+        };
+        Self {
+            changes: sum(|candidate| candidate.changed.as_ref()),
+            alerts: sum(|candidate| candidate.alerts.as_ref()),
+        }
+    }
+
+    /// Leaves out a count that is unknown or below `minimum`.
+    fn describe(&self, minimum: usize) -> Option<String> {
+        let mut parts = Vec::new();
+        for (count, noun) in [(self.changes, "change"), (self.alerts, "alert")] {
+            parts.extend(
+                count.filter(|count| *count >= minimum).map(|count| format_count(count, noun)),
+            );
+        }
+        (!parts.is_empty()).then(|| parts.join(" and "))
+    }
+}
+
+pub(crate) fn fill_form(choices: ScopeChoices) -> ScopeForm {
+    let ScopeChoices { scope, candidates, problem, may_remember, remembered, .. } = choices;
+    let offer = |member: &Member, remark: String, is_member: bool| ScopeOption {
+        value: json!(member).to_string(),
+        name: member.to_string(),
+        kind: if member.service.is_some() { "service" } else { "namespace" }.to_owned(),
+        remark,
+        is_member,
+    };
+    let members = (scope.members.iter())
+        .map(|member| offer(member, member.link.iter().map(Link::describe).collect(), true));
+    let others = candidates.iter().map(|other| offer(&other.member, write_remark(other), false));
+    ScopeForm {
+        options: members.chain(others).collect(),
+        problem: problem
+            .map(|why| format!("Other namespaces and services cannot be listed: {why}.")),
+        is_everything: scope.is_everything() && scope.is_measured(),
+        may_remember,
+        remembered: remembered.map(|remembered| remembered.describe(&str::to_owned)),
+        seen_change: scope.changed_after,
+        labels: scope.label_filter,
+        logs: scope.log_filter,
+    }
+}

@@ -1,0 +1,110 @@
+//! Seeing and changing where the scans of an incident look.
+
+use crate::changes::Windows;
+use evidence::time::Window;
+use ledger::rules::scope::{Member, Scope};
+use std::collections::BTreeSet;
+#[cfg(feature = "backend")]
+use {
+    crate::{backend::Session, error::ApiError},
+    ledger::{id::Slug, model::state::State, rules::scope::ScopeChange},
+};
+
+#[cfg(feature = "backend")]
+#[async_trait::async_trait]
+pub trait Scopes: Send + Sync {
+    /// Describes the scope in `state`, and never waits for a source. `None` if the incident has no live
+    /// source to scan.
+    async fn report_scope(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+    ) -> Result<Option<ScopeReport>, ApiError>;
+    /// Counts what has happened outside the scope, with the caller's own access. It never waits for a
+    /// source, so ask again after [`Elsewhere::Pending`].
+    async fn count_elsewhere(&self, session: &Session, slug: &Slug) -> Result<Elsewhere, ApiError>;
+    /// Fails unless the caller may change the scope.
+    async fn list_scope_choices(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<ScopeChoices, ApiError>;
+    /// Records the change under the caller's name.
+    async fn change_scope(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        change: ScopeChange,
+    ) -> Result<NextScan, ApiError>;
+    /// Forgets the scope that is remembered for the rule of the incident's alert.
+    async fn forget_scope(&self, session: &Session, slug: &Slug) -> Result<(), ApiError>;
+}
+
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct ScopeReport {
+    pub scope: Scope,
+    pub coverage: ScopeCoverage,
+    pub may_change: bool,
+}
+
+/// How the latest scans relate to the scope.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct ScopeCoverage {
+    pub is_scanning: bool,
+    /// Whether a scan of this scope has a result.
+    pub is_scanned: bool,
+    /// The sources whose latest scan looked somewhere else.
+    pub differing_sources: BTreeSet<String>,
+    /// The windows of the latest scan.
+    pub windows: Option<Windows>,
+}
+
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub enum Elsewhere {
+    /// Nothing lies outside, or it cannot be read for this caller now.
+    Omitted,
+    Pending,
+    Counted {
+        period: Window,
+        candidates: Vec<Candidate>,
+    },
+}
+
+/// A namespace or service that a person can add to the scope. Lists have the linked ones first.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Candidate {
+    pub member: Member,
+    /// The services that were deployed, scaled or restarted. `None` if they could not be read.
+    pub changed: Option<BTreeSet<String>>,
+    /// The rules that began to fire. `None` if they could not be read.
+    pub alerts: Option<BTreeSet<String>>,
+}
+
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct ScopeChoices {
+    pub scope: Scope,
+    pub candidates: Vec<Candidate>,
+    /// Why the candidates could not be listed.
+    pub problem: Option<String>,
+    pub may_remember: bool,
+    /// The scope that the next alert of this rule would get. Only those who may remember are told.
+    pub remembered: Option<Scope>,
+}
+
+/// Who scans a scope that was changed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum NextScan {
+    /// A first look does, with the caller's access.
+    FirstLook,
+    /// The incident can have no first look, so the caller should repeat the scans of these windows.
+    Caller(Option<Windows>),
+    /// The scope is undecided again.
+    Nobody,
+}

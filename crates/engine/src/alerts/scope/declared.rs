@@ -1,0 +1,78 @@
+//! Finds the scope that a team has remembered or configured for an alert.
+
+use crate::Engine;
+use crate::access::command_line_session;
+use crate::incidents::alert_facts::SENDER_LABEL;
+use crate::requests::refusal::refuse;
+use analysis::changes::DeclaredScopes;
+use api::backend::Session;
+use api::error::ApiError;
+use ledger::access::authorization::{Act, may};
+use ledger::id::LedgerId;
+use ledger::model::state::State;
+use ledger::rules::alert::Alert;
+use ledger::rules::scope::{RuleKey, Scope};
+use std::collections::BTreeMap;
+
+const OPERATION: &str = "could not change the scope of the alert rule";
+
+impl Engine {
+    /// Sets the scopes of the configuration for later incidents. Only the first call has an effect.
+    pub fn set_declared_scopes(&self, scopes: DeclaredScopes) {
+        self.0.declared_scopes.get_or_init(|| scopes);
+    }
+
+    /// A remembered scope precedes a configured one.
+    pub(in crate::alerts) async fn find_declared_scope(
+        &self,
+        ledger: &LedgerId,
+        alert: &Alert,
+    ) -> Result<Option<Scope>, ApiError> {
+        let state = self.state(ledger).await?;
+        if !self.has_live_scan_target(&state) {
+            return Ok(None);
+        }
+        let mut labels = state.list_firing_labels(alert);
+        labels.insert("alertname".to_owned(), alert.name.clone());
+        // The failure is logged. Another incident's damage must not keep this alert off the record.
+        let remembered =
+            self.recall_scope(&RuleKey::new(&alert.name, &labels)).await.unwrap_or_default();
+        let Some(mut scope) = remembered else { return Ok(self.find_configured_scope(&labels)) };
+        scope.places.retain(|place| labels.get(&place.label) == Some(&place.value));
+        for place in Scope::of_labels(&labels).places {
+            if scope.places.iter().all(|known| known.label != place.label) {
+                scope.places.push(place);
+            }
+        }
+        Ok(Some(scope))
+    }
+
+    pub(super) fn find_configured_scope(&self, labels: &BTreeMap<String, String>) -> Option<Scope> {
+        self.0.declared_scopes.get()?.find(labels)
+    }
+
+    /// Reads all incidents, whoever asks, because the choice of a private one holds no scope.
+    pub(super) async fn recall_scope(&self, key: &RuleKey) -> Result<Option<Scope>, ApiError> {
+        let summaries = Self(self.0.clone(), None).list_summaries(&command_line_session()).await?;
+        let choices = summaries.iter().filter_map(|summary| summary.rule_choice.as_deref());
+        // A pasted or past alert has no sender.
+        let matching = choices.filter(|choice| choice.key.matches(key, SENDER_LABEL));
+        Ok(matching.max_by_key(|choice| choice.at).and_then(|newest| newest.scope.clone()))
+    }
+
+    /// Returns the key under which the caller may remember or forget a scope.
+    pub(super) fn authorize_remembering(
+        &self,
+        session: &Session,
+        state: &State,
+    ) -> Result<RuleKey, ApiError> {
+        // Like an invitation, the choice reaches beyond the incident, and is the coordinator's.
+        may(state, &self.require_account(session, OPERATION)?.actor, Act::MakeLink)?;
+        super::change::require_open(state)?;
+        let hint = "Declare the scope in the configuration instead.";
+        if state.is_private() {
+            return Err(refuse(OPERATION, "the incident is private", hint));
+        }
+        state.find_rule_key().ok_or_else(|| refuse(OPERATION, "no alert opened the incident", hint))
+    }
+}

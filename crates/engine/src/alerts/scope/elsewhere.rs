@@ -1,0 +1,110 @@
+//! Shares the list of a scope's neighbours among its viewers, each of whom was authorized first.
+//!
+//! A list names other teams' services, so it stays in this server's memory and is never stored.
+
+use crate::alerts::first_look::Skip;
+use crate::queries::scope::ScopeLookup;
+use analysis::changes::{Neighbour, measure_coverage};
+use api::scope::{Candidate, Elsewhere};
+use evidence::time::{Micros, Window};
+use ledger::id::{ActorId, LedgerId};
+use ledger::model::state::State;
+use ledger::rules::scope::Extent;
+use moka::future::Cache;
+use serde_json::json;
+use std::time::Duration;
+
+/// A failure is kept this long too, so that open pages do not keep asking a source that is in trouble.
+const RETENTION: Duration = Duration::from_secs(60);
+/// Allows for the incidents that people look at during a storm of alerts.
+const MAX_LISTINGS: u64 = 64;
+
+#[derive(Clone)]
+pub(in crate::alerts) struct Listings(Cache<Key, Result<Listing, String>>);
+
+#[derive(PartialEq, Eq, Hash)]
+struct Key {
+    ledger: LedgerId,
+    source: String,
+    scope_json: String,
+    /// `None` before the first scan, when the windows still move with the clock.
+    scanned: Option<[Micros; 2]>,
+}
+
+#[derive(Clone)]
+struct Listing {
+    period: Window,
+    candidates: Vec<Candidate>,
+}
+
+impl Default for Listings {
+    fn default() -> Self {
+        Self(Cache::builder().max_capacity(MAX_LISTINGS).time_to_live(RETENTION).build())
+    }
+}
+
+impl Listings {
+    /// Returns the shared list, or starts to read it.
+    pub async fn poll(
+        &self,
+        ledger: LedgerId,
+        state: &State,
+        lookup: ScopeLookup,
+        reader: &ActorId,
+    ) -> Elsewhere {
+        let key = Key::new(ledger, state, &lookup);
+        match self.0.get(&key).await {
+            Some(Ok(Listing { period, candidates })) => Elsewhere::Counted { period, candidates },
+            Some(Err(_)) => Elsewhere::Omitted,
+            None => {
+                let (cache, reading) = (self.0.clone(), read(lookup, reader.clone()));
+                tokio::spawn(async move { cache.get_with(key, Box::pin(reading)).await });
+                Elsewhere::Pending
+            }
+        }
+    }
+
+    /// Waits for the shared list. The error says why the source gave none.
+    pub async fn load(
+        &self,
+        ledger: LedgerId,
+        state: &State,
+        lookup: ScopeLookup,
+        reader: &ActorId,
+    ) -> Result<Vec<Candidate>, String> {
+        let key = Key::new(ledger, state, &lookup);
+        Ok(self.0.get_with(key, Box::pin(read(lookup, reader.clone()))).await?.candidates)
+    }
+}
+
+impl Key {
+    fn new(ledger: LedgerId, state: &State, lookup: &ScopeLookup) -> Self {
+        let windows = measure_coverage(state).windows;
+        Self {
+            ledger,
+            source: lookup.search.source.clone(),
+            scope_json: json!(lookup.search.scope).to_string(),
+            scanned: windows.map(|windows| [windows.incident.start, windows.incident.end]),
+        }
+    }
+}
+
+async fn read(mut lookup: ScopeLookup, reader: ActorId) -> Result<Listing, String> {
+    // Nothing lies outside a whole environment, but a person may want to narrow it to any of its parts.
+    if lookup.search.scope.extent == Extent::Whole {
+        lookup.search.scope.extent = Extent::Undecided;
+    }
+    let mut period = lookup.search.windows.incident;
+    let neighbours =
+        lookup.list_neighbours(&reader).await.map_err(|error| Skip::from(error).to_string())?;
+    let mut candidates = Vec::new();
+    for Neighbour { member, is_of_other_stage, since, changed, alerts, .. } in neighbours {
+        period.start = since;
+        if !is_of_other_stage {
+            let mut candidate = Candidate::default();
+            (candidate.member, candidate.changed, candidate.alerts) = (member, changed, alerts);
+            candidates.push(candidate);
+        }
+    }
+    Ok(Listing { period, candidates })
+}

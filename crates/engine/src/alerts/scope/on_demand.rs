@@ -1,0 +1,66 @@
+//! Measures the scope before a scan that a person or an agent starts, unless a first look has done so.
+//!
+//! An incident that was opened by hand thereby learns that its source is large. Its scope becomes
+//! undecided, and the scan is refused until somebody has chosen where to look.
+
+use crate::Engine;
+use crate::requests::ids;
+use analysis::changes::choose_scope_windows;
+use api::analyses::QueryRequest;
+use api::changes::{INCIDENT_SCOPE, SCOPE_OPTION};
+use api::error::ApiError;
+use ledger::id::LedgerId;
+use ledger::model::actor::Actor;
+use ledger::model::state::State;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::sleep;
+
+/// A first look knows the onset, so its measurement is preferred unless it takes longer than this.
+const MAX_WAIT_FOR_FIRST_LOOK: Duration = Duration::from_secs(10);
+
+impl Engine {
+    /// Returns the state from which the request should take its scope.
+    pub(crate) async fn settle_requested_scope(
+        &self,
+        actor: &Actor,
+        ledger: &LedgerId,
+        state: Arc<State>,
+        request: &QueryRequest,
+    ) -> Result<Arc<State>, ApiError> {
+        if request.options.get(SCOPE_OPTION) != INCIDENT_SCOPE || !self.has_live_scan_target(&state)
+        {
+            return Ok(state);
+        }
+        self.authorize_lookup(&state, actor, &request.stream).await?;
+        let is_settled =
+            |state: &State| state.scope().is_measured() || !state.is_first_look_running();
+        let state = self.wait_until(ledger, &is_settled, sleep(MAX_WAIT_FOR_FIRST_LOOK)).await?;
+        let earlier = state.scope();
+        if earlier.is_measured() {
+            return Ok(state);
+        }
+        let without_scope =
+            state.incident.as_ref().filter(|_| state.find_recorded_scope().is_none());
+        let configured =
+            without_scope.and_then(|incident| self.find_configured_scope(&incident.labels));
+        let mut scope = configured.unwrap_or_else(|| earlier.clone());
+        let windows = choose_scope_windows(&state, self.query_now(&state));
+        if let Some(mut lookup) = self.prepare_scope_lookup(ledger, &state, windows)
+            && self.authorize_source(&actor.id, &lookup.search.source).await.is_ok()
+        {
+            lookup.search.scope = scope.clone();
+            // The scan of that source reports its failure, which must not stop the scans of the others.
+            scope = lookup.measure(&actor.id).await.unwrap_or(scope);
+        }
+        let derive = |latest: &State| {
+            let is_current =
+                latest.scope() == earlier && latest.redactions.len() == state.redactions.len();
+            let is_news =
+                is_current && scope != earlier && super::change::require_open(latest).is_ok();
+            Vec::from_iter(is_news.then(|| scope.to_event()))
+        };
+        self.record_events(ledger, &ids::SYSTEM.into(), derive).await?;
+        self.state(ledger).await
+    }
+}

@@ -1,0 +1,33 @@
+// The lines about the scope, and the dialog that changes it.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { startSharedSite } from "../support/scope.mjs";
+import { findBarriers, launchBrowser } from "./support.mjs";
+
+test("one person looks elsewhere while another has the dialog open, and both see both changes", async (t) => {
+  const site = await startSharedSite(t);
+  const slug = await site.fire("Deep");
+  const browser = await launchBrowser();
+  t.after(() => browser.close());
+  const ada = await site.open(browser, site.ada, `/i/${slug}/changes`);
+  const ben = await site.open(browser, site.ben, `/i/${slug}`);
+  const findLines = ({ page }) => page.getByRole("region", { name: "Scope" });
+
+  await findLines(ben).locator("summary").click();
+  assert.deepEqual(await findBarriers(ben.page), []);
+  await findLines(ada).getByRole("link", { name: "Change" }).click();
+  const dialog = ada.page.getByRole("dialog", { name: "Where Inquest looks" });
+  await dialog.getByRole("searchbox").fill("mail");
+  await dialog.getByRole("checkbox", { name: "billing" }).waitFor({ state: "hidden" });
+  await dialog.getByRole("checkbox", { name: "<i>mail" }).check();
+  assert.deepEqual(await findBarriers(ada.page), []);
+
+  await findLines(ben).getByRole("button", { name: "Look there too: billing" }).click();
+  await findLines(ben).getByText("shop, data and billing").waitFor();
+  await dialog.getByRole("button", { name: "Search these" }).click();
+  for (const person of [ada, ben]) {
+    await findLines(person).getByText("looked at shop, data, billing and <i>mail").waitFor();
+    assert.deepEqual(person.complaints, []);
+  }
+});
