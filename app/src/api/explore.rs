@@ -43,7 +43,9 @@ pub async fn explore(
     let request = ExploreRequest { scope, task: parse("the task", &task)? };
     let explorer = backend.explorer()?;
     match super::request::parse_id(&question)? {
-        question if scoped => explorer.explore_in_scope(&session, &slug, &command_id, request, question).await,
+        question if scoped => {
+            explorer.explore_in_scope(&session, &slug, &command_id, request, question).await
+        }
         Some(id) => explorer.explore_for_question(&session, &slug, &command_id, request, id).await,
         None => explorer.explore(&session, &slug, &command_id, request).await,
     }

@@ -335,7 +335,9 @@ fn find_windows(query: &Query) -> Result<Option<Windows>, ApiError> {
 /// The scope to which a search was limited. Fails if it cannot be read.
 fn find_scope(query: &Query) -> Result<Option<Scope>, ApiError> {
     let Some(search) = query.ask.statement_in(NAME) else { return Ok(None) };
-    search.try_get(SCOPE_SETTING).map_err(|error| refuse("show traces", error.to_string(), "Scan again."))
+    search
+        .try_get(SCOPE_SETTING)
+        .map_err(|error| refuse("show traces", error.to_string(), "Scan again."))
 }
 
 /// The files with traces, and the searches that are neither retracted nor redacted, newest first.

@@ -47,7 +47,11 @@ pub trait Alerts: Send + Sync {
         Ok(PastAlerts::default())
     }
     /// Like [`Self::list_past_alerts`], for the alerts whose labels have all words of the filter.
-    async fn filter_past_alerts(&self, session: &Session, _filter: &str) -> Result<PastAlerts, ApiError> {
+    async fn filter_past_alerts(
+        &self,
+        session: &Session,
+        _filter: &str,
+    ) -> Result<PastAlerts, ApiError> {
         self.list_past_alerts(session).await
     }
     /// Opens a solo incident for an [`AlertEpisode::choice`] and starts its first look, unless the

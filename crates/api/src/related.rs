@@ -16,7 +16,11 @@ pub trait Related: Send + Sync {
     /// Leaves out every incident that the caller may not see.
     async fn list_related(&self, session: &Session, slug: &Slug) -> Result<Relatives, ApiError>;
     /// Like [`Self::list_related`], but sets apart the nearby incidents outside the incident's scope.
-    async fn list_related_in_scope(&self, session: &Session, slug: &Slug) -> Result<Relatives, ApiError> {
+    async fn list_related_in_scope(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<Relatives, ApiError> {
         self.list_related(session, slug).await
     }
     /// Moves the alerts of `other` to `slug`, and closes `other`. Repeating it changes nothing.

@@ -79,7 +79,11 @@ impl Alerts for Engine {
         self.read_past_alerts(session, "").await
     }
 
-    async fn filter_past_alerts(&self, session: &Session, filter: &str) -> Result<PastAlerts, ApiError> {
+    async fn filter_past_alerts(
+        &self,
+        session: &Session,
+        filter: &str,
+    ) -> Result<PastAlerts, ApiError> {
         self.read_past_alerts(session, filter).await
     }
 

@@ -37,7 +37,10 @@ pub use hosts::{parse_ip, shorten_instance, strip_port};
 pub use identity::{MACHINE_NOUNS, SUBJECT_NOUNS, find_subject_noun};
 pub use labels::LabelRole;
 pub use metrics::{POD_SUFFIX, is_instance_label};
-pub use places::{PRODUCTION, STAGES, parse_stage, can_name_place, is_place_label, is_usual_place_label, suggests_place};
+pub use places::{
+    PRODUCTION, STAGES, can_name_place, is_place_label, is_usual_place_label, parse_stage,
+    suggests_place,
+};
 pub use roles::Roles;
 pub use services::{is_proxy_name, normalize_service, workload_of_job, workload_of_pod};
 #[cfg(feature = "readers")]

@@ -478,7 +478,8 @@ impl Sources {
         window: evidence::time::Window,
     ) -> Result<Vec<CompletionItem>, Reason> {
         let target = self.target(source).map_err(|refused| refused.reason)?;
-        let range = (target.config.time_field == time_field).then(|| completion::round_outwards(window));
+        let range =
+            (target.config.time_field == time_field).then(|| completion::round_outwards(window));
         let scope = completion::Scope { index: index.to_owned(), range, words: Vec::new() };
         completion::complete_within(target, &self.0.clock, CompletionRequest::Fields, scope).await
     }

@@ -157,6 +157,10 @@ impl Sources {
                 join(target.fetch_scan_step(step, permit), join_all(others)).await;
             Ok((first?, others.into_iter().map_while(Result::ok).collect()))
         };
-        self.0.stopping.run_until_cancelled(wait_out_rate_limits(send)).await.ok_or_else(unavailable)?
+        self.0
+            .stopping
+            .run_until_cancelled(wait_out_rate_limits(send))
+            .await
+            .ok_or_else(unavailable)?
     }
 }

@@ -41,13 +41,17 @@ pub(super) struct Choices {
 #[component]
 pub fn NewIncidentPage() -> impl IntoView {
     let query = use_query_map();
-let filter = move || query.read().get("filter").unwrap_or_default();
-let page = resource(filter, |filter| load_site_page(load_choices(filter)));
+    let filter = move || query.read().get("filter").unwrap_or_default();
+    let page = resource(filter, |filter| load_site_page(load_choices(filter)));
     in_site_frame("New incident", page, |site, choices| new_incident("New incident", site, choices))
 }
 
 pub(super) async fn load_choices(filter: String) -> Result<Choices, ApiError> {
-    Ok(Choices { colleagues: list_colleagues().await?, alerts: load_alert_list(filter.clone()).await, filter })
+    Ok(Choices {
+        colleagues: list_colleagues().await?,
+        alerts: load_alert_list(filter.clone()).await,
+        filter,
+    })
 }
 
 /// The form comes first, so that a list that is still growing never moves it.

@@ -36,7 +36,8 @@ fn use_open_filter() -> Memo<bool> {
 
 async fn load((only_open, number): (bool, usize)) -> SitePage<(IncidentListing, Option<Choices>)> {
     let listing = read::incident_listing(only_open, number).await?;
-    let choices = if listing.page.all == 0 { Some(load_choices(String::new()).await?) } else { None };
+    let choices =
+        if listing.page.all == 0 { Some(load_choices(String::new()).await?) } else { None };
     Ok((listing.page.list.clone(), (listing, choices)))
 }
 

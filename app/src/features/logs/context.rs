@@ -78,7 +78,9 @@ impl LogContext {
             live.with_displayed(|incident| measure_activity(&incident?.state, evidence))
         });
         let is_scoped = Memo::new(move |_| {
-            live.with_displayed(|incident| Some(incident?.state.find_run(evidence)?.query.ask.is_scoped_exploration()))
+            live.with_displayed(|incident| {
+                Some(incident?.state.find_run(evidence)?.query.ask.is_scoped_exploration())
+            })
         });
         let preloaded = use_context::<PreloadedLines>().and_then(|preloaded| preloaded.0);
         let preloaded = preloaded.filter(|result| result.evidence == evidence);

@@ -109,7 +109,10 @@ fn render_scope(search: Search) -> Option<AnyView> {
     if is_scoped {
         let label = "Remove filter Incident's scope".to_owned();
         let remove = render_icon_button(label, Icon::Close, Box::new(toggle));
-        return Some(view! { <span class="filter"><span>"Incident's scope"</span> {remove}</span> }.into_any());
+        return Some(
+            view! { <span class="filter"><span>"Incident's scope"</span> {remove}</span> }
+                .into_any(),
+        );
     }
     search.offers_scope.then(|| {
         view! { <button type="button" class="link needs-script" on:click=move |_| toggle()>"Limit to scope"</button> }

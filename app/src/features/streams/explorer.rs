@@ -70,7 +70,9 @@ impl Explorer {
             .get_untracked()
             .or_else(|| expanded.get_untracked().map(|shown| resume(shown.query)))
             .or_else(|| own().find_map(find_any_search).map(resume));
-        let search = Search::new(last.unwrap_or_default()).with_purpose(purpose).offering_scope(scope.is_offered);
+        let search = Search::new(last.unwrap_or_default())
+            .with_purpose(purpose)
+            .offering_scope(scope.is_offered);
         let is_scoped = (linked.get_untracked())
             .map(|query| is_link_scoped(&url.read_untracked(), &query, &scope))
             .or_else(|| expanded.get_untracked().map(|shown| shown.is_scoped))
@@ -155,7 +157,8 @@ fn find_linked_search(url: &str) -> Option<LogQuery> {
 
 /// Whether a link asks for the incident's scope, or for that of the scan which gave its lead.
 fn is_link_scoped(url: &str, query: &LogQuery, scope: &ScopeOffer) -> bool {
-    let mut unscoped_ends = scope.unscoped_windows.iter().map(|window| Fields::of_window(*window).to);
+    let mut unscoped_ends =
+        scope.unscoped_windows.iter().map(|window| Fields::of_window(*window).to);
     match find_param(url, "scope").as_deref() {
         Some("incident") => scope.is_offered,
         Some("scan") => scope.is_offered && unscoped_ends.all(|end| end != query.to),

@@ -99,7 +99,17 @@ async fn load(
     let restriction = read_restriction(slug, data.workspace.card.key.clone()).await?;
     Ok(Page {
         frame,
-        view: Loaded { data, examples, paste, results, warnings, lines, restriction, tool_form, scope },
+        view: Loaded {
+            data,
+            examples,
+            paste,
+            results,
+            warnings,
+            lines,
+            restriction,
+            tool_form,
+            scope,
+        },
     })
 }
 
@@ -129,7 +139,8 @@ fn parse_selection(stream: StreamKey, query: &ParamsMap) -> StreamSelection {
 }
 
 fn render(page: PageContext, loaded: Loaded) -> AnyView {
-    let Loaded { data, examples, paste, results, warnings, lines, restriction, tool_form, scope } = loaded;
+    let Loaded { data, examples, paste, results, warnings, lines, restriction, tool_form, scope } =
+        loaded;
     let initial = data.workspace.card.clone();
     let code_links = CodeLinks::new(page, initial.key.clone(), None);
     let (data, selected) = follow_stream(page, data, code_links);

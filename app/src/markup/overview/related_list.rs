@@ -32,7 +32,8 @@ pub(crate) fn draw(relatives: &Relatives) -> RelatedScreen {
 fn draw_nearest(listed: &[Nearby], unlisted: usize) -> String {
     let mut items: String = listed.iter().map(draw_nearby).collect();
     if unlisted > 0 {
-        items += &format!("<li><a href=\"/\">{unlisted} more began at about the same time</a></li>");
+        items +=
+            &format!("<li><a href=\"/\">{unlisted} more began at about the same time</a></li>");
     }
     items
 }

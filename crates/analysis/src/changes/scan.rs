@@ -218,7 +218,12 @@ struct Scan<'a> {
 
 impl Scan<'_> {
     /// Moves to `large` what would use up the budget for screening it, as series with long labels can.
-    fn read_whole<'m>(&mut self, client: &mut Client<'_>, mut metrics: Vec<SizedMetric<'m>>, large: &mut Vec<SizedMetric<'m>>) {
+    fn read_whole<'m>(
+        &mut self,
+        client: &mut Client<'_>,
+        mut metrics: Vec<SizedMetric<'m>>,
+        large: &mut Vec<SizedMetric<'m>>,
+    ) {
         let bytes_before = client.bytes;
         let Grid { baseline, recent, .. } = self.grid;
         // A sum and its count then arrive together.
@@ -276,7 +281,9 @@ impl Scan<'_> {
                 continue;
             }
             if !client.can_read(0) {
-                return client.skip(format!("Skipped the totals of each service in {name} and smaller metrics."));
+                return client.skip(format!(
+                    "Skipped the totals of each service in {name} and smaller metrics."
+                ));
             }
             match screen.read_totals(client, name, room, &mut self.samples) {
                 Some(series) => room = room.saturating_sub(series),
@@ -400,7 +407,8 @@ impl Scan<'_> {
         if was_running && client.has_given_up() {
             // The measurements are complete, and nothing more is sent.
             client.stopped = None;
-            client.skip("The search for changes ended early, because its queries failed.".to_owned());
+            client
+                .skip("The search for changes ended early, because its queries failed.".to_owned());
         }
         for version in &changes.versions {
             if let Some(instance) = directory.find_instance(&version.instance) {
@@ -429,7 +437,11 @@ impl Scan<'_> {
         }
         report.gap = match report.total - report.checked {
             0 => client.first_gap.clone(),
-            unread => Some(format!("It skipped {} of {}.", format_grouped(unread as u64), format_count(report.total, "metric"))),
+            unread => Some(format!(
+                "It skipped {} of {}.",
+                format_grouped(unread as u64),
+                format_count(report.total, "metric")
+            )),
         };
         report.skipped.clone_from(&client.skipped);
         report.stopped.clone_from(&client.stopped);

@@ -69,7 +69,8 @@ pub(super) async fn build(context: &dyn Context) -> Result<Details, ApiError> {
     for scan in scans.iter_mut().filter(|scan| scan.kind == ScanKind::Logs) {
         let scope = LogScope::of_result(state, scan.evidence);
         let settings =
-            logs::add_leads(context, scan, &scope, &mut view, &mut messages, &found.instances).await?;
+            logs::add_leads(context, scan, &scope, &mut view, &mut messages, &found.instances)
+                .await?;
         found.events.extend(settings);
         cluster::add_changes(context, scan, &found.instances, &mut found.events).await;
         if !matches!(scan.status, ScanStatus::Stopped(_)) {

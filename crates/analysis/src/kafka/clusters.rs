@@ -62,7 +62,8 @@ pub fn list_undecided_labels(state: &State, roles: &Roles, matchers: &str) -> Ve
     let selector = format!("up{{{matchers}}}");
     let is_default = is_default_filter(state, matchers);
     let is_undecided = |label: &&str| {
-        !promql::has_matcher_on(&selector, label) || is_default && list_selected(&selector, label).is_empty()
+        !promql::has_matcher_on(&selector, label)
+            || is_default && list_selected(&selector, label).is_empty()
     };
     let configured = roles.places.iter().map(String::as_str);
     let labels = configured.chain(LabelRole::KafkaCluster.names().iter().copied());

@@ -87,7 +87,8 @@ pub(crate) async fn load_cluster_lines(
     scan: EvidenceId,
 ) -> ClusterLines {
     let state = store.state();
-    let mut found = ClusterLines { scope: LogScope::of_result(state, scan), ..ClusterLines::default() };
+    let mut found =
+        ClusterLines { scope: LogScope::of_result(state, scan), ..ClusterLines::default() };
     for (id, _) in state.run_links.iter().filter(|(_, link)| *link == RunLink::ProbeOf(scan)) {
         let Some(Annotation { cluster_topic: Some(topic), roles, unknown_fields, .. }) =
             find_annotation(state, *id)
@@ -132,7 +133,9 @@ impl ClusterLines {
                 Topic::Announced => self.announced = lines,
                 Topic::Unparsed => {
                     let events = lines.iter().rev().filter_map(ClusterEvent::read);
-                    self.events.extend(events.filter(|event| self.scope.has_event_namespace(&event.namespace)));
+                    self.events.extend(
+                        events.filter(|event| self.scope.has_event_namespace(&event.namespace)),
+                    );
                 }
                 _ => self.events.extend(lines.iter().rev().filter_map(ClusterEvent::read)),
             }

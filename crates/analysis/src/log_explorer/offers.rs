@@ -51,7 +51,8 @@ impl QueryWriter {
         }
         let of_search = self.search.filters.iter().map(|filter| self.write_exactly(filter));
         let of_scope = self.schema.find_selection().map(LogScope::to_kql);
-        let conditions = of_search.chain(conditions).chain(of_scope).collect::<Vec<_>>().join(" and ");
+        let conditions =
+            of_search.chain(conditions).chain(of_scope).collect::<Vec<_>>().join(" and ");
         let text = self.search.text.trim();
         if text.is_empty() {
             return Some(conditions);

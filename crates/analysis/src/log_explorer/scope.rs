@@ -17,10 +17,10 @@ pub use survey::ScopeSurvey;
 use super::annotation::Annotation;
 use super::schema::{FieldType, Schema};
 use crate::framework::places::find_stage;
-use evidence::telemetry::PRODUCTION;
 use api::explore::LogLine;
 use clause::Clause;
 use evidence::query::Query;
+use evidence::telemetry::PRODUCTION;
 use evidence::telemetry::{FieldRole, normalize_service};
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
@@ -90,7 +90,8 @@ impl LogScope {
     pub(crate) fn is_of_other_stage(&self, line: &LogLine, words: &[String]) -> bool {
         let namespaces = line.fields.iter().filter(|(name, _)| fields::is_namespace(name));
         let names = namespaces.map(|(_, value)| value).chain(words);
-        let names = names.filter(|name| !self.has_service(name) && !self.namespaces.contains(*name));
+        let names =
+            names.filter(|name| !self.has_service(name) && !self.namespaces.contains(*name));
         let stages = BTreeSet::from_iter(names.filter_map(|name| find_stage(name)));
         !stages.is_empty() && !stages.contains(self.stage.as_deref().unwrap_or(PRODUCTION))
     }

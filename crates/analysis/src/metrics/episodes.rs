@@ -26,8 +26,8 @@ mod scope;
 mod steps;
 mod survey;
 
+pub use evidence::telemetry::is_place_label;
 pub use lookback::{LookbackPlan, LookbackRule};
 pub use query::{Batch, Limits};
-pub use evidence::telemetry::is_place_label;
 pub use scope::{add_labels, identify_rule};
 pub use survey::{RuleMetric, Survey};

@@ -46,7 +46,9 @@ struct Outcome {
 ///
 /// # Errors
 /// If a stored scan cannot be read.
-pub async fn list_traced_calls(context: &dyn Context) -> Result<BTreeMap<String, String>, ApiError> {
+pub async fn list_traced_calls(
+    context: &dyn Context,
+) -> Result<BTreeMap<String, String>, ApiError> {
     Ok(list_scans(context).await?.calls_outside)
 }
 
@@ -126,7 +128,13 @@ async fn compare_once(context: &dyn Context, record: &Evidence) -> Result<Outcom
 
 impl Outcome {
     fn empty(status: ScanStatus) -> Self {
-        Self { status, coverage: String::new(), signals: Vec::new(), instances: Vec::new(), boundary: Boundary::default() }
+        Self {
+            status,
+            coverage: String::new(),
+            signals: Vec::new(),
+            instances: Vec::new(),
+            boundary: Boundary::default(),
+        }
     }
 
     fn stopped(why: &str) -> Self {

@@ -41,7 +41,8 @@ pub(super) fn narrow(traces: &mut Traces, scope: &Scope) -> Boundary {
 
     // A request may cross clusters, and a proxy may not say in which one it runs.
     let is_here = |span: &Span<'_>| {
-        let names_place = |(key, _): (&str, &str)| key != NAMESPACE_KEY && foreign.contains_key(key);
+        let names_place =
+            |(key, _): (&str, &str)| key != NAMESPACE_KEY && foreign.contains_key(key);
         !is_elsewhere(span) && span.attributes().list_of_process().any(names_place)
     };
     let is_of_other_stage = |span: &Span<'_>| {
@@ -123,7 +124,8 @@ fn find_boundary(traces: &Traces, is_inside: &dyn Fn(&Span<'_>) -> bool) -> Boun
             if is_inside(span) {
                 inside.insert(span.service);
                 let is_call = matches!(span.kind, SpanKind::Client | SpanKind::Producer);
-                if let Some(peer) = span.find_peer().filter(|_| is_call && span.children.is_empty()) {
+                if let Some(peer) = span.find_peer().filter(|_| is_call && span.children.is_empty())
+                {
                     calls.insert(peer.to_owned(), span.service.to_owned());
                 }
                 continue;

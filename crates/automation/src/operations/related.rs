@@ -89,7 +89,9 @@ enum IncidentLink {
 async fn list_related(context: Context, input: ListRelated) -> Result<RelatedIncidents, Problem> {
     let (engine, session) = (context.engine(), context.session());
     let relatives = match input.scope {
-        Some(RelatedScope::Incident) => engine.list_related_in_scope(session, &context.slug).await?,
+        Some(RelatedScope::Incident) => {
+            engine.list_related_in_scope(session, &context.slug).await?
+        }
         None => engine.list_related(session, &context.slug).await?,
     };
     let nearby = relatives.nearby.into_iter().map(|other| NearbyIncident {
@@ -108,7 +110,12 @@ async fn list_related(context: Context, input: ListRelated) -> Result<RelatedInc
             LinkKind::AlertMovedFrom => IncidentLink::AlertMovedFrom,
         },
     });
-    Ok(RelatedIncidents { nearby: nearby.collect(), unlisted: relatives.unlisted, outside_scope: input.scope.map(|_| relatives.outside_count), linked: linked.collect() })
+    Ok(RelatedIncidents {
+        nearby: nearby.collect(),
+        unlisted: relatives.unlisted,
+        outside_scope: input.scope.map(|_| relatives.outside_count),
+        linked: linked.collect(),
+    })
 }
 
 #[derive(Deserialize, ToSchema)]

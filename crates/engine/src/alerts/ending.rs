@@ -204,10 +204,12 @@ impl Engine {
                     format!("{source} was not scanned for the estimated onset: {skip}.")
                 }
                 (Some(skip), _) => format!("{source} was not scanned: {skip}."),
-                (None, Ok(Some(ScanStatus::Complete)) | Err(_)) => match ranking.ok().and_then(|ranking| ranking.gaps.get(source)) {
-                    Some(gap) => format!("The scan of {source} is incomplete. {gap}"),
-                    None => continue,
-                },
+                (None, Ok(Some(ScanStatus::Complete)) | Err(_)) => {
+                    match ranking.ok().and_then(|ranking| ranking.gaps.get(source)) {
+                        Some(gap) => format!("The scan of {source} is incomplete. {gap}"),
+                        None => continue,
+                    }
+                }
                 (None, Ok(Some(ScanStatus::Stopped(why)))) => {
                     format!("The scan of {source} stopped: {why}.")
                 }

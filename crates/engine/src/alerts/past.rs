@@ -25,7 +25,11 @@ const REUSE_TIME: Duration = Duration::from_secs(30);
 const MAX_DETAIL_CHARS: usize = 200;
 
 impl Engine {
-    pub(super) async fn read_past_alerts(&self, session: &Session, filter: &str) -> Result<PastAlerts, ApiError> {
+    pub(super) async fn read_past_alerts(
+        &self,
+        session: &Session,
+        filter: &str,
+    ) -> Result<PastAlerts, ApiError> {
         let me = &self.require_account(session, "could not list the alerts")?.actor.id;
         let mut histories = Vec::new();
         for source in self.sources.list() {

@@ -55,9 +55,14 @@ impl Related for Engine {
         self.find_relatives(session, slug, &|_, _| true).await
     }
 
-    async fn list_related_in_scope(&self, session: &Session, slug: &Slug) -> Result<Relatives, ApiError> {
+    async fn list_related_in_scope(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<Relatives, ApiError> {
         let roles = self.sources.merge_roles();
-        self.find_relatives(session, slug, &|own, other| scope::shares_scope(own, other, &roles)).await
+        self.find_relatives(session, slug, &|own, other| scope::shares_scope(own, other, &roles))
+            .await
     }
 
     async fn merge_incident(
@@ -188,7 +193,8 @@ fn measure_offset(own: &Summary, other: &Summary) -> Option<i64> {
     let began = |summary: &Summary| summary.alerts.first_fired.or(summary.row.onset);
     let offset_secs = began(other)?.secs() - began(own)?.secs();
     let is_elsewhere = own.labels.iter().any(|(name, value)| {
-        (name == SENDER_LABEL || is_usual_place_label(name)) && other.labels.get(name).is_some_and(|theirs| theirs != value)
+        (name == SENDER_LABEL || is_usual_place_label(name))
+            && other.labels.get(name).is_some_and(|theirs| theirs != value)
     });
     (other.ended().is_none() && offset_secs.abs() <= NEARBY_SECS && !is_elsewhere)
         .then_some(offset_secs)

@@ -77,7 +77,8 @@ impl FirstLook {
         let mut survey = Survey::new(&rule.condition, &describe_rule(&self.firing).labels)?
             .with_source(&self.engine.sources.roles(source), &rule.added_labels);
         let mut added = self.firing.labels.iter().filter(|label| !own_labels.contains(label));
-        added.find(|(name, _)| survey.may_separate_by(name) && self.engine.is_live_source(source))?;
+        added
+            .find(|(name, _)| survey.may_separate_by(name) && self.engine.is_live_source(source))?;
         let reader = Reader { ledger: &self.ledger, who: &self.opener, stream, source };
         let result =
             self.engine.peek_series(reader, write_survey(&survey, self.firing.started)).await;
@@ -93,8 +94,14 @@ impl FirstLook {
         {
             let listed = timeout(MAX_WAIT_FOR_HOLD, self.search_rules(&targets)).await;
             let listed = listed.ok().and_then(Result::ok);
-let (hold_secs, added_labels) = listed.map(|rule| (rule.hold_secs, rule.added_labels)).unwrap_or_default();
-            return Ok(Rule { target: target.clone(), condition: condition.clone(), hold_secs, added_labels });
+            let (hold_secs, added_labels) =
+                listed.map(|rule| (rule.hold_secs, rule.added_labels)).unwrap_or_default();
+            return Ok(Rule {
+                target: target.clone(),
+                condition: condition.clone(),
+                hold_secs,
+                added_labels,
+            });
         }
         self.search_rules(&targets).await
     }
@@ -173,7 +180,7 @@ async fn fetch_candidates(
             target: target.clone(),
             condition: rule.query.clone(),
             hold_secs: rule.hold_secs(),
-added_labels: rule.list_label_names(),
+            added_labels: rule.list_label_names(),
         };
         Some(Candidate { rule, is_certain })
     });

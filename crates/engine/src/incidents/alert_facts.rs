@@ -55,7 +55,9 @@ impl Whereabouts {
 
 /// Whether the label names the environment of an incident that has this scope.
 pub(crate) fn is_environment_label(name: &str, scope: &Scope) -> bool {
-    name == SENDER_LABEL || is_place_label(name) || scope.places.iter().any(|place| place.label == name)
+    name == SENDER_LABEL
+        || is_place_label(name)
+        || scope.places.iter().any(|place| place.label == name)
 }
 
 impl AlertFacts {
@@ -75,7 +77,11 @@ impl AlertFacts {
             firing_since: state
                 .first_look_status()
                 .and_then(|_| firing.iter().map(|alert| alert.since).max()),
-whereabouts: if closed.is_some() { Whereabouts::default() } else { Whereabouts::of(state) },
+            whereabouts: if closed.is_some() {
+                Whereabouts::default()
+            } else {
+                Whereabouts::of(state)
+            },
             is_closed_by_inquest: closed.is_some_and(|(stamp, _)| stamp.by.0 == ids::SYSTEM),
         }
     }
@@ -108,7 +114,9 @@ impl OpeningAlert {
         let alert = state.find_fired_alert()?;
         let Whereabouts { mut labels, scope } = Whereabouts::of(state);
         let roles = [LabelRole::Namespace, LabelRole::Workload];
-        labels.retain(|name, _| is_environment_label(name, &scope) || roles.iter().any(|role| role.includes(name)));
+        labels.retain(|name, _| {
+            is_environment_label(name, &scope) || roles.iter().any(|role| role.includes(name))
+        });
         Some(Self { name: alert.name, fired: alert.started, scope: labels })
     }
 

@@ -97,12 +97,20 @@ impl LabelRole {
                 "kubernetes_node",
                 "node_name",
             ],
-            Self::KafkaCluster => {
-                &["strimzi_io_cluster", "kafka_cluster", "cluster", "cluster_name", "env", "namespace", "job"]
-            }
+            Self::KafkaCluster => &[
+                "strimzi_io_cluster",
+                "kafka_cluster",
+                "cluster",
+                "cluster_name",
+                "env",
+                "namespace",
+                "job",
+            ],
             Self::PlaybookCluster => &["cluster", "namespace", "strimzi_io_cluster"],
             // The spellings of the Prometheus operator, of Prometheus's example, and of OpenTelemetry.
-            Self::Namespace => &["namespace", "kubernetes_namespace", "k8s_namespace_name", "k8s_namespace"],
+            Self::Namespace => {
+                &["namespace", "kubernetes_namespace", "k8s_namespace_name", "k8s_namespace"]
+            }
         }
     }
 

@@ -27,8 +27,22 @@ const PEER_WORDS: [&str; 9] =
     ["destination", "dst", "envoy", "kafka", "peer", "remote", "strimzi", "target", "upstream"];
 /// A label with one of these words divides the copies of a service that work together.
 const REPLICA_WORDS: [&str; 16] = [
-    "az", "container", "endpoint", "host", "hostname", "instance", "ip", "namespace", "node", "pod",
-    "rack", "replica", "role", "shard", "version", "zone",
+    "az",
+    "container",
+    "endpoint",
+    "host",
+    "hostname",
+    "instance",
+    "ip",
+    "namespace",
+    "node",
+    "pod",
+    "rack",
+    "replica",
+    "role",
+    "shard",
+    "version",
+    "zone",
 ];
 
 /// Whether the label has one of the usual names, such as `cluster`.

@@ -3,7 +3,17 @@
 /// Kubernetes generates suffixes without vowels, so that they never spell a word.
 const GENERATED: &[u8] = b"bcdfghjklmnpqrstvwxz2456789";
 /// "Gateway" is missing because many ordinary services have it, as `payment-gateway` does.
-const PROXY_WORDS: [&str; 9] = ["ingress", "ingressgateway", "edge", "haproxy", "nginx", "traefik", "envoy", "kong", "contour"];
+const PROXY_WORDS: [&str; 9] = [
+    "ingress",
+    "ingressgateway",
+    "edge",
+    "haproxy",
+    "nginx",
+    "traefik",
+    "envoy",
+    "kong",
+    "contour",
+];
 
 /// The name of a pod without the suffixes that its Deployment, DaemonSet, StatefulSet, Job or
 /// CronJob added.

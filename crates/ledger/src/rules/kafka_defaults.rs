@@ -58,8 +58,8 @@ pub fn find_first_look_windows(state: &State) -> Option<FirstLookWindows> {
 /// on another page, or else the cluster of the incident's scope. May be empty.
 pub fn choose_filter(state: &State, page: KafkaPage) -> String {
     let active = state.evidence.keys().rev().filter(|id| !state.is_retracted(**id));
-// The first look used the default of its time, and the scope may have changed since.
-let active = active.filter(|id| !state.is_from_first_look(**id));
+    // The first look used the default of its time, and the scope may have changed since.
+    let active = active.filter(|id| !state.is_from_first_look(**id));
     let mut shared = None;
     for entered in active.filter_map(|id| EnteredFilter::find(state, *id)) {
         if entered.page == page {
@@ -143,7 +143,9 @@ fn select_scope(state: &State, page: KafkaPage) -> String {
     }
     match page {
         KafkaPage::Playbooks if shows_kafka_views(state) => scope.write_matchers_with(&cluster),
-        KafkaPage::Playbooks if scope.contents.is_some() || scope.is_narrow() => scope.write_matchers(),
+        KafkaPage::Playbooks if scope.contents.is_some() || scope.is_narrow() => {
+            scope.write_matchers()
+        }
         _ => cluster.write_matchers(),
     }
 }

@@ -5,14 +5,14 @@
 //! the service `postgres`. The first look measures it, unless a team has declared it or a person has
 //! chosen it. It never applies to a query that somebody typed.
 
-mod kafka;
 mod change;
+mod kafka;
 mod matchers;
 mod remembered;
 mod wording;
 
-pub use kafka::KafkaCluster;
 pub use change::{FilterEdit, MAX_CHOSEN_MEMBERS, ScopeChange, ScopeEdit};
+pub use kafka::KafkaCluster;
 pub use matchers::match_values;
 pub use remembered::{RuleChoice, RuleKey};
 
@@ -174,9 +174,9 @@ impl Member {
 impl Scope {
     /// The whole environment that these labels name under the usual label names.
     pub fn of_labels<'a>(labels: impl IntoIterator<Item = (&'a String, &'a String)>) -> Self {
-        let places = labels.into_iter().filter(|(label, value)| {
-            is_usual_place_label(label) && !value.is_empty()
-        });
+        let places = labels
+            .into_iter()
+            .filter(|(label, value)| is_usual_place_label(label) && !value.is_empty());
         let places = places.map(|(label, value)| Place::new(label, value)).collect();
         Self { places, ..Self::default() }
     }

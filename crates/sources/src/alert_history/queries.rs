@@ -34,14 +34,19 @@ impl<'a> Session<'a> {
     }
 
     /// Counts the targets by place, namespace and job. One that pushes its metrics has no `up`.
-    pub async fn count_targets(&mut self, at: Micros) -> Result<BTreeMap<AlertLabels, usize>, Reason> {
+    pub async fn count_targets(
+        &mut self,
+        at: Micros,
+    ) -> Result<BTreeMap<AlertLabels, usize>, Reason> {
         let mut kept = BTreeSet::from(["job"]);
         kept.extend(LabelRole::AlertPlace.names().iter().chain(LabelRole::Namespace.names()));
         kept.extend(self.source.options.roles.places.iter().map(String::as_str));
         let kept = Vec::from_iter(kept).join(", ");
         let text = format!("count by ({kept}) (up or on (job, instance) target_info)");
         let all = self.query_at(text, at).await?;
-        let read = |series: &Series| Some((read_labels(series), series.points.last()?.value.text().parse().ok()?));
+        let read = |series: &Series| {
+            Some((read_labels(series), series.points.last()?.value.text().parse().ok()?))
+        };
         Ok(all.iter().filter_map(read).collect())
     }
 

@@ -183,7 +183,12 @@ impl Plan {
             statement.try_get::<Window>(BASELINE_SETTING).map_err(|error| error.to_string())?;
         let windows = [query.window].into_iter().chain(baseline);
         let services = statement.try_get(SERVICES_SETTING).map_err(|error| error.to_string())?;
-        Ok(Self { search: statement.text.parse()?, windows: windows.collect(), traces, services: services.unwrap_or_default() })
+        Ok(Self {
+            search: statement.text.parse()?,
+            windows: windows.collect(),
+            traces,
+            services: services.unwrap_or_default(),
+        })
     }
 }
 

@@ -17,7 +17,11 @@ pub fn wait_out_rate_limits<F: Future>(work: F) -> impl Future<Output = F::Outpu
 }
 
 /// `None` if the request must not be sent again.
-pub(super) fn choose_delay(response: &Response, waited: Duration, limit: Duration) -> Option<Duration> {
+pub(super) fn choose_delay(
+    response: &Response,
+    waited: Duration,
+    limit: Duration,
+) -> Option<Duration> {
     IS_PATIENT.try_with(|()| ()).ok().filter(|()| response.status == Some(429))?;
     let asked = response.annotations.retry_after_secs.map(|secs| Duration::from_secs(secs.into()));
     let delay = asked.unwrap_or(waited).max(MIN_DELAY);

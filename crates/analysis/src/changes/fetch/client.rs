@@ -221,7 +221,8 @@ impl<'a> Client<'a> {
                 self.skip(format!("Skipped {subject}: {}.", reason.what));
                 self.failures_in_a_row += 1;
                 // The transport has already waited for a rate limit as long as the policy allows.
-                if self.failures_in_a_row == MAX_FAILURES_IN_A_ROW || reason.code == "rate_limited" {
+                if self.failures_in_a_row == MAX_FAILURES_IN_A_ROW || reason.code == "rate_limited"
+                {
                     self.stopped = Some(reason.clone());
                 }
                 self.last_failure = Some(reason);

@@ -119,7 +119,8 @@ impl<'a> Reader<'a> {
         let words = Words::new(&text);
         let subject =
             self.find_named(&words, line).unwrap_or_else(|| normalize_service(&line.service));
-        let is_inside = self.lines.scope.is_from_member(line) || self.is_about_scope(line, &words, &subject);
+        let is_inside =
+            self.lines.scope.is_from_member(line) || self.is_about_scope(line, &words, &subject);
         let mut event = cite_line(EventKind::Announcement, &subject, line.id, line.at?);
         event.title = format!("“{}”", shorten_quotation(&text));
         if words.report_exit() {

@@ -68,7 +68,11 @@ pub(super) fn cite_line(kind: EventKind, subject: &str, line: LineRef, at: Micro
 }
 
 /// Removes the changes that only their time ties to the scope, and returns a sentence that counts them.
-pub(super) fn keep_admitted(changes: &mut Vec<Event>, scope: &LogScope, noun: &str) -> Option<String> {
+pub(super) fn keep_admitted(
+    changes: &mut Vec<Event>,
+    scope: &LogScope,
+    noun: &str,
+) -> Option<String> {
     let removed = changes.extract_if(.., |change| !scope.admits(&change.subject)).count();
     let count = format_count(removed, noun);
     (removed > 0).then(|| format!("Left out {count} that may be outside the incident's scope."))

@@ -117,7 +117,8 @@ pub(in crate::changes) async fn add_leads(
             return Ok(events);
         }
         if patterns.sample.total == 0 {
-            scan.status = ScanStatus::Stopped(format!("the window has no lines{within}. Choose another"));
+            scan.status =
+                ScanStatus::Stopped(format!("the window has no lines{within}. Choose another"));
             return Ok(events);
         }
         skipped.extend(doubt_baseline(&patterns));

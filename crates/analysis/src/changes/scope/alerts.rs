@@ -7,13 +7,15 @@ use super::census::{SUBJECT_LABELS, list_namespace_hints};
 use super::{MAX_SERVICES_OF_TEAM, MAX_TARGETS_READ_WHOLE};
 use crate::changes::fetch::labels::{Labels, find_first};
 use evidence::telemetry::{
-    LabelRole, Roles, is_place_label, normalize_service, shorten_instance, suggests_place, workload_of_pod,
+    LabelRole, Roles, is_place_label, normalize_service, shorten_instance, suggests_place,
+    workload_of_pod,
 };
 use ledger::rules::scope::{Extent, Member, Scope};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// These report on the workloads of every team, so their names tie no alerts together.
-const SHARED_NAMES: [&str; 5] = ["kube-state-metrics", "kubelet", "cadvisor", "localhost", "127.0.0.1"];
+const SHARED_NAMES: [&str; 5] =
+    ["kube-state-metrics", "kubelet", "cadvisor", "localhost", "127.0.0.1"];
 
 /// Where the labels of an alert say that it fired.
 pub struct AlertLocation<'a> {
@@ -58,7 +60,9 @@ impl<'a> AlertLocation<'a> {
         names.extend(find(LabelRole::Pod).map(workload_of_pod));
         if namespace.is_none() {
             let machines = ["instance", "node"].into_iter().filter_map(|label| labels.get(label));
-            names.extend(machines.filter(|name| !name.contains('/')).map(|name| shorten_instance(name)));
+            names.extend(
+                machines.filter(|name| !name.contains('/')).map(|name| shorten_instance(name)),
+            );
         }
         names.retain(|name| !SHARED_NAMES.contains(name));
         let names = names.into_iter().map(normalize_service).collect();
@@ -79,7 +83,8 @@ impl<'a> AlertLocation<'a> {
             let reach = reaches.entry((alert.places.clone(), alert.namespace));
             alert.reach = reach.or_insert_with(|| alert.measure_reach(targets)).clone();
             if alert.reach != Reach::Environment {
-                let likely = list_pairs(labels).filter(|(label, value)| suggests_place(label, value));
+                let likely =
+                    list_pairs(labels).filter(|(label, value)| suggests_place(label, value));
                 alert.places.extend(likely);
             }
             alert
@@ -96,8 +101,16 @@ impl<'a> AlertLocation<'a> {
             return Reach::Environment;
         }
         if let Some(namespace) = self.namespace {
-            jobs.retain(|job| LabelRole::Namespace.find(|label| job.get(label)).is_some_and(|own| own == namespace));
-            return if jobs.len() <= MAX_SERVICES_OF_TEAM { Reach::Namespace } else { Reach::Services };
+            jobs.retain(|job| {
+                LabelRole::Namespace
+                    .find(|label| job.get(label))
+                    .is_some_and(|own| own == namespace)
+            });
+            return if jobs.len() <= MAX_SERVICES_OF_TEAM {
+                Reach::Namespace
+            } else {
+                Reach::Services
+            };
         }
         let mut required = self.places.clone();
         required.retain(|label, _| jobs.iter().any(|job| job.contains_key(*label)));
@@ -160,11 +173,13 @@ impl<'a> AlertLocation<'a> {
         });
         if scope.extent == Extent::Members {
             // Another namespace may have a service of the same name.
-            return scope.members.iter().any(names_member) || self.namespace.is_none() && names_content;
+            return scope.members.iter().any(names_member)
+                || self.namespace.is_none() && names_content;
         }
         let mut required = scope.places.iter().filter(|place| place.is_required);
         names_content
-            || scope.label_filter.is_empty() && required.all(|place| self.labels.contains_key(&place.label))
+            || scope.label_filter.is_empty()
+                && required.all(|place| self.labels.contains_key(&place.label))
     }
 }
 
@@ -188,7 +203,11 @@ mod tests {
             ("namespace=books job=a", "namespace=mail job=a", false),
             ("namespace=books tier=prod", "namespace=books tier=qa", false),
             ("namespace=default job=j1", "namespace=default job=kubelet pod=j1-0", true),
-            ("namespace=default job=kubelet pod=j2-0", "namespace=default job=kubelet pod=j1-0", false),
+            (
+                "namespace=default job=kubelet pod=j2-0",
+                "namespace=default job=kubelet pod=j1-0",
+                false,
+            ),
             ("env=lab job=a", "env=lab job=b", true),
             ("env=lab job=a", "namespace=books job=a", false),
             ("job=a instance=db-1:80", "job=node instance=db-1:9100", true),

@@ -24,7 +24,8 @@ impl Surveyor<'_> {
         if self.scope.is_narrow() && self.scope.extent != Extent::Undecided {
             self.scope.contents = Some(contents.clone());
             self.name_services_and_hosts(&mut contents);
-            contents.clients = &BTreeSet::from_iter(self.list_clients_of_alerting()) - &contents.services;
+            contents.clients =
+                &BTreeSet::from_iter(self.list_clients_of_alerting()) - &contents.services;
             contents.services.extend(contents.clients.iter().cloned());
             contents.nodes = self.list_nodes();
         }
@@ -106,7 +107,13 @@ impl Surveyor<'_> {
 }
 
 fn list_name_sets(contents: &mut Contents) -> [&mut BTreeSet<String>; 5] {
-    [&mut contents.services, &mut contents.clients, &mut contents.hosts, &mut contents.other_hosts, &mut contents.nodes]
+    [
+        &mut contents.services,
+        &mut contents.clients,
+        &mut contents.hosts,
+        &mut contents.other_hosts,
+        &mut contents.nodes,
+    ]
 }
 
 /// `None` for a probed URL.

@@ -32,7 +32,9 @@ impl Kind {
     fn marker(self) -> &'static str {
         match self {
             Self::Broker => "kafka.server:type=ReplicaManager,name=LeaderCount",
-            Self::ActiveController => "kafka.controller:type=KafkaController,name=ActiveControllerCount",
+            Self::ActiveController => {
+                "kafka.controller:type=KafkaController,name=ActiveControllerCount"
+            }
             Self::Exporter => GroupExporter::STANDARD.members,
         }
     }
@@ -64,26 +66,30 @@ impl Surveyor<'_> {
         // A team's label filter may name its cluster, or select only the clients.
         let mut label_filter = self.scope.label_filter.clone();
         let mut processes = self.list_kafka_processes(&label_filter);
-        if !label_filter.is_empty() && processes.iter().all(|process| process.kind != Kind::Broker) {
+        if !label_filter.is_empty() && processes.iter().all(|process| process.kind != Kind::Broker)
+        {
             label_filter.clear();
             processes = self.list_kafka_processes("");
         }
         let mut cluster = KafkaCluster::default();
         cluster.label_filter = label_filter;
         let choice = Choice { scope: &self.scope, alert: &self.search.labels, processes, cluster };
-        let found = (!choice.processes.is_empty()).then(|| choice.narrow(&self.census.other_stages));
+        let found =
+            (!choice.processes.is_empty()).then(|| choice.narrow(&self.census.other_stages));
         self.scope.contents.get_or_insert_default().kafka = found;
     }
 
     /// Reads a time before the fault, which may have ended brokers and controllers.
     fn list_kafka_processes(&mut self, label_filter: &str) -> Vec<Process> {
         let scope = &self.scope;
-        let mut kept = BTreeSet::from([scope.namespace_label(), scope.service_label(), "job", "instance"]);
+        let mut kept =
+            BTreeSet::from([scope.namespace_label(), scope.service_label(), "job", "instance"]);
         kept.extend(self.search.labels.keys().map(String::as_str));
         kept.extend(scope.places.iter().map(|place| place.label.as_str()));
         kept.retain(|label| is_identifier(label) && !label.starts_with("__"));
         let kept = Vec::from_iter(kept).join(", ");
-        let places = scope.places.iter().map(|place| match_values(&place.label, [&*place.value, ""]));
+        let places =
+            scope.places.iter().map(|place| match_values(&place.label, [&*place.value, ""]));
         let matchers = join_matchers(&Vec::from_iter(places).join(","), label_filter);
         let text = Kind::ALL.map(|kind| kind.write_query(&kept, &matchers)).join(" or ");
         let all = self.client.query_instant("", &text, choose_edges(self.search.windows).start);
@@ -175,7 +181,8 @@ impl Choice<'_> {
     }
 
     fn exclude(&mut self, label: &str, values: &BTreeSet<String>) {
-        for process in self.processes.extract_if(.., |process| values.contains(process.read(label))) {
+        for process in self.processes.extract_if(.., |process| values.contains(process.read(label)))
+        {
             let excluded = self.cluster.excluded.entry(label.to_owned()).or_default();
             excluded.insert(process.read(label).to_owned());
         }
@@ -189,8 +196,9 @@ impl Choice<'_> {
             return;
         }
         let cluster_of = |process: &Process| find_namesake(process.read(label), &clusters);
-        let inside = (self.processes.iter())
-            .filter(|process| self.scope.extent == Extent::Members && self.scope.contains(&process.part));
+        let inside = (self.processes.iter()).filter(|process| {
+            self.scope.extent == Extent::Members && self.scope.contains(&process.part)
+        });
         let inside = BTreeSet::from_iter(inside.filter_map(cluster_of));
         let alerting = self.alert.get(label).filter(|value| self.has_value(label, value));
         let named = alerting.and_then(|value| find_namesake(value, &clusters));
@@ -251,7 +259,8 @@ mod tests {
             Process { kind, labels, part }
         };
         let processes = all.iter().flatten().map(to_process).collect();
-        let choice = Choice { scope: &scope, alert: &alert, processes, cluster: KafkaCluster::default() };
+        let choice =
+            Choice { scope: &scope, alert: &alert, processes, cluster: KafkaCluster::default() };
         choice.narrow(&["mq-staging".to_owned()].into()).write_matchers()
     }
 
@@ -278,7 +287,10 @@ mod tests {
     fn a_client_keeps_its_brokers_in_another_namespace() {
         let all = ["namespace=mq", "namespace=mq-staging", "namespace=logs"].map(build_cluster);
         assert_eq!(choose(&all[..2], "namespace=books", &["books"]), r#"namespace!~"mq-staging""#);
-        assert_eq!(choose(&all, "namespace=books", &["books", "mq"]), r#"namespace!~"logs|mq-staging""#);
+        assert_eq!(
+            choose(&all, "namespace=books", &["books", "mq"]),
+            r#"namespace!~"logs|mq-staging""#
+        );
     }
 
     #[test]

@@ -63,7 +63,11 @@ pub trait Source: Sync {
     async fn compare_logs(&self, windows: Windows) -> Result<RunStarted, ApiError>;
     /// Like [`compare_logs`](Self::compare_logs), for the lines of a scope. The default is for
     /// implementations that predate this method.
-    async fn compare_logs_within(&self, _windows: Windows, _scope: &Scope) -> Result<RunStarted, ApiError> {
+    async fn compare_logs_within(
+        &self,
+        _windows: Windows,
+        _scope: &Scope,
+    ) -> Result<RunStarted, ApiError> {
         Err(ApiError::Missing)
     }
 }

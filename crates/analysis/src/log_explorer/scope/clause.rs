@@ -16,11 +16,20 @@ pub(super) enum Clause {
     Not(Box<Self>),
     Exists(String),
     /// A keyword field has one of the values.
-    Exact { field: String, values: BTreeSet<String> },
+    Exact {
+        field: String,
+        values: BTreeSet<String>,
+    },
     /// A keyword field starts with the value.
-    Prefix { field: String, value: String },
+    Prefix {
+        field: String,
+        value: String,
+    },
     /// One of the fields has the words of one of the values.
-    Phrase { fields: Vec<String>, values: BTreeSet<String> },
+    Phrase {
+        fields: Vec<String>,
+        values: BTreeSet<String>,
+    },
     /// A team's own search.
     Kql(String),
 }
@@ -96,7 +105,8 @@ impl Clause {
             Self::Exact { field, values } => write_values(field, values),
             Self::Prefix { field, value } => {
                 // A wildcard cannot be quoted. The names of pods have no other characters than these.
-                let is_special = |letter: char| !letter.is_alphanumeric() && !"-._".contains(letter);
+                let is_special =
+                    |letter: char| !letter.is_alphanumeric() && !"-._".contains(letter);
                 format!("{}{}*", write_field(field), value.replace(is_special, "*"))
             }
             Self::Phrase { fields, values } => {
@@ -134,7 +144,8 @@ fn write_field(field: &str) -> String {
 
 /// KQL and simple query strings quote a phrase alike.
 fn join_quoted(values: &BTreeSet<String>, operator: &str) -> String {
-    let quote = |value: &String| Filter::new(Filter::ANY_FIELD, Condition::Contains, value).to_kql();
+    let quote =
+        |value: &String| Filter::new(Filter::ANY_FIELD, Condition::Contains, value).to_kql();
     Vec::from_iter(values.iter().map(quote)).join(operator)
 }
 

@@ -85,7 +85,8 @@ pub(super) fn list_fields(schema: &Schema, scope: &Scope) -> Vec<Field> {
     let is_place = |name: &&str| Expectation::find(scope, name).is_some();
     add(Role::Place, schema.list_names().filter(is_place).collect());
     let objects = list_object_fields(schema);
-    if scope.is_narrow() || scope.contents.iter().any(|contents| !contents.other_stages.is_empty()) {
+    if scope.is_narrow() || scope.contents.iter().any(|contents| !contents.other_stages.is_empty())
+    {
         let mut namespaces = Vec::from_iter(schema.list_names().filter(|name| is_namespace(name)));
         if namespaces.is_empty() {
             namespaces.extend(schema.list_names().filter(|name| PLAIN_NAMESPACES.contains(name)));

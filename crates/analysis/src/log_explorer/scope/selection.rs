@@ -85,7 +85,8 @@ impl<'a> Selector<'a> {
 
     fn select_environment(&self) -> Clause {
         let Contents { other_stages, other_hosts, clients, .. } = &self.contents;
-        let mut conditions = Vec::from_iter(self.list(Role::Place).map(|one| self.match_place(one)));
+        let mut conditions =
+            Vec::from_iter(self.list(Role::Place).map(|one| self.match_place(one)));
         // A company has many other stages, which need no mention if whole names select the members.
         let is_by_namespace =
             !self.namespaces.is_empty() && clients.is_empty() && self.scope.log_filter.is_empty();
@@ -113,7 +114,8 @@ impl<'a> Selector<'a> {
     }
 
     fn select_members(&self) -> Clause {
-        let by_namespace = self.select_in_namespaces(Role::Namespace, &|name| self.match_member(name));
+        let by_namespace =
+            self.select_in_namespaces(Role::Namespace, &|name| self.match_member(name));
         let lines = Clause::any([by_namespace, self.select_by_name()]);
         // Events alone would pass for a complete scan of services whose own lines were never found.
         if lines.is_nothing() {
@@ -161,8 +163,9 @@ impl<'a> Selector<'a> {
         }
         let has_namespace = self.has(Role::Namespace);
         let is_of_pods = |field: &Field| field.name.starts_with("kubernetes.");
-        let fields =
-            self.list(Role::Service).filter(|field| has_namespace.is_nothing() || !is_of_pods(field));
+        let fields = self
+            .list(Role::Service)
+            .filter(|field| has_namespace.is_nothing() || !is_of_pods(field));
         let named = fields.map(|field| field.match_names(services, normalize_service));
         let named = Clause::any(named.chain([on_hosts]));
         let of_clients = self.match_names(Role::Service, clients, normalize_service);
@@ -177,7 +180,8 @@ impl<'a> Selector<'a> {
         if self.namespaces.is_empty() {
             return match_objects(services);
         }
-        let is_node = self.match_names(Role::ObjectKind, &["Node".to_owned()].into(), str::to_owned);
+        let is_node =
+            self.match_names(Role::ObjectKind, &["Node".to_owned()].into(), str::to_owned);
         let is_own = if nodes.is_empty() { Clause::default() } else { match_objects(nodes) };
         let match_service = |name: &str| self.match_workload(Role::ObjectName, name);
         Clause::any([

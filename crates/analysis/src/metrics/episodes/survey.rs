@@ -27,7 +27,8 @@ const MAX_TARGETS: usize = 50;
 /// The usual libraries weight a percentile towards about the last five minutes.
 const PERCENTILE_LAG_SECS: i64 = 300;
 /// Rules commonly set these to route their alerts, and many stores do not list what a rule sets.
-const ROUTING_LABELS: [&str; 9] = ["category", "component", "level", "owner", "priority", "severity", "team", "tier", "type"];
+const ROUTING_LABELS: [&str; 9] =
+    ["category", "component", "level", "owner", "priority", "severity", "team", "tier", "type"];
 /// These usually divide replicas, but a team may also run one Prometheus for each of their values.
 const ZONE_LABELS: [&str; 4] = ["availability_zone", "az", "shard", "zone"];
 
@@ -79,7 +80,8 @@ impl Survey {
     pub fn new(expression: &str, labels: &LabelValues) -> Option<Self> {
         let mut labels = labels.clone();
         labels.remove("alertname");
-        let select = |test: fn(&str) -> bool| labels.keys().filter(|name| test(name)).cloned().collect();
+        let select =
+            |test: fn(&str) -> bool| labels.keys().filter(|name| test(name)).cloned().collect();
         let (places, possible_places) = (select(is_place_label), select(may_be_external));
         Some(Self { condition: parse(expression).ok()?, labels, possible_places, places })
     }
@@ -87,7 +89,8 @@ impl Survey {
     /// Adds what the source knows: its configured places, and the labels that the rule sets itself. Such
     /// a label may match some of the rule's inputs by chance, and so divides none.
     pub fn with_source(mut self, roles: &Roles, rule_labels: &[String]) -> Self {
-        self.possible_places.retain(|name| is_usual_place_label(name) || !rule_labels.contains(name));
+        self.possible_places
+            .retain(|name| is_usual_place_label(name) || !rule_labels.contains(name));
         self.possible_places.extend(roles.places.iter().cloned());
         self.places.extend(roles.places.iter().cloned());
         self
@@ -126,7 +129,8 @@ impl Survey {
             // Without any series of the alert's place, the rule itself has set the label.
             let has_own = !found.is_disjoint(own) || self.tests_absence();
             // A store adds its label to every series.
-            let is_place = self.places.contains(name) || inputs.iter().all(|series| series.label(name).is_some());
+            let is_place = self.places.contains(name)
+                || inputs.iter().all(|series| series.label(name).is_some());
             let is_mixed = list_values(&measured, name).is_empty() && !found.is_subset(own);
             self.may_separate_by(name) && is_place && has_own && is_mixed
         });
@@ -245,6 +249,7 @@ fn write_targets(scraped: &[&Series], places: &BTreeSet<String>) -> Option<Strin
     // An exporter may write a label such as `site` itself, and `up` then lacks it.
     let (usual, unusual): (LabelValues, LabelValues) =
         labels.into_iter().partition(|(name, _)| names_target(name) || is_usual_place_label(name));
-    let matchers = [Scope::new(&usual).list_matchers(), Scope::new(&unusual).list_lenient_matchers()];
+    let matchers =
+        [Scope::new(&usual).list_matchers(), Scope::new(&unusual).list_lenient_matchers()];
     Some(write_selector("up", &matchers.concat()))
 }

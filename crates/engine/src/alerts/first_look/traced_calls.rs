@@ -44,8 +44,9 @@ impl FirstLook {
             return Ok(false);
         }
         // What a person has chosen in the meantime stays.
-        let derive =
-            |latest: &State| Vec::from_iter((latest.scope() == earlier).then(|| measured.to_event()));
+        let derive = |latest: &State| {
+            Vec::from_iter((latest.scope() == earlier).then(|| measured.to_event()))
+        };
         self.record(derive).await?;
         Ok(self.read_scope().await == measured)
     }

@@ -12,7 +12,7 @@ use crate::parsing::compute;
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use analysis::framework::selection::query_of;
-use analysis::kafka::{list_undecided_labels, consumer_groups, leadership};
+use analysis::kafka::{consumer_groups, leadership, list_undecided_labels};
 use api::analyses::{Analyses, Params, QueryRequest};
 use api::backend::Session;
 use api::error::ApiError;
@@ -90,7 +90,11 @@ impl Engine {
         let stream = self.find_followed_stream(state, topic.analysis())?;
         let matchers = topic.choose_filter(state);
         Some(Cluster {
-            undecided_labels: list_undecided_labels(state, &self.sources.roles(&stream.source), &matchers),
+            undecided_labels: list_undecided_labels(
+                state,
+                &self.sources.roles(&stream.source),
+                &matchers,
+            ),
             stream,
             ledger: ledger.clone(),
             topic,

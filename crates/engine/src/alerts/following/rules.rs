@@ -47,7 +47,8 @@ impl Engine {
         let roles = self.sources.merge_roles();
         let mut changed = BTreeSet::new();
         for Notified { place, firing } in self.read_unassigned(ledger, &state).await? {
-            let known = rules.iter().find(|(_, rule)| is_rule_of(rule, &firing, &roles)).map(|(id, _)| *id);
+            let known =
+                rules.iter().find(|(_, rule)| is_rule_of(rule, &firing, &roles)).map(|(id, _)| *id);
             let Some(id) = known.or((rules.len() < MAX_RULES).then_some(place.entry)) else {
                 continue;
             };
@@ -132,7 +133,8 @@ impl Engine {
         let Some(target) = self.locate_rule(state, who, &mut rule).await? else { return Ok(rule) };
         let survey = rule.expression.as_ref().and_then(|text| Survey::new(text, &rule.labels));
         let Some(survey) = survey else { return Ok(rule) };
-let mut survey = survey.with_source(&self.sources.roles(&target.source), &rule.added_labels);
+        let mut survey =
+            survey.with_source(&self.sources.roles(&target.source), &rule.added_labels);
         let reader = Reader { ledger, who, stream: &target.stream, source: &target.source };
         let mut result = self.peek_series(reader, write_survey(&survey, rule.last_added)).await?;
         if survey.separate_clusters(&result) {
@@ -199,7 +201,7 @@ let mut survey = survey.with_source(&self.sources.roles(&target.source), &rule.a
         let found = same.or(firing).or(listed.first().filter(|_| listed.len() == 1));
         if let Some(found) = found {
             rule.hold_secs = found.hold_secs();
-rule.added_labels = found.list_label_names();
+            rule.added_labels = found.list_label_names();
             // The source's copy of the expression could contain redacted text.
             if state.redactions.is_empty() {
                 rule.expression.get_or_insert_with(|| found.query.clone());

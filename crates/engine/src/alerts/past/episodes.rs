@@ -112,12 +112,22 @@ impl<'a> Episode<'a> {
 }
 
 /// The locations are in the order of the history's alerts. A source of unknown size counts as small.
-pub(super) fn locate_alerts<'a>(history: &'a AlertHistory, roles: &Roles) -> Vec<AlertLocation<'a>> {
-    AlertLocation::read_all(history.alerts.keys(), roles, history.targets.as_ref().unwrap_or(&BTreeMap::new()))
+pub(super) fn locate_alerts<'a>(
+    history: &'a AlertHistory,
+    roles: &Roles,
+) -> Vec<AlertLocation<'a>> {
+    AlertLocation::read_all(
+        history.alerts.keys(),
+        roles,
+        history.targets.as_ref().unwrap_or(&BTreeMap::new()),
+    )
 }
 
 /// Oldest first. The locations are those of [`locate_alerts`].
-pub(super) fn list_episodes<'a>(history: &'a AlertHistory, locations: &'a [AlertLocation<'a>]) -> Vec<Episode<'a>> {
+pub(super) fn list_episodes<'a>(
+    history: &'a AlertHistory,
+    locations: &'a [AlertLocation<'a>],
+) -> Vec<Episode<'a>> {
     let mut episodes: Vec<Episode<'_>> = Vec::new();
     for firing in list_firings(history, locations) {
         let earliest = firing.evaluated.start.plus_secs(-TOGETHER_SECS);
@@ -168,7 +178,10 @@ fn join_siblings<'a>(episodes: Vec<Episode<'a>>, history: &AlertHistory) -> Vec<
 }
 
 /// Oldest first.
-fn list_firings<'a>(history: &'a AlertHistory, locations: &'a [AlertLocation<'a>]) -> Vec<Firing<'a>> {
+fn list_firings<'a>(
+    history: &'a AlertHistory,
+    locations: &'a [AlertLocation<'a>],
+) -> Vec<Firing<'a>> {
     let mut all = Vec::new();
     for ((labels, track), location) in history.alerts.iter().zip(locations) {
         let to_firing = |evaluated: &Window| Firing {
@@ -207,13 +220,17 @@ fn mark_flapping_rules<'a>(firings: &mut [Firing<'a>]) {
         .iter()
         .filter(|firing| firing.is_brief() && firing.pattern == AlertPattern::Occasional)
     {
-        let (separate, start) = (starts.entry(identify(firing)).or_default(), firing.evaluated.start);
+        let (separate, start) =
+            (starts.entry(identify(firing)).or_default(), firing.evaluated.start);
         if separate.last().is_none_or(|last| last.plus_secs(TOGETHER_SECS) < start) {
             separate.push(start);
         }
     }
     starts.retain(|_, separate| separate.len() >= MIN_RULE_FLAPS);
-    firings.iter_mut().filter(|firing| starts.contains_key(&identify(firing))).for_each(mark_flapping);
+    firings
+        .iter_mut()
+        .filter(|firing| starts.contains_key(&identify(firing)))
+        .for_each(mark_flapping);
 }
 
 #[cfg(test)]
@@ -249,8 +266,8 @@ pub(super) mod tests {
             Vec::from_iter(episode.list_firings().map(Firing::rule)).join("+")
         };
         let history = build_history(alerts);
-let locations = locate_alerts(&history, &Roles::default());
-list_episodes(&history, &locations).iter().map(name).collect()
+        let locations = locate_alerts(&history, &Roles::default());
+        list_episodes(&history, &locations).iter().map(name).collect()
     }
 
     #[test]
@@ -301,7 +318,9 @@ list_episodes(&history, &locations).iter().map(name).collect()
                 names.iter().zip(&times).map(|(name, own)| (name.as_str(), &own[..])).collect();
             let history = build_history(&alerts);
             let locations = locate_alerts(&history, &Roles::default());
-assert!(list_episodes(&history, &locations).iter().all(|one| one.first.pattern == expected));
+            assert!(
+                list_episodes(&history, &locations).iter().all(|one| one.first.pattern == expected)
+            );
         }
     }
 
@@ -313,7 +332,7 @@ assert!(list_episodes(&history, &locations).iter().all(|one| one.first.pattern =
             ("New", &[(DAY + 610, DAY + 700)]),
         ]);
         let locations = locate_alerts(&history, &Roles::default());
-let episodes = list_episodes(&history, &locations);
+        let episodes = list_episodes(&history, &locations);
         let known = episodes.iter().filter(|episode| episode.has_known_start(&history));
         assert_eq!(Vec::from_iter(known.map(|episode| episode.first.rule())), ["New"]);
     }

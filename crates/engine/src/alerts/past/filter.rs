@@ -15,7 +15,9 @@ enum Term {
 impl Filter {
     pub fn parse(text: &str) -> Self {
         let to_term = |word: &str| match word.split_once('=') {
-            Some((name, value)) => Term::Label { name: name.to_owned(), value: value.trim_matches('"').to_owned() },
+            Some((name, value)) => {
+                Term::Label { name: name.to_owned(), value: value.trim_matches('"').to_owned() }
+            }
             None => Term::Word(word.to_owned()),
         };
         Self(text.to_lowercase().replace(',', " ").split_whitespace().map(to_term).collect())
@@ -23,7 +25,9 @@ impl Filter {
 
     pub fn accepts(&self, labels: &AlertLabels) -> bool {
         self.0.iter().all(|term| {
-            labels.iter().any(|(name, value)| term.matches(&name.to_lowercase(), &value.to_lowercase()))
+            labels
+                .iter()
+                .any(|(name, value)| term.matches(&name.to_lowercase(), &value.to_lowercase()))
         })
     }
 }

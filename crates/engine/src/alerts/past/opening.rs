@@ -102,7 +102,7 @@ impl Choice {
 
     /// `None` unless the history has the episode and its start.
     fn find_alerts(&self, history: &AlertHistory, roles: &Roles) -> Option<Vec<ChosenAlert>> {
-let locations = locate_alerts(history, roles);
+        let locations = locate_alerts(history, roles);
         let mut episodes = list_episodes(history, &locations).into_iter();
         let episode =
             episodes.find(|episode| episode.list_firings().any(|firing| self.matches(firing)))?;
@@ -199,7 +199,8 @@ impl Engine {
             let is_fresh = history.covered.end >= clicked || started.elapsed() > MAX_OPTIONAL_WAIT;
             let is_current = history.covered.end > clicked.plus_secs(-CURRENT_SECS);
             if (is_fresh || is_last_try)
-                && let Some(alerts) = choice.find_alerts(&history, &self.sources.roles(&choice.source))
+                && let Some(alerts) =
+                    choice.find_alerts(&history, &self.sources.roles(&choice.source))
                 && (is_current || alerts.iter().all(|alert| !alert.is_firing))
             {
                 return Ok(alerts);

@@ -78,7 +78,13 @@ impl<'a> Subjects<'a> {
 }
 
 /// Adds the rows of the episodes in which any alert passes the filter.
-pub(super) fn add_rows(list: &mut PastAlerts, source: &str, history: &AlertHistory, roles: &Roles, filter: &Filter) {
+pub(super) fn add_rows(
+    list: &mut PastAlerts,
+    source: &str,
+    history: &AlertHistory,
+    roles: &Roles,
+    filter: &Filter,
+) {
     let locations = locate_alerts(history, roles);
     let all = list_episodes(history, &locations);
     let mut wanted = Vec::from_iter(&all);
@@ -222,7 +228,7 @@ mod tests {
     fn arrange(alerts: &[(&str, &[(i64, i64)])]) -> (Vec<AlertRow>, usize) {
         let history = build_history(alerts);
         let mut list = PastAlerts::default();
-add_rows(&mut list, "metrics", &history, &Roles::default(), &Filter::parse(""));
+        add_rows(&mut list, "metrics", &history, &Roles::default(), &Filter::parse(""));
         let omitted = keep_first_rows(&mut list.rows, history.covered.end);
         (list.rows, omitted)
     }
@@ -278,6 +284,6 @@ add_rows(&mut list, "metrics", &history, &Roles::default(), &Filter::parse(""));
         let (rows, omitted) = arrange(&alerts);
         assert_eq!((rows.len(), omitted), (100, 11));
         assert_eq!((rows[0].count, rows[0].episodes[0].subject.as_str()), (20, "pod 129"));
-assert_eq!(rows[0].workload.as_deref(), Some("20 different alerts"));
+        assert_eq!(rows[0].workload.as_deref(), Some("20 different alerts"));
     }
 }

@@ -3,8 +3,8 @@
 //! The departure is recorded first, and decides the move. Every later step can be repeated, so whoever
 //! finds a departure incomplete finishes it: a retry, the next notification, or the server's own loop.
 
-use crate::incidents::alert_facts::is_environment_label;
 use crate::commands::upload::UploadError;
+use crate::incidents::alert_facts::is_environment_label;
 use crate::parsing::alert_payload::Payload;
 use crate::parsing::parse_evidence;
 use crate::requests::ids;
@@ -229,7 +229,7 @@ impl Engine {
         let sources = self.list_sources(None).into_iter().map(|found| to_stream(found.name));
         let mut labels = incident.labels.clone();
         let (scope, roles) = (source.scope(), self.sources.merge_roles());
-labels.retain(|name, _| is_environment_label(name, &scope) || roles.names_place(name));
+        labels.retain(|name, _| is_environment_label(name, &scope) || roles.names_place(name));
         let now = self.clock.now();
         let first = Payload::parse(notification).and_then(|payload| payload.list_alerts().next());
         let alert = first.map(|(_, alert)| alert).unwrap_or_default();

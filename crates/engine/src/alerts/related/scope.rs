@@ -8,7 +8,8 @@ use ledger::rules::scope::Extent;
 /// One of the two scopes must hold the other incident's alert, so a database and its caller list each
 /// other. Two callers of one database do not.
 pub(super) fn shares_scope(own: &Whereabouts, other: &Whereabouts, roles: &Roles) -> bool {
-    let [own_alert, other_alert] = [own, other].map(|incident| AlertLocation::read(&incident.labels, roles));
+    let [own_alert, other_alert] =
+        [own, other].map(|incident| AlertLocation::read(&incident.labels, roles));
     if !own_alert.shares_environment(&other_alert) || other_alert.contradicts(&own.scope) {
         return false;
     }

@@ -122,8 +122,9 @@ impl PresentCounts {
 
 /// The counts with just the context that their total needs, and just the labels that name a broker.
 fn write_counts(source: &Source<'_>, led: &str, places: &[String]) -> String {
-let places = Vec::from_iter(places.iter().map(String::as_str));
-    let labels = [LabelRole::Broker.names(), LabelRole::KafkaCluster.names(), &places].concat().join(", ");
+    let places = Vec::from_iter(places.iter().map(String::as_str));
+    let labels =
+        [LabelRole::Broker.names(), LabelRole::KafkaCluster.names(), &places].concat().join(", ");
     let trim = |vector: &str| format!("max by ({labels}) ({vector})");
     let tag = |role: Role, vector: String| role.tag(&trim(&vector));
     let mut parts = vec![

@@ -8,7 +8,9 @@ use crate::connectors::Response;
 use evidence::display::{format_count, shorten};
 use evidence::responses::transport::{self, Failure};
 use evidence::time::Window;
-use evidence::traces::{RESOURCE_PREFIX, Search, SearchReport, Slice, is_probe_name, is_service_among};
+use evidence::traces::{
+    RESOURCE_PREFIX, Search, SearchReport, Slice, is_probe_name, is_service_among,
+};
 use serde_json::json;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashSet, VecDeque};
@@ -256,8 +258,9 @@ impl SearchRun<'_> {
         totals.retain(|operation, _| {
             // A search of one service also returns the spans of others.
             let Plan { search, services, .. } = self.plan;
-            let is_asked_for = search.service.as_ref().is_none_or(|asked| *asked == operation.service)
-                && (services.is_empty() || is_service_among(&operation.service, services));
+            let is_asked_for =
+                search.service.as_ref().is_none_or(|asked| *asked == operation.service)
+                    && (services.is_empty() || is_service_among(&operation.service, services));
             is_asked_for && tallies.iter().any(|tally| tally.lacks(operation))
         });
         let mut rare: Vec<_> = totals.into_iter().collect();

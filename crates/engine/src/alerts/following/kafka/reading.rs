@@ -190,7 +190,8 @@ impl Attempt<'_> {
 
     async fn read_leaders(&mut self) -> Result<Leaders, String> {
         let places = self.engine.sources.roles(self.reader.source).places;
-        let queries = PresentQueries::with_places(&self.reading.names, &self.cluster.matchers, &places);
+        let queries =
+            PresentQueries::with_places(&self.reading.names, &self.cluster.matchers, &places);
         let queries = queries.ok_or_else(|| self.note_lack("leader counts from the brokers"))?;
         let snapshot = self.send_snapshot(queries.write_snapshot()).await?;
         self.check_one_cluster(&snapshot, PresentQueries::is_count)?;
