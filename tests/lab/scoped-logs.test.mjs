@@ -17,6 +17,7 @@ const START = Date.parse(at("13:00")) / 1000;
 const FAULT = 1200;
 const END = 1800;
 const ERRORS = 20;
+const WINDOW = { stream: "other", from: at("13:20"), to: at("13:25") };
 const PLACES = {
   own: { namespace: "shop", service: "cart", env: "production" },
   stagingCluster: { namespace: "shop", service: "cart", env: "staging" },
@@ -33,6 +34,7 @@ const SHIPPERS = {
     properties: mapAs("keyword", "kubernetes.namespace", "service.name", "service.environment", "orchestrator.cluster.name"),
   },
   "Fluent Bit, as text": { ship: shipFluentBit, properties: mapAs("text", "kubernetes.namespace_name", "kubernetes.container_name", "env") },
+  "A team's own names": { ship: ({ namespace, service, env }) => ({ meta: { ns: namespace, svc: service, deploy_tier: env }, mongo: { ns: "orders" } }) },
   OpenTelemetry: {
     ship: ({ namespace, service, env }) => ({ resource: { attributes: { "k8s.namespace.name": namespace, "service.name": service, "deployment.environment.name": env } } }),
   },
@@ -68,24 +70,32 @@ function writeLines(ship) {
 }
 
 /** `source` is the TOML of the source "other". */
-async function runFirstLook(t, source) {
+async function runFirstLook(t, source, places = { env: "prod", cluster: "eu" }) {
   const site = await startAlertServer(t, `[[source]]\nname = "metrics"\n${describeSource("prometheus", prometheus.url)}\n[[source]]\nname = "other"\n${source}\n`);
-  const labels = { namespace: "shop", job: "cart", env: "prod", cluster: "eu" };
+  const labels = { namespace: "shop", job: "cart", ...places };
   const slug = await site.notify(buildGroup("Deep", { labels, started: START + FAULT + 120, base: prometheus.url }));
-  const alert = await site.waitForEnd(slug, 90_000);
+  await site.waitForEnd(slug, 90_000);
   const call = (path, body) => site.api.call(`/incidents/${slug}${path}`, body);
-  const { view } = await (await site.ada.get(`/rpc/changes?slug=${slug}`)).json();
-  return { site, slug, alert, call, view, result: await call("/analyses/changes") };
+  const { view, services } = (await (await site.ada.get(`/rpc/changes?slug=${slug}`)).json()).view;
+  return { site, slug, call, view, services, result: await call("/analyses/changes") };
+}
+
+/** Scans all of the source "other", after which the scope no longer speaks for it. */
+async function checkUnscopedScan(call) {
+  const listWarnings = async () => (await call("/briefing")).scope.warnings ?? [];
+  assert.deepEqual(await listWarnings(), []);
+  await call("/analyses/queries", { analysis: "changes", ...WINDOW });
+  assert.match((await listWarnings()).join(), /scan of other/);
 }
 
 for (const [name, { ship, properties }] of Object.entries(SHIPPERS)) {
   test(`${name}: only the scope's lines and changes are leads`, async (t) => {
-    const { view, result } = await runFirstLook(t, await serveDocuments(t, writeLines(ship), properties));
+    const { view, services, result } = await runFirstLook(t, await serveDocuments(t, writeLines(ship), properties));
     const expected = [/own_beta/, /cart 2\.0\.0/, /n1 was cordoned/, /^cart had 1 pod evicted/];
     const titles = result.changes.map(({ title }) => title);
     assert.deepEqual(titles.map((title) => expected.findIndex((pattern) => pattern.test(title))).sort(), [0, 1, 2, 3], titles.join("\n"));
-    assert.deepEqual(view.changes.patterns.map(({ pattern }) => pattern.current.count), [ERRORS]);
-    assert.equal(view.services.gaps, undefined);
+    assert.deepEqual(view.patterns.map(({ pattern }) => pattern.current.count), [ERRORS]);
+    assert.equal(services.gaps, undefined);
   });
 }
 
@@ -109,23 +119,39 @@ test("a lead's link and query keep the scope, which the explorer can remove", as
   await page.getByRole("button", { name: "Limit to scope" }).click();
   await waitForTotal(ERRORS);
 
-  const window = { stream: "other", from: at("13:20"), to: at("13:25") };
-  const count = async (query) => (await call("/queries", { ...window, query })).total;
+  const count = async (query) => (await call("/queries", { ...WINDOW, query })).data.hits;
   assert.equal(await count(result.patterns[0].query), ERRORS);
   assert.equal(await count("jammed"), everywhere);
-  await call("/analyses/queries", { analysis: "changes", ...window });
+  await checkUnscopedScan(call);
   const unscoped = await until("the scan", () => call("/analyses/changes").then((changes) => !changes.pending && changes));
   assert.equal(unscoped.patterns[0].count, everywhere);
 });
 
 test("a source that cannot be narrowed says so, and its timing makes no lead", async (t) => {
   const lines = writeLines(({ env }) => ({ env })).filter(({ reason }) => !reason);
-  const { site, slug, view, result } = await runFirstLook(t, await serveDocuments(t, lines));
-  assert.deepEqual(Object.keys(view.services.gaps), ["other"]);
+  const { site, slug, view, services, result } = await runFirstLook(t, await serveDocuments(t, lines));
+  assert.deepEqual(Object.keys(services.gaps), ["other"]);
   for (const path of ["", "/changes"]) assert.match(await (await site.ada.get(`/i/${slug}${path}`)).text(), /could not be narrowed/);
   assert.deepEqual(result.changes.map(({ title }) => title), ["“Deployed cart 2.0.0”"]);
-  assert.equal(view.changes.patterns.length, 1);
-  assert.doesNotMatch(JSON.stringify(view.services.order), /jammed/);
+  assert.equal(view.patterns.length, 1);
+  assert.doesNotMatch(view.scans.find(({ source }) => source === "other").coverage, /scope/);
+  assert.doesNotMatch(JSON.stringify(services.order), /jammed/);
+});
+
+test("a deploy counts for a service that only logs inside the scope, unless every team has one of that name", async (t) => {
+  const write = (secs, message, namespace, service) => line(secs, message, { service, kubernetes: { namespace } });
+  const writers = [["shop", "cart"], ["shop", "stock-sync"], ["shop", "worker"], ...repeat(5, (n) => [`team${n}`, "worker"])];
+  const lines = [
+    ...writers.flatMap((writer) => repeat(END / 60, (n) => write(60 * n, "batch done", ...writer))),
+    ...["stock-sync", "worker"].map((name) => write(FAULT - 30, `Deployed ${name} 2.0.0`, "tools", "shipit")),
+  ];
+  const { result } = await runFirstLook(t, await serveDocuments(t, lines));
+  assert.deepEqual(result.changes.map(({ title }) => title), ["“Deployed stock-sync 2.0.0”"]);
+});
+
+test("an alert without an environment gets a warning where the lines have several", async (t) => {
+  const { services } = await runFirstLook(t, await serveDocuments(t, writeLines(shipFluentBit)), {});
+  assert.match(services.gaps.other, /field env has several/);
 });
 
 test("traces are compared within the scope, which gains the callee that only they show", async (t) => {
@@ -146,13 +172,14 @@ test("traces are compared within the scope, which gains the callee that only the
     response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
   });
   t.after(() => jaeger.close());
-  const { site, slug, view } = await runFirstLook(t, describeSource("jaeger", jaeger.address));
+  const { site, slug, call, view, services } = await runFirstLook(t, describeSource("jaeger", jaeger.address));
   assert.deepEqual([...searched], ["cart"]);
-  assert.equal(view.services.comparisons[0].status, "complete");
-  const signals = view.services.services.flatMap((row) => row.signals);
+  assert.equal(services.comparisons[0].status, "complete");
+  const signals = services.services.flatMap((row) => row.signals);
   assert.deepEqual(signals.filter(({ family, shift }) => family === "Traces" && shift.score > 0), []);
-  assert.match(view.changes.scans[0].matchers, /namespace=~"cache\|shop"/);
+  assert.match(view.scans[0].matchers, /namespace=~"cache\|shop"/);
   assert.equal((await site.listRuns(slug)).filter(({ source }) => source === "other").length, 2);
+  await checkUnscopedScan(call);
 });
 
 test("an old index does not decide the type of today's fields", async (t) => {

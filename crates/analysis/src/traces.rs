@@ -35,8 +35,8 @@ mod tables;
 mod view;
 mod waterfall;
 
-pub(crate) use scan::list_scans;
 pub use scan::list_traced_calls;
+pub(crate) use scan::{list_latest_scans, list_scans};
 pub(crate) use view::TracesView;
 
 use crate::framework::proofs::{Wording, find_settings};
@@ -62,7 +62,7 @@ use ledger::model::state::{Evidence, Progress, State};
 use ledger::proof::{Claim, Proof};
 use ledger::rules::scope::Scope;
 use overview::Selection;
-use scope::SCOPE_SETTING;
+use scope::{SCOPE_SETTING, outline};
 use serde::Serialize;
 use waterfall::{Focus, Layout};
 
@@ -285,7 +285,7 @@ pub(crate) async fn submit(
     if let Some(scope) = scope.filter(|scope| scope.is_selective() && !source.is_replayed())
         && let Some(search) = query.ask.statement()
     {
-        let search = (search.try_with(SCOPE_SETTING, scope))
+        let search = (search.try_with(SCOPE_SETTING, &outline(scope)))
             .and_then(|search| search.try_with(SERVICES_SETTING, &scope.list_services()))
             .map_err(|error| refuse("search for traces", error.to_string(), "Change the scope."))?;
         query.ask = search.into();
@@ -338,6 +338,11 @@ fn find_scope(query: &Query) -> Result<Option<Scope>, ApiError> {
     search
         .try_get(SCOPE_SETTING)
         .map_err(|error| refuse("show traces", error.to_string(), "Scan again."))
+}
+
+/// Whether a scan selected the same traces as `scope` does.
+pub(crate) fn has_scope(query: &Query, scope: &Scope) -> bool {
+    find_scope(query).is_ok_and(|used| used == scope.is_selective().then(|| outline(scope)))
 }
 
 /// The files with traces, and the searches that are neither retracted nor redacted, newest first.

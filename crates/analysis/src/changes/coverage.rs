@@ -3,32 +3,40 @@
 
 use super::view::list_latest_scans;
 use crate::framework::scan_scope::choose_default;
+use crate::log_explorer::LogScope;
+use crate::traces;
 use api::changes::{ScanKind, Windows};
 use api::scope::ScopeCoverage;
 use evidence::time::Micros;
-use ledger::model::state::{Progress, State};
+use ledger::model::state::{Progress, Run, State};
 
 pub fn measure_coverage(state: &State) -> ScopeCoverage {
     let scope = state.scope();
     let mut coverage = ScopeCoverage::default();
     coverage.is_scanning = state.is_first_look_running();
     for scan in list_latest_scans(state) {
-        let Some(record) = state.evidence.get(&scan.evidence) else { continue };
+        let Some(run) = state.find_run(scan.evidence) else { continue };
         coverage.windows.get_or_insert(scan.windows);
         let has_scope = match scan.kind {
             ScanKind::Metrics => scan.matchers == scope.write_matchers_for(&scan.source),
-            ScanKind::Logs => record.recorded.seq > scope.changed_after,
+            ScanKind::Logs => LogScope::find(&run.query)
+                .map_or(!scope.is_selective(), |used| used.stands_for(&scope)),
         };
-        match record.run().map(|run| &run.progress) {
-            _ if !has_scope => coverage.differing_sources.extend([scan.source]),
-            Some(Progress::Pending) => coverage.is_scanning = true,
-            Some(Progress::Answered(answer)) => {
-                coverage.is_scanned |= answer.summary.reason.is_none()
-            }
-            _ => {}
-        }
+        add_scan(&mut coverage, run, has_scope);
+    }
+    for (_, run) in traces::list_latest_scans(state) {
+        add_scan(&mut coverage, run, traces::has_scope(&run.query, &scope));
     }
     coverage
+}
+
+fn add_scan(coverage: &mut ScopeCoverage, run: &Run, has_scope: bool) {
+    match &run.progress {
+        _ if !has_scope => coverage.differing_sources.extend([run.source.clone()]),
+        Progress::Pending => coverage.is_scanning = true,
+        Progress::Answered(answer) => coverage.is_scanned |= answer.summary.reason.is_none(),
+        Progress::Ended { .. } => {}
+    }
 }
 
 /// The windows of the latest scan, or else those that a scan would get by default.

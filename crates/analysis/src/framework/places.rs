@@ -11,11 +11,13 @@ use std::collections::BTreeSet;
 
 const ENVIRONMENT_NOUNS: &[&str] = &["env", "environment", "stage"];
 const SYNONYMS: [&[&str]; 2] = [ENVIRONMENT_NOUNS, &["dc", "datacenter"]];
+/// A field whose name ends in one of these, such as `deploy_tier`, counts if it has the scope's stage.
+const STAGE_NOUNS: [&str; 5] = ["env", "tier", "stack", "profile", "landscape"];
 /// The words that shippers put around the noun. Any other, as in `upstream_cluster`, changes its meaning.
 const SHIPPER_WORDS: &str = "app attributes cloud dd deployment fields host k8s kube kubernetes label \
     labels meta metadata name namespace orchestrator pod resource service tags";
 /// Elastic's data streams usually have the stage as their namespace.
-const DATA_STREAM_FIELD: &str = "data_stream.namespace";
+pub(crate) const DATA_STREAM_FIELD: &str = "data_stream.namespace";
 
 /// What a scope expects of one field.
 #[derive(Clone, Copy)]
@@ -23,6 +25,8 @@ pub(crate) struct Expectation<'a> {
     /// `None` if the field can only show another stage.
     value: Option<&'a str>,
     stage: Option<&'static str>,
+    /// Whether the field's name leaves open that it is about something else.
+    is_guess: bool,
 }
 
 /// The values of a field, as far as they could be told apart.
@@ -35,13 +39,12 @@ impl<'a> Expectation<'a> {
     /// `None` unless the field may name a place of the scope.
     pub fn find(scope: &'a Scope, field: &str) -> Option<Self> {
         let nouns = list_nouns(field);
-        let is_named = |place: &&Place| {
-            place.label == field || !nouns.is_empty() && list_nouns(&place.label) == nouns
-        };
+        let is_named = |place: &&Place| is_named_after(field, &place.label);
         let value = scope.places.iter().find(is_named).map(|place| place.value.as_str());
         let stage = value.and_then(find_stage).or_else(|| find_own_stage(scope));
-        let names_stage = nouns == list_nouns("env") || field == DATA_STREAM_FIELD;
-        (value.is_some() || names_stage && stage.is_some()).then_some(Self { value, stage })
+        let is_guess = value.is_none() && nouns != ["env"] && field != DATA_STREAM_FIELD;
+        let may_name_stage = nouns.last().is_some_and(|noun| STAGE_NOUNS.contains(&noun.as_str()));
+        (!is_guess || may_name_stage).then_some(Self { value, stage, is_guess })
     }
 
     /// The values to look for in a field that cannot list its own.
@@ -53,9 +56,10 @@ impl<'a> Expectation<'a> {
     pub fn divide(self, values: &BTreeSet<String>) -> Division {
         let wanted = self.value.map(list_words).unwrap_or_default();
         let has_exact = values.iter().any(|value| list_words(value) == wanted);
-        let is_of_other_stage = |value: &str| {
-            self.stage.zip(find_stage(value)).is_some_and(|(own, named)| own != named)
-        };
+        let is_seen = |stage: &str| values.iter().any(|value| find_stage(value) == Some(stage));
+        let stage = self.stage.filter(|stage| !self.is_guess || is_seen(stage));
+        let is_of_other_stage =
+            |value: &str| stage.zip(find_stage(value)).is_some_and(|(own, named)| own != named);
         // `prod-eu` may be shortened to `prod`. It may be part of a longer name, unless that is a sibling's.
         let is_own = |value: &&String| {
             let words = list_words(value);
@@ -68,6 +72,12 @@ impl<'a> Expectation<'a> {
         let foreign = foreign.cloned().collect();
         Division { own, foreign }
     }
+}
+
+/// Whether a field has the name of a label, apart from what a shipper puts around it.
+pub(crate) fn is_named_after(field: &str, label: &str) -> bool {
+    let nouns = list_nouns(label);
+    field == label || !nouns.is_empty() && list_nouns(field) == nouns
 }
 
 /// The stage that the places of a scope name, or else its namespaces.
@@ -122,6 +132,8 @@ mod tests {
             ("cluster=prod-eu", "service.environment", "production dev", "dev"),
             ("cluster=eu", "orchestrator.cluster.name", "eu eu-2", "eu-2"),
             ("k8s_cluster=eu", "k8s.cluster.name", "eks/eu eks/us", "eks/us"),
+            ("env=prod", "deploy_tier", "live stg web", "stg"),
+            ("env=prod", "node_env", "development", ""),
             ("cell=one", "labels.cell", "one two", "two"),
             ("cluster=main", "cluster.name", "search-1 search-2", ""),
             ("cluster=main", "upstream_cluster", "main cart", ""),

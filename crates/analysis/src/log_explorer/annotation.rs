@@ -119,9 +119,7 @@ impl Annotation {
         );
         if self.part.is_result() && !ignores_search {
             self.scope = Some(scope.clone());
-            if scope.is_selective() {
-                self.title.push_str(" in the incident's scope");
-            }
+            self.title.push_str(scope.qualify_lines());
         }
     }
 

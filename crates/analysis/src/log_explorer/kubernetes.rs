@@ -168,6 +168,7 @@ impl Planner<'_> {
             let scope = self.schema.scope.as_ref().map(|scope| match topic {
                 Topic::Announced | Topic::Declared => scope.with_mentions(self.schema),
                 Topic::Unparsed => scope.with_unparsed_events(self.schema),
+                Topic::FirstLines => scope.without_events(self.schema),
                 _ => scope.clone(),
             });
             let schema = self.schema.clone().with_scope(scope);

@@ -15,25 +15,29 @@ mod survey;
 pub use survey::ScopeSurvey;
 
 use super::annotation::Annotation;
+use super::kubernetes::list_object_fields;
 use super::schema::{FieldType, Schema};
 use crate::framework::places::find_stage;
+use crate::logs::bytes::hash;
 use api::explore::LogLine;
 use clause::Clause;
 use evidence::query::Query;
-use evidence::telemetry::PRODUCTION;
-use evidence::telemetry::{FieldRole, normalize_service};
+use evidence::telemetry::{FieldRole, PRODUCTION, normalize_service};
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
+use ledger::rules::scope::Scope;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
 /// An incident's scope in the terms of one index. It is stored with queries, so its JSON must stay readable.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct LogScope {
-    /// Identifies the scope that this stands for. It is empty if the index could not be surveyed.
+    /// Identifies the scope that this stands for.
     digest: String,
+    /// Whether the index listed its values. Otherwise the next search asks again.
+    is_surveyed: bool,
     /// Leaves out other places, stages and hosts.
     environment: Clause,
     members: Clause,
@@ -55,8 +59,18 @@ impl LogScope {
         state.find_run(result).and_then(|run| Self::find(&run.query)).unwrap_or_default()
     }
 
+    /// Whether it is a translation of this scope.
+    pub(crate) fn stands_for(&self, scope: &Scope) -> bool {
+        self.digest == digest(scope)
+    }
+
+    /// What follows "lines" in a title or a sentence. It claims the scope only for lines that have it.
+    pub(crate) fn qualify_lines(&self) -> &'static str {
+        if self.is_selective() && self.gap.is_none() { " in the incident's scope" } else { "" }
+    }
+
     /// Whether it leaves out any lines.
-    pub(crate) fn is_selective(&self) -> bool {
+    pub(super) fn is_selective(&self) -> bool {
         !self.to_clause().is_everything()
     }
 
@@ -128,6 +142,14 @@ impl LogScope {
         self.widen(Clause::Phrase { fields: list_text_messages(schema), values })
     }
 
+    /// Leaves out Kubernetes events. Their exporter would seem to start with the scope's first event.
+    pub(super) fn without_events(&self, schema: &Schema) -> Self {
+        let kinds =
+            list_object_fields(schema).into_iter().map(|object| Clause::Exists(object.kind));
+        let members = Clause::all([self.members.clone(), Clause::any(kinds).negate()]);
+        Self { environment: self.environment.clone(), members, ..Self::default() }
+    }
+
     /// Whether an event is inside, since a search of text also finds `shop-staging` for `shop`.
     pub(super) fn has_event_namespace(&self, namespace: &str) -> bool {
         namespace.is_empty() || self.namespaces.is_empty() || self.namespaces.contains(namespace)
@@ -141,6 +163,12 @@ impl LogScope {
     fn to_clause(&self) -> Clause {
         Clause::all([self.environment.clone(), self.members.clone()])
     }
+}
+
+/// It stays the same when a pod moves or a change is undone.
+fn digest(scope: &Scope) -> String {
+    let selection = json!([scope.write_matchers(), scope.log_filter, scope.list_services()]);
+    format!("{:x}", hash(selection.to_string().as_bytes()))
 }
 
 fn list_text_messages(schema: &Schema) -> Vec<String> {

@@ -15,7 +15,7 @@ use crate::framework::registry::{Builder, Context, Shared};
 use api::changes::{Comparison, Instance, ScanStatus, Signal, Windows};
 use api::error::ApiError;
 use api::traces::{Change, NAME};
-use ledger::model::state::{Evidence, Progress, Run};
+use ledger::model::state::{Evidence, Progress, Run, State};
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
@@ -52,19 +52,28 @@ pub async fn list_traced_calls(
     Ok(list_scans(context).await?.calls_outside)
 }
 
+/// One for each source, the newest first.
+pub(crate) fn list_latest_scans(state: &State) -> Vec<(&Evidence, &Run)> {
+    let mut scans: Vec<(&Evidence, &Run)> = Vec::new();
+    for record in state.evidence.values().rev() {
+        let Some(run) = record.run() else { continue };
+        let is_scan =
+            run.query.ask.text() == SCAN_TEXT && !matches!(find_windows(&run.query), Ok(None));
+        let is_replaced = scans.iter().any(|(_, newer)| newer.source == run.source);
+        if is_scan && !is_replaced && !state.is_retracted(record.id) {
+            scans.push((record.as_ref(), run));
+        }
+    }
+    scans
+}
+
 pub(crate) async fn list_scans(context: &dyn Context) -> Result<TraceScans, ApiError> {
     let state = context.evidence().state();
     let mut scans = TraceScans::default();
-    for record in state.evidence.values().rev() {
-        let Some(run) = record.run() else { continue };
-        let is_replaced = scans.comparisons.iter().any(|newer| newer.source == run.source);
-        if is_replaced || run.query.ask.text() != SCAN_TEXT || state.is_retracted(record.id) {
-            continue;
-        }
+    for (record, run) in list_latest_scans(state) {
         let (windows, outcome) = match find_windows(&run.query) {
-            Ok(None) => continue,
             Ok(Some(windows)) => (windows, read_outcome(context, record, run).await?),
-            Err(_) => {
+            _ => {
                 // The scan is listed with an empty baseline, and the other scans are unaffected.
                 let incident = run.query.window;
                 let mut baseline = incident;

@@ -8,7 +8,7 @@ use crate::framework::places::Expectation;
 use evidence::display::format_count;
 use evidence::telemetry::normalize_service;
 use evidence::traces::{Span, SpanKind, Trace, Traces, is_service_among};
-use ledger::rules::scope::{Member, Scope};
+use ledger::rules::scope::{Contents, Member, Scope};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The key of the scope among the settings of a search.
@@ -26,6 +26,25 @@ pub(super) struct Boundary {
     pub calls: BTreeMap<String, String>,
     /// Whether there are traces, and none of their services is known to be inside.
     pub is_unknown: bool,
+}
+
+/// The parts of a scope that say which services it means. Its history and its machines are left out, so
+/// that it fits into a query, and stays equal when a pod moves or a change is undone.
+pub(super) fn outline(scope: &Scope) -> Scope {
+    let mut contents = Contents::default();
+    contents.services = scope.list_services();
+    if let Some(measured) = &scope.contents {
+        contents.clients.clone_from(&measured.clients);
+        contents.other_stages.clone_from(&measured.other_stages);
+    }
+    let mut outline = Scope::default();
+    outline.extent = scope.extent;
+    outline.places.clone_from(&scope.places);
+    outline.members.clone_from(&scope.members);
+    outline.members.iter_mut().for_each(|member| member.link = None);
+    outline.label_filter.clone_from(&scope.label_filter);
+    outline.contents = Some(contents);
+    outline
 }
 
 /// Removes the traces outside the scope, and counts them in a warning.

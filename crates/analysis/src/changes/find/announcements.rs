@@ -8,7 +8,7 @@
 
 mod words;
 
-use super::cluster::cite_line;
+use super::cluster::{cite_line, describe_left_out};
 use super::events::sort_events;
 use crate::changes::interpret::directory::address::name_instance;
 use crate::input::text::{before, shorten_quotation};
@@ -55,10 +55,7 @@ pub(super) fn join_changes(
     let mut skipped = Vec::from_iter(remove_frequent(&mut quoted));
     quoted.extend(lines.declared.iter().filter_map(|line| reader.read(line)));
     let outside = quoted.extract_if(.., |line| !line.is_inside).count();
-    if outside > 0 {
-        let count = format_count(outside, "announcement");
-        skipped.push(format!("Left out {count} that may be outside the incident's scope."));
-    }
+    skipped.extend(describe_left_out(outside, "announcement"));
     known.retain(|change| !quoted.iter().any(|line| is_read_from(change, line)));
     let mut quoted = remove_repeats(quoted);
     // A deploy from the metrics knows the version before it, and so all the commits of the release.

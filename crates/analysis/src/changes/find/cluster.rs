@@ -74,6 +74,10 @@ pub(super) fn keep_admitted(
     noun: &str,
 ) -> Option<String> {
     let removed = changes.extract_if(.., |change| !scope.admits(&change.subject)).count();
+    describe_left_out(removed, noun)
+}
+
+pub(super) fn describe_left_out(removed: usize, noun: &str) -> Option<String> {
     let count = format_count(removed, noun);
     (removed > 0).then(|| format!("Left out {count} that may be outside the incident's scope."))
 }

@@ -102,7 +102,7 @@ pub(in crate::changes) async fn add_leads(
     is_running |= status == Status::Pending;
     let mut done = 0;
     let mut skipped = notices;
-    let within = if scope.is_selective() { " in the incident's scope" } else { "" };
+    let within = scope.qualify_lines();
     let setting_lines = load_setting_lines(context.evidence(), evidence).await;
     if !is_running {
         skipped.extend(setting_lines.describe_gap(scan.windows.incident.start));

@@ -1,7 +1,7 @@
 //! The fields of an index that say whose a line is, and what is known about their values.
 
 use super::clause::Clause;
-use crate::framework::places::Expectation;
+use crate::framework::places::{DATA_STREAM_FIELD, Expectation, is_named_after};
 use crate::log_explorer::kubernetes::list_object_fields;
 use crate::log_explorer::schema::{FieldType, Schema};
 use evidence::telemetry::{FieldRole, find_subject_noun};
@@ -18,8 +18,19 @@ const NAMESPACE_ENDINGS: [&str; 6] = [
     "kube.namespace",
 ];
 /// Programs also use these for their own purposes, so they count only in an index without the others.
-const PLAIN_NAMESPACES: [&str; 4] =
-    ["namespace", "namespace_name", "fields.namespace", "labels.namespace"];
+const PLAIN_NAMESPACE_ENDINGS: [&str; 3] = [".namespace", ".namespace.name", ".ns"];
+/// The last words of the names that teams give to a service's field, if they use none of the usual ones.
+const SERVICE_ENDINGS: [&str; 9] = [
+    ".svc",
+    ".app",
+    ".appname",
+    ".app.name",
+    ".workload",
+    ".component",
+    ".program",
+    ".identifier",
+    ".container.name",
+];
 /// Each field costs the source an aggregation. This allows for several shippers in one index.
 const MAX_FIELDS_OF_ROLE: usize = 8;
 
@@ -45,9 +56,21 @@ pub(super) struct Field {
     pub values: BTreeSet<String>,
     /// Whether it has seen them all.
     pub is_complete: bool,
+    /// The places or the typical services of the lines from the scope's whole namespaces and its hosts.
+    pub inside: BTreeSet<String>,
 }
 
 impl Field {
+    /// A field with an unusual name holds namespaces only if it has one that the scope knows.
+    pub fn is_confirmed(&self, scope: &Scope) -> bool {
+        let own = scope.members.iter().filter_map(|member| member.namespace.as_ref());
+        let others = scope.contents.iter().flat_map(|contents| &contents.other_stages);
+        self.role != Role::Namespace
+            || is_namespace(&self.name)
+            || self.name == scope.namespace_label() && !self.is_complete
+            || own.chain(others).any(|namespace| self.values.contains(namespace))
+    }
+
     pub fn match_values(&self, values: BTreeSet<String>) -> Clause {
         match &self.exact {
             _ if values.is_empty() => Clause::NOTHING,
@@ -82,6 +105,10 @@ pub(super) fn list_fields(schema: &Schema, scope: &Scope) -> Vec<Field> {
         let described = names.into_iter().filter_map(|name| describe(schema, role, name));
         fields.extend(described.take(MAX_FIELDS_OF_ROLE));
     };
+    let guess = |label: &str, endings: &[&str]| {
+        let is_likely = |name: &&str| is_named_after(name, label) || has_ending(name, endings);
+        Vec::from_iter(schema.list_names().filter(is_likely))
+    };
     let is_place = |name: &&str| Expectation::find(scope, name).is_some();
     add(Role::Place, schema.list_names().filter(is_place).collect());
     let objects = list_object_fields(schema);
@@ -89,11 +116,13 @@ pub(super) fn list_fields(schema: &Schema, scope: &Scope) -> Vec<Field> {
     {
         let mut namespaces = Vec::from_iter(schema.list_names().filter(|name| is_namespace(name)));
         if namespaces.is_empty() {
-            namespaces.extend(schema.list_names().filter(|name| PLAIN_NAMESPACES.contains(name)));
+            namespaces.extend(guess(scope.namespace_label(), &PLAIN_NAMESPACE_ENDINGS));
         }
+        let of_objects =
+            Vec::from_iter(objects.iter().filter_map(|object| object.namespace.as_deref()));
+        namespaces.retain(|name| !of_objects.contains(name) && *name != DATA_STREAM_FIELD);
         add(Role::Namespace, namespaces);
-        let of_objects = objects.iter().filter_map(|object| object.namespace.as_deref());
-        add(Role::ObjectNamespace, of_objects.collect());
+        add(Role::ObjectNamespace, of_objects);
     }
     if scope.is_narrow() && scope.log_filter.is_empty() {
         let mut hosts = schema.list(FieldRole::Origin);
@@ -101,7 +130,13 @@ pub(super) fn list_fields(schema: &Schema, scope: &Scope) -> Vec<Field> {
             find_subject_noun(name) == Some("host") || schema.roles.pod.as_deref() == Some(*name)
         });
         add(Role::Host, hosts);
-        add(Role::Service, schema.list(FieldRole::Service));
+        let mut services = schema.list(FieldRole::Service);
+        if services.is_empty() {
+            services = guess(scope.service_label(), &SERVICE_ENDINGS);
+            // The survey could not confirm a guess about a field that does not list its values.
+            services.retain(|name| schema.find_exact(name).is_ok());
+        }
+        add(Role::Service, services);
         add(Role::Pod, schema.list(FieldRole::Pod));
         add(Role::ObjectKind, objects.iter().map(|object| object.kind.as_str()).collect());
         add(Role::ObjectName, objects.iter().map(|object| object.name.as_str()).collect());
@@ -110,8 +145,12 @@ pub(super) fn list_fields(schema: &Schema, scope: &Scope) -> Vec<Field> {
 }
 
 pub(super) fn is_namespace(field: &str) -> bool {
-    let dotted = field.to_lowercase().replace(['_', '@'], ".");
-    NAMESPACE_ENDINGS.iter().any(|ending| dotted.ends_with(ending))
+    has_ending(field, &NAMESPACE_ENDINGS)
+}
+
+fn has_ending(field: &str, endings: &[&str]) -> bool {
+    let dotted = format!(".{field}").to_lowercase().replace(['_', '@'], ".");
+    endings.iter().any(|ending| dotted.ends_with(ending))
 }
 
 /// `None` for a field that holds no names.
@@ -122,5 +161,12 @@ fn describe(schema: &Schema, role: Role, name: &str) -> Option<Field> {
         Some(FieldType::Mixed) | None => None,
         Some(FieldType::Number | FieldType::Other) => return None,
     };
-    Some(Field { role, name: name.to_owned(), exact, values: BTreeSet::new(), is_complete: false })
+    Some(Field {
+        role,
+        name: name.to_owned(),
+        exact,
+        values: BTreeSet::new(),
+        is_complete: false,
+        inside: BTreeSet::new(),
+    })
 }

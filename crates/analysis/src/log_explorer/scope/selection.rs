@@ -13,7 +13,8 @@
 use super::LogScope;
 use super::clause::Clause;
 use super::fields::{Field, Role};
-use crate::framework::places::{Division, Expectation, find_own_stage};
+use crate::framework::places::{Division, Expectation, find_own_stage, find_stage};
+use crate::log_explorer::kubernetes::DEPLOY_PHRASES;
 use evidence::query::MAX_QUERY_CHARS;
 use evidence::telemetry::{normalize_service, shorten_instance};
 use ledger::rules::scope::{Contents, Scope};
@@ -61,7 +62,7 @@ impl<'a> Selector<'a> {
         selected.gap = match selected.to_dsl(time_field) {
             Err(why) => Some(format!("the scope's log filter cannot be read ({why})")),
             Ok(_) if selected.members.is_nothing() => {
-                Some("no line names one of its namespaces, services or hosts".to_owned())
+                Some("no line names one of its namespaces, services or hosts. Give the scope a log search".to_owned())
             }
             Ok(clause) if clause.to_string().len() + self.count_name_chars() > MAX_CHARS => {
                 Some("it has too many names for one search".to_owned())
@@ -75,12 +76,48 @@ impl<'a> Selector<'a> {
             selected.services.clone_from(&self.contents.services);
             selected.namespaces.clone_from(&self.namespaces);
         }
+        if selected.gap.is_none() {
+            selected.services.extend(self.list_residents());
+            selected.gap = self
+                .find_mixed_stages()
+                .filter(|_| is_by_members && selected.environment.is_everything());
+        }
         selected
+    }
+
+    /// Selects the lines that are inside whichever service writes them.
+    pub fn select_homes(&self) -> Clause {
+        Clause::any([
+            self.select_in_namespaces(Role::Namespace, &|_| Clause::NOTHING),
+            self.match_names(Role::Host, &self.contents.hosts, normalize_host),
+        ])
+    }
+
+    /// The services that log inside the scope. The metrics do not know those that nobody scrapes.
+    fn list_residents(&self) -> BTreeSet<String> {
+        // Every team's announcements would seem to name a tool that logs as `deploy`.
+        let is_tool = |name: &str| DEPLOY_PHRASES.iter().any(|phrase| phrase.starts_with(name));
+        let names = self.list(Role::Service).flat_map(|field| &field.inside);
+        names.map(|name| normalize_service(name)).filter(|name| !is_tool(name)).collect()
+    }
+
+    /// Where each stage has its own Prometheus, an alert may name none although they share the index.
+    fn find_mixed_stages(&self) -> Option<String> {
+        if find_own_stage(self.scope).is_some() {
+            return None;
+        }
+        self.list(Role::Place).find_map(|field| {
+            let values = if field.inside.is_empty() { &field.values } else { &field.inside };
+            let stages = BTreeSet::from_iter(values.iter().filter_map(|value| find_stage(value)));
+            (stages.len() > 1).then(|| {
+                format!("it names no environment, and the field {} has several", field.name)
+            })
+        })
     }
 
     /// The search for deploys adds the names of the services to the selection.
     fn count_name_chars(&self) -> usize {
-        json!(self.contents.services).to_string().len()
+        json!(&self.contents.services | &self.list_residents()).to_string().len()
     }
 
     fn select_environment(&self) -> Clause {

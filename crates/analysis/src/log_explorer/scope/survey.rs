@@ -2,9 +2,9 @@
 //!
 //! The response supports no claim, and is not stored.
 
-use super::LogScope;
 use super::fields::{Field, Role, list_fields};
 use super::selection::Selector;
+use super::{LogScope, digest};
 use crate::framework::places::Expectation;
 use crate::log_explorer::filter::exists;
 use crate::log_explorer::schema::Schema;
@@ -17,11 +17,14 @@ use ledger::rules::scope::Scope;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
-use std::hash::{DefaultHasher, Hash, Hasher};
 
 /// All fields together stay below the 65,536 buckets that a source allows by default. A rarer value is
 /// selected only under the name that the metrics have for it.
 const MAX_VALUES: usize = 1_000;
+/// The names of this many services that log inside the scope still fit into the search for deploys.
+const MAX_RESIDENTS: usize = 30;
+/// A service may log as much in staging and in another cluster as it does inside the scope.
+const MAX_COPIES: u64 = 3;
 
 /// Translates an incident's scope for the index of a search.
 pub struct ScopeSurvey<'a> {
@@ -52,6 +55,13 @@ struct Usage {
     doc_count: u64,
     listed: Option<Listed>,
     guessed: Option<Guessed>,
+    inside: Option<Inside>,
+}
+
+/// The lines from the scope's whole namespaces and its hosts.
+#[derive(Deserialize)]
+struct Inside {
+    listed: Listed,
 }
 
 #[derive(Deserialize)]
@@ -81,11 +91,13 @@ impl<'a> ScopeSurvey<'a> {
     /// The latest translation of this scope for the same index. With it, the link of a lead finds
     /// exactly the lines that the scan counted.
     pub fn recall(&self, state: &State, source: &str) -> Option<LogScope> {
-        let digest = self.digest();
         let runs = state.primary_evidence().rev().filter_map(|record| record.run());
-        let mut scopes =
-            runs.filter(|run| run.source == source).filter_map(|run| LogScope::find(&run.query));
-        scopes.find(|scope| scope.digest == digest).filter(|scope| scope.gap.is_none())
+        let index = Some(self.search.index.as_str());
+        let runs = runs.filter(|run| run.source == source && run.query.ask.index() == index);
+        let latest = runs
+            .filter_map(|run| LogScope::find(&run.query))
+            .find(|used| used.stands_for(self.scope));
+        latest.filter(|used| used.is_surveyed && used.gap.is_none())
     }
 
     /// Forms of the request. Send the first that the source's policy permits. Empty if none is needed.
@@ -112,13 +124,14 @@ impl<'a> ScopeSurvey<'a> {
         if let Some(response) = response {
             self.read(response);
         }
+        self.fields.retain(|field| field.is_confirmed(self.scope));
         let selector = Selector::new(self.scope, &self.fields);
         let mut selected = selector.select(&self.search.time_field);
-        if is_surveyed {
-            selected.digest = self.digest();
-        } else if !self.has_mapping {
+        selected.digest = digest(self.scope);
+        selected.is_surveyed = is_surveyed;
+        if !self.has_mapping {
             selected.gap = Some("the source did not list its fields".to_owned());
-        } else if self.fields.iter().any(|field| field.role == Role::Place) {
+        } else if !is_surveyed && self.fields.iter().any(|field| field.role == Role::Place) {
             selected.gap = Some("the source did not list its environments".to_owned());
         }
         selected
@@ -129,7 +142,17 @@ impl<'a> ScopeSurvey<'a> {
             // These have too many values to list.
             _ if matches!(field.role, Role::Pod | Role::ObjectName) => json!({}),
             (Some(exact), _) => {
-                json!({ "listed": { "terms": { "field": exact, "size": MAX_VALUES } } })
+                let list = |size: usize| json!({ "terms": { "field": exact, "size": size } });
+                match self
+                    .select_homes()
+                    .filter(|_| matches!(field.role, Role::Service | Role::Place))
+                {
+                    Some(homes) => json!({
+                        "listed": list(MAX_VALUES),
+                        "inside": { "filter": homes, "aggs": { "listed": list(MAX_RESIDENTS) } },
+                    }),
+                    None => json!({ "listed": list(MAX_VALUES) }),
+                }
             }
             (None, Some(expected)) => {
                 let name = field.name.as_str();
@@ -143,13 +166,21 @@ impl<'a> ScopeSurvey<'a> {
         json!({ "filter": exists(&field.name), "aggs": values })
     }
 
+    fn select_homes(&self) -> Option<Value> {
+        let homes = Selector::new(self.scope, &self.fields).select_homes();
+        homes.to_dsl(&self.search.time_field).ok().filter(|_| !homes.is_nothing())
+    }
+
     /// Also drops the fields that no line has, of which a predefined mapping lists many.
     fn read(&mut self, Response { timed_out, shards, mut aggregations }: Response) {
         let is_whole = !timed_out && shards.failed == 0;
         for (number, mut field) in std::mem::take(&mut self.fields).into_iter().enumerate() {
             match aggregations.remove(&number.to_string()) {
                 Some(Usage { doc_count: 0, .. }) if is_whole => continue,
-                Some(Usage { doc_count, listed: Some(listed), .. }) => {
+                Some(Usage { doc_count, listed: Some(listed), inside, .. }) => {
+                    let mut inside = inside.map_or_else(Vec::new, |inside| inside.listed.buckets);
+                    inside.retain(|own| field.role == Role::Place || is_typical(own, &listed));
+                    field.inside = inside.into_iter().map(|bucket| bucket.key).collect();
                     let counted: u64 = listed.buckets.iter().map(|bucket| bucket.doc_count).sum();
                     field.is_complete = is_whole && listed.sum_other_doc_count == 0;
                     // One of the indices has the field only as text.
@@ -167,11 +198,10 @@ impl<'a> ScopeSurvey<'a> {
             self.fields.push(field);
         }
     }
+}
 
-    /// Another build may hash differently, which only costs a survey.
-    fn digest(&self) -> String {
-        let mut hasher = DefaultHasher::new();
-        json!([self.scope, self.search.index]).to_string().hash(&mut hasher);
-        format!("{:x}", hasher.finish())
-    }
+/// Whether a service belongs to the scope, unlike a name that every team uses, such as `worker`.
+fn is_typical(inside: &Bucket, all: &Listed) -> bool {
+    let total = all.buckets.iter().find(|bucket| bucket.key == inside.key);
+    total.is_none_or(|total| total.doc_count / MAX_COPIES <= inside.doc_count)
 }

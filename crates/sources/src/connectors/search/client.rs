@@ -20,6 +20,9 @@ use std::sync::OnceLock;
 /// A pattern that matches nothing, because restricted credentials may not search all indices.
 const PROBE_WITHOUT_INDEX: &str = "/inquest-health-check-*/_search";
 
+/// What a shard reports if it has an aggregated field as text.
+const TEXT_FIELD_ERROR: &str = "fielddata=true";
+
 #[derive(Debug)]
 pub(super) struct SearchClient {
     /// Whether to send searches to `_msearch`.
@@ -53,6 +56,10 @@ impl Client for SearchClient {
         let has_histogram = elasticsearch::histogram::remove_from_request(&mut body);
         if has_histogram && reports_error(&response.body, &AGGREGATION_ERRORS) {
             return self.post(source, &path, body).await;
+        }
+        let may_be_partial = response.status == Some(200) && body.get("aggs").is_some();
+        if may_be_partial && !self.msearch && reports_error(&response.body, &[TEXT_FIELD_ERROR]) {
+            return search_matching_shards(source, &path, body).await.unwrap_or(response);
         }
         response
     }
@@ -144,6 +151,16 @@ impl Client for SearchClient {
         let path = field_caps_path(if index.is_empty() { "_all" } else { index })?;
         Ok(Box::pin(field_list::fetch(source, path, window)))
     }
+}
+
+/// Repeats a search without the shards that have no document in its window. An old index with another
+/// mapping then no longer makes the result seem partial.
+async fn search_matching_shards(source: &Source, path: &str, body: Value) -> Option<Response> {
+    let path = source.append_params(path);
+    let separator = if path.contains('?') { '&' } else { '?' };
+    let path = format!("{path}{separator}pre_filter_shard_size=1");
+    Some(source.send(&Request::PostJson { path, body }).await)
+        .filter(|response| response.status == Some(200))
 }
 
 impl SearchClient {
