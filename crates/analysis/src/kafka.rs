@@ -8,6 +8,7 @@ pub(crate) mod clusters;
 pub mod consumer_groups;
 pub mod leadership;
 pub mod request_path;
+pub(crate) mod scope;
 #[cfg(test)]
 mod test_store;
 

@@ -83,3 +83,9 @@ async fn add_specialist_answers(
     let lines = Box::pin(kafka::answers::list_lines(context, scanned)).await;
     kafka::answers::add_lines(view, &lines, patterns, scanned);
 }
+
+/// Lets those analyses note in a scope where their system runs.
+fn add_specialist_contents(surveyor: &mut changes::Surveyor<'_>) {
+    let cluster = kafka::scope::find_cluster(surveyor);
+    surveyor.scope.contents.get_or_insert_default().kafka = cluster;
+}

@@ -19,10 +19,11 @@ mod contents;
 mod elsewhere;
 mod environment;
 mod ingress;
-mod kafka;
+mod reporters;
 
 pub use alerts::{AlertLocation, ServiceKey};
 pub use elsewhere::Neighbour;
+pub(crate) use reporters::{Marker, Reporter};
 
 use super::fetch::client::{Client, Range, Transport};
 use super::fetch::labels::Labels;
@@ -84,7 +85,7 @@ impl ScopeSearch {
             surveyor.place_chosen_services();
         }
         surveyor.measure_contents();
-        surveyor.find_kafka_cluster();
+        crate::add_specialist_contents(&mut surveyor);
         Ok(surveyor.scope)
     }
 
@@ -98,11 +99,11 @@ impl ScopeSearch {
 }
 
 /// One search in progress.
-struct Surveyor<'a> {
-    search: &'a ScopeSearch,
+pub(crate) struct Surveyor<'a> {
+    pub search: &'a ScopeSearch,
     client: Client<'a>,
     census: Census,
-    scope: Scope,
+    pub scope: Scope,
     is_incomplete: bool,
 }
 

@@ -34,7 +34,7 @@ impl<'a> From<(&'a str, &'a str)> for Label<'a> {
 
 /// Reads `name=value` pairs that are separated by spaces.
 #[cfg(test)]
-pub(in crate::changes) fn parse_labels(text: &str) -> Labels {
+pub(crate) fn parse_labels(text: &str) -> Labels {
     let pairs = text.split(' ').filter_map(|pair| pair.split_once('='));
     pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
 }

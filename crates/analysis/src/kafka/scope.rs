@@ -8,14 +8,11 @@
 //! `job!~"logs|logs-exporter"` keeps `mail-exporter` too. If nothing says which cluster is meant, all
 //! of them stay, and the analyses ask for a filter.
 
-use super::{Surveyor, choose_edges};
-use crate::changes::fetch::labels::Labels;
-use crate::changes::fetch::promql::{is_identifier, join_matchers, select, tag};
-use crate::changes::fetch::series::Series;
-use evidence::telemetry::spellings::{GroupExporter, list_spellings};
+use crate::changes::{Marker, Reporter, Surveyor};
+use evidence::telemetry::spellings::GroupExporter;
 use evidence::telemetry::{LabelRole, can_name_place, is_place_label};
-use ledger::rules::scope::{Extent, KafkaCluster, Member, Scope, match_values};
-use std::collections::BTreeSet;
+use ledger::rules::scope::{Extent, KafkaCluster, Scope};
+use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Kind {
@@ -25,85 +22,34 @@ enum Kind {
     Exporter,
 }
 
-impl Kind {
-    const ALL: [Self; 3] = [Self::Broker, Self::ActiveController, Self::Exporter];
+type Process = Reporter<Kind>;
 
-    /// A measurement with few series that only this kind of process has.
-    fn marker(self) -> &'static str {
-        match self {
-            Self::Broker => "kafka.server:type=ReplicaManager,name=LeaderCount",
-            Self::ActiveController => {
-                "kafka.controller:type=KafkaController,name=ActiveControllerCount"
-            }
-            Self::Exporter => GroupExporter::STANDARD.members,
-        }
+const MARKERS: [Marker<Kind>; 3] = [
+    Marker { kind: Kind::Broker, measurement: "kafka.server:type=ReplicaManager,name=LeaderCount", must_be_positive: false },
+    Marker { kind: Kind::ActiveController, measurement: "kafka.controller:type=KafkaController,name=ActiveControllerCount", must_be_positive: true },
+    Marker { kind: Kind::Exporter, measurement: GroupExporter::STANDARD.members, must_be_positive: false },
+];
+
+/// `None` if the environment shows no Kafka under a known naming scheme.
+pub(crate) fn find_cluster(surveyor: &mut Surveyor<'_>) -> Option<KafkaCluster> {
+    // A team's label filter may name its cluster, or select only the clients.
+    let mut cluster = KafkaCluster::default();
+    cluster.label_filter.clone_from(&surveyor.scope.label_filter);
+    let mut processes = surveyor.list_reporters(&MARKERS, &cluster.label_filter);
+    let has_brokers = processes.iter().any(|process| process.kind == Kind::Broker);
+    if !has_brokers && !cluster.label_filter.is_empty() {
+        cluster.label_filter.clear();
+        processes = surveyor.list_reporters(&MARKERS, "");
     }
-
-    fn write_query(self, kept_labels: &str, matchers: &str) -> String {
-        let selectors = (list_spellings(self.marker()).into_iter())
-            .map(|spelling| select(&spelling.metric, &join_matchers(&spelling.matcher, matchers)));
-        let any = Vec::from_iter(selectors).join(" or ");
-        let condition = if self == Self::ActiveController { " > 0" } else { "" };
-        tag(&format!("count by ({kept_labels}) (({any}){condition})"), self.marker())
-    }
-}
-
-struct Process {
-    kind: Kind,
-    labels: Labels,
-    part: Member,
-}
-
-impl Process {
-    /// The value is empty if the process lacks the label.
-    fn read(&self, label: &str) -> &str {
-        self.labels.get(label).map_or("", String::as_str)
-    }
-}
-
-impl Surveyor<'_> {
-    pub(super) fn find_kafka_cluster(&mut self) {
-        // A team's label filter may name its cluster, or select only the clients.
-        let mut label_filter = self.scope.label_filter.clone();
-        let mut processes = self.list_kafka_processes(&label_filter);
-        if !label_filter.is_empty() && processes.iter().all(|process| process.kind != Kind::Broker)
-        {
-            label_filter.clear();
-            processes = self.list_kafka_processes("");
-        }
-        let mut cluster = KafkaCluster::default();
-        cluster.label_filter = label_filter;
-        let choice = Choice { scope: &self.scope, alert: &self.search.labels, processes, cluster };
-        let found =
-            (!choice.processes.is_empty()).then(|| choice.narrow(&self.census.other_stages));
-        self.scope.contents.get_or_insert_default().kafka = found;
-    }
-
-    /// Reads a time before the fault, which may have ended brokers and controllers.
-    fn list_kafka_processes(&mut self, label_filter: &str) -> Vec<Process> {
-        let scope = &self.scope;
-        let mut kept =
-            BTreeSet::from([scope.namespace_label(), scope.service_label(), "job", "instance"]);
-        kept.extend(self.search.labels.keys().map(String::as_str));
-        kept.extend(scope.places.iter().map(|place| place.label.as_str()));
-        kept.retain(|label| is_identifier(label) && !label.starts_with("__"));
-        let kept = Vec::from_iter(kept).join(", ");
-        let places =
-            scope.places.iter().map(|place| match_values(&place.label, [&*place.value, ""]));
-        let matchers = join_matchers(&Vec::from_iter(places).join(","), label_filter);
-        let text = Kind::ALL.map(|kind| kind.write_query(&kept, &matchers)).join(" or ");
-        let all = self.client.query_instant("", &text, choose_edges(self.search.windows).start);
-        let to_process = |Series { name, labels, .. }| {
-            let kind = Kind::ALL.into_iter().find(|kind| kind.marker() == name)?;
-            Some(Process { kind, part: self.census.locate(&labels), labels })
-        };
-        all.into_iter().flatten().filter_map(to_process).collect()
-    }
+    let scope = &surveyor.scope;
+    let other_stages = &scope.contents.as_ref()?.other_stages;
+    let choice = Choice { scope, alert: &surveyor.search.labels, processes, cluster };
+    (!choice.processes.is_empty()).then(|| choice.narrow(other_stages))
 }
 
 struct Choice<'a> {
     scope: &'a Scope,
-    alert: &'a Labels,
+    alert: &'a BTreeMap<String, String>,
     /// The processes that the cluster's filter selects so far.
     processes: Vec<Process>,
     cluster: KafkaCluster,
@@ -170,8 +116,8 @@ impl Choice<'_> {
         if !self.has_value(label, value) || self.cluster.selected.contains_key(label) {
             return;
         }
-        let has_unlabelled_neighbour = Kind::ALL.into_iter().any(|kind| {
-            let values = self.list_values(kind, label);
+        let has_unlabelled_neighbour = MARKERS.iter().any(|marker| {
+            let values = self.list_values(marker.kind, label);
             values.contains(value) && values.contains("")
         });
         let mut values = BTreeSet::from([value.to_owned()]);
@@ -241,7 +187,8 @@ fn find_namesake<'a>(name: &str, clusters: &'a BTreeSet<String>) -> Option<&'a S
 mod tests {
     use super::Kind::{ActiveController, Broker, Exporter};
     use super::*;
-    use crate::changes::fetch::labels::parse_labels;
+    use crate::changes::parse_labels;
+    use ledger::rules::scope::Member;
 
     fn build_cluster(labels: &str) -> Vec<(Kind, &str)> {
         vec![(Broker, labels), (Broker, labels), (ActiveController, labels)]
