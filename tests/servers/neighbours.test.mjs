@@ -112,13 +112,25 @@ test("a Prometheus that others share", async (context) => {
     assert.equal(Number(list.match(/<summary>(\d+)/)[1]), scoped.outside_scope - 1);
   });
 
+  const storeAlert = (labels, start) => store.scrape(`ALERTS{alertstate="firing",${labels}}`, GRID, (at) => (at >= start && at < start + 90 ? 1 : null));
+  for (const team of ["mail", "maps"]) await storeAlert(`alertname="Backlog",env="company",namespace="${team}",job="${team}-worker"`, GRID.start + 450);
+  for (const place of ['env="a",namespace="shop"', 'env="a",namespace="shop-staging"', 'env="b",namespace="shop"']) await storeAlert(`alertname="Twin",service="cart",${place}`, ONSET);
+  await storeAlert('alertname="Twin",service="till",env="staging"', ONSET);
+  for (const position of TEAMS.keys()) await storeAlert(`alertname="Lag",job="exporter",consumergroup="group-${position}"`, GRID.start + 420 * position);
+  const listCounts = async (filter) => [...(await filterPastAlerts(ada, filter)).rows.matchAll(/(\d+)×/g)].map(([, count]) => Number(count));
+
+  await context.test("a past alert of staging neither joins production's nor reads like it", async () => {
+    const { buttons } = await filterPastAlerts(ada, "twin");
+    const places = buttons.map(({ label }) => label.match(/(env|namespace) [\w-]+/)?.[0]);
+    assert.deepEqual(places.sort(), ["env a", "env b", "env staging", "namespace shop-staging"]);
+  });
+
+  await context.test("the past alerts of a shared exporter are counted for each subject", async () => {
+    assert.deepEqual(await listCounts("alertname=Lag"), Array(TEAMS.length).fill(1));
+  });
+
   await context.test("past alerts are counted for each service, grouped within a team, and filtered", async () => {
-    for (const team of ["mail", "maps"]) {
-      const selector = `ALERTS{alertstate="firing",alertname="Backlog",env="company",namespace="${team}",job="${team}-worker"}`;
-      await store.scrape(selector, GRID, (at) => (at >= GRID.start + 450 && at < GRID.start + 540 ? 1 : null));
-    }
-    const listCounts = async (filter) => [...(await filterPastAlerts(ada, filter)).rows.matchAll(/(\d+)×/g)].map(([, count]) => Number(count));
-    assert.deepEqual(await listCounts(""), Array(TEAMS.length + 1).fill(1));
+    assert.deepEqual(await listCounts("env=company"), Array(TEAMS.length + 1).fill(1));
     for (const [filter, rows] of [["slow MAIL", 1], ["backlog", 2], ['namespace="maps"', 2], ["namespace=map", 0]]) {
       assert.equal((await listCounts(filter)).length, rows, filter);
     }

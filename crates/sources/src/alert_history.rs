@@ -38,7 +38,7 @@ pub struct AlertHistory {
     /// The time that has been read so far.
     pub covered: Window,
     pub alerts: BTreeMap<AlertLabels, AlertTrack>,
-    /// How many targets the source has by place, namespace and job. `None` until it has said so.
+    /// How many targets the source has by place, namespace and service. `None` until it has said so.
     pub targets: Option<BTreeMap<AlertLabels, usize>>,
     pub is_reading: bool,
     /// Whether the reading ran out of time or memory, and so will not reach further back.

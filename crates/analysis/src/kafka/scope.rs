@@ -25,9 +25,21 @@ enum Kind {
 type Process = Reporter<Kind>;
 
 const MARKERS: [Marker<Kind>; 3] = [
-    Marker { kind: Kind::Broker, measurement: "kafka.server:type=ReplicaManager,name=LeaderCount", must_be_positive: false },
-    Marker { kind: Kind::ActiveController, measurement: "kafka.controller:type=KafkaController,name=ActiveControllerCount", must_be_positive: true },
-    Marker { kind: Kind::Exporter, measurement: GroupExporter::STANDARD.members, must_be_positive: false },
+    Marker {
+        kind: Kind::Broker,
+        measurement: "kafka.server:type=ReplicaManager,name=LeaderCount",
+        must_be_positive: false,
+    },
+    Marker {
+        kind: Kind::ActiveController,
+        measurement: "kafka.controller:type=KafkaController,name=ActiveControllerCount",
+        must_be_positive: true,
+    },
+    Marker {
+        kind: Kind::Exporter,
+        measurement: GroupExporter::STANDARD.members,
+        must_be_positive: false,
+    },
 ];
 
 /// `None` if the environment shows no Kafka under a known naming scheme.

@@ -7,6 +7,7 @@ mod episodes;
 mod filter;
 mod opening;
 mod rows;
+mod subjects;
 
 use crate::{Engine, failed};
 use api::alerts::{AlertSource, PastAlerts};

@@ -33,12 +33,12 @@ impl<'a> Session<'a> {
         self.send(Query { ask: QuerySpec::promql_instant(text), window }).await
     }
 
-    /// Counts the targets by place, namespace and job. One that pushes its metrics has no `up`.
+    /// Counts the targets by place, namespace and service. One that pushes its metrics has no `up`.
     pub async fn count_targets(
         &mut self,
         at: Micros,
     ) -> Result<BTreeMap<AlertLabels, usize>, Reason> {
-        let mut kept = BTreeSet::from(["job"]);
+        let mut kept = BTreeSet::from_iter(LabelRole::Service.names().iter().copied());
         kept.extend(LabelRole::AlertPlace.names().iter().chain(LabelRole::Namespace.names()));
         kept.extend(self.source.options.roles.places.iter().map(String::as_str));
         let kept = Vec::from_iter(kept).join(", ");

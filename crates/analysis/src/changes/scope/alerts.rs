@@ -6,9 +6,10 @@
 use super::census::{SUBJECT_LABELS, list_namespace_hints};
 use super::{MAX_SERVICES_OF_TEAM, MAX_TARGETS_READ_WHOLE};
 use crate::changes::fetch::labels::{Labels, find_first};
+use crate::framework::places::find_stage;
 use evidence::telemetry::{
-    LabelRole, Roles, is_place_label, normalize_service, shorten_instance, suggests_place,
-    workload_of_pod,
+    LabelRole, PRODUCTION, Roles, is_place_label, normalize_service, shorten_instance,
+    suggests_place, workload_of_pod,
 };
 use ledger::rules::scope::{Extent, Member, Scope};
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,6 +26,8 @@ pub struct AlertLocation<'a> {
     service: Option<&'a str>,
     /// Its services in normalized form, and its machine if it has no namespace.
     names: BTreeSet<String>,
+    /// The stage that its namespace is named after, unless that is production.
+    stage: Option<&'static str>,
     reach: Reach<'a>,
 }
 
@@ -68,10 +71,11 @@ impl<'a> AlertLocation<'a> {
         let names = names.into_iter().map(normalize_service).collect();
         let is_place = |label: &str| is_place_label(label) || roles.names_place(label);
         let places = list_pairs(labels).filter(|(label, _)| is_place(label)).collect();
-        Self { labels, places, namespace, service, names, reach: Reach::Environment }
+        let stage = namespace.and_then(parse_other_stage);
+        Self { labels, places, namespace, service, names, stage, reach: Reach::Environment }
     }
 
-    /// Locates alerts on a source of any size. `targets` counts its targets by place, namespace and job.
+    /// Locates alerts on a source of any size. `targets` counts its targets by place, namespace and service.
     pub fn read_all(
         alerts: impl IntoIterator<Item = &'a Labels>,
         roles: &Roles,
@@ -86,10 +90,19 @@ impl<'a> AlertLocation<'a> {
                 let likely =
                     list_pairs(labels).filter(|(label, value)| suggests_place(label, value));
                 alert.places.extend(likely);
+                alert.look_behind_reporter();
             }
             alert
         };
         alerts.into_iter().map(locate).collect()
+    }
+
+    /// On a large source, one proxy or exporter reports on the services of many teams.
+    fn look_behind_reporter(&mut self) {
+        let naming = SUBJECT_LABELS.into_iter().filter(|label| !label.ends_with("_pod"));
+        if let Some((_, subject)) = find_first(self.labels, naming) {
+            self.service = Some(subject);
+        }
     }
 
     fn measure_reach(&self, targets: &BTreeMap<Labels, usize>) -> Reach<'a> {
@@ -122,6 +135,17 @@ impl<'a> AlertLocation<'a> {
         ServiceKey { places: &self.places, namespace: self.namespace, service: self.service }
     }
 
+    /// The labels and values of its places, and then its namespace.
+    pub fn list_places(&self) -> impl Iterator<Item = (&'a str, &'a str)> {
+        let places = self.places.iter().map(|(label, value)| (*label, *value));
+        places.chain(self.namespace.map(|namespace| ("namespace", namespace)))
+    }
+
+    /// The first of [those](Self::list_places) that names another stage than production.
+    pub fn find_other_stage(&self) -> Option<(&'a str, &'a str)> {
+        self.list_places().find(|(_, value)| parse_other_stage(value).is_some())
+    }
+
     /// Whether the alert names no namespace, service or machine.
     pub fn is_unknown(&self) -> bool {
         self.namespace.is_none() && self.names.is_empty()
@@ -146,7 +170,7 @@ impl<'a> AlertLocation<'a> {
             }
             _ => !self.names.is_disjoint(&other.names),
         };
-        shares_part && self.shares_environment(other)
+        shares_part && self.stage == other.stage && self.shares_environment(other)
     }
 
     /// Whether the alert names another place or stage than the scope.
@@ -181,6 +205,10 @@ impl<'a> AlertLocation<'a> {
             || scope.label_filter.is_empty()
                 && required.all(|place| self.labels.contains_key(&place.label))
     }
+}
+
+fn parse_other_stage(name: &str) -> Option<&'static str> {
+    find_stage(name).filter(|stage| *stage != PRODUCTION)
 }
 
 fn list_pairs(labels: &Labels) -> impl Iterator<Item = (&str, &str)> {

@@ -42,7 +42,11 @@ impl<Kind> Reporter<Kind> {
 
 impl Surveyor<'_> {
     /// Reads the whole environment at a time before the fault, which may have ended some processes.
-    pub fn list_reporters<Kind: Copy>(&mut self, markers: &[Marker<Kind>], label_filter: &str) -> Vec<Reporter<Kind>> {
+    pub fn list_reporters<Kind: Copy>(
+        &mut self,
+        markers: &[Marker<Kind>],
+        label_filter: &str,
+    ) -> Vec<Reporter<Kind>> {
         let scope = &self.scope;
         let mut kept =
             BTreeSet::from([scope.namespace_label(), scope.service_label(), "job", "instance"]);

@@ -3,12 +3,13 @@
 use super::episodes::{Episode, Firing, Workload, list_episodes, locate_alerts};
 use super::filter::Filter;
 use super::opening::Choice;
+use super::subjects::{MAX_NAME_CHARS, Subjects};
 use analysis::changes::ServiceKey;
 use api::alerts::{AlertEpisode, AlertPattern, AlertRow, PastAlerts};
 use evidence::display::{format_count, shorten};
-use evidence::telemetry::{LabelRole, Roles, name_subject};
+use evidence::telemetry::{LabelRole, Roles};
 use evidence::time::{Micros, Window};
-use sources::alert_history::{AlertHistory, AlertLabels, name_rule};
+use sources::alert_history::AlertHistory;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,10 +20,8 @@ const MAX_ROWS_PER_RULE: usize = 5;
 const MAX_OCCASIONAL_ROWS: usize = 100;
 const MAX_FOLDED_ROWS: usize = 25;
 const MAX_EPISODES_PER_ROW: usize = 10;
-const MAX_NAME_CHARS: usize = 120;
 /// About one line.
 const MAX_NAMED_OTHERS: usize = 2;
-const MAX_TELLING_LABELS: usize = 2;
 
 /// What the episodes of one row have in common.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -45,38 +44,6 @@ impl<'a> RowKey<'a> {
     }
 }
 
-/// For each rule, the labels in which its alerts differ.
-struct Subjects<'a>(BTreeMap<&'a str, BTreeSet<&'a str>>);
-
-impl<'a> Subjects<'a> {
-    fn new(history: &'a AlertHistory) -> Self {
-        let (mut examples, mut varying) = (BTreeMap::new(), BTreeMap::<_, BTreeSet<_>>::new());
-        for labels in history.alerts.keys() {
-            let example: &AlertLabels = examples.entry(name_rule(labels)).or_insert(labels);
-            let differs = |name: &&String| labels.get(*name) != example.get(*name);
-            let names = labels.keys().filter(differs).map(String::as_str);
-            varying.entry(name_rule(labels)).or_default().extend(names);
-        }
-        Self(varying)
-    }
-
-    /// If the usual subject is the same for all alerts of the rule, it adds what tells them apart.
-    fn name(&self, firing: &Firing<'_>) -> String {
-        let usual = name_subject(&Vec::from_iter(firing.labels.clone()));
-        let varying = self.0.get(firing.rule()).into_iter().flatten();
-        let varying: Vec<_> =
-            varying.filter_map(|name| firing.labels.get_key_value(*name)).collect();
-        let is_telling = |usual: &String| varying.iter().any(|(_, value)| usual.contains(*value));
-        let mut parts = Vec::new();
-        if !usual.as_ref().is_some_and(is_telling) {
-            let telling = varying.iter().take(MAX_TELLING_LABELS);
-            parts.extend(telling.map(|(name, value)| format!("{name} {value}")));
-        }
-        parts.extend(usual);
-        shorten(&parts.join(", "), MAX_NAME_CHARS)
-    }
-}
-
 /// Adds the rows of the episodes in which any alert passes the filter.
 pub(super) fn add_rows(
     list: &mut PastAlerts,
@@ -90,7 +57,7 @@ pub(super) fn add_rows(
     let mut wanted = Vec::from_iter(&all);
     wanted.retain(|episode| episode.list_firings().any(|firing| filter.accepts(firing.labels)));
     list.filtered_out += all.len() - wanted.len();
-    let subjects = Subjects::new(history);
+    let subjects = Subjects::new(history, &locations);
     let times = list_times(&all);
     for (key, episodes) in group_episodes(&wanted) {
         let mut row = AlertRow::default();
