@@ -62,6 +62,8 @@ test("a Prometheus that others share", async (context) => {
       await report("server_ReplicaManager", "LeaderCount", (at) => (hasCrashed(at) ? 45 : 30));
       await report("server_ReplicaManager", "UnderReplicatedPartitions", (at) => (hasCrashed(at) ? 45 : 0));
       await report("controller_KafkaController", "ActiveControllerCount", () => Number(broker === 1));
+      await report("controller_KafkaController", "GlobalPartitionCount", () => (broker === 1 ? 90 : 0));
+      await report("controller_KafkaController", "OfflinePartitionsCount", () => 0);
     }
   }
   const readLeaders = (incident) => until("a reading of the leaders", async () => {
