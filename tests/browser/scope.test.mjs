@@ -1,15 +1,16 @@
 // The lines about the scope, and the dialog that changes it.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { after, test } from "node:test";
 import { startSharedSite } from "../support/scope.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 
-test("one person looks elsewhere while another has the dialog open, and both see both changes", async (t) => {
-  const site = await startSharedSite(t);
+const site = await startSharedSite({ after });
+const browser = await launchBrowser();
+after(() => browser.close());
+
+test("one person looks elsewhere while another has the dialog open, and both see both changes", async () => {
   const slug = await site.fire("Deep");
-  const browser = await launchBrowser();
-  t.after(() => browser.close());
   const ada = await site.open(browser, site.ada, `/i/${slug}/changes`);
   const ben = await site.open(browser, site.ben, `/i/${slug}`);
   const findLines = ({ page }) => page.getByRole("region", { name: "Scope" });
@@ -30,4 +31,21 @@ test("one person looks elsewhere while another has the dialog open, and both see
     await findLines(person).getByText("looked at shop, data, billing and <i>mail").waitFor();
     assert.deepEqual(person.complaints, []);
   }
+});
+
+test("a dialog whose filter a colleague has changed keeps the input, and can then be saved", async () => {
+  const slug = await site.fire("Filtered");
+  await site.waitForEnd(slug, 60_000);
+  const { page } = await site.open(browser, site.ada, `/i/${slug}?dialog=scope`);
+  const dialog = page.getByRole("dialog", { name: "Where Inquest looks" });
+  await dialog.getByRole("checkbox", { name: "billing" }).check();
+  await dialog.getByLabel("Label filter").fill('job!="ada"');
+  await site.ben.send("change-scope", { slug, labels: 'job!="ben"', namespace: "team-1" });
+
+  await dialog.getByRole("button", { name: "Search these" }).click();
+  await dialog.getByRole("button", { name: "Use the current version" }).waitFor();
+  await dialog.getByRole("button", { name: "Search these" }).click();
+  await dialog.waitFor({ state: "hidden" });
+  const { names, label_filter } = await site.loadScope(slug);
+  assert.deepEqual([names, label_filter], [["billing", "data", "shop", "team-1"], 'job!="ada"']);
 });

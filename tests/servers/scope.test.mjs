@@ -127,6 +127,33 @@ test("a remembered scope ends with its redaction, and with the deletion of its i
   assert.equal((await loadScope(await open("Removed"))).origin, "alert");
 });
 
+for (const [part, text, remaining] of [
+  ["member", "billing", ["data", "shop", "team-1"]],
+  ["service inside a member", "invoicing", ["billing", "data", "shop", "team-1"]],
+  ["place", "prod", ["billing", "data", "shop", "team-1"]],
+]) {
+  test(`a redacted ${part} is neither sent nor stored again, and a change of the scope drops it`, async () => {
+    const slug = await open("Hidden");
+    await change(ada, slug, { "members[]": select("billing") });
+    await ada.send("redact", { slug, text, why: "It is a code name." });
+    const form = await (await ada.get(`/rpc/scope-form?slug=${slug}`)).text();
+    const lines = await settle(slug);
+    assert.equal(lines.elsewhere, "");
+    assert.match(lines.sentence, /scope-warning/);
+    assert.equal((await loadBriefed(slug)).matchers, undefined);
+    const scan = () => ada.send("find-changes", { slug, how: "solo", scope: "incident" });
+    await assert.rejects(scan(), /: 422 .*redacted/);
+    await assert.rejects(change(ada, slug, { labels: 'job="[redacted]"' }), /: 422 .*redacted/);
+
+    await change(ada, slug, { namespace: "team-1" });
+    const scope = await loadScope(slug);
+    assert.deepEqual([scope.names, scope.contents.is_outdated], [remaining, false]);
+    assert.match((await loadChanges(slug)).scans[0].matchers, /team-1/);
+    assert.equal(JSON.stringify([form, lines, scope]).includes(text), false);
+    assert.deepEqual(site.source.requests.filter(({ form }) => String(form).includes("redacted")), []);
+  });
+}
+
 test("an incident that was opened by hand asks first, and a scan without the scope is not shown as one with it", async () => {
   const fields = { title: "By hand", severity: "2", onset: toTime(FAULT), description: "", labels: "", "sources[0]": "metrics", streams: "", solo: "on" };
   const slug = await ada.send("open-incident", fields);

@@ -51,7 +51,7 @@ export async function startSharedSite(context, config = "") {
     settle: (slug, viewer = site.ada) =>
       until(`the scope of ${slug}`, async () => {
         const lines = await (await viewer.get(`/rpc/scope-lines?slug=${slug}`)).json();
-        return !lines.is_scanning && !lines.is_counting && lines;
+        return !lines.is_pending && lines;
       }, 60_000),
     /** The recorded scope, with the `names` of its members and its `author`. */
     async loadScope(slug) {

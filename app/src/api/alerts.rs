@@ -7,6 +7,8 @@ use super::codec::Text;
 use super::people::create_incident;
 #[cfg(feature = "ssr")]
 use super::request::{execute, invalid, read_base, request_context, stream_name};
+#[cfg(feature = "ssr")]
+use super::scope::add_scope_lines;
 use crate::markup::fragments::{AlertList, AlertScreen};
 use api::alerts::AlertView;
 use api::error::ApiError;
@@ -208,13 +210,16 @@ pub async fn load_alert_screen(
     if at.is_none()
         && let Some(drawing) = alerts.share_alert_drawing(&session, &slug, draw_shared).await?
     {
-        return Ok(drawing.downcast_ref::<AlertScreen>().cloned());
+        let Some(screen) = drawing.downcast_ref::<AlertScreen>().cloned() else { return Ok(None) };
+        return Ok(Some(add_scope_lines(backend.as_ref(), &session, &slug, None, screen).await));
     }
     let snapshot = backend.load_snapshot(&session, &slug, at).await?;
     let Some(report) = alerts.report_alert(&session, &slug, &snapshot.state).await? else {
         return Ok(crate::markup::overview::history::draw_without_alert(&slug, &snapshot.state));
     };
-    Ok(Some(draw_alert_screen(alerts, &session, &slug, &snapshot.state, at, report).await))
+    let screen = draw_alert_screen(alerts, &session, &slug, &snapshot.state, at, report).await;
+    let earlier = at.map(|_| &*snapshot.state);
+    Ok(Some(add_scope_lines(backend.as_ref(), &session, &slug, earlier, screen).await))
 }
 
 #[cfg(feature = "ssr")]

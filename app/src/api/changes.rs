@@ -141,8 +141,9 @@ pub async fn read_changes(
         Err(_) => None,
     };
     let shared = SharedState::new(&snapshot.state, &snapshot.frame.sources);
-    let scope =
-        super::scope::draw_scope_lines(&slug, &snapshot.state, at).await.unwrap_or_default();
+    let earlier = at.map(|_| &*snapshot.state);
+    let scope = super::scope::draw_scope_lines(backend.as_ref(), &session, &slug, earlier);
+    let scope = scope.await.unwrap_or_default();
     Ok(Page { frame: snapshot.frame, view: ChangesPage { view, services, alert, shared, scope } })
 }
 

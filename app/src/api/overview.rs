@@ -2,7 +2,7 @@
 
 use super::charts::ChartStatus;
 use super::codec::Text;
-use crate::markup::fragments::{AlertScreen, LeadersCard, RelatedScreen, ScopeLines};
+use crate::markup::fragments::{AlertScreen, LeadersCard, RelatedScreen};
 #[cfg(feature = "ssr")]
 use crate::markup::overview::leader_bars::draw_leaders_card;
 use api::alerts::AlertView;
@@ -51,8 +51,6 @@ pub struct OverviewData {
     pub(crate) related: RelatedScreen,
     #[serde(default)]
     pub(crate) leaders: LeadersCard,
-    #[serde(default)]
-    pub(crate) scope: ScopeLines,
 }
 
 /// `notes` limits the entries of the running note.
@@ -75,19 +73,16 @@ pub async fn load_overview_page(
     {
         alert = Some(report.view.clone());
         let screen = super::alerts::draw_alert_screen(alerts, &session, &slug, state, at, report);
-        Some(screen.await)
+        let earlier = at.map(|_| &**state);
+        Some(
+            super::scope::add_scope_lines(backend.as_ref(), &session, &slug, earlier, screen.await)
+                .await,
+        )
     } else {
         crate::markup::overview::history::draw_without_alert(&slug, state)
     };
     let related = super::related::draw_related(backend.as_ref(), &session, &slug, at).await;
-    // Without an alert, the overview has no leads, and names only a scope that leaves something out.
-    let scope = if alert.is_some() || !state.scope().is_everything() {
-        super::scope::draw_scope_lines(&slug, state, at).await.unwrap_or_default()
-    } else {
-        ScopeLines::default()
-    };
     let view = OverviewData {
-        scope,
         leaders: draw_leaders_card(backend.as_ref(), &session, &slug, state, at).await,
         related: related.unwrap_or_default(),
         alert,

@@ -13,8 +13,11 @@ use server_fn::codec::GetUrl;
 #[cfg(feature = "ssr")]
 use {
     super::request::{invalid, request_context},
+    crate::markup::fragments::AlertScreen,
     crate::markup::scope::{draw_lines, fill_form},
+    api::backend::Session,
     api::scope::{Elsewhere, NextScan},
+    api::services::Services,
     ledger::model::state::State,
     ledger::rules::scope::{FilterEdit, Member, ScopeChange, ScopeEdit},
 };
@@ -25,7 +28,8 @@ pub async fn load_scope_lines(
     #[server(default)] at: Option<Micros>,
 ) -> Result<ScopeLines, ApiError> {
     let state = super::load_snapshot(&slug, at).await?.state;
-    draw_scope_lines(&slug, &state, at).await
+    let (backend, session) = request_context().await?;
+    draw_scope_lines(backend.as_ref(), &session, &slug, at.map(|_| &*state)).await
 }
 
 #[server(prefix = "/rpc", endpoint = "scope-form", input = GetUrl, output = Text)]
@@ -45,6 +49,8 @@ pub async fn change_scope(
     #[server(default)] seen_change: u64,
     #[server(default)] members: Vec<String>,
     #[server(default)] seen_members: Vec<String>,
+    #[server(default)] namespace: String,
+    #[server(default)] service: String,
     #[server(default)] labels: String,
     #[server(default)] seen_labels: String,
     #[server(default)] logs: String,
@@ -56,6 +62,7 @@ pub async fn change_scope(
             let mut edit = ScopeEdit::default();
             edit.seen_change = seen_change;
             edit.added = parse_difference(&members, &seen_members)?;
+            edit.added.extend(parse_typed(&namespace, &service));
             edit.removed = parse_difference(&seen_members, &members)?;
             edit.label_filter = FilterEdit { seen: seen_labels, wanted: labels };
             edit.log_filter = FilterEdit { seen: seen_logs, wanted: logs };
@@ -90,6 +97,14 @@ async fn confirm(slug: &Slug, hint: Option<String>) -> Result<CommandResult, Api
     Ok(CommandResult { seq, hint, ..CommandResult::default() })
 }
 
+/// The member that a person has named, because the source could not list it.
+#[cfg(feature = "ssr")]
+fn parse_typed(namespace: &str, service: &str) -> Option<Member> {
+    let [namespace, service] =
+        [namespace, service].map(|name| Some(name.trim()).filter(|name| !name.is_empty()));
+    namespace.or(service).map(|_| Member::new(namespace, service))
+}
+
 /// The members in `values` that are not in `others`.
 #[cfg(feature = "ssr")]
 fn parse_difference(values: &[String], others: &[String]) -> Result<Vec<Member>, ApiError> {
@@ -102,21 +117,33 @@ fn parse_difference(values: &[String], others: &[String]) -> Result<Vec<Member>,
     values.iter().filter(|value| !others.contains(value)).map(parse).collect()
 }
 
+/// The lines depend on the viewer's access, so they are no part of the alert's shared drawing.
+#[cfg(feature = "ssr")]
+pub(super) async fn add_scope_lines(
+    backend: &dyn Services,
+    session: &Session,
+    slug: &Slug,
+    earlier: Option<&State>,
+    screen: AlertScreen,
+) -> AlertScreen {
+    let scope = draw_scope_lines(backend, session, slug, earlier).await.unwrap_or_default();
+    AlertScreen { scope, ..screen }
+}
+
 /// A page of an earlier time gets the scope of that time, without controls or counts.
 #[cfg(feature = "ssr")]
 pub(super) async fn draw_scope_lines(
+    backend: &dyn Services,
+    session: &Session,
     slug: &Slug,
-    state: &State,
-    at: Option<Micros>,
+    earlier: Option<&State>,
 ) -> Result<ScopeLines, ApiError> {
-    let (backend, session) = request_context().await?;
     let scopes = backend.scopes()?;
-    let Some(mut report) = scopes.report_scope(&session, slug, state).await? else {
+    let Some(report) = scopes.report_scope(session, slug, earlier).await? else {
         return Ok(ScopeLines::default());
     };
-    report.may_change &= at.is_none();
     let elsewhere = if report.may_change {
-        scopes.count_elsewhere(&session, slug).await?
+        scopes.count_elsewhere(session, slug).await?
     } else {
         Elsewhere::Omitted
     };

@@ -13,6 +13,7 @@ mod order;
 pub(crate) mod page;
 pub(crate) mod review;
 mod scene;
+mod scope;
 mod service_details;
 mod service_row;
 mod services;

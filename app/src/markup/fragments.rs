@@ -55,6 +55,8 @@ pub struct AlertScreen {
     /// The label of the button that scans the first episode or the start of a climb. May be empty.
     #[serde(default)]
     pub(crate) origin_scan: String,
+    #[serde(default)]
+    pub(crate) scope: ScopeLines,
 }
 
 /// Something that Inquest has noticed, and that is recorded only if a person chooses.
@@ -103,9 +105,8 @@ pub struct ScopeLines {
     pub(crate) sentence: String,
     pub(crate) controls: String,
     pub(crate) elsewhere: String,
-    /// Whether `elsewhere` is still being read.
-    pub(crate) is_counting: bool,
-    pub(crate) is_scanning: bool,
+    /// Whether a scan or the count of `elsewhere` is running, so that the texts will soon change.
+    pub(crate) is_pending: bool,
 }
 
 /// What the dialog for the scope begins with. All texts are plain.

@@ -6,6 +6,7 @@ use api::scope::{Candidate, Elsewhere, ScopeChoices, ScopeReport};
 use evidence::display::format_count;
 use evidence::time::Window;
 use ledger::id::Slug;
+use ledger::model::record::has_redaction_mark;
 use ledger::rules::scope::{Extent, Link, Member, Origin, Scope};
 use ledger::text::escape_html;
 use serde_json::json;
@@ -28,8 +29,7 @@ pub(crate) fn draw_lines(slug: &Slug, report: &ScopeReport, elsewhere: &Elsewher
         sentence: draw_sentence(report),
         controls: if report.may_change { draw_controls(slug, report) } else { String::new() },
         elsewhere: counts.unwrap_or_default(),
-        is_counting: matches!(elsewhere, Elsewhere::Pending),
-        is_scanning: coverage.is_scanning,
+        is_pending: coverage.is_scanning || matches!(elsewhere, Elsewhere::Pending),
     }
 }
 
@@ -37,7 +37,7 @@ fn emphasize(name: &str) -> String {
     format!("<b>{}</b>", escape_html(name))
 }
 
-fn draw_sentence(ScopeReport { scope, coverage, .. }: &ScopeReport) -> String {
+fn draw_sentence(ScopeReport { scope, coverage, is_redacted, .. }: &ScopeReport) -> String {
     if scope.extent == Extent::Undecided {
         return "<b>Where should Inquest look?</b> The source is large, and no label of this incident names a part of it.".to_owned();
     }
@@ -57,7 +57,9 @@ fn draw_sentence(ScopeReport { scope, coverage, .. }: &ScopeReport) -> String {
     };
     let mut warn =
         |warning: &str| text += &format!(" <span class=\"scope-warning\">{warning}</span>");
-    if !coverage.differing_sources.is_empty() {
+    if *is_redacted {
+        warn("A name within this scope was redacted, so change it before the next scan.");
+    } else if !coverage.differing_sources.is_empty() {
         let sources =
             Vec::from_iter(coverage.differing_sources.iter().map(|name| escape_html(name)));
         warn(&format!("The last scan of {} had another scope.", sources.join(" and ")));
@@ -196,6 +198,7 @@ pub(crate) fn fill_form(choices: ScopeChoices) -> ScopeForm {
         is_member,
     };
     let members = (scope.members.iter())
+        .filter(|member| !has_redaction_mark(&member.to_string()))
         .map(|member| offer(member, member.link.iter().map(Link::describe).collect(), true));
     let others = candidates.iter().map(|other| offer(&other.member, write_remark(other), false));
     ScopeForm {

@@ -13,13 +13,13 @@ use {
 #[cfg(feature = "backend")]
 #[async_trait::async_trait]
 pub trait Scopes: Send + Sync {
-    /// Describes the scope in `state`, and never waits for a source. `None` if the incident has no live
-    /// source to scan.
+    /// Describes the scope as it is now or in an `earlier` state, and never waits for a source. `None` if
+    /// the incident has no live source to scan.
     async fn report_scope(
         &self,
         session: &Session,
         slug: &Slug,
-        state: &State,
+        earlier: Option<&State>,
     ) -> Result<Option<ScopeReport>, ApiError>;
     /// Counts what has happened outside the scope, with the caller's own access. It never waits for a
     /// source, so ask again after [`Elsewhere::Pending`].
@@ -46,6 +46,8 @@ pub trait Scopes: Send + Sync {
 pub struct ScopeReport {
     pub scope: Scope,
     pub coverage: ScopeCoverage,
+    /// Whether a part of the scope was redacted, so that it must be changed before the next scan.
+    pub is_redacted: bool,
     pub may_change: bool,
 }
 

@@ -3,13 +3,13 @@
 use super::cursor::Cursor;
 use super::form::{Settings, render_form};
 use super::scene::render_scene;
+use super::scope::render_scope;
 use super::services::OpenRows;
 use super::status::{render_coverage, render_empty, render_progress, render_requests};
 use super::toggle::Toggle;
 use super::{logs, metrics, order, services};
 use crate::api::changes::{ChangesPage, SharedState, read_changes};
 use crate::features::charts::refresh::keep_current;
-use crate::features::scope::lines::{follow_scope, render_scope};
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::live_view;
 use crate::markup::changes::axis::Axis;
@@ -139,7 +139,7 @@ pub(crate) fn ChangesPageView() -> impl IntoView {
 }
 
 fn render(page: PageContext, loaded: ChangesPage) -> AnyView {
-    let scope = follow_scope(page, loaded.scope.clone(), page.frame.read_value().seq);
+    let scope = render_scope(page, loaded.scope.clone());
     let leads = follow(page, loaded);
     let settings = Settings::new(leads);
     view! {
@@ -149,7 +149,7 @@ fn render(page: PageContext, loaded: ChangesPage) -> AnyView {
                 <span class="meta">"Leads to check, not causes"</span>
                 {render_form(leads, settings)}
             </header>
-            {scope.map(render_scope)}
+            {scope}
             {render_requests(leads)}
             {render_progress(leads)}
             <Show when=move || leads.axis.read().is_some() fallback=move || render_empty(leads)>

@@ -4,6 +4,7 @@ use crate::api::alerts::{ScanAgain, ScanOrigin, load_alert_screen};
 use crate::api::timeline::SaveEntry;
 use crate::features::charts::refresh::{PRESENT_INTERVAL, keep_current, poll};
 use crate::features::query::requested::request_linked_run;
+use crate::features::scope::lines::render_scope_lines;
 use crate::layout::status_rights::can_set_status;
 use crate::live::Live;
 use crate::markup::fragments::{AlertScreen, Offer};
@@ -55,7 +56,7 @@ fn keep_alert_current(page: PageContext, loaded: RwSignal<Option<AlertScreen>>, 
             incident?.state.attributes.iter().map(|(_, value)| value.stamp.seq).max()
         });
         let header = page.header.read();
-        let status = (header.state, header.closed.is_some(), live.past.at.get());
+        let status = (header.state, header.closed.is_some(), live.past.at.get(), page.can_write());
         (header.onset, status, attribute_seq.filter(|latest| *latest > seq))
     });
     effect(move |previous: Option<()>| {
@@ -65,7 +66,7 @@ fn keep_alert_current(page: PageContext, loaded: RwSignal<Option<AlertScreen>>, 
         }
     });
     let interval = Memo::new(move |_| match loaded.read().as_ref()? {
-        alert if alert.is_running => Some(POLL_INTERVAL),
+        alert if alert.is_running || alert.scope.is_pending => Some(POLL_INTERVAL),
         alert => alert.current_until.map(|_| PRESENT_INTERVAL),
     });
     poll(is_stale, interval);
@@ -188,15 +189,21 @@ pub(super) fn follow_leads(
     };
     let style = select(alert, |alert| &alert.leads_style);
     move || {
+        let scope = render_scope_lines(
+            select(alert, |alert| &alert.scope.sentence),
+            select(alert, |alert| &alert.scope.controls),
+            select(alert, |alert| &alert.scope.elsewhere),
+        );
         if !has_leads.get() {
-            return None;
+            return Some(scope);
         }
         let add = page
             .can_write()
             .then(|| dialog_button("Add hypothesis", "button quiet", "new-hypothesis", &[]));
         let card = view! {
             <section class="card overview-leads" aria-label="Leads" style=move || style.get()>
-                <div inner_html=leads on:click=|event| request_linked_run(&event)></div>
+                {scope}
+                <div class="drawn-leads" inner_html=leads on:click=|event| request_linked_run(&event)></div>
                 <footer class="card-footer">
                     <a class="button" class:primary=is_first_screen href=page.path("changes")>
                         "Open What changed"

@@ -16,7 +16,6 @@ use crate::features::charts::cards::ChartRow;
 use crate::features::charts::refresh::keep_current;
 use crate::features::findings::conflicts::render_conflicts;
 use crate::features::note::list::{is_expanded, note_limit, provide_verdicts};
-use crate::features::scope::lines::{follow_scope, render_scope};
 use crate::layout::frame::{Tab, in_frame};
 use crate::live::{Live, live_view};
 use crate::ui::as_of::fetched_time;
@@ -51,7 +50,6 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
         verdicts,
         related,
         leaders,
-        scope,
         ..
     } = data;
     provide_context(StoredValue::new(chart_statuses));
@@ -84,7 +82,6 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
     let map =
         Memo::new(move |_| Some(alert.read().as_ref()?.map.clone()).filter(|map| !map.is_empty()));
     let leads = follow_leads(page, alert, is_first_screen);
-    let scope = follow_scope(page, scope, charts.seq);
     let leaders = follow_leaders(page, leaders, charts.seq);
     let has_leaders = Memo::new(move |_| !leaders.read().html.is_empty());
     let follows_leadership = Memo::new(move |_| leaders.read().is_followed);
@@ -120,12 +117,10 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
                         <InvestigationCards page overview remarks steps/>
                     </div>
                     {has_alert.then(|| render_alert(page, alert, previous))}
-                    {move || scope.filter(|_| is_first_screen.get()).map(render_scope)}
                     {move || if is_first_screen.get() { leads() } else { None }}
                     {move || if is_first_screen.get() { leaders() } else { None }}
                     <div class="overview-charts"><ChartRow initial=charts drawn=alert_chart omits_leadership follows_leadership/></div>
                     <TimelineCard page overview is_first_screen/>
-                    {move || scope.filter(|_| !is_first_screen.get()).map(render_scope)}
                     {move || if is_first_screen.get() { None } else { leads() }}
                 </div>
                 <div class="overview-rail">

@@ -62,8 +62,8 @@ fn render_form(form: ScopeForm) -> AnyView {
     view! {
         <DialogForm action={Submission::to::<ChangeScope>()} name="scope" submit="Search these">
             {seen}
-            {problem.map(|text| notice(Tone::Warning, text))}
             {render_options(options)}
+            {problem.map(render_typed_member)}
             <TextField name="labels" label="Label filter" value=labels hint="Optional. It narrows the metrics, as in team=\"payments\"."/>
             {log_search}
             {remember}
@@ -101,6 +101,18 @@ fn render_options(options: Vec<ScopeOption>) -> AnyView {
     };
     let rows = options.into_iter().map(render).collect_view();
     view! { {search} <div class="scope-options" role="group" aria-label="Namespaces and services">{rows}</div> }.into_any()
+}
+
+/// Takes the place of the neighbours if they cannot be listed.
+fn render_typed_member(problem: String) -> AnyView {
+    view! {
+        {notice(Tone::Info, problem)}
+        <div class="columns">
+            <TextField name="namespace" label="Namespace to add" hint="Leave it empty outside Kubernetes."/>
+            <TextField name="service" label="Service to add" hint="Leave it empty for the whole namespace."/>
+        </div>
+    }
+    .into_any()
 }
 
 fn render_remembered(scope: String) -> AnyView {

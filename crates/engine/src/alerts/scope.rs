@@ -30,17 +30,19 @@ impl Scopes for Engine {
         &self,
         session: &Session,
         slug: &Slug,
-        state: &State,
+        earlier: Option<&State>,
     ) -> Result<Option<ScopeReport>, ApiError> {
         let (ledger, current) = self.authorize_incident(session, slug).await?;
+        let state = earlier.unwrap_or(&current);
         if !self.has_live_scan_target(state) {
             return Ok(None);
         }
         let mut report = ScopeReport::default();
         report.scope = state.scope();
         report.coverage = measure_coverage(state);
-        report.may_change =
-            self.authorize_scope(&signed_in(session)?.actor, &ledger, &current).await.is_ok();
+        report.is_redacted = state.is_scope_redacted();
+        report.may_change = earlier.is_none()
+            && self.authorize_scope(&signed_in(session)?.actor, &ledger, &current).await.is_ok();
         Ok(Some(report))
     }
 
@@ -50,7 +52,8 @@ impl Scopes for Engine {
         // The counts wait for the first look, so that they do not delay its leads.
         let is_wanted = scope.extent == Extent::Members
             && scope.is_measured()
-            && !state.is_first_look_running();
+            && !state.is_first_look_running()
+            && state.redactions.is_empty();
         if is_wanted
             && let Ok(Some(lookup)) = self.authorize_scope(actor, &ledger, &state).await
             && self.may_list_neighbours(&lookup).await
@@ -70,6 +73,9 @@ impl Scopes for Engine {
         let mut choices = ScopeChoices::default();
         choices.scope = state.scope();
         match self.authorize_scope(actor, &ledger, &state).await? {
+            _ if !state.redactions.is_empty() => {
+                choices.problem = Some("their names could contain redacted text".to_owned());
+            }
             Some(lookup) if self.may_list_neighbours(&lookup).await => {
                 match self.0.first_looks.listings.load(ledger, &state, lookup, &actor.id).await {
                     Ok(candidates) => choices.candidates = candidates,
@@ -112,6 +118,11 @@ impl Scopes for Engine {
 }
 
 impl Engine {
+    /// Drops the names of all scopes' neighbours from this server's memory.
+    pub(crate) fn forget_neighbours(&self) {
+        self.0.first_looks.listings.clear();
+    }
+
     /// A recording has only the responses for its own scope.
     fn has_live_scan_target(&self, state: &State) -> bool {
         self.list_scan_targets(state).iter().any(|target| self.is_live_source(&target.source))

@@ -95,5 +95,6 @@ impl Engine {
         self.0.cards.clear();
         self.0.summaries.invalidate(ledger);
         self.forget_leads(ledger);
+        self.forget_neighbours();
     }
 }

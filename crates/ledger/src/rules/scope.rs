@@ -8,6 +8,7 @@
 mod change;
 mod kafka;
 mod matchers;
+mod redacted;
 mod remembered;
 mod wording;
 

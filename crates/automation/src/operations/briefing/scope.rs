@@ -28,6 +28,10 @@ pub(super) fn describe_scope(state: &State) -> Option<IncidentScope> {
     if scope.extent == Extent::Undecided {
         warnings.push("The source is large. Until a person chooses a scope, scan with `matchers` instead of `scope`.".to_owned());
     }
+    let is_usable = !state.is_scope_redacted();
+    if !is_usable {
+        warnings.push("A part of the scope was redacted. Until a person changes it, scan with `matchers` instead of `scope`.".to_owned());
+    }
     if scope.contents.as_ref().is_some_and(|contents| contents.is_incomplete) {
         warnings.push("Some services that belong in the scope may be missing.".to_owned());
     }
@@ -36,8 +40,8 @@ pub(super) fn describe_scope(state: &State) -> Option<IncidentScope> {
     }
     Some(IncidentScope {
         summary: scope.describe(&str::to_owned),
-        matchers,
-        logs: non_empty(&scope.log_filter),
+        matchers: matchers.filter(|_| is_usable),
+        logs: non_empty(&scope.log_filter).filter(|_| is_usable),
         warnings: (!warnings.is_empty()).then_some(warnings),
     })
 }

@@ -7,6 +7,7 @@ use crate::Engine;
 use crate::access::source_access::authorize_contributor;
 use crate::alerts::first_look::FirstLook;
 use crate::alerts::rescan::Period;
+use crate::queries::redacted::reject_redacted_text;
 use crate::requests::actors::signed_in;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
@@ -18,6 +19,7 @@ use api::scope::NextScan;
 use ledger::id::{ActorId, EvidenceId, LedgerId, Slug};
 use ledger::model::actor::Actor;
 use ledger::model::event::{Event, QueryEnd};
+use ledger::model::refusal::RefusalKind;
 use ledger::model::state::State;
 use ledger::rules::scope::{Extent, RuleChoice, ScopeChange};
 use std::future::pending;
@@ -75,7 +77,17 @@ impl Engine {
         let actor = &signed_in(session)?.actor;
         authorize_contributor(state, actor)?;
         require_open(state)?;
-        let scope = change.apply(state)?;
+        let scope = change.apply(state).map_err(|refusal| match refusal.kind {
+            // The dialog answers this error by showing the current scope with the person's input.
+            RefusalKind::Conflict => ApiError::outdated_save(&refusal.why),
+            _ => refusal.into(),
+        })?;
+        if let ScopeChange::Edit(_) = change
+            && reject_redacted_text(state, &(scope.write_matchers() + &scope.log_filter)).is_some()
+        {
+            let hint = "Replace or remove the part that reads [redacted].";
+            return Err(refuse(OPERATION, "a part of a filter or a name was redacted", hint));
+        }
         let mut events = Vec::new();
         if scope != state.scope() {
             events.push(scope.to_event());

@@ -10,12 +10,15 @@ use evidence::time::{Micros, Window};
 use ledger::id::{ActorId, LedgerId};
 use ledger::model::state::State;
 use ledger::rules::scope::Extent;
+use moka::Expiry;
 use moka::future::Cache;
 use serde_json::json;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-/// A failure is kept this long too, so that open pages do not keep asking a source that is in trouble.
-const RETENTION: Duration = Duration::from_secs(60);
+/// The counts for a scanned window no longer change, so open pages need hardly ever read them again.
+const FINAL_RETENTION: Duration = Duration::from_secs(3_600);
+/// Even a failure is kept this long, so that open pages do not keep asking a source that is in trouble.
+const MIN_RETENTION: Duration = Duration::from_secs(60);
 /// Allows for the incidents that people look at during a storm of alerts.
 const MAX_LISTINGS: u64 = 64;
 
@@ -37,13 +40,33 @@ struct Listing {
     candidates: Vec<Candidate>,
 }
 
+struct Retention;
+
+impl Expiry<Key, Result<Listing, String>> for Retention {
+    fn expire_after_create(
+        &self,
+        key: &Key,
+        listing: &Result<Listing, String>,
+        _: Instant,
+    ) -> Option<Duration> {
+        let is_counted = |one: &Candidate| one.changed.is_some() && one.alerts.is_some();
+        let is_whole =
+            listing.as_ref().is_ok_and(|listing| listing.candidates.iter().all(is_counted));
+        Some(if is_whole && key.scanned.is_some() { FINAL_RETENTION } else { MIN_RETENTION })
+    }
+}
+
 impl Default for Listings {
     fn default() -> Self {
-        Self(Cache::builder().max_capacity(MAX_LISTINGS).time_to_live(RETENTION).build())
+        Self(Cache::builder().max_capacity(MAX_LISTINGS).expire_after(Retention).build())
     }
 }
 
 impl Listings {
+    pub fn clear(&self) {
+        self.0.invalidate_all();
+    }
+
     /// Returns the shared list, or starts to read it.
     pub async fn poll(
         &self,

@@ -4,7 +4,9 @@
 //! undecided, and the scan is refused until somebody has chosen where to look.
 
 use crate::Engine;
+use crate::queries::redacted::reject_redacted_text;
 use crate::requests::ids;
+use crate::requests::refusal::refuse;
 use analysis::changes::choose_scope_windows;
 use api::analyses::QueryRequest;
 use api::changes::{INCIDENT_SCOPE, SCOPE_OPTION};
@@ -36,12 +38,20 @@ impl Engine {
         let is_settled =
             |state: &State| state.scope().is_measured() || !state.is_first_look_running();
         let state = self.wait_until(ledger, &is_settled, sleep(MAX_WAIT_FOR_FIRST_LOOK)).await?;
+        if state.is_scope_redacted() {
+            let hint = "Change the scope, or scan without it.";
+            return Err(refuse("could not scan", "a part of the scope was redacted", hint));
+        }
         let earlier = state.scope();
         if earlier.is_measured() {
             return Ok(state);
         }
-        let without_scope =
-            state.incident.as_ref().filter(|_| state.find_recorded_scope().is_none());
+        // After a redaction, any name from the configuration or the source could be the redacted text.
+        let may_add_names = state.redactions.is_empty();
+        let without_scope = state
+            .incident
+            .as_ref()
+            .filter(|_| may_add_names && state.find_recorded_scope().is_none());
         let configured =
             without_scope.and_then(|incident| self.find_configured_scope(&incident.labels));
         let mut scope = configured.unwrap_or_else(|| earlier.clone());
@@ -50,8 +60,14 @@ impl Engine {
             && self.authorize_source(&actor.id, &lookup.search.source).await.is_ok()
         {
             lookup.search.scope = scope.clone();
-            // The scan of that source reports its failure, which must not stop the scans of the others.
-            scope = lookup.measure(&actor.id).await.unwrap_or(scope);
+            lookup.search.labels.retain(|_, value| reject_redacted_text(&state, value).is_none());
+            lookup.search.add_configured_places();
+            match lookup.measure(&actor.id).await {
+                Ok(measured) if may_add_names => scope = measured,
+                Ok(measured) => scope.adopt_without_names(&measured),
+                // The scan of that source reports its failure, which must not stop the scans of the others.
+                Err(_) => {}
+            }
         }
         let derive = |latest: &State| {
             let is_current =

@@ -52,9 +52,14 @@ impl ScopeChange {
     /// If the result is unusable, or would undo what somebody else has chosen in the meantime.
     pub fn apply(&self, state: &State) -> Result<Scope, Refusal> {
         let earlier = state.scope();
+        let mut usable = earlier.clone();
+        if state.is_scope_redacted() {
+            usable.drop_redacted_names();
+            usable.mark_as_chosen();
+        }
         let mut scope = match self {
-            Self::Edit(edit) => edit.apply(&earlier)?,
-            Self::SearchEverything => widen_to_environment(&earlier),
+            Self::Edit(edit) => edit.apply(&usable)?,
+            Self::SearchEverything => widen_to_environment(&usable),
             Self::CancelEverything => {
                 earlier.before_everything.as_deref().unwrap_or(&earlier).clone()
             }
@@ -69,7 +74,7 @@ impl ScopeChange {
 impl ScopeEdit {
     fn apply(&self, earlier: &Scope) -> Result<Scope, Refusal> {
         if earlier.before_everything.is_some() && earlier.changed_after != self.seen_change {
-            return Err(report_conflict("somebody has just chosen to search everything"));
+            return Err(report_conflict("somebody chose to search everything"));
         }
         if !self.added.iter().all(Member::is_well_named) {
             let why = format!("a name must be one line of 1 to {MAX_NAME_CHARS} characters");
@@ -107,7 +112,7 @@ impl FilterEdit {
             return Ok(());
         }
         if *filter != self.seen {
-            return Err(report_conflict("somebody has just changed the same filter"));
+            return Err(report_conflict(&format!("somebody changed the filter to “{filter}”")));
         }
         filter.clone_from(&self.wanted);
         Ok(())
@@ -128,7 +133,9 @@ fn widen_to_environment(earlier: &Scope) -> Scope {
         place.is_required = false;
     }
     scope.mark_as_chosen();
-    Scope { before_everything: Some(Box::new(earlier.clone())), ..scope }
+    // A redaction may have taken all members, which leaves nothing to return to.
+    let is_empty = earlier.extent == Extent::Members && earlier.members.is_empty();
+    Scope { before_everything: (!is_empty).then(|| Box::new(earlier.clone())), ..scope }
 }
 
 impl Member {

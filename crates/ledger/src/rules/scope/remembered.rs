@@ -5,7 +5,7 @@
 
 use super::{Contents, Origin, Scope};
 use crate::model::event::{Attribute, Event};
-use crate::model::record::REDACTED;
+use crate::model::record::has_redaction_mark;
 use crate::model::state::State;
 use crate::rules::alert::Alert;
 use evidence::telemetry::{LabelRole, parse_ip, strip_port, workload_of_pod};
@@ -117,21 +117,19 @@ impl RuleChoice {
 
 /// Of the contents, only the names of the labels are still true for a later alert.
 fn keep_lasting_parts(scope: &Scope) -> Scope {
-    let contents = scope.contents.clone().map(
-        |Contents { source, namespace_label, service_label, .. }| Contents {
-            source,
-            namespace_label,
-            service_label,
-            is_outdated: true,
-            ..Contents::default()
-        },
-    );
     Scope {
         origin: Origin::Remembered,
-        contents,
+        contents: scope.contents.as_ref().map(Contents::keep_label_names),
         changed_after: 0,
         before_everything: None,
         ..scope.clone()
+    }
+}
+
+impl Contents {
+    pub(super) fn keep_label_names(&self) -> Self {
+        let Self { source, namespace_label, service_label, .. } = self.clone();
+        Self { source, namespace_label, service_label, is_outdated: true, ..Self::default() }
     }
 }
 
@@ -151,7 +149,7 @@ impl State {
     /// A choice counts as forgotten while its incident is private, and once a part of it is redacted.
     pub fn find_rule_choice(&self) -> Option<RuleChoice> {
         let stored = self.authored_attribute(None, Attribute::RememberedScope)?;
-        let is_usable = !self.is_private() && !stored.text.contains(REDACTED);
+        let is_usable = !self.is_private() && !has_redaction_mark(&stored.text);
         let scope = RuleChoice::parse_scope(&stored.text).filter(|_| is_usable);
         Some(RuleChoice { key: self.find_rule_key()?, at: stored.stamp.at, scope })
     }
