@@ -68,11 +68,12 @@ test("two people's changes both count, unless they contradict each other", async
 test("a search of everything is not remembered, and can be cancelled while the source hangs", async (t) => {
   const slug = await open("Everything");
   const { matchers } = await loadBriefed(slug);
-  const [asked, released] = [createGate(), createGate()];
+  const released = createGate();
   t.after(released.resolve);
-  site.hold = ({ query }) => query.includes("namespace!~") && query.includes("__name__") && (asked.resolve(), released.promise);
+  const readsEverything = ({ query }) => query.includes("namespace!~") && query.includes("__name__");
+  site.hold = (request) => readsEverything(request) && released.promise;
   await ben.send("change-scope", { slug, how: "everything" });
-  await asked.promise;
+  await until("a query of everything", () => site.source.requests.some(readsEverything), 60_000);
   await assert.rejects(change(ada, slug, { "members[]": select("billing") }), /: 409 /);
   await assert.rejects(change(ada, slug, { seen_change: (await loadScope(slug)).changed_after, remember: true }), /: 422 /);
   await ben.send("change-scope", { slug, how: "cancel" });

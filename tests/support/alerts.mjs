@@ -39,6 +39,9 @@ export function answerAsQueue({ path, query, form }, labels = { queue: "mail" })
   return { resultType: "matrix", result: [{ metric: labels, values: times.map((time) => [time, time > FAULT ? "500" : "3"]) }] };
 }
 
+/** The other headers of a fetched response describe its compressed body. */
+const keepRetryHeader = ({ headers }) => Object.fromEntries([...headers].filter(([name]) => name === "retry-after"));
+
 /** A source that lists its `requests`. Its `answer`, which a test may replace, returns Prometheus's `data`, a status or a `Response`. */
 export async function startWatchedSource(context, answer) {
   const source = { answer, requests: [] };
@@ -50,7 +53,7 @@ export async function startWatchedSource(context, answer) {
     const result = await source.answer(seen);
     const headers = { "content-type": "application/json" };
     if (typeof result === "number") response.writeHead(result, { "retry-after": "60" }).end();
-    else if (result instanceof Response) response.writeHead(result.status, { ...Object.fromEntries(result.headers), ...headers }).end(await result.text());
+    else if (result instanceof Response) response.writeHead(result.status, { ...keepRetryHeader(result), ...headers }).end(await result.text());
     else response.writeHead(200, headers).end(JSON.stringify({ status: "success", data: result }));
   });
   context.after(() => server.close());

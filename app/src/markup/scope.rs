@@ -106,24 +106,26 @@ fn draw_elsewhere(slug: &Slug, scope: &Scope, period: Window, all: &[Candidate])
     let notable = Vec::from_iter(
         all.iter().filter(|candidate| candidate.member.link.is_some() || has_news(candidate)),
     );
-    let mut summary = format!(
+    let summary = format!(
         "Elsewhere, the metrics show {totals} from {} to {}.",
         period.start.clock_on(period.end),
         period.end.clock()
     );
     let Some(first) = notable.first() else { return Some(format!("<p>{summary}</p>")) };
-    if first.member.link.is_some() && has_news(first) {
-        summary += &format!(" {}.", describe_candidate(first));
-    }
     let mut rows = String::new();
     for candidate in notable.iter().take(MAX_ROWS) {
-        rows += &draw_row(slug, scope, candidate);
+        rows += &format!("<li>{}</li>", draw_row(slug, scope, candidate));
     }
     if notable.len() > MAX_ROWS {
         let (url, rest) = (dialog_url("scope", &[]), notable.len() - MAX_ROWS);
         rows += &format!("<li><a class=\"link\" href=\"{url}\">List {rest} more</a></li>");
     }
-    Some(format!("<details><summary>{summary}</summary><ul>{rows}</ul></details>"))
+    let mut html = format!("<details><summary>{summary}</summary><ul>{rows}</ul></details>");
+    // The likeliest place is one click away, even while the list is folded.
+    if first.member.link.is_some() && has_news(first) {
+        html += &format!("<div class=\"scope-likeliest\">{}</div>", draw_row(slug, scope, first));
+    }
+    Some(html)
 }
 
 fn draw_row(slug: &Slug, scope: &Scope, candidate: &Candidate) -> String {
@@ -132,7 +134,7 @@ fn draw_row(slug: &Slug, scope: &Scope, candidate: &Candidate) -> String {
     let (member, seen) = (json!(candidate.member).to_string(), scope.changed_after.to_string());
     let fields = [("members[]", member.as_str()), ("seen_change", seen.as_str())];
     format!(
-        "<li>{}. <span class=\"meta\">{}</span> {}</li>",
+        "{}. <span class=\"meta\">{}</span> {}",
         describe_candidate(candidate),
         escape_html(&examples.join(", ")),
         draw_button(slug, "Look there too", &candidate.member.to_string(), &fields)
