@@ -15,6 +15,7 @@
 mod alerts;
 mod calls;
 mod census;
+mod condition;
 mod contents;
 mod elsewhere;
 mod environment;
@@ -27,11 +28,13 @@ pub(crate) use reporters::{Marker, Reporter};
 
 use super::fetch::client::{Client, Range, Transport};
 use super::fetch::labels::Labels;
+use super::fetch::promql::select;
 use super::fetch::series::Series;
 use super::interpret::catalog::CustomEntries;
 use super::interpret::listing::Listing;
 use api::changes::Windows;
 use census::Census;
+use condition::Condition;
 use evidence::reading::Reason;
 use evidence::telemetry::Roles;
 use ledger::rules::scope::{Extent, Link, Origin, Scope};
@@ -40,6 +43,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// At a usual 200 series each, this many targets still fit into one scan. It also allows for one
 /// application with its replicas, databases and machines.
 const MAX_TARGETS_READ_WHOLE: usize = 100;
+/// A few targets can hold a whole company, as those of federation do. A scan would skip most of it.
+const MAX_SERIES_READ_WHOLE: f64 = 60_000.0;
 /// A namespace with more services than this is a company's, as `default` often is, and not a team's.
 const MAX_SERVICES_OF_TEAM: usize = 50;
 /// The longest range that every source's policy allows.
@@ -58,6 +63,7 @@ pub struct ScopeSearch {
     pub traced_calls: BTreeMap<String, String>,
     pub roles: Roles,
     pub custom: CustomEntries,
+    rule_conditions: Vec<Condition>,
 }
 
 impl ScopeSearch {
@@ -70,6 +76,7 @@ impl ScopeSearch {
             traced_calls: BTreeMap::new(),
             roles: Roles::default(),
             custom: CustomEntries::default(),
+ rule_conditions: Vec::new(),
         }
     }
 
@@ -79,10 +86,11 @@ impl ScopeSearch {
     /// If the source does not list its targets.
     pub fn measure(&self, transport: &mut dyn Transport) -> Result<Scope, Reason> {
         let mut surveyor = Surveyor::start(self, transport)?;
+        surveyor.scope.contents.get_or_insert_default().backend_filter.clear();
         if self.scope.origin == Origin::Alert {
             surveyor.find_members();
         } else {
-            surveyor.place_chosen_services();
+            surveyor.complete_chosen_members();
         }
         surveyor.measure_contents();
         crate::add_specialist_contents(&mut surveyor);
@@ -111,10 +119,13 @@ impl<'a> Surveyor<'a> {
     fn start(search: &'a ScopeSearch, transport: &'a mut dyn Transport) -> Result<Self, Reason> {
         let mut client = Client::new(transport);
         let mut scope = search.scope.clone();
-        let mut census = Census::take(&mut client, search)?;
+        environment::remove_overruled_places(&mut scope, &search.labels);
+        let mut census = Census::take(&mut client, search, &scope)?;
         environment::add_places(&mut scope, &census, &search.labels);
         census.keep_within(&scope.places);
-        census.other_stages = environment::list_other_stages(&census, &search.labels);
+        environment::add_dropped_places(&mut scope, &mut census, search);
+        let stage = environment::find_stage_of_namespace(&scope, &census, search);
+        census.other_stages = environment::list_other_stages(&census, stage);
         let contents = scope.contents.get_or_insert_default();
         contents.source.clone_from(&search.source);
         contents.namespace_label.clone_from(&census.namespace_label);
@@ -125,6 +136,13 @@ impl<'a> Surveyor<'a> {
 
     /// Members that an earlier search found stay, because a failed service may have vanished since.
     fn find_members(&mut self) {
+        if self.scope.members.is_empty()
+            && let Some(filter) = self.suggest_environments()
+        {
+            self.scope.label_filter = filter;
+            self.scope.extent = Extent::Undecided;
+            return;
+        }
         if self.scope.members.is_empty() && self.narrow_to_small_environment() {
             self.scope.extent = Extent::Whole;
             return;
@@ -136,15 +154,27 @@ impl<'a> Surveyor<'a> {
             self.scope.extent = Extent::Undecided;
             return;
         }
-        let ScopeSearch { windows, roles, custom, .. } = self.search;
-        match Listing::load(&mut self.client, *windows, roles.clone(), custom) {
-            Ok(listing) => {
-                self.look_behind_ingress(&listing);
-                self.follow_calls(&listing);
-                self.leave_out_other_backends(&listing);
-            }
-            Err(_) => self.is_incomplete = true,
+        if let Some(listing) = self.load_listing() {
+            self.look_behind_ingress(&listing);
+            self.follow_calls(&listing);
+            self.leave_out_other_backends(&listing);
         }
+    }
+
+    fn complete_chosen_members(&mut self) {
+        self.place_chosen_services();
+        if self.scope.members.iter().any(|member| self.is_ingress(member))
+            && let Some(listing) = self.load_listing()
+        {
+            self.leave_out_other_backends(&listing);
+        }
+    }
+
+    fn load_listing(&mut self) -> Option<Listing> {
+        let ScopeSearch { windows, roles, custom, .. } = self.search;
+        let listing = Listing::load(&mut self.client, *windows, roles.clone(), custom).ok();
+        self.is_incomplete |= listing.is_none();
+        listing
     }
 
     /// Returns whether the environment is small enough to be read whole. Outside Kubernetes, a large one
@@ -152,14 +182,25 @@ impl<'a> Surveyor<'a> {
     /// kubelet says about a pod, whose own labels it does not repeat.
     fn narrow_to_small_environment(&mut self) -> bool {
         let is_small = |census: &Census| census.targets.len() <= MAX_TARGETS_READ_WHOLE;
-        if !is_small(&self.census) && !self.search.labels.contains_key(&self.census.namespace_label)
-        {
+        let named = self.census.list_named(&self.search.labels, MAX_SERVICES_OF_TEAM);
+        if !is_small(&self.census) && named.iter().all(|member| member.namespace.is_none()) {
             for place in &mut self.scope.places {
                 place.is_required = self.census.has_label(&place.label, &place.value);
                 self.census.keep_within(std::slice::from_ref(place));
             }
         }
-        is_small(&self.census)
+        is_small(&self.census) && !self.has_many_series()
+    }
+
+    /// Without targets or without their sizes, a source counts as small.
+    fn has_many_series(&mut self) -> bool {
+        if self.census.targets.is_empty() {
+            return false;
+        }
+        let sizes = select("scrape_samples_post_metric_relabeling", &self.scope.write_environment());
+        let before_fault = choose_edges(self.search.windows).start;
+        let totals = self.client.query_instant("", &format!("sum({sizes})"), before_fault);
+        totals.iter().flatten().any(|total| total.max_value() > MAX_SERIES_READ_WHOLE)
     }
 
     /// A team may name a service without its namespace, which the scope's selector needs.

@@ -45,6 +45,9 @@ impl Engine {
         search.labels.extend(state.alert().and_then(|alert| alert.labels).unwrap_or_default());
         search.roles = self.sources.roles(&search.source);
         search.add_configured_places();
+        if let Some(chart) = chart {
+ search.add_rule(chart.query.ask.text());
+}
         search.custom = self.0.custom_entries.get().cloned().unwrap_or_default();
         Some(ScopeLookup {
             search,

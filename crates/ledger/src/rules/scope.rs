@@ -118,7 +118,8 @@ pub struct Contents {
     pub service_label: String,
     /// The values of the service label in the whole namespaces, if other members are single services.
     pub service_values: BTreeSet<String>,
-    /// Matchers that leave out the other teams' backends of a shared ingress.
+    /// Matchers that leave out the other teams' backends of a shared ingress, and their workloads in a
+    /// shared namespace.
     pub backend_filter: String,
     /// The namespaces of other stages that a whole environment leaves out, such as `shop-staging`.
     pub other_stages: BTreeSet<String>,

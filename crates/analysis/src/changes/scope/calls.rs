@@ -103,8 +103,8 @@ impl Surveyor<'_> {
     /// The series by which the members count their calls, reduced to the labels that name both ends.
     pub(super) fn query_call_series(&mut self, listing: &Listing, of: &[Member]) -> Vec<Series> {
         let mut names = Vec::new();
-        let mut kept =
-            BTreeSet::from_iter(listing.list_labels().filter(|label| is_namespace_hint(label)));
+        let is_kept = |label: &&str| is_namespace_hint(label) || self.search.labels.contains_key(*label);
+        let mut kept = BTreeSet::from_iter(listing.list_labels().filter(is_kept));
         for name in listing.names.iter().filter(|name| counts_events(listing, name)) {
             let metric = listing.describe(name);
             let naming = metric.list_entries().filter(|entry| entry.meaning.is_traffic());
@@ -150,10 +150,13 @@ impl Surveyor<'_> {
         let entry = metric.find_entry(labels);
         let own_namespace = labels.get(&self.census.namespace_label).map(String::as_str);
         let likely = Vec::from_iter(list_namespace_hints(labels).chain(own_namespace));
-        entry.list_peers(&entry.callee, labels).iter().find_map(|peer| {
-            (self.census.resolve(peer.value, &likely))
-                .or_else(|| self.census.resolve(&peer.service, &likely))
-        })
+        let callee = entry.list_peers(&entry.callee, labels).iter().find_map(|peer| {
+            let name = peer.value.get(peer.position.clone())?;
+            self.census.resolve(peer.value, &likely).or_else(|| self.census.resolve(name, &likely))
+        })?;
+        // A service of that name in another namespace is another team's, or another stage's.
+        let stated = list_namespace_hints(labels).next().zip(callee.namespace.as_deref());
+        stated.is_none_or(|(stated, found)| stated == found).then_some(callee)
     }
 
     fn list_callees(&mut self, listing: &Listing, callers: &[Member]) -> Vec<Call> {

@@ -1,14 +1,15 @@
 //! The targets that a source scrapes, and which of them a name or an address stands for.
 
 use super::{ScopeSearch, choose_edges};
-use crate::changes::fetch::client::{Client, explain};
+use crate::changes::fetch::client::{Client, Request, explain};
 use crate::changes::fetch::labels::{Labels, find_first};
-use crate::changes::fetch::promql::{is_identifier, select};
+use crate::changes::fetch::promql::{is_identifier, join_matchers, select};
+use crate::framework::places::find_stage;
 use evidence::reading::Reason;
 use evidence::telemetry::{
-    LabelRole, Roles, normalize_service, shorten_instance, strip_port, workload_of_pod,
+    LabelRole, Roles, normalize_service, shorten_instance, strip_port, suggests_place, workload_of_pod,
 };
-use ledger::rules::scope::{Member, Place, Scope};
+use ledger::rules::scope::{Member, Place, Scope, match_values};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Labels of an alert that name what it is about, when its own labels are those of an exporter or proxy.
@@ -23,10 +24,18 @@ pub(super) const SUBJECT_LABELS: [&str; 8] = [
     "consumergroup",
 ];
 
+/// How the names of the jobs end that report on the machines, pods or addresses of every team. A Helm
+/// release puts its own name in front.
+const OBSERVER_ENDINGS: [&str; 6] = ["kubelet", "cadvisor", "kube-state-metrics", "kubernetes-nodes", "prometheus-node", "blackbox"];
+/// Other services end in these words too, as `data-node` does.
+const OBSERVER_NAMES: [&str; 4] = ["node", "nodes", "windows", "federate"];
+
 pub(super) struct Target {
     pub labels: Labels,
     /// Its service, within its namespace.
     pub part: Member,
+    /// What its pod belongs to, if it has one.
+    pub workload: Option<String>,
     /// The names of its service, in normalized form.
     pub names: BTreeSet<String>,
     /// Its pod, its IP address and its host, with and without the domain.
@@ -43,24 +52,26 @@ pub(super) struct Census {
 
 impl Census {
     /// Lists the targets that do not name another environment.
-    pub fn take(client: &mut Client<'_>, search: &ScopeSearch) -> Result<Self, Reason> {
+    pub fn take(client: &mut Client<'_>, search: &ScopeSearch, scope: &Scope) -> Result<Self, Reason> {
         let mut kept = BTreeSet::from_iter(search.roles.list_labels(LabelRole::Namespace));
         kept.extend(search.roles.list_labels(LabelRole::Service));
         kept.extend(search.roles.list_labels(LabelRole::Instance));
         kept.extend(search.labels.keys().map(String::as_str));
-        kept.extend(search.scope.places.iter().map(|place| place.label.as_str()));
-        kept.retain(|label| is_identifier(label) && !label.starts_with("__"));
-        let kept = Vec::from_iter(kept).join(", ");
-        let matchers = search.scope.write_environment();
-        // A service that pushes its metrics has `target_info` instead of `up`.
-        let [scraped, pushed] = ["up", "target_info"].map(|name| select(name, &matchers));
-        let text = format!("count by ({kept}) ({scraped} or on (job, instance) {pushed})");
-        let Some(all) = client.query_range("", &text, choose_edges(search.windows)) else {
-            let reason = client.stopped.clone().or(client.last_failure.clone());
-            return Err(reason.unwrap_or_else(|| explain("unexpected", "unexpected response", "")));
-        };
-        let all = all.into_iter().map(|series| series.labels).collect();
-        Ok(Self::new(all, &search.scope, &search.roles))
+        kept.extend(search.roles.list_labels(LabelRole::AlertPlace));
+        kept.extend(search.roles.places.iter().map(String::as_str));
+        kept.extend(scope.places.iter().map(|place| place.label.as_str()));
+        let mut kept = BTreeSet::from_iter(kept.into_iter().map(str::to_owned));
+        let mut all = query_targets(client, search, scope, &kept)?;
+        // The label that tells the stages apart may be one that the alert lacks.
+        if all.len() > 1 && scope.places.iter().all(|place| find_stage(&place.value).is_none()) {
+            let mut further = list_place_labels(client, search);
+            if !further.is_subset(&kept) {
+                kept.append(&mut further);
+                all = query_targets(client, search, scope, &kept)?;
+            }
+        }
+        remove_unselectable_namespaces(client, search, &mut all);
+        Ok(Self::new(all, scope, &search.roles))
     }
 
     /// The labels that an earlier census chose stay, because the scope's members are their values.
@@ -104,7 +115,8 @@ impl Census {
         let names = services.chain(pod.map(workload_of_pod)).map(normalize_service).collect();
         let hosts = labels.get("instance").map(|host| [strip_port(host), shorten_instance(host)]);
         let addresses = hosts.into_iter().flatten().chain(pod).map(str::to_lowercase).collect();
-        Target { part: self.locate(&labels), names, addresses, labels }
+        let workload = pod.map(|pod| workload_of_pod(pod).to_owned());
+        Target { part: self.locate(&labels), workload, names, addresses, labels }
     }
 
     /// The namespace and the service that the labels of a series give.
@@ -162,14 +174,18 @@ impl Census {
         let mut namespaces = Vec::from_iter(list_namespace_hints(labels));
         namespaces.extend(LabelRole::Namespace.find(|label| labels.get(label)).map(String::as_str));
         let resolve = |label: &&str| self.resolve(labels.get(*label)?, &namespaces);
-        let own_labels = LabelRole::Workload.names().iter().chain(LabelRole::Instance.names());
-        let mut services = Vec::from_iter(own_labels.filter_map(resolve));
+        let own_labels = [&[self.service_label.as_str()], LabelRole::Workload.names(), LabelRole::Instance.names()].concat();
+        let mut services = Vec::from_iter(own_labels.iter().filter_map(resolve));
         // An alert about a pod also has the job of kube-state-metrics, which runs somewhere else.
         services.retain(|part| {
             namespaces.is_empty()
                 || part.namespace.as_deref().is_some_and(|own| namespaces.contains(&own))
         });
         services.extend(SUBJECT_LABELS.iter().filter_map(resolve));
+        // An alert about a node has the namespace and job of its exporter, where no fault lies.
+        let (observers, services): (Vec<&Member>, Vec<&Member>) =
+            services.into_iter().partition(|part| is_observer(part));
+        namespaces.retain(|name| observers.iter().all(|part| part.namespace.as_deref() != Some(*name)));
 
         let mut named = Vec::from_iter(services.iter().map(|part| self.widen(part, max_services)));
         let has_namespaces = self.targets.iter().any(|target| target.part.namespace.is_some());
@@ -188,8 +204,13 @@ impl Census {
         let name = normalize_service(&host);
         let mut dns_parts = host.split('.');
         let (dns_service, dns_namespace) = (dns_parts.next()?, dns_parts.next());
+        let is_in_cluster = dns_parts.next() == Some("svc");
         let find = |fits: &dyn Fn(&Target) -> bool| {
-            choose_service(self.list_own_stage().filter(|target| fits(target)), likely)
+            let reachable = self.list_own_stage().filter(|target| {
+                let namespace = target.part.namespace.as_deref();
+                !is_in_cluster || namespace.is_none() || namespace == dns_namespace
+            });
+            choose_service(reachable.filter(|target| fits(target)), likely)
         };
         let has_dns_name = |target: &Target| {
             dns_namespace.is_some()
@@ -199,23 +220,65 @@ impl Census {
         find(&has_dns_name)
             .or_else(|| find(&|target| target.part.service.as_deref() == Some(written)))
             .or_else(|| find(&|target| target.names.contains(&name)))
-            .or_else(|| find(&|target| target.addresses.contains(&host) && !target.is_machine()))
+            .or_else(|| find(&|target| written.contains(':') && target.read("instance") == written))
+            .or_else(|| find(&|target| target.addresses.contains(&host) && !is_observer(&target.part)))
     }
 }
 
 impl Target {
-    /// Whether it describes a machine. Such a job covers the machines of every team.
-    fn is_machine(&self) -> bool {
-        ["node", "nodes", "windows", "kubelet", "cadvisor"]
-            .into_iter()
-            .any(|name| self.names.contains(name))
+    /// The value is empty if the target lacks the label.
+    pub fn read(&self, label: &str) -> &str {
+        self.labels.get(label).map_or("", String::as_str)
+    }
+}
+
+fn is_observer(part: &Member) -> bool {
+    let name = normalize_service(part.name());
+    OBSERVER_NAMES.contains(&name.as_str()) || OBSERVER_ENDINGS.iter().any(|end| name.ends_with(end))
+}
+
+fn query_targets(client: &mut Client<'_>, search: &ScopeSearch, scope: &Scope, kept: &BTreeSet<String>) -> Result<Vec<Labels>, Reason> {
+    let kept = kept.iter().filter(|label| is_identifier(label) && !label.starts_with("__"));
+    let kept = Vec::from_iter(kept.map(String::as_str)).join(", ");
+    let matchers = scope.write_environment();
+    // A service that pushes its metrics has `target_info` instead of `up`.
+    let [scraped, pushed] = ["up", "target_info"].map(|name| select(name, &matchers));
+    let text = format!("count by ({kept}) ({scraped} or on (job, instance) {pushed})");
+    let Some(all) = client.query_range("", &text, choose_edges(search.windows)) else {
+        let reason = client.stopped.clone().or(client.last_failure.clone());
+        return Err(reason.unwrap_or_else(|| explain("unexpected", "unexpected response", "")));
+    };
+    Ok(all.into_iter().map(|series| series.labels).collect())
+}
+
+fn list_place_labels(client: &mut Client<'_>, search: &ScopeSearch) -> BTreeSet<String> {
+    let edges = choose_edges(search.windows);
+    let params = [("start", edges.start), ("end", edges.end)].map(|(name, at)| (name.to_owned(), at.to_string()));
+    let request = Request::List { path: "/api/v1/labels", params: params.into() };
+    let labels: Vec<String> = client.fetch(&request).unwrap_or_default();
+    labels.into_iter().filter(|label| suggests_place(label, "")).collect()
+}
+
+/// Only `target_info` has OpenTelemetry's namespace, unless a team has it copied to every series. It
+/// would then select no measurement.
+fn remove_unselectable_namespaces(client: &mut Client<'_>, search: &ScopeSearch, all: &mut [Labels]) {
+    const LABEL: &str = "k8s_namespace_name";
+    let example = all.iter().find_map(|labels| labels.get(LABEL).and(labels.get("instance")));
+    let Some(instance) = example else { return };
+    let matchers = join_matchers(&match_values("instance", [instance.as_str()]), "__name__!=\"target_info\"");
+    let text = format!("count by ({LABEL}) ({{{matchers}}})");
+    let groups = client.query_range("", &text, choose_edges(search.windows)).unwrap_or_default();
+    if !groups.is_empty() && groups.iter().all(|group| !group.labels.contains_key(LABEL)) {
+        for labels in all {
+            labels.remove(LABEL);
+        }
     }
 }
 
 /// The namespaces that a series names besides its own, as in `destination_workload_namespace`.
 pub(super) fn list_namespace_hints(labels: &Labels) -> impl Iterator<Item = &str> {
     let hints = labels.iter().filter(|(label, _)| is_namespace_hint(label));
-    hints.map(|(_, value)| value.as_str())
+    hints.map(|(_, value)| value.as_str()).filter(|value| *value != "unknown")
 }
 
 pub(super) fn is_namespace_hint(label: &str) -> bool {

@@ -3,21 +3,23 @@
 use super::Surveyor;
 use super::census::Target;
 use crate::changes::fetch::promql::{join_matchers, select};
-use evidence::telemetry::{normalize_service, parse_ip, shorten_instance};
-use ledger::rules::scope::{Contents, Extent, Link, Origin, match_values};
+use evidence::query::promql::quote;
+use evidence::telemetry::{POD_SUFFIX, normalize_service, parse_ip, shorten_instance};
+use ledger::rules::scope::{Contents, Extent, Link, match_values};
 use std::collections::BTreeSet;
 
 /// The lists must fit into one event, and into a search of the logs.
 const MAX_NAMES: usize = 150;
+/// More names would make every query of the scan too long.
+const MAX_EXCLUDED_WORKLOADS: usize = 30;
 
 impl Surveyor<'_> {
     pub(super) fn measure_contents(&mut self) {
         let mut contents = self.scope.contents.clone().unwrap_or_default();
-        // The backends were chosen for the members that Inquest had found.
-        if self.scope.origin != Origin::Alert {
-            contents.backend_filter.clear();
-        }
         contents.service_values = self.list_service_values();
+        if !contents.service_values.is_empty() {
+            contents.backend_filter = join_matchers(&contents.backend_filter, &self.exclude_other_workloads());
+        }
         for names in list_name_sets(&mut contents) {
             names.clear();
         }
@@ -28,6 +30,8 @@ impl Surveyor<'_> {
                 &BTreeSet::from_iter(self.list_clients_of_alerting()) - &contents.services;
             contents.services.extend(contents.clients.iter().cloned());
             contents.nodes = self.list_nodes();
+            // Kubernetes' own series have `namespace`, and one selector cannot accept either spelling.
+            self.is_incomplete |= !contents.nodes.is_empty() && contents.namespace_label != "namespace";
         }
         for names in list_name_sets(&mut contents) {
             names.remove("");
@@ -48,6 +52,26 @@ impl Surveyor<'_> {
         }
         let selector = format!("{{{}}}", self.select_members(&whole));
         self.query_values(&self.census.service_label.clone(), &selector)
+    }
+
+    /// The jobs of the kubelet and kube-state-metrics come with a whole namespace. They also report on
+    /// the neighbours of a single service, such as the other teams' databases.
+    fn exclude_other_workloads(&self) -> String {
+        let (mut own, mut others) = (BTreeSet::new(), BTreeSet::new());
+        for Target { part, workload, .. } in &self.census.targets {
+            if self.scope.members.iter().any(|member| member.namespace == part.namespace) {
+                let side = if self.scope.contains(part) { &mut own } else { &mut others };
+                side.extend(workload.as_deref());
+            }
+        }
+        // `db` would take the pods of `db-2` with it.
+        others.retain(|other| own.iter().all(|name| !name.starts_with(other)));
+        if others.is_empty() {
+            return String::new();
+        }
+        let names = Vec::from_iter(others.into_iter().take(MAX_EXCLUDED_WORKLOADS).map(regex::escape)).join("|").replace("\\-", "-");
+        let (pods, names) = (quote(&format!("({names}){POD_SUFFIX}")), quote(&names));
+        format!("pod!~{pods}, deployment!~{names}, statefulset!~{names}")
     }
 
     fn name_services_and_hosts(&mut self, contents: &mut Contents) {

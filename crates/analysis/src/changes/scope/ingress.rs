@@ -5,10 +5,11 @@
 //! search takes the services whose failures rose by about as many.
 
 use super::calls::list_request_counters;
+use super::census::{is_namespace_hint, list_namespace_hints};
 use super::{MAX_SERVICES_OF_TEAM, Surveyor};
 use crate::changes::fetch::client::Range;
 use crate::changes::fetch::labels::is_named;
-use crate::changes::fetch::promql::{is_identifier, join_matchers, join_with_or, select, tag};
+use crate::changes::fetch::promql::{is_identifier, join_matchers, join_with_or, select, tag, write_label};
 use crate::changes::fetch::samples::SCRAPES_PER_RATE;
 use crate::changes::fetch::series::Series;
 use crate::changes::interpret::listing::{Listing, find_scrape_interval};
@@ -27,14 +28,18 @@ const MAX_LISTED_BACKENDS: usize = 30;
 struct Rise {
     part: Member,
     per_second: f64,
+    /// The namespace to which those requests went, if the series say so.
+    destination: Option<String>,
 }
 
 impl Surveyor<'_> {
     /// Whether the member or most of its services are named like a proxy.
     pub(super) fn is_ingress(&self, member: &Member) -> bool {
-        let services = BTreeSet::from_iter(self.census.list_in(member).map(|one| one.part.name()));
+        // In a mesh, the job of every pod is named after its sidecar.
+        let targets = self.census.list_in(member);
+        let services = BTreeSet::from_iter(targets.map(|one| one.workload.as_deref().unwrap_or(one.part.name())));
         let proxies = services.iter().filter(|name| is_proxy_name(name)).count();
-        is_proxy_name(member.name()) || 2 * proxies > services.len()
+        is_proxy_name(member.name()) || member.name() == "istio-system" || 2 * proxies > services.len()
     }
 
     pub(super) fn look_behind_ingress(&mut self, listing: &Listing) {
@@ -62,17 +67,25 @@ impl Surveyor<'_> {
 
         let (own, mut others): (Vec<_>, Vec<_>) = (self.measure_rises(listing).into_iter())
             .partition(|rise| self.scope.contains(&rise.part));
+        let at_ingress = own.iter().map(|rise| rise.per_second).fold(0.0, f64::max);
         let in_kubernetes = ingress.iter().any(|member| member.namespace.is_some());
         others.retain(|Rise { part, .. }| {
             let may_be_backend = backends.contains(part)
                 || backends.is_empty() && part.namespace.is_some() == in_kubernetes;
-            may_be_backend && self.census.is_of_own_stage(part) && !part.name().is_empty()
+            may_be_backend && !part.name().is_empty()
         });
         for rise in &mut others {
             rise.part = self.census.widen(&rise.part, MAX_SERVICES_OF_TEAM);
         }
-        let at_ingress = own.iter().map(|rise| rise.per_second).fold(0.0, f64::max);
-        for member in choose_failing(others, at_ingress) {
+        // An ingress that counts its failures by namespace leaves nothing to infer.
+        let stated = Vec::from_iter(own.into_iter().filter_map(|rise| {
+            Some(Rise { part: Member::new(Some(rise.destination.as_deref()?), None), ..rise })
+        }));
+        let mut rises = if stated.is_empty() { others } else { stated };
+        rises.retain(|rise| self.census.is_of_own_stage(&rise.part));
+        let failing = choose_failing(rises, at_ingress);
+        self.is_incomplete |= failing.is_empty();
+        for member in failing {
             self.scope.add_member(member.with_link(Link::FailsWithIngress));
         }
     }
@@ -83,8 +96,10 @@ impl Surveyor<'_> {
         let edges = super::choose_edges(self.search.windows);
         let own = self.scope.write_matchers();
         let secs = SCRAPES_PER_RATE * find_scrape_interval(&mut self.client, "up", &own, edges);
-        let (environment, by) =
-            (self.scope.write_environment(), self.census.write_locating_labels());
+        let environment = self.scope.write_environment();
+        let mut by = vec![self.census.write_locating_labels()];
+        by.extend(listing.list_labels().filter(|label| is_namespace_hint(label)).map(write_label));
+        let by = by.join(", ");
         let spell = |name: &str| listing.list_labels().find(|label| is_named(label, name));
         let mut parts = Vec::new();
         for name in list_request_counters(listing).into_iter().filter(|name| !name.contains("rpc"))
@@ -112,7 +127,8 @@ impl Surveyor<'_> {
             for series in all.unwrap_or_default() {
                 let before = series.points.first().filter(|(at, _)| *at <= range.start);
                 let per_second = series.max_value() - before.map_or(0.0, |(_, rate)| *rate);
-                rises.push(Rise { part: self.census.locate(&series.labels), per_second });
+                let destination = list_namespace_hints(&series.labels).next().map(str::to_owned);
+rises.push(Rise { part: self.census.locate(&series.labels), per_second, destination });
             }
         }
         rises
@@ -125,31 +141,41 @@ impl Surveyor<'_> {
         if ingress.is_empty() || ingress.len() == self.scope.members.len() {
             return;
         }
-        let all = self.query_call_series(listing, &ingress);
-        let (foreign, own): (Vec<_>, Vec<_>) = all.iter().partition(|series| {
-            self.find_callee(listing, series).is_some_and(|callee| !self.scope.contains(callee))
+        // The filter applies to the other members too, so their own calls must pass it.
+        let all = self.query_call_series(listing, &self.scope.members.clone());
+        let (mut foreign, own): (Vec<&Series>, Vec<&Series>) = all.iter().partition(|series| {
+            let caller = self.census.locate(&series.labels);
+            ingress.iter().any(|member| member.contains(&caller)) && self.calls_outside(listing, series)
         });
-        let Some(example) = foreign.first() else { return };
+        let Some(example) = foreign.first().copied() else { return };
         let metric = listing.describe(&example.name);
-        let mut naming = metric.find_entry(&example.labels).callee.iter();
-        // A label that targets have would also select among the series of the other members.
-        let Some(label) =
-            naming.find(|label| example.labels.contains_key(*label)).filter(|label| {
-                is_identifier(label)
-                    && self.census.targets.iter().all(|one| !one.labels.contains_key(*label))
-            })
-        else {
-            return;
-        };
-        let mut kept =
-            BTreeSet::from_iter(own.iter().filter_map(|series| series.labels.get(label)));
-        kept.extend(self.search.labels.get(label));
-        if let Some(contents) =
-            self.scope.contents.as_mut().filter(|_| kept.len() <= MAX_LISTED_BACKENDS)
-        {
-            contents.backend_filter =
-                match_values(label, kept.into_iter().map(String::as_str).chain([""]));
+        // Namespaces come first, because staging has the same names of services.
+        let hints = example.labels.keys().filter(|label| is_namespace_hint(label));
+        let mut matchers = Vec::new();
+        for label in hints.chain(&metric.find_entry(&example.labels).callee) {
+            let values = own.iter().filter_map(|series| series.labels.get(label));
+            let mut kept = BTreeSet::from_iter(values.chain(self.search.labels.get(label)));
+            if is_namespace_hint(label) {
+                kept.extend(self.scope.members.iter().flat_map(|member| &member.namespace));
+            }
+            let passes = |series: &&Series| series.labels.get(label).is_none_or(|value| kept.contains(value));
+            // A label that targets have would also select among the series of the other members.
+            let is_usable = is_identifier(label) && self.census.targets.iter().all(|one| !one.labels.contains_key(label));
+            if is_usable && kept.len() <= MAX_LISTED_BACKENDS && !foreign.iter().all(passes) {
+                foreign.retain(passes);
+                matchers.push(match_values(label, kept.into_iter().map(String::as_str).chain([""])));
+            }
         }
+        self.scope.contents.get_or_insert_default().backend_filter = matchers.join(", ");
+    }
+
+    fn calls_outside(&self, listing: &Listing, series: &Series) -> bool {
+        if let Some(callee) = self.find_callee(listing, series) {
+            return !self.scope.contains(callee);
+        }
+        list_namespace_hints(&series.labels).next().is_some_and(|namespace| {
+            self.scope.members.iter().all(|member| member.namespace.as_deref() != Some(namespace))
+        })
     }
 }
 
@@ -159,7 +185,7 @@ fn choose_failing(mut rises: Vec<Rise>, at_ingress: f64) -> Vec<Member> {
     rises.retain(|rise| measure_distance(rise) <= MAX_RATIO.ln());
     rises.sort_by(|left, right| measure_distance(left).total_cmp(&measure_distance(right)));
     let (mut chosen, mut explained) = (Vec::new(), 0.0);
-    for Rise { part, per_second } in rises {
+    for Rise { part, per_second, .. } in rises {
         let needs_more = explained < at_ingress / 2.0 && chosen.len() < MAX_FAILING_MEMBERS;
         if needs_more && !chosen.contains(&part) {
             explained += per_second;
@@ -177,7 +203,7 @@ mod tests {
     fn a_team_that_merely_fails_at_the_same_time_is_left_out() {
         let choose = |at_ingress| {
             let rises = [("mail", 300.0), ("books", 11.0), ("maps", 4.0), ("blog", 0.0)]
-                .map(|(name, per_second)| Rise { part: Member::new(Some(name), None), per_second });
+                .map(|(name, per_second)| Rise { part: Member::new(Some(name), None), per_second, destination: None });
             let chosen = choose_failing(rises.into(), at_ingress);
             Vec::from_iter(chosen.iter().map(|member| member.name().to_owned()))
         };

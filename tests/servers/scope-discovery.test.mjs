@@ -1,0 +1,195 @@
+// The scope that an alert gets in companies of different shapes.
+//
+// One Prometheus holds them all, each on a day of its own. A series may have a `probe` label, which Inquest does not know. A case lists
+// the probes that its scope must select.
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { until } from "../browser/desk.mjs";
+import { FAULT, buildGroup, describeSource, startAlertServer } from "../support/alerts.mjs";
+import { startRuleStore } from "../support/rule-store.mjs";
+
+const ASKS = "undecided";
+const DAY = 86_400;
+const repeat = (count, build) => Array.from({ length: count }, (_, index) => build(index)).flat();
+/** More targets than Inquest reads whole. */
+const crowd = (describe) => repeat(101, (index) => `${describe(`team${index % 20}`)} instance=10.1.0.${index}:80`);
+const service = (labels, probe) => [`up ${labels}`, `depth ${labels} probe=${probe}`];
+const pod = (namespace, name) => `namespace=${namespace} job=${name} service=${name} pod=${name}-0 instance=${name}-${namespace}:80`;
+const call = (labels, address) => `http_client_request_duration_seconds_count ${labels} server_address=${address}`;
+const KUBERNETES = crowd((team) => `up namespace=${team} job=${team}-api`);
+
+const NGINX = pod("ingress-nginx", "controller");
+const route = (namespace, name, status) =>
+  `nginx_ingress_controller_requests ${NGINX} ingress=web host=${namespace}.example exported_namespace=${namespace} exported_service=${name} status=${status} probe=to-${namespace}`;
+const sidecar = (namespace, name) => `namespace=${namespace} job=envoy-stats pod=${name}-0 instance=${name}-${namespace}:15090`;
+const GATEWAY = sidecar("istio-system", "istio-ingressgateway");
+const meshCall = (from, namespace, name, status) =>
+  `istio_requests_total ${from} reporter=source destination_workload=${name} destination_workload_namespace=${namespace} response_code=${status} probe=to-${namespace}`;
+const machine = (job, instance) => `env=prod cluster=main job=${job} instance=${instance}`;
+
+/** A case gives the alert's `labels` and `rule`, a person's `edit`, and the expected `scope` and `probes`. */
+const COMPANIES = {
+  "one job for all pods, and staging in another cluster": {
+    series: [
+      crowd((team) => `up k8s_cluster=eu stage=live job=pods kubernetes_namespace=${team} app=${team}-api`),
+      service("k8s_cluster=eu stage=live job=pods kubernetes_namespace=books app=cart instance=a:80", "live"),
+      service("k8s_cluster=lab stage=stg job=pods kubernetes_namespace=books app=cart instance=b:80", "staging"),
+    ],
+    cases: [
+      { labels: "k8s_cluster=eu job=pods kubernetes_namespace=books", scope: "books in eu", probes: "live" },
+      { labels: "app=cart", scope: "books in live", probes: "live" },
+      { labels: "app=cart instance=b:80", scope: "whole in stg", probes: "staging" },
+      { rule: 'sum(depth{stage!="live",app="cart"})', scope: "whole in stg", probes: "staging" },
+      { labels: "app=cart", edit: { labels: 'stage="stg"' }, scope: "books in stg", probes: "staging" },
+      { labels: "job=pods", scope: `${ASKS} in live` },
+    ],
+  },
+  "two production clusters": {
+    series: ["prod-eu", "prod-us", "staging-eu"].map((cluster) => service(`cluster=${cluster} ${pod("books", "cart")}`, cluster)),
+    cases: [
+      { labels: "namespace=books", scope: ASKS },
+      { rule: 'sum(depth{cluster="prod-us"})', scope: "whole in prod-us", probes: "prod-us" },
+    ],
+  },
+  "a label on staging alone": {
+    series: [service("job=cart instance=a:80", "live"), service("env=staging job=cart instance=b:80", "staging")],
+    cases: [{ labels: "job=cart", scope: "whole in prod", probes: "live" }],
+  },
+  "OpenTelemetry with the namespace on every series": {
+    series: [
+      crowd((team) => `target_info k8s_namespace_name=${team} job=${team}/api`),
+      ["target_info", "depth probe=cart"].map((name) => `${name} k8s_namespace_name=books job=books/cart instance=0`),
+    ],
+    cases: [{ labels: "job=books/cart", scope: "books", probes: "cart" }],
+  },
+  "OpenTelemetry with the namespace on target_info alone": {
+    series: [
+      crowd((team) => `target_info k8s_namespace_name=${team} job=${team}/api`),
+      ["target_info k8s_namespace_name=books", "depth probe=cart"].map((name) => `${name} job=cart instance=0`),
+    ],
+    cases: [{ labels: "job=cart", scope: "cart", probes: "cart" }],
+  },
+  "shared namespaces for databases and monitoring": {
+    series: [
+      KUBERNETES,
+      ["books", "books-dev"].map((namespace) => service(pod(namespace, "cart"), namespace)),
+      ["mail", "maps"].map((namespace) => service(pod(namespace, "api"), namespace)),
+      call(pod("books", "cart"), "db0.data.svc.cluster.local"),
+      call(pod("books", "cart"), "team1-api.unscraped.svc.cluster.local"),
+      repeat(8, (index) => [`up ${pod("data", `db${index}`)}`, `container_threads job=kubelet namespace=data pod=db${index}-0 probe=db${index}`]),
+      "container_threads job=kubelet namespace=books pod=cart-0",
+      ["node-exporter", "kube-state-metrics"].map((name) => `up ${pod("monitoring", name)}`),
+    ],
+    cases: [
+      { labels: "service=cart team=dev", scope: "books data/db0", probes: "books db0" },
+      { labels: "job=kube-state-metrics namespace=mail pod=api-0", scope: "mail", probes: "mail" },
+      { rule: 'sum(depth{namespace="books-dev"})', scope: "books-dev", probes: "books-dev" },
+      { labels: "service=api", scope: ASKS },
+      { labels: pod("monitoring", "node-exporter"), scope: ASKS },
+      { labels: "job=kube-state-metrics node=pool-1", scope: ASKS },
+    ],
+  },
+  "ingress-nginx": {
+    series: [
+      KUBERNETES,
+      `up ${NGINX}`,
+      ["books", "books-staging", "mail", "maps"].map((namespace) => [`up ${pod(namespace, "api")}`, route(namespace, "api", 200)]),
+      route("books", "api", 503),
+    ],
+    cases: [
+      { labels: "namespace=ingress-nginx", scope: "books ingress-nginx", probes: "to-books" },
+      { labels: "namespace=ingress-nginx host=mail.example", scope: "ingress-nginx mail", probes: "to-mail" },
+      { labels: "namespace=ingress-nginx exported_namespace=books-staging exported_service=api", scope: "books-staging ingress-nginx", probes: "to-books-staging" },
+      { labels: "namespace=ingress-nginx", edit: { "members[]": '{"namespace":"maps"}' }, scope: "books ingress-nginx maps", probes: "to-books to-maps" },
+    ],
+  },
+  Istio: {
+    series: [
+      KUBERNETES,
+      [GATEWAY, pod("istio-system", "istiod"), sidecar("books", "cart"), sidecar("depot", "stock"), sidecar("mail", "sender")].map((labels) => `up ${labels}`),
+      meshCall(GATEWAY, "books", "cart", 503),
+      meshCall(GATEWAY, "mail", "sender", 200),
+      meshCall(sidecar("books", "cart"), "depot", "stock", 200),
+    ],
+    cases: [
+      { labels: "destination_workload=cart destination_workload_namespace=books", scope: "books depot", probes: "to-depot" },
+      { labels: "namespace=istio-system", scope: "books depot istio-system", probes: "to-books to-depot" },
+    ],
+  },
+  "machines that all have the same environment and cluster": {
+    series: [
+      crowd((team) => `up env=prod cluster=main job=${team}`),
+      service(machine("team0", "web-1:80"), "other"),
+      [machine("agent", "mq-1:8125"), machine("node", "mq-1:9100"), machine("kafka", "mq-1:9404"), machine("lag", "tools:9308")].map((labels) => `up ${labels}`),
+      `kafka_server_replicamanager_leadercount ${machine("kafka", "mq-1:9404")} probe=broker`,
+      `kafka_consumergroup_members ${machine("lag", "tools:9308")} consumergroup=scorer probe=group`,
+    ],
+    cases: [
+      { labels: machine("kafka", "mq-1:9404"), scope: "kafka lag in main prod", probes: "broker group", clients: ["scorer"] },
+      { labels: machine("node", "mq-1:9100"), scope: `${ASKS} in main prod` },
+    ],
+  },
+  "few targets with very many series": {
+    series: ["books", "mail"].map((name) => [service(pod(name, "api"), name), `scrape_samples_post_metric_relabeling ${pod(name, "api")}`]),
+    cases: [{ labels: "namespace=books", scope: "books", probes: "books" }],
+  },
+};
+
+const store = await startRuleStore({ after }, [{ name: "Unused", expr: "up < 0", holdSecs: 0 }]);
+const parseLabels = (text) => Object.fromEntries([...text.matchAll(/(\w+)=(\S+)/g)].map((match) => match.slice(1)));
+const findFault = (company) => FAULT + Object.keys(COMPANIES).indexOf(company) * DAY;
+
+function write(line, fault) {
+  const [name] = line.split(" ");
+  function valueAt(at) {
+    if (name === "depth") return at > fault ? 500 : 3;
+    if (name.startsWith("scrape_samples")) return 200_000;
+    if (!line.includes("=503")) return 1;
+    // The store adds up only the rates of a `_total`.
+    return name.endsWith("_total") ? Number(at > fault) : Math.max(0, at - fault);
+  }
+  const labels = Object.entries(parseLabels(line)).map(([label, value]) => `${label}="${value}"`);
+  return store.scrape(`${name}{${labels}}`, { start: fault - 1800, end: fault + 1500, step: 60 }, valueAt);
+}
+
+for (const [company, { series }] of Object.entries(COMPANIES)) {
+  for (const line of series.flat(Infinity)) await write(line, findFault(company));
+}
+const site = await startAlertServer({ after }, describeSource("metrics", "prometheus", { address: store.url }));
+
+const waitForScope = (slug) =>
+  until(`the scope of ${slug}`, async () => {
+    const recorded = (await site.loadState(slug)).attributes.find(([name]) => name === "scope");
+    const scope = recorded && JSON.parse(recorded[1].text);
+    return scope?.contents && !scope.contents.is_outdated && scope;
+  }, 60_000);
+
+function describe({ extent, members, places }) {
+  const names = members.map((member) => [member.namespace, member.service].filter(Boolean).join("/"));
+  return [names.sort().join(" ") || extent, places.map(({ value }) => value).join(" ")].filter(Boolean).join(" in ");
+}
+
+async function listProbes(slug, time) {
+  const { scope } = await site.api.call(`/incidents/${slug}/briefing`);
+  const query = `count by (probe) ({probe!="", ${scope?.matchers ?? ""}})`;
+  const { data } = await (await fetch(`${store.url}/api/v1/query?${new URLSearchParams({ query, time })}`)).json();
+  return data.result.map(({ metric }) => metric.probe).sort().join(" ");
+}
+
+let alerts = 0;
+for (const [company, { cases }] of Object.entries(COMPANIES)) {
+  for (const { labels = "", rule = "sum(depth)", edit, ...expected } of cases) {
+    test(`${company}: ${labels || rule}${edit ? ", edited," : ""} gives ${expected.scope}`, async () => {
+      const started = findFault(company) + 300;
+      alerts += 1;
+      const slug = await site.notify(buildGroup(`Alert${alerts}`, { expression: `${rule} > 100`, labels: parseLabels(labels), started }));
+      await site.waitForEnd(slug, 60_000);
+      if (edit) await site.ada.send("change-scope", { slug, ...edit });
+      const scope = await waitForScope(slug);
+      assert.equal(describe(scope), expected.scope);
+      if (expected.probes) assert.equal(await listProbes(slug, started), expected.probes);
+      if (expected.clients) assert.deepEqual(scope.contents.clients, expected.clients);
+    });
+  }
+}
