@@ -39,7 +39,7 @@ fn emphasize(name: &str) -> String {
 
 fn draw_sentence(ScopeReport { scope, coverage, is_redacted, .. }: &ScopeReport) -> String {
     if scope.extent == Extent::Undecided {
-        return "<b>Where should Inquest look?</b> The source is large, and no label of this incident names a part of it.".to_owned();
+        return "<b>Where should Inquest look?</b> The source is shared, and the labels of this incident do not say which part is meant.".to_owned();
     }
     let is_open = scope.origin == Origin::Alert && !scope.is_measured() && !coverage.is_scanned;
     let place = scope.describe(&emphasize);

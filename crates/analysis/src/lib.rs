@@ -87,5 +87,8 @@ async fn add_specialist_answers(
 /// Lets those analyses note in a scope where their system runs.
 fn add_specialist_contents(surveyor: &mut changes::Surveyor<'_>) {
     let cluster = kafka::scope::find_cluster(surveyor);
+    if let Some(cluster) = &cluster {
+        surveyor.add_system(&cluster.parts);
+    }
     surveyor.scope.contents.get_or_insert_default().kafka = cluster;
 }

@@ -37,7 +37,7 @@ use census::Census;
 use condition::Condition;
 use evidence::reading::Reason;
 use evidence::telemetry::Roles;
-use ledger::rules::scope::{Extent, Link, Origin, Scope};
+use ledger::rules::scope::{Extent, Link, Member, Origin, Scope};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// At a usual 200 series each, this many targets still fit into one scan. It also allows for one
@@ -76,7 +76,7 @@ impl ScopeSearch {
             traced_calls: BTreeMap::new(),
             roles: Roles::default(),
             custom: CustomEntries::default(),
- rule_conditions: Vec::new(),
+            rule_conditions: Vec::new(),
         }
     }
 
@@ -92,8 +92,8 @@ impl ScopeSearch {
         } else {
             surveyor.complete_chosen_members();
         }
-        surveyor.measure_contents();
         crate::add_specialist_contents(&mut surveyor);
+        surveyor.measure_contents();
         Ok(surveyor.scope)
     }
 
@@ -161,6 +161,18 @@ impl<'a> Surveyor<'a> {
         }
     }
 
+    /// Adds the other parts of a system, such as its exporter, if one of its `parts` has the alert.
+    pub fn add_system(&mut self, parts: &[Member]) {
+        let has_alert = |member: &Member| {
+            member.link == Some(Link::HasAlert) && parts.iter().any(|part| member.contains(part))
+        };
+        if self.scope.origin == Origin::Alert && self.scope.members.iter().any(has_alert) {
+            for part in parts {
+                self.scope.add_member(part.clone().with_link(Link::HasAlert));
+            }
+        }
+    }
+
     fn complete_chosen_members(&mut self) {
         self.place_chosen_services();
         if self.scope.members.iter().any(|member| self.is_ingress(member))
@@ -197,7 +209,8 @@ impl<'a> Surveyor<'a> {
         if self.census.targets.is_empty() {
             return false;
         }
-        let sizes = select("scrape_samples_post_metric_relabeling", &self.scope.write_environment());
+        let sizes =
+            select("scrape_samples_post_metric_relabeling", &self.scope.write_environment());
         let before_fault = choose_edges(self.search.windows).start;
         let totals = self.client.query_instant("", &format!("sum({sizes})"), before_fault);
         totals.iter().flatten().any(|total| total.max_value() > MAX_SERIES_READ_WHOLE)

@@ -46,8 +46,8 @@ impl Engine {
         search.roles = self.sources.roles(&search.source);
         search.add_configured_places();
         if let Some(chart) = chart {
- search.add_rule(chart.query.ask.text());
-}
+            search.add_rule(chart.query.ask.text());
+        }
         search.custom = self.0.custom_entries.get().cloned().unwrap_or_default();
         Some(ScopeLookup {
             search,

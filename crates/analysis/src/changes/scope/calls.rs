@@ -11,6 +11,7 @@ use crate::changes::fetch::series::Series;
 use crate::changes::interpret::catalog::Meaning;
 use crate::changes::interpret::directory::INTERFACE_LABELS;
 use crate::changes::interpret::listing::Listing;
+use evidence::telemetry::normalize_service;
 use ledger::rules::scope::{Link, Member, match_values};
 use std::collections::BTreeSet;
 
@@ -103,7 +104,8 @@ impl Surveyor<'_> {
     /// The series by which the members count their calls, reduced to the labels that name both ends.
     pub(super) fn query_call_series(&mut self, listing: &Listing, of: &[Member]) -> Vec<Series> {
         let mut names = Vec::new();
-        let is_kept = |label: &&str| is_namespace_hint(label) || self.search.labels.contains_key(*label);
+        let is_kept =
+            |label: &&str| is_namespace_hint(label) || self.search.labels.contains_key(*label);
         let mut kept = BTreeSet::from_iter(listing.list_labels().filter(is_kept));
         for name in listing.names.iter().filter(|name| counts_events(listing, name)) {
             let metric = listing.describe(name);
@@ -151,8 +153,12 @@ impl Surveyor<'_> {
         let own_namespace = labels.get(&self.census.namespace_label).map(String::as_str);
         let likely = Vec::from_iter(list_namespace_hints(labels).chain(own_namespace));
         let callee = entry.list_peers(&entry.callee, labels).iter().find_map(|peer| {
-            let name = peer.value.get(peer.position.clone())?;
-            self.census.resolve(peer.value, &likely).or_else(|| self.census.resolve(name, &likely))
+            // Normalizing alone would only take the namespace from a DNS name.
+            let extracted =
+                Some(&peer.service).filter(|name| **name != normalize_service(peer.value));
+            self.census
+                .resolve(peer.value, &likely)
+                .or_else(|| self.census.resolve(extracted?, &likely))
         })?;
         // A service of that name in another namespace is another team's, or another stage's.
         let stated = list_namespace_hints(labels).next().zip(callee.namespace.as_deref());

@@ -7,7 +7,8 @@ use crate::changes::fetch::promql::{is_identifier, join_matchers, select};
 use crate::framework::places::find_stage;
 use evidence::reading::Reason;
 use evidence::telemetry::{
-    LabelRole, Roles, normalize_service, shorten_instance, strip_port, suggests_place, workload_of_pod,
+    LabelRole, Roles, normalize_service, shorten_instance, strip_port, suggests_place,
+    workload_of_pod,
 };
 use ledger::rules::scope::{Member, Place, Scope, match_values};
 use std::collections::{BTreeMap, BTreeSet};
@@ -26,7 +27,14 @@ pub(super) const SUBJECT_LABELS: [&str; 8] = [
 
 /// How the names of the jobs end that report on the machines, pods or addresses of every team. A Helm
 /// release puts its own name in front.
-const OBSERVER_ENDINGS: [&str; 6] = ["kubelet", "cadvisor", "kube-state-metrics", "kubernetes-nodes", "prometheus-node", "blackbox"];
+const OBSERVER_ENDINGS: [&str; 6] = [
+    "kubelet",
+    "cadvisor",
+    "kube-state-metrics",
+    "kubernetes-nodes",
+    "prometheus-node",
+    "blackbox",
+];
 /// Other services end in these words too, as `data-node` does.
 const OBSERVER_NAMES: [&str; 4] = ["node", "nodes", "windows", "federate"];
 
@@ -52,7 +60,11 @@ pub(super) struct Census {
 
 impl Census {
     /// Lists the targets that do not name another environment.
-    pub fn take(client: &mut Client<'_>, search: &ScopeSearch, scope: &Scope) -> Result<Self, Reason> {
+    pub fn take(
+        client: &mut Client<'_>,
+        search: &ScopeSearch,
+        scope: &Scope,
+    ) -> Result<Self, Reason> {
         let mut kept = BTreeSet::from_iter(search.roles.list_labels(LabelRole::Namespace));
         kept.extend(search.roles.list_labels(LabelRole::Service));
         kept.extend(search.roles.list_labels(LabelRole::Instance));
@@ -174,7 +186,12 @@ impl Census {
         let mut namespaces = Vec::from_iter(list_namespace_hints(labels));
         namespaces.extend(LabelRole::Namespace.find(|label| labels.get(label)).map(String::as_str));
         let resolve = |label: &&str| self.resolve(labels.get(*label)?, &namespaces);
-        let own_labels = [&[self.service_label.as_str()], LabelRole::Workload.names(), LabelRole::Instance.names()].concat();
+        let own_labels = [
+            &[self.service_label.as_str()],
+            LabelRole::Workload.names(),
+            LabelRole::Instance.names(),
+        ]
+        .concat();
         let mut services = Vec::from_iter(own_labels.iter().filter_map(resolve));
         // An alert about a pod also has the job of kube-state-metrics, which runs somewhere else.
         services.retain(|part| {
@@ -185,7 +202,8 @@ impl Census {
         // An alert about a node has the namespace and job of its exporter, where no fault lies.
         let (observers, services): (Vec<&Member>, Vec<&Member>) =
             services.into_iter().partition(|part| is_observer(part));
-        namespaces.retain(|name| observers.iter().all(|part| part.namespace.as_deref() != Some(*name)));
+        namespaces
+            .retain(|name| observers.iter().all(|part| part.namespace.as_deref() != Some(*name)));
 
         let mut named = Vec::from_iter(services.iter().map(|part| self.widen(part, max_services)));
         let has_namespaces = self.targets.iter().any(|target| target.part.namespace.is_some());
@@ -221,7 +239,9 @@ impl Census {
             .or_else(|| find(&|target| target.part.service.as_deref() == Some(written)))
             .or_else(|| find(&|target| target.names.contains(&name)))
             .or_else(|| find(&|target| written.contains(':') && target.read("instance") == written))
-            .or_else(|| find(&|target| target.addresses.contains(&host) && !is_observer(&target.part)))
+            .or_else(|| {
+                find(&|target| target.addresses.contains(&host) && !is_observer(&target.part))
+            })
     }
 }
 
@@ -234,10 +254,16 @@ impl Target {
 
 fn is_observer(part: &Member) -> bool {
     let name = normalize_service(part.name());
-    OBSERVER_NAMES.contains(&name.as_str()) || OBSERVER_ENDINGS.iter().any(|end| name.ends_with(end))
+    OBSERVER_NAMES.contains(&name.as_str())
+        || OBSERVER_ENDINGS.iter().any(|end| name.ends_with(end))
 }
 
-fn query_targets(client: &mut Client<'_>, search: &ScopeSearch, scope: &Scope, kept: &BTreeSet<String>) -> Result<Vec<Labels>, Reason> {
+fn query_targets(
+    client: &mut Client<'_>,
+    search: &ScopeSearch,
+    scope: &Scope,
+    kept: &BTreeSet<String>,
+) -> Result<Vec<Labels>, Reason> {
     let kept = kept.iter().filter(|label| is_identifier(label) && !label.starts_with("__"));
     let kept = Vec::from_iter(kept.map(String::as_str)).join(", ");
     let matchers = scope.write_environment();
@@ -253,7 +279,8 @@ fn query_targets(client: &mut Client<'_>, search: &ScopeSearch, scope: &Scope, k
 
 fn list_place_labels(client: &mut Client<'_>, search: &ScopeSearch) -> BTreeSet<String> {
     let edges = choose_edges(search.windows);
-    let params = [("start", edges.start), ("end", edges.end)].map(|(name, at)| (name.to_owned(), at.to_string()));
+    let params = [("start", edges.start), ("end", edges.end)]
+        .map(|(name, at)| (name.to_owned(), at.to_string()));
     let request = Request::List { path: "/api/v1/labels", params: params.into() };
     let labels: Vec<String> = client.fetch(&request).unwrap_or_default();
     labels.into_iter().filter(|label| suggests_place(label, "")).collect()
@@ -261,11 +288,16 @@ fn list_place_labels(client: &mut Client<'_>, search: &ScopeSearch) -> BTreeSet<
 
 /// Only `target_info` has OpenTelemetry's namespace, unless a team has it copied to every series. It
 /// would then select no measurement.
-fn remove_unselectable_namespaces(client: &mut Client<'_>, search: &ScopeSearch, all: &mut [Labels]) {
+fn remove_unselectable_namespaces(
+    client: &mut Client<'_>,
+    search: &ScopeSearch,
+    all: &mut [Labels],
+) {
     const LABEL: &str = "k8s_namespace_name";
     let example = all.iter().find_map(|labels| labels.get(LABEL).and(labels.get("instance")));
     let Some(instance) = example else { return };
-    let matchers = join_matchers(&match_values("instance", [instance.as_str()]), "__name__!=\"target_info\"");
+    let matchers =
+        join_matchers(&match_values("instance", [instance.as_str()]), "__name__!=\"target_info\"");
     let text = format!("count by ({LABEL}) ({{{matchers}}})");
     let groups = client.query_range("", &text, choose_edges(search.windows)).unwrap_or_default();
     if !groups.is_empty() && groups.iter().all(|group| !group.labels.contains_key(LABEL)) {

@@ -18,7 +18,8 @@ impl Surveyor<'_> {
         let mut contents = self.scope.contents.clone().unwrap_or_default();
         contents.service_values = self.list_service_values();
         if !contents.service_values.is_empty() {
-            contents.backend_filter = join_matchers(&contents.backend_filter, &self.exclude_other_workloads());
+            contents.backend_filter =
+                join_matchers(&contents.backend_filter, &self.exclude_other_workloads());
         }
         for names in list_name_sets(&mut contents) {
             names.clear();
@@ -31,7 +32,8 @@ impl Surveyor<'_> {
             contents.services.extend(contents.clients.iter().cloned());
             contents.nodes = self.list_nodes();
             // Kubernetes' own series have `namespace`, and one selector cannot accept either spelling.
-            self.is_incomplete |= !contents.nodes.is_empty() && contents.namespace_label != "namespace";
+            self.is_incomplete |=
+                !contents.nodes.is_empty() && contents.namespace_label != "namespace";
         }
         for names in list_name_sets(&mut contents) {
             names.remove("");
@@ -69,7 +71,10 @@ impl Surveyor<'_> {
         if others.is_empty() {
             return String::new();
         }
-        let names = Vec::from_iter(others.into_iter().take(MAX_EXCLUDED_WORKLOADS).map(regex::escape)).join("|").replace("\\-", "-");
+        let names =
+            Vec::from_iter(others.into_iter().take(MAX_EXCLUDED_WORKLOADS).map(regex::escape))
+                .join("|")
+                .replace("\\-", "-");
         let (pods, names) = (quote(&format!("({names}){POD_SUFFIX}")), quote(&names));
         format!("pod!~{pods}, deployment!~{names}, statefulset!~{names}")
     }

@@ -2,11 +2,11 @@
 //!
 //! Teams choose the names of these labels, and some mark staging only in the name of a namespace.
 
-use super::{ScopeSearch, Surveyor};
 use super::census::{Census, Target, list_namespace_hints};
 use super::condition::Condition;
-use crate::framework::places::find_stage;
+use super::{ScopeSearch, Surveyor};
 use crate::changes::fetch::labels::Labels;
+use crate::framework::places::find_stage;
 use evidence::telemetry::{LabelRole, PRODUCTION, can_name_place, parse_stage, suggests_place};
 use ledger::rules::scope::{Place, Scope, match_values};
 use std::collections::BTreeSet;
@@ -56,13 +56,16 @@ fn has_copies(census: &Census, label: &str, value: &str) -> bool {
 pub(super) fn remove_overruled_places(scope: &mut Scope, alert: &Labels) {
     let filter = Condition::parse_filter(&scope.label_filter);
     scope.places.retain(|Place { label, value, .. }| {
-        alert.contains_key(label) || filter.iter().all(|condition| condition.label != *label || condition.accepts(value))
+        alert.contains_key(label)
+            || filter.iter().all(|condition| condition.label != *label || condition.accepts(value))
     });
 }
 
 /// Adds the places that the alert's labels lack, as long as only one value is possible.
 pub(super) fn add_dropped_places(scope: &mut Scope, census: &mut Census, search: &ScopeSearch) {
-    while let Some(place) = list_open_places(scope, census, search).iter().find_map(OpenPlace::settle) {
+    while let Some(place) =
+        list_open_places(scope, census, search).iter().find_map(OpenPlace::settle)
+    {
         scope.places.push(place);
         census.keep_within(&scope.places);
     }
@@ -96,20 +99,24 @@ impl OpenPlace {
 fn list_open_places(scope: &Scope, census: &Census, search: &ScopeSearch) -> Vec<OpenPlace> {
     let suspects = list_suspects(scope, census, search);
     let own_stage = find_stage_of_places(scope);
-    let mut labels = BTreeSet::from_iter(census.targets.iter().flat_map(|target| target.labels.keys()));
+    let mut labels =
+        BTreeSet::from_iter(census.targets.iter().flat_map(|target| target.labels.keys()));
     labels.retain(|label| suggests_place(label, "") || search.roles.names_place(label));
     labels.retain(|label| scope.places.iter().all(|place| place.label != **label));
     let mut open = Vec::new();
     for label in labels {
         let all = BTreeSet::from_iter(census.targets.iter().map(|target| target.read(label)));
-        let divides_stages = all.iter().any(|value| find_other_stage(value) != own_stage && find_stage(value).is_some());
+        let divides_stages = all
+            .iter()
+            .any(|value| find_other_stage(value) != own_stage && find_stage(value).is_some());
         let is_in_rule = search.rule_conditions.iter().any(|condition| condition.label == *label);
         let mut values = BTreeSet::from_iter(suspects.iter().map(|target| target.read(label)));
         if divides_stages && values.iter().any(|value| find_other_stage(value) == own_stage) {
             values.retain(|value| find_other_stage(value) == own_stage);
         }
         // Some teams label every stage except production.
-        let has_only_other_stages = all.iter().all(|value| value.is_empty() || find_other_stage(value).is_some());
+        let has_only_other_stages =
+            all.iter().all(|value| value.is_empty() || find_other_stage(value).is_some());
         if values.remove("") && values.is_empty() && has_only_other_stages {
             values.insert(PRODUCTION);
         }
@@ -146,14 +153,20 @@ fn list_suspects<'a>(scope: &Scope, census: &'a Census, search: &ScopeSearch) ->
 }
 
 /// The stage that the alert's namespace has in its name. `None` stands for production.
-pub(super) fn find_stage_of_namespace(scope: &Scope, census: &Census, search: &ScopeSearch) -> Option<&'static str> {
+pub(super) fn find_stage_of_namespace(
+    scope: &Scope,
+    census: &Census,
+    search: &ScopeSearch,
+) -> Option<&'static str> {
     let alert = &search.labels;
     let own = LabelRole::Namespace.find(|label| alert.get(label)).map(String::as_str);
     if let Some(namespace) = list_namespace_hints(alert).next().or(own) {
         return StagedName::parse(namespace).stage;
     }
     let suspects = list_suspects(scope, census, search);
-    let stages = BTreeSet::from_iter(suspects.iter().map(|target| StagedName::parse(target.read(&census.namespace_label)).stage));
+    let stages = BTreeSet::from_iter(
+        suspects.iter().map(|target| StagedName::parse(target.read(&census.namespace_label)).stage),
+    );
     let only = stages.first().copied().filter(|_| stages.len() == 1);
     only.flatten().or_else(|| find_stage_of_places(scope))
 }
@@ -190,7 +203,8 @@ struct StagedName<'a> {
 impl<'a> StagedName<'a> {
     fn parse(whole: &'a str) -> Self {
         let mut stem = Vec::from_iter(whole.split(['-', '_']));
-        let stage = stem.iter().filter_map(|word| parse_stage(word)).find(|stage| *stage != PRODUCTION);
+        let stage =
+            stem.iter().filter_map(|word| parse_stage(word)).find(|stage| *stage != PRODUCTION);
         stem.retain(|word| parse_stage(word).is_none());
         Self { whole, stem, stage }
     }

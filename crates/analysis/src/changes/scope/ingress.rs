@@ -9,7 +9,9 @@ use super::census::{is_namespace_hint, list_namespace_hints};
 use super::{MAX_SERVICES_OF_TEAM, Surveyor};
 use crate::changes::fetch::client::Range;
 use crate::changes::fetch::labels::is_named;
-use crate::changes::fetch::promql::{is_identifier, join_matchers, join_with_or, select, tag, write_label};
+use crate::changes::fetch::promql::{
+    is_identifier, join_matchers, join_with_or, select, tag, write_label,
+};
 use crate::changes::fetch::samples::SCRAPES_PER_RATE;
 use crate::changes::fetch::series::Series;
 use crate::changes::interpret::listing::{Listing, find_scrape_interval};
@@ -37,9 +39,13 @@ impl Surveyor<'_> {
     pub(super) fn is_ingress(&self, member: &Member) -> bool {
         // In a mesh, the job of every pod is named after its sidecar.
         let targets = self.census.list_in(member);
-        let services = BTreeSet::from_iter(targets.map(|one| one.workload.as_deref().unwrap_or(one.part.name())));
+        let services = BTreeSet::from_iter(
+            targets.map(|one| one.workload.as_deref().unwrap_or(one.part.name())),
+        );
         let proxies = services.iter().filter(|name| is_proxy_name(name)).count();
-        is_proxy_name(member.name()) || member.name() == "istio-system" || 2 * proxies > services.len()
+        is_proxy_name(member.name())
+            || member.name() == "istio-system"
+            || 2 * proxies > services.len()
     }
 
     pub(super) fn look_behind_ingress(&mut self, listing: &Listing) {
@@ -128,7 +134,11 @@ impl Surveyor<'_> {
                 let before = series.points.first().filter(|(at, _)| *at <= range.start);
                 let per_second = series.max_value() - before.map_or(0.0, |(_, rate)| *rate);
                 let destination = list_namespace_hints(&series.labels).next().map(str::to_owned);
-rises.push(Rise { part: self.census.locate(&series.labels), per_second, destination });
+                rises.push(Rise {
+                    part: self.census.locate(&series.labels),
+                    per_second,
+                    destination,
+                });
             }
         }
         rises
@@ -145,7 +155,8 @@ rises.push(Rise { part: self.census.locate(&series.labels), per_second, destinat
         let all = self.query_call_series(listing, &self.scope.members.clone());
         let (mut foreign, own): (Vec<&Series>, Vec<&Series>) = all.iter().partition(|series| {
             let caller = self.census.locate(&series.labels);
-            ingress.iter().any(|member| member.contains(&caller)) && self.calls_outside(listing, series)
+            ingress.iter().any(|member| member.contains(&caller))
+                && self.calls_outside(listing, series)
         });
         let Some(example) = foreign.first().copied() else { return };
         let metric = listing.describe(&example.name);
@@ -158,12 +169,16 @@ rises.push(Rise { part: self.census.locate(&series.labels), per_second, destinat
             if is_namespace_hint(label) {
                 kept.extend(self.scope.members.iter().flat_map(|member| &member.namespace));
             }
-            let passes = |series: &&Series| series.labels.get(label).is_none_or(|value| kept.contains(value));
+            let passes = |series: &&Series| {
+                series.labels.get(label).is_none_or(|value| kept.contains(value))
+            };
             // A label that targets have would also select among the series of the other members.
-            let is_usable = is_identifier(label) && self.census.targets.iter().all(|one| !one.labels.contains_key(label));
+            let is_usable = is_identifier(label)
+                && self.census.targets.iter().all(|one| !one.labels.contains_key(label));
             if is_usable && kept.len() <= MAX_LISTED_BACKENDS && !foreign.iter().all(passes) {
                 foreign.retain(passes);
-                matchers.push(match_values(label, kept.into_iter().map(String::as_str).chain([""])));
+                matchers
+                    .push(match_values(label, kept.into_iter().map(String::as_str).chain([""])));
             }
         }
         self.scope.contents.get_or_insert_default().backend_filter = matchers.join(", ");
@@ -202,8 +217,13 @@ mod tests {
     #[test]
     fn a_team_that_merely_fails_at_the_same_time_is_left_out() {
         let choose = |at_ingress| {
-            let rises = [("mail", 300.0), ("books", 11.0), ("maps", 4.0), ("blog", 0.0)]
-                .map(|(name, per_second)| Rise { part: Member::new(Some(name), None), per_second, destination: None });
+            let rises = [("mail", 300.0), ("books", 11.0), ("maps", 4.0), ("blog", 0.0)].map(
+                |(name, per_second)| Rise {
+                    part: Member::new(Some(name), None),
+                    per_second,
+                    destination: None,
+                },
+            );
             let chosen = choose_failing(rises.into(), at_ingress);
             Vec::from_iter(chosen.iter().map(|member| member.name().to_owned()))
         };
