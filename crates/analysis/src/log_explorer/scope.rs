@@ -110,7 +110,7 @@ impl LogScope {
         !stages.is_empty() && !stages.contains(self.stage.as_deref().unwrap_or(PRODUCTION))
     }
 
-    pub(super) fn to_dsl(&self, time_field: &str) -> Result<Value, String> {
+    pub(crate) fn to_dsl(&self, time_field: &str) -> Result<Value, String> {
         self.to_clause().to_dsl(time_field)
     }
 

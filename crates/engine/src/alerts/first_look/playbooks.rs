@@ -23,18 +23,31 @@ impl FirstLook {
         plan.sort_by_key(|planned| is_key(&playbooks, planned));
         self.run_checks(metrics, &plan).await?;
         self.scan_ended.notify_one();
-        let Some(PlannedCheck { query, check, .. }) = plan.first() else { return Ok(()) };
+        let Some(metric_check) = plan.first() else { return Ok(()) };
         let mut outcome = Ok(());
-        for logs in self.list_targets().await {
-            let searches = self.engine.plan_log_checks(
-                &logs.source,
-                &playbooks,
-                query.window,
-                &check.matchers,
-            );
-            outcome = outcome.and(self.run_checks(&logs, &searches).await);
+        for target in self.list_targets().await {
+            if self.engine.has_live_logs(&target.source) {
+                outcome = outcome.and(self.run_log_checks(&target, &playbooks, metric_check).await);
+            }
         }
         outcome
+    }
+
+    async fn run_log_checks(
+        &self,
+        logs: &Target,
+        playbooks: &[&Playbook],
+        metric_check: &PlannedCheck,
+    ) -> Result<(), Skip> {
+        let Self { engine, ledger, .. } = self;
+        // Planning may ask the source how its lines name the scope.
+        let turn = self.wait_for_turn(&logs.source, Lane::Analyses).await?;
+        turn.check_source().await?;
+        let actor = system_actor();
+        let searches =
+            engine.plan_log_checks(&actor, ledger, &logs.stream, playbooks, metric_check).await?;
+        drop(turn);
+        self.run_checks(logs, &searches).await
     }
 
     async fn plan_checks(

@@ -2,16 +2,53 @@
 //! incident's scope is written in them.
 
 use super::job::{Job, TaskRequest};
-use crate::queries::runs::find_initiator;
+use crate::Engine;
+use crate::queries::runs::{find_initiator, source_of};
+use crate::requests::ids;
 use analysis::log_explorer::{LogScope, Schema, ScopeSurvey};
-use api::explore::{Baseline, Selection, Task};
+use api::error::ApiError;
+use api::explore::{Baseline, LogSearch, Selection, Task};
 use evidence::query::Query;
 use evidence::time::Window;
+use ledger::id::{LedgerId, StreamKey};
+use ledger::model::actor::Actor;
 use ledger::rules::scope::Scope;
 use sources::{QueryRequest, ScanStep};
 
 /// An automatic baseline and the search for changes lie within this time before a window.
 const LEAD_IN_SECS: i64 = 86_400;
+
+impl Engine {
+    /// Translates a scope for a search that is no task of the explorer. The caller has authorized the actor.
+    pub(crate) async fn translate_log_scope(
+        &self,
+        actor: &Actor,
+        ledger: &LedgerId,
+        stream: &StreamKey,
+        scope: &Scope,
+        window: Window,
+    ) -> Result<Option<LogScope>, ApiError> {
+        let state = self.state(ledger).await?;
+        let source = source_of(&state, stream)?;
+        let card = self.find_source(&source)?;
+        let search =
+            LogSearch { index: card.index, time_field: card.time_field, ..LogSearch::default() };
+        let task = Task::Patterns { baseline: Baseline::Window(window) };
+        let request = TaskRequest { task, search, window, parent: None, scope: None };
+        let job = Job {
+            engine: self.clone(),
+            actor: actor.clone(),
+            ledger: ledger.clone(),
+            state,
+            command_id: ids::command(),
+            stream: stream.clone(),
+            source,
+            is_scan: false,
+            question: None,
+        };
+        Ok(Box::pin(job.translate_scope(scope, &request)).await)
+    }
+}
 
 impl Job {
     /// The fields of the indices that have lines for the task. Empty if the source has never listed

@@ -1,19 +1,20 @@
 //! Queues the queries of playbook checks.
 
 use crate::Engine;
+use crate::queries::runs::source_of;
 use crate::requests::actors::signed_in;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use analysis::playbooks::{
-    LogIndex, PlannedCheck, Playbook, plan_check_queries, plan_log_searches,
+    LogIndex, PlannedCheck, Playbook, choose_log_scope, plan_check_queries,
+    plan_log_searches_within,
 };
 use api::backend::Session;
 use api::error::ApiError;
 use api::playbooks::RunChecksRequest;
 use api::records::RunStarted;
-use evidence::time::Window;
 use ledger::access::authorization::{Act, may};
-use ledger::id::{CommandId, EvidenceId, LedgerId, Slug};
+use ledger::id::{CommandId, EvidenceId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::Actor;
 use ledger::model::command::Command;
 use ledger::model::event::Attribute;
@@ -87,7 +88,6 @@ impl Engine {
             .incident
             .as_ref()
             .is_some_and(|incident| incident.solo && incident.coordinator == person);
-        let (window, matchers) = (metric_check.query.window, &metric_check.check.matchers);
         let mut searched = BTreeSet::new();
         let mut queued = Vec::new();
         for stream in &state.streams {
@@ -98,11 +98,11 @@ impl Engine {
             }
             let opened = self.open_source(actor, (ledger, &state), command_id, &stream.key).await;
             let Ok(source) = opened else { continue };
-            if !searched.insert(name) {
+            if !searched.insert(name) || !self.has_live_logs(name) {
                 continue;
             }
             for PlannedCheck { check, title, query, .. } in
-                self.plan_log_checks(name, playbooks, window, matchers)
+                self.plan_log_checks(actor, ledger, &stream.key, playbooks, metric_check).await?
             {
                 let key = format!("search-{}-{}", searched.len(), queued.len());
                 if let RunStarted::InLine { evidence, .. } =
@@ -119,24 +119,36 @@ impl Engine {
         Ok(queued)
     }
 
-    /// Empty unless the source has live logs. `window` and `matchers` are those of the metric checks.
-    pub(crate) fn plan_log_checks(
+    pub(crate) fn has_live_logs(&self, source: &str) -> bool {
+        self.find_source(source).is_ok_and(|logs| {
+            logs.descriptor().has_documents() && !logs.recording && !logs.index.is_empty()
+        })
+    }
+
+    /// Plans the searches of a stream with live logs, for the run of `metric_check`. The caller has
+    /// authorized the actor.
+    pub(crate) async fn plan_log_checks(
         &self,
-        source: &str,
+        actor: &Actor,
+        ledger: &LedgerId,
+        stream: &StreamKey,
         playbooks: &[&Playbook],
-        window: Window,
-        matchers: &str,
-    ) -> Vec<PlannedCheck> {
-        let Ok(logs) = self.find_source(source) else { return Vec::new() };
-        if !logs.descriptor().has_documents() || logs.recording || logs.index.is_empty() {
-            return Vec::new();
-        }
-        let roles = self.sources.roles(source);
+        metric_check: &PlannedCheck,
+    ) -> Result<Vec<PlannedCheck>, ApiError> {
+        let state = self.state(ledger).await?;
+        let source = source_of(&state, stream)?;
+        let logs = self.find_source(&source)?;
+        let (window, matchers) = (metric_check.query.window, &metric_check.check.matchers);
+        let scope = match choose_log_scope(&state, playbooks, matchers) {
+            Some(scope) => self.translate_log_scope(actor, ledger, stream, &scope, window).await?,
+            None => None,
+        };
+        let roles = self.sources.roles(&source);
         let index = LogIndex {
             name: &logs.index,
             time_field: &logs.time_field,
             message_field: roles.message.as_deref(),
         };
-        plan_log_searches(playbooks, index, window, matchers)
+        Ok(plan_log_searches_within(playbooks, index, window, matchers, scope.as_ref()))
     }
 }
