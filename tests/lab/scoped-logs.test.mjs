@@ -179,6 +179,7 @@ test("traces are compared within the scope, which gains the callee that only the
   assert.deepEqual(signals.filter(({ family, shift }) => family === "Traces" && shift.score > 0), []);
   assert.match(view.scans[0].matchers, /namespace=~"cache\|shop"/);
   assert.equal((await site.listRuns(slug)).filter(({ source }) => source === "other").length, 2);
+  await site.ada.send("start-solo", { slug });
   await checkUnscopedScan(call);
 });
 
