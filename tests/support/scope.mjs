@@ -36,7 +36,8 @@ export async function startSharedSite(context, config = "") {
   const site = {};
   const source = await startWatchedSource(context, async (request) => {
     await site.hold?.(request);
-    return fetch(`${url}${request.path}?${request.form}`);
+    // A scan may still be running when Prometheus stops at the end of the tests.
+    return fetch(`${url}${request.path}?${request.form}`).catch(() => 502);
   });
   let groups = 0;
   return Object.assign(site, await startAlertServer(context, describeSource("metrics", "prometheus", source) + config), {
