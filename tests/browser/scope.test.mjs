@@ -16,6 +16,9 @@ test("one person looks elsewhere while another has the dialog open, and both see
   const findLines = ({ page }) => page.getByRole("region", { name: "Scope" });
 
   await findLines(ben).locator("summary").click();
+  await site.api.call(`/incidents/${slug}/actions`, { text: "Drain the queue" });
+  await ben.page.getByText("Drain the queue").first().waitFor({ state: "attached" });
+  assert.equal(await findLines(ben).locator("details[open] > summary:focus").count(), 1);
   assert.deepEqual(await findBarriers(ben.page), []);
   await findLines(ada).getByRole("link", { name: "Change" }).click();
   const dialog = ada.page.getByRole("dialog", { name: "Where Inquest looks" });

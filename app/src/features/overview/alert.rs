@@ -188,6 +188,8 @@ pub(super) fn follow_leads(
             .collect_view()
     };
     let style = select(alert, |alert| &alert.leads_style);
+    // The header changes with every event, which must not draw the card again.
+    let can_write = Memo::new(move |_| page.can_write());
     move || {
         let scope = render_scope_lines(
             select(alert, |alert| &alert.scope.sentence),
@@ -197,8 +199,8 @@ pub(super) fn follow_leads(
         if !has_leads.get() {
             return Some(scope);
         }
-        let add = page
-            .can_write()
+        let add = can_write
+            .get()
             .then(|| dialog_button("Add hypothesis", "button quiet", "new-hypothesis", &[]));
         let card = view! {
             <section class="card overview-leads" aria-label="Leads" style=move || style.get()>
