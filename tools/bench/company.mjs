@@ -33,7 +33,7 @@ async function lookAtIncidents(company) {
     const server = await openFromAlert(incident, company.sources);
     try {
       // The overview then counts the changes and alerts elsewhere.
-      await (await server.ada.get(`/rpc/ELSEWHERE?slug=${server.slug}`)).json();
+      await (await server.ada.get(`/rpc/scope-lines?slug=${server.slug}`)).json();
       const cpuSeconds = (await readCpuSeconds([company.prometheusPid])) - cpuBefore;
       const cost = { samples: company.counter.samples, cpuSeconds, seconds: server.seconds, peakMib: await readPeakMib(server.pid) };
       looks.push({ ...cost, ...(await judgeLeads(server, company, index)) });

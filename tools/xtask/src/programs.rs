@@ -71,6 +71,11 @@ pub const PYTHON: Program = Program {
     packages: &["python3"],
     purpose: "compatibility checks, and a second SQLite client",
 };
+pub const PYFLAKES: Program = Program {
+    names: &["pyflakes3", "pyflakes"],
+    packages: &["pyflakes3"],
+    purpose: "linting the generators of test data",
+};
 pub const VIRTUALENV: Program =
     Program { names: &["virtualenv"], packages: &["virtualenv"], purpose: "packages from PyPI" };
 pub const FAKETIME: Program = Program {

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::programs::{
     ALERTMANAGER, BUILDAH, CHROMIUM, DEBOOTSTRAP, FAKETIME, GIT, JDK, MAVEN, NGINX, NSENTER,
-    NSPAWN, OPENSSL, PGBOUNCER, POSTGRES, PROMETHEUS, PROMTOOL, PYTHON, Program, VALGRIND,
+    NSPAWN, OPENSSL, PGBOUNCER, POSTGRES, PROMETHEUS, PROMTOOL, PYFLAKES, PYTHON, Program, VALGRIND,
     VICTORIA_METRICS, VIRTUALENV,
 };
 use crate::step::Failure;
@@ -105,7 +105,7 @@ impl Group {
             Self::Rules => "the project's rules",
             Self::Api => "REST, MCP, forms and the command line, on recorded responses",
             Self::Fmt => "formatting",
-            Self::Js => "ESLint and the TypeScript checker",
+            Self::Js => "ESLint, the TypeScript checker and Pyflakes",
             Self::Clippy => "Clippy, for the server and the browser",
             Self::Compat => "the data, flags and routes of each release",
             Self::Servers => "real Prometheus, PostgreSQL and nginx; crashes and full disks",
@@ -140,7 +140,8 @@ impl Group {
     pub fn list_programs(self) -> &'static [Program] {
         match self {
             Self::Fmt | Self::Clippy | Self::Doc | Self::Pure => &[],
-            Self::Unit | Self::Rules | Self::Api | Self::Js => &[GIT],
+            Self::Unit | Self::Rules | Self::Api => &[GIT],
+Self::Js => &[GIT, PYFLAKES],
             Self::Compat => &[GIT, PYTHON, POSTGRES],
             Self::Servers => &[
                 GIT,
@@ -159,7 +160,7 @@ impl Group {
                 &[CHROMIUM, GIT, PYTHON, PROMETHEUS, PROMTOOL, POSTGRES, NGINX, OPENSSL, FAKETIME]
             }
             Self::Postgres => &[CHROMIUM, PROMETHEUS, POSTGRES],
-            Self::Lab => &[CHROMIUM, GIT, PROMETHEUS, PROMTOOL, JDK, MAVEN],
+            Self::Lab => &[CHROMIUM, GIT, PYTHON, FAKETIME, PROMETHEUS, PROMTOOL, JDK, MAVEN],
             Self::Sweeps => &[
                 ALERTMANAGER,
                 CHROMIUM,

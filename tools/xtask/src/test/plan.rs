@@ -7,6 +7,7 @@ use super::groups::Group;
 use super::job::Job;
 use super::rust::{TestBinary, WITH_SERVERS};
 use super::sweeps::{SWEEPS, is_sweep};
+use crate::programs;
 use crate::step::Failure;
 use crate::toolchain::{self, WASM_TARGET};
 use crate::wasm::{self, BROWSER_BUILD};
@@ -138,9 +139,12 @@ impl Plan<'_> {
     pub fn list_source_checks(&self) -> Vec<Job> {
         let mut javascript = self.workspace.command("node");
         javascript.arg("app/web/check.mjs");
+        let mut python = self.workspace.command(programs::find("pyflakes3").unwrap_or_else(|| "pyflakes".into()));
+        python.args(["crates", "tests"]);
         self.keep_chosen([
             self.lint(Group::Fmt, "cargo fmt", &["fmt", "--all", "--check"]),
             Job { group: Group::Js, name: "app/web/check.mjs".to_owned(), command: javascript },
+Job { group: Group::Js, name: "Pyflakes".to_owned(), command: python },
         ])
     }
 
