@@ -53,10 +53,6 @@ fn render_form(form: ScopeForm) -> AnyView {
         hidden("seen_labels", &labels),
         hidden("seen_logs", &logs),
     ];
-    // Only a team's configuration introduces a search for logs.
-    let log_search = (!logs.is_empty()).then(|| {
-        view! { <TextField name="logs" label="Log search" value=logs hint="Clear it to read the logs of what is selected above."/> }
-    });
     let remember = may_remember
         .then(|| view! { <Checkbox name="remember" label="Remember for this alert rule"/> });
     view! {
@@ -65,7 +61,7 @@ fn render_form(form: ScopeForm) -> AnyView {
             {render_options(options)}
             {problem.map(render_typed_member)}
             <TextField name="labels" label="Label filter" value=labels hint="Optional. It narrows the metrics, as in team=\"payments\"."/>
-            {log_search}
+            <TextField name="logs" label="Log search" value=logs hint="Optional. This KQL selects the log lines in place of the choices above."/>
             {remember}
         </DialogForm>
         {remembered.map(render_remembered)}
