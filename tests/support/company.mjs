@@ -19,7 +19,7 @@ const RIDES_TRIGGERS = [/driver-payouts/, /locations.*1\.9\.0/, /drain|cordon/i]
 /** The names that only staging, the neighbouring recordings and the cluster's own components have. */
 const NEIGHBOURS = /staging|\bstg-|-stg|-rc1|\bother-|larkpost|parcel|invoice-|(rating|shipment|tracking|notification)-service|scan-ingest|edge-gateway|apiserver|kubelet|\bpool-\d/;
 /** The clinic runs on virtual machines, so its team declares its scope. */
-const CLINIC_SCOPE = `[[scope]]\nalerts = { job = ["booking-web", "rabbitmq"] }\nlabels = 'env="prod", cluster=""'\n`;
+const CLINIC_SCOPE = `[[scope]]\nalerts = { job = ["booking-web", "rabbitmq"] }\nlabels = 'instance=~".*clinic.example.*"'\n`;
 
 /** Passes requests on to a Prometheus, and adds up the `samples` that it reports for them. */
 async function startCounter(url) {
@@ -46,7 +46,7 @@ async function serveTraces(recording) {
 
 /** Runs the generator with `flags`. Returns what it says about the company, and the configuration of its `sources`. */
 export async function serveCompany(recording, searchUrl, flags) {
-  let about;
+  let about = { incidents: [], services: [] };
   const prometheus = await serveGenerated(async (folder) => {
     await promisify(execFile)("python3", [GENERATOR, recording, folder, ...flags], { env: { ...process.env, ES_URL: searchUrl } });
     about = JSON.parse(await readFile(join(folder, "estate.json"), "utf8"));

@@ -15,7 +15,7 @@ import { GOALS, printFigure } from "./goals.mjs";
 import { readCpuSeconds, readPeakMib } from "./usage.mjs";
 
 /** @typedef {import("./goals.mjs").Report} Report */
-/** @typedef {Awaited<ReturnType<typeof serveCompany>>} Company */
+/** @typedef {Awaited<ReturnType<typeof serveCompany>> & { incidents: { blind_cutoff: string }[], services: string[] }} Company */
 /** @typedef {Awaited<ReturnType<typeof judgeLeads>> & { samples: number, cpuSeconds: number, seconds: number, peakMib: number }} Look */
 
 const RECORDINGS = ["rides", "kafka-live", "clinic"];
@@ -33,7 +33,7 @@ async function lookAtIncidents(company) {
     const server = await openFromAlert(incident, company.sources);
     try {
       // The overview then counts the changes and alerts elsewhere.
-      await (await server.ada.get(`/rpc/scope-lines?slug=${server.slug}`)).json();
+      await until("the counts elsewhere", async () => !(await (await server.ada.get(`/rpc/scope-lines?slug=${server.slug}`)).json()).is_pending);
       const cpuSeconds = (await readCpuSeconds([company.prometheusPid])) - cpuBefore;
       const cost = { samples: company.counter.samples, cpuSeconds, seconds: server.seconds, peakMib: await readPeakMib(server.pid) };
       looks.push({ ...cost, ...(await judgeLeads(server, company, index)) });
