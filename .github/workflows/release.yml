@@ -1,9 +1,11 @@
-# Publishes the packages and the container image when a tag such as v1.2.3 is pushed, if all three tiers of tests pass.
+# Publishes the packages and then the container image when a tag such as v1.2.3 is pushed, if all three tiers of tests pass.
+# A manual run on a tag does the same. On a branch, it builds everything and publishes nothing.
 name: Release
 
 on:
   push:
     tags: ["v*"]
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -32,6 +34,7 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: cargo xtask dist
       - name: Check that the tag is the version
+        if: github.ref_type == 'tag'
         run: test -f "target/dist/inquest-${GITHUB_REF_NAME#v}-source.tar.gz"
       - name: Keep one source archive
         if: runner.arch != 'X64'
@@ -45,8 +48,27 @@ jobs:
             target/dist/*.sha256
           if-no-files-found: error
 
-  images:
+  publish-packages:
     needs: packages
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v7
+        with:
+          path: dist
+          merge-multiple: true
+      # The condition is on the step, because skipping the job would also skip the images.
+      - name: Create the release
+        if: github.ref_type == 'tag'
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          gh release create "$GITHUB_REF_NAME" dist/* --repo "$GITHUB_REPOSITORY" --verify-tag \
+            --notes "See the [changelog]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/CHANGELOG.md)."
+
+  images:
+    needs: publish-packages
     strategy:
       matrix:
         include:
@@ -62,35 +84,36 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - name: Build and push the image
+      - uses: actions/download-artifact@v7
+        with:
+          name: ${{ matrix.runner }}
+          path: target/dist
+      - name: Build the image around the package's binary
+        run: |
+          dpkg-deb --extract target/dist/*.deb target/unpacked
+          docker build --file Containerfile --tag inquest --build-context binary=target/unpacked/usr/bin .
+          docker run --rm inquest --version
+      - name: Push the image
+        if: github.ref_type == 'tag'
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
           image="ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}-$ARCHITECTURE"
-          docker build --file Containerfile --tag "$image" .
-          docker run --rm "$image" --version
+          docker tag inquest "$image"
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
           docker push "$image"
 
-  publish:
+  publish-image:
     needs: images
+    if: github.ref_type == 'tag'
     runs-on: ubuntu-24.04
     permissions:
-      contents: write
       packages: write
-    env:
-      GH_TOKEN: ${{ github.token }}
     steps:
-      - uses: actions/download-artifact@v7
-        with:
-          path: dist
-          merge-multiple: true
       - name: Join the images under one tag
+        env:
+          GH_TOKEN: ${{ github.token }}
         run: |
           image="ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}"
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
           docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
-      - name: Create the release
-        run: |
-          gh release create "$GITHUB_REF_NAME" dist/* --repo "$GITHUB_REPOSITORY" --verify-tag \
-            --notes "See the [changelog]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/CHANGELOG.md)."
