@@ -48,11 +48,31 @@ document.hidden ? start() : requestAnimationFrame(() => setTimeout(start));"#
                 </script>
                 <MetaTags/>
             </head>
-            <body>
-                <App/>
-            </body>
+            <body>{render_body()}</body>
         </html>
     }
+}
+
+/// A plain `cargo build` makes no wasm, and its pages say so. In any other build the app must be
+/// alone in the body, because even the placeholder of an empty `Option` would break hydration.
+fn render_body() -> AnyView {
+    let app = view! { <App/> };
+    let lacks_wasm = use_context::<Parts>().is_some_and(|parts| parts.0.is_empty());
+    if !lacks_wasm {
+        return app.into_any();
+    }
+    // The style is inline because the style sheet may not have been built either.
+    view! {
+        <section aria-label="Build notice" style="padding: 1em; border: solid; font-size: large">
+            "These pages need their browser code. Stop the server and run "
+            <strong>"cargo xtask run"</strong>
+            " for the demo, or run "
+            <strong>"cargo xtask site"</strong>
+            " and start the server again."
+        </section>
+        {app}
+    }
+    .into_any()
 }
 
 /// `None` means the system theme.

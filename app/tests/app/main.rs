@@ -6,4 +6,5 @@ mod components;
 mod evidence_pages;
 mod incident;
 mod overview_page;
+mod shell;
 mod site;

@@ -11,6 +11,7 @@ use api::records::{
     UploadToken,
 };
 use app::App;
+use app::routes::Parts;
 use app::shell::shell;
 use axum::Router;
 use axum::body::{Body, to_bytes};
@@ -24,7 +25,7 @@ use ledger::model::command::{Command, CommandResult};
 use ledger::model::event::{Effect, Role};
 use ledger::replay::ratings::Ratings;
 use leptos::config::LeptosOptions;
-use leptos::prelude::provide_context;
+use leptos::prelude::{provide_context, use_context};
 use leptos_axum::{LeptosRoutes, generate_route_list_with_exclusions_and_ssg_and_context};
 use std::sync::{Arc, LazyLock};
 use tokio::runtime::Runtime;
@@ -36,7 +37,13 @@ static PAGES: LazyLock<Router> = LazyLock::new(|| {
         .site_root(".")
         .site_pkg_dir("pkg/test")
         .build();
-    let context = || provide_context(Arc::new(FixedBackend) as Arc<dyn Backend>);
+    let context = || {
+        provide_context(Arc::new(FixedBackend) as Arc<dyn Backend>);
+        let request = use_context::<axum::http::request::Parts>();
+        if let Some(parts) = request.and_then(|mut request| request.extensions.remove::<Parts>()) {
+            provide_context(parts);
+        }
+    };
     let (pages, _) = generate_route_list_with_exclusions_and_ssg_and_context(App, None, context);
     let router: Router<LeptosOptions> = Router::new();
     let document = {
@@ -46,27 +53,40 @@ static PAGES: LazyLock<Router> = LazyLock::new(|| {
     router.leptos_routes_with_context(&options, pages, context, document).with_state(options)
 });
 
+/// All tests share one runtime, as all requests do in the server.
+static RUNTIME: LazyLock<Runtime> = LazyLock::new(|| Runtime::new().unwrap());
+
 /// Requests a page as `user` and returns the status and the HTML without hydration markers.
 /// An empty `user` is not signed in.
 pub fn get(user: &str, path: &str) -> (StatusCode, String) {
-    // All tests share one runtime, as all requests do in the server.
-    static RUNTIME: LazyLock<Runtime> = LazyLock::new(|| Runtime::new().unwrap());
-    RUNTIME.block_on(fetch(user, path))
+    let (status, html) = RUNTIME.block_on(fetch(build_request(user, path)));
+    (status, html.replace("<!>", "").replace("<!---->", ""))
 }
 
-async fn fetch(user: &str, path: &str) -> (StatusCode, String) {
+/// Requests a page from a build with the given wasm modules, and keeps the hydration markers.
+pub fn get_from_build(parts: Parts, path: &str) -> String {
+    let mut request = build_request("", path);
+    request.extensions_mut().insert(parts);
+    RUNTIME.block_on(fetch(request)).1
+}
+
+fn build_request(user: &str, path: &str) -> Request<Body> {
     let mut request = Request::get(path).body(Body::empty()).unwrap();
     request.extensions_mut().insert(Session {
         me: (!user.is_empty()).then(|| me(user)),
         only: None,
         zone: None,
     });
+    request
+}
+
+async fn fetch(request: Request<Body>) -> (StatusCode, String) {
     let response = PAGES.clone().oneshot(request).await.unwrap();
     let status = response.status();
     let html =
         String::from_utf8(to_bytes(response.into_body(), usize::MAX).await.unwrap().to_vec())
             .unwrap();
-    (status, html.replace("<!>", "").replace("<!---->", ""))
+    (status, html)
 }
 
 /// Like [`get`], but asserts status 200.

@@ -179,9 +179,11 @@ pub(super) async fn announce(engine: &Engine, address: SocketAddr, location: &Lo
             tracing::error!(%error, "could not create the setup link; use `inquest user add --admin`")
         }
     }
-    if assets::Site::iter().next().is_none() {
+    // The basic tests build the scripts and styles without the wasm.
+    if !assets::Site::iter().any(|name| name.ends_with(".wasm")) {
         tracing::warn!(
-            "this build has no web assets, so pages have no styles or charts; run `cargo xtask site`"
+            "the pages need their browser code; stop the server and run `cargo xtask run` for the \
+             demo, or run `cargo xtask site` and start the server again"
         );
     }
     tracing::info!(%address, data = %location, "listening");

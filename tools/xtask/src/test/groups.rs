@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use crate::programs::{
     ALERTMANAGER, BUILDAH, CHROMIUM, DEBOOTSTRAP, FAKETIME, GIT, JDK, MAVEN, NGINX, NSENTER,
-    NSPAWN, OPENSSL, PGBOUNCER, POSTGRES, PROMETHEUS, PROMTOOL, PYFLAKES, PYTHON, Program, VALGRIND,
-    VICTORIA_METRICS, VIRTUALENV,
+    NSPAWN, OPENSSL, PGBOUNCER, POSTGRES, PROMETHEUS, PROMTOOL, PYFLAKES, PYTHON, Program,
+    VALGRIND, VICTORIA_METRICS, VIRTUALENV,
 };
 use crate::step::Failure;
 
@@ -141,7 +141,7 @@ impl Group {
         match self {
             Self::Fmt | Self::Clippy | Self::Doc | Self::Pure => &[],
             Self::Unit | Self::Rules | Self::Api => &[GIT],
-Self::Js => &[GIT, PYFLAKES],
+            Self::Js => &[GIT, PYFLAKES],
             Self::Compat => &[GIT, PYTHON, POSTGRES],
             Self::Servers => &[
                 GIT,

@@ -117,7 +117,7 @@ impl Plan<'_> {
         self.has(Group::Clippy) && self.workspace.compiler_wrapper.is_some()
     }
 
-    /// The wasm that pages load, if any group opens a browser.
+    /// The wasm that pages load, if any group opens a browser or packs the server.
     pub fn choose_wasm(&self) -> Option<Profile> {
         if self.has(Group::Site) {
             Some(Profile::Release)
@@ -127,6 +127,7 @@ impl Plan<'_> {
             Group::Lab,
             Group::Sweeps,
             Group::Kafka,
+            Group::Package,
         ]) || self.lints_by_building()
         {
             Some(Profile::Test)
@@ -139,12 +140,14 @@ impl Plan<'_> {
     pub fn list_source_checks(&self) -> Vec<Job> {
         let mut javascript = self.workspace.command("node");
         javascript.arg("app/web/check.mjs");
-        let mut python = self.workspace.command(programs::find("pyflakes3").unwrap_or_else(|| "pyflakes".into()));
+        let mut python = self
+            .workspace
+            .command(programs::find("pyflakes3").unwrap_or_else(|| "pyflakes".into()));
         python.args(["crates", "tests"]);
         self.keep_chosen([
             self.lint(Group::Fmt, "cargo fmt", &["fmt", "--all", "--check"]),
             Job { group: Group::Js, name: "app/web/check.mjs".to_owned(), command: javascript },
-Job { group: Group::Js, name: "Pyflakes".to_owned(), command: python },
+            Job { group: Group::Js, name: "Pyflakes".to_owned(), command: python },
         ])
     }
 
