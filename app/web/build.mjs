@@ -38,22 +38,6 @@ const lateImports = {
   },
 };
 
-// What the server itself runs, where no timer is. No page asks for it.
-const drawing = "drawing.js";
-async function bundleDrawing() {
-  await build({
-    entryPoints: [join(folder, "src", drawing)],
-    outdir: dist,
-    bundle: true,
-    minify: true,
-    format: "iife",
-    target: "es2022",
-    banner: { js: "globalThis.setTimeout = globalThis.clearTimeout = () => 0;" },
-    legalComments: "none",
-    logLevel: "warning",
-  });
-}
-
 // One bundle a file; nothing is fetched from elsewhere when it runs.
 async function bundle(entryPoints) {
   await build({
@@ -86,7 +70,6 @@ await bundle(entries);
 for (const name of ["swagger-ui-bundle.js", "swagger-ui-bundle.js.LICENSE.txt", "swagger-ui.css"]) {
   await copyFile(join(folder, "node_modules", "swagger-ui-dist", name), join(dist, name));
 }
-await bundleDrawing();
 if (existsSync(bindings)) await bundle({ inquest: bindings });
 
 const names = (await readdir(dist)).filter((name) => !name.startsWith(".") && !name.endsWith(".br")).sort();

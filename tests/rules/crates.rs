@@ -63,8 +63,9 @@ fn evidence_and_ledger_have_no_io_dependencies() {
 }
 
 /// Each product crate below `server`, and the product crates that it may depend on.
-const LAYERS: [(&str, &[&str]); 13] = [
-    ("assets", &[]),
+const LAYERS: [(&str, &[&str]); 14] = [
+    ("chart-script", &[]),
+    ("assets", &["chart-script"]),
     ("evidence", &[]),
     ("analysis", &["api", "charts", "claims", "evidence", "ledger"]),
     ("traps", &["evidence"]),
@@ -77,15 +78,32 @@ const LAYERS: [(&str, &[&str]); 13] = [
     (
         "engine",
         &[
-            "analysis", "api", "assets", "charts", "claims", "evidence", "ledger", "sources",
-            "store", "traps",
+            "analysis",
+            "api",
+            "chart-script",
+            "charts",
+            "claims",
+            "evidence",
+            "ledger",
+            "sources",
+            "store",
+            "traps",
         ],
     ),
     (
         "automation",
         &[
-            "analysis", "api", "assets", "charts", "claims", "engine", "evidence", "ledger",
-            "sources", "store", "traps",
+            "analysis",
+            "api",
+            "chart-script",
+            "charts",
+            "claims",
+            "engine",
+            "evidence",
+            "ledger",
+            "sources",
+            "store",
+            "traps",
         ],
     ),
     ("app", &["api", "charts", "claims", "evidence", "ledger"]),

@@ -63,7 +63,7 @@ fn recode(brotli: &[u8], is_gzip: bool) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// The script that renders charts on the server, or `None` if the assets have not been built.
+/// The script that renders charts on the server, or `None` if this build lacks it.
 pub fn chart_script() -> Option<Vec<u8>> {
-    Site::get("drawing.js").map(|file| file.data.into_owned())
+    chart_script::get().map(<[u8]>::to_vec)
 }

@@ -6,6 +6,7 @@ use std::process::Command;
 
 use crate::build::{self, Linking};
 use crate::step::{self, Failure, Steps};
+use crate::web;
 use crate::workspace::Workspace;
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
@@ -34,6 +35,9 @@ const PREBUILT: (&str, &str) = (
      `cargo xtask build`.\n",
 );
 
+/// Where `app/chart-script/build.rs` looks for a script that is already bundled.
+const PREBUILT_CHART_SCRIPT: &str = "app/chart-script/prebuilt.js";
+
 /// Packs `binary`, or a fresh release build and its source, into `TARGET/dist`.
 pub(crate) fn run(steps: &mut Steps, binary: Option<&Path>) -> Result<(), Failure> {
     let program = match binary {
@@ -51,7 +55,11 @@ pub(crate) fn run(steps: &mut Steps, binary: Option<&Path>) -> Result<(), Failur
     })?;
     // The web assets of another binary are unknown.
     if binary.is_none() {
-        steps.run("source archive", || pack_source(&workspace.root, &output))?;
+        steps.run("source archive", || {
+            let chart_script = workspace.target.join("drawing.js");
+            web::bundle_chart_script(&workspace, &chart_script)?;
+            pack_source(&workspace.root, &chart_script, &output)
+        })?;
     }
     steps.run("Debian package", || pack_debian(&workspace.root, &tree, &output))?;
     steps.run("checksums", || write_checksums(&output))?;
@@ -85,7 +93,7 @@ fn stage(root: &Path, binary: &Path, tree: &Path) -> Result<(), Failure> {
 }
 
 /// Packs the tracked files and the built web assets, which then install without Node.js.
-fn pack_source(root: &Path, output: &Path) -> Result<(), Failure> {
+fn pack_source(root: &Path, chart_script: &Path, output: &Path) -> Result<(), Failure> {
     let name = format!("inquest-{VERSION}-source");
     let tree = output.join(&name);
     let tracked = step::read(
@@ -96,6 +104,7 @@ fn pack_source(root: &Path, output: &Path) -> Result<(), Failure> {
         copy(&root.join(file), &tree.join(file))?;
     }
     copy(&root.join("app/web/dist/."), &tree.join("app/web/dist"))?;
+    copy(chart_script, &tree.join(PREBUILT_CHART_SCRIPT))?;
     write(&tree.join(PREBUILT.0), PREBUILT.1)?;
     archive(output, &name)
 }
@@ -179,9 +188,9 @@ mod tests {
         for file in [".cargo/config.toml", "app/web/dist/.gitkeep"] {
             write(&root.join(file), "").unwrap();
         }
-        shell("git init -q; git add .; touch secrets.env app/web/dist/inquest.js.br");
+        shell("git init -q; git add .; touch secrets.env drawing.js app/web/dist/inquest.js.br");
 
-        pack_source(&root, &root.join("out")).unwrap();
+        pack_source(&root, &root.join("drawing.js"), &root.join("out")).unwrap();
         shell("touch out/inquest.deb");
         write_checksums(&root.join("out")).unwrap();
 
@@ -193,6 +202,7 @@ mod tests {
             [
                 ".cargo/config.toml",
                 "app/assets/PREBUILT",
+                "app/chart-script/prebuilt.js",
                 "app/web/dist/.gitkeep",
                 "app/web/dist/inquest.js.br"
             ]

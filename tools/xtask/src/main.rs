@@ -9,6 +9,7 @@ mod demo;
 mod dist;
 mod lab;
 mod matrix;
+mod npm;
 mod pictures;
 mod programs;
 mod s3;

@@ -1,11 +1,10 @@
 //! Checks the compilers and Node.js before a build, so that a missing one fails at once.
 
-use std::fs;
 use std::io::{self, IsTerminal as _};
 use std::path::Path;
 use std::process::Command;
-use std::time::SystemTime;
 
+use crate::npm;
 use crate::step::{self, Failure, Steps};
 use crate::workspace::Workspace;
 
@@ -115,23 +114,10 @@ pub fn check_linters(workspace: &Workspace) -> Result<(), Failure> {
 
 /// Installs the npm packages into the checkout, unless they are current.
 pub fn install_npm_packages(workspace: &Workspace) -> Result<(), Failure> {
-    let web = workspace.web();
-    // npm writes this file when an installation is complete, so an interrupted one is repeated.
-    let installed = modified(&web.join("node_modules").join(".package-lock.json"));
-    if installed.is_some() && installed >= modified(&web.join("package-lock.json")) {
-        return Ok(());
-    }
-    // No package needs its install script; not running them keeps the set-up the same everywhere.
-    step::run(
-        Command::new("npm")
-            .args(["ci", "--ignore-scripts", "--no-audit", "--no-fund"])
-            .current_dir(&web),
-        "check the connection to the npm registry, then try again",
-    )
-}
-
-fn modified(path: &Path) -> Option<SystemTime> {
-    fs::metadata(path).and_then(|metadata| metadata.modified()).ok()
+    npm::install_packages(&workspace.web()).map_err(|reason| {
+        let next = "check the connection to the npm registry, then try again";
+        Failure::new("install the npm packages", reason, next)
+    })
 }
 
 #[cfg(test)]

@@ -1,9 +1,12 @@
 //! Bundles and compresses the scripts and the style sheet.
 
+use std::path::Path;
 use std::process::Command;
 
 use crate::step::{self, Failure};
 use crate::workspace::Workspace;
+
+const FIX_BUNDLE: &str = "fix the bundler errors above, then try again";
 
 /// Whether the web assets are built for a short build time or for a small download.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -14,9 +17,10 @@ pub enum Profile {
     Release,
 }
 
-/// Whether the script with which the server draws charts has been built.
-pub fn has_chart_script(workspace: &Workspace) -> bool {
-    workspace.web().join("dist/drawing.js.br").is_file()
+/// Writes the script with which the server draws charts to `output`.
+pub fn bundle_chart_script(workspace: &Workspace, output: &Path) -> Result<(), Failure> {
+    let bundler = workspace.web().join("bundle-drawing.mjs");
+    step::run(Command::new("node").arg(bundler).arg(output), FIX_BUNDLE)
 }
 
 /// Runs `app/web/build.mjs`, which fills `app/web/dist`.
@@ -26,5 +30,5 @@ pub fn build(workspace: &Workspace, profile: Profile) -> Result<(), Failure> {
     if profile != Profile::Release {
         node.arg("--quick");
     }
-    step::run(&mut node, "fix the bundler errors above, then try again")
+    step::run(&mut node, FIX_BUNDLE)
 }

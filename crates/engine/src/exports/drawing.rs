@@ -183,7 +183,7 @@ fn draw(interpreter: &mut Option<Interpreter>, job: &Job) -> Result<Arc<str>, Re
 
 fn load() -> Result<Interpreter, RenderError> {
     let failed = |error: rquickjs::Error| RenderError::Failed(error.to_string());
-    let code = assets::chart_script().ok_or_else(|| {
+    let code = chart_script::get().ok_or_else(|| {
         RenderError::Failed(
             "this build has no chart script; build it with `cargo xtask build`".to_owned(),
         )
