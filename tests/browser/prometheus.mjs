@@ -37,10 +37,10 @@ export function serveSamples(openMetrics, program) {
   }, program);
 }
 
-/** Accepts remote writes of samples that are up to four days apart, and lists `rules` without running them. Returns `{ url, stop }`. */
+/** Accepts remote writes of samples that are up to 30 days apart, and lists `rules` without running them. Returns `{ url, stop }`. */
 export function serveWritable(rules) {
   const writeRules = (folder) => writeFile(join(folder, "rules.yml"), JSON.stringify({ groups: [{ name: "listed", interval: "100y", rules }] }));
-  const flags = ["--web.enable-remote-write-receiver", "--storage.tsdb.min-block-duration=9d", "--storage.tsdb.max-block-duration=9d"];
+  const flags = ["--web.enable-remote-write-receiver", "--storage.tsdb.min-block-duration=61d", "--storage.tsdb.max-block-duration=61d"];
   return serve(writeRules, "prometheus", ["rules.yml"], flags);
 }
 

@@ -47,6 +47,11 @@ function encodeRequest(labels, samples) {
   return Buffer.concat([Buffer.from([...encodeVarint(request.length), 0xfc]), length, request]);
 }
 
+function parseSelector(selector) {
+  const pairs = [...selector.matchAll(/(\w+)="(.*?)"/g)].map((match) => match.slice(1));
+  return { ...Object.fromEntries(pairs), __name__: selector.split("{")[0] };
+}
+
 /** Joins adjacent steps into periods. `end` is the first step after a period. */
 function listPeriods(times, step) {
   const periods = [];
@@ -72,13 +77,17 @@ export async function startRuleStore(context, rules) {
     return data.result;
   }
 
-  async function write(labels, { start, end, step }, valueAt) {
+  function write(labels, { start, end, step }, valueAt) {
     const samples = [];
     for (let at = start, last = null; at <= end; at += step) {
       const value = valueAt(at) ?? null;
       if (value !== null || last !== null) samples.push([at, value]);
       last = value;
     }
+    return send(labels, samples);
+  }
+
+  async function send(labels, samples) {
     const response = await fetch(`${url}/api/v1/write`, { method: "POST", body: encodeRequest(labels, samples) });
     assert.ok(response.ok, await response.text());
   }
@@ -100,13 +109,15 @@ export async function startRuleStore(context, rules) {
     url,
     holds: async (query, time) => (await ask("query", { query, time })).length > 0,
 
+    /** Each sample is `[at, value]`. The value `null` marks the series as stale. */
+    add: (selector, samples) => send(parseSelector(selector), samples),
+
     /** `valueAt` returns `null` while there is no series. For a name that ends in `_total`, it returns the rate per second. */
     scrape(selector, grid, valueAt) {
-      const [name] = selector.split("{");
-      const labels = Object.fromEntries([...selector.matchAll(/(\w+)="(.*?)"/g)].map((match) => match.slice(1)));
+      const labels = parseSelector(selector);
       let total = 0;
       const count = (rate) => (rate === null ? null : Math.floor((total += rate * grid.step)));
-      return write({ ...labels, __name__: name }, grid, name.endsWith("_total") ? (at) => count(valueAt(at)) : valueAt);
+      return write(labels, grid, labels.__name__.endsWith("_total") ? (at) => count(valueAt(at)) : valueAt);
     },
 
     /**
