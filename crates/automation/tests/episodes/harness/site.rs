@@ -1,0 +1,182 @@
+//! An engine on a real store with a manual clock, and a client of its REST API.
+
+use super::report::Report;
+use super::time::to_micros;
+use api::alerts::Alerts;
+use api::records::{NewToken, TokenScope};
+use axum::Router;
+use engine::access::auth::{Auth, NewPerson};
+use engine::{Engine, Parts};
+use ledger::id::Slug;
+use ledger::model::state::State;
+use reqwest::{Client, RequestBuilder};
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+use sources::Sources;
+use sources::clock::Clock;
+use sources::config::{AutomationConfig, Config};
+use std::future::pending;
+use std::path::Path;
+use std::sync::Arc;
+use store::blobs::FileBlobStore;
+use store::{DataFolder, SqliteStore};
+use tempfile::TempDir;
+use tokio::net::TcpListener;
+use tokio::sync::watch;
+
+const USER: &str = "Ada";
+const CONFIG_FILE: &str = "inquest.toml";
+/// Longer than any row.
+const TOKEN_HOURS: u32 = 30 * 24;
+
+pub struct Site {
+    server: Server,
+    client: Client,
+    token: String,
+    incident: Option<Slug>,
+    action_count: usize,
+    folder: TempDir,
+}
+
+struct Server {
+    engine: Engine,
+    url: String,
+    _running: watch::Sender<bool>,
+}
+
+impl Site {
+    pub async fn start(source_url: &str, at: i64) -> Self {
+        let (folder, now) = (tempfile::tempdir().unwrap(), to_micros(at));
+        let config = format!(
+            "alerts = {{ first_pass = true }}
+             source = [{{ name = 'metrics', kind = 'prometheus', url = '{source_url}' }}]"
+        );
+        std::fs::write(folder.path().join(CONFIG_FILE), config).unwrap();
+        let server = Server::start(folder.path(), Clock::fixed(now)).await;
+        let engine = &server.engine;
+        let person = NewPerson { name: USER, admin: true, agent: false };
+        engine.auth.add_without_password(&USER.into(), person, now).await.unwrap();
+        let session = engine.impersonate(USER).await.unwrap();
+        let token = NewToken {
+            name: "Alerts".into(),
+            scope: TokenScope::Personal,
+            hours: TOKEN_HOURS,
+            query_budget: 1_000,
+        };
+        let token = engine.create_token(&session, token).await.unwrap().secret;
+        Self { server, client: build_client(), token, incident: None, action_count: 0, folder }
+    }
+
+    pub fn set_clock(&self, at: i64) {
+        self.server.engine.clock.set(to_micros(at));
+    }
+
+    /// Continues with a new engine, which knows only what is stored.
+    pub async fn restart(&mut self) {
+        self.server = Server::start(self.folder.path(), self.server.engine.clock.clone()).await;
+    }
+
+    /// Returns once the first look has ended.
+    pub async fn notify(&mut self, body: &Value) {
+        let receipt = self.post("/webhooks/alertmanager", body).await;
+        let slug = Slug::from(receipt["incident"].as_str().expect("the alert has an incident"));
+        let first = self.incident.get_or_insert_with(|| slug.clone());
+        assert_eq!(*first, slug, "the notification went to another incident");
+        let engine = &self.server.engine;
+        let ledger = engine.ledger_at(&slug).await.unwrap();
+        let has_ended = |state: &State| !state.is_first_look_running();
+        engine.wait_until(&ledger, &has_ended, pending()).await.unwrap();
+    }
+
+    pub async fn record_action(&mut self, done_at: Option<i64>) {
+        let done_at = done_at.map_or("now".to_owned(), |at| to_micros(at).rfc3339());
+        let action = json!({ "text": "An action", "done_at": done_at });
+        self.post(&format!("/incidents/{}/actions", self.slug()), &action).await;
+        self.action_count += 1;
+    }
+
+    pub async fn look(&self, measures: bool) -> Report {
+        self.wait_for_reading().await;
+        let incident = format!("/incidents/{}", self.slug());
+        let alert = self.get(&format!("{incident}/briefing"), "/alert").await;
+        let mut effects = Vec::new();
+        for number in 1..=self.action_count {
+            if measures {
+                self.post(&format!("{incident}/actions/A-{number}/measurement"), &json!({})).await;
+            }
+            effects.push(self.get(&format!("{incident}/items/A-{number}"), "/effect").await);
+        }
+        Report { incident: self.get(&incident, "").await, alert, effects }
+    }
+
+    /// The engine waits only a second for a reading, which a busy machine can exceed. It keeps a
+    /// reading for 15 seconds, so the looks of a row must be at one time or that far apart.
+    async fn wait_for_reading(&self) {
+        let engine = &self.server.engine;
+        let session = engine.impersonate(USER).await.unwrap();
+        while let Some(present) = engine.read_present(&session, self.slug()).await.unwrap() {
+            let is_running = present.problem.is_some_and(|why| why.starts_with("Still querying"));
+            if present.read_at == engine.clock.now() && !is_running {
+                break;
+            }
+        }
+    }
+
+    fn slug(&self) -> &Slug {
+        self.incident.as_ref().expect("an alert must fire before the row's first step")
+    }
+
+    /// Returns the part of the response at the JSON `pointer`.
+    async fn get<T: DeserializeOwned>(&self, path: &str, pointer: &str) -> T {
+        let body = self.send(self.client.get(format!("{}{path}", self.server.url))).await;
+        let part = body.pointer(pointer).unwrap_or(&Value::Null);
+        T::deserialize(part).unwrap_or_else(|error| panic!("{path}: {error} in {body}"))
+    }
+
+    async fn post(&self, path: &str, body: &Value) -> Value {
+        let request = self.client.post(format!("{}{path}", self.server.url));
+        self.send(request.header("content-type", "application/json").body(body.to_string())).await
+    }
+
+    async fn send(&self, request: RequestBuilder) -> Value {
+        let response = request.bearer_auth(&self.token).send().await.unwrap();
+        let (status, text) = (response.status(), response.text().await.unwrap());
+        assert!(status.is_success(), "{status}: {text}");
+        serde_json::from_str(&text).unwrap()
+    }
+}
+
+impl Server {
+    async fn start(folder: &Path, clock: Clock) -> Self {
+        let config_file = folder.join(CONFIG_FILE);
+        let config = Config::load(&config_file).unwrap();
+        let data = DataFolder::create(&folder.join("data")).unwrap();
+        let store = SqliteStore::open(&data).await.unwrap();
+        let engine = Engine::new(Parts {
+            auth: Auth::new(store.people()),
+            store: Arc::new(store),
+            bodies: Arc::new(FileBlobStore::new(data.blobs())),
+            sources: Sources::new(&config.sources, clock.clone()).unwrap(),
+            clock,
+            build: String::new(),
+            public_url: String::new(),
+            demo: false,
+        });
+        let (running, stopped) = watch::channel(false);
+        let settings = AutomationConfig::load(&config_file).unwrap();
+        let address = serve(automation::router(&engine, &settings, stopped)).await;
+        Self { engine, url: format!("{address}/api/v1"), _running: running }
+    }
+}
+
+/// Serves on loopback until the test ends, and returns the URL.
+pub async fn serve(router: Router) -> String {
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let url = format!("http://{}", listener.local_addr().unwrap());
+    tokio::spawn(axum::serve(listener, router).into_future());
+    url
+}
+
+pub fn build_client() -> Client {
+    Client::builder().no_proxy().tls_certs_only([]).build().unwrap()
+}

@@ -1,0 +1,79 @@
+//! The source that the engine queries. It answers from a recording, which it can also fill.
+
+use super::recording::{Answer, Recording};
+use super::site::{build_client, serve};
+use axum::extract::{RawForm, State};
+use axum::http::{StatusCode, Uri};
+use axum::routing::any;
+use axum::{Json, Router};
+use serde_json::Value;
+use std::path::Path;
+use std::sync::{Arc, Mutex};
+use tokio::sync::watch;
+
+/// Without the routes that list names, a first look cannot scan. That keeps the recordings small,
+/// and independent of the queries of a scan.
+const ROUTES: [&str; 3] = ["/api/v1/query", "/api/v1/query_range", "/api/v1/rules"];
+
+pub struct Source {
+    pub url: String,
+    shared: Arc<Shared>,
+}
+
+struct Shared {
+    recording: Mutex<Recording>,
+    prometheus_url: Option<String>,
+    unrecorded: watch::Sender<Option<String>>,
+}
+
+impl Source {
+    pub async fn start(recording: Recording, prometheus_url: Option<String>) -> Self {
+        let (recording, unrecorded) = (Mutex::new(recording), watch::Sender::new(None));
+        let shared = Arc::new(Shared { recording, prometheus_url, unrecorded });
+        let router =
+            ROUTES.iter().fold(Router::new(), |router, path| router.route(path, any(respond)));
+        Self { url: serve(router.with_state(shared.clone())).await, shared }
+    }
+
+    /// Returns a request that the recording lacks. The engine would take an error for an outage,
+    /// and a row that expects no recovery would then pass for the wrong reason.
+    pub async fn wait_for_unrecorded(&self) -> String {
+        let mut requests = self.shared.unrecorded.subscribe();
+        requests.wait_for(Option::is_some).await.unwrap().clone().unwrap()
+    }
+
+    pub fn save(&self, path: &Path) {
+        self.shared.recording.lock().unwrap().save(path);
+    }
+}
+
+async fn respond(
+    State(shared): State<Arc<Shared>>,
+    uri: Uri,
+    RawForm(form): RawForm,
+) -> (StatusCode, Json<Value>) {
+    let request = describe_request(uri.path(), &form);
+    if let Some(base) = &shared.prometheus_url {
+        let url = format!("{base}{}?{}", uri.path(), String::from_utf8_lossy(&form));
+        // If the task panics, the request stays unrecorded, which fails the row.
+        if let Ok(answer) = tokio::spawn(fetch_answer(url)).await {
+            shared.recording.lock().unwrap().answers.insert(request.clone(), answer);
+        }
+    }
+    let answer = shared.recording.lock().unwrap().answers.get(&request).cloned();
+    let Some(answer) = answer else {
+        shared.unrecorded.send_replace(Some(request));
+        return std::future::pending().await;
+    };
+    (StatusCode::from_u16(answer.status).unwrap(), Json(answer.unpack()))
+}
+
+async fn fetch_answer(url: String) -> Answer {
+    let response = build_client().get(url).send().await.unwrap();
+    Answer::pack(response.status().as_u16(), &response.text().await.unwrap())
+}
+
+fn describe_request(path: &str, form: &[u8]) -> String {
+    let parameters = url::form_urlencoded::parse(form).filter(|(name, _)| name != "timeout");
+    parameters.fold(path.to_owned(), |text, (name, value)| format!("{text} {name}={value}"))
+}
