@@ -1,4 +1,4 @@
-// Silences, shared names, several clusters, many rules and an outage of the monitoring itself, on a real Prometheus.
+// Silences, several clusters, many rules and an outage of the monitoring itself, on a real Prometheus.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -12,12 +12,11 @@ const GRID = { start: START - 2 * HOUR, end: START + 8 * HOUR, step: 15 };
 const RESOLVED = /all alerts have resolved/;
 
 const writeShare = (matchers, by = "service") => `sum by (${by}) (rate(orders_total{${matchers},code="500"}[2m])) / sum by (${by}) (rate(orders_total{${matchers}}[2m]))`;
-const buildRule = (name, service, limit = 0.05, severity = "critical") => ({ name, expr: `${writeShare(`service="${service}"`)} > ${limit}`, holdSecs: 60, labels: { severity } });
+const buildRule = (name, service) => ({ name, expr: `${writeShare(`service="${service}"`)} > 0.05`, holdSecs: 60, labels: { severity: "critical" } });
 
 const RULES = {
   many: Array.from({ length: 6 }, (_, index) => buildRule(`Part${index}Errors`, `part${index}`)),
   silenced: buildRule("SilencedErrors", "silenced"),
-  tiers: [buildRule("TierErrors", "tiers", 0.2), buildRule("TierErrors", "tiers", 0.02, "warning")],
   central: buildRule("CentralErrors", "central"),
   outage: buildRule("OutageErrors", "outage"),
 };
@@ -74,19 +73,6 @@ test("following alerts", async (context) => {
     assertNear(entry.ended_at, spells[0].end, 30, "the alert's end");
     await replay.playUntil(onset + 3000);
     await waitForClosing(incident);
-  });
-
-  await context.test("a critical alert ends while the warning of the same name fires", async (context) => {
-    const onset = START + 2 * HOUR;
-    await serve('service="tiers"', onset, { 0: 0.4, 600: 0.08, 1800: 0 });
-    const spells = await runAll(RULES.tiers);
-    const incident = replay.follow(listNotifications("tiers", spells).filter(({ at }) => at >= spells[0].fired));
-    const alert = await readAt(context, incident, onset + 1200);
-    assert.ok(!saysRecovered(alert), alert.now);
-    assert.deepEqual(listStatuses(alert).sort(), ["clear", "firing"]);
-    assertNear(alert.rules.find(({ status }) => status === "clear").episodes[0].cleared, spells[0].end, 30, "the critical alert's end");
-    assert.equal(new Set(alert.rules.map(({ name, subject }) => `${name} ${subject}`)).size, 2, "the lanes cannot be told apart");
-    assertNear((await readAt(context, incident, onset + 2200)).recovered_at, onset + 1800, 30, "the recovery");
   });
 
   await context.test("in a store of two clusters, only the alert's own counts", async (context) => {

@@ -8,7 +8,7 @@ export const ACTION = Date.parse("2026-10-05T12:00:00Z") / 1000;
 const PODS = ["7d9f8b6c5d-x2k4p", "5c6b7f9d84-q7w9z"];
 
 /** Xorshift, which gives numbers from 0 to 1. */
-export function createRandom(seed) {
+function createRandom(seed) {
   let state = createHash("sha256").update(seed).digest().readInt32LE() | 1;
   const next = () => {
     state ^= state << 13;

@@ -1,4 +1,4 @@
-//! The queries of a plan. `tests/servers/verdicts.test.mjs` runs them on a real Prometheus.
+//! The queries of a plan. `crates/automation/tests/episodes/` judges a real Prometheus's answers.
 
 use super::{Plan, fill_absent_errors};
 
