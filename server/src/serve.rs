@@ -95,7 +95,7 @@ pub(crate) async fn run_with_flags(options: Options, flags: Flags) -> Result<(),
     let tasks = Tasks::start(&engine, &settings.automation, stopped.clone()).await?;
     announce(&engine, address, &settings.location).await;
 
-    let router = build_router(engine, &settings.automation, provider, stopped);
+    let router = build_router(engine.clone(), &settings.automation, provider, stopped);
     // Live events are small writes, which Nagle's algorithm would hold back.
     let listener = listener.tap_io(|connection| drop(connection.set_nodelay(true)));
     // Given the router itself, axum would copy every route for each connection.
@@ -103,6 +103,7 @@ pub(crate) async fn run_with_flags(options: Options, flags: Flags) -> Result<(),
     let server = axum::serve(listener, service).with_graceful_shutdown(async move {
         wait_for_shutdown().await;
         tracing::info!("stopping: no new requests are accepted");
+        engine.begin_shutdown();
         stop.send_replace(true);
     });
     let result = server.await;

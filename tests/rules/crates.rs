@@ -153,3 +153,16 @@ fn the_browser_gets_no_heavy_crate() {
         heavy.iter().filter(|name| found.contains(**name)).map(|name| (*name).to_owned()).collect(),
     );
 }
+
+/// Clippy does not merge a crate's configuration with that of the workspace.
+#[test]
+fn the_lints_of_the_engine_include_those_of_the_workspace() {
+    let [workspace, engine] = ["clippy.toml", "crates/engine/clippy.toml"]
+        .map(|path| crate::read_text(std::path::Path::new(path)));
+    let missing =
+        workspace.lines().filter(|line| !line.contains("app/src") && !engine.contains(line));
+    crate::assert_no_violations(
+        "add these to crates/engine/clippy.toml",
+        missing.map(str::to_owned).collect(),
+    );
+}

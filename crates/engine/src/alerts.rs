@@ -33,6 +33,7 @@ pub(crate) use scans::Target;
 
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
+use crate::tasks::spawn_blocking;
 use crate::{Engine, failed};
 use api::alerts::{
     AlertChart, AlertDrawing, AlertReport, AlertView, Alerts, DrawAlert, KnownFix, PastAlerts,
@@ -112,7 +113,7 @@ impl Alerts for Engine {
         let sources = self.sources.known();
         let now = self.clock.now();
         let read = move || read_alert(&json, &Context::new(&sources, now));
-        let firing = tokio::task::spawn_blocking(read).await.map_err(failed)?.ok_or_else(|| {
+        let firing = spawn_blocking(read).await.map_err(failed)?.ok_or_else(|| {
             refuse("could not read the alert", "it is not Alertmanager's JSON", "Paste it again.")
         })?;
         let mut alert = Alert::new(&firing.name, firing.started, &firing.runbook);
@@ -124,7 +125,7 @@ impl Alerts for Engine {
         // Drop the caller's token, because its limits do not apply to Inquest's own queries.
         let first_look = FirstLook::new(Self(self.0.clone(), None), ledger, opener, firing);
         // Spawn a task, so that a recorded first look starts even if the client disconnects.
-        tokio::spawn(first_look.start(alert)).await.map_err(failed)?
+        self.tasks().spawn("first_look", first_look.start(alert)).await.map_err(failed)?
     }
 
     async fn describe_alert(
@@ -207,7 +208,7 @@ impl Alerts for Engine {
         let (engine, actor) = (self.clone(), signed_in(session)?.actor.clone());
         // Spawn a task, so that a recorded level is followed even if the client disconnects.
         let record = async move { Box::pin(engine.record_level(&actor, &ledger, choice)).await };
-        tokio::spawn(record).await.map_err(failed)?
+        self.tasks().spawn("level", record).await.map_err(failed)?
     }
 
     async fn scan_again(&self, session: &Session, slug: &Slug) -> Result<(), ApiError> {

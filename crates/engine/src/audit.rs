@@ -12,6 +12,7 @@ pub use action::AuditAction;
 
 use crate::Engine;
 use crate::requests::actors::signed_in;
+use crate::tasks::spawn_untracked;
 use api::backend::Session;
 use api::error::ApiError;
 use evidence::time::Micros;
@@ -92,7 +93,7 @@ impl Entry {
 pub async fn record(people: &People, now: Micros, entry: Entry) {
     let people = people.clone();
     // A separate task, so that a client cannot cancel the write by disconnecting.
-    let write = tokio::spawn(async move {
+    let write = spawn_untracked(async move {
         if let Err(error) = store_entry(&people, now, &entry).await {
             tracing::error!(%error, ?entry, "could not store an audit log entry");
         }

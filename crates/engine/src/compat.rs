@@ -1,5 +1,6 @@
 //! Items of earlier releases that Inquest itself no longer uses, unless a setting asks for them.
 
+mod loops;
 pub(crate) mod modules;
 mod ranked_proof;
 

@@ -12,6 +12,7 @@
 //!
 //! | Module | Contents |
 //! |---|---|
+//! | `tasks` | Background tasks, their timers and their shutdown |
 //! | `requests` | A request's actor, IDs, time zone and errors |
 //! | `audit` | The audit log and the system ledger |
 //! | `access` | Signing in, tokens, members, and who may see an incident |
@@ -25,6 +26,7 @@
 //! | `exports` | Charts, tables, proofs and documents |
 //! | `alerts` | Routing an alert, its first look, and following it to its end |
 //! | `redaction` | Removing content from everything above |
+//! | `loops` | The list of the loops that every server runs |
 
 pub mod access;
 mod alerts;
@@ -35,10 +37,12 @@ mod compat;
 pub mod exports;
 mod files;
 mod incidents;
+mod loops;
 mod parsing;
 mod queries;
 mod redaction;
 pub mod requests;
+mod tasks;
 mod traps;
 
 pub use access::alert_tokens::AlertSender;
@@ -61,9 +65,11 @@ pub use queries::comparison::Comparison;
 pub use queries::effects::{compare_windows, series_of};
 pub use queries::results::align_series;
 pub use requests::zones::zone as find_zone;
+pub use tasks::{Loops, ManualTime, TaskCount};
 
 use crate::access::auth::Auth;
 use crate::exports::drawing::ChartRenderer;
+use crate::tasks::Tasks;
 use api::credentials::CredentialInfo;
 use api::error::ApiError;
 use api::records::DemoPerson;
@@ -113,6 +119,7 @@ pub struct Parts {
 struct Inner {
     parts: Parts,
     coordination: Coordination,
+    tasks: Tasks,
     /// The command line cannot tell whether a server is running a pending query.
     is_server: bool,
     cache: incidents::incident_cache::IncidentCache,
@@ -181,15 +188,22 @@ impl std::ops::Deref for Engine {
 impl Engine {
     /// Performs no I/O: incidents are loaded on first use.
     pub fn new(parts: Parts) -> Self {
-        Self::from_parts(parts, Coordination::local(), true)
+        Self::from_parts(parts, Coordination::local(), Tasks::default(), true)
     }
 
     /// Creates an engine that can work beside a running server: it leaves pending queries alone.
     pub fn for_command_line(parts: Parts) -> Self {
-        Self::from_parts(parts, Coordination::local(), false)
+        Self::from_parts(parts, Coordination::local(), Tasks::default(), false)
     }
 
-    fn from_parts(parts: Parts, coordination: Coordination, is_server: bool) -> Self {
+    /// Creates an engine for a test, whose clock and timers move only with `time`. Build the sources
+    /// with [`ManualTime::clock`] too.
+    pub fn with_manual_time(parts: Parts, time: &ManualTime) -> Self {
+        let parts = Parts { clock: time.clock(), ..parts };
+        Self::from_parts(parts, Coordination::local(), time.tasks.clone(), true)
+    }
+
+    fn from_parts(parts: Parts, coordination: Coordination, tasks: Tasks, is_server: bool) -> Self {
         sources::connectors::register_kubernetes_reader(
             analysis::files::readers::read_kubernetes_reply,
         );
@@ -197,6 +211,7 @@ impl Engine {
         let inner = Arc::new(Inner {
             parts,
             coordination,
+            tasks: tasks.clone(),
             is_server,
             cache: incidents::incident_cache::IncidentCache::default(),
             directory: incidents::subscription::SharedDirectory::default(),
@@ -205,7 +220,7 @@ impl Engine {
             deletions: commands::deletion::AppliedDeletions::default(),
             runs: queries::runs::Runs::default(),
             watches: queries::watch::Watches::default(),
-            followed: alerts::following::Followed::default(),
+            followed: alerts::following::Followed::new(tasks),
             reading_paces: alerts::following::ReadingPaces::default(),
             first_looks: alerts::FirstLooks::default(),
             deliveries: incidents::webhook_counts::DeliveryCounts::default(),
@@ -237,6 +252,10 @@ impl Engine {
             parsed_blobs: analyses::create_parsed_blobs(),
         });
         Self(inner, None)
+    }
+
+    fn tasks(&self) -> &Tasks {
+        &self.0.tasks
     }
 
     /// The API token that this handle is bound to. See [`Caller`].

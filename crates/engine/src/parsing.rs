@@ -26,6 +26,7 @@ pub use stored::{is_redacted, raw_of};
 
 use crate::failed;
 use crate::requests::refusal::refuse;
+use crate::tasks::spawn_blocking;
 use analysis::input::{MAX_DOCUMENT_BYTES, decode_document, find_json};
 use api::error::ApiError;
 use evidence::formats::limits::SizeLimits;
@@ -123,7 +124,7 @@ pub(super) async fn compute<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, ApiError> {
     let permit = wait_for_turn(&COMPUTATIONS, ledger).await?;
-    let computing = tokio::task::spawn_blocking(move || {
+    let computing = spawn_blocking(move || {
         let _permit = permit;
         work()
     });

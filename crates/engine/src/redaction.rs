@@ -101,7 +101,11 @@ impl Redactions for Engine {
         let (engine, actor) = (self.clone(), signed_in(session)?.actor.clone());
         // Pages reload during a redaction, which cancels the request. The redaction must still run
         // to its end.
-        tokio::spawn(async move { engine.redact(&actor, &ledger, &command_id, &form).await })
+        self.tasks()
+            .spawn(
+                "removal",
+                async move { engine.redact(&actor, &ledger, &command_id, &form).await },
+            )
             .await
             .map_err(failed)?
     }

@@ -1,13 +1,13 @@
-//! The background tasks, which every server runs.
+//! Starts and stops the engine's loops and the chat's notifier.
 
 use super::ServeError;
 use automation::Notifier;
-use engine::Engine;
+use engine::{Engine, Loops};
 use sources::config::AutomationConfig;
 use std::io;
 use std::time::Duration;
 use tokio::sync::watch;
-use tokio::task::{JoinHandle, JoinSet};
+use tokio::task::JoinHandle;
 
 /// How long running queries may continue after SIGTERM.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
@@ -16,7 +16,7 @@ const NOTIFY_TIMEOUT: Duration = Duration::from_secs(3);
 
 pub(super) struct Tasks {
     engine: Engine,
-    loops: JoinSet<()>,
+    loops: Loops,
     notifier: Option<JoinHandle<()>>,
 }
 
@@ -24,21 +24,10 @@ impl Tasks {
     pub async fn start(
         engine: &Engine,
         config: &AutomationConfig,
-        mut stopped: watch::Receiver<bool>,
+        stopped: watch::Receiver<bool>,
     ) -> Result<Self, ServeError> {
-        let notifier = start_notifier(engine, config, stopped.clone()).await?;
-        let mut loops = JoinSet::new();
-        loops.spawn(engine.sources.clone().keep_probing());
-        loops.spawn(engine.clone().keep_following_store());
-        loops.spawn(engine.clone().keep_watching());
-        loops.spawn(engine.clone().keep_purging());
-        loops.spawn(engine.clone().keep_sweeping());
-        loops.spawn(engine.clone().keep_summarizing());
-        loops.spawn(engine.clone().keep_tidying_alerts(config.close_untouched_after));
-        loops.spawn(engine.clone().supervise_first_looks(async move {
-            // An error means that the server has dropped its sender, and so has stopped too.
-            let _ = stopped.changed().await;
-        }));
+        let notifier = start_notifier(engine, config, stopped).await?;
+        let loops = engine.start_loops(config.close_untouched_after);
         Ok(Self { engine: engine.clone(), loops, notifier })
     }
 
@@ -52,7 +41,7 @@ impl Tasks {
             notifier.abort();
             tracing::warn!("some webhook notifications were not delivered by this server");
         }
-        self.loops.shutdown().await;
+        self.loops.stop().await;
         if let Err(error) = self.engine.coordination().leave().await {
             tracing::warn!(%error, "the other servers will take over after a delay");
         }

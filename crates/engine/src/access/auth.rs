@@ -166,6 +166,7 @@ impl Auth {
 
     /// Verifies a password and opens a session. Repeated failures delay the response by up to five
     /// seconds.
+    #[expect(clippy::disallowed_methods, reason = "the delay against guessing is always real")]
     pub async fn sign_in(
         &self,
         name: &str,

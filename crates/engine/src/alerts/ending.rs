@@ -5,6 +5,7 @@ use super::first_look::{Skip, name_lease};
 use super::ranking::Ranking;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
+use crate::tasks::Rounds;
 use crate::{Engine, failed};
 use api::changes::ScanStatus;
 use api::error::ApiError;
@@ -16,11 +17,9 @@ use ledger::rules::alert::FirstLookStatus;
 use ledger::rules::scope::Extent;
 use std::collections::BTreeMap;
 use std::time::Duration;
-use tokio::time::{sleep, timeout};
 
-/// The delay between attempts to record an end, and between searches for first looks whose server
-/// is gone.
-const INTERVAL: Duration = Duration::from_secs(2);
+/// The delay between attempts to record an end.
+const RETRY_DELAY: Duration = Duration::from_secs(2);
 /// Ranking waits behind other large work, and a first look that is over must not look alive
 /// meanwhile.
 const MAX_WAIT_FOR_LEADS: Duration = Duration::from_secs(60);
@@ -53,23 +52,18 @@ pub(super) fn explain_stop(status: FirstLookStatus) -> Option<String> {
 }
 
 impl Engine {
-    /// Ends the first looks that no live server is running. When `stopped` completes, this server's
-    /// own first looks are left to another server or to the next start. Spawn it once, along with
-    /// [`keep_summarizing`](Self::keep_summarizing), which finds the running first looks.
-    pub async fn supervise_first_looks(self, stopped: impl Future<Output = ()>) {
+    /// Ends the first looks that no live server is running, until this server begins to stop.
+    pub(crate) async fn end_lost_first_looks(self, rounds: Rounds) {
         let search = async {
             loop {
                 for ledger in self.0.summaries.list_running_first_looks() {
                     // A failure is logged, and the next round tries again.
                     let _ = self.end_if_lost(ledger).await;
                 }
-                sleep(INTERVAL).await;
+                rounds.wait().await;
             }
         };
-        tokio::select! {
-            () = stopped => self.0.first_looks.stopping.cancel(),
-            () = search => {}
-        }
+        self.tasks().stopping().run_until_cancelled(search).await;
     }
 
     /// A running first look whose lease nobody holds has lost its server.
@@ -85,7 +79,7 @@ impl Engine {
         }
         let lease = self.coordination().hold(&name).await.map_err(failed)?;
         let engine = self.clone();
-        tokio::spawn(async move {
+        self.tasks().spawn("first_look", async move {
             engine
                 .end_first_look(&ledger, FirstLookStatus::ServerStopped, &Omissions::default())
                 .await;
@@ -104,7 +98,7 @@ impl Engine {
     ) {
         while let Err(error) = self.try_end(ledger, status, omissions).await {
             tracing::warn!(%ledger, %error, "could not record the end of a first look yet");
-            sleep(INTERVAL).await;
+            self.tasks().pause(RETRY_DELAY).await;
         }
     }
 
@@ -159,7 +153,8 @@ impl Engine {
     }
 
     async fn rank_in_time(&self, ledger: &LedgerId, state: &State) -> Result<Ranking, ApiError> {
-        let ranking = timeout(MAX_WAIT_FOR_LEADS, self.rank_leads(ledger, state)).await;
+        let ranking =
+            self.tasks().timeout(MAX_WAIT_FOR_LEADS, self.rank_leads(ledger, state)).await;
         ranking.unwrap_or_else(|_| {
             Err(refuse("could not rank the leads", "the server was busy", "Open What changed."))
         })

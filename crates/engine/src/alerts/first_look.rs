@@ -44,8 +44,6 @@ use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 use store::coordination::Lease;
 use tokio::sync::{Notify, OnceCell};
-use tokio::time::sleep;
-use tokio_util::sync::CancellationToken;
 
 /// A minute less than a first look may query, so that it is never refused for its age.
 const MAX_WORK: Duration = Duration::from_secs(MAX_FIRST_LOOK_SECS.unsigned_abs() - 60);
@@ -62,7 +60,6 @@ pub(crate) struct FirstLooks {
     pub(super) windows: RecentWindows,
     pub(super) ranker: Ranker,
     pub(super) listings: Listings,
-    pub(super) stopping: CancellationToken,
 }
 
 pub(super) struct FirstLook {
@@ -167,7 +164,7 @@ impl FirstLook {
         let lease = self.engine.coordination().hold(&name_lease(&self.ledger)).await;
         let lease = lease.map_err(failed)?;
         if self.engine.record_alert(&self.ledger, &alert).await? {
-            tokio::spawn(self.run(lease));
+            self.engine.tasks().clone().spawn("first_look", self.run(lease));
         }
         Ok(())
     }
@@ -177,12 +174,12 @@ impl FirstLook {
         // post to the chat.
         let status = tokio::select! {
             biased;
-            () = self.engine.0.first_looks.stopping.cancelled() => return,
+            () = self.engine.tasks().stopping().cancelled() => return,
             interruption = self.wait_for_interruption() => match interruption {
                 Some(status) => status,
                 None => return,
             },
-            () = sleep(MAX_WORK) => FirstLookStatus::TimedOut,
+            () = self.engine.tasks().deadline(MAX_WORK) => FirstLookStatus::TimedOut,
             () = Initiator::Inquest.scope(Box::pin(self.work())) => FirstLookStatus::Finished,
         };
         let omissions = std::mem::take(&mut *self.omissions());
@@ -198,7 +195,7 @@ impl FirstLook {
             if let Ok(state) = self.engine.wait_until(&self.ledger, &is_over, pending()).await {
                 return state.find_first_look_interruption();
             }
-            sleep(RETRY_DELAY).await;
+            self.engine.tasks().pause(RETRY_DELAY).await;
         }
     }
 
@@ -272,7 +269,7 @@ impl FirstLook {
     async fn keep_publishing_leads(&self) {
         loop {
             self.scan_ended.notified().await;
-            sleep(RANKING_DELAY).await;
+            self.engine.tasks().pause(RANKING_DELAY).await;
             self.publish_leads().await;
         }
     }

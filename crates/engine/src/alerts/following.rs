@@ -27,6 +27,7 @@ pub(crate) use pace::ReadingPaces;
 pub(crate) use peek::Reader;
 pub(crate) use rules::{describe_rule, fit_event, write_survey};
 
+use crate::tasks::{Rounds, Tasks, Ticket};
 use crate::{Engine, failed};
 use api::error::ApiError;
 use ledger::id::{ActionId, LedgerId};
@@ -35,14 +36,12 @@ use ledger::model::state::State;
 use std::collections::HashMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
+const CHECK_TASK: &str = "following";
 /// How often an incident with open work is checked. The first check waits as long, so that the request
 /// which recorded an action can still choose its metric.
 const CHECK_INTERVAL: Duration = Duration::from_secs(2);
-const POLL_INTERVAL: Duration = Duration::from_millis(500);
-/// How often to look for actions that were recorded before a restart, or on a server that has gone.
-const DISCOVERY_INTERVAL: Duration = Duration::from_secs(60);
 /// Work that is this much overdue is left to a person, so that an old or imported incident stays as it
 /// is.
 const MAX_DELAY_SECS: i64 = 6 * 3_600;
@@ -58,8 +57,11 @@ const RETRY_FACTOR: u32 = 4;
 const FIRST_POLL_DELAY: Duration = Duration::from_secs(15);
 
 /// The incidents that may have open work.
-#[derive(Default)]
-pub(crate) struct Followed(Mutex<HashMap<LedgerId, Turn>>);
+pub(crate) struct Followed {
+    tasks: Tasks,
+    /// Never held across an await.
+    turns: Mutex<HashMap<LedgerId, Turn>>,
+}
 
 struct Turn {
     due: Instant,
@@ -67,6 +69,8 @@ struct Turn {
     /// The incident's last event, and the one at which its check began.
     seq: u64,
     checked_seq: u64,
+    /// Shows the check as due from a change of the incident until the check begins.
+    announcement: Option<Ticket>,
     /// The tasks that have failed, or that repeat.
     retries: HashMap<Task, Retry>,
 }
@@ -94,6 +98,10 @@ struct Retry {
 }
 
 impl Followed {
+    pub(crate) fn new(tasks: Tasks) -> Self {
+        Self { tasks, turns: Mutex::default() }
+    }
+
     /// Call it whenever an incident is loaded or changes.
     pub(crate) fn note(&self, ledger: &LedgerId, state: &State) {
         if state.first_look_status().is_none()
@@ -101,23 +109,27 @@ impl Followed {
         {
             return;
         }
-        let due = Instant::now() + CHECK_INTERVAL;
+        let due = self.tasks.now() + CHECK_INTERVAL;
         // The first look has the source to itself at first.
-        let first_poll = Retry { delay: FIRST_POLL_DELAY, due: Instant::now() + FIRST_POLL_DELAY };
+        let first_poll =
+            Retry { delay: FIRST_POLL_DELAY, due: self.tasks.now() + FIRST_POLL_DELAY };
         let retries = HashMap::from([(Task::Rules, first_poll)]);
-        let fresh = Turn { due, is_running: false, seq: 0, checked_seq: 0, retries };
+        let fresh =
+            Turn { due, is_running: false, seq: 0, checked_seq: 0, announcement: None, retries };
         let mut turns = self.lock();
         let turn = turns.entry(ledger.clone()).or_insert(fresh);
         if turn.seq != state.seq {
             (turn.seq, turn.due) = (state.seq, turn.due.min(due));
+            turn.announcement.get_or_insert_with(|| self.tasks.announce(CHECK_TASK));
         }
     }
 
     fn take_due(&self) -> Vec<LedgerId> {
-        let (now, mut due) = (Instant::now(), Vec::new());
+        let (now, mut due) = (self.tasks.now(), Vec::new());
         for (ledger, turn) in self.lock().iter_mut() {
             if !turn.is_running && turn.due <= now {
                 (turn.is_running, turn.checked_seq) = (true, turn.seq);
+                turn.announcement = None;
                 due.push(ledger.clone());
             }
         }
@@ -129,7 +141,7 @@ impl Followed {
         let mut turns = self.lock();
         let Some(turn) = turns.get_mut(ledger) else { return };
         match (turn.seq != turn.checked_seq).then_some(CHECK_INTERVAL).or(delay) {
-            Some(delay) => (turn.is_running, turn.due) = (false, Instant::now() + delay),
+            Some(delay) => (turn.is_running, turn.due) = (false, self.tasks.now() + delay),
             None => drop(turns.remove(ledger)),
         }
     }
@@ -138,12 +150,12 @@ impl Followed {
     fn measure_rest(&self, ledger: &LedgerId, task: Task) -> Duration {
         let turns = self.lock();
         let retry = turns.get(ledger).and_then(|turn| turn.retries.get(&task));
-        retry.map(|retry| retry.due.saturating_duration_since(Instant::now())).unwrap_or_default()
+        retry.map(|retry| retry.due.saturating_duration_since(self.tasks.now())).unwrap_or_default()
     }
 
     fn repeat_after(&self, ledger: &LedgerId, task: Task, delay: Duration) {
         if let Some(turn) = self.lock().get_mut(ledger) {
-            turn.retries.insert(task, Retry { delay, due: Instant::now() + delay });
+            turn.retries.insert(task, Retry { delay, due: self.tasks.now() + delay });
         }
     }
 
@@ -152,47 +164,43 @@ impl Followed {
         let Some(turn) = turns.get_mut(ledger) else { return };
         let delay =
             turn.retries.get(&task).map_or(FIRST_RETRY_DELAY, |last| last.delay * RETRY_FACTOR);
-        turn.retries.insert(task, Retry { delay, due: Instant::now() + delay });
+        turn.retries.insert(task, Retry { delay, due: self.tasks.now() + delay });
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<LedgerId, Turn>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.turns.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl Engine {
-    /// Runs forever.
-    pub(crate) async fn keep_following(&self) {
-        let discover = async {
-            let mut max_age_secs = MAX_ACTION_AGE_SECS;
-            loop {
-                // A failure is logged, and the next round tries again.
-                if self.load_incidents_with_actions(max_age_secs).await.is_ok() {
-                    max_age_secs = RECENT_ACTION_SECS;
-                }
-                sleep(DISCOVERY_INTERVAL).await;
-                let oldest = self.clock.now().plus_secs(-MAX_UNATTENDED_SECS);
-                for ledger in self.0.summaries.list_matching(|summary| summary.fires_since(oldest))
-                {
-                    // Loading an incident schedules its check.
-                    let _ = self.state(&ledger).await;
-                }
+    pub(crate) async fn discover_incidents(self, rounds: Rounds) {
+        let mut max_age_secs = MAX_ACTION_AGE_SECS;
+        loop {
+            // A failure is logged, and the next round tries again.
+            if self.load_incidents_with_actions(max_age_secs).await.is_ok() {
+                max_age_secs = RECENT_ACTION_SECS;
             }
-        };
-        let check = async {
-            loop {
-                for ledger in self.0.followed.take_due() {
-                    let engine = self.clone();
-                    tokio::spawn(async move {
-                        // A failure of the store is logged.
-                        let delay = engine.follow(&ledger).await.unwrap_or(Some(FIRST_RETRY_DELAY));
-                        engine.0.followed.finish(&ledger, delay);
-                    });
-                }
-                sleep(POLL_INTERVAL).await;
+            rounds.wait().await;
+            let oldest = self.clock.now().plus_secs(-MAX_UNATTENDED_SECS);
+            for ledger in self.0.summaries.list_matching(|summary| summary.fires_since(oldest)) {
+                // Loading an incident schedules its check.
+                let _ = self.state(&ledger).await;
             }
-        };
-        tokio::join!(discover, check);
+        }
+    }
+
+    pub(crate) async fn run_due_checks(self, rounds: Rounds) {
+        loop {
+            for ledger in self.0.followed.take_due() {
+                let engine = self.clone();
+                self.tasks().spawn(CHECK_TASK, async move {
+                    // A failure of the store is logged.
+                    let delay = engine.follow(&ledger).await.unwrap_or(Some(FIRST_RETRY_DELAY));
+                    engine.0.followed.finish(&ledger, delay);
+                });
+            }
+            rounds.wait().await;
+        }
     }
 
     /// Loading an incident schedules its check.

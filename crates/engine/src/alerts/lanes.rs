@@ -164,7 +164,7 @@ impl Turn {
                 Err(error) if !is_queue_busy(&error) => return Err(error.into()),
                 Err(_) => {}
             }
-            tokio::time::sleep(BUSY_DELAY).await;
+            self.engine.tasks().pause(BUSY_DELAY).await;
         }
     }
 

@@ -152,7 +152,7 @@ impl Engine {
         // Drop the caller's token, because its limits do not apply to Inquest's own queries.
         let first_look =
             FirstLook::new(Self(self.0.clone(), None), ledger.clone(), actor.id.clone(), firing);
-        tokio::spawn(first_look.run(lease));
+        self.tasks().spawn("first_look", first_look.run(lease));
         Ok(())
     }
 }

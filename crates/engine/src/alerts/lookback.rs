@@ -26,7 +26,6 @@ use std::collections::BTreeMap;
 use std::convert::identity;
 use std::future::pending;
 use std::time::Duration;
-use tokio::time::timeout;
 
 /// The chat's summary waits for the history, so a query gets less time than a source usually allows.
 const MAX_QUERY_TIME: Duration = Duration::from_secs(10);
@@ -57,7 +56,7 @@ impl FirstLook {
     pub(super) async fn look_back(&self) -> Option<Lookback> {
         let is_live = |rule: &&Rule| self.engine.is_live_source(&rule.target.source);
         let rule = self.charted_rule.get().filter(is_live)?;
-        let read = timeout(MAX_TIME, self.read_lookback(rule)).await.ok()?;
+        let read = self.engine.tasks().timeout(MAX_TIME, self.read_lookback(rule)).await.ok()?;
         let log = |skip: &Skip| tracing::debug!(ledger = %self.ledger, %skip, "read no history");
         let lookback = read.inspect_err(log).ok()?;
         self.record(|_| vec![lookback.to_event()]).await.ok()?;
@@ -146,7 +145,7 @@ impl LookbackReader<'_> {
         let id = self.turn.submit_when_admitted(submit).await?;
         let has_ended = |state: &State| !state.is_pending(id);
         let ending = engine.wait_until(ledger, &has_ended, pending());
-        let Ok(state) = timeout(MAX_QUERY_TIME, ending).await else {
+        let Ok(state) = engine.tasks().timeout(MAX_QUERY_TIME, ending).await else {
             self.first_look.record(|state| Vec::from_iter(cancel_slow_query(state, id))).await?;
             self.turn.count_failure().await;
             return Ok(Err(Shortfall::SlowSource));

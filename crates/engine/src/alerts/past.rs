@@ -9,6 +9,7 @@ mod opening;
 mod rows;
 mod subjects;
 
+use crate::tasks::spawn_blocking;
 use crate::{Engine, failed};
 use api::alerts::{AlertSource, PastAlerts};
 use api::backend::Session;
@@ -52,7 +53,7 @@ impl Engine {
             list.omitted_rows = rows::keep_first_rows(&mut list.rows, list.now);
             list
         };
-        tokio::task::spawn_blocking(arrange).await.map_err(failed)
+        spawn_blocking(arrange).await.map_err(failed)
     }
 
     /// A failure of the check is an error, so that it never looks like a source without alerts.

@@ -17,6 +17,7 @@ pub use routing::{AlertRoute, Episode};
 use crate::incidents::alert_facts::{SENDER_LABEL, Whereabouts};
 use crate::incidents::listing::Summary;
 use crate::requests::actors::signed_in;
+use crate::tasks::Rounds;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
@@ -39,8 +40,6 @@ const NEARBY_SECS: i64 = 900;
 const MAX_NOTIFICATION_DELAY_SECS: i64 = 600;
 /// About what the overview has room for. More appear as these are merged.
 const MAX_NEARBY: usize = 5;
-/// How often to look for unfinished moves and for incidents to close.
-const TIDY_INTERVAL: Duration = Duration::from_secs(2);
 
 impl Summary {
     /// Whether the incident goes on, has had a first look, and has a firing alert newer than `oldest`.
@@ -75,7 +74,8 @@ impl Related for Engine {
         let (source, _) = self.authorize_incident(session, other).await?;
         let (engine, actor) = (Self(self.0.clone(), None), signed_in(session)?.actor.clone());
         // Spawn a task, so that it ends even if the client disconnects.
-        tokio::spawn(async move { engine.merge(&actor, &source, &target).await })
+        self.tasks()
+            .spawn("alert_move", async move { engine.merge(&actor, &source, &target).await })
             .await
             .map_err(failed)?
     }
@@ -90,7 +90,7 @@ impl Related for Engine {
         let (engine, actor) = (Self(self.0.clone(), None), signed_in(session)?.actor.clone());
         // Spawn a task, so that it ends even if the client disconnects.
         let moving = async move { engine.move_out(&actor, &source, entry).await };
-        let destination = tokio::spawn(moving).await.map_err(failed)??;
+        let destination = self.tasks().spawn("alert_move", moving).await.map_err(failed)??;
         // Somebody else may have moved it earlier, to an incident that is private by now.
         let slug = self.find_slug(&destination).await?;
         self.authorize_incident(session, &slug).await?;
@@ -155,12 +155,12 @@ impl Engine {
 
     /// Finishes the moves that a crash has interrupted. With `close_after`, it also closes the incidents
     /// that nobody has touched, once their alerts have been resolved for that long. Runs forever.
-    pub async fn keep_tidying_alerts(self, close_after: Option<Duration>) {
+    pub(crate) async fn tidy_alerts(self, rounds: Rounds, close_after: Option<Duration>) {
         let close_after_secs = close_after.and_then(|after| i64::try_from(after.as_secs()).ok());
         // An incident that somebody has touched stays so, and its events need not be read again.
         let mut touched = HashSet::new();
         loop {
-            tokio::time::sleep(TIDY_INTERVAL).await;
+            rounds.wait().await;
             let is_due = |summary: &Summary| {
                 let resolved = summary.alerts.unattended_since.zip(close_after_secs);
                 resolved.is_some_and(|(at, secs)| at.plus_secs(secs) <= self.clock.now())

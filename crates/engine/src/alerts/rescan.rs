@@ -53,7 +53,7 @@ impl Engine {
         let (engine, actor) = (self.clone(), signed_in(session)?.actor.clone());
         // Spawn a task, so that a recorded first look starts even if the client disconnects.
         let start = async move { engine.restart_first_look(&actor, ledger, &state, period).await };
-        tokio::spawn(start).await.map_err(failed)?
+        self.tasks().spawn("first_look", start).await.map_err(failed)?
     }
 
     /// Does nothing while a first look is running. The first look uses only the sources that the
@@ -108,7 +108,7 @@ impl Engine {
                 FirstLook::new(Self(self.0.clone(), None), ledger, actor.id.clone(), firing);
             first_look.is_rescan = is_rescan;
             first_look.given_windows = given_windows;
-            tokio::spawn(first_look.run(lease));
+            self.tasks().spawn("first_look", first_look.run(lease));
         }
         Ok(())
     }

@@ -17,7 +17,6 @@ use ledger::model::state::State;
 use ledger::rules::episodes::LabelValues;
 use sources::Initiator;
 use std::time::Duration;
-use tokio::time::{sleep, timeout};
 
 /// With the expression known, the rule adds only its `for`, which is not worth a late chart.
 const MAX_WAIT_FOR_HOLD: Duration = Duration::from_secs(3);
@@ -92,7 +91,8 @@ impl FirstLook {
             && let Some(condition) = &self.firing.expression
             && let Some(target) = targets.first()
         {
-            let listed = timeout(MAX_WAIT_FOR_HOLD, self.search_rules(&targets)).await;
+            let listed =
+                self.engine.tasks().timeout(MAX_WAIT_FOR_HOLD, self.search_rules(&targets)).await;
             let listed = listed.ok().and_then(Result::ok);
             let (hold_secs, added_labels) =
                 listed.map(|rule| (rule.hold_secs, rule.added_labels)).unwrap_or_default();
@@ -146,7 +146,11 @@ impl FirstLook {
         // Spawn a task, so that a request keeps its turn and is counted even if this first look
         // stops waiting.
         let fetch = fetch_candidates(turn, target.clone(), self.firing.clone());
-        tokio::spawn(Initiator::Inquest.scope(fetch)).await.map_err(failed)?
+        self.engine
+            .tasks()
+            .spawn("rule_listing", Initiator::Inquest.scope(fetch))
+            .await
+            .map_err(failed)?
     }
 }
 
@@ -159,7 +163,7 @@ async fn fetch_candidates(
         turn.check_source().await?;
         match turn.engine.sources.fetch_alert_rules(&turn.source).await {
             Ok(rules) => break rules,
-            Err(reason) if reason.code == "busy" => sleep(BUSY_DELAY).await,
+            Err(reason) if reason.code == "busy" => turn.engine.tasks().pause(BUSY_DELAY).await,
             Err(reason) => {
                 turn.count_failure().await;
                 let why =

@@ -13,6 +13,7 @@ use super::windows::are_alike;
 use crate::Engine;
 use crate::commands::execute::system_actor;
 use crate::requests::ids;
+use crate::tasks::TimedOut;
 use api::analyses::{Params, QueryRequest};
 use api::changes::{INCIDENT_SCOPE, NAME, SCOPE_OPTION, Windows};
 use api::error::ApiError;
@@ -21,8 +22,6 @@ use futures::future::{BoxFuture, Shared};
 use ledger::id::StreamKey;
 use ledger::model::state::State;
 use std::time::Duration;
-use tokio::time::error::Elapsed;
-use tokio::time::{sleep, timeout};
 
 /// How long other sources wait for the chart's onset before they are scanned without it.
 const MAX_WAIT_FOR_CHART: Duration = Duration::from_secs(10);
@@ -118,11 +117,11 @@ impl FirstLook {
         &self,
         target: &Target,
         from_chart: ChartWindows<'_>,
-    ) -> Result<Windows, Elapsed> {
+    ) -> Result<Windows, TimedOut> {
         if self.must_wait_for_chart(target).await {
             return Ok(from_chart.await);
         }
-        timeout(MAX_WAIT_FOR_CHART, from_chart).await
+        self.engine.tasks().timeout(MAX_WAIT_FOR_CHART, from_chart).await
     }
 
     /// A recording has only the scan for the chart's onset. And if the chart can only come from
@@ -149,7 +148,7 @@ impl FirstLook {
         while self.engine.read_progress(&self.ledger, scan).await.is_some() {
             let interval =
                 if waited < SHORT_WAIT { FIRST_PROGRESS_INTERVAL } else { PROGRESS_INTERVAL };
-            sleep(interval).await;
+            self.engine.tasks().pause(interval).await;
             waited += interval;
         }
         self.scan_ended.notify_one();

@@ -58,7 +58,8 @@ impl Scopes for Engine {
             && let Ok(Some(lookup)) = self.authorize_scope(actor, &ledger, &state).await
             && self.may_list_neighbours(&lookup).await
         {
-            return Ok(self.0.first_looks.listings.poll(ledger, &state, lookup, &actor.id).await);
+            let listings = &self.0.first_looks.listings;
+            return Ok(listings.poll(self.tasks(), ledger, &state, lookup, &actor.id).await);
         }
         Ok(Elsewhere::Omitted)
     }
@@ -104,7 +105,7 @@ impl Scopes for Engine {
         // Spawn a task, so that a recorded scope is scanned even if the client disconnects.
         let record =
             async move { Box::pin(engine.record_scope_change(&session, &slug, change)).await };
-        tokio::spawn(record).await.map_err(failed)?
+        self.tasks().spawn("scope_change", record).await.map_err(failed)?
     }
 
     async fn forget_scope(&self, session: &Session, slug: &Slug) -> Result<(), ApiError> {

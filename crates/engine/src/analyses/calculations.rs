@@ -125,7 +125,7 @@ impl Calculations for Engine {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
         let ids = evidence.get(..MAX_TABLES).unwrap_or(evidence);
         let is_ready = |state: &State| !ids.iter().any(|id| state.is_pending(*id));
-        self.wait_until(&ledger, &is_ready, tokio::time::sleep(MAX_QUERY_WAIT)).await?;
+        self.wait_until(&ledger, &is_ready, self.tasks().deadline(MAX_QUERY_WAIT)).await?;
         // Access may have changed meanwhile.
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         hold_memory(self.read_catalog(&ledger, &state, ids)).await
@@ -275,7 +275,7 @@ impl Engine {
         calculated: Calculated,
     ) -> Result<EvidenceId, ApiError> {
         let (engine, actor, command_id) = (self.clone(), actor.clone(), command_id.clone());
-        let recording = tokio::spawn(async move {
+        let recording = self.tasks().spawn("calculation", async move {
             let place = (&stream, rerun_of);
             engine.record_calculation(&actor, &ledger, &command_id, place, calculated).await
         });

@@ -129,7 +129,7 @@ impl Engine {
             request.scope = job.translate_scope(&job.state.scope(), &request).await;
         }
         // It is spawned, so that the later requests follow even if the client disconnects.
-        tokio::spawn(job.run(request)).await.map_err(failed)?
+        self.tasks().spawn("log_exploration", job.run(request)).await.map_err(failed)?
     }
 
     /// Resolves typed times, and fills in the source's defaults.

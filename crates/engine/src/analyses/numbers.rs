@@ -13,6 +13,7 @@ pub(crate) use indexes::IndexCache;
 
 use crate::parsing::{FairQueue, check_reads, track_reads};
 use crate::requests::refusal::refuse;
+use crate::tasks::spawn_blocking;
 use crate::{Engine, failed};
 use analysis::checked_numbers::{Check, Cited, Support, has_measurements, list_claims};
 use api::backend::Session;
@@ -26,7 +27,6 @@ use ledger::post_mortem::{Doubt, NumberMark, NumberPoints, Place, UnmatchedNumbe
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::OnceCell;
-use tokio::task::spawn_blocking;
 use tokio::time::{Instant, timeout_at};
 
 /// The limit on claims in one request.
@@ -127,7 +127,7 @@ impl Engine {
         let ledger = ledger.clone();
         let state = Arc::clone(state);
         let claim = claim.clone();
-        let checking = tokio::spawn(async move {
+        let checking = self.tasks().spawn("number_check", async move {
             let _permit = permit;
             let names = OnceCell::new();
             let checker =
@@ -292,6 +292,7 @@ fn add_points(points: &mut NumberPoints, place: Place, text: &str, check: Check)
 }
 
 /// `None` if the deadline passes. After it, `work` does not even start.
+#[expect(clippy::disallowed_methods, reason = "the limit rations real processor time")]
 async fn run_until<T>(deadline: Instant, work: impl Future<Output = T>) -> Option<T> {
     if Instant::now() < deadline { timeout_at(deadline, work).await.ok() } else { None }
 }

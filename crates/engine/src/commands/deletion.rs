@@ -54,7 +54,7 @@ impl Engine {
         }
         let (engine, session, slug) = (self.clone(), session.clone(), slug.clone());
         // In a task, so that a client that disconnects does not leave the evidence behind.
-        let task = tokio::spawn(async move {
+        let task = self.tasks().spawn("removal", async move {
             let deletion = engine.delete_rows(&session, &slug).await?;
             engine.0.deletions.0.lock().await.insert(deletion.id);
             engine.forget_incident(&deletion.ledger).await;

@@ -1,13 +1,12 @@
 //! Keeps this server in step with the others and with the command line.
 
+use crate::tasks::{Rounds, Tasks};
 use crate::{Engine, Parts, failed};
 use api::error::ApiError;
 use ledger::id::LedgerId;
 use std::time::Duration;
 use store::coordination::{Coordination, Signal};
 
-/// Covers lost signals, and writers that send none.
-const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Lets one read cover a burst of writes to an incident that nobody here is following.
 const IDLE_REFRESH_DELAY: Duration = Duration::from_millis(100);
 
@@ -16,7 +15,7 @@ impl Engine {
     pub fn with_coordination(mut parts: Parts, coordination: Coordination) -> Self {
         parts.sources.share_limits(&coordination);
         parts.auth.share_backoff(&coordination);
-        Self::from_parts(parts, coordination, true)
+        Self::from_parts(parts, coordination, Tasks::default(), true)
     }
 
     pub fn coordination(&self) -> &Coordination {
@@ -29,25 +28,23 @@ impl Engine {
         self.coordination().check_membership().await.map_err(failed)
     }
 
-    /// Applies other processes' writes to the incidents in use, forever. Spawn it once.
-    pub async fn keep_following_store(self) {
+    /// Applies other servers' writes to the cached incidents, forever.
+    pub(crate) async fn apply_signals(self) {
         let mut signals = self.coordination().subscribe();
-        let notified = async {
-            loop {
-                match signals.receive().await {
-                    Signal::Appended(ledger, seq) => self.refresh_if_behind(&ledger, seq),
-                    Signal::Missed => self.refresh_live_incidents().await,
-                    Signal::Changed(_) => {}
-                }
+        loop {
+            match signals.receive().await {
+                Signal::Appended(ledger, seq) => self.refresh_if_behind(&ledger, seq),
+                Signal::Missed => self.refresh_live_incidents().await,
+                Signal::Changed(_) => {}
             }
-        };
-        let polled = async {
-            loop {
-                tokio::time::sleep(POLL_INTERVAL).await;
-                self.refresh_live_incidents().await;
-            }
-        };
-        tokio::join!(notified, polled);
+        }
+    }
+
+    pub(crate) async fn poll_store(self, rounds: Rounds) {
+        loop {
+            rounds.wait().await;
+            self.refresh_live_incidents().await;
+        }
     }
 
     /// Drops deleted incidents, and updates those that have subscribers or pending queries.
@@ -69,9 +66,9 @@ impl Engine {
         let behind = self.0.cache.find(ledger).filter(|found| found.tail().last_seq() < seq);
         let Some(incident) = behind else { return };
         let engine = self.clone();
-        tokio::spawn(async move {
+        self.tasks().spawn("refresh", async move {
             if !incident.is_active() {
-                tokio::time::sleep(IDLE_REFRESH_DELAY).await;
+                engine.tasks().pause(IDLE_REFRESH_DELAY).await;
             }
             let mut folded = incident.lock().await;
             if folded.state.seq < seq {

@@ -2,6 +2,8 @@
 
 mod stored;
 
+pub(crate) use stored::QUIET_PERIOD;
+
 use crate::incidents::alert_facts::AlertFacts;
 use crate::requests::actors::signed_in;
 use crate::{Engine, failed};

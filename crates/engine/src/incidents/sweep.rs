@@ -1,5 +1,6 @@
 //! Removes the blobs left by a crash before their event was recorded.
 
+use crate::tasks::Rounds;
 use crate::{Engine, failed};
 use api::error::ApiError;
 use ledger::id::{BlobId, LedgerId};
@@ -14,20 +15,19 @@ use store::coordination::{Retention, ServerId};
 /// Names both the lease and the value that marks a recent sweep.
 const SWEEP: &str = "sweep";
 const SWEEP_INTERVAL: Duration = Duration::from_secs(24 * 3_600);
-const CHECK_INTERVAL: Duration = Duration::from_secs(3_600);
 /// An unfinished import counts as abandoned after this long.
 const MAX_IMPORT_SECS: i64 = 24 * 3_600;
 
 impl Engine {
-    /// Sweeps forever. One server does so each day, and a failed sweep is retried hourly.
-    pub async fn keep_sweeping(self) {
+    /// Sweeps forever. One server does so each day, and a failed sweep is retried in the next round.
+    pub(crate) async fn sweep_daily(self, rounds: Rounds) {
         loop {
             match self.sweep_if_due().await {
                 Ok(0) => {}
                 Ok(count) => tracing::info!(count, "removed orphaned blobs"),
                 Err(error) => tracing::warn!(%error, "could not remove orphaned blobs"),
             }
-            tokio::time::sleep(CHECK_INTERVAL).await;
+            rounds.wait().await;
         }
     }
 

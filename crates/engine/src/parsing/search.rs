@@ -46,6 +46,7 @@ impl Searches {
 
     /// Streams a blob to `search`, which may run twice. If it does much work between two reads, it
     /// must watch the token.
+    #[expect(clippy::disallowed_methods, reason = "the limits ration real processor time")]
     pub async fn run<T: Send + 'static>(
         &'static self,
         blobs: &dyn BlobStore,

@@ -2,6 +2,7 @@
 
 use super::outage::{check_reads, read_failed, stream_failed};
 use crate::failed;
+use crate::tasks::spawn_blocking;
 use api::error::ApiError;
 use futures::stream::{self, BoxStream};
 use futures::{StreamExt, TryStreamExt};
@@ -41,7 +42,7 @@ impl OpenBlob {
         let cancel = CancellationToken::new();
         let _cancel_on_drop = cancel.clone().drop_guard();
         let source = SyncIoBridge::new(StreamReader::new(self.chunks.map_ok(Cursor::new)));
-        let scanning = tokio::task::spawn_blocking(move || {
+        let scanning = spawn_blocking(move || {
             let _permit = permit;
             scan(&mut Cancellable { source, cancel: &cancel }, &cancel)
         });

@@ -1,5 +1,6 @@
 //! The pauses between the attempts of a write that must not be given up.
 
+use crate::tasks::Tasks;
 use std::time::Duration;
 
 /// A pause that doubles each time, up to a limit.
@@ -14,8 +15,8 @@ impl Backoff {
         Self { delay: first_delay, max_delay }
     }
 
-    pub async fn pause(&mut self) {
-        tokio::time::sleep(self.delay).await;
+    pub async fn pause(&mut self, tasks: &Tasks) {
+        tasks.pause(self.delay).await;
         self.delay = (self.delay * 2).min(self.max_delay);
     }
 }

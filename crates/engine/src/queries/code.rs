@@ -49,7 +49,7 @@ impl Engine {
             let language = descriptor.languages.first().map_or("", |language| &language.key);
             let spec = Statement::new(language, &text).into();
             let found =
-                tokio::time::timeout(MAX_WAIT, source.look_up(Query { ask: spec, window })).await;
+                self.tasks().timeout(MAX_WAIT, source.look_up(Query { ask: spec, window })).await;
             if let Ok(Some(Reading { reason: None, data, remarks, truncated, missing, .. })) = found
             {
                 let origin = format!("Read from {name} just now, and not stored with the incident");

@@ -5,6 +5,7 @@ use crate::queries::runs::RunRequest;
 use crate::requests::actors::signed_in;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
+use crate::tasks::spawn_blocking;
 use crate::{Engine, failed};
 use analysis::query_diagnosis::{Case, ProbeResult, Response, Step, Verdict, plan};
 use api::backend::Session;
@@ -66,7 +67,7 @@ impl Engine {
         let (engine, command_id) = (self.clone(), command_id.clone());
         let task =
             DiagnosisTask { engine, actor, ledger, state, command_id, evidence, run, summary };
-        tokio::spawn(Arc::new(task).complete()).await.map_err(failed)?
+        self.tasks().spawn("diagnosis", Arc::new(task).complete()).await.map_err(failed)?
     }
 
     /// Returns a run whose source the actor may query again.
@@ -92,7 +93,7 @@ impl DiagnosisTask {
         loop {
             self.engine.sources.refresh_modes().await;
             let (task, known) = (self.clone(), results.clone());
-            let step = tokio::task::spawn_blocking(move || task.plan(now, &known));
+            let step = spawn_blocking(move || task.plan(now, &known));
             let query = match step.await.map_err(failed)?? {
                 Step::Probe(query) => query,
                 Step::Verdict(verdict) => return self.record(verdict, probes).await,
@@ -156,7 +157,9 @@ impl DiagnosisTask {
         let has_ended = |state: &State| {
             state.find_run(probe).is_some_and(|run| run.progress != Progress::Pending)
         };
-        self.engine.wait_until(&self.ledger, &has_ended, tokio::time::sleep(MAX_PROBE_WAIT)).await
+        self.engine
+            .wait_until(&self.ledger, &has_ended, self.engine.tasks().deadline(MAX_PROBE_WAIT))
+            .await
     }
 
     async fn load_response(

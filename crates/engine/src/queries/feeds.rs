@@ -97,7 +97,7 @@ impl Engine {
                 return Err(refuse("could not rerun the query", &reason.what, &reason.todo));
             }
         };
-        let mut result = match tokio::time::timeout(REPLY_TIMEOUT, imported).await {
+        let mut result = match self.tasks().timeout(REPLY_TIMEOUT, imported).await {
             Ok(Ok(result)) => result?,
             // The query is still pending, or this is a retry and the original request gets the
             // reply.

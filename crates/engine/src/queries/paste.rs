@@ -1,6 +1,7 @@
 //! Reads pasted text with the user's sources and time zone.
 
 use crate::requests::zones;
+use crate::tasks::spawn_blocking;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
@@ -31,6 +32,6 @@ impl Engine {
             context.find_zone = zones::zone;
             read_with(&text, &context)
         };
-        tokio::task::spawn_blocking(translate).await.map_err(failed)
+        spawn_blocking(translate).await.map_err(failed)
     }
 }

@@ -36,7 +36,6 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use store::coordination::Lease;
 use tokio_util::sync::CancellationToken;
-use tokio_util::task::TaskTracker;
 
 const OPERATION: &str = "could not run the query";
 const CORRECT_AND_RETRY: &str = "Correct it and run again; nothing was sent.";
@@ -50,8 +49,6 @@ const MAX_RETRY_DELAY: Duration = Duration::from_secs(10);
 pub(crate) struct Runs {
     /// Never held across an await.
     open: Mutex<HashMap<(LedgerId, EvidenceId), OpenRun>>,
-    /// Lets shutdown wait for the runs.
-    tasks: TaskTracker,
 }
 
 /// A run whose outcome is not recorded yet.
@@ -243,7 +240,7 @@ impl Engine {
         let incident = self.load_incident_through(ledger, state.seq).await?;
         let (engine, actor, command_id) = (self.clone(), actor.clone(), command_id.clone());
         // Spawn a task, so that a recorded query starts even if the client disconnects.
-        let task = self.0.runs.tasks.spawn(async move {
+        let task = self.tasks().spawn_drained("query", async move {
             let claim = engine.claim_run(&incident.ledger, &command_id).await?;
             let add_links = move |events: &mut Vec<Event>| {
                 let Some(&Event::QueryAsked { evidence, .. }) = events.last() else { return };
@@ -322,7 +319,7 @@ impl Engine {
         };
         self.0.runs.open().insert(key.clone(), run);
         let engine = self.clone();
-        self.0.runs.tasks.spawn(async move {
+        self.tasks().spawn_drained("query", async move {
             let is_scan = ScanRequest::from_query(&request.query).is_some();
             let is_from_first_look = request.who.0 == ids::SYSTEM;
             // The log explorer stores its rows itself, after the last of its requests.
@@ -442,7 +439,7 @@ impl Engine {
             if let Some(run) = self.0.runs.open().get_mut(key) {
                 run.unsaved.get_or_insert(self.clock.now());
             }
-            backoff.pause().await;
+            backoff.pause(self.tasks()).await;
         }
     }
 
@@ -453,8 +450,7 @@ impl Engine {
 
     /// Waits until every run is recorded, for at most `limit`.
     pub async fn wait_for_runs(&self, limit: Duration) {
-        self.0.runs.tasks.close();
-        if tokio::time::timeout(limit, self.0.runs.tasks.wait()).await.is_err() {
+        if self.tasks().drain(limit).await.is_err() {
             tracing::warn!(
                 open = self.open_runs(),
                 "runs were left open; another server or the next start ends them"

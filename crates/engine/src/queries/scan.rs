@@ -2,6 +2,7 @@
 
 use super::runs::find_initiator;
 use crate::Engine;
+use crate::tasks::spawn_blocking;
 use analysis::changes::{
     self, CustomEntries, EarlierSearch, Interruption, Limits, Reply, Report, Request, ScanRequest,
     Transport,
@@ -46,7 +47,7 @@ impl Engine {
         transport.evidence = Some(evidence);
         let roles = self.sources.roles(&source);
         let custom = self.0.custom_entries.get().cloned().unwrap_or_default();
-        let run = tokio::task::spawn_blocking(move || match search {
+        let run = spawn_blocking(move || match search {
             Some(search) => search.run(roles, &custom, limits, &mut transport),
             None => changes::scan_with_entries(&scan, roles, &custom, limits, &mut transport),
         });

@@ -2,6 +2,7 @@
 
 use super::scan::SourceTransport;
 use crate::requests::refusal::refuse;
+use crate::tasks::spawn_blocking;
 use crate::{Engine, failed};
 use analysis::changes::{Neighbour, ScopeSearch, Transport};
 use api::changes::Windows;
@@ -87,7 +88,7 @@ impl ScopeLookup {
         let cancel = CancellationToken::new();
         let mut transport = SourceTransport::new(engine, request, cancel.clone());
         let _cancel_on_drop = cancel.drop_guard();
-        let answer = tokio::task::spawn_blocking(move || ask(&search, &mut transport)).await;
+        let answer = spawn_blocking(move || ask(&search, &mut transport)).await;
         answer.map_err(failed)?.map_err(|reason| {
             refuse(
                 "could not list the source's targets",

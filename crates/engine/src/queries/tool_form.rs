@@ -40,8 +40,10 @@ impl Engine {
             (name, _) => name.to_owned(),
         };
         let (engine, name) = (self.clone(), form.chosen.clone());
-        let lookup = tokio::spawn(async move { engine.find_tool(&source, &name).await });
-        let tool = match tokio::time::timeout(MAX_PAGE_DELAY, lookup).await {
+        let lookup = self
+            .tasks()
+            .spawn("tool_listing", async move { engine.find_tool(&source, &name).await });
+        let tool = match self.tasks().timeout(MAX_PAGE_DELAY, lookup).await {
             Ok(finished) => finished.map_err(failed)?,
             Err(_) => Err("the source has not listed its tools yet".to_owned()),
         };

@@ -51,11 +51,11 @@ impl Engine {
     ) {
         if !self.store_view_once(ledger, id, answer).await {
             let (engine, ledger, answer) = (self.clone(), ledger.clone(), answer.cloned());
-            tokio::spawn(async move {
+            self.tasks().spawn("result_view", async move {
                 let mut backoff = Backoff::new(FIRST_RETRY_DELAY, MAX_RETRY_DELAY);
-                backoff.pause().await;
+                backoff.pause(engine.tasks()).await;
                 while !engine.store_view_once(&ledger, id, answer.as_ref()).await {
-                    backoff.pause().await;
+                    backoff.pause(engine.tasks()).await;
                 }
             });
         }

@@ -4,6 +4,7 @@
 //! stored; citing a value requires a regular run. Every server schedules every watch, and the first
 //! to take its lease runs it.
 
+use crate::tasks::Rounds;
 use crate::{Engine, failed};
 use analysis::metrics::recovery::fill_absent_errors;
 use api::error::ApiError;
@@ -19,11 +20,8 @@ use sources::clock::is_recent;
 use sources::{QueryOutcome, QueryRequest};
 use std::collections::{HashMap, HashSet};
 use std::sync::{Mutex, PoisonError};
-use std::time::Duration;
 
-const POLL_INTERVAL: Duration = Duration::from_secs(1);
-/// How often to look for watches that were started through another server.
-const DISCOVERY_INTERVAL: Duration = Duration::from_secs(5);
+pub(crate) const WATCH_TASK: &str = "watch";
 /// Delay before retrying a watch whose result could not be recorded.
 const RETRY_DELAY_SECS: i64 = 60;
 
@@ -58,6 +56,11 @@ impl Watches {
         if due.get(ledger) != Some(&(evidence, Due::Running)) {
             due.insert(ledger.clone(), (evidence, at));
         }
+    }
+
+    pub(crate) fn count_due(&self, now: Micros) -> usize {
+        let due = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        due.values().filter(|(_, at)| at.has_come(now)).count()
     }
 
     fn take_due(&self, now: Micros) -> Vec<(LedgerId, EvidenceId)> {
@@ -104,20 +107,16 @@ impl Engine {
         }
     }
 
-    /// Runs due watches, and follows the alerts and actions of open incidents, forever. Spawn it once.
-    pub async fn keep_watching(self) {
-        let discover = async {
-            let mut seen = HashSet::new();
-            loop {
-                // A failure is logged, and the next round tries again.
-                let _ = self.discover_watches(&mut seen).await;
-                tokio::time::sleep(DISCOVERY_INTERVAL).await;
-            }
-        };
-        tokio::join!(discover, self.keep_running_due_watches(), self.keep_following());
+    pub(crate) async fn discover_watches(self, rounds: Rounds) {
+        let mut seen = HashSet::new();
+        loop {
+            // A failure is logged, and the next round tries again.
+            let _ = self.load_watched_incidents(&mut seen).await;
+            rounds.wait().await;
+        }
     }
 
-    async fn discover_watches(&self, seen: &mut HashSet<[u8; 32]>) -> Result<(), ApiError> {
+    async fn load_watched_incidents(&self, seen: &mut HashSet<[u8; 32]>) -> Result<(), ApiError> {
         for kind in ["watch.pinned", "incident.reopened"] {
             for record in self.store.read_kind(kind).await.map_err(failed)? {
                 // Loading an incident schedules its watch.
@@ -129,14 +128,11 @@ impl Engine {
         Ok(())
     }
 
-    async fn keep_running_due_watches(&self) {
-        let mut ticker = tokio::time::interval(POLL_INTERVAL);
-        ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+    pub(crate) async fn run_due_watches(self, rounds: Rounds) {
         loop {
-            ticker.tick().await;
             for (ledger, evidence) in self.0.watches.take_due(self.clock.now()) {
                 let engine = self.clone();
-                tokio::spawn(async move {
+                self.tasks().spawn(WATCH_TASK, async move {
                     if let Err(error) = engine.read_watch_if_due(&ledger, evidence).await {
                         tracing::warn!(%ledger, %evidence, %error, "the watch could not be read");
                         // Otherwise the watch would stop without anyone noticing.
@@ -148,6 +144,7 @@ impl Engine {
                     }
                 });
             }
+            rounds.wait().await;
         }
     }
 

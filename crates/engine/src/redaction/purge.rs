@@ -2,6 +2,7 @@
 //! disk can delay this.
 
 use crate::Engine;
+use crate::tasks::Rounds;
 use api::backend::Session;
 use api::error::ApiError;
 use ledger::access::authorization::{Act, may};
@@ -9,13 +10,11 @@ use ledger::id::{BlobId, LedgerId};
 use ledger::model::refusal::{Refusal, RefusalKind};
 use ledger::model::state::State;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
 use store::blobs::BlobError;
 use tokio::sync::Mutex;
 
 /// Attempts before the user is told. The server's own readers are done by then.
 const ATTEMPTS: u32 = 6;
-const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 
 const CAUSE: &str =
     "another program is reading the database, or the storage is full or unreachable";
@@ -48,14 +47,14 @@ impl PurgeStatus {
 impl Engine {
     /// Retries delayed purges forever, starting with any that the previous process left behind.
     /// Also keeps disk space reserved for redactions and deletions.
-    pub async fn keep_purging(self) {
+    pub(crate) async fn retry_purges(self, rounds: Rounds) {
         self.purge(ATTEMPTS).await;
         loop {
             if let Err(error) = self.store.reserve_space().await {
                 // The readiness check already reports a disk that cannot be written.
                 tracing::debug!(%error, "the reserved space is incomplete");
             }
-            tokio::time::sleep(RETRY_INTERVAL).await;
+            rounds.wait().await;
             if self.0.purge.requested.load(Ordering::Relaxed) {
                 self.purge(ATTEMPTS).await;
             } else if self.is_purge_pending() && self.purge(1).await {
@@ -75,7 +74,7 @@ impl Engine {
     }
 
     /// Purges now. Fails if redacted content is still on disk, leaving it to
-    /// [`keep_purging`](Self::keep_purging).
+    /// [`retry_purges`](Self::retry_purges).
     pub(super) async fn purge_after_redaction(&self) -> Result<(), ApiError> {
         if self.purge(ATTEMPTS).await {
             return Ok(());

@@ -2,6 +2,7 @@
 
 use super::known::KnownTrap;
 use crate::parsing::parse_blob;
+use crate::tasks::spawn_blocking;
 use crate::{Engine, failed};
 use api::backend::Session;
 use api::error::ApiError;
@@ -14,7 +15,6 @@ use ledger::model::event::Event;
 use ledger::model::state::State;
 use ledger::model::trap::RaisedTrap;
 use std::sync::Arc;
-use tokio::task::spawn_blocking;
 use traps::{QueryResult, Trap, Tree};
 
 const WITHDRAWN: &str = "This raised a trap of another incident, which is no longer shared.";

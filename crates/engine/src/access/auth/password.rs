@@ -1,6 +1,7 @@
 //! Passwords, hashed with argon2id.
 
 use super::AuthError;
+use crate::tasks::spawn_blocking;
 use argon2::password_hash::phc::PasswordHash;
 use argon2::password_hash::{Error, PasswordHasher, PasswordVerifier};
 use argon2::{Algorithm, Argon2, Params, Version};
@@ -82,7 +83,7 @@ impl Passwords {
         let permit =
             Arc::clone(&self.permits).acquire_owned().await.map_err(|_| AuthError::Stopping)?;
         // The thread holds the permit because it keeps running if the request is cancelled.
-        let hashing = tokio::task::spawn_blocking(move || {
+        let hashing = spawn_blocking(move || {
             let outcome = work();
             drop(permit);
             outcome

@@ -276,7 +276,8 @@ impl Engine {
         };
         drop(state);
         let has_ended = |state: &State| !state.is_pending(id);
-        let state = self.wait_until(ledger, &has_ended, tokio::time::sleep(QUERY_TIMEOUT)).await?;
+        let state =
+            self.wait_until(ledger, &has_ended, self.tasks().deadline(QUERY_TIMEOUT)).await?;
         let (why, hint) = match state.find_run(id).map(|run| &run.progress) {
             Some(Progress::Answered(answer)) => match find_flaw(&answer.summary) {
                 Some(flaw) => {

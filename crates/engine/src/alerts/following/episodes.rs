@@ -139,8 +139,10 @@ impl Engine {
         };
         let (engine, own) = (self.clone(), ledger.clone());
         // Spawn a task, so that a slow reading is there for the next caller.
-        let reading = tokio::spawn(async move { engine.read_lanes(&own, &sponsor).await });
-        match tokio::time::timeout(MAX_WAIT, reading).await {
+        let reading = self
+            .tasks()
+            .spawn("live_reading", async move { engine.read_lanes(&own, &sponsor).await });
+        match self.tasks().timeout(MAX_WAIT, reading).await {
             Ok(lanes) => lanes.map_err(failed)?,
             Err(_) => self.load_lanes(ledger, &*self.state(ledger).await?).await,
         }

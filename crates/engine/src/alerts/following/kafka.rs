@@ -212,7 +212,8 @@ impl Engine {
         };
         let has_ended =
             |state: &State| list_run(state, main).iter().all(|id| !state.is_pending(*id));
-        let state = self.wait_until(&ledger, &has_ended, tokio::time::sleep(QUERY_TIMEOUT)).await?;
+        let state =
+            self.wait_until(&ledger, &has_ended, self.tasks().deadline(QUERY_TIMEOUT)).await?;
         let params = Params([("of".to_owned(), main.to_string())].into());
         let drafts =
             Analyses::analyze(self, session, slug, &state, &analysis, &params).await?.drafts;

@@ -74,8 +74,10 @@ impl Engine {
             self.coordination().is_held(&name_reader(&key)).await.map_err(failed)?;
         let engine = self.clone();
         // Spawn a task, so that a slow reading is there for the next request.
-        let mut task = tokio::spawn(async move { engine.read_shared(&subject, &viewer).await });
-        let reading = match tokio::time::timeout(MAX_WAIT, &mut task).await {
+        let mut task = self
+            .tasks()
+            .spawn("live_reading", async move { engine.read_shared(&subject, &viewer).await });
+        let reading = match self.tasks().timeout(MAX_WAIT, &mut task).await {
             Ok(read) => read.map_err(failed)??,
             Err(_) => {
                 // Otherwise every poll would leave a task behind for as long as a source hangs.
@@ -113,7 +115,12 @@ impl Engine {
             return Ok(known);
         }
         let permits = self.sources.find(source).ok_or(ApiError::Missing)?.config().policy.permits;
-        let _turn = self.0.reading_paces.wait_for_turn(source, permits).await.map_err(failed)?;
+        let _turn = self
+            .0
+            .reading_paces
+            .wait_for_turn(self.tasks(), source, permits)
+            .await
+            .map_err(failed)?;
         // The source may have been marked as stressed during the wait.
         if !self.may_query_unasked(source).await {
             return Ok(known.outdate(self.clock.now(), describe_stress(source)));

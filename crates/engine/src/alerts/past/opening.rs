@@ -24,7 +24,6 @@ use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 use sources::alert_history::{AlertHistory, AlertLabels, AlertTrack, RULE_LABEL, name_rule};
 use std::time::{Duration, Instant};
-use tokio::time::{sleep, timeout};
 
 const OPERATION: &str = "could not open the alert";
 /// The severity and the limits of labels are those of the webhook.
@@ -186,7 +185,7 @@ impl Engine {
             engine.start_from_alert(&session, &slug, json, true).await?;
             Ok(slug)
         };
-        tokio::spawn(open).await.map_err(failed)?
+        self.tasks().spawn("past_alert", open).await.map_err(failed)?
     }
 
     /// Refreshes the history first, because the alerts may have ended since they were listed.
@@ -208,7 +207,7 @@ impl Engine {
             if is_last_try {
                 return Err(history.failure.as_ref().map_or_else(explain_absence, explain_failure));
             }
-            sleep(POLL_INTERVAL).await;
+            self.tasks().pause(POLL_INTERVAL).await;
             history = read(Duration::MAX).ok_or_else(explain_absence)?;
         }
     }
@@ -249,7 +248,8 @@ impl Engine {
 
     /// Adds the expression of each alert whose rule still exists, and the annotations while it fires.
     async fn write_alerts(&self, source: &str, alerts: &[ChosenAlert]) -> Vec<Value> {
-        let rules = timeout(MAX_OPTIONAL_WAIT, self.sources.fetch_alert_rules(source)).await;
+        let rules =
+            self.tasks().timeout(MAX_OPTIONAL_WAIT, self.sources.fetch_alert_rules(source)).await;
         let rules = rules.ok().and_then(Result::ok).unwrap_or_default();
         let known = self.sources.known().into_iter().find(|known| known.name == source);
         let base = known.and_then(|mut known| known.base_urls.pop()).unwrap_or_default();

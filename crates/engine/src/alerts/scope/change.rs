@@ -57,11 +57,14 @@ impl Engine {
             return Ok(NextScan::Caller(windows));
         }
         if state.is_first_look_superseded() {
-            tokio::spawn(self.clone().scan_after_first_look(
-                actor.clone(),
-                ledger,
-                state.scope().changed_after,
-            ));
+            self.tasks().spawn(
+                "scope_change",
+                self.clone().scan_after_first_look(
+                    actor.clone(),
+                    ledger,
+                    state.scope().changed_after,
+                ),
+            );
         } else {
             self.restart_first_look(actor, ledger, &state, Period::Scanned).await?;
         }
@@ -115,7 +118,7 @@ impl Engine {
             }
             self.restart_first_look(&actor, ledger.clone(), &state, Period::Scanned).await
         };
-        if let Some(Err(error)) = self.0.first_looks.stopping.run_until_cancelled(scan).await {
+        if let Some(Err(error)) = self.tasks().stopping().run_until_cancelled(scan).await {
             tracing::warn!(%ledger, %error, "could not scan a changed scope");
         }
     }

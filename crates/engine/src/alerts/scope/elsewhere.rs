@@ -4,6 +4,7 @@
 
 use crate::alerts::first_look::Skip;
 use crate::queries::scope::ScopeLookup;
+use crate::tasks::Tasks;
 use analysis::changes::{Neighbour, measure_coverage};
 use api::scope::{Candidate, Elsewhere};
 use evidence::time::{Micros, Window};
@@ -70,6 +71,7 @@ impl Listings {
     /// Returns the shared list, or starts to read it.
     pub async fn poll(
         &self,
+        tasks: &Tasks,
         ledger: LedgerId,
         state: &State,
         lookup: ScopeLookup,
@@ -81,7 +83,9 @@ impl Listings {
             Some(Err(_)) => Elsewhere::Omitted,
             None => {
                 let (cache, reading) = (self.0.clone(), read(lookup, reader.clone()));
-                tokio::spawn(async move { cache.get_with(key, Box::pin(reading)).await });
+                tasks.spawn("scope_listing", async move {
+                    cache.get_with(key, Box::pin(reading)).await
+                });
                 Elsewhere::Pending
             }
         }

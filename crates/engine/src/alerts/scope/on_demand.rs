@@ -16,7 +16,6 @@ use ledger::model::actor::Actor;
 use ledger::model::state::State;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::time::sleep;
 
 /// A first look knows the onset, so its measurement is preferred unless it takes longer than this.
 const MAX_WAIT_FOR_FIRST_LOOK: Duration = Duration::from_secs(10);
@@ -37,7 +36,9 @@ impl Engine {
         self.authorize_lookup(&state, actor, &request.stream).await?;
         let is_settled =
             |state: &State| state.scope().is_measured() || !state.is_first_look_running();
-        let state = self.wait_until(ledger, &is_settled, sleep(MAX_WAIT_FOR_FIRST_LOOK)).await?;
+        let state = self
+            .wait_until(ledger, &is_settled, self.tasks().deadline(MAX_WAIT_FOR_FIRST_LOOK))
+            .await?;
         if state.is_scope_redacted() {
             let hint = "Change the scope, or scan without it.";
             return Err(refuse("could not scan", "a part of the scope was redacted", hint));

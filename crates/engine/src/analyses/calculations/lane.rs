@@ -3,6 +3,7 @@
 use super::FAILED;
 use crate::failed;
 use crate::parsing::{FairQueue, LargeShare};
+use crate::tasks::spawn_blocking;
 use analysis::calculation::MEMORY_LIMIT;
 use api::error::ApiError;
 use ledger::id::LedgerId;
@@ -40,6 +41,7 @@ impl Lane {
 
     /// Call it within `hold_memory`, so that large inputs are read in this turn instead of waiting
     /// for it to end.
+    #[expect(clippy::disallowed_methods, reason = "the limit rations real processor time")]
     pub async fn wait(self, ledger: &LedgerId) -> Result<Turn, ApiError> {
         let permit = tokio::time::timeout(MAX_WAIT, self.reserve(ledger)).await.map_err(|_| {
             let why = format!("other work kept it waiting for {} seconds", MAX_WAIT.as_secs());
@@ -62,7 +64,7 @@ impl Turn {
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, ApiError> {
         let turn = self.clone();
-        let task = tokio::task::spawn_blocking(move || {
+        let task = spawn_blocking(move || {
             let _turn = turn;
             work()
         });

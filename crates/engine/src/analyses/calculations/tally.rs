@@ -132,7 +132,7 @@ impl Engine {
             }
         };
         let has_ended = |state: &State| state.find_run(id).is_some() && !state.is_pending(id);
-        self.wait_until(ledger, &has_ended, tokio::time::sleep(MAX_QUERY_WAIT)).await?;
+        self.wait_until(ledger, &has_ended, self.tasks().deadline(MAX_QUERY_WAIT)).await?;
         let state = self.state(ledger).await?;
         match check_usable(&state, id)?.summary() {
             Some(_) => Ok(id),

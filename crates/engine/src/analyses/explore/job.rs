@@ -254,7 +254,9 @@ impl Job {
                 |id| state.find_run(id).is_some_and(|run| run.progress != Progress::Pending);
             awaited.iter().copied().all(has_ended)
         };
-        self.engine.wait_until(&self.ledger, &have_ended, tokio::time::sleep(MAX_WAIT)).await
+        self.engine
+            .wait_until(&self.ledger, &have_ended, self.engine.tasks().deadline(MAX_WAIT))
+            .await
     }
 
     /// A request that supports `parent` is sent once, and a refusal of it is not recorded.

@@ -64,9 +64,9 @@ impl Engine {
         };
         request.scope = job.translate_scope(scope, &request).await;
         let (sender, queued) = oneshot::channel();
-        let scan = tokio::spawn(job.scan(request, baseline, sender));
+        let scan = self.tasks().spawn("log_scan", job.scan(request, baseline, sender));
         let started = queued.await.map_err(failed)?;
-        let _ = tokio::time::timeout(SCAN_WAIT, scan).await;
+        let _ = self.tasks().timeout(SCAN_WAIT, scan).await;
         started
     }
 }
@@ -150,7 +150,7 @@ impl Job {
             };
             let has_samples = |state: &State| !state.is_pending(result) && has_baseline(state);
             self.engine
-                .wait_until(&self.ledger, &has_samples, tokio::time::sleep(MAX_WAIT))
+                .wait_until(&self.ledger, &has_samples, self.engine.tasks().deadline(MAX_WAIT))
                 .await?;
         }
         let state = self.send_round(result, Vec::new(), step).await?;

@@ -4,6 +4,7 @@
 use super::Checker;
 use super::indexes::Input;
 use crate::files::{Corrections, list_dump_drafts};
+use crate::tasks::spawn_blocking;
 use analysis::checked_numbers::{Index, Support, Typed};
 use analysis::framework::views::View;
 use api::analyses::{AnalysisResult, Descriptor, Draft, Params};
@@ -13,7 +14,6 @@ use ledger::model::linked_runs::RunLink;
 use ledger::model::state::State;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use tokio::task::spawn_blocking;
 
 /// Each further page or row is another run of an analysis.
 const MAX_PAGES: usize = 4;

@@ -3,6 +3,7 @@
 
 use super::Summary;
 use crate::incidents::sweep::track_blobs;
+use crate::tasks::Rounds;
 use crate::{Engine, failed};
 use api::error::ApiError;
 use ledger::id::{AnyId, LedgerId};
@@ -17,7 +18,7 @@ use store::summaries::NewSummary;
 use store::{LedgerKind, LedgerRow, StoreError};
 
 /// An incident is saved once it has gone this long without an event.
-const QUIET_PERIOD: Duration = Duration::from_secs(10);
+pub(crate) const QUIET_PERIOD: Duration = Duration::from_secs(10);
 /// Saving replays the whole incident, so it waits one more period for each this many events.
 const EVENTS_PER_PERIOD: u64 = 1000;
 
@@ -28,14 +29,14 @@ pub(super) type Positions = HashMap<LedgerId, u64>;
 type Countdowns = HashMap<LedgerId, (u64, u64)>;
 
 impl Engine {
-    /// Saves outdated summaries forever. Spawn it once.
-    pub async fn keep_summarizing(self) {
+    /// Saves outdated summaries forever. Each round counts as one [`QUIET_PERIOD`].
+    pub(crate) async fn save_summaries(self, rounds: Rounds) {
         let (mut seen, mut saved) = (Countdowns::new(), Positions::new());
         loop {
             if let Err(error) = self.save_quiet_incidents(&mut seen, &mut saved).await {
                 tracing::warn!(%error, "could not save the incident summaries");
             }
-            tokio::time::sleep(QUIET_PERIOD).await;
+            rounds.wait().await;
         }
     }
 

@@ -56,7 +56,7 @@ impl Engine {
         let is_allowed = self.authorize_source(&actor.id, source).await.is_ok();
         let Some(source) = self.sources.find(source).filter(|_| is_allowed) else { return query };
         let samples = (source.config().policy.max_body_bytes() / SAMPLE_BYTES).min(MAX_SAMPLES);
-        let counted = tokio::time::timeout(COUNT_TIMEOUT, count_series(source, &query)).await;
+        let counted = self.tasks().timeout(COUNT_TIMEOUT, count_series(source, &query)).await;
         let points = match counted {
             Ok(Some(series)) => u32::try_from(samples / series.max(1)).unwrap_or(u32::MAX),
             Ok(None) => return query,

@@ -29,7 +29,8 @@ impl Engine {
             return;
         }
         let (engine, ledger) = (self.clone(), ledger.clone());
-        self.0.runs.tasks.spawn(async move { engine.end_unclaimed(&ledger, pending).await });
+        let ending = async move { engine.end_unclaimed(&ledger, pending).await };
+        self.tasks().spawn_drained("orphaned_queries", ending);
     }
 
     async fn end_unclaimed(&self, ledger: &LedgerId, pending: PendingRuns) -> Result<(), ApiError> {
