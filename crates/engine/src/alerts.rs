@@ -1,7 +1,7 @@
 //! Records the alert that an incident begins with, and describes it.
 //!
-//! `related` finds the incident for an alert, `first_look` investigates it, and `following` reads
-//! its metric from then on.
+//! `related` finds the incident for an alert, and `first_look` investigates it. From then on,
+//! `crate::following` reads its rule and its metric.
 
 mod chart;
 mod chat_lines;
@@ -11,7 +11,6 @@ mod ending;
 mod excerpt;
 mod figure;
 mod first_look;
-pub(crate) mod following;
 mod lanes;
 mod leads;
 mod level;
@@ -29,7 +28,6 @@ mod windows;
 pub(crate) use figure::FigureKey;
 pub(crate) use first_look::FirstLooks;
 pub(crate) use leads::Leads;
-pub(crate) use scans::Target;
 
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;

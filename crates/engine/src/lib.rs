@@ -22,9 +22,10 @@
 //! | `traps` | Warnings about misleading queries |
 //! | `commands` | The write path, uploads, timeline imports and deletion |
 //! | `queries` | Running, watching and comparing queries, and their results |
+//! | `following` | Reading an incident's rules and metrics live, and measuring its actions |
 //! | `analyses` | Registered analyses, the log explorer, calculations, playbooks and checked numbers |
 //! | `exports` | Charts, tables, proofs and documents |
-//! | `alerts` | Routing an alert, its first look, and following it to its end |
+//! | `alerts` | Routing an alert, its first look, and its scope |
 //! | `redaction` | Removing content from everything above |
 //! | `loops` | The list of the loops that every server runs |
 
@@ -36,6 +37,7 @@ mod commands;
 mod compat;
 pub mod exports;
 mod files;
+mod following;
 mod incidents;
 mod loops;
 mod parsing;
@@ -129,8 +131,8 @@ struct Inner {
     deletions: commands::deletion::AppliedDeletions,
     runs: queries::runs::Runs,
     watches: queries::watch::Watches,
-    followed: alerts::following::Followed,
-    reading_paces: alerts::following::ReadingPaces,
+    schedule: following::Schedule,
+    reading_paces: following::ReadingPaces,
     first_looks: alerts::FirstLooks,
     deliveries: incidents::webhook_counts::DeliveryCounts,
     /// Keeps this server's setup link valid.
@@ -220,8 +222,8 @@ impl Engine {
             deletions: commands::deletion::AppliedDeletions::default(),
             runs: queries::runs::Runs::default(),
             watches: queries::watch::Watches::default(),
-            followed: alerts::following::Followed::new(tasks),
-            reading_paces: alerts::following::ReadingPaces::default(),
+            schedule: following::Schedule::new(tasks),
+            reading_paces: following::ReadingPaces::default(),
             first_looks: alerts::FirstLooks::default(),
             deliveries: incidents::webhook_counts::DeliveryCounts::default(),
             setup_link: Default::default(),

@@ -15,11 +15,11 @@
 use super::first_look::{FirstLook, Skip};
 use super::lanes::{Lane, Turn};
 use super::rule::Rule;
-use super::scans::Target;
 use crate::commands::execute::system_actor;
 use crate::parsing::StoredEvidence;
 use crate::queries::effects::series_of;
 use crate::queries::runs::RunRequest;
+use crate::queries::targets::Target;
 use crate::requests::ids;
 use analysis::changes::Onset;
 use analysis::framework::registry::EvidenceStore;

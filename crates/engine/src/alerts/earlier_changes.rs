@@ -2,8 +2,8 @@
 
 use super::first_look::{FirstLook, Skip};
 use super::lanes::Lane;
-use super::scans::Target;
 use crate::commands::execute::system_actor;
+use crate::queries::targets::Target;
 use crate::requests::ids;
 use analysis::changes::EarlierSearch;
 use analysis::framework::registry::Source;

@@ -4,7 +4,7 @@
 //! level then takes the path of a pasted alert: it gets a first look, and is read like a rule.
 
 use super::first_look::{FirstLook, name_lease};
-use crate::alerts::following::MAX_UNATTENDED_SECS;
+use crate::following::MAX_UNATTENDED_SECS;
 use crate::parsing::hold_memory;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;

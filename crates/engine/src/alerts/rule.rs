@@ -6,9 +6,10 @@
 
 use super::first_look::{FirstLook, Skip};
 use super::lanes::{BUSY_DELAY, Lane, Turn};
-use super::scans::Target;
-use crate::alerts::following::{Reader, describe_rule, fit_event, write_survey};
 use crate::failed;
+use crate::following::{describe_rule, fit_event, write_survey};
+use crate::queries::peek::Reader;
+use crate::queries::targets::Target;
 use analysis::metrics::episodes::{RuleMetric, Survey, add_labels};
 use evidence::import::paste::FiringAlert;
 use futures::StreamExt;

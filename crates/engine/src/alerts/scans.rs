@@ -10,8 +10,8 @@ use super::chart::Timing;
 use super::first_look::{FirstLook, Skip};
 use super::lanes::{Lane, Turn};
 use super::windows::are_alike;
-use crate::Engine;
 use crate::commands::execute::system_actor;
+use crate::queries::targets::Target;
 use crate::requests::ids;
 use crate::tasks::TimedOut;
 use api::analyses::{Params, QueryRequest};
@@ -19,8 +19,6 @@ use api::changes::{INCIDENT_SCOPE, NAME, SCOPE_OPTION, Windows};
 use api::error::ApiError;
 use api::records::RunStarted;
 use futures::future::{BoxFuture, Shared};
-use ledger::id::StreamKey;
-use ledger::model::state::State;
 use std::time::Duration;
 
 /// How long other sources wait for the chart's onset before they are scanned without it.
@@ -37,41 +35,6 @@ const SHORT_WAIT: Duration = Duration::from_secs(2);
 
 /// The windows that follow from the chart.
 type ChartWindows<'a> = Shared<BoxFuture<'a, Windows>>;
-
-/// A source with metrics, logs or traces, and the first stream that uses it.
-#[derive(Clone)]
-pub(crate) struct Target {
-    pub stream: StreamKey,
-    pub source: String,
-    pub has_metrics: bool,
-    /// Whether it replays recorded responses.
-    pub(super) is_recording: bool,
-}
-
-impl Engine {
-    pub(crate) fn list_scan_targets(&self, state: &State) -> Vec<Target> {
-        let mut targets: Vec<Target> = Vec::new();
-        for stream in &state.streams {
-            let source = stream.source.as_deref().and_then(|name| self.sources.find(name));
-            let Some(source) = source else { continue };
-            let config = source.config();
-            let is_recording = source.recorded_until().is_some();
-            let kind = source.descriptor();
-            let has_metrics = kind.has_metrics();
-            let has_traces = kind.find_language(api::traces::NAME).is_some();
-            let is_new = targets.iter().all(|target| target.source != config.name);
-            if is_new && (has_metrics || kind.has_documents() || has_traces) {
-                targets.push(Target {
-                    stream: stream.key.clone(),
-                    source: config.name.clone(),
-                    has_metrics,
-                    is_recording,
-                });
-            }
-        }
-        targets
-    }
-}
 
 impl FirstLook {
     /// Empty if the incident cannot be read. The end of the first look then names the unscanned

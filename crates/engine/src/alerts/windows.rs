@@ -13,7 +13,7 @@
 use super::chart::{Timing, update_alert};
 use super::first_look::FirstLook;
 use super::leads::Leads;
-use crate::alerts::following::MAX_ONGOING_SECS;
+use crate::following::MAX_ONGOING_SECS;
 use api::changes::Windows;
 use evidence::time::{Micros, Window};
 use ledger::model::event::Attribute;

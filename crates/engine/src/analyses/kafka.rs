@@ -1,5 +1,7 @@
 //! The typed operations of the Kafka analyses, which have their own endpoints and tools.
 
+mod live;
+
 use crate::Engine;
 use crate::parsing::{StoredEvidence, hold_memory, require_reads};
 use crate::requests::actors::signed_in;

@@ -292,10 +292,11 @@ impl Engine {
         }
     }
 
-    /// Schedules the incident's watch, and aborts the queries that any server has cancelled.
+    /// Schedules the incident's watch and its next check, and aborts the queries that any server has
+    /// cancelled.
     pub(crate) fn update_background_work(&self, ledger: &LedgerId, folded: &FoldedState) {
         self.0.watches.sync(ledger, &folded.state);
-        self.0.followed.note(ledger, &folded.state);
+        self.0.schedule.note(ledger, &folded.state);
         self.0.runs.abort_ended(ledger, &folded.pending_runs);
     }
 

@@ -1,117 +1,19 @@
 //! Measures the effect of an action by comparing a metric before and after it.
 
 use crate::parsing::{compute, hold_memory, parse_evidence, parse_measurement};
-use crate::queries::runs::source_of;
-use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
-use analysis::framework::selection::within;
-use api::backend::Session;
 use api::error::ApiError;
-use api::records::EffectForm;
-use api::services::Effects;
-use async_trait::async_trait;
-use evidence::query::QuerySpec;
-use evidence::reading::reduce::{Spread, is_single_series, spread, spread_without_range};
+use evidence::reading::reduce::{Spread, is_single_series, spread};
 use evidence::reading::{Data, Series};
-use evidence::time::Window;
-use ledger::id::{ActionId, CommandId, EvidenceId, LedgerId, Slug};
-use ledger::model::command::{ActionCommand, Command, CommandResult};
-use ledger::model::event::{Effect, Measurement};
+use ledger::id::{EvidenceId, LedgerId};
+use ledger::model::event::Measurement;
 use ledger::model::record::MAX_BODY_BYTES;
 use ledger::model::state::{Evidence, State};
-use ledger::rules::describe_change;
 use std::collections::BTreeMap;
 
-/// The coarsest query step. Short windows are measured with a finer one.
-const STEP_SECS: u32 = 30;
-const MIN_WINDOW_SECS: u32 = 60;
-/// Change summaries skip confidence intervals above this many series, because one page loads a
-/// dozen summaries.
-const MAX_SERIES_WITH_INTERVALS: usize = 20;
 /// The JSON of both measurements must fit in one event.
 const MAX_MEASUREMENT_BYTES: usize = MAX_BODY_BYTES - 1_024;
-
-#[async_trait]
-impl Effects for Engine {
-    async fn parse_effect(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        form: EffectForm,
-    ) -> Result<Effect, ApiError> {
-        let (_, state, _) = self.authorize_read(session, slug).await?;
-        let source = source_of(&state, &form.stream)?;
-        if !self.find_source(&source)?.descriptor().has_metrics() {
-            let why = format!("{source} does not support PromQL");
-            return Err(refuse(
-                "reading the metric of the action",
-                why,
-                "Choose a stream with a Prometheus source.",
-            ));
-        }
-        Ok(Effect {
-            stream: form.stream.clone(),
-            source,
-            ask: QuerySpec::promql_range(form.metric.trim(), STEP_SECS),
-            direction: form.direction,
-            before_secs: parse_window_length(&form.before_mins)?,
-            settle_secs: parse_minutes(&form.settle_mins, 0)?,
-            after_secs: parse_window_length(&form.after_mins)?,
-        })
-    }
-
-    async fn measure_from_results(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        command_id: CommandId,
-        action: ActionId,
-        windows: (EvidenceId, EvidenceId),
-    ) -> Result<CommandResult, ApiError> {
-        let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let (before, after) = self.measure_windows(&ledger, &state, windows).await?;
-        let command = Command::Action(ActionCommand::Measure { action, before, after });
-        Ok(self.execute(&signed_in(session)?.actor, &ledger, &command_id, &command).await?.made)
-    }
-
-    async fn measure_action(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        command_id: CommandId,
-        action: ActionId,
-    ) -> Result<CommandResult, ApiError> {
-        let (ledger, state, _) = self.authorize_read(session, slug).await?;
-        self.query_and_measure(&signed_in(session)?.actor, (&ledger, &state), &command_id, action)
-            .await
-    }
-
-    async fn describe_change(
-        &self,
-        session: &Session,
-        slug: &Slug,
-        evidence: EvidenceId,
-        (before, after): (Window, Window),
-    ) -> Result<String, ApiError> {
-        let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let compare = move |series: Vec<Series>| {
-            let measure = if series.len() <= MAX_SERIES_WITH_INTERVALS {
-                spread
-            } else {
-                spread_without_range
-            };
-            let (before, after) = compare_with(
-                measure,
-                (evidence, &within(&series, before)),
-                (evidence, &within(&series, after)),
-            );
-            describe_change(&before, &after)
-        };
-        let parse = move |record: &Evidence, bytes: &[u8]| parse_series(record, bytes).map(compare);
-        parse_evidence(self.bodies.as_ref(), &ledger, &state, evidence, parse).await
-    }
-}
 
 impl Engine {
     /// Computes the statistics of two results. An empty result is measured as zero points.
@@ -184,7 +86,7 @@ pub fn compare_windows(
     compare_with(spread, before, after)
 }
 
-fn compare_with(
+pub(crate) fn compare_with(
     measure: fn(&[Series]) -> Option<Spread>,
     before: (EvidenceId, &[Series]),
     after: (EvidenceId, &[Series]),
@@ -227,38 +129,13 @@ fn to_measurement(evidence: EvidenceId, spread: Option<Spread>) -> Measurement {
     }
 }
 
-fn parse_minutes(minutes: &str, default: u32) -> Result<u32, ApiError> {
-    if minutes.trim().is_empty() {
-        return Ok(default * 60);
-    }
-    let secs = minutes.trim().parse::<u32>().ok().and_then(|minutes| minutes.checked_mul(60));
-    secs.ok_or_else(|| {
-        refuse(
-            "reading the windows of the action",
-            format!("\"{minutes}\" is not a number of minutes"),
-            "Give whole minutes, such as 10.",
-        )
-    })
-}
-
-fn parse_window_length(minutes: &str) -> Result<u32, ApiError> {
-    let secs = parse_minutes(minutes, 10)?;
-    if secs >= MIN_WINDOW_SECS {
-        return Ok(secs);
-    }
-    Err(refuse(
-        "reading the windows of the action",
-        "a window is shorter than a minute",
-        "Give at least 1 minute before and after it.",
-    ))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use evidence::reading::Point;
     use evidence::time::Micros;
     use evidence::values::number::Number;
+    use ledger::rules::describe_change;
 
     /// Ten minutes of one metric for `count` pods, with typical Kubernetes labels.
     fn pods(count: usize) -> Vec<Series> {
@@ -313,14 +190,6 @@ mod tests {
             [r#"{pod="web-0"}"#, r#"{pod="web-1"}"#]
         );
         assert_eq!(after.series.into_keys().collect::<Vec<_>>(), [r#"{pod="web-1"}"#]);
-    }
-
-    #[test]
-    fn a_window_shorter_than_a_minute_is_refused() {
-        assert_eq!(parse_window_length("1"), Ok(60));
-        assert!(
-            parse_window_length("0").unwrap_err().to_string().contains("shorter than a minute")
-        );
     }
 
     #[test]

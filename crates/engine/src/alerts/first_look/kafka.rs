@@ -5,8 +5,8 @@
 
 use super::{FirstLook, Skip};
 use crate::alerts::lanes::Lane;
-use crate::alerts::scans::Target;
 use crate::commands::execute::system_actor;
+use crate::queries::targets::Target;
 use crate::requests::ids;
 use analysis::kafka::answers::{AlertScope, refused_writes};
 use analysis::kafka::{consumer_groups, leadership, request_path};

@@ -2,8 +2,8 @@
 
 use super::{FirstLook, Skip};
 use crate::alerts::lanes::Lane;
-use crate::alerts::scans::Target;
 use crate::commands::execute::system_actor;
+use crate::queries::targets::Target;
 use crate::requests::ids;
 use analysis::playbooks::{PlannedCheck, Playbook, metric_pattern, plan_check_queries};
 use api::error::ApiError;

@@ -3,7 +3,7 @@
 use super::course::{Answers, Request};
 use super::is_ongoing;
 use super::measure::{Setup, choose_better_metric};
-use super::shared::{INTERVAL_SECS, SharedReading, Subject};
+use super::subject::{INTERVAL_SECS, Reading, Subject};
 use crate::Engine;
 use crate::parsing::compute;
 use analysis::metrics::recovery::Course;
@@ -53,7 +53,7 @@ impl Subject for AlertMetric {
     }
 }
 
-impl SharedReading for Present {
+impl Reading for Present {
     fn read_at(&self) -> Micros {
         self.read_at
     }

@@ -4,35 +4,29 @@
 //! far. Whenever that is clear and new, and once more when the window ends, the course is stored as
 //! evidence and judged from there.
 
+use super::MAX_DELAY_SECS;
 use super::course::{Answers, OPERATION, Request};
 use super::present::AlertMetric;
-use super::{MAX_DELAY_SECS, name_lease};
-use crate::access::source_access::authorize_contributor;
+use crate::Engine;
 use crate::commands::execute::system_actor;
 use crate::queries::effects::{check_fits, compare_windows};
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
-use crate::{Engine, failed};
 use analysis::framework::selection::within;
 use analysis::metrics::recovery::Course;
 use api::actions::MIN_EARLY_SECS;
 use api::error::ApiError;
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
-use ledger::decide::summarize_events;
 use ledger::id::{ActionId, ActorId, CommandId, LedgerId};
-use ledger::model::actor::{Actor, Names};
-use ledger::model::command::{ActionCommand, Command, CommandResult};
+use ledger::model::actor::Actor;
 use ledger::model::event::{Effect, Event};
 use ledger::model::state::{Action, State};
 use ledger::rules::action_status::find_current_assessment;
 use ledger::rules::assessment::{Assessment, Judgement};
 use ledger::rules::episodes::Lanes;
 use ledger::rules::{MeasurementStage, effect_windows, find_next_action, measurement_stage};
-use ledger::view::action::action_page;
-use ledger::view::timeline::onset;
 use sources::clock::{is_ahead, is_recent};
-use sources::recording::RecordedFix;
 
 /// Each revision stores two results, so a verdict that keeps changing waits for the end of its window.
 const MAX_EARLY_REVISIONS: u32 = 8;
@@ -42,97 +36,6 @@ const REMEASURE_SECS: i64 = 120;
 const MAX_WRITE_SECS: i64 = 2;
 
 impl Engine {
-    /// Inquest queries the alert's metric under its own name. For any other metric, the actor must
-    /// be able to query its stream.
-    pub(crate) async fn query_and_measure(
-        &self,
-        actor: &Actor,
-        (ledger, state): (&LedgerId, &State),
-        command_id: &CommandId,
-        action: ActionId,
-    ) -> Result<CommandResult, ApiError> {
-        let found = state.actions.get(&action).ok_or(ApiError::Missing)?;
-        let (Some(mut effect), Some((before, after))) =
-            (state.choose_metric(found), effect_windows(state, found))
-        else {
-            let why = format!("{action} is not done or has no metric");
-            return Err(refuse(OPERATION, why, "Mark it as done and choose a metric first."));
-        };
-        authorize_contributor(state, actor)?;
-        if let Some(fix) = self.find_recorded_fix(&effect) {
-            check_recorded(action, after, &fix)?;
-        }
-        check_measurable(action, after, self.clock.now())?;
-        let sponsor =
-            state.find_measuring_sponsor(found).filter(|_| state.is_alert_metric(&effect));
-        let author = match sponsor {
-            Some(sponsor) => {
-                if self.authorize_source(sponsor, &effect.source).await.is_err() {
-                    self.authorize_source(&actor.id, &effect.source).await?;
-                }
-                system_actor()
-            }
-            None if self.authorize_stream(state, actor, &effect.stream).is_err() => {
-                match self.reuse_results(actor, (ledger, state), command_id, found).await? {
-                    Some(result) => return Ok(result),
-                    // The query is then refused, with the reason that fits the actor's role.
-                    None => actor.clone(),
-                }
-            }
-            None => actor.clone(),
-        };
-        let _lease = self.coordination().lock(&name_lease(ledger)).await.map_err(failed)?;
-        if sponsor.is_some() {
-            self.check_lanes(ledger).await?;
-        }
-        self.adopt_alert_metric(ledger, action).await?;
-        // The metric of another rule on the same source needs no other access.
-        let current = self.state(ledger).await?;
-        if let Some(Setup { effect: adopted, .. }) = Setup::find(&current, action)
-            && sponsor.is_some()
-            && current.is_alert_metric(&adopted)
-            && adopted
-                == (Effect {
-                    ask: adopted.ask.clone(),
-                    direction: adopted.direction,
-                    ..effect.clone()
-                })
-        {
-            effect = adopted;
-        }
-        drop(current);
-        let authorized = Authorized { effect, done_at: before.end };
-        self.store_measurement(&author, ledger, command_id, action, &authorized).await?;
-        let state = self.state(ledger).await?;
-        let hint = onset(&state).is_none().then(|| {
-            "The incident has no start time, so the verdict has no healthy level to compare with."
-                .to_owned()
-        });
-        Ok(CommandResult { hint, ..summarize_events(&state, &[]) })
-    }
-
-    /// For somebody who cannot query: keeps a final verdict, or compares the medians of the results that
-    /// the stream's owner has run over the action's two windows. `None` without either.
-    async fn reuse_results(
-        &self,
-        actor: &Actor,
-        (ledger, state): (&LedgerId, &State),
-        command_id: &CommandId,
-        action: &Action,
-    ) -> Result<Option<CommandResult>, ApiError> {
-        if measurement_stage(state, action) == Some(MeasurementStage::Final) {
-            return Ok(Some(summarize_events(state, &[])));
-        }
-        let page = action_page(state, &Names::default(), &actor.id, action.id);
-        let Some((Some(before), Some(after))) = page.and_then(|page| Some(page.row.effect?.runs))
-        else {
-            return Ok(None);
-        };
-        let (before, after) = self.measure_windows(ledger, state, (before.id, after.id)).await?;
-        let command = Command::Action(ActionCommand::Measure { action: action.id, before, after });
-        Ok(Some(self.execute(actor, ledger, command_id, &command).await?.made))
-    }
-
     /// The actions that Inquest is still to measure by itself.
     pub(super) fn list_open_measurements(&self, state: &State) -> Vec<ActionId> {
         let open = state.actions.values().filter(|action| self.is_being_measured(state, action));
@@ -225,7 +128,11 @@ impl Engine {
     }
 
     /// Gives an action without a metric of its own that of the alert which suits it best.
-    async fn adopt_alert_metric(&self, ledger: &LedgerId, id: ActionId) -> Result<(), ApiError> {
+    pub(super) async fn adopt_alert_metric(
+        &self,
+        ledger: &LedgerId,
+        id: ActionId,
+    ) -> Result<(), ApiError> {
         let derive = |state: &State| {
             let effect = choose_better_metric(state, id).map(Box::new);
             Vec::from_iter(effect.map(|effect| Event::MetricChosen { action: id, effect }))
@@ -238,7 +145,7 @@ impl Engine {
 
     /// Sends no query unless the action's metric and time are still the `authorized` ones. Somebody
     /// without access to the source may have replaced them since that check.
-    async fn store_measurement(
+    pub(super) async fn store_measurement(
         &self,
         actor: &Actor,
         ledger: &LedgerId,
@@ -302,9 +209,9 @@ impl Engine {
 }
 
 /// What an action was like when access to its source was checked.
-struct Authorized {
-    effect: Effect,
-    done_at: Micros,
+pub(super) struct Authorized {
+    pub effect: Effect,
+    pub done_at: Micros,
 }
 
 /// What the measurement of an action depends on.
@@ -386,17 +293,11 @@ pub(super) fn choose_better_metric(state: &State, id: ActionId) -> Option<Effect
     }
 }
 
-fn check_recorded(action: ActionId, after: Window, fix: &RecordedFix) -> Result<(), ApiError> {
-    if after.start.plus_secs(MIN_EARLY_SECS) <= fix.window.end {
-        return Ok(());
-    }
-    let end = fix.window.end.day_time();
-    let why = format!("the recording ends at {end} UTC, before {action} could have an effect");
-    let hint = format!("The recorded fix was made at {} UTC.", fix.done_at.day_time());
-    Err(refuse(OPERATION, why, &hint))
-}
-
-fn check_measurable(action: ActionId, after: Window, now: Micros) -> Result<(), ApiError> {
+pub(super) fn check_measurable(
+    action: ActionId,
+    after: Window,
+    now: Micros,
+) -> Result<(), ApiError> {
     if after.start == after.end {
         let why = format!("the next action was done before {action} had settled");
         return Err(refuse(OPERATION, why, "Measure the later action, or shorten the wait."));

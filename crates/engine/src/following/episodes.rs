@@ -3,9 +3,9 @@
 //! The servers share the newest reading, which the next one continues. Without it, as after a restart,
 //! the reading continues from the record.
 
-use super::peek::Reader;
-use super::shared::{INTERVAL_SECS, MAX_AGE_SECS, name_reader};
+use super::subject::{INTERVAL_SECS, MAX_AGE_SECS, name_reader};
 use crate::parsing::compute;
+use crate::queries::peek::Reader;
 use crate::requests::ids;
 use crate::{Engine, failed};
 use analysis::metrics::episodes::{Batch, Limits};
@@ -43,7 +43,7 @@ pub(crate) const MAX_UNATTENDED_SECS: i64 = 14 * 86_400;
 type Rules = BTreeMap<TimelineEntryId, AlertRule>;
 
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
-struct SharedReading {
+struct RulesReading {
     read_at: Micros,
     ended_at: Micros,
     histories: Histories,
@@ -70,7 +70,7 @@ impl Engine {
         if !self.reads_rules(state) {
             return Ok(Lanes::default());
         }
-        let shared: SharedReading =
+        let shared: RulesReading =
             self.coordination().get(&name_reading(ledger)).await.map_err(failed)?;
         let now = self.clock.now();
         let mut histories = complete(shared.histories, state, now);
@@ -102,7 +102,7 @@ impl Engine {
             let _lease =
                 coordination.lock(&name_reader(&name_reading(ledger))).await.map_err(failed)?;
             let has_new_rules = self.assign_alerts(ledger).await?;
-            let known: SharedReading = coordination.get(&key).await.map_err(failed)?;
+            let known: RulesReading = coordination.get(&key).await.map_err(failed)?;
             let now = self.clock.now();
             // A reading that ended during the wait counts, however long it took.
             let is_fresh = is_recent(known.read_at, INTERVAL_SECS, now)
@@ -110,7 +110,7 @@ impl Engine {
             if has_new_rules || !is_fresh {
                 let reading =
                     Box::pin(self.read_histories(ledger, sponsor, known.histories)).await?;
-                let replace = |shared: &mut SharedReading, _: &[_]| shared.clone_from(&reading);
+                let replace = |shared: &mut RulesReading, _: &[_]| shared.clone_from(&reading);
                 coordination.update(&key, RETENTION, replace).await.map_err(failed)?;
                 self.record_changes(ledger, &reading.histories).await?;
             }
@@ -123,7 +123,7 @@ impl Engine {
     pub(crate) async fn restart_readings(&self, ledger: &LedgerId) -> Result<Lease, ApiError> {
         let lease =
             self.coordination().lock(&name_reader(&name_reading(ledger))).await.map_err(failed)?;
-        let clear = |shared: &mut SharedReading, _: &[_]| *shared = SharedReading::default();
+        let clear = |shared: &mut RulesReading, _: &[_]| *shared = RulesReading::default();
         self.coordination()
             .update(&name_reading(ledger), RETENTION, clear)
             .await
@@ -188,7 +188,7 @@ impl Engine {
         ledger: &LedgerId,
         sponsor: &ActorId,
         known: Histories,
-    ) -> Result<SharedReading, ApiError> {
+    ) -> Result<RulesReading, ApiError> {
         let (state, read_at) = (self.state(ledger).await?, self.clock.now());
         let mut histories = complete(known, &state, read_at);
         let mut rules = state.list_alert_rules();
@@ -231,7 +231,7 @@ impl Engine {
                 break;
             }
         }
-        Ok(SharedReading { read_at, ended_at: self.clock.now(), histories })
+        Ok(RulesReading { read_at, ended_at: self.clock.now(), histories })
     }
 
     /// Reads the rule that is furthest behind, and as many others as fit in its query. Removes the

@@ -1,13 +1,12 @@
 //! Sends a query whose response is used once and not stored, for a watch or a reading of the present.
 
-use super::course::find_flaw;
 use crate::Engine;
 use crate::parsing::parse_blob;
 use crate::queries::effects::series_of;
 use crate::queries::redacted::reject_redacted;
 use evidence::kafka::reduce_to_measurement;
 use evidence::query::Query;
-use evidence::reading::{Reading, Series};
+use evidence::reading::{Outcome, Reading, Series, Summary};
 use evidence::responses::prometheus::{self, Endpoint};
 use ledger::id::{ActorId, LedgerId, StreamKey};
 use ledger::model::state::State;
@@ -42,23 +41,6 @@ impl Peeked {
 }
 
 impl Engine {
-    /// Whether Inquest may query the source without being asked: it is live and not under stress.
-    pub(super) async fn may_query_unasked(&self, source: &str) -> bool {
-        self.sources.refresh_modes().await;
-        self.is_live_source(source) && !self.sources.is_stressed(source)
-    }
-
-    /// The error says why Inquest may not read the source for `who` now.
-    pub(super) async fn check_unasked_reading(
-        &self,
-        who: &ActorId,
-        source: &str,
-    ) -> Result<(), String> {
-        self.authorize_source(who, source).await.map_err(|error| error.to_string())?;
-        let is_allowed = self.may_query_unasked(source).await;
-        is_allowed.then_some(()).ok_or_else(|| format!("{source} is stressed or paused"))
-    }
-
     pub(crate) async fn peek(&self, state: &State, request: QueryRequest) -> Peeked {
         let blobs = TransientBlobStore::new(self.bodies.clone());
         if let Some(rejection) = reject_redacted(state, &request.query) {
@@ -117,4 +99,13 @@ fn list_shortfalls(reading: &Reading, query: &Query) -> Vec<String> {
     let mut reduced = Reading { missing: Vec::new(), ..reading.clone() };
     reduce_to_measurement(&mut reduced, query.ask.text());
     reduced.missing
+}
+
+/// Why a result cannot be used. Missing data would look like a drop in the metric.
+pub(crate) fn find_flaw(summary: &Summary) -> Option<String> {
+    if summary.outcome == Outcome::CouldNotAsk {
+        let reason = summary.reason.as_ref();
+        return Some(reason.map_or("no reason given", |reason| &reason.what).to_owned());
+    }
+    (!summary.missing.is_empty()).then(|| "the result is partial".to_owned())
 }

@@ -2,10 +2,10 @@
 
 use super::MetricStream;
 use crate::Engine;
-use crate::alerts::following::Reader;
-use crate::alerts::following::course::BASELINE_SECS;
-use crate::alerts::following::shared::{INTERVAL_SECS, MAX_AGE_SECS, SharedReading, Subject};
+use crate::following::course::BASELINE_SECS;
+use crate::following::subject::{INTERVAL_SECS, MAX_AGE_SECS, Reading, Subject};
 use crate::parsing::compute;
+use crate::queries::peek::Reader;
 use crate::queries::redacted::SafeNames;
 use analysis::kafka::consumer_groups::LiveQueries;
 use analysis::kafka::leadership::{continue_leaders, start_leaders};
@@ -43,7 +43,7 @@ const MAX_SPANS: usize = 500;
 const MAX_SAMPLE_AGE_SECS: u64 = 150;
 
 #[derive(Clone, Copy, Hash)]
-pub(super) enum Topic {
+pub(crate) enum Topic {
     Leaders,
     Groups,
 }
@@ -60,7 +60,7 @@ impl Topic {
 }
 
 #[derive(Clone)]
-pub(super) struct Cluster {
+pub(crate) struct Cluster {
     pub ledger: LedgerId,
     pub stream: MetricStream,
     pub topic: Topic,
@@ -75,7 +75,7 @@ pub(super) struct Cluster {
 }
 
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
-pub(super) struct ClusterReading {
+pub(crate) struct ClusterReading {
     read_at: Micros,
     fresh_secs: i64,
     /// The metrics that the queries use. Empty until they have been found.
@@ -87,12 +87,12 @@ pub(super) struct ClusterReading {
 }
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
-pub(super) enum Content {
+pub(crate) enum Content {
     Leaders(Leaders),
     Groups(PageReading),
 }
 
-impl SharedReading for ClusterReading {
+impl Reading for ClusterReading {
     fn read_at(&self) -> Micros {
         self.read_at
     }

@@ -1,4 +1,4 @@
-//! Decides with whose access Inquest reads a restricted source by itself, and for which times.
+//! Decides whether Inquest may read a source by itself, with whose access, and for which times.
 
 use crate::Engine;
 use evidence::time::{Micros, Window};
@@ -7,6 +7,23 @@ use ledger::model::state::State;
 use ledger::rules::episodes::AlertRule;
 
 impl Engine {
+    /// Whether Inquest may query the source without being asked: it is live and not under stress.
+    pub(super) async fn may_query_unasked(&self, source: &str) -> bool {
+        self.sources.refresh_modes().await;
+        self.is_live_source(source) && !self.sources.is_stressed(source)
+    }
+
+    /// The error says why Inquest may not read the source for `who` now.
+    pub(super) async fn check_unasked_reading(
+        &self,
+        who: &ActorId,
+        source: &str,
+    ) -> Result<(), String> {
+        self.authorize_source(who, source).await.map_err(|error| error.to_string())?;
+        let is_allowed = self.may_query_unasked(source).await;
+        is_allowed.then_some(()).ok_or_else(|| format!("{source} is stressed or paused"))
+    }
+
     /// The times for which access to the source is lent. `None` if everybody has access.
     pub(super) fn find_loan(&self, state: &State, source: &str) -> Option<Window> {
         self.find_source_groups(source).and_then(|_| state.find_lending_period())

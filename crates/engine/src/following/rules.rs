@@ -3,12 +3,12 @@
 //! Alerts are first assigned to rules by their notifications alone. Each rule is then surveyed on its
 //! source, and again whenever a further alert widens its workload.
 
-use super::peek::Reader;
 use crate::Engine;
-use crate::alerts::Target;
 use crate::parsing::alert_payload::Payload;
 use crate::parsing::parse_evidence;
+use crate::queries::peek::Reader;
 use crate::queries::redacted::{SafeNames, list_label_values};
+use crate::queries::targets::Target;
 use crate::requests::ids;
 use analysis::metrics::episodes::{RuleMetric, Survey, add_labels, identify_rule};
 use api::error::ApiError;

@@ -21,8 +21,8 @@ const RETENTION: Retention = Retention::Expiring(Duration::from_secs(300));
 
 /// Something that is read again and again.
 #[async_trait]
-pub(super) trait Subject: Send + Sync + 'static {
-    type Reading: SharedReading;
+pub(crate) trait Subject: Send + Sync + 'static {
+    type Reading: Reading;
 
     fn source(&self) -> &str;
     /// The key of the shared reading. It must not contain text of the incident, because a redaction could
@@ -37,7 +37,7 @@ pub(super) trait Subject: Send + Sync + 'static {
     ) -> Result<Self::Reading, ApiError>;
 }
 
-pub(super) trait SharedReading: SharedValue + Clone + 'static {
+pub(crate) trait Reading: SharedValue + Clone + 'static {
     fn read_at(&self) -> Micros;
     /// How long it is used before the next one is taken.
     fn fresh_secs(&self) -> i64 {
@@ -49,7 +49,7 @@ pub(super) trait SharedReading: SharedValue + Clone + 'static {
 
 impl Engine {
     /// The shared reading, or why the viewer cannot have a current one.
-    pub(super) async fn read_briefly<S: Subject>(
+    pub(crate) async fn read_briefly<S: Subject>(
         &self,
         subject: S,
         viewer: ActorId,
@@ -131,7 +131,7 @@ impl Engine {
         Ok(reading)
     }
 
-    fn is_fresh_reading(&self, reading: &impl SharedReading) -> bool {
+    fn is_fresh_reading(&self, reading: &impl Reading) -> bool {
         is_recent(reading.read_at(), reading.fresh_secs(), self.clock.now())
     }
 }

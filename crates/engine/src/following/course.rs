@@ -1,9 +1,9 @@
 //! Runs the two queries for a metric's course (its values over time, and the checks on them), with
 //! or without storing them as evidence.
 
-use super::peek::Reader;
 use crate::parsing::{compute, hold_memory, parse_evidence};
 use crate::queries::effects::parse_series;
+use crate::queries::peek::{Reader, find_flaw};
 use crate::queries::runs::RunRequest;
 use crate::requests::ids::{SYSTEM, derive_command};
 use crate::requests::refusal::refuse;
@@ -16,7 +16,7 @@ use charts::inline::name_unit;
 use evidence::query::promql::{infer_share_unit, split_by_metric, unit_of};
 use evidence::query::zero_fill::strip_zero_fill;
 use evidence::query::{Query, QuerySpec};
-use evidence::reading::{Outcome, Series, Summary};
+use evidence::reading::Series;
 use evidence::time::{Micros, Window};
 use ledger::id::{ActorId, CommandId, EvidenceId, LedgerId, TimelineEntryId};
 use ledger::model::actor::Actor;
@@ -26,8 +26,6 @@ use ledger::model::record::has_redaction_mark;
 use ledger::model::state::{Progress, State};
 use ledger::rules::alert::Alert;
 use ledger::view::timeline;
-use sources::config::Connection;
-use sources::recording::RecordedFix;
 use std::time::Duration;
 
 pub(super) const OPERATION: &str = "could not measure the effect";
@@ -43,7 +41,7 @@ const DEFAULT_STEP_SECS: i64 = 10;
 /// A range usually holds at least this many scrapes, so a short one shows a short interval.
 const SCRAPES_PER_RANGE: i64 = 4;
 /// Both queries together stay below the usual proxy timeout of a minute.
-pub(super) const QUERY_TIMEOUT: Duration = Duration::from_secs(25);
+pub(crate) const QUERY_TIMEOUT: Duration = Duration::from_secs(25);
 const CHECKS_TITLE: &str = "Traffic and latest values behind a metric";
 
 /// A metric, and the time over which to read it.
@@ -102,15 +100,6 @@ impl Request {
 }
 
 impl Engine {
-    pub(crate) fn find_recorded_fix(&self, effect: &Effect) -> Option<RecordedFix> {
-        self.sources.find(&effect.source)?.find_recorded_fix()
-    }
-
-    pub(crate) fn is_live_source(&self, source: &str) -> bool {
-        let source = self.sources.find(source);
-        source.is_some_and(|source| matches!(source.config().reach, Connection::Live(_)))
-    }
-
     /// From the baseline, as far as that is recent, to `end`. It always includes `needed_start`.
     pub(super) fn plan_recent_course(
         &self,
@@ -331,13 +320,4 @@ impl Engine {
         })
         .await
     }
-}
-
-/// Why a result cannot be used. Missing data would look like a drop in the metric.
-pub(super) fn find_flaw(summary: &Summary) -> Option<String> {
-    if summary.outcome == Outcome::CouldNotAsk {
-        let reason = summary.reason.as_ref();
-        return Some(reason.map_or("no reason given", |reason| &reason.what).to_owned());
-    }
-    (!summary.missing.is_empty()).then(|| "the result is partial".to_owned())
 }

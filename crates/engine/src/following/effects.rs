@@ -1,0 +1,264 @@
+//! Serves the requests about an action's effect. Their caller is authorized here.
+
+use super::course::OPERATION;
+use super::measure::{Authorized, Setup, check_measurable};
+use super::name_lease;
+use crate::access::source_access::authorize_contributor;
+use crate::commands::execute::system_actor;
+use crate::parsing::parse_evidence;
+use crate::queries::effects::{compare_with, parse_series};
+use crate::queries::runs::source_of;
+use crate::requests::actors::signed_in;
+use crate::requests::refusal::refuse;
+use crate::{Engine, failed};
+use analysis::framework::selection::within;
+use api::actions::MIN_EARLY_SECS;
+use api::backend::Session;
+use api::error::ApiError;
+use api::records::EffectForm;
+use api::services::Effects;
+use async_trait::async_trait;
+use evidence::query::QuerySpec;
+use evidence::reading::Series;
+use evidence::reading::reduce::{spread, spread_without_range};
+use evidence::time::Window;
+use ledger::decide::summarize_events;
+use ledger::id::{ActionId, CommandId, EvidenceId, LedgerId, Slug};
+use ledger::model::actor::{Actor, Names};
+use ledger::model::command::{ActionCommand, Command, CommandResult};
+use ledger::model::event::Effect;
+use ledger::model::state::{Action, Evidence, State};
+use ledger::rules::{MeasurementStage, describe_change, effect_windows, measurement_stage};
+use ledger::view::action::action_page;
+use ledger::view::timeline::onset;
+use sources::recording::RecordedFix;
+
+/// The coarsest query step. Short windows are measured with a finer one.
+const STEP_SECS: u32 = 30;
+const MIN_WINDOW_SECS: u32 = 60;
+/// Change summaries skip confidence intervals above this many series, because one page loads a
+/// dozen summaries.
+const MAX_SERIES_WITH_INTERVALS: usize = 20;
+
+#[async_trait]
+impl Effects for Engine {
+    async fn parse_effect(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        form: EffectForm,
+    ) -> Result<Effect, ApiError> {
+        let (_, state, _) = self.authorize_read(session, slug).await?;
+        let source = source_of(&state, &form.stream)?;
+        if !self.find_source(&source)?.descriptor().has_metrics() {
+            let why = format!("{source} does not support PromQL");
+            return Err(refuse(
+                "reading the metric of the action",
+                why,
+                "Choose a stream with a Prometheus source.",
+            ));
+        }
+        Ok(Effect {
+            stream: form.stream.clone(),
+            source,
+            ask: QuerySpec::promql_range(form.metric.trim(), STEP_SECS),
+            direction: form.direction,
+            before_secs: parse_window_length(&form.before_mins)?,
+            settle_secs: parse_minutes(&form.settle_mins, 0)?,
+            after_secs: parse_window_length(&form.after_mins)?,
+        })
+    }
+
+    async fn measure_from_results(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        action: ActionId,
+        windows: (EvidenceId, EvidenceId),
+    ) -> Result<CommandResult, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let (before, after) = self.measure_windows(&ledger, &state, windows).await?;
+        let command = Command::Action(ActionCommand::Measure { action, before, after });
+        Ok(self.execute(&signed_in(session)?.actor, &ledger, &command_id, &command).await?.made)
+    }
+
+    async fn measure_action(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        command_id: CommandId,
+        action: ActionId,
+    ) -> Result<CommandResult, ApiError> {
+        let (ledger, state, _) = self.authorize_read(session, slug).await?;
+        self.query_and_measure(&signed_in(session)?.actor, (&ledger, &state), &command_id, action)
+            .await
+    }
+
+    async fn describe_change(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        evidence: EvidenceId,
+        (before, after): (Window, Window),
+    ) -> Result<String, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        let compare = move |series: Vec<Series>| {
+            let measure = if series.len() <= MAX_SERIES_WITH_INTERVALS {
+                spread
+            } else {
+                spread_without_range
+            };
+            let (before, after) = compare_with(
+                measure,
+                (evidence, &within(&series, before)),
+                (evidence, &within(&series, after)),
+            );
+            describe_change(&before, &after)
+        };
+        let parse = move |record: &Evidence, bytes: &[u8]| parse_series(record, bytes).map(compare);
+        parse_evidence(self.bodies.as_ref(), &ledger, &state, evidence, parse).await
+    }
+}
+
+impl Engine {
+    /// Inquest queries the alert's metric under its own name. For any other metric, the actor must
+    /// be able to query its stream.
+    async fn query_and_measure(
+        &self,
+        actor: &Actor,
+        (ledger, state): (&LedgerId, &State),
+        command_id: &CommandId,
+        action: ActionId,
+    ) -> Result<CommandResult, ApiError> {
+        let found = state.actions.get(&action).ok_or(ApiError::Missing)?;
+        let (Some(mut effect), Some((before, after))) =
+            (state.choose_metric(found), effect_windows(state, found))
+        else {
+            let why = format!("{action} is not done or has no metric");
+            return Err(refuse(OPERATION, why, "Mark it as done and choose a metric first."));
+        };
+        authorize_contributor(state, actor)?;
+        if let Some(fix) = self.find_recorded_fix(&effect) {
+            check_recorded(action, after, &fix)?;
+        }
+        check_measurable(action, after, self.clock.now())?;
+        let sponsor =
+            state.find_measuring_sponsor(found).filter(|_| state.is_alert_metric(&effect));
+        let author = match sponsor {
+            Some(sponsor) => {
+                if self.authorize_source(sponsor, &effect.source).await.is_err() {
+                    self.authorize_source(&actor.id, &effect.source).await?;
+                }
+                system_actor()
+            }
+            None if self.authorize_stream(state, actor, &effect.stream).is_err() => {
+                match self.reuse_results(actor, (ledger, state), command_id, found).await? {
+                    Some(result) => return Ok(result),
+                    // The query is then refused, with the reason that fits the actor's role.
+                    None => actor.clone(),
+                }
+            }
+            None => actor.clone(),
+        };
+        let _lease = self.coordination().lock(&name_lease(ledger)).await.map_err(failed)?;
+        if sponsor.is_some() {
+            self.check_lanes(ledger).await?;
+        }
+        self.adopt_alert_metric(ledger, action).await?;
+        // The metric of another rule on the same source needs no other access.
+        let current = self.state(ledger).await?;
+        if let Some(Setup { effect: adopted, .. }) = Setup::find(&current, action)
+            && sponsor.is_some()
+            && current.is_alert_metric(&adopted)
+            && adopted
+                == (Effect {
+                    ask: adopted.ask.clone(),
+                    direction: adopted.direction,
+                    ..effect.clone()
+                })
+        {
+            effect = adopted;
+        }
+        drop(current);
+        let authorized = Authorized { effect, done_at: before.end };
+        self.store_measurement(&author, ledger, command_id, action, &authorized).await?;
+        let state = self.state(ledger).await?;
+        let hint = onset(&state).is_none().then(|| {
+            "The incident has no start time, so the verdict has no healthy level to compare with."
+                .to_owned()
+        });
+        Ok(CommandResult { hint, ..summarize_events(&state, &[]) })
+    }
+
+    /// For somebody who cannot query: keeps a final verdict, or compares the medians of the results that
+    /// the stream's owner has run over the action's two windows. `None` without either.
+    async fn reuse_results(
+        &self,
+        actor: &Actor,
+        (ledger, state): (&LedgerId, &State),
+        command_id: &CommandId,
+        action: &Action,
+    ) -> Result<Option<CommandResult>, ApiError> {
+        if measurement_stage(state, action) == Some(MeasurementStage::Final) {
+            return Ok(Some(summarize_events(state, &[])));
+        }
+        let page = action_page(state, &Names::default(), &actor.id, action.id);
+        let Some((Some(before), Some(after))) = page.and_then(|page| Some(page.row.effect?.runs))
+        else {
+            return Ok(None);
+        };
+        let (before, after) = self.measure_windows(ledger, state, (before.id, after.id)).await?;
+        let command = Command::Action(ActionCommand::Measure { action: action.id, before, after });
+        Ok(Some(self.execute(actor, ledger, command_id, &command).await?.made))
+    }
+}
+
+fn check_recorded(action: ActionId, after: Window, fix: &RecordedFix) -> Result<(), ApiError> {
+    if after.start.plus_secs(MIN_EARLY_SECS) <= fix.window.end {
+        return Ok(());
+    }
+    let end = fix.window.end.day_time();
+    let why = format!("the recording ends at {end} UTC, before {action} could have an effect");
+    let hint = format!("The recorded fix was made at {} UTC.", fix.done_at.day_time());
+    Err(refuse(OPERATION, why, &hint))
+}
+
+fn parse_minutes(minutes: &str, default: u32) -> Result<u32, ApiError> {
+    if minutes.trim().is_empty() {
+        return Ok(default * 60);
+    }
+    let secs = minutes.trim().parse::<u32>().ok().and_then(|minutes| minutes.checked_mul(60));
+    secs.ok_or_else(|| {
+        refuse(
+            "reading the windows of the action",
+            format!("\"{minutes}\" is not a number of minutes"),
+            "Give whole minutes, such as 10.",
+        )
+    })
+}
+
+fn parse_window_length(minutes: &str) -> Result<u32, ApiError> {
+    let secs = parse_minutes(minutes, 10)?;
+    if secs >= MIN_WINDOW_SECS {
+        return Ok(secs);
+    }
+    Err(refuse(
+        "reading the windows of the action",
+        "a window is shorter than a minute",
+        "Give at least 1 minute before and after it.",
+    ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_window_shorter_than_a_minute_is_refused() {
+        assert_eq!(parse_window_length("1"), Ok(60));
+        assert!(
+            parse_window_length("0").unwrap_err().to_string().contains("shorter than a minute")
+        );
+    }
+}
