@@ -29,6 +29,7 @@ pub(crate) use figure::FigureKey;
 pub(crate) use first_look::FirstLooks;
 pub(crate) use leads::Leads;
 
+use crate::queries::targets::SourceFacts;
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use crate::tasks::spawn_blocking;
@@ -157,7 +158,9 @@ impl Alerts for Engine {
         report.view.is_running = status == FirstLookStatus::Running && !has_ended_since;
         report.drift = Box::pin(self.load_drift_chart(&ledger, state)).await;
         if root_cause(state).is_some() {
-            let fix = state.find_alert_metric().and_then(|effect| self.find_recorded_fix(&effect));
+            let fix = state
+                .find_alert_metric()
+                .and_then(|effect| self.sources.find_recorded_fix(&effect));
             report.fix = fix.map(|fix| KnownFix { text: fix.text, done_at: fix.done_at });
             return Ok(Some(report));
         }
@@ -184,7 +187,7 @@ impl Alerts for Engine {
     ) -> Result<Option<Present>, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         let viewer = signed_in(session)?.actor.id.clone();
-        Self(self.0.clone(), None).read_alert_present(ledger, state, viewer).await
+        Self(self.0.clone(), None).follower().read_alert_present(ledger, state, viewer).await
     }
 
     async fn share_alert_drawing(

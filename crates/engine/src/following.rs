@@ -1,10 +1,17 @@
 //! Follows an incident after its first look: the metric's current value, the actions and the
 //! alert's chart.
 //!
-//! `rules` records the rules behind the alerts, and `episodes` reads them. `course` reads a metric, and
-//! `present` describes its current value. `kafka` reads leadership and consumer groups, and `shared`
-//! shares one such reading among everybody who looks. `measure` stores the verdict on an action, and
-//! `chart` the alert's chart once the incident has moved on. `lending` says whose access all this uses.
+//! | Module | Contents |
+//! |---|---|
+//! | `host` | What the [`Follower`] needs from the engine |
+//! | `schedule`, `checks` | When an incident is checked while nobody looks, and what is then done |
+//! | `rules`, `episodes` | Recording the rules behind the alerts, and reading them |
+//! | `course`, `present` | Reading a metric, and describing its current value |
+//! | `kafka` | Reading leadership and consumer groups |
+//! | `subject`, `pace` | When a viewer's request renews a reading |
+//! | `measure`, `effects` | The verdict on an action, and the requests for one |
+//! | `chart` | Storing the alert's chart once the incident has moved on |
+//! | `lending` | Whose access all this uses |
 //!
 //! What is left to do follows from the ledger alone, so a restart or another server carries on. Every
 //! server checks the incidents that it has loaded, and the first to take an incident's lease does its
@@ -15,6 +22,7 @@ mod checks;
 mod course;
 mod effects;
 mod episodes;
+mod host;
 pub(crate) mod kafka;
 mod lending;
 mod measure;
@@ -30,15 +38,35 @@ pub(crate) use pace::ReadingPaces;
 pub(crate) use rules::{describe_rule, fit_event, write_survey};
 pub(crate) use schedule::Schedule;
 
+use crate::tasks::Tasks;
+use host::Host;
 use ledger::id::LedgerId;
 use ledger::model::event::IncidentState;
 use ledger::model::state::State;
+use sources::Sources;
+use sources::clock::Clock;
+use std::sync::Arc;
+use store::blobs::BlobStore;
+use store::coordination::Coordination;
 
 /// Work that is this much overdue is left to a person, so that an old or imported incident stays as it
 /// is.
 const MAX_DELAY_SECS: i64 = 6 * 3_600;
 /// An incident that began longer ago is being written up, so its charts and scans do not run to now.
 pub(crate) const MAX_ONGOING_SECS: i64 = 86_400;
+
+/// Follows the incidents of one server. Its fields are all that it can reach. Cheap to clone.
+#[derive(Clone)]
+pub(crate) struct Follower {
+    host: Arc<dyn Host>,
+    clock: Clock,
+    tasks: Tasks,
+    sources: Sources,
+    blobs: Arc<dyn BlobStore>,
+    coordination: Coordination,
+    schedule: Arc<Schedule>,
+    paces: Arc<ReadingPaces>,
+}
 
 /// Whether the present says anything about the incident.
 fn is_ongoing(state: &State) -> bool {

@@ -53,11 +53,12 @@ impl Loop {
                 engine.discover_watches(every(5 * SECOND, "watch_discovery")).boxed()
             }
             Self::WatchSchedule => engine.run_due_watches(every(SECOND, "watch_schedule")).boxed(),
-            Self::FollowingDiscovery => {
-                engine.discover_incidents(every(60 * SECOND, "following_discovery")).boxed()
-            }
+            Self::FollowingDiscovery => engine
+                .follower()
+                .discover_incidents(every(60 * SECOND, "following_discovery"))
+                .boxed(),
             Self::FollowingSchedule => {
-                engine.run_due_checks(every(SECOND / 2, "following_schedule")).boxed()
+                engine.follower().run_due_checks(every(SECOND / 2, "following_schedule")).boxed()
             }
             Self::Purge => engine.retry_purges(every(2 * SECOND, "purge")).boxed(),
             Self::Sweep => engine.sweep_daily(every(3_600 * SECOND, "sweep")).boxed(),

@@ -159,7 +159,8 @@ impl FirstLook {
         let onset = chart.estimate.filter(|onset| may_be_absent && onset.is_from_zero)?.at;
         let state = self.engine.state(&self.ledger).await.ok()?;
         let end = chart.window.end.min(measurement.started.plus_secs(EVALUATION_SECS));
-        let outages = self.engine.peek_outages(&self.ledger, &state, &self.opener, end).await?;
+        let outages =
+            self.engine.follower().peek_outages(&self.ledger, &state, &self.opener, end).await?;
         let just_before = onset.plus_secs(-measurement.lookback_secs)..onset;
         outages.iter().map(|outage| outage.began).rfind(|began| just_before.contains(began))
     }

@@ -3,6 +3,7 @@
 use super::chart::list_earlier_onset_events;
 use super::first_look::{Skip, name_lease};
 use super::ranking::Ranking;
+use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::tasks::Rounds;
@@ -186,7 +187,7 @@ impl Engine {
         if let Err(error) = ranking {
             sentences.push(format!("The scans could not be read: {}.", Skip::from(error.clone())));
         }
-        let mut targets = self.list_scan_targets(state);
+        let mut targets = self.sources.list_scan_targets(state);
         if state.scope().extent == Extent::Undecided {
             sentences.push("The scans wait until somebody chooses where to look.".to_owned());
             targets.clear();

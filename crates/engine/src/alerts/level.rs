@@ -6,6 +6,7 @@
 use super::first_look::{FirstLook, name_lease};
 use crate::following::MAX_UNATTENDED_SECS;
 use crate::parsing::hold_memory;
+use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
@@ -55,7 +56,7 @@ impl Engine {
             Err(_) => Vec::new(),
         };
         // A reading of the earlier level must not be carried on under the new one.
-        let _reading = self.restart_readings(ledger).await?;
+        let _reading = self.follower().restart_readings(ledger).await?;
         self.record_events(ledger, &actor.id, derive).await?;
         let state = self.state(ledger).await?;
         check(&state)?;
@@ -99,7 +100,7 @@ impl Engine {
         level: &ChartLevel,
     ) -> Result<FiringAlert, &'static str> {
         let run = (state.find_run(level.choice.evidence))
-            .filter(|run| run.query.ask.is_promql() && self.is_live_source(&run.source))
+            .filter(|run| run.query.ask.is_promql() && self.sources.is_live_source(&run.source))
             .ok_or("only PromQL on a live source can be followed")?;
         self.authorize_source(&actor.id, &run.source)
             .await

@@ -11,6 +11,7 @@ use super::rule::Rule;
 use crate::commands::execute::system_actor;
 use crate::parsing::compute;
 use crate::queries::runs::RunRequest;
+use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
 use analysis::metrics::episodes::{LookbackPlan, LookbackRule};
 use api::error::ApiError;
@@ -54,7 +55,7 @@ impl FirstLook {
     /// `None` unless this first look has charted a live rule, and could read and record its history.
     /// Most incidents need none, so a failure is not among the omissions.
     pub(super) async fn look_back(&self) -> Option<Lookback> {
-        let is_live = |rule: &&Rule| self.engine.is_live_source(&rule.target.source);
+        let is_live = |rule: &&Rule| self.engine.sources.is_live_source(&rule.target.source);
         let rule = self.charted_rule.get().filter(is_live)?;
         let read = self.engine.tasks().timeout(MAX_TIME, self.read_lookback(rule)).await.ok()?;
         let log = |skip: &Skip| tracing::debug!(ledger = %self.ledger, %skip, "read no history");
@@ -78,7 +79,8 @@ impl FirstLook {
         let mut reader =
             LookbackReader { first_look: self, turn, alert_chart, has_spare_query: true };
         let census = reader.run(CENSUS_TITLE, narrowed.write_census()).await??;
-        let plan = narrowed.plan(&census.series, engine.find_limits(source, &BTreeMap::new()));
+        let plan =
+            narrowed.plan(&census.series, engine.follower().find_limits(source, &BTreeMap::new()));
         let mut plan = plan.ok_or(Shortfall::SourceLimit)?;
         let mut chart = reader.read(CHART_TITLE, &mut plan, LookbackPlan::write_chart).await?;
         let firings = reader.read(FIRINGS_TITLE, &mut plan, LookbackPlan::write_firings).await?;

@@ -24,7 +24,6 @@ use api::error::ApiError;
 use api::related::{Link, LinkKind, Nearby, Related, Relatives};
 use async_trait::async_trait;
 use evidence::telemetry::is_usual_place_label;
-use evidence::time::Micros;
 use ledger::decide::transfers::check_merge;
 use ledger::id::{LedgerId, Slug, TimelineEntryId};
 use ledger::model::event::IncidentState;
@@ -40,13 +39,6 @@ const NEARBY_SECS: i64 = 900;
 const MAX_NOTIFICATION_DELAY_SECS: i64 = 600;
 /// About what the overview has room for. More appear as these are merged.
 const MAX_NEARBY: usize = 5;
-
-impl Summary {
-    /// Whether the incident goes on, has had a first look, and has a firing alert newer than `oldest`.
-    pub(crate) fn fires_since(&self, oldest: Micros) -> bool {
-        self.ended().is_none() && self.alerts.firing_since > Some(oldest)
-    }
-}
 
 #[async_trait]
 impl Related for Engine {

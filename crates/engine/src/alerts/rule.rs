@@ -9,7 +9,7 @@ use super::lanes::{BUSY_DELAY, Lane, Turn};
 use crate::failed;
 use crate::following::{describe_rule, fit_event, write_survey};
 use crate::queries::peek::Reader;
-use crate::queries::targets::Target;
+use crate::queries::targets::{SourceFacts, Target};
 use analysis::metrics::episodes::{RuleMetric, Survey, add_labels};
 use evidence::import::paste::FiringAlert;
 use futures::StreamExt;
@@ -60,7 +60,7 @@ impl FirstLook {
             record.alerts.push(entry.id);
             record.source = Some(rule.target.source.clone());
             (record.expression, record.hold_secs) = (Some(rule.condition.clone()), rule.hold_secs);
-            (is_new && self.engine.is_live_source(&rule.target.source))
+            (is_new && self.engine.sources.is_live_source(&rule.target.source))
                 .then(|| fit_event(entry.id, &record))
         };
         Ok(self.record(|state| Vec::from_iter(derive(state))).await?)
@@ -77,8 +77,9 @@ impl FirstLook {
         let mut survey = Survey::new(&rule.condition, &describe_rule(&self.firing).labels)?
             .with_source(&self.engine.sources.roles(source), &rule.added_labels);
         let mut added = self.firing.labels.iter().filter(|label| !own_labels.contains(label));
-        added
-            .find(|(name, _)| survey.may_separate_by(name) && self.engine.is_live_source(source))?;
+        added.find(|(name, _)| {
+            survey.may_separate_by(name) && self.engine.sources.is_live_source(source)
+        })?;
         let reader = Reader { ledger: &self.ledger, who: &self.opener, stream, source };
         let result =
             self.engine.peek_series(reader, write_survey(&survey, self.firing.started)).await;

@@ -11,7 +11,7 @@ use super::first_look::{FirstLook, Skip};
 use super::lanes::{Lane, Turn};
 use super::windows::are_alike;
 use crate::commands::execute::system_actor;
-use crate::queries::targets::Target;
+use crate::queries::targets::{SourceFacts, Target};
 use crate::requests::ids;
 use crate::tasks::TimedOut;
 use api::analyses::{Params, QueryRequest};
@@ -41,7 +41,7 @@ impl FirstLook {
     /// sources.
     pub(super) async fn list_targets(&self) -> Vec<Target> {
         let state = self.engine.state(&self.ledger).await;
-        state.map(|state| self.engine.list_scan_targets(&state)).unwrap_or_default()
+        state.map(|state| self.engine.sources.list_scan_targets(&state)).unwrap_or_default()
     }
 
     /// Scans a source, or notes why it could not.

@@ -12,6 +12,7 @@ pub(super) use elsewhere::Listings;
 
 use crate::access::source_access::authorize_contributor;
 use crate::queries::scope::ScopeLookup;
+use crate::queries::targets::SourceFacts;
 use crate::requests::actors::signed_in;
 use crate::{Engine, failed};
 use analysis::changes::{choose_scope_windows, measure_coverage};
@@ -126,7 +127,10 @@ impl Engine {
 
     /// A recording has only the responses for its own scope.
     fn has_live_scan_target(&self, state: &State) -> bool {
-        self.list_scan_targets(state).iter().any(|target| self.is_live_source(&target.source))
+        self.sources
+            .list_scan_targets(state)
+            .iter()
+            .any(|target| self.sources.is_live_source(&target.source))
     }
 
     /// Fails unless the actor may change the scope. That includes access to the source that measures it,

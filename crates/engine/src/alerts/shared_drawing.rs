@@ -26,7 +26,8 @@ impl Engine {
         }
         let incident = self.load_incident_through(&ledger, state.seq).await?;
         let (engine, viewer) = (Self(self.0.clone(), None), signed_in(session)?.actor.id.clone());
-        let present = engine.read_alert_present(ledger.clone(), state.clone(), viewer).await;
+        let present =
+            engine.follower().read_alert_present(ledger.clone(), state.clone(), viewer).await;
         let Ok(Some(present)) = present else { return Ok(None) };
         let inputs = Inputs {
             slug: slug.clone(),

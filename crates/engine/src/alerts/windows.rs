@@ -133,7 +133,13 @@ impl FirstLook {
     /// When the alert's metric last began to fail after a recovery. An onset that the timeline has for
     /// that outage is preferred, because a person may have corrected it.
     async fn find_relapse(&self, state: &State) -> Option<Micros> {
-        let outages = self.engine.read_lanes(&self.ledger, &self.opener).await.ok()?.list_outages();
+        let outages = self
+            .engine
+            .follower()
+            .read_lanes(&self.ledger, &self.opener)
+            .await
+            .ok()?
+            .list_outages();
         let [previous, last] = outages.last_chunk()?;
         let recovered = previous.find_recovery()?;
         let onsets = state

@@ -115,7 +115,7 @@ impl Kafka for Engine {
     }
 
     fn follows_kafka(&self, state: &State) -> bool {
-        self.find_followed_stream(state, leadership::NAME).is_some()
+        self.follower().find_followed_stream(state, leadership::NAME).is_some()
     }
 
     async fn read_leaders(

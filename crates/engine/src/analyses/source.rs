@@ -3,6 +3,7 @@
 use crate::Engine;
 use crate::queries::redacted::reject_redacted_text;
 use crate::queries::runs::{RunRequest, source_of};
+use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
 use crate::requests::zones::convert_local_range;
 use analysis::framework::metric_lookup::parse_matchers;
@@ -128,7 +129,7 @@ impl Source for StreamSource<'_> {
     }
 
     fn is_replayed(&self) -> bool {
-        !self.engine.is_live_source(&self.name)
+        !self.engine.sources.is_live_source(&self.name)
     }
 
     fn has_language(&self, key: &str) -> bool {

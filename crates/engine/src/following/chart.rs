@@ -5,9 +5,9 @@
 //! an alert that had resolved before the incident was opened gets the time of its recovery.
 
 use super::course::BASELINE_SECS;
-use super::{MAX_DELAY_SECS, MAX_ONGOING_SECS};
-use crate::Engine;
+use super::{Follower, MAX_DELAY_SECS, MAX_ONGOING_SECS};
 use crate::commands::execute::system_actor;
+use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
 use api::error::ApiError;
 use evidence::time::{Micros, Window};
@@ -35,10 +35,10 @@ pub(super) struct ChartWork {
     fired_again: Option<Micros>,
 }
 
-impl Engine {
+impl Follower {
     pub(super) fn find_chart_work(&self, state: &State) -> Option<ChartWork> {
         let effect = state.find_alert_metric().filter(|effect| {
-            self.is_live_source(&effect.source) && !state.is_metric_redacted(effect)
+            self.sources.is_live_source(&effect.source) && !state.is_metric_redacted(effect)
         })?;
         state.incident.as_ref().filter(|incident| incident.closed.is_none())?;
         let charted = state.alert()?.charted_through.unwrap_or(0);
@@ -64,7 +64,7 @@ impl Engine {
 
     /// The caller holds the incident's lease.
     pub(super) async fn update_alert_chart(&self, ledger: &LedgerId) -> Result<(), ApiError> {
-        let state = self.state(ledger).await?;
+        let state = self.host.state(ledger).await?;
         let (Some(work), Some(sponsor)) = (self.find_chart_work(&state), state.find_rule_sponsor())
         else {
             return Ok(());
@@ -74,7 +74,7 @@ impl Engine {
         if is_too_soon || !self.may_query_unasked(&work.effect.source).await {
             return Ok(());
         }
-        self.authorize_source(sponsor, &work.effect.source).await?;
+        self.host.authorize_source(sponsor, &work.effect.source).await?;
         let mut window = choose_window(&state, self.clock.now());
         // The window follows from times that somebody without access may have entered.
         if let Some(lent) = self.find_loan(&state, &work.effect.source) {
@@ -114,7 +114,7 @@ impl Engine {
             events.extend(relapse.iter().flat_map(|relapse| relapse.list_events(state)));
             events
         };
-        self.record_events(ledger, &ids::SYSTEM.into(), derive).await
+        self.host.record_events(ledger, &ids::SYSTEM.into(), &derive).await
     }
 }
 

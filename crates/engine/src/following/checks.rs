@@ -1,9 +1,9 @@
 //! Finds the incidents with open jobs, and does those jobs while nobody looks.
 
 use super::schedule::{CHECK_INTERVAL, CHECK_TASK, FIRST_RETRY_DELAY, Job};
-use super::{MAX_DELAY_SECS, MAX_UNATTENDED_SECS, episodes, name_lease};
+use super::{Follower, MAX_DELAY_SECS, MAX_UNATTENDED_SECS, episodes, name_lease};
+use crate::failed;
 use crate::tasks::Rounds;
-use crate::{Engine, failed};
 use api::error::ApiError;
 use ledger::id::{ActionId, LedgerId};
 use ledger::model::state::State;
@@ -14,7 +14,7 @@ const MAX_ACTION_AGE_SECS: i64 = 2 * 86_400 + MAX_DELAY_SECS;
 /// After its start, a server looks only for actions of this age, which covers the usual windows.
 const RECENT_ACTION_SECS: i64 = 3_600;
 
-impl Engine {
+impl Follower {
     pub(crate) async fn discover_incidents(self, rounds: Rounds) {
         let mut max_age_secs = MAX_ACTION_AGE_SECS;
         loop {
@@ -24,21 +24,21 @@ impl Engine {
             }
             rounds.wait().await;
             let oldest = self.clock.now().plus_secs(-MAX_UNATTENDED_SECS);
-            for ledger in self.0.summaries.list_matching(|summary| summary.fires_since(oldest)) {
+            for ledger in self.host.list_firing_since(oldest) {
                 // Loading an incident schedules its check.
-                let _ = self.state(&ledger).await;
+                let _ = self.host.state(&ledger).await;
             }
         }
     }
 
     pub(crate) async fn run_due_checks(self, rounds: Rounds) {
         loop {
-            for ledger in self.0.schedule.take_due() {
-                let engine = self.clone();
-                self.tasks().spawn(CHECK_TASK, async move {
+            for ledger in self.schedule.take_due() {
+                let follower = self.clone();
+                self.tasks.spawn(CHECK_TASK, async move {
                     // A failure of the store is logged.
-                    let delay = engine.follow(&ledger).await.unwrap_or(Some(FIRST_RETRY_DELAY));
-                    engine.0.schedule.finish(&ledger, delay);
+                    let delay = follower.follow(&ledger).await.unwrap_or(Some(FIRST_RETRY_DELAY));
+                    follower.schedule.finish(&ledger, delay);
                 });
             }
             rounds.wait().await;
@@ -48,35 +48,34 @@ impl Engine {
     /// Loading an incident schedules its check.
     async fn load_incidents_with_actions(&self, max_age_secs: i64) -> Result<(), ApiError> {
         let oldest = self.clock.now().plus_secs(-max_age_secs);
-        let done = self.store.read_kind("action.done").await.map_err(failed)?;
-        for record in done.iter().filter(|record| record.at > oldest) {
+        for ledger in self.host.list_acted_on_since(oldest).await? {
             // One damaged incident must not hold up the others.
-            let _ = self.state(&record.ledger).await;
+            let _ = self.host.state(&ledger).await;
         }
         Ok(())
     }
 
     /// Returns when to check again, or `None` if no work is left.
     async fn follow(&self, ledger: &LedgerId) -> Result<Option<Duration>, ApiError> {
-        let mut jobs = match self.state(ledger).await {
+        let mut jobs = match self.host.state(ledger).await {
             Err(ApiError::Missing) => Vec::new(),
             state => self.list_jobs(&*state?),
         };
         if jobs.is_empty() {
             return Ok(None);
         }
-        let measure_rest = |job: &Job| self.0.schedule.measure_rest(ledger, *job);
+        let measure_rest = |job: &Job| self.schedule.measure_rest(ledger, *job);
         let rest = jobs.iter().map(measure_rest).min().unwrap_or_default();
         jobs.retain(|job| measure_rest(job).is_zero());
         if !jobs.is_empty()
             && let Some(_lease) =
-                self.coordination().try_lock(&name_lease(ledger)).await.map_err(failed)?
+                self.coordination.try_lock(&name_lease(ledger)).await.map_err(failed)?
         {
             for job in jobs {
                 let result = match job {
                     Job::Rules => {
                         let delay = self.poll_rules(ledger).await;
-                        delay.map(|delay| self.0.schedule.repeat_after(ledger, job, delay))
+                        delay.map(|delay| self.schedule.repeat_after(ledger, job, delay))
                     }
                     Job::Consequences => self.record_consequences(ledger).await,
                     Job::Chart { .. } => self.update_alert_chart(ledger).await,
@@ -86,7 +85,7 @@ impl Engine {
                 };
                 if let Err(error) = result {
                     tracing::warn!(%ledger, %error, "could not follow the incident");
-                    self.0.schedule.postpone(ledger, job);
+                    self.schedule.postpone(ledger, job);
                 }
             }
         }

@@ -1,13 +1,14 @@
 //! Runs the two queries for a metric's course (its values over time, and the checks on them), with
 //! or without storing them as evidence.
 
+use super::Follower;
+use crate::failed;
 use crate::parsing::{compute, hold_memory, parse_evidence};
 use crate::queries::effects::parse_series;
 use crate::queries::peek::{Reader, find_flaw};
 use crate::queries::runs::RunRequest;
 use crate::requests::ids::{SYSTEM, derive_command};
 use crate::requests::refusal::refuse;
-use crate::{Engine, failed};
 use analysis::metrics::recovery::{Course, Plan, Reference, Results};
 use api::alerts::Outage;
 use api::error::ApiError;
@@ -99,7 +100,7 @@ impl Request {
     }
 }
 
-impl Engine {
+impl Follower {
     /// From the baseline, as far as that is recent, to `end`. It always includes `needed_start`.
     pub(super) fn plan_recent_course(
         &self,
@@ -139,7 +140,7 @@ impl Engine {
         });
         let own = labels.map(|labels| (alert.name.as_str(), labels));
         let plan = Plan::new(effect.ask.text(), own);
-        let max_points = self.find_source(&effect.source)?.max_points.clamp(3, MAX_POINTS);
+        let max_points = self.host.find_source(&effect.source)?.max_points.clamp(3, MAX_POINTS);
         let source = self.sources.find(&effect.source).ok_or(ApiError::Missing)?;
         let allowed = source.config().policy.max_window_hours.map(|hours| i64::from(hours) * 3_600);
         let secs = allowed.map_or(window.secs(), |allowed| allowed.min(window.secs())).max(1);
@@ -205,9 +206,9 @@ impl Engine {
     ) -> Result<Answers, String> {
         let Effect { stream, source, .. } = &request.effect;
         let reader = Reader { ledger, who, stream, source };
-        let values = self.peek_series(reader, request.to_query(&request.plan.values)).await?;
+        let values = self.host.peek_series(reader, request.to_query(&request.plan.values)).await?;
         let checks = match &request.plan.checks {
-            Some(text) => self.peek_series(reader, request.to_query(text)).await?,
+            Some(text) => self.host.peek_series(reader, request.to_query(text)).await?,
             None => Vec::new(),
         };
         Ok(Answers { values, checks })
@@ -251,22 +252,20 @@ impl Engine {
         command_id: &CommandId,
         run: RunRequest,
     ) -> Result<EvidenceId, ApiError> {
-        let state = self.state(ledger).await?;
+        let state = self.host.state(ledger).await?;
         if actor.id.0 == SYSTEM && !state.redactions.is_empty() {
             Box::pin(self.check_names(ledger, &state, &actor.id, &run)).await?;
         }
         // Trying again after a failure has to send new queries.
         let command_id = derive_command(command_id, &state.seq.to_string());
-        let id = match self.enqueue(actor, (ledger, &state), &command_id, run).await? {
+        let id = match self.host.enqueue(actor, (ledger, &state), &command_id, run).await? {
             RunStarted::InLine { evidence, .. } => evidence,
             RunStarted::NotSent { reason, .. } => {
                 return Err(refuse(OPERATION, &reason.what, &reason.todo));
             }
         };
         drop(state);
-        let has_ended = |state: &State| !state.is_pending(id);
-        let state =
-            self.wait_until(ledger, &has_ended, self.tasks().deadline(QUERY_TIMEOUT)).await?;
+        let state = self.host.wait_for_run(ledger, id, QUERY_TIMEOUT).await?;
         let (why, hint) = match state.find_run(id).map(|run| &run.progress) {
             Some(Progress::Answered(answer)) => match find_flaw(&answer.summary) {
                 Some(flaw) => {
@@ -291,10 +290,15 @@ impl Engine {
         run: &RunRequest,
     ) -> Result<(), ApiError> {
         let reader = Reader { ledger, who, stream: &run.stream, source: &run.source };
-        let series = self.peek_series(reader, run.query.clone()).await;
+        let series = self.host.peek_series(reader, run.query.clone()).await;
         let series =
             series.map_err(|why| refuse(OPERATION, why, "Fix the cause and measure again."))?;
-        if self.load_safe_names(ledger, state).await?.allows_series(run.query.ask.text(), &series) {
+        if self
+            .host
+            .load_safe_names(ledger, state)
+            .await?
+            .allows_series(run.query.ask.text(), &series)
+        {
             return Ok(());
         }
         let why = "the metric has new series, whose names may contain redacted text";
@@ -308,8 +312,8 @@ impl Engine {
         runs: Runs,
         read: impl FnOnce(Answers) -> T + Send + 'static,
     ) -> Result<T, ApiError> {
-        let state = self.state(ledger).await?;
-        let load = |id| parse_evidence(self.bodies.as_ref(), ledger, &state, id, parse_series);
+        let state = self.host.state(ledger).await?;
+        let load = |id| parse_evidence(self.blobs.as_ref(), ledger, &state, id, parse_series);
         hold_memory(async {
             let values = load(runs.values).await?;
             let checks = match runs.checks {

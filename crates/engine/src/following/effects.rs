@@ -8,6 +8,7 @@ use crate::commands::execute::system_actor;
 use crate::parsing::parse_evidence;
 use crate::queries::effects::{compare_with, parse_series};
 use crate::queries::runs::source_of;
+use crate::queries::targets::SourceFacts;
 use crate::requests::actors::signed_in;
 use crate::requests::refusal::refuse;
 use crate::{Engine, failed};
@@ -139,7 +140,7 @@ impl Engine {
             return Err(refuse(OPERATION, why, "Mark it as done and choose a metric first."));
         };
         authorize_contributor(state, actor)?;
-        if let Some(fix) = self.find_recorded_fix(&effect) {
+        if let Some(fix) = self.sources.find_recorded_fix(&effect) {
             check_recorded(action, after, &fix)?;
         }
         check_measurable(action, after, self.clock.now())?;
@@ -161,11 +162,12 @@ impl Engine {
             }
             None => actor.clone(),
         };
+        let follower = self.follower();
         let _lease = self.coordination().lock(&name_lease(ledger)).await.map_err(failed)?;
         if sponsor.is_some() {
-            self.check_lanes(ledger).await?;
+            follower.check_lanes(ledger).await?;
         }
-        self.adopt_alert_metric(ledger, action).await?;
+        follower.adopt_alert_metric(ledger, action).await?;
         // The metric of another rule on the same source needs no other access.
         let current = self.state(ledger).await?;
         if let Some(Setup { effect: adopted, .. }) = Setup::find(&current, action)
@@ -182,7 +184,7 @@ impl Engine {
         }
         drop(current);
         let authorized = Authorized { effect, done_at: before.end };
-        self.store_measurement(&author, ledger, command_id, action, &authorized).await?;
+        follower.store_measurement(&author, ledger, command_id, action, &authorized).await?;
         let state = self.state(ledger).await?;
         let hint = onset(&state).is_none().then(|| {
             "The incident has no start time, so the verdict has no healthy level to compare with."

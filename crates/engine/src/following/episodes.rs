@@ -3,11 +3,13 @@
 //! The servers share the newest reading, which the next one continues. Without it, as after a restart,
 //! the reading continues from the record.
 
+use super::Follower;
 use super::subject::{INTERVAL_SECS, MAX_AGE_SECS, name_reader};
+use crate::failed;
 use crate::parsing::compute;
 use crate::queries::peek::Reader;
+use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
-use crate::{Engine, failed};
 use analysis::metrics::episodes::{Batch, Limits};
 use api::error::ApiError;
 use evidence::time::Micros;
@@ -49,12 +51,12 @@ struct RulesReading {
     histories: Histories,
 }
 
-impl Engine {
+impl Follower {
     /// Whether Inquest may read the incident's rules by itself. Asking for a first look allows that.
     pub(crate) fn reads_rules(&self, state: &State) -> bool {
         let is_open = state.incident.as_ref().is_some_and(|incident| incident.closed.is_none());
-        let has_source = (self.list_scan_targets(state).iter())
-            .any(|target| target.has_metrics && self.is_live_source(&target.source));
+        let has_source = (self.sources.list_scan_targets(state).iter())
+            .any(|target| target.has_metrics && self.sources.is_live_source(&target.source));
         // The chart shows which source the alerts are from.
         let awaits_chart = state.is_first_look_running() && state.find_alert_chart().is_none();
         let has_rule = state.first_look_status().is_some() && state.alert().is_some();
@@ -71,7 +73,7 @@ impl Engine {
             return Ok(Lanes::default());
         }
         let shared: RulesReading =
-            self.coordination().get(&name_reading(ledger)).await.map_err(failed)?;
+            self.coordination.get(&name_reading(ledger)).await.map_err(failed)?;
         let now = self.clock.now();
         let mut histories = complete(shared.histories, state, now);
         let is_current = is_recent(shared.read_at, MAX_AGE_SECS, now);
@@ -96,8 +98,8 @@ impl Engine {
         ledger: &LedgerId,
         sponsor: &ActorId,
     ) -> Result<Lanes, ApiError> {
-        if self.reads_rules(&*self.state(ledger).await?) {
-            let (coordination, key) = (self.coordination(), name_reading(ledger));
+        if self.reads_rules(&*self.host.state(ledger).await?) {
+            let (coordination, key) = (&self.coordination, name_reading(ledger));
             let asked_at = self.clock.now();
             let _lease =
                 coordination.lock(&name_reader(&name_reading(ledger))).await.map_err(failed)?;
@@ -115,36 +117,33 @@ impl Engine {
                 self.record_changes(ledger, &reading.histories).await?;
             }
         }
-        self.load_lanes(ledger, &*self.state(ledger).await?).await
+        self.load_lanes(ledger, &*self.host.state(ledger).await?).await
     }
 
     /// Drops the shared reading, so that the next one continues from the record. None begins while the
     /// returned lease is held.
     pub(crate) async fn restart_readings(&self, ledger: &LedgerId) -> Result<Lease, ApiError> {
         let lease =
-            self.coordination().lock(&name_reader(&name_reading(ledger))).await.map_err(failed)?;
+            self.coordination.lock(&name_reader(&name_reading(ledger))).await.map_err(failed)?;
         let clear = |shared: &mut RulesReading, _: &[_]| *shared = RulesReading::default();
-        self.coordination()
-            .update(&name_reading(ledger), RETENTION, clear)
-            .await
-            .map_err(failed)?;
+        self.coordination.update(&name_reading(ledger), RETENTION, clear).await.map_err(failed)?;
         Ok(lease)
     }
 
     /// Reads the rules with the access of their sponsor, and waits only briefly for that.
     pub(crate) async fn check_lanes(&self, ledger: &LedgerId) -> Result<Lanes, ApiError> {
-        let state = self.state(ledger).await?;
+        let state = self.host.state(ledger).await?;
         let Some(sponsor) = state.find_rule_sponsor().cloned() else {
             return self.load_lanes(ledger, &state).await;
         };
-        let (engine, own) = (self.clone(), ledger.clone());
+        let (follower, own) = (self.clone(), ledger.clone());
         // Spawn a task, so that a slow reading is there for the next caller.
         let reading = self
-            .tasks()
-            .spawn("live_reading", async move { engine.read_lanes(&own, &sponsor).await });
-        match self.tasks().timeout(MAX_WAIT, reading).await {
+            .tasks
+            .spawn("live_reading", async move { follower.read_lanes(&own, &sponsor).await });
+        match self.tasks.timeout(MAX_WAIT, reading).await {
             Ok(lanes) => lanes.map_err(failed)?,
-            Err(_) => self.load_lanes(ledger, &*self.state(ledger).await?).await,
+            Err(_) => self.load_lanes(ledger, &*self.host.state(ledger).await?).await,
         }
     }
 
@@ -189,7 +188,7 @@ impl Engine {
         sponsor: &ActorId,
         known: Histories,
     ) -> Result<RulesReading, ApiError> {
-        let (state, read_at) = (self.state(ledger).await?, self.clock.now());
+        let (state, read_at) = (self.host.state(ledger).await?, self.clock.now());
         let mut histories = complete(known, &state, read_at);
         let mut rules = state.list_alert_rules();
         rules.retain(|id, rule| {
@@ -249,7 +248,8 @@ impl Engine {
         waiting.sort_by_key(|(id, rule)| Batch::find_start(rule, history_of(id)));
         let Some(&(&first_id, first)) = waiting.first() else { return Ok(false) };
         let source = first.source.clone().unwrap_or_default();
-        let target = self.list_scan_targets(state).into_iter().find(|found| found.source == source);
+        let target =
+            self.sources.list_scan_targets(state).into_iter().find(|found| found.source == source);
         let end = self.find_reading_end(state, first, read_at);
         let mut batch =
             Batch::open(first, history_of(&first_id), self.find_limits(&source, rules), end);
@@ -262,7 +262,7 @@ impl Engine {
             let who = self.choose_lender(state, sponsor, first).await;
             self.check_unasked_reading(who, &source).await.ok()?;
             let reader = Reader { ledger, who, stream: &target?.stream, source: &source };
-            self.peek_series(reader, query).await.ok()
+            self.host.peek_series(reader, query).await.ok()
         };
         let Some(result) = answer.await else {
             // A rule that is too large for any query fails alone.
@@ -345,10 +345,10 @@ impl Engine {
     ) -> Result<(), ApiError> {
         let if_open =
             |state: &State| if self.reads_rules(state) { derive(state) } else { Vec::new() };
-        if if_open(&*self.state(ledger).await?).is_empty() {
+        if if_open(&*self.host.state(ledger).await?).is_empty() {
             return Ok(());
         }
-        self.record_events(ledger, &ids::SYSTEM.into(), if_open).await
+        self.host.record_events(ledger, &ids::SYSTEM.into(), &if_open).await
     }
 }
 

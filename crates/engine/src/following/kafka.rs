@@ -7,8 +7,9 @@ mod reading;
 
 pub(crate) use reading::{Cluster, Content, Topic};
 
+use super::Follower;
 use super::is_ongoing;
-use crate::Engine;
+use crate::queries::targets::SourceFacts;
 use analysis::kafka::{consumer_groups, leadership, list_undecided_labels};
 use evidence::time::Micros;
 use ledger::id::{EvidenceId, LedgerId, StreamKey};
@@ -45,7 +46,7 @@ impl Topic {
     }
 }
 
-impl Engine {
+impl Follower {
     /// Prefers the source on which the analysis last ran, and then the alert's. `None` if the incident is
     /// not followed.
     pub(crate) fn find_followed_stream(
@@ -72,7 +73,7 @@ impl Engine {
             has_metrics.then(|| MetricStream { key: stream.key.clone(), source })
         });
         let best = streams.min_by_key(|stream| Some(&stream.source) != preferred.as_ref());
-        best.filter(|stream| self.is_live_source(&stream.source))
+        best.filter(|stream| self.sources.is_live_source(&stream.source))
     }
 
     pub(crate) fn find_cluster(

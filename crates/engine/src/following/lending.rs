@@ -1,16 +1,17 @@
 //! Decides whether Inquest may read a source by itself, with whose access, and for which times.
 
-use crate::Engine;
+use super::Follower;
+use crate::queries::targets::SourceFacts;
 use evidence::time::{Micros, Window};
 use ledger::id::ActorId;
 use ledger::model::state::State;
 use ledger::rules::episodes::AlertRule;
 
-impl Engine {
+impl Follower {
     /// Whether Inquest may query the source without being asked: it is live and not under stress.
     pub(super) async fn may_query_unasked(&self, source: &str) -> bool {
         self.sources.refresh_modes().await;
-        self.is_live_source(source) && !self.sources.is_stressed(source)
+        self.sources.is_live_source(source) && !self.sources.is_stressed(source)
     }
 
     /// The error says why Inquest may not read the source for `who` now.
@@ -19,14 +20,14 @@ impl Engine {
         who: &ActorId,
         source: &str,
     ) -> Result<(), String> {
-        self.authorize_source(who, source).await.map_err(|error| error.to_string())?;
+        self.host.authorize_source(who, source).await.map_err(|error| error.to_string())?;
         let is_allowed = self.may_query_unasked(source).await;
         is_allowed.then_some(()).ok_or_else(|| format!("{source} is stressed or paused"))
     }
 
     /// The times for which access to the source is lent. `None` if everybody has access.
     pub(super) fn find_loan(&self, state: &State, source: &str) -> Option<Window> {
-        self.find_source_groups(source).and_then(|_| state.find_lending_period())
+        self.host.find_source_groups(source).and_then(|_| state.find_lending_period())
     }
 
     /// Up to when the rule is read.
@@ -48,7 +49,7 @@ impl Engine {
         rule: &AlertRule,
     ) -> &'a ActorId {
         if let Some(source) = &rule.source
-            && self.authorize_source(sponsor, source).await.is_err()
+            && self.host.authorize_source(sponsor, source).await.is_err()
             && let Some(sent) = rule.notifications.last().and_then(|id| state.evidence.get(id))
         {
             return &sent.recorded.by;

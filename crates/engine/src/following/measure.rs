@@ -4,12 +4,13 @@
 //! far. Whenever that is clear and new, and once more when the window ends, the course is stored as
 //! evidence and judged from there.
 
+use super::Follower;
 use super::MAX_DELAY_SECS;
 use super::course::{Answers, OPERATION, Request};
 use super::present::AlertMetric;
-use crate::Engine;
 use crate::commands::execute::system_actor;
 use crate::queries::effects::{check_fits, compare_windows};
+use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use analysis::framework::selection::within;
@@ -35,7 +36,7 @@ const REMEASURE_SECS: i64 = 120;
 /// A default time of "now" is at most this much older than the event that records it.
 const MAX_WRITE_SECS: i64 = 2;
 
-impl Engine {
+impl Follower {
     /// The actions that Inquest is still to measure by itself.
     pub(super) fn list_open_measurements(&self, state: &State) -> Vec<ActionId> {
         let open = state.actions.values().filter(|action| self.is_being_measured(state, action));
@@ -51,7 +52,9 @@ impl Engine {
         state.find_measuring_sponsor(action).is_some()
             && after.start < after.end
             && self.clock.now() < due.plus_secs(MAX_DELAY_SECS)
-            && state.choose_metric(action).is_some_and(|effect| self.is_live_source(&effect.source))
+            && state
+                .choose_metric(action)
+                .is_some_and(|effect| self.sources.is_live_source(&effect.source))
             && measurement_stage(state, action) != Some(MeasurementStage::Final)
     }
 
@@ -63,7 +66,7 @@ impl Engine {
     ) -> Result<(), ApiError> {
         self.check_lanes(ledger).await?;
         self.adopt_alert_metric(ledger, id).await?;
-        let state = self.state(ledger).await?;
+        let state = self.host.state(ledger).await?;
         let action = state.actions.get(&id).filter(|action| self.is_being_measured(&state, action));
         let Some(action) = action else { return Ok(()) };
         let (Some(Setup { effect, before, after, .. }), Some(sponsor)) =
@@ -77,7 +80,7 @@ impl Engine {
         {
             return Ok(());
         }
-        self.authorize_source(sponsor, &effect.source).await?;
+        self.host.authorize_source(sponsor, &effect.source).await?;
         if now < after.end && !self.has_early_news(ledger, &state, action, &effect, sponsor).await?
         {
             return Ok(());
@@ -137,10 +140,10 @@ impl Engine {
             let effect = choose_better_metric(state, id).map(Box::new);
             Vec::from_iter(effect.map(|effect| Event::MetricChosen { action: id, effect }))
         };
-        if derive(&*self.state(ledger).await?).is_empty() {
+        if derive(&*self.host.state(ledger).await?).is_empty() {
             return Ok(());
         }
-        self.record_events(ledger, &ids::SYSTEM.into(), derive).await
+        self.host.record_events(ledger, &ids::SYSTEM.into(), &derive).await
     }
 
     /// Sends no query unless the action's metric and time are still the `authorized` ones. Somebody
@@ -153,13 +156,13 @@ impl Engine {
         id: ActionId,
         authorized: &Authorized,
     ) -> Result<(), ApiError> {
-        let state = self.state(ledger).await?;
+        let state = self.host.state(ledger).await?;
         let setup = Setup::find(&state, id).ok_or(ApiError::Missing)?;
         if setup.effect != authorized.effect || setup.before.end != authorized.done_at {
             return Ok(());
         }
         // A recording answers for one window only, and knows nothing after its end.
-        let recorded = self.find_recorded_fix(&setup.effect).map(|fix| fix.window);
+        let recorded = self.sources.find_recorded_fix(&setup.effect).map(|fix| fix.window);
         let now = recorded.map_or_else(|| self.clock.now(), |window| window.end);
         let judged = setup.clone();
         let blank = setup.to_blank(now);
@@ -204,7 +207,7 @@ impl Engine {
             assessment.count_revision(earlier.as_ref());
             vec![Event::EffectMeasured { action: id, before, after }, assessment.to_event(id)]
         };
-        self.record_events(ledger, &actor.id, derive).await
+        self.host.record_events(ledger, &actor.id, &derive).await
     }
 }
 

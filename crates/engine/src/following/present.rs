@@ -1,11 +1,12 @@
 //! Reads a metric's current value, at most once in 15 seconds for each incident.
 
+use super::Follower;
 use super::course::{Answers, Request};
 use super::is_ongoing;
 use super::measure::{Setup, choose_better_metric};
 use super::subject::{INTERVAL_SECS, Reading, Subject};
-use crate::Engine;
 use crate::parsing::compute;
+use crate::queries::targets::SourceFacts;
 use analysis::metrics::recovery::Course;
 use api::alerts::{Outage, Present};
 use api::error::ApiError;
@@ -48,8 +49,13 @@ impl Subject for AlertMetric {
         format!("{}-{}", name_reading(&self.ledger, &self.effect), self.redaction_count)
     }
 
-    async fn read(&self, engine: &Engine, who: &ActorId, _: Present) -> Result<Present, ApiError> {
-        engine.take_present(&self.ledger, &self.effect, who).await
+    async fn read(
+        &self,
+        follower: &Follower,
+        who: &ActorId,
+        _: Present,
+    ) -> Result<Present, ApiError> {
+        follower.take_present(&self.ledger, &self.effect, who).await
     }
 }
 
@@ -63,7 +69,7 @@ impl Reading for Present {
     }
 }
 
-impl Engine {
+impl Follower {
     /// `None` if the incident is over or about a past alert, or if its alert has no metric on a live source.
     pub(crate) async fn read_alert_present(
         &self,
@@ -71,7 +77,8 @@ impl Engine {
         state: Arc<State>,
         viewer: ActorId,
     ) -> Result<Option<Present>, ApiError> {
-        let effect = state.find_main_metric().filter(|effect| self.is_live_source(&effect.source));
+        let effect =
+            state.find_main_metric().filter(|effect| self.sources.is_live_source(&effect.source));
         let Some(effect) = effect.filter(|_| is_ongoing(&state)) else {
             return Ok(None);
         };
@@ -79,7 +86,7 @@ impl Engine {
         let redaction_count = subject.redaction_count;
         let mut present = self.read_briefly(subject, viewer).await?;
         // A notification or a person may have changed the lanes since the reading.
-        let state = self.state(&ledger).await?;
+        let state = self.host.state(&ledger).await?;
         if state.redactions.len() != redaction_count {
             withhold_names(&mut present);
         }
@@ -109,12 +116,12 @@ impl Engine {
         effect: &Effect,
         who: &ActorId,
     ) -> Result<Present, ApiError> {
-        let earlier = self.state(ledger).await?;
+        let earlier = self.host.state(ledger).await?;
         let lanes = match earlier.find_rule_sponsor().filter(|_| earlier.is_alert_metric(effect)) {
             Some(sponsor) => self.read_lanes(ledger, sponsor).await?,
             None => Lanes::default(),
         };
-        let (state, now) = (&*self.state(ledger).await?, self.clock.now());
+        let (state, now) = (&*self.host.state(ledger).await?, self.clock.now());
         let is_measured_now = |setup: &Setup| {
             (setup.after.start..setup.after.end).contains(&now)
                 && name_reading(ledger, &setup.effect) == name_reading(ledger, effect)
@@ -133,7 +140,7 @@ impl Engine {
                 ));
             }
         };
-        let safe = self.load_safe_names(ledger, state).await?;
+        let safe = self.host.load_safe_names(ledger, state).await?;
         compute(ledger, move || {
             let course = request.read(&answers);
             let mut present = describe(&request, &course, &answers, &lanes, now);

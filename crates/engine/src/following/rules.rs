@@ -3,12 +3,12 @@
 //! Alerts are first assigned to rules by their notifications alone. Each rule is then surveyed on its
 //! source, and again whenever a further alert widens its workload.
 
-use crate::Engine;
+use super::Follower;
 use crate::parsing::alert_payload::Payload;
 use crate::parsing::parse_evidence;
 use crate::queries::peek::Reader;
 use crate::queries::redacted::{SafeNames, list_label_values};
-use crate::queries::targets::Target;
+use crate::queries::targets::{SourceFacts, Target};
 use crate::requests::ids;
 use analysis::metrics::episodes::{RuleMetric, Survey, add_labels, identify_rule};
 use api::error::ApiError;
@@ -36,10 +36,10 @@ struct Notified {
     firing: FiringAlert,
 }
 
-impl Engine {
+impl Follower {
     /// Returns whether a rule now needs a survey. The caller holds the lease on the rules.
     pub(super) async fn assign_alerts(&self, ledger: &LedgerId) -> Result<bool, ApiError> {
-        let state = self.state(ledger).await?;
+        let state = self.host.state(ledger).await?;
         let mut rules = state.list_alert_rules();
         if rules.len() >= MAX_RULES {
             return Ok(false);
@@ -90,7 +90,7 @@ impl Engine {
                 Some(Vec::from_iter(texts.map(|text| read_alert(text?, &context))))
             };
             let mut alerts =
-                match parse_evidence(self.bodies.as_ref(), ledger, state, id, read).await {
+                match parse_evidence(self.blobs.as_ref(), ledger, state, id, read).await {
                     Err(ApiError::Missing) => Vec::new().into_iter(),
                     alerts => alerts?.into_iter(),
                 };
@@ -117,7 +117,7 @@ impl Engine {
             let is_unredacted = state.redactions.len() == earlier.redactions.len();
             rules.iter().filter(|_| is_unredacted).map(|(id, rule)| fit_event(*id, rule)).collect()
         };
-        self.record_events(ledger, &ids::SYSTEM.into(), derive).await
+        self.host.record_events(ledger, &ids::SYSTEM.into(), &derive).await
     }
 
     /// Finds out how to read the rule. The error says why its source could not tell for now.
@@ -136,11 +136,13 @@ impl Engine {
         let mut survey =
             survey.with_source(&self.sources.roles(&target.source), &rule.added_labels);
         let reader = Reader { ledger, who, stream: &target.stream, source: &target.source };
-        let mut result = self.peek_series(reader, write_survey(&survey, rule.last_added)).await?;
+        let mut result =
+            self.host.peek_series(reader, write_survey(&survey, rule.last_added)).await?;
         if survey.separate_clusters(&result) {
-            result = self.peek_series(reader, write_survey(&survey, rule.last_added)).await?;
+            result = self.host.peek_series(reader, write_survey(&survey, rule.last_added)).await?;
         }
-        let safe = self.load_safe_names(ledger, state).await.map_err(|error| error.to_string())?;
+        let safe =
+            self.host.load_safe_names(ledger, state).await.map_err(|error| error.to_string())?;
         rule.query = survey
             .conclude(&result)
             .filter(|query| copies_safe_names(query, &result, &safe, &recorded));
@@ -171,10 +173,10 @@ impl Engine {
     ) -> Result<Option<Target>, String> {
         let mut alert = FiringAlert::new(rule.name.clone(), rule.first_fired);
         alert.labels = rule.list_common_labels();
-        let mut targets = self.list_scan_targets(state);
+        let mut targets = self.sources.list_scan_targets(state);
         targets.retain(|Target { source, has_metrics, .. }| {
             *has_metrics
-                && self.is_live_source(source)
+                && self.sources.is_live_source(source)
                 && !state.has_redacted(source)
                 && rule.source.as_ref().is_none_or(|own| own == source)
         });
@@ -186,7 +188,7 @@ impl Engine {
         let Some(target) = targets.pop() else { return Ok(None) };
         // Otherwise somebody without access could have a query run by merging an alert of their own.
         for record in rule.notifications.iter().filter_map(|id| state.evidence.get(id)) {
-            match self.authorize_source(&record.recorded.by, &target.source).await {
+            match self.host.authorize_source(&record.recorded.by, &target.source).await {
                 Err(ApiError::Refused { .. }) => return Ok(None),
                 authorized => authorized.map_err(|error| error.to_string())?,
             }

@@ -3,7 +3,8 @@
 //! Nothing is scheduled: a reading is taken when somebody needs one and the last is too old. Like a
 //! watch, it obeys the source's policy and queue, skips a stressed source and stores no response.
 
-use crate::{Engine, failed};
+use super::Follower;
+use crate::failed;
 use api::error::ApiError;
 use async_trait::async_trait;
 use evidence::time::Micros;
@@ -31,7 +32,7 @@ pub(crate) trait Subject: Send + Sync + 'static {
     /// A failure of the source is a reading too, so that it is not asked again at once.
     async fn read(
         &self,
-        engine: &Engine,
+        follower: &Follower,
         who: &ActorId,
         previous: Self::Reading,
     ) -> Result<Self::Reading, ApiError>;
@@ -47,7 +48,7 @@ pub(crate) trait Reading: SharedValue + Clone + 'static {
     fn outdate(self, now: Micros, problem: String) -> Self;
 }
 
-impl Engine {
+impl Follower {
     /// The shared reading, or why the viewer cannot have a current one.
     pub(crate) async fn read_briefly<S: Subject>(
         &self,
@@ -55,7 +56,7 @@ impl Engine {
         viewer: ActorId,
     ) -> Result<S::Reading, ApiError> {
         let (source, key, now) = (subject.source().to_owned(), subject.name(), self.clock.now());
-        match self.authorize_source(&viewer, &source).await {
+        match self.host.authorize_source(&viewer, &source).await {
             Err(ApiError::Refused { .. }) => {
                 return Ok(
                     S::Reading::default().outdate(now, format!("You have no access to {source}."))
@@ -63,28 +64,27 @@ impl Engine {
             }
             authorized => authorized?,
         }
-        let known: S::Reading = self.coordination().get(&key).await.map_err(failed)?;
+        let known: S::Reading = self.coordination.get(&key).await.map_err(failed)?;
         if !self.may_query_unasked(&source).await {
             return Ok(known.outdate(now, describe_stress(&source)));
         }
         if self.is_fresh_reading(&known) {
             return Ok(known);
         }
-        let is_being_read =
-            self.coordination().is_held(&name_reader(&key)).await.map_err(failed)?;
-        let engine = self.clone();
+        let is_being_read = self.coordination.is_held(&name_reader(&key)).await.map_err(failed)?;
+        let follower = self.clone();
         // Spawn a task, so that a slow reading is there for the next request.
         let mut task = self
-            .tasks()
-            .spawn("live_reading", async move { engine.read_shared(&subject, &viewer).await });
-        let reading = match self.tasks().timeout(MAX_WAIT, &mut task).await {
+            .tasks
+            .spawn("live_reading", async move { follower.read_shared(&subject, &viewer).await });
+        let reading = match self.tasks.timeout(MAX_WAIT, &mut task).await {
             Ok(read) => read.map_err(failed)??,
             Err(_) => {
                 // Otherwise every poll would leave a task behind for as long as a source hangs.
                 if is_being_read {
                     task.abort();
                 }
-                self.coordination().get(&key).await.map_err(failed)?
+                self.coordination.get(&key).await.map_err(failed)?
             }
         };
         if !is_recent(reading.read_at(), MAX_AGE_SECS, self.clock.now()) {
@@ -99,7 +99,7 @@ impl Engine {
         subject: &S,
         who: &ActorId,
     ) -> Result<S::Reading, ApiError> {
-        let (coordination, source, key) = (self.coordination(), subject.source(), subject.name());
+        let (coordination, source, key) = (&self.coordination, subject.source(), subject.name());
         let known: S::Reading = coordination.get(&key).await.map_err(failed)?;
         if self.is_fresh_reading(&known) {
             return Ok(known);
@@ -118,7 +118,7 @@ impl Engine {
         let _turn = self
             .0
             .reading_paces
-            .wait_for_turn(self.tasks(), source, permits)
+            .wait_for_turn(&self.tasks, source, permits)
             .await
             .map_err(failed)?;
         // The source may have been marked as stressed during the wait.

@@ -1,6 +1,7 @@
 //! Asks a source of metrics about the scope of an incident, within the source's policy for scans.
 
 use super::scan::SourceTransport;
+use crate::queries::targets::SourceFacts;
 use crate::requests::refusal::refuse;
 use crate::tasks::spawn_blocking;
 use crate::{Engine, failed};
@@ -37,8 +38,8 @@ impl Engine {
         let chart = state.find_alert_chart().and_then(|id| state.find_run(id));
         let measured = scope.contents.as_ref().map(|contents| &contents.source);
         let preferred = measured.or(chart.map(|run| &run.source));
-        let target = (self.list_scan_targets(state).into_iter())
-            .filter(|target| target.has_metrics && self.is_live_source(&target.source))
+        let target = (self.sources.list_scan_targets(state).into_iter())
+            .filter(|target| target.has_metrics && self.sources.is_live_source(&target.source))
             .min_by_key(|target| Some(&target.source) != preferred)?;
 
         let mut search = ScopeSearch::new(target.source, scope, windows);

@@ -1,9 +1,9 @@
 //! Tells which sources Inquest can query by itself, and which only replay a recording.
 
-use crate::Engine;
 use ledger::id::StreamKey;
 use ledger::model::event::Effect;
 use ledger::model::state::State;
+use sources::Sources;
 use sources::config::Connection;
 use sources::recording::RecordedFix;
 
@@ -17,11 +17,17 @@ pub(crate) struct Target {
     pub is_recording: bool,
 }
 
-impl Engine {
-    pub(crate) fn list_scan_targets(&self, state: &State) -> Vec<Target> {
+pub(crate) trait SourceFacts {
+    fn list_scan_targets(&self, state: &State) -> Vec<Target>;
+    fn is_live_source(&self, source: &str) -> bool;
+    fn find_recorded_fix(&self, effect: &Effect) -> Option<RecordedFix>;
+}
+
+impl SourceFacts for Sources {
+    fn list_scan_targets(&self, state: &State) -> Vec<Target> {
         let mut targets: Vec<Target> = Vec::new();
         for stream in &state.streams {
-            let source = stream.source.as_deref().and_then(|name| self.sources.find(name));
+            let source = stream.source.as_deref().and_then(|name| self.find(name));
             let Some(source) = source else { continue };
             let config = source.config();
             let is_recording = source.recorded_until().is_some();
@@ -41,12 +47,12 @@ impl Engine {
         targets
     }
 
-    pub(crate) fn is_live_source(&self, source: &str) -> bool {
-        let source = self.sources.find(source);
+    fn is_live_source(&self, source: &str) -> bool {
+        let source = self.find(source);
         source.is_some_and(|source| matches!(source.config().reach, Connection::Live(_)))
     }
 
-    pub(crate) fn find_recorded_fix(&self, effect: &Effect) -> Option<RecordedFix> {
-        self.sources.find(&effect.source)?.find_recorded_fix()
+    fn find_recorded_fix(&self, effect: &Effect) -> Option<RecordedFix> {
+        self.find(&effect.source)?.find_recorded_fix()
     }
 }

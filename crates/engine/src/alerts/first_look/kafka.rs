@@ -6,7 +6,7 @@
 use super::{FirstLook, Skip};
 use crate::alerts::lanes::Lane;
 use crate::commands::execute::system_actor;
-use crate::queries::targets::Target;
+use crate::queries::targets::{SourceFacts, Target};
 use crate::requests::ids;
 use analysis::kafka::answers::{AlertScope, refused_writes};
 use analysis::kafka::{consumer_groups, leadership, request_path};
@@ -48,7 +48,7 @@ impl FirstLook {
         let Ok(state) = self.engine.state(&self.ledger).await else { return };
         let alert = AlertScope::read(&state);
         let chart = state.find_alert_chart().and_then(|id| state.find_run(id));
-        let mut targets = self.engine.list_scan_targets(&state);
+        let mut targets = self.engine.sources.list_scan_targets(&state);
         targets.retain(|target| {
             target.has_metrics
                 && !target.is_recording
@@ -87,7 +87,7 @@ impl FirstLook {
         let Some(earlier) = state.evidence.values().rfind(|record| is_comparison(record.id)) else {
             return Ok(());
         };
-        let targets = self.engine.list_scan_targets(&state);
+        let targets = self.engine.sources.list_scan_targets(&state);
         let target = targets
             .iter()
             .find(|target| target.stream == earlier.stream)

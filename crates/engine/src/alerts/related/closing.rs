@@ -32,7 +32,7 @@ impl Engine {
         let groups = self.state(ledger).await?.list_alert_groups();
         // Only a person's merge gives an incident a second group.
         let [group] = groups.as_slice() else { return Ok(Outcome::Touched) };
-        let lanes = self.check_lanes(ledger).await?;
+        let lanes = self.follower().check_lanes(ledger).await?;
         let cleared = lanes.list_outages().last().and_then(|last| last.cleared);
         if !lanes.are_clear() || cleared > Some(self.clock.now().plus_secs(-after_secs)) {
             return Ok(Outcome::Untouched);

@@ -48,7 +48,7 @@ impl Engine {
         self.check_token_scope(actor, &draft)?;
         decide(&state, &may(&state, actor, Act::Write(&draft))?, &draft, started)?;
         // The recorded episodes may be out of date if nobody has looked at the overview.
-        self.check_lanes(&ledger).await?;
+        self.follower().check_lanes(&ledger).await?;
         let state = self.state(&ledger).await?;
         let input = check_usable(&state, request.evidence)?;
         let episodes =

@@ -4,6 +4,7 @@
 use super::job::{Job, TaskRequest};
 use crate::Engine;
 use crate::queries::runs::{find_initiator, source_of};
+use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
 use analysis::log_explorer::{LogScope, Schema, ScopeSurvey};
 use api::error::ApiError;
@@ -77,7 +78,7 @@ impl Job {
         scope: &Scope,
         request: &TaskRequest,
     ) -> Option<LogScope> {
-        if !scope.is_selective() || !self.engine.is_live_source(&self.source) {
+        if !scope.is_selective() || !self.engine.sources.is_live_source(&self.source) {
             return None;
         }
         let schema = self.load_schema(request).await;

@@ -32,9 +32,10 @@ impl Engine {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
         let mut problem = None;
         if at.is_none()
-            && let Some(cluster) = self.find_cluster(&ledger, state, Topic::Leaders)
+            && let Some(cluster) = self.follower().find_cluster(&ledger, state, Topic::Leaders)
         {
-            let reading = self.read_briefly(cluster, signed_in(session)?.actor.id.clone()).await?;
+            let reading =
+                self.follower().read_briefly(cluster, signed_in(session)?.actor.id.clone()).await?;
             if let Some(Content::Leaders(mut leaders)) = reading.content {
                 leaders.is_live = reading.problem.is_none();
                 leaders.problem = reading.problem;
@@ -62,8 +63,8 @@ impl Engine {
         moment: ReadingTime,
     ) -> Result<Option<FollowedPage>, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
-        let cluster =
-            Topic::find(analysis).and_then(|topic| self.find_cluster(&ledger, &state, topic));
+        let cluster = Topic::find(analysis)
+            .and_then(|topic| self.follower().find_cluster(&ledger, &state, topic));
         let Some(cluster) = cluster else { return Ok(None) };
         let mut page = match moment {
             ReadingTime::Stored => FollowedPage::default(),
@@ -89,7 +90,8 @@ impl Engine {
         let (ledger, state) = (cluster.ledger.clone(), state.clone());
         let mut page = FollowedPage::default();
         page.stream = Some(cluster.stream.key.clone());
-        let reading = self.read_briefly(cluster, signed_in(session)?.actor.id.clone()).await?;
+        let reading =
+            self.follower().read_briefly(cluster, signed_in(session)?.actor.id.clone()).await?;
         page.problem = reading.problem;
         page.reading = match reading.content {
             Some(Content::Leaders(leaders)) => {

@@ -5,6 +5,7 @@ use super::cache::DrawingCache;
 use crate::Engine;
 use crate::exports::proofs::ProofKey;
 use crate::parsing::{check_reads, hold_memory, is_redacted, raw_of};
+use crate::queries::targets::SourceFacts;
 use analysis::framework::registry::{Context, Registry};
 use api::charts::{ACTION_VIEW, ChartCard, ChartCards, ChartLinks, chart_revision};
 use api::error::ApiError;
@@ -179,7 +180,7 @@ impl CardBuilder<'_> {
             // Only the last value of a recording cannot be mistaken for the current one. The source
             // of an imported incident may be unknown here.
             let is_recording = self.engine.sources.find(&run.source).is_some()
-                && !self.engine.is_live_source(&run.source);
+                && !self.engine.sources.is_live_source(&run.source);
             let needs_date = run.query.ask.is_instant() || !is_timeless && !is_recording;
             card.as_of = needs_date.then_some(run.query.window.end);
             if !run.query.ask.is_instant() && !run.query.ask.is_tool_call() {

@@ -1,7 +1,7 @@
 //! Takes one reading of a Kafka cluster, with at most two queries: a snapshot and a history.
 
 use super::MetricStream;
-use crate::Engine;
+use crate::following::Follower;
 use crate::following::course::BASELINE_SECS;
 use crate::following::subject::{INTERVAL_SECS, MAX_AGE_SECS, Reading, Subject};
 use crate::parsing::compute;
@@ -123,15 +123,15 @@ impl Subject for Cluster {
 
     async fn read(
         &self,
-        engine: &Engine,
+        follower: &Follower,
         who: &ActorId,
         previous: ClusterReading,
     ) -> Result<ClusterReading, ApiError> {
-        let state = engine.state(&self.ledger).await?;
-        let safe_names = engine.load_safe_names(&self.ledger, &state).await?;
-        let now = engine.clock.now();
+        let state = follower.host.state(&self.ledger).await?;
+        let safe_names = follower.host.load_safe_names(&self.ledger, &state).await?;
+        let now = follower.clock.now();
         let mut attempt = Attempt {
-            engine,
+            follower,
             cluster: self,
             safe_names,
             reader: Reader {
@@ -160,7 +160,7 @@ impl Subject for Cluster {
 
 /// The errors of its methods are sentences for the viewer.
 struct Attempt<'a> {
-    engine: &'a Engine,
+    follower: &'a Follower,
     cluster: &'a Cluster,
     safe_names: SafeNames,
     reader: Reader<'a>,
@@ -189,7 +189,7 @@ impl Attempt<'_> {
     }
 
     async fn read_leaders(&mut self) -> Result<Leaders, String> {
-        let places = self.engine.sources.roles(self.reader.source).places;
+        let places = self.follower.sources.roles(self.reader.source).places;
         let queries =
             PresentQueries::with_places(&self.reading.names, &self.cluster.matchers, &places);
         let queries = queries.ok_or_else(|| self.note_lack("leader counts from the brokers"))?;
@@ -234,7 +234,7 @@ impl Attempt<'_> {
         let scope =
             LookupScope { ledger, stream, source, matchers: &self.cluster.matchers, window };
         let names =
-            Initiator::Inquest.scope(self.engine.sources.list_metrics(scope, METRIC_PATTERN));
+            Initiator::Inquest.scope(self.follower.sources.list_metrics(scope, METRIC_PATTERN));
         names.await.map_err(|reason| self.describe_failure(&reason.what))
     }
 
@@ -253,7 +253,7 @@ impl Attempt<'_> {
     }
 
     async fn send(&self, query: Query) -> Result<Vec<Series>, String> {
-        let series = self.engine.peek_series(self.reader, query.clone()).await;
+        let series = self.follower.host.peek_series(self.reader, query.clone()).await;
         let series = series.map_err(|why| self.describe_failure(&why))?;
         if !self.safe_names.allows_series(query.ask.text(), &series) {
             return Err(
@@ -270,8 +270,8 @@ impl Attempt<'_> {
     /// Whole steps within the source's limits, so that readings at different times have the same samples.
     fn plan_steps(&self) -> Result<Steps, ApiError> {
         let max_points =
-            self.engine.find_source(self.reader.source)?.max_points.clamp(3, MAX_POINTS);
-        let source = self.engine.sources.find(self.reader.source).ok_or(ApiError::Missing)?;
+            self.follower.host.find_source(self.reader.source)?.max_points.clamp(3, MAX_POINTS);
+        let source = self.follower.sources.find(self.reader.source).ok_or(ApiError::Missing)?;
         let allowed = source
             .config()
             .policy

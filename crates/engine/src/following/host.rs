@@ -1,0 +1,175 @@
+//! What a [`Follower`] needs from the engine, and how the engine builds one.
+
+use super::Follower;
+use crate::queries::peek::Reader;
+use crate::queries::redacted::SafeNames;
+use crate::queries::runs::RunRequest;
+use crate::{Engine, failed};
+use api::error::ApiError;
+use api::records::{RunStarted, SourceDescription};
+use async_trait::async_trait;
+use evidence::query::Query;
+use evidence::reading::Series;
+use evidence::time::Micros;
+use ledger::id::{ActorId, CommandId, EvidenceId, LedgerId};
+use ledger::model::actor::Actor;
+use ledger::model::event::Event;
+use ledger::model::state::State;
+use std::sync::Arc;
+use std::time::Duration;
+
+type Derive<'a> = dyn Fn(&State) -> Vec<Event> + Sync + 'a;
+
+/// A follower's only way to the incidents, the rules of access and the path of a query.
+#[async_trait]
+pub(super) trait Host: Send + Sync {
+    async fn state(&self, ledger: &LedgerId) -> Result<Arc<State>, ApiError>;
+
+    /// Appends the events that `derive` returns for the newest state.
+    async fn record_events(
+        &self,
+        ledger: &LedgerId,
+        author: &ActorId,
+        derive: &Derive<'_>,
+    ) -> Result<(), ApiError>;
+
+    /// The incidents that go on, have had a first look, and have a firing alert newer than `oldest`.
+    fn list_firing_since(&self, oldest: Micros) -> Vec<LedgerId>;
+
+    /// The incident of each action that was recorded as done after `oldest`.
+    async fn list_acted_on_since(&self, oldest: Micros) -> Result<Vec<LedgerId>, ApiError>;
+
+    fn find_source(&self, source: &str) -> Result<SourceDescription, ApiError>;
+
+    /// `None` if everybody may use the source.
+    fn find_source_groups(&self, source: &str) -> Option<&[String]>;
+
+    async fn authorize_source(&self, actor: &ActorId, source: &str) -> Result<(), ApiError>;
+
+    /// The names of series that cannot bring redacted text back.
+    async fn load_safe_names(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+    ) -> Result<SafeNames, ApiError>;
+
+    /// Sends a query and stores nothing. The error says why there is no complete answer.
+    async fn peek_series(&self, reader: Reader<'_>, query: Query) -> Result<Vec<Series>, String>;
+
+    /// Records a query as evidence, and queues it.
+    async fn enqueue(
+        &self,
+        actor: &Actor,
+        incident: (&LedgerId, &State),
+        command_id: &CommandId,
+        request: RunRequest,
+    ) -> Result<RunStarted, ApiError>;
+
+    /// The state once the run has ended, or as it is after `limit`.
+    async fn wait_for_run(
+        &self,
+        ledger: &LedgerId,
+        run: EvidenceId,
+        limit: Duration,
+    ) -> Result<Arc<State>, ApiError>;
+}
+
+impl Engine {
+    /// The queries that the follower records obey the limits of this handle's token, if it has one.
+    pub(crate) fn follower(&self) -> Follower {
+        Follower {
+            host: Arc::new(self.clone()),
+            clock: self.clock.clone(),
+            tasks: self.tasks().clone(),
+            sources: self.sources.clone(),
+            blobs: self.bodies.clone(),
+            coordination: self.coordination().clone(),
+            schedule: self.0.schedule.clone(),
+            paces: self.0.reading_paces.clone(),
+        }
+    }
+
+    /// What speaks against notifications by which all alerts had resolved at `resolved`.
+    pub async fn doubt_resolution(
+        &self,
+        ledger: &LedgerId,
+        resolved: Micros,
+    ) -> Result<Option<String>, ApiError> {
+        self.follower().doubt_resolution(ledger, resolved).await
+    }
+}
+
+#[async_trait]
+impl Host for Engine {
+    async fn state(&self, ledger: &LedgerId) -> Result<Arc<State>, ApiError> {
+        Engine::state(self, ledger).await
+    }
+
+    async fn record_events(
+        &self,
+        ledger: &LedgerId,
+        author: &ActorId,
+        derive: &Derive<'_>,
+    ) -> Result<(), ApiError> {
+        Engine::record_events(self, ledger, author, derive).await
+    }
+
+    fn list_firing_since(&self, oldest: Micros) -> Vec<LedgerId> {
+        self.0.summaries.list_matching(|summary| {
+            summary.ended().is_none() && summary.alerts.firing_since > Some(oldest)
+        })
+    }
+
+    async fn list_acted_on_since(&self, oldest: Micros) -> Result<Vec<LedgerId>, ApiError> {
+        let done = self.store.read_kind("action.done").await.map_err(failed)?;
+        Ok(done
+            .into_iter()
+            .filter(|record| record.at > oldest)
+            .map(|record| record.ledger)
+            .collect())
+    }
+
+    fn find_source(&self, source: &str) -> Result<SourceDescription, ApiError> {
+        Engine::find_source(self, source)
+    }
+
+    fn find_source_groups(&self, source: &str) -> Option<&[String]> {
+        Engine::find_source_groups(self, source)
+    }
+
+    async fn authorize_source(&self, actor: &ActorId, source: &str) -> Result<(), ApiError> {
+        Engine::authorize_source(self, actor, source).await
+    }
+
+    async fn load_safe_names(
+        &self,
+        ledger: &LedgerId,
+        state: &State,
+    ) -> Result<SafeNames, ApiError> {
+        Engine::load_safe_names(self, ledger, state).await
+    }
+
+    async fn peek_series(&self, reader: Reader<'_>, query: Query) -> Result<Vec<Series>, String> {
+        Engine::peek_series(self, reader, query).await
+    }
+
+    async fn enqueue(
+        &self,
+        actor: &Actor,
+        incident: (&LedgerId, &State),
+        command_id: &CommandId,
+        request: RunRequest,
+    ) -> Result<RunStarted, ApiError> {
+        Engine::enqueue(self, actor, incident, command_id, request).await
+    }
+
+    async fn wait_for_run(
+        &self,
+        ledger: &LedgerId,
+        run: EvidenceId,
+        limit: Duration,
+    ) -> Result<Arc<State>, ApiError> {
+        let has_ended = |state: &State| !state.is_pending(run);
+        self.wait_until(ledger, &has_ended, self.tasks().deadline(limit)).await
+    }
+}
