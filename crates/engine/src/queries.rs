@@ -20,6 +20,7 @@ pub(crate) mod runs;
 mod scan;
 pub(crate) mod scope;
 mod services;
+pub(crate) mod shared_reading;
 pub(crate) mod source_cards;
 pub(crate) mod targets;
 mod tool_form;

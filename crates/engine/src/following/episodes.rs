@@ -4,10 +4,11 @@
 //! the reading continues from the record.
 
 use super::Follower;
-use super::subject::{INTERVAL_SECS, MAX_AGE_SECS, name_reader};
+use super::subject::{INTERVAL_SECS, MAX_AGE_SECS};
 use crate::failed;
 use crate::parsing::compute;
 use crate::queries::peek::Reader;
+use crate::queries::shared_reading::{ReadingTurn, SharedReading};
 use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
 use analysis::metrics::episodes::{Batch, Limits};
@@ -24,9 +25,8 @@ use serde::{Deserialize, Serialize};
 use sources::clock::{is_ahead, is_recent};
 use std::collections::BTreeMap;
 use std::time::Duration;
-use store::coordination::{Lease, Retention};
 
-const RETENTION: Retention = Retention::Expiring(Duration::from_secs(86_400));
+const LIFETIME: Duration = Duration::from_secs(86_400);
 /// Enough to catch up on two weeks. Once a reading has reached the present, it takes one query.
 const MAX_CATCH_UP_QUERIES: usize = 16;
 /// A storm can bring dozens of rules at once. The others are surveyed by the next readings.
@@ -72,8 +72,7 @@ impl Follower {
         if !self.reads_rules(state) {
             return Ok(Lanes::default());
         }
-        let shared: RulesReading =
-            self.coordination.get(&name_reading(ledger)).await.map_err(failed)?;
+        let shared = self.share_rules(ledger).load().await?;
         let now = self.clock.now();
         let mut histories = complete(shared.histories, state, now);
         let is_current = is_recent(shared.read_at, MAX_AGE_SECS, now);
@@ -99,12 +98,11 @@ impl Follower {
         sponsor: &ActorId,
     ) -> Result<Lanes, ApiError> {
         if self.reads_rules(&*self.host.state(ledger).await?) {
-            let (coordination, key) = (&self.coordination, name_reading(ledger));
+            let shared = self.share_rules(ledger);
             let asked_at = self.clock.now();
-            let _lease =
-                coordination.lock(&name_reader(&name_reading(ledger))).await.map_err(failed)?;
+            let _turn = shared.wait_for_turn().await?;
             let has_new_rules = self.assign_alerts(ledger).await?;
-            let known: RulesReading = coordination.get(&key).await.map_err(failed)?;
+            let known = shared.load().await?;
             let now = self.clock.now();
             // A reading that ended during the wait counts, however long it took.
             let is_fresh = is_recent(known.read_at, INTERVAL_SECS, now)
@@ -112,8 +110,7 @@ impl Follower {
             if has_new_rules || !is_fresh {
                 let reading =
                     Box::pin(self.read_histories(ledger, sponsor, known.histories)).await?;
-                let replace = |shared: &mut RulesReading, _: &[_]| shared.clone_from(&reading);
-                coordination.update(&key, RETENTION, replace).await.map_err(failed)?;
+                shared.publish(&reading, LIFETIME).await?;
                 self.record_changes(ledger, &reading.histories).await?;
             }
         }
@@ -121,13 +118,19 @@ impl Follower {
     }
 
     /// Drops the shared reading, so that the next one continues from the record. None begins while the
-    /// returned lease is held.
-    pub(crate) async fn restart_readings(&self, ledger: &LedgerId) -> Result<Lease, ApiError> {
-        let lease =
-            self.coordination.lock(&name_reader(&name_reading(ledger))).await.map_err(failed)?;
-        let clear = |shared: &mut RulesReading, _: &[_]| *shared = RulesReading::default();
-        self.coordination.update(&name_reading(ledger), RETENTION, clear).await.map_err(failed)?;
-        Ok(lease)
+    /// returned turn is held.
+    pub(crate) async fn restart_readings(
+        &self,
+        ledger: &LedgerId,
+    ) -> Result<ReadingTurn, ApiError> {
+        let shared = self.share_rules(ledger);
+        let turn = shared.wait_for_turn().await?;
+        shared.clear().await?;
+        Ok(turn)
+    }
+
+    fn share_rules(&self, ledger: &LedgerId) -> SharedReading<'_, RulesReading> {
+        SharedReading::new(&self.coordination, format!("episodes/{ledger}"))
     }
 
     /// Reads the rules with the access of their sponsor, and waits only briefly for that.
@@ -386,8 +389,4 @@ fn complete(mut shared: Histories, state: &State, now: Micros) -> Histories {
         (id, usable.unwrap_or_default())
     };
     state.list_alert_rules().into_keys().map(choose).collect()
-}
-
-fn name_reading(ledger: &LedgerId) -> String {
-    format!("episodes/{ledger}")
 }

@@ -1,24 +1,25 @@
-//! Shares one reading of a source among everybody who looks, on all servers.
+//! Renews the shared reading of a metric or a Kafka cluster for those who look at it.
 //!
 //! Nothing is scheduled: a reading is taken when somebody needs one and the last is too old. Like a
 //! watch, it obeys the source's policy and queue, skips a stressed source and stores no response.
 
 use super::Follower;
 use crate::failed;
+use crate::queries::shared_reading::SharedReading;
 use api::error::ApiError;
 use async_trait::async_trait;
 use evidence::time::Micros;
 use ledger::id::ActorId;
 use sources::clock::is_recent;
 use std::time::Duration;
-use store::coordination::{Retention, SharedValue};
+use store::coordination::SharedValue;
 
 pub(super) const INTERVAL_SECS: i64 = 15;
 /// A reading that has outlasted three intervals no longer describes the present.
 pub(super) const MAX_AGE_SECS: i64 = 3 * INTERVAL_SECS;
 /// A page waits this long for a slow source, and then shows what is known.
 const MAX_WAIT: Duration = Duration::from_secs(1);
-const RETENTION: Retention = Retention::Expiring(Duration::from_secs(300));
+const LIFETIME: Duration = Duration::from_secs(300);
 
 /// Something that is read again and again.
 #[async_trait]
@@ -26,8 +27,7 @@ pub(crate) trait Subject: Send + Sync + 'static {
     type Reading: Reading;
 
     fn source(&self) -> &str;
-    /// The key of the shared reading. It must not contain text of the incident, because a redaction could
-    /// not remove that.
+    /// The key of its [`SharedReading`].
     fn name(&self) -> String;
     /// A failure of the source is a reading too, so that it is not asked again at once.
     async fn read(
@@ -55,7 +55,8 @@ impl Follower {
         subject: S,
         viewer: ActorId,
     ) -> Result<S::Reading, ApiError> {
-        let (source, key, now) = (subject.source().to_owned(), subject.name(), self.clock.now());
+        let (source, now) = (subject.source().to_owned(), self.clock.now());
+        let shared = self.share(&subject);
         match self.host.authorize_source(&viewer, &source).await {
             Err(ApiError::Refused { .. }) => {
                 return Ok(
@@ -64,14 +65,14 @@ impl Follower {
             }
             authorized => authorized?,
         }
-        let known: S::Reading = self.coordination.get(&key).await.map_err(failed)?;
+        let known = shared.load().await?;
         if !self.may_query_unasked(&source).await {
             return Ok(known.outdate(now, describe_stress(&source)));
         }
         if self.is_fresh_reading(&known) {
             return Ok(known);
         }
-        let is_being_read = self.coordination.is_held(&name_reader(&key)).await.map_err(failed)?;
+        let is_being_read = shared.is_being_read().await?;
         let follower = self.clone();
         // Spawn a task, so that a slow reading is there for the next request.
         let mut task = self
@@ -84,7 +85,7 @@ impl Follower {
                 if is_being_read {
                     task.abort();
                 }
-                self.coordination.get(&key).await.map_err(failed)?
+                shared.load().await?
             }
         };
         if !is_recent(reading.read_at(), MAX_AGE_SECS, self.clock.now()) {
@@ -99,36 +100,31 @@ impl Follower {
         subject: &S,
         who: &ActorId,
     ) -> Result<S::Reading, ApiError> {
-        let (coordination, source, key) = (&self.coordination, subject.source(), subject.name());
-        let known: S::Reading = coordination.get(&key).await.map_err(failed)?;
+        let (shared, source) = (self.share(subject), subject.source());
+        let known = shared.load().await?;
         if self.is_fresh_reading(&known) {
             return Ok(known);
         }
-        let lease_name = name_reader(&key);
-        let Some(_lease) = coordination.try_lock(&lease_name).await.map_err(failed)? else {
-            // Somebody else is reading. Their result counts however long it takes.
-            drop(coordination.lock(&lease_name).await.map_err(failed)?);
-            return coordination.get(&key).await.map_err(failed);
-        };
-        let known: S::Reading = coordination.get(&key).await.map_err(failed)?;
-        if self.is_fresh_reading(&known) {
+        let turn = shared.wait_for_turn().await?;
+        let known = shared.load().await?;
+        // Somebody else's reading counts, however long it took.
+        if turn.has_waited || self.is_fresh_reading(&known) {
             return Ok(known);
         }
         let permits = self.sources.find(source).ok_or(ApiError::Missing)?.config().policy.permits;
-        let _turn = self
-            .0
-            .reading_paces
-            .wait_for_turn(&self.tasks, source, permits)
-            .await
-            .map_err(failed)?;
+        let _permit =
+            self.paces.wait_for_turn(&self.tasks, source, permits).await.map_err(failed)?;
         // The source may have been marked as stressed during the wait.
         if !self.may_query_unasked(source).await {
             return Ok(known.outdate(self.clock.now(), describe_stress(source)));
         }
         let reading = subject.read(self, who, known).await?;
-        let replace = |shared: &mut S::Reading, _: &[_]| shared.clone_from(&reading);
-        coordination.update(&key, RETENTION, replace).await.map_err(failed)?;
+        shared.publish(&reading, LIFETIME).await?;
         Ok(reading)
+    }
+
+    fn share<S: Subject>(&self, subject: &S) -> SharedReading<'_, S::Reading> {
+        SharedReading::new(&self.coordination, subject.name())
     }
 
     fn is_fresh_reading(&self, reading: &impl Reading) -> bool {
@@ -138,9 +134,4 @@ impl Follower {
 
 fn describe_stress(source: &str) -> String {
     format!("{source} is stressed or paused.")
-}
-
-/// Whoever holds this lease takes the reading.
-pub(super) fn name_reader(reading: &str) -> String {
-    format!("{reading}/reader")
 }

@@ -5,8 +5,9 @@
 
 use super::markers::list_markers;
 use super::result_chart;
+use crate::Engine;
 use crate::parsing::parse_blob;
-use crate::{Engine, failed};
+use crate::queries::shared_reading::SharedReading;
 use api::charts::{ChartCard, ChartLinks};
 use api::error::ApiError;
 use charts::inline::ChartSummary;
@@ -19,7 +20,6 @@ use serde::{Deserialize, Serialize};
 use sources::Answer;
 use std::time::Duration;
 use store::blobs::BlobStore;
-use store::coordination::Retention;
 
 /// A chart outlasts this many missed readings, as on a source that is under stress.
 const KEPT_INTERVALS: u32 = 3;
@@ -69,19 +69,16 @@ impl Engine {
             html,
         });
         let lifetime = Duration::from_secs(watch.every_secs.into()) * KEPT_INTERVALS;
-        let replace = |shared: &mut Option<LiveChart>, _: &[_]| shared.clone_from(&chart);
-        let key = to_key(ledger);
-        self.coordination()
-            .update(&key, Retention::Expiring(lifetime), replace)
-            .await
-            .map_err(failed)
+        self.share_chart(ledger).publish(&chart, lifetime).await
     }
 
     /// The chart may show text that is being redacted.
     pub(crate) async fn delete_live_chart(&self, ledger: &LedgerId) -> Result<(), ApiError> {
-        let delete = |shared: &mut Option<LiveChart>, _: &[_]| *shared = None;
-        let retention = Retention::Expiring(Duration::ZERO);
-        self.coordination().update(&to_key(ledger), retention, delete).await.map_err(failed)
+        self.share_chart(ledger).clear().await
+    }
+
+    fn share_chart(&self, ledger: &LedgerId) -> SharedReading<'_, Option<LiveChart>> {
+        SharedReading::new(self.coordination(), format!("watch-chart/{ledger}"))
     }
 
     /// Replaces the watched query's stored chart with that of the latest reading. If that reading has
@@ -100,8 +97,7 @@ impl Engine {
         let (Some(card), Some(reading), true) = (card, watch.readings.last(), is_active) else {
             return;
         };
-        let shared: Option<LiveChart> =
-            self.coordination().get(&to_key(ledger)).await.unwrap_or_default();
+        let shared = self.share_chart(ledger).load().await.unwrap_or_default();
         let is_current = |chart: &LiveChart| {
             (chart.executed_at, chart.redactions) == (reading.executed_at, state.redactions.len())
         };
@@ -128,8 +124,4 @@ impl Engine {
             )
         };
     }
-}
-
-fn to_key(ledger: &LedgerId) -> String {
-    format!("watch-chart/{ledger}")
 }
