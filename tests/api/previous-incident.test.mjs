@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { until } from "../browser/desk.mjs";
+import { waitForIdle } from "../support/idle.mjs";
 import { buildAlert, startRelatedSite } from "../support/related.mjs";
 
 const site = await startRelatedSite({ after });
@@ -34,8 +34,9 @@ test("a private predecessor shows only on its members' overview", async () => {
   await solve(earlier);
   const slug = await openIncident("Secret", 300);
   // The outcome's text changes when the server chooses the metric, which it does in the background.
-  await until("the fix to have a metric", async () => (await loadPrevious(ada, slug)).includes("Effect not measured yet"), 60_000);
+  await waitForIdle(site.server);
   const link = await loadPrevious(ada, slug);
+  assert.match(link, /Effect not measured yet/);
   assert.match(link, new RegExp(`^<a href="/i/${earlier}">Previous incident \\(private\\): .*Zebra filled the .?&lt;img&gt;.*Its fix:</b> Stop zebra`));
   assert.ok((await read(ada, `/i/${slug}`)).includes(link));
 

@@ -1,4 +1,4 @@
-//! Metrics of the sources, the webhook and the storage, read for each scrape.
+//! Metrics of the sources, the background work, the webhook and the storage, read for each scrape.
 
 use engine::Engine;
 use prometheus_client::metrics::counter::Counter;
@@ -16,6 +16,7 @@ type Labels = Vec<(&'static str, String)>;
 pub(super) async fn collect(engine: &Engine) -> Registry {
     let mut registry = Registry::with_prefix("inquest");
     register_sources(&mut registry, engine);
+    register_tasks(&mut registry, engine);
 
     let deliveries = Family::<Labels, Counter>::default();
     for (outcome, count) in engine.list_delivery_counts() {
@@ -51,6 +52,17 @@ fn register_sources(registry: &mut Registry, engine: &Engine) {
     }
     registry.register("queries", "Finished queries by source and outcome", queries);
     registry.register("source_up", "Whether the source passed its latest health check", up);
+}
+
+fn register_tasks(registry: &mut Registry, engine: &Engine) {
+    let (running, due) = (Family::<Labels, Gauge>::default(), Family::<Labels, Gauge>::default());
+    for (name, count) in engine.count_tasks() {
+        let labels = vec![("task", name.to_owned())];
+        running.get_or_create(&labels).set(count.running.try_into().unwrap_or(i64::MAX));
+        due.get_or_create(&labels).set(count.due.try_into().unwrap_or(i64::MAX));
+    }
+    registry.register("tasks_running", "Background tasks and rounds of loops in progress", running);
+    registry.register("tasks_due", "Background work that is waiting to start", due);
 }
 
 /// The encoder writes label values as they are.
