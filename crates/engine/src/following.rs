@@ -3,7 +3,7 @@
 //!
 //! | Module | Contents |
 //! |---|---|
-//! | `host` | What the [`Follower`] needs from the engine |
+//! | `host` | What the [`AlertFollower`] needs from the engine |
 //! | `schedule`, `checks` | When an incident is checked while nobody looks, and what is then done |
 //! | `rules`, `episodes` | Recording the rules behind the alerts, and reading them |
 //! | `course`, `present` | Reading a metric, and describing its current value |
@@ -57,7 +57,7 @@ pub(crate) const MAX_ONGOING_SECS: i64 = 86_400;
 
 /// Follows the incidents of one server. Its fields are all that it can reach. Cheap to clone.
 #[derive(Clone)]
-pub(crate) struct Follower {
+pub(crate) struct AlertFollower {
     host: Arc<dyn Host>,
     clock: Clock,
     tasks: Tasks,

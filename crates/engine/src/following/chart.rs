@@ -5,7 +5,7 @@
 //! an alert that had resolved before the incident was opened gets the time of its recovery.
 
 use super::course::BASELINE_SECS;
-use super::{Follower, MAX_DELAY_SECS, MAX_ONGOING_SECS};
+use super::{AlertFollower, MAX_DELAY_SECS, MAX_ONGOING_SECS};
 use crate::commands::execute::system_actor;
 use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
@@ -35,7 +35,7 @@ pub(super) struct ChartWork {
     fired_again: Option<Micros>,
 }
 
-impl Follower {
+impl AlertFollower {
     pub(super) fn find_chart_work(&self, state: &State) -> Option<ChartWork> {
         let effect = state.find_alert_metric().filter(|effect| {
             self.sources.is_live_source(&effect.source) && !state.is_metric_redacted(effect)

@@ -1,7 +1,7 @@
 //! Finds the incidents with open jobs, and does those jobs while nobody looks.
 
 use super::schedule::{CHECK_INTERVAL, CHECK_TASK, FIRST_RETRY_DELAY, Job};
-use super::{Follower, MAX_DELAY_SECS, MAX_UNATTENDED_SECS, episodes, name_lease};
+use super::{AlertFollower, MAX_DELAY_SECS, MAX_UNATTENDED_SECS, episodes, name_lease};
 use crate::failed;
 use crate::tasks::Rounds;
 use api::error::ApiError;
@@ -14,7 +14,7 @@ const MAX_ACTION_AGE_SECS: i64 = 2 * 86_400 + MAX_DELAY_SECS;
 /// After its start, a server looks only for actions of this age, which covers the usual windows.
 const RECENT_ACTION_SECS: i64 = 3_600;
 
-impl Follower {
+impl AlertFollower {
     pub(crate) async fn discover_incidents(self, rounds: Rounds) {
         let mut max_age_secs = MAX_ACTION_AGE_SECS;
         loop {

@@ -1,7 +1,7 @@
 //! Runs the two queries for a metric's course (its values over time, and the checks on them), with
 //! or without storing them as evidence.
 
-use super::Follower;
+use super::AlertFollower;
 use crate::failed;
 use crate::parsing::{compute, hold_memory, parse_evidence};
 use crate::queries::effects::parse_series;
@@ -100,7 +100,7 @@ impl Request {
     }
 }
 
-impl Follower {
+impl AlertFollower {
     /// From the baseline, as far as that is recent, to `end`. It always includes `needed_start`.
     pub(super) fn plan_recent_course(
         &self,

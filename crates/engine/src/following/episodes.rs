@@ -3,7 +3,7 @@
 //! The servers share the newest reading, which the next one continues. Without it, as after a restart,
 //! the reading continues from the record.
 
-use super::Follower;
+use super::AlertFollower;
 use super::subject::{INTERVAL_SECS, MAX_AGE_SECS};
 use crate::failed;
 use crate::parsing::compute;
@@ -51,7 +51,7 @@ struct RulesReading {
     histories: Histories,
 }
 
-impl Follower {
+impl AlertFollower {
     /// Whether Inquest may read the incident's rules by itself. Asking for a first look allows that.
     pub(crate) fn reads_rules(&self, state: &State) -> bool {
         let is_open = state.incident.as_ref().is_some_and(|incident| incident.closed.is_none());

@@ -1,6 +1,6 @@
-//! What a [`Follower`] needs from the engine, and how the engine builds one.
+//! What an [`AlertFollower`] needs from the engine, and how the engine builds one.
 
-use super::Follower;
+use super::AlertFollower;
 use crate::queries::peek::Reader;
 use crate::queries::redacted::SafeNames;
 use crate::queries::runs::RunRequest;
@@ -76,8 +76,8 @@ pub(super) trait Host: Send + Sync {
 
 impl Engine {
     /// The queries that the follower records obey the limits of this handle's token, if it has one.
-    pub(crate) fn follower(&self) -> Follower {
-        Follower {
+    pub(crate) fn follower(&self) -> AlertFollower {
+        AlertFollower {
             host: Arc::new(self.clone()),
             clock: self.clock.clone(),
             tasks: self.tasks().clone(),

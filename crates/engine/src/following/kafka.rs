@@ -7,7 +7,7 @@ mod reading;
 
 pub(crate) use reading::{Cluster, Content, Topic};
 
-use super::Follower;
+use super::AlertFollower;
 use super::is_ongoing;
 use crate::queries::targets::SourceFacts;
 use analysis::kafka::{consumer_groups, leadership, list_undecided_labels};
@@ -46,7 +46,7 @@ impl Topic {
     }
 }
 
-impl Follower {
+impl AlertFollower {
     /// Prefers the source on which the analysis last ran, and then the alert's. `None` if the incident is
     /// not followed.
     pub(crate) fn find_followed_stream(

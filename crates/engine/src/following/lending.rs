@@ -1,13 +1,13 @@
 //! Decides whether Inquest may read a source by itself, with whose access, and for which times.
 
-use super::Follower;
+use super::AlertFollower;
 use crate::queries::targets::SourceFacts;
 use evidence::time::{Micros, Window};
 use ledger::id::ActorId;
 use ledger::model::state::State;
 use ledger::rules::episodes::AlertRule;
 
-impl Follower {
+impl AlertFollower {
     /// Whether Inquest may query the source without being asked: it is live and not under stress.
     pub(super) async fn may_query_unasked(&self, source: &str) -> bool {
         self.sources.refresh_modes().await;

@@ -4,7 +4,7 @@
 //! far. Whenever that is clear and new, and once more when the window ends, the course is stored as
 //! evidence and judged from there.
 
-use super::Follower;
+use super::AlertFollower;
 use super::MAX_DELAY_SECS;
 use super::course::{Answers, OPERATION, Request};
 use super::present::AlertMetric;
@@ -36,7 +36,7 @@ const REMEASURE_SECS: i64 = 120;
 /// A default time of "now" is at most this much older than the event that records it.
 const MAX_WRITE_SECS: i64 = 2;
 
-impl Follower {
+impl AlertFollower {
     /// The actions that Inquest is still to measure by itself.
     pub(super) fn list_open_measurements(&self, state: &State) -> Vec<ActionId> {
         let open = state.actions.values().filter(|action| self.is_being_measured(state, action));

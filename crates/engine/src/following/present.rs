@@ -1,6 +1,6 @@
 //! Reads a metric's current value, at most once in 15 seconds for each incident.
 
-use super::Follower;
+use super::AlertFollower;
 use super::course::{Answers, Request};
 use super::is_ongoing;
 use super::measure::{Setup, choose_better_metric};
@@ -51,7 +51,7 @@ impl Subject for AlertMetric {
 
     async fn read(
         &self,
-        follower: &Follower,
+        follower: &AlertFollower,
         who: &ActorId,
         _: Present,
     ) -> Result<Present, ApiError> {
@@ -69,7 +69,7 @@ impl Reading for Present {
     }
 }
 
-impl Follower {
+impl AlertFollower {
     /// `None` if the incident is over or about a past alert, or if its alert has no metric on a live source.
     pub(crate) async fn read_alert_present(
         &self,

@@ -3,7 +3,7 @@
 //! Alerts are first assigned to rules by their notifications alone. Each rule is then surveyed on its
 //! source, and again whenever a further alert widens its workload.
 
-use super::Follower;
+use super::AlertFollower;
 use crate::parsing::alert_payload::Payload;
 use crate::parsing::parse_evidence;
 use crate::queries::peek::Reader;
@@ -36,7 +36,7 @@ struct Notified {
     firing: FiringAlert,
 }
 
-impl Follower {
+impl AlertFollower {
     /// Returns whether a rule now needs a survey. The caller holds the lease on the rules.
     pub(super) async fn assign_alerts(&self, ledger: &LedgerId) -> Result<bool, ApiError> {
         let state = self.host.state(ledger).await?;

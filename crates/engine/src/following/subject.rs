@@ -3,7 +3,7 @@
 //! Nothing is scheduled: a reading is taken when somebody needs one and the last is too old. Like a
 //! watch, it obeys the source's policy and queue, skips a stressed source and stores no response.
 
-use super::Follower;
+use super::AlertFollower;
 use crate::failed;
 use crate::queries::shared_reading::SharedReading;
 use api::error::ApiError;
@@ -32,7 +32,7 @@ pub(crate) trait Subject: Send + Sync + 'static {
     /// A failure of the source is a reading too, so that it is not asked again at once.
     async fn read(
         &self,
-        follower: &Follower,
+        follower: &AlertFollower,
         who: &ActorId,
         previous: Self::Reading,
     ) -> Result<Self::Reading, ApiError>;
@@ -48,7 +48,7 @@ pub(crate) trait Reading: SharedValue + Clone + 'static {
     fn outdate(self, now: Micros, problem: String) -> Self;
 }
 
-impl Follower {
+impl AlertFollower {
     /// The shared reading, or why the viewer cannot have a current one.
     pub(crate) async fn read_briefly<S: Subject>(
         &self,

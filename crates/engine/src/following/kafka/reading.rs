@@ -1,7 +1,7 @@
 //! Takes one reading of a Kafka cluster, with at most two queries: a snapshot and a history.
 
 use super::MetricStream;
-use crate::following::Follower;
+use crate::following::AlertFollower;
 use crate::following::course::BASELINE_SECS;
 use crate::following::subject::{INTERVAL_SECS, MAX_AGE_SECS, Reading, Subject};
 use crate::parsing::compute;
@@ -123,7 +123,7 @@ impl Subject for Cluster {
 
     async fn read(
         &self,
-        follower: &Follower,
+        follower: &AlertFollower,
         who: &ActorId,
         previous: ClusterReading,
     ) -> Result<ClusterReading, ApiError> {
@@ -160,7 +160,7 @@ impl Subject for Cluster {
 
 /// The errors of its methods are sentences for the viewer.
 struct Attempt<'a> {
-    follower: &'a Follower,
+    follower: &'a AlertFollower,
     cluster: &'a Cluster,
     safe_names: SafeNames,
     reader: Reader<'a>,
