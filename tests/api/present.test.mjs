@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../browser/desk.mjs";
 import { answerAsQueue, buildGroup, describeSource, hang, startAlertServer, startWatchedSource, toTime } from "../support/alerts.mjs";
+import { listOpenWork, waitForIdle } from "../support/idle.mjs";
 
 const now = () => Math.floor(Date.now() / 1000);
 
@@ -31,7 +31,7 @@ describe("an incident that goes on", { concurrency: true }, () => {
     const site = await openIncident(context);
     const count = () => site.source.requests.filter(({ query }) => query.includes("depth")).length;
     const before = count();
-    await sleep(3_000);
+    await waitForIdle(site);
     assert.equal(count(), before);
     await Promise.all(Array.from({ length: 20 }, (_, index) => site.look(index % 2 ? site.ada : site.ben)));
     assert.match(await until("the value", async () => (await site.look()).match(/>500<.* now, normally 3 /)?.input), /Firing since/);
@@ -49,6 +49,21 @@ describe("an incident that goes on", { concurrency: true }, () => {
       assert.doesNotMatch(shown, /success|class="figure"/);
     });
   }
+
+  test("the metrics show an action's check until its verdict is on record", async (context) => {
+    const site = await openIncident(context);
+    const { answer } = site.source;
+    let release;
+    const released = new Promise((resolve) => (release = resolve));
+    await waitForIdle(site);
+    site.source.answer = (request) => released.then(() => answer(request));
+    await site.ada.send("record-action", { slug: site.slug, text: "Restart", at: toTime(now() - 100) });
+    assert.match((await listOpenWork(site)).join(), /task="following(_schedule)?"/);
+    await until("the check to start", async () => (await listOpenWork(site)).includes('running{task="following"}'));
+    release();
+    await waitForIdle(site);
+    assert.ok((await site.loadState(site.slug)).actions["A-1"].measured);
+  });
 
   test("a paused source is not read", async (context) => {
     const site = await openIncident(context);
@@ -96,7 +111,7 @@ describe("an incident that goes on", { concurrency: true }, () => {
       const { warnings } = await site.call("/actions", { text: "Restart", done_at: toTime(now() - 100 + 50 * index), expected_effect });
       assert.match(warnings.join(), /was not measured/);
     }
-    await sleep(4_000);
+    await waitForIdle(site);
     assert.deepEqual(site.source.requests.filter(({ query }) => query.includes("salaries")), []);
   });
 
@@ -106,7 +121,7 @@ describe("an incident that goes on", { concurrency: true }, () => {
     await site.ben.send("record-action", { slug: site.slug, text: "Restart", at: toTime(now() - 100) });
     const { hint } = await site.ada.send("choose-metric", { slug: site.slug, action: "A-1", metric: "salaries", stream: "metrics", direction: "down" });
     assert.match(hint, /A-1 was not measured/);
-    await sleep(4_000);
+    await waitForIdle(site);
     assert.deepEqual(site.source.requests.filter(({ query }) => query.includes("salaries")), []);
   });
 
@@ -129,7 +144,7 @@ describe("an incident that goes on", { concurrency: true }, () => {
     const before = (await site.listRuns(site.slug)).length;
     await site.call("/actions", { text: "Add consumers", done_at: toTime(now() - 700) });
     await site.call("/status", { status: "mitigated" });
-    await sleep(4_000);
+    await waitForIdle(site);
     assert.equal((await site.listRuns(site.slug)).length, before);
   });
 

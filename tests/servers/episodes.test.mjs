@@ -4,8 +4,8 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { until } from "../browser/desk.mjs";
 import { ACTION, DAY, generateCase, HOUR, MINUTE } from "../support/episode-cases.mjs";
+import { waitForIdle } from "../support/idle.mjs";
 import { assertNear, describeAlert, describeEffect, listNotifications, listStatuses, saysRecovered, startReplay, toSecs } from "../support/replay.mjs";
 import { startRuleStore } from "../support/rule-store.mjs";
 
@@ -86,15 +86,15 @@ function checkPlainAnswers(scenario, { alert, effects, now, holds, isBlind }) {
 }
 
 /** The server waits only a second for a renewal, and then answers with its last reading. After a jump of the clock, a whole batch is due. */
-async function awaitReading(incident) {
-  const isRead = (alert) => !listStatuses(alert).includes("not_read");
+async function awaitReading(incident, server) {
   const first = await incident.read();
-  if (isRead(first)) return first;
-  return until(`the renewed reading of ${incident.slug()}`, () => incident.call("/briefing").then(({ alert }) => isRead(alert) && alert), 60_000);
+  if (!listStatuses(first).includes("not_read")) return first;
+  await waitForIdle(server);
+  return incident.read();
 }
 
 async function observe({ incident, actions, rule, job, losesTraffic }, store, replay) {
-  const alert = await awaitReading(incident);
+  const alert = await awaitReading(incident, replay.server);
   const [now, effects] = [replay.now(), []];
   // After days, the verdict on record must still be right.
   const findEffect = now < ACTION + DAY ? incident.measure : incident.loadEffect;
