@@ -12,6 +12,7 @@ mod bundle;
 mod cli;
 mod connector;
 mod demo;
+mod following;
 #[rustfmt::skip]
 #[macro_use]
 #[path = "../../../tests/compat/b425576/public_paths.rs"]
@@ -33,6 +34,7 @@ mod public_paths_0_5;
 #[rustfmt::skip]
 #[path = "../../../tests/compat/9f8db2cb/public_paths.rs"]
 mod public_paths_0_6;
+mod simulation;
 #[path = "../../../crates/store/tests/store/support.rs"]
 mod support;
 mod traps;
