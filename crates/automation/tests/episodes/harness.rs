@@ -63,7 +63,7 @@ async fn play(case: &Case, notifications: &[Notification], source_url: &str) -> 
     for opening in case.list_openings(notifications) {
         let mut site = Site::start(source_url, opening).await;
         for (at, step) in case.list_steps(notifications, opening) {
-            site.set_clock(at.max(opening));
+            site.advance_to(at.max(opening));
             match step {
                 Step::Notify(body) => site.notify(&body).await,
                 Step::Act { is_timed } => site.record_action(is_timed.then_some(at)).await,

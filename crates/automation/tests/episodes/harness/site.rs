@@ -2,22 +2,20 @@
 
 use super::report::Report;
 use super::time::to_micros;
-use api::alerts::Alerts;
 use api::records::{NewToken, TokenScope};
 use axum::Router;
 use engine::access::auth::{Auth, NewPerson};
-use engine::{Engine, Parts};
+use engine::{Engine, ManualTime, Parts};
+use evidence::time::Micros;
 use ledger::id::Slug;
-use ledger::model::state::State;
 use reqwest::{Client, RequestBuilder};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use sources::Sources;
-use sources::clock::Clock;
 use sources::config::{AutomationConfig, Config};
-use std::future::pending;
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Duration;
 use store::blobs::FileBlobStore;
 use store::{DataFolder, SqliteStore};
 use tempfile::TempDir;
@@ -40,6 +38,7 @@ pub struct Site {
 
 struct Server {
     engine: Engine,
+    time: ManualTime,
     url: String,
     _running: watch::Sender<bool>,
 }
@@ -52,7 +51,7 @@ impl Site {
              source = [{{ name = 'metrics', kind = 'prometheus', url = '{source_url}' }}]"
         );
         std::fs::write(folder.path().join(CONFIG_FILE), config).unwrap();
-        let server = Server::start(folder.path(), Clock::fixed(now)).await;
+        let server = Server::start(folder.path(), now).await;
         let engine = &server.engine;
         let person = NewPerson { name: USER, admin: true, agent: false };
         engine.auth.add_without_password(&USER.into(), person, now).await.unwrap();
@@ -67,25 +66,21 @@ impl Site {
         Self { server, client: build_client(), token, incident: None, action_count: 0, folder }
     }
 
-    pub fn set_clock(&self, at: i64) {
-        self.server.engine.clock.set(to_micros(at));
+    pub fn advance_to(&self, at: i64) {
+        let secs = to_micros(at).secs() - self.server.engine.clock.now().secs();
+        self.server.time.advance(Duration::from_secs(secs.try_into().unwrap()));
     }
 
     /// Continues with a new engine, which knows only what is stored.
     pub async fn restart(&mut self) {
-        self.server = Server::start(self.folder.path(), self.server.engine.clock.clone()).await;
+        self.server = Server::start(self.folder.path(), self.server.engine.clock.now()).await;
     }
 
-    /// Returns once the first look has ended.
     pub async fn notify(&mut self, body: &Value) {
         let receipt = self.post("/webhooks/alertmanager", body).await;
         let slug = Slug::from(receipt["incident"].as_str().expect("the alert has an incident"));
         let first = self.incident.get_or_insert_with(|| slug.clone());
         assert_eq!(*first, slug, "the notification went to another incident");
-        let engine = &self.server.engine;
-        let ledger = engine.ledger_at(&slug).await.unwrap();
-        let has_ended = |state: &State| !state.is_first_look_running();
-        engine.wait_until(&ledger, &has_ended, pending()).await.unwrap();
     }
 
     pub async fn record_action(&mut self, done_at: Option<i64>) {
@@ -96,7 +91,6 @@ impl Site {
     }
 
     pub async fn look(&self, measures: bool) -> Report {
-        self.wait_for_reading().await;
         let incident = format!("/incidents/{}", self.slug());
         let alert = self.get(&format!("{incident}/briefing"), "/alert").await;
         let mut effects = Vec::new();
@@ -107,19 +101,6 @@ impl Site {
             effects.push(self.get(&format!("{incident}/items/A-{number}"), "/effect").await);
         }
         Report { incident: self.get(&incident, "").await, alert, effects }
-    }
-
-    /// The engine waits only a second for a reading, which a busy machine can exceed. It keeps a
-    /// reading for 15 seconds, so the looks of a row must be at one time or that far apart.
-    async fn wait_for_reading(&self) {
-        let engine = &self.server.engine;
-        let session = engine.impersonate(USER).await.unwrap();
-        while let Some(present) = engine.read_present(&session, self.slug()).await.unwrap() {
-            let is_running = present.problem.is_some_and(|why| why.starts_with("Still querying"));
-            if present.read_at == engine.clock.now() && !is_running {
-                break;
-            }
-        }
     }
 
     fn slug(&self) -> &Slug {
@@ -138,34 +119,38 @@ impl Site {
         self.send(request.header("content-type", "application/json").body(body.to_string())).await
     }
 
+    /// Returns once the work that the request started has ended, such as a first look.
     async fn send(&self, request: RequestBuilder) -> Value {
         let response = request.bearer_auth(&self.token).send().await.unwrap();
         let (status, text) = (response.status(), response.text().await.unwrap());
         assert!(status.is_success(), "{status}: {text}");
+        self.server.time.settle().await;
         serde_json::from_str(&text).unwrap()
     }
 }
 
 impl Server {
-    async fn start(folder: &Path, clock: Clock) -> Self {
+    async fn start(folder: &Path, now: Micros) -> Self {
+        let time = ManualTime::starting_at(now);
         let config_file = folder.join(CONFIG_FILE);
         let config = Config::load(&config_file).unwrap();
         let data = DataFolder::create(&folder.join("data")).unwrap();
         let store = SqliteStore::open(&data).await.unwrap();
-        let engine = Engine::new(Parts {
+        let parts = Parts {
             auth: Auth::new(store.people()),
             store: Arc::new(store),
             bodies: Arc::new(FileBlobStore::new(data.blobs())),
-            sources: Sources::new(&config.sources, clock.clone()).unwrap(),
-            clock,
+            sources: Sources::new(&config.sources, time.clock()).unwrap(),
+            clock: time.clock(),
             build: String::new(),
             public_url: String::new(),
             demo: false,
-        });
+        };
+        let engine = Engine::with_manual_time(parts, &time);
         let (running, stopped) = watch::channel(false);
         let settings = AutomationConfig::load(&config_file).unwrap();
         let address = serve(automation::router(&engine, &settings, stopped)).await;
-        Self { engine, url: format!("{address}/api/v1"), _running: running }
+        Self { engine, time, url: format!("{address}/api/v1"), _running: running }
     }
 }
 
