@@ -7,6 +7,7 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { makeClosingReliable } from "../support/closing.mjs";
 import "../support/database.mjs";
 
 // The npm packages live in app/web/; this folder has none of its own.
@@ -33,9 +34,10 @@ export const flags = [
 ];
 
 /** Starts the system's Chromium. Close it with `close()`. */
-export function launchBrowser(executablePath = findHeadlessShell()) {
+export async function launchBrowser(executablePath = findHeadlessShell()) {
   // Loaded here because it is slow to load, and half of the test files need no browser.
-  return require("playwright-core").chromium.launch({ executablePath, args: flags });
+  const browser = await require("playwright-core").chromium.launch({ executablePath, args: flags });
+  return browser.on("context", makeClosingReliable);
 }
 
 /**
