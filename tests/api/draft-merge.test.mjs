@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mergeTexts } from "../../app/web/src/drafts/merge.js";
 import { seal, unseal } from "../../app/web/src/drafts/sealing.js";
+import "../support/time-limits.mjs";
 
 for (const [name, base, draft, saved, expected] of [
   ["two first sections", "", "## A\n\na", "## B\n\nb", "## B\n\nb\n\n## A\n\na"],

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { scratchFolder } from "../support/operator.mjs";
 import { INCIDENTS, readFixture, succeed } from "../support/released.mjs";
+import "../support/time-limits.mjs";
 
 test("an imported bundle is indexed, verifies and is exported unchanged", async (t) => {
   const [slug, data] = ["small-incident", await scratchFolder(t)];

@@ -7,6 +7,7 @@ import process from "node:process";
 import { test } from "node:test";
 import { URL, fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
+import "../support/time-limits.mjs";
 
 const SAMPLES = fileURLToPath(new URL("../samples/", import.meta.url));
 

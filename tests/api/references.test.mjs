@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { inquest, scratchFolder } from "../support/operator.mjs";
+import "../support/time-limits.mjs";
 
 const listMatches = (text, pattern) => [...text.matchAll(pattern)].map(([, found]) => found);
 

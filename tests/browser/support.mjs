@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { makeClosingReliable } from "../support/closing.mjs";
 import "../support/database.mjs";
+import "../support/time-limits.mjs";
 
 // The npm packages live in app/web/; this folder has none of its own.
 const require = createRequire(new URL("../../app/web/package.json", import.meta.url));

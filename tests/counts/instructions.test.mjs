@@ -14,6 +14,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { gunzipSync } from "node:zlib";
 import { serveArchive } from "../browser/prometheus.mjs";
+import "../support/time-limits.mjs";
 
 /** A fall fails too, since a stale count would hide the next rise. */
 const TOLERANCE_PERCENT = 10;

@@ -8,6 +8,7 @@ import { after, before, test } from "node:test";
 import { signIn, until } from "../browser/desk.mjs";
 import { restClient } from "../support/agents.mjs";
 import { CHECKOUT, TARGET, bootContainer, requireContainers, run, waitForTurn } from "./container.mjs";
+import "../support/time-limits.mjs";
 
 /** On the scale of `systemd-analyze security`, where 10 means no protection. */
 const MAX_EXPOSURE = 3;

@@ -8,6 +8,7 @@ import { post, signIn, until } from "../browser/desk.mjs";
 import { restClient } from "../support/agents.mjs";
 import { CHECKOUT, TARGET, prepareSystem, requireContainers, run, waitForTurn } from "./container.mjs";
 import { buildImage, runInImage, startServer } from "./image.mjs";
+import "../support/time-limits.mjs";
 
 const FOLDER = join(TARGET, "package/image");
 const DATA = ["--data", "/var/lib/inquest"];

@@ -11,6 +11,7 @@ import { signIn, until } from "../browser/desk.mjs";
 import { inquest, openIncident, scratchFolder } from "../support/operator.mjs";
 import { listProcesses } from "../stress/memory.mjs";
 import { startService } from "./service.mjs";
+import "../support/time-limits.mjs";
 
 const password = "a password for tests";
 const ROWS = 2_000_000;

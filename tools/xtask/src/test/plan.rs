@@ -68,6 +68,9 @@ const SLOW_JOBS: [&str; 5] = [
     "crates/analysis/tests/readers/main.rs",
 ];
 
+/// Tells `tests/support/time-limits.mjs` how long one Node test or hook may take.
+const TEST_TIMEOUT_VARIABLE: &str = "INQUEST_TEST_TIMEOUT_SECS";
+
 const RULES_SOURCE: &str = "tests/rules/main.rs";
 const NODE_REPORTERS: [&str; 4] = [
     "--test-reporter=spec",
@@ -170,6 +173,13 @@ impl Plan<'_> {
         for &group in self.groups {
             let own = self.list_group(group, prepared)?.into_iter();
             jobs.extend(own.filter(|job| !is_sweep(group, &job.name)));
+        }
+        if programs::read_variable(TEST_TIMEOUT_VARIABLE).is_none() {
+            for job in &mut jobs {
+                // The other half lets the file clean up, and run its remaining tests.
+                let limit = job.group.time_limit() / 2;
+                job.command.env(TEST_TIMEOUT_VARIABLE, limit.as_secs().to_string());
+            }
         }
         jobs.sort_by_key(|job| {
             SLOW_JOBS.iter().position(|name| *name == job.name).unwrap_or(SLOW_JOBS.len())
