@@ -8,7 +8,7 @@
 //! |---|---|
 //! | `format`, `glue` | Formatting, and the browser's APIs |
 //! | `ui` | The components that all features share |
-//! | `markup` | Parts of pages as HTML strings, most of which the server draws |
+//! | `markup` | Parts of pages as escaped HTML, most of which the server draws |
 //! | `api` | Server functions: the endpoints that pages and forms call |
 //! | `live`, `views` | The browser's copy of an incident, and the views that are computed from it |
 //! | `features` | The pages and dialogs, with one module per feature |

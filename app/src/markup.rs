@@ -1,12 +1,13 @@
-//! Draws parts of pages as HTML strings in which all user text is escaped.
+//! Draws parts of pages as [`html::Html`], a type that escapes all text put into it.
 //!
-//! Server functions send these strings, which keeps the drawing code out of the browser's download.
+//! Server functions send this markup, which keeps the drawing code out of the browser's download.
 //! Only `changes` also draws in the browser. Nothing here imports a feature or a server function.
 
 #[cfg(feature = "ssr")]
 pub(crate) mod alert_tokens;
 pub(crate) mod changes;
 pub(crate) mod fragments;
+pub(crate) mod html;
 #[cfg(feature = "ssr")]
 pub(crate) mod overview;
 #[cfg(feature = "ssr")]

@@ -9,6 +9,7 @@ mod docs;
 mod features;
 mod files;
 mod guarantees;
+mod markup;
 mod queries;
 mod stages;
 mod words;

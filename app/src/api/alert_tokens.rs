@@ -6,6 +6,7 @@ use super::request::request_context;
 #[cfg(feature = "ssr")]
 use crate::markup::alert_tokens::{describe_token, draw_steps};
 use crate::markup::fragments::ListedAlertToken;
+use crate::markup::html::Html;
 use api::error::ApiError;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
@@ -14,8 +15,8 @@ use server_fn::codec::GetUrl;
 #[derive(Clone, Serialize, Deserialize)]
 pub struct ReceiverSetup {
     pub(crate) token_id: String,
-    /// What to paste and run, with the secret. It is markup in which all user text is escaped.
-    pub(crate) steps: String,
+    /// What to paste and run, with the secret.
+    pub(crate) steps: Html,
 }
 
 #[server(prefix = "/rpc", endpoint = "create-alert-token")]

@@ -70,5 +70,5 @@ pub async fn draw_tally(
     let state = backend.load_snapshot(&session, &slug, None).await?.state;
     let input = state.evidence.get(&evidence).and_then(|record| record.inputs().pop());
     let input_title = choose_title(&state, input.ok_or(ApiError::Missing)?.into());
-    Ok(markup::tally::draw(&tally, &input_title, editable))
+    Ok(markup::tally::draw(&tally, &input_title, editable).into_string())
 }

@@ -3,6 +3,7 @@
 use super::codec::Text;
 #[cfg(feature = "ssr")]
 use crate::markup::fragments::AlertScreen;
+use crate::markup::html::Html;
 #[cfg(feature = "ssr")]
 use crate::markup::overview::first_screen::Scene;
 #[cfg(feature = "ssr")]
@@ -27,8 +28,7 @@ use server_fn::codec::GetUrl;
 
 #[derive(Clone, Serialize, Deserialize)]
 pub struct WallScreen {
-    /// Markup in which all user text is escaped.
-    pub(crate) html: String,
+    pub(crate) html: Html,
     /// The sequence number of the state shown.
     pub(crate) seq: u64,
 }

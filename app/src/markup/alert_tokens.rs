@@ -1,9 +1,9 @@
 //! Writes Alertmanager's configuration for a new alert token, and describes the existing tokens.
 
 use crate::markup::fragments::ListedAlertToken;
+use crate::markup::html::{Html, html};
 use api::records::{AlertTokenInfo, IssuedAlertToken};
 use evidence::time::Micros;
-use ledger::text::escape_html;
 use leptos_router::location::Url;
 
 const TEST_COMMAND: &str =
@@ -11,42 +11,45 @@ const TEST_COMMAND: &str =
 /// The beginnings of hosts that another machine or a container cannot reach.
 const LOCAL_HOSTS: [&str; 6] = ["127.", "0.0.0.0", "localhost:", "localhost/", "[::1]", "[::]"];
 
-pub(crate) fn draw_steps(token: &IssuedAlertToken) -> String {
-    let configuration = draw_copy_field("configuration", &write_configuration(token));
-    let command = draw_copy_field("command", TEST_COMMAND);
-    let mut cautions = String::new();
-    if is_local(&token.server_url) {
-        cautions += "<p>This <code>url</code> works only on Inquest's own machine. If Alertmanager \
-            runs elsewhere or in a container, replace its host with one that Alertmanager can \
-            reach, and let Inquest listen there with <code>--listen</code>.</p>";
+pub(crate) fn draw_steps(token: &IssuedAlertToken) -> Html {
+    html! {
+        h2 { "1. Add this to alertmanager.yml, and reload Alertmanager" }
+        (draw_copy_field("configuration", &write_configuration(token)))
+        @if is_local(&token.server_url) {
+            p {
+                "This " code { "url" } " works only on Inquest's own machine. If Alertmanager "
+                "runs elsewhere or in a container, replace its host with one that Alertmanager can "
+                "reach, and let Inquest listen there with " code { "--listen" } "."
+            }
+        }
+        @if let Some(pauses) = token.info.pauses {
+            p {
+                b {
+                    "Because your account uses single sign-on, this token pauses on " (pauses.day())
+                    " unless you sign in again."
+                }
+                " The token of an account with a password never pauses."
+            }
+        }
+        h2 { "2. Check " code { "group_by" } }
+        p {
+            "Each group of alerts becomes one incident. List the labels that name an environment "
+            "or a service in your alerts. Leave out " code { "alertname" } " and "
+            code { "instance" } ", or one outage opens several incidents."
+        }
+        h2 { "3. Send a test alert" }
+        p { "It opens an incident here, and reaches none of your other receivers." }
+        (draw_copy_field("command", TEST_COMMAND))
     }
-    if let Some(pauses) = token.info.pauses {
-        cautions += &format!(
-            "<p><b>Because your account uses single sign-on, this token pauses on {} unless you \
-             sign in again.</b> The token of an account with a password never pauses.</p>",
-            pauses.day()
-        );
-    }
-    format!(
-        "<h2>1. Add this to alertmanager.yml, and reload Alertmanager</h2>\
-         {configuration}{cautions}\
-         <h2>2. Check <code>group_by</code></h2>\
-         <p>Each group of alerts becomes one incident. List the labels that name an environment \
-         or a service in your alerts. Leave out <code>alertname</code> and <code>instance</code>, \
-         or one outage opens several incidents.</p>\
-         <h2>3. Send a test alert</h2>\
-         <p>It opens an incident here, and reaches none of your other receivers.</p>{command}"
-    )
 }
 
-fn draw_copy_field(what: &str, text: &str) -> String {
-    let text = escape_html(text);
-    format!(
-        "<div class=\"stack tight\" role=\"group\" aria-label=\"{what}\">\
-         <pre class=\"code\">{text}</pre>\
-         <p><button type=\"button\" class=\"button\" data-copy=\"{text}\">Copy {what}</button></p>\
-         </div>"
-    )
+fn draw_copy_field(what: &str, text: &str) -> Html {
+    html! {
+        div class="stack tight" role="group" aria-label=(what) {
+            pre class="code" { (text) }
+            p { button type="button" class="button" data-copy=(text) { "Copy " (what) } }
+        }
+    }
 }
 
 /// Alertmanager uses the top route's receiver only for alerts that match no route below it. So

@@ -1,5 +1,6 @@
 //! The drawn parts of pages, as the server sends them to the browser.
 
+use crate::markup::html::Html;
 use evidence::time::Micros;
 use ledger::id::EvidenceId;
 use serde::{Deserialize, Serialize};
@@ -8,7 +9,7 @@ use serde::{Deserialize, Serialize};
 pub(crate) const CURRENT_SECS: i64 = 60;
 
 /// What the overview shows of the incident's alert. The server draws its parts, which keeps their
-/// code out of the overview's download. Each is markup in which all user text is escaped, or empty.
+/// code out of the overview's download. Each may be empty.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AlertScreen {
     /// Whether the alert and its leads fill the page. Otherwise the alert takes one line.
@@ -18,32 +19,31 @@ pub struct AlertScreen {
     /// The chart that `plot` draws.
     pub(crate) chart: Option<EvidenceId>,
     /// The alert's name, its runbook, its figure and the onset.
-    pub(crate) caption: String,
+    pub(crate) caption: Html,
     /// The chart and the changes beneath it.
-    pub(crate) plot: String,
+    pub(crate) plot: Html,
     /// The order of events, or else the headline and the ranked leads, and what was left out.
-    pub(crate) leads: String,
+    pub(crate) leads: Html,
     /// The style that aligns the charts in `leads` with `plot`.
     #[serde(default)]
     pub(crate) leads_style: String,
-    /// Plain text.
     pub(crate) others: String,
-    pub(crate) map: String,
-    /// What the chart measures, as plain text.
+    pub(crate) map: Html,
+    /// What the chart measures.
     #[serde(default)]
     pub(crate) title: String,
     /// The state of the alert, and its value now.
     #[serde(default)]
-    pub(crate) now: String,
+    pub(crate) now: Html,
     /// The lanes of the alert rules.
     #[serde(default)]
-    pub(crate) other_alerts: String,
+    pub(crate) other_alerts: Html,
     /// The heading for a fault that has recurred or drifted.
     #[serde(default)]
-    pub(crate) history: String,
+    pub(crate) history: Html,
     /// What follows that heading. On the overview, it takes the place of `other_alerts`.
     #[serde(default)]
-    pub(crate) history_plot: String,
+    pub(crate) history_plot: Html,
     /// Set while the source is read. After this time, `now` no longer describes the present.
     #[serde(default)]
     pub(crate) current_until: Option<Micros>,
@@ -70,41 +70,39 @@ pub(crate) struct Offer {
     pub needs_coordinator: bool,
 }
 
-/// The alerts of the last two weeks, drawn by the server. The markup has all user text escaped.
+/// The alerts of the last two weeks, drawn by the server.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AlertList {
     /// Whether more is to come.
     pub(crate) is_reading: bool,
-    /// Plain text.
     pub(crate) status: String,
-    pub(crate) progress: String,
+    pub(crate) progress: Html,
     /// What failed, or is left out.
-    pub(crate) notes: String,
-    pub(crate) rows: String,
+    pub(crate) notes: Html,
+    pub(crate) rows: Html,
 }
 
 /// What the overview shows of other incidents. The server draws it, which keeps that code out of the
-/// overview's download. The texts are markup in which all user text is escaped, or empty.
+/// overview's download. The texts may be empty.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RelatedScreen {
     /// Where this incident went, if it was merged.
-    pub(crate) notice: String,
-    pub(crate) list: String,
+    pub(crate) notice: Html,
+    pub(crate) list: Html,
     /// The previous incident of the alert. It depends on the viewer, so it is no part of the alert's
     /// shared drawing.
     #[serde(default)]
-    pub(crate) previous: String,
+    pub(crate) previous: Html,
     /// Whether the list may change without an event in this incident.
     pub(crate) may_change: bool,
 }
 
-/// Where the scans look. The texts are markup in which all user text is escaped, or empty. They depend
-/// on the viewer's access.
+/// Where the scans look. The texts may be empty, and depend on the viewer's access.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScopeLines {
-    pub(crate) sentence: String,
-    pub(crate) controls: String,
-    pub(crate) elsewhere: String,
+    pub(crate) sentence: Html,
+    pub(crate) controls: Html,
+    pub(crate) elsewhere: Html,
     /// Whether a scan or the count of `elsewhere` is running, so that the texts will soon change.
     pub(crate) is_pending: bool,
 }
@@ -137,8 +135,8 @@ pub(crate) struct ScopeOption {
 /// The overview's card "Partitions led".
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct LeadersCard {
-    /// Markup in which all user text is escaped. Empty if there is no card.
-    pub(crate) html: String,
+    /// Empty if there is no card.
+    pub(crate) html: Html,
     /// The time of the counts, while they are live.
     pub(crate) live_at: Option<Micros>,
     pub(crate) is_followed: bool,

@@ -2,16 +2,15 @@
 
 use crate::format::{hour_and_minute, span};
 use crate::markup::fragments::AlertList;
+use crate::markup::html::{Html, html};
 use api::alerts::{AlertEpisode, AlertPattern, AlertRow, AlertSource, PastAlerts};
 use evidence::display::format_count;
 use evidence::time::Micros;
-use ledger::text::escape_html;
 
 /// About one screen. The older rows are folded.
 const FIRST_ROWS: usize = 10;
 const LISTED_SECS: i64 = 14 * 86_400;
-const HEADINGS: &str = "<div class=\"fired heading\" aria-hidden=\"true\"><span>Alert</span>\
-    <span>Last fired (UTC)</span><span>Lasted</span><span>Times fired</span></div>";
+const HEADINGS: [&str; 4] = ["Alert", "Last fired (UTC)", "Lasted", "Times fired"];
 const NO_SOURCE: &str =
     "Alerts are listed from a live Prometheus, and there is none that you may query.";
 
@@ -42,121 +41,129 @@ fn write_status(list: &PastAlerts, reading: &[&AlertSource]) -> String {
     oldest.map(describe).unwrap_or_default()
 }
 
-fn draw_progress(read_secs: i64) -> String {
+fn draw_progress(read_secs: i64) -> Html {
     let label = "Share of the two weeks that has been read";
-    format!(
-        "<progress aria-label=\"{label}\" max=\"{LISTED_SECS}\" value=\"{read_secs}\"></progress>"
-    )
+    html! { progress aria-label=(label) max=(LISTED_SECS) value=(read_secs) {} }
 }
 
-fn draw_notes(list: &PastAlerts) -> String {
-    let draw_note = |text: &str| format!("<p class=\"meta\">{}</p>", escape_html(text));
-    let mut markup = String::new();
+fn draw_notes(list: &PastAlerts) -> Html {
+    let draw_note = |text: &str| html! { p class="meta" { (text) } };
+    let mut markup = Html::default();
     for failure in list.sources.iter().filter_map(|source| source.failure.as_deref()) {
-        markup += &format!(
-            "<div class=\"notice warning\"><span class=\"icon i-warn\"></span><p>{}</p></div>",
-            escape_html(failure)
-        );
+        markup +=
+            html! { div class="notice warning" { span class="icon i-warn" {} p { (failure) } } };
     }
     markup.extend(list.sources.iter().flat_map(|source| &source.notes).map(|note| draw_note(note)));
     markup.extend(list.sources.is_empty().then(|| draw_note(NO_SOURCE)));
     if list.omitted_rows > 0 {
         let omitted = format_count(list.omitted_rows, "older row");
-        markup += &draw_note(&format!("The list leaves out {omitted}, which the filter can find."));
+        markup += draw_note(&format!("The list leaves out {omitted}, which the filter can find."));
     }
     if list.filtered_out > 0 {
         let outcome = if list.rows.is_empty() { "No alert matches. " } else { "" };
         let hidden = format_count(list.filtered_out, "firing");
-        markup += &draw_note(&format!("{outcome}The filter hides {hidden}."));
+        markup += draw_note(&format!("{outcome}The filter hides {hidden}."));
     }
     markup
 }
 
-fn draw_rows(list: &PastAlerts) -> String {
+fn draw_rows(list: &PastAlerts) -> Html {
     let select = |pattern| Vec::from_iter(list.rows.iter().filter(|row| row.pattern == pattern));
     let draw_list = |rows: &[&AlertRow]| {
-        format!("<ol>{}</ol>", String::from_iter(rows.iter().map(|row| draw_row(list, row))))
+        html! { ol { @for row in rows { (draw_row(list, row)) } } }
     };
     let mut first = select(AlertPattern::Occasional);
     let older = first.split_off(FIRST_ROWS.min(first.len()));
-    let mut markup = String::new();
-    markup.extend((!first.is_empty()).then(|| format!("{HEADINGS}{}", draw_list(&first))));
     let folds = [
         (older, "more", "that began earlier"),
         (select(AlertPattern::Flapping), "flapping", "fired often and briefly"),
         (select(AlertPattern::Constant), "always firing", "for the whole time listed"),
     ];
-    for (rows, name, meaning) in folds.iter().filter(|(rows, ..)| !rows.is_empty()) {
-        markup += &format!(
-            "<details class=\"fired-fold\"><summary><b>{} {name}</b> {meaning}</summary>{}</details>",
-            rows.len(),
-            draw_list(rows)
-        );
+    html! {
+        @if !first.is_empty() {
+            div class="fired heading" aria-hidden="true" {
+                @for heading in HEADINGS { span { (heading) } }
+            }
+            (draw_list(&first))
+        }
+        @for (rows, name, meaning) in folds.iter().filter(|(rows, ..)| !rows.is_empty()) {
+            details class="fired-fold" {
+                summary { b { (rows.len()) " " (name) } " " (meaning) }
+                (draw_list(rows))
+            }
+        }
     }
-    markup
 }
 
-fn draw_row(list: &PastAlerts, row: &AlertRow) -> String {
-    let Some((latest, earlier)) = row.episodes.split_first() else { return String::new() };
-    let mut days = String::new();
-    for (index, fired) in row.days.iter().enumerate() {
-        days += match fired {
-            true if latest.is_firing && index + 1 == row.days.len() => "<i class=\"danger\"></i>",
-            true => "<i class=\"neutral\"></i>",
-            false => "<i></i>",
-        };
+fn draw_row(list: &PastAlerts, row: &AlertRow) -> Html {
+    let Some((latest, earlier)) = row.episodes.split_first() else { return Html::default() };
+    let tones = row.days.iter().enumerate().map(|(index, fired)| {
+        let is_firing = latest.is_firing && index + 1 == row.days.len();
+        fired.then_some(if is_firing { "danger" } else { "neutral" })
+    });
+    let times = html! {
+        span class="times" {
+            span { span class="sr-only" { "Fired " } (row.count) "×" }
+            span class="days" aria-hidden="true" { @for tone in tones { i class=[tone] {} } }
+        }
+    };
+    let blank = html! { span {} };
+    html! {
+        li {
+            (draw_episode(list, row, latest, &times))
+            @if !earlier.is_empty() {
+                details class="fired-earlier" {
+                    summary {
+                        (format_count(earlier.len(), "earlier time"))
+                        @if row.count > row.episodes.len() { " of " (row.count - 1) }
+                    }
+                    ol { @for one in earlier { li { (draw_episode(list, row, one, &blank)) } } }
+                }
+            }
+        }
     }
-    let times = format!(
-        "<span class=\"times\"><span><span class=\"sr-only\">Fired </span>{}×</span>\
-         <span class=\"days\" aria-hidden=\"true\">{days}</span></span>",
-        row.count
-    );
-    let mut markup = draw_episode(list, row, latest, &times);
-    if !earlier.is_empty() {
-        let mut summary = format_count(earlier.len(), "earlier time");
-        summary.extend((row.count > row.episodes.len()).then(|| format!(" of {}", row.count - 1)));
-        let draw = |one| format!("<li>{}</li>", draw_episode(list, row, one, "<span></span>"));
-        markup += &format!(
-            "<details class=\"fired-earlier\"><summary>{summary}</summary><ol>{}</ol></details>",
-            String::from_iter(earlier.iter().map(draw))
-        );
-    }
-    format!("<li>{markup}</li>")
 }
 
-/// `times` is the markup of the fourth column.
-fn draw_episode(list: &PastAlerts, row: &AlertRow, episode: &AlertEpisode, times: &str) -> String {
-    let (name, subject) = (escape_html(&episode.name), escape_html(&episode.subject));
+/// `times` is the fourth column.
+fn draw_episode(list: &PastAlerts, row: &AlertRow, episode: &AlertEpisode, times: &Html) -> Html {
+    let AlertEpisode { name, subject, .. } = episode;
     let workload = row.workload.as_deref().filter(|_| row.episodes.first() == Some(episode));
-    let heading = escape_html(workload.unwrap_or(&episode.subject));
+    let heading = workload.unwrap_or(subject);
     let mut details = Vec::from_iter(workload.map(|_| format!("Last on {}", episode.subject)));
     details.extend((!episode.others.is_empty()).then(|| format!("With {}", episode.others)));
     details.extend((list.sources.len() > 1).then(|| format!("From {}", row.source)));
-    let details = escape_html(&details.join(" · "));
     let began = write_start(episode, list.now);
-    let when = match row.pattern {
-        AlertPattern::Constant => "<span>Always</span>".to_owned(),
-        _ if episode.is_firing => {
-            "<span class=\"status danger\"><span class=\"icon i-bell\"></span>Firing now</span>"
-                .to_owned()
+    html! {
+        div class="fired" {
+            div {
+                h3 { (name) " " span { (heading) } }
+                p class="meta" { (details.join(" · ")) }
+            }
+            @if row.pattern == AlertPattern::Constant {
+                span { "Always" }
+            } @else if episode.is_firing {
+                span class="status danger" { span class="icon i-bell" {} "Firing now" }
+            } @else {
+                span { (began) }
+            }
+            span { span class="fired-label" { "Lasted " } (write_duration(episode)) }
+            (times)
+            @if let Some(choice) = &episode.choice {
+                button type="submit" class="button" id=(name_button(choice)) name="alert"
+                    value=(choice) aria-label={ "Investigate " (name) " " (subject) ", " (began) }
+                    { "Investigate" }
+            } @else {
+                span class="meta" { "Start unknown" }
+            }
         }
-        _ => format!("<span>{began}</span>"),
-    };
-    let action = episode.choice.as_deref().map(escape_html).map(|choice| {
-        // The ID lets the focus stay on the button when the list is drawn again.
-        let id: String = choice.replace("&quot;", "").replace(|letter: char| !letter.is_alphanumeric(), "-");
-        format!(
-            "<button type=\"submit\" class=\"button\" id=\"alert{id}\" name=\"alert\" value=\"{choice}\" \
-             aria-label=\"Investigate {name} {subject}, {began}\">Investigate</button>"
-        )
-    });
-    let action = action.as_deref().unwrap_or("<span class=\"meta\">Start unknown</span>");
-    format!(
-        "<div class=\"fired\"><div><h3>{name} <span>{heading}</span></h3>\
-         <p class=\"meta\">{details}</p></div>{when}\
-         <span><span class=\"fired-label\">Lasted </span>{}</span>{times}{action}</div>",
-        write_duration(episode)
-    )
+    }
+}
+
+/// The ID lets the focus stay on the button when the list is drawn again.
+fn name_button(choice: &str) -> String {
+    // The names of the entities keep `a<b` apart from `a>b`.
+    let escaped = Html::from(choice.replace('"', "")).into_string();
+    format!("alert{}", escaped.replace(|letter: char| !letter.is_alphanumeric(), "-"))
 }
 
 fn write_start(episode: &AlertEpisode, now: Micros) -> String {

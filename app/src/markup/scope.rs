@@ -1,6 +1,7 @@
 //! Draws the line that says where Inquest looked, and the line that counts what happened elsewhere.
 
 use crate::markup::fragments::{ScopeForm, ScopeLines, ScopeOption};
+use crate::markup::html::{Html, html};
 use crate::ui::dialog::dialog_url;
 use api::scope::{Candidate, Elsewhere, ScopeChoices, ScopeReport};
 use evidence::display::format_count;
@@ -8,7 +9,6 @@ use evidence::time::Window;
 use ledger::id::Slug;
 use ledger::model::record::has_redaction_mark;
 use ledger::rules::scope::{Extent, Link, Member, Origin, Scope};
-use ledger::text::escape_html;
 use serde_json::json;
 use std::collections::BTreeSet;
 
@@ -27,41 +27,38 @@ pub(crate) fn draw_lines(slug: &Slug, report: &ScopeReport, elsewhere: &Elsewher
     };
     ScopeLines {
         sentence: draw_sentence(report),
-        controls: if report.may_change { draw_controls(slug, report) } else { String::new() },
+        controls: if report.may_change { draw_controls(slug, report) } else { Html::default() },
         elsewhere: counts.unwrap_or_default(),
         is_pending: coverage.is_scanning || matches!(elsewhere, Elsewhere::Pending),
     }
 }
 
-fn emphasize(name: &str) -> String {
-    format!("<b>{}</b>", escape_html(name))
-}
-
-fn draw_sentence(ScopeReport { scope, coverage, is_redacted, .. }: &ScopeReport) -> String {
+fn draw_sentence(ScopeReport { scope, coverage, is_redacted, .. }: &ScopeReport) -> Html {
     if scope.extent == Extent::Undecided {
-        return "<b>Where should Inquest look?</b> The source is shared, and the labels of this incident do not say which part is meant.".to_owned();
+        return html! {
+            b { "Where should Inquest look?" }
+            " The source is shared, and the labels of this incident do not say which part is meant."
+        };
     }
     let is_open = scope.origin == Origin::Alert && !scope.is_measured() && !coverage.is_scanned;
-    let place = scope.describe(&emphasize);
+    let place = Html::trust(scope.describe(&|name| html! { b { (name) } }.into_string()));
     let origin = match scope.origin {
         Origin::Configuration => ", as configured",
         Origin::Remembered => ", as remembered for this alert rule",
         _ => "",
     };
     let mut text = match (is_open, coverage.is_scanning) {
-        (true, true) => "Inquest is finding out where to look.".to_owned(),
-        (true, false) => "The next scan finds out where to look.".to_owned(),
-        (false, true) => format!("Inquest is looking at {place}{origin}."),
-        _ if coverage.is_scanned => format!("Inquest looked at {place}{origin}."),
-        _ => format!("The next scan looks at {place}{origin}."),
+        (true, true) => html! { "Inquest is finding out where to look." },
+        (true, false) => html! { "The next scan finds out where to look." },
+        (false, true) => html! { "Inquest is looking at " (place) (origin) "." },
+        _ if coverage.is_scanned => html! { "Inquest looked at " (place) (origin) "." },
+        _ => html! { "The next scan looks at " (place) (origin) "." },
     };
-    let mut warn =
-        |warning: &str| text += &format!(" <span class=\"scope-warning\">{warning}</span>");
+    let mut warn = |warning: &str| text += html! { " " span class="scope-warning" { (warning) } };
     if *is_redacted {
         warn("A name within this scope was redacted, so change it before the next scan.");
     } else if !coverage.differing_sources.is_empty() {
-        let sources =
-            Vec::from_iter(coverage.differing_sources.iter().map(|name| escape_html(name)));
+        let sources = Vec::from_iter(coverage.differing_sources.iter().map(String::as_str));
         warn(&format!("The last scan of {} had another scope.", sources.join(" and ")));
     }
     if scope.contents.as_ref().is_some_and(|contents| contents.is_incomplete) {
@@ -70,37 +67,33 @@ fn draw_sentence(ScopeReport { scope, coverage, is_redacted, .. }: &ScopeReport)
     text
 }
 
-fn draw_controls(slug: &Slug, ScopeReport { scope, coverage, .. }: &ScopeReport) -> String {
+fn draw_controls(slug: &Slug, ScopeReport { scope, coverage, .. }: &ScopeReport) -> Html {
     let url = dialog_url("scope", &[]);
     if scope.extent == Extent::Undecided {
-        return format!("<a class=\"button primary\" href=\"{url}\">Choose where to look</a>");
+        return html! { a class="button primary" href=(url) { "Choose where to look" } };
     }
-    let mut controls = format!(
-        "<a class=\"link\" href=\"{url}\" aria-label=\"Change where Inquest looks\">Change</a>"
-    );
+    let mut controls =
+        html! { a class="link" href=(url) aria-label="Change where Inquest looks" { "Change" } };
     if scope.before_everything.is_some() {
         let verb = if coverage.is_scanning { "Cancel" } else { "Undo" };
-        controls += &draw_button(slug, verb, "the search of everything", &[("how", "cancel")]);
+        controls += draw_button(slug, verb, "the search of everything", &[("how", "cancel")]);
     }
     controls
 }
 
 /// A form that changes the scope. Only screen readers hear the `subject`.
-fn draw_button(slug: &Slug, text: &str, subject: &str, fields: &[(&str, &str)]) -> String {
-    let mut inputs = String::new();
-    for (name, value) in [("slug", slug.0.as_str())].iter().chain(fields) {
-        inputs +=
-            &format!("<input type=\"hidden\" name=\"{name}\" value=\"{}\">", escape_html(value));
+fn draw_button(slug: &Slug, text: &str, subject: &str, fields: &[(&str, &str)]) -> Html {
+    html! {
+        form method="post" action="/rpc/change-scope" {
+            input type="hidden" name="slug" value=(slug);
+            @for (name, value) in fields { input type="hidden" name=(name) value=(value); }
+            button class="link" aria-label={ (text) ": " (subject) } { (text) }
+        }
     }
-    format!(
-        "<form method=\"post\" action=\"/rpc/change-scope\">{inputs}\
-         <button class=\"link\" aria-label=\"{text}: {}\">{text}</button></form>",
-        escape_html(subject)
-    )
 }
 
 /// `None` if there is no neighbour, or nothing could be counted.
-fn draw_elsewhere(slug: &Slug, scope: &Scope, period: Window, all: &[Candidate]) -> Option<String> {
+fn draw_elsewhere(slug: &Slug, scope: &Scope, period: Window, all: &[Candidate]) -> Option<Html> {
     let totals = Counts::of(all).describe(0)?;
     let has_news = |candidate: &&Candidate| list_news(candidate).next().is_some();
     let notable = Vec::from_iter(
@@ -111,34 +104,37 @@ fn draw_elsewhere(slug: &Slug, scope: &Scope, period: Window, all: &[Candidate])
         period.start.clock_on(period.end),
         period.end.clock()
     );
-    let Some(first) = notable.first() else { return Some(format!("<p>{summary}</p>")) };
-    let mut rows = String::new();
-    for candidate in notable.iter().take(MAX_ROWS) {
-        rows += &format!("<li>{}</li>", draw_row(slug, scope, candidate));
-    }
-    if notable.len() > MAX_ROWS {
-        let (url, rest) = (dialog_url("scope", &[]), notable.len() - MAX_ROWS);
-        rows += &format!("<li><a class=\"link\" href=\"{url}\">List {rest} more</a></li>");
-    }
-    let mut html = format!("<details><summary>{summary}</summary><ul>{rows}</ul></details>");
-    // The likeliest place is one click away, even while the list is folded.
-    if first.member.link.is_some() && has_news(first) {
-        html += &format!("<div class=\"scope-likeliest\">{}</div>", draw_row(slug, scope, first));
-    }
-    Some(html)
+    let Some(first) = notable.first() else { return Some(html! { p { (summary) } }) };
+    let rest = notable.len().saturating_sub(MAX_ROWS);
+    Some(html! {
+        details {
+            summary { (summary) }
+            ul {
+                @for candidate in notable.iter().take(MAX_ROWS) {
+                    li { (draw_row(slug, scope, candidate)) }
+                }
+                @if rest > 0 {
+                    li { a class="link" href=(dialog_url("scope", &[])) { "List " (rest) " more" } }
+                }
+            }
+        }
+        // The likeliest place is one click away, even while the list is folded.
+        @if first.member.link.is_some() && has_news(first) {
+            div class="scope-likeliest" { (draw_row(slug, scope, first)) }
+        }
+    })
 }
 
-fn draw_row(slug: &Slug, scope: &Scope, candidate: &Candidate) -> String {
+fn draw_row(slug: &Slug, scope: &Scope, candidate: &Candidate) -> Html {
     let mut examples = Vec::from_iter(list_news(candidate).take(MAX_EXAMPLES));
     examples.extend(list_news(candidate).nth(MAX_EXAMPLES).map(|_| "…"));
     let (member, seen) = (json!(candidate.member).to_string(), scope.changed_after.to_string());
     let fields = [("members[]", member.as_str()), ("seen_change", seen.as_str())];
-    format!(
-        "{}. <span class=\"meta\">{}</span> {}",
-        describe_candidate(candidate),
-        escape_html(&examples.join(", ")),
-        draw_button(slug, "Look there too", &candidate.member.to_string(), &fields)
-    )
+    html! {
+        b { (candidate.member) } " " (write_remark(candidate)) ". "
+        span class="meta" { (examples.join(", ")) } " "
+        (draw_button(slug, "Look there too", &candidate.member.to_string(), &fields))
+    }
 }
 
 /// The names of its changed services and of its alerts.
@@ -146,15 +142,7 @@ fn list_news(candidate: &Candidate) -> impl Iterator<Item = &str> {
     candidate.changed.iter().chain(&candidate.alerts).flatten().map(String::as_str)
 }
 
-/// Such as `billing shares postgres, and had 1 change`.
-fn describe_candidate(candidate: &Candidate) -> String {
-    format!(
-        "{} {}",
-        emphasize(&candidate.member.to_string()),
-        escape_html(&write_remark(candidate))
-    )
-}
-
+/// Such as `shares postgres, and had 1 change`.
 fn write_remark(candidate: &Candidate) -> String {
     let counts = Counts::of(std::slice::from_ref(candidate)).describe(1);
     let link = candidate.member.link.iter().map(Link::describe);

@@ -1,4 +1,4 @@
-//! Draws the wall beneath its header, as markup without links in which all text is escaped.
+//! Draws the wall beneath its header, as markup without links.
 
 mod alerts;
 mod axis;
@@ -11,6 +11,7 @@ mod parts;
 mod rail;
 mod summary;
 
+use crate::markup::html::{Html, html};
 use crate::markup::overview::first_screen::Scene;
 use crate::markup::overview::lanes::ShownLanes;
 use api::alerts::Present;
@@ -38,18 +39,21 @@ pub(crate) struct Screen<'a> {
 }
 
 impl Screen<'_> {
-    pub fn draw(&self) -> String {
+    pub fn draw(&self) -> Html {
         let wall = build_wall(self.state, self.names);
         let cautions = Cautions::new(self.state, self.names);
         let lanes = ShownLanes::new(self.state, self.find_present());
         let mut course = course::draw_course(self, &lanes);
         course.extend(summary::draw_last_action(self, &lanes, &cautions));
-        format!(
-            "<div class=\"wall-column wall-facts\">{}<div class=\"card wall-course\">{course}</div></div>\
-             <div class=\"wall-column wall-rail\">{}</div>",
-            summary::draw_status(&wall, self.now),
-            rail::draw_rail(self, &lanes, &cautions, &wall.conflicts),
-        )
+        html! {
+            div class="wall-column wall-facts" {
+                (summary::draw_status(&wall, self.now))
+                div class="card wall-course" { (course) }
+            }
+            div class="wall-column wall-rail" {
+                (rail::draw_rail(self, &lanes, &cautions, &wall.conflicts))
+            }
+        }
     }
 
     fn find_present(&self) -> Option<&Present> {

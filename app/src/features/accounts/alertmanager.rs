@@ -157,7 +157,7 @@ fn setup_panel(ReceiverSetup { token_id, steps }: ReceiverSetup, list: TokenList
     view! {
         <div class="card-body stack secret" tabindex="-1" node_ref=panel>
             {notice(Tone::Warning, "Copy the configuration now. Its token cannot be shown again.")}
-            <div class="stack" inner_html=steps></div>
+            <div class="stack" inner_html=steps.into_string()></div>
             <div role="status">{arrival}</div>
         </div>
     }

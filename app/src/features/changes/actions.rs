@@ -4,6 +4,7 @@ use super::page::Leads;
 use crate::api::changes::DismissLead;
 use crate::features::query::requested::request_linked_run;
 use crate::markup::changes::lead_link::LeadLink;
+use crate::markup::html::Html;
 use crate::ui::dialog::dialog_url;
 use crate::ui::field::hidden;
 use crate::ui::form::{CommandForm, name_form};
@@ -41,9 +42,9 @@ impl Link {
         Self::new(leads, Target::of_pattern(&leads.view.read(), lead))
     }
 
-    /// `html` is markup in which all text is escaped.
-    pub fn render(self, class: &'static str, html: String) -> AnyView {
+    pub fn render(self, class: &'static str, html: Html) -> AnyView {
         let LeadLink { url, query } = self.0;
+        let html = html.into_string();
         let run = move |event: MouseEvent| request_linked_run(&event);
         view! { <a class=class href=url data-run=query on:click=run inner_html=html></a> }
             .into_any()
@@ -51,10 +52,10 @@ impl Link {
 }
 
 /// Like [`Link::render`], but also for a lead that cannot be opened.
-pub(super) fn render_text(link: Option<Link>, class: &'static str, html: String) -> AnyView {
+pub(super) fn render_text(link: Option<Link>, class: &'static str, html: Html) -> AnyView {
     match link {
         Some(link) => link.render(class, html),
-        None => view! { <span class=class inner_html=html></span> }.into_any(),
+        None => view! { <span class=class inner_html=html.into_string()></span> }.into_any(),
     }
 }
 

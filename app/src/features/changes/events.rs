@@ -81,7 +81,7 @@ fn render_line(leads: Leads, axis: Axis, change: Event, is_at_its_time: bool) ->
         if leads.is_dismissed(&key) { format!("{class} dismissed") } else { class.to_owned() }
     };
     let label = change.title.clone();
-    let face = draw_change(axis, &change);
+    let face = draw_change(axis, &change).into_string();
     let chip = render_chip(&change);
     let dismissal_key = StoredValue::new(change.to_key());
     // An entry of the timeline has no scan, and its chip leads to its actions.
@@ -145,7 +145,7 @@ fn render_source(leads: Leads, change: &Event, scan: &Scan) -> Option<AnyView> {
         );
     }
     let link = Link::new(leads, Target::of_change(&leads.view.read(), change))?;
-    Some(link.render("menu-item", "Open query".to_owned()))
+    Some(link.render("menu-item", "Open query".into()))
 }
 
 /// Offers "Measure effect" for a release after the impact began, which is probably a rollback or a

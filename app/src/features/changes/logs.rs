@@ -7,11 +7,11 @@ use super::toggle::Toggle;
 use crate::features::logs::render_change;
 use crate::markup::changes::axis::Axis;
 use crate::markup::changes::facts::{Cell, draw_delta};
+use crate::markup::html::{Html, tag};
 use crate::ui::reactive::For;
 use api::changes::{FieldLead, PatternLead, ScanKind, ServiceState};
 use evidence::display::{format_count, format_share};
 use evidence::time::Window;
-use ledger::text::escape_html;
 use leptos::prelude::*;
 
 #[derive(Clone, PartialEq)]
@@ -74,7 +74,7 @@ fn summarize(listed: &[Lead]) -> String {
 /// How it changed, and its message as a link to its lines.
 pub(super) fn render_pattern_text(leads: Leads, lead: &PatternLead) -> AnyView {
     let change = lead.pattern.change.map(|change| render_change(change, &lead.pattern));
-    let message = format!("<code>{}</code>", escape_html(&lead.name()));
+    let message = tag("code").wrap(lead.name());
     view! { {change} " " {render_text(Link::to_pattern(leads, lead), "fact", message)} }.into_any()
 }
 
@@ -96,9 +96,9 @@ fn render_pattern(leads: Leads, axis: Axis, lead: &PatternLead) -> Option<AnyVie
     let cell = match pattern.baseline.first.zip(pattern.baseline.last) {
         // The baseline has no trend, so one bar spans the time in which the lines were logged.
         Some((start, end)) if pattern.current.count == 0 => {
-            Cell::of_counts(axis, &figures, &[pattern.baseline.count], Window { start, end })
+            Cell::of_counts(axis, figures, &[pattern.baseline.count], Window { start, end })
         }
-        _ => Cell::of_counts(axis, &figures, &pattern.trend, scan.windows.incident),
+        _ => Cell::of_counts(axis, figures, &pattern.trend, scan.windows.incident),
     };
     Some(render_single(leads, &lead.key, text.into_any(), cell, render_pattern_menu(leads, lead)))
 }
@@ -110,12 +110,12 @@ fn render_field(leads: Leads, lead: &FieldLead) -> Option<AnyView> {
     let link = Link::to_query(leads, &scan, &value.filter.to_kql(), scan.windows.incident);
     let text = view! {
         <span class="badge neutral">"Field"</span> " "
-        {render_text(link, "fact", format!("<code>{}</code>", escape_html(&lead.name())))} " "
+        {render_text(link, "fact", tag("code").wrap(lead.name()))} " "
         <span class="meta">{format!("{} → {}", lead.others_label, lead.selection_label)}</span>
     };
     let figures =
         draw_delta(&format_share(value.others_share), &format_share(value.selection_share));
-    let cell = Cell::new("Share of lines", &figures, String::new());
+    let cell = Cell::new("Share of lines", figures, Html::default());
     let finding = lead.draft_finding();
     let record = move || render_record(&scan, &finding, evidence);
     let menu = render_menu(leads, &lead.key, &lead.name(), record.into());

@@ -6,11 +6,11 @@ use super::service_row::render_cell;
 use super::toggle::Toggle;
 use crate::markup::changes::axis::Axis;
 use crate::markup::changes::facts::Cell;
+use crate::markup::html::tag;
 use crate::ui::list::CollectView;
 use crate::ui::reactive::For;
 use api::changes::{MetricLead, MetricShift, ScanKind};
 use ledger::id::EvidenceId;
-use ledger::text::escape_html;
 use leptos::prelude::*;
 
 /// The fold is open if no service stands out, because the headline then refers to it.
@@ -56,7 +56,7 @@ fn render_lead(leads: Leads, axis: Axis, lead: &MetricLead) -> AnyView {
 fn render_shift(leads: Leads, axis: Axis, evidence: EvidenceId, shift: &MetricShift) -> AnyView {
     let link = Link::to_series(leads, evidence, &shift.query);
     let text = view! {
-        {render_text(link, "fact", format!("<b>{}</b>", escape_html(&shift.title)))} " "
+        {render_text(link, "fact", tag("b").wrap(&shift.title))} " "
         <span class="meta" title=shift.name.clone()>{shift.scope.clone()}</span>
     };
     let label = shift.began.map(|at| format!("From {}", axis.format_time(at))).unwrap_or_default();

@@ -15,7 +15,8 @@ use leptos::prelude::*;
 
 pub(super) fn render_section(leads: Leads) -> AnyView {
     let is_empty = Memo::new(move |_| leads.order.read().is_empty());
-    let passing_on = Memo::new(move |_| draw_passing_on(&leads.page.slug(), &leads.order.read()));
+    let passing_on =
+        Memo::new(move |_| draw_passing_on(&leads.page.slug(), &leads.order.read()).into_string());
     let section = move || {
         (!is_empty.get()).then(|| {
             let parts = Question::ALL.into_iter().map(|question| render_question(leads, question));
@@ -64,7 +65,7 @@ fn list_rows(leads: Leads, axis: Axis, question: Question) -> Vec<Row> {
     let (slug, revision, order) = (leads.page.slug(), leads.find_revision(), leads.order.get());
     let to_row = |answer: &Answer| Row {
         answer: answer.clone(),
-        html: draw_answer(&slug, axis, &order, question, answer),
+        html: draw_answer(&slug, axis, &order, question, answer).into_string(),
         revision: revision.clone(),
     };
     order.answers_to(question).iter().map(to_row).collect()

@@ -8,21 +8,20 @@ use crate::markup::changes::axis::Axis;
 use crate::markup::changes::facts::emphasize;
 use crate::markup::changes::map::draw_map;
 use crate::markup::changes::shapes::keep_visible;
+use crate::markup::html::{Html, tag};
 use crate::ui::dom::closest;
 use api::alerts::AlertChart;
 use api::changes::MetricShift;
-use ledger::text::escape_html;
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 
 /// In pixels.
 const CHART_HEIGHT: f64 = 164.0;
 
-/// Both parts are markup.
 #[derive(Clone, Default, PartialEq)]
 struct Figure {
-    caption: String,
-    chart: String,
+    caption: Html,
+    chart: Html,
 }
 
 pub(super) fn render_scene(leads: Leads) -> AnyView {
@@ -50,11 +49,13 @@ pub(super) fn render_scene(leads: Leads) -> AnyView {
             && first.is_some_and(|row| answers.all(|answer| answer.service != row.name))
     });
     let figure = Memo::new(move |_| draw_figure(leads).unwrap_or_default());
+    let caption = move || figure.get().caption.into_string();
+    let chart = move || figure.get().chart.into_string();
     let map = Memo::new(move |_| {
         let view = leads.services.read();
         let mut services = view.services.clone();
         services.retain(|service| is_shown(&service.key));
-        draw_map(&services, &view.edges, &leads.page.path("changes"))
+        draw_map(&services, &view.edges, &leads.page.path("changes")).into_string()
     });
     let open_row = move |event: MouseEvent| open_linked_row(leads, &event);
     view! {
@@ -66,8 +67,8 @@ pub(super) fn render_scene(leads: Leads) -> AnyView {
             {render_gaps(leads)}
             <div class="scene-body">
                 <figure class="alert-figure">
-                    <figcaption class="alert-title" inner_html=move || figure.get().caption></figcaption>
-                    <div class="chart alert-plot" inner_html=move || figure.get().chart></div>
+                    <figcaption class="alert-title" inner_html=caption></figcaption>
+                    <div class="chart alert-plot" inner_html=chart></div>
                     {render_changes(leads)}
                 </figure>
                 <div class="map-frame" on:click=open_row inner_html=move || map.get()></div>
@@ -97,11 +98,9 @@ fn draw_figure(leads: Leads) -> Option<Figure> {
     if let Some(LeadSeries { shift, sentence, place }) = find_first_series(leads)
         && alert.is_none_or(|chart| ends_early(axis, chart, &shift))
     {
-        let caption = format!(
-            "<span>{}</span> <span class=\"meta push\">{}</span>",
-            emphasize(&sentence, &shift.after_text),
-            escape_html(&place)
-        );
+        let caption = tag("span").wrap(emphasize(&sentence, &shift.after_text))
+            + " "
+            + tag("span").class("meta push").wrap(place);
         return Some(Figure {
             caption,
             chart: draw_lead_chart(axis, &shift, &events, CHART_HEIGHT),
@@ -109,12 +108,11 @@ fn draw_figure(leads: Leads) -> Option<Figure> {
     }
     let alert = alert?;
     let title = if alert.name == alert.title { "" } else { &alert.title };
-    let [title, figure, comparison, name] =
-        [title, &alert.figure, &alert.comparison, &alert.name].map(escape_html);
-    let caption = format!(
-        "<b>{name}: {figure}</b> <span class=\"figures\">{comparison}</span> \
-         <span class=\"meta push\">{title}</span>"
-    );
+    let caption = tag("b").wrap(format!("{}: {}", alert.name, alert.figure))
+        + " "
+        + tag("span").class("figures").wrap(&alert.comparison)
+        + " "
+        + tag("span").class("meta push").wrap(title);
     Some(Figure { caption, chart: draw_alert_chart(axis, alert, &events, CHART_HEIGHT) })
 }
 

@@ -34,10 +34,10 @@ pub(super) fn render_scope(page: PageContext, initial: ScopeLines) -> Option<Any
         inputs
     });
     poll(is_stale, Memo::new(move |_| lines.read().is_pending.then_some(POLL_INTERVAL)));
-    let select = |part: fn(&ScopeLines) -> &String| Memo::new(move |_| part(&lines.read()).clone());
+    let select = |part: fn(&ScopeLines) -> &str| Memo::new(move |_| part(&lines.read()).to_owned());
     Some(render_scope_lines(
-        select(|lines| &lines.sentence),
-        select(|lines| &lines.controls),
-        select(|lines| &lines.elsewhere),
+        select(|lines| lines.sentence.as_str()),
+        select(|lines| lines.controls.as_str()),
+        select(|lines| lines.elsewhere.as_str()),
     ))
 }

@@ -9,6 +9,7 @@ use super::services::is_to_check;
 use crate::markup::changes::axis::Axis;
 use crate::markup::changes::change_lines::draw_change;
 use crate::markup::changes::facts::emphasize;
+use crate::markup::html::{Html, tag};
 use crate::ui::dialog::dialog_button;
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
@@ -38,9 +39,8 @@ pub(super) fn render_details(
         CommitQuery::of_configuration(leads, &service.name, axis.windows.incident.end)
             .map(|query| render_commits(leads, query, is_open));
     let changes = (!service.events.is_empty()).then(|| {
-        let draw =
-            |event: &Event| format!("<li class=\"change-face\">{}</li>", draw_change(axis, event));
-        let html: String = service.events.iter().map(draw).collect();
+        let draw = |event: &Event| tag("li").class("change-face").wrap(draw_change(axis, event));
+        let html = Html::from_iter(service.events.iter().map(draw)).into_string();
         view! { <div><h4>"Changes"</h4> <ul inner_html=html></ul></div> }
     });
     let of_metrics = signals.iter().find(|signal| signal.link.is_empty());
@@ -51,7 +51,7 @@ pub(super) fn render_details(
         ("Traces", of_traces.and_then(|signal| Link::to_signal(leads, signal))),
     ];
     let sources =
-        sources.map(|(text, link)| link.map(|link| link.render("button quiet", text.to_owned())));
+        sources.map(|(text, link)| link.map(|link| link.render("button quiet", text.into())));
     view! {
         <div class="svc-detail" hidden=move || !is_open.get()>
             <ul class="raw">{items}</ul>

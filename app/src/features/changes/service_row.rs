@@ -10,12 +10,12 @@ use crate::markup::changes::facts::{
     Cell, GUESS_HINT, draw_log_line, emphasize, link_row, name_row,
 };
 use crate::markup::changes::lead_link::find_deploy;
+use crate::markup::html::{Html, tag};
 use crate::ui::icon::{Icon, icon};
 use crate::ui::list::CollectView;
 use api::changes::{Instance, Sentence, Service, Signal as Measured, Target};
 use api::explore::Severity;
 use evidence::display::format_count;
-use ledger::text::escape_html;
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 
@@ -34,7 +34,8 @@ pub(super) fn render_service(leads: Leads, axis: Axis, rank: usize, service: &Se
         leads.open_rows.set_open(name.get_value(), !is_open.get_untracked());
     };
     let commit_query = choose_commits(leads, axis, service).map(|query| query.text);
-    let link_commits = |class: &'static str, html: String| {
+    let link_commits = |class: &'static str, html: Html| {
+        let html = html.into_string();
         let query = commit_query.clone()?;
         let open = move |event: MouseEvent| {
             event.prevent_default();
@@ -45,8 +46,8 @@ pub(super) fn render_service(leads: Leads, axis: Axis, rank: usize, service: &Se
             view! { <a class=class href=url.clone() on:click=open inner_html=html></a> }.into_any(),
         )
     };
-    let mut commits = link_commits("link", "Commits".to_owned());
-    let legend = draw_legend(axis, service).map(|html| {
+    let mut commits = link_commits("link", "Commits".into());
+    let legend = draw_legend(axis, service).map(Html::into_string).map(|html| {
         view! { <div class="peers"><ul class="legend" inner_html=html></ul> {commits.take()}</div> }
     });
     let sentences = service.sentences.iter().map(|sentence| {
@@ -90,7 +91,7 @@ pub(super) fn render_cell(cell: Cell, link: Option<Link>) -> AnyView {
     view! {
         <div class="cell">
             {render_text(link, "cell-heading", cell.heading)}
-            <div class="chart" inner_html=cell.chart></div>
+            <div class="chart" inner_html=cell.chart.into_string()></div>
         </div>
     }
     .into_any()
@@ -145,14 +146,17 @@ fn render_sentence(
 
 /// The items that name the two lines of the charts. `None` unless they show an instance against its
 /// peers.
-fn draw_legend(axis: Axis, service: &Service) -> Option<String> {
+fn draw_legend(axis: Axis, service: &Service) -> Option<Html> {
     let name = service.charts.iter().find(|signal| signal.peers.is_some())?.instance.as_ref()?;
-    let mut own = format!("<b>{}</b>", escape_html(name));
+    let mut own = tag("b").wrap(name);
     let mut peers = "its peers".to_owned();
     if let Some(instance) = service.instances.iter().find(|instance| instance.name == *name) {
         if !instance.version.is_empty() {
-            own += &format!(" on <b>{}</b>", escape_html(&instance.version));
-            own.extend(instance.deployed.map(|at| format!(", deployed {}", axis.relate(at, 0))));
+            own += " on ";
+            own += tag("b").wrap(&instance.version);
+            if let Some(at) = instance.deployed {
+                own += format!(", deployed {}", axis.relate(at, 0));
+            }
         }
         let others: Vec<&Instance> = service
             .instances
@@ -160,13 +164,13 @@ fn draw_legend(axis: Axis, service: &Service) -> Option<String> {
             .filter(|other| !other.differs && other.name != *name)
             .collect();
         if !others.is_empty() {
-            peers = escape_html(&describe_peers(&others));
+            peers = describe_peers(&others);
         }
     }
-    Some(format!(
-        "<li><i class=\"swatch danger\"></i><span>{own}</span></li>\
-         <li><i class=\"swatch neutral\"></i><span>{peers}</span></li>"
-    ))
+    let draw_item = |swatch: &str, label: Html| {
+        tag("li").wrap(tag("i").class(swatch).close() + tag("span").wrap(label))
+    };
+    Some(draw_item("swatch danger", own) + draw_item("swatch neutral", peers.into()))
 }
 
 /// Such as `mail-01 on 2.7.0`, or `5 peers` if they run several versions.

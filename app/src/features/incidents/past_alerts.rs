@@ -49,11 +49,11 @@ pub(super) fn past_alerts(initial: AlertList, initial_filter: String) -> AnyView
             reload_after(TYPING_PAUSE);
         }
     });
-    let select = move |part: fn(&AlertList) -> &String| {
-        Memo::new(move |_| list.with(|shown| part(shown).clone()))
+    let select = move |part: fn(&AlertList) -> &str| {
+        Memo::new(move |_| list.with(|shown| part(shown).to_owned()))
     };
-    let (status, progress) = (select(|list| &list.status), select(|list| &list.progress));
-    let (notes, rows) = (select(|list| &list.notes), select(|list| &list.rows));
+    let (status, progress) = (select(|list| &list.status), select(|list| list.progress.as_str()));
+    let (notes, rows) = (select(|list| list.notes.as_str()), select(|list| list.rows.as_str()));
     let rows = move || {
         refocus_after_render();
         rows.get()

@@ -73,8 +73,8 @@ fn keep_alert_current(page: PageContext, loaded: RwSignal<Option<AlertScreen>>, 
 }
 
 /// One part of the screen, which is drawn again only if it has changed.
-fn select(alert: Memo<Option<AlertScreen>>, part: fn(&AlertScreen) -> &String) -> Memo<String> {
-    Memo::new(move |_| alert.read().as_ref().map(part).cloned().unwrap_or_default())
+fn select(alert: Memo<Option<AlertScreen>>, part: fn(&AlertScreen) -> &str) -> Memo<String> {
+    Memo::new(move |_| alert.read().as_ref().map(part).unwrap_or_default().to_owned())
 }
 
 /// The state of the alert and its value, unless the page has lost its server.
@@ -84,7 +84,7 @@ fn follow_now(alert: Memo<Option<AlertScreen>>) -> Memo<String> {
         Some(alert) if alert.current_until.is_some_and(|until| until < clock.get()) => {
             LATE.to_owned()
         }
-        Some(alert) => alert.now.clone(),
+        Some(alert) => alert.now.as_str().to_owned(),
         None => String::new(),
     })
 }
@@ -111,10 +111,14 @@ pub(super) fn render_alert(
         })
     };
     let (caption, plot) =
-        (select(alert, |alert| &alert.caption), select(alert, |alert| &alert.plot));
-    let (now, history) = (follow_now(alert), select(alert, |alert| &alert.history));
+        (select(alert, |alert| alert.caption.as_str()), select(alert, |alert| alert.plot.as_str()));
+    let (now, history) = (follow_now(alert), select(alert, |alert| alert.history.as_str()));
     let others = select(alert, |alert| {
-        if alert.history.is_empty() { &alert.other_alerts } else { &alert.history_plot }
+        if alert.history.is_empty() {
+            alert.other_alerts.as_str()
+        } else {
+            alert.history_plot.as_str()
+        }
     });
     // The link is outside the drawn lanes, so that a reading leaves the focus on it.
     let has_lanes = has(|alert| !alert.other_alerts.is_empty() || !alert.history.is_empty());
@@ -176,7 +180,7 @@ pub(super) fn follow_leads(
     is_first_screen: Memo<bool>,
 ) -> impl Fn() -> Option<AnyView> + Copy + Send + 'static {
     let (leads, others) =
-        (select(alert, |alert| &alert.leads), select(alert, |alert| &alert.others));
+        (select(alert, |alert| alert.leads.as_str()), select(alert, |alert| &alert.others));
     let (scan, has_leads) =
         (select(alert, |alert| &alert.scan), Memo::new(move |_| !leads.read().is_empty()));
     let origin_scan = select(alert, |alert| &alert.origin_scan);
@@ -192,9 +196,9 @@ pub(super) fn follow_leads(
     let can_write = Memo::new(move |_| page.can_write());
     move || {
         let scope = render_scope_lines(
-            select(alert, |alert| &alert.scope.sentence),
-            select(alert, |alert| &alert.scope.controls),
-            select(alert, |alert| &alert.scope.elsewhere),
+            select(alert, |alert| alert.scope.sentence.as_str()),
+            select(alert, |alert| alert.scope.controls.as_str()),
+            select(alert, |alert| alert.scope.elsewhere.as_str()),
         );
         if !has_leads.get() {
             return Some(scope);

@@ -37,7 +37,7 @@ pub(super) fn render_leaders(page: PageContext, card: RwSignal<LeadersCard>) -> 
         move || card.read().live_at.is_some_and(|at| at.plus_secs(CURRENT_SECS) < clock.get());
     view! {
         <section class="card overview-leaders" class:late=is_late aria-label="Partitions led">
-            <div inner_html=move || card.read().html.clone()></div>
+            <div inner_html=move || card.read().html.as_str().to_owned()></div>
             <a class="link" href=page.path("leadership")>"Leadership"</a>
         </section>
     }

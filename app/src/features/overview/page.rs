@@ -75,12 +75,13 @@ fn render_dashboard(page: PageContext, data: OverviewData) -> AnyView {
     let is_note_expanded = move || query.with(is_expanded);
     let alert = follow_alert(page, alert_screen, charts.seq);
     let related = follow_related(page, related, charts.seq);
-    let previous = Memo::new(move |_| related.read().previous.clone());
+    let previous = Memo::new(move |_| related.read().previous.as_str().to_owned());
     let is_first_screen =
         Memo::new(move |_| alert.read().as_ref().is_some_and(|alert| alert.is_first_screen));
     let alert_chart = Signal::from(Memo::new(move |_| alert.read().as_ref()?.chart));
-    let map =
-        Memo::new(move |_| Some(alert.read().as_ref()?.map.clone()).filter(|map| !map.is_empty()));
+    let map = Memo::new(move |_| {
+        Some(alert.read().as_ref()?.map.as_str().to_owned()).filter(|map| !map.is_empty())
+    });
     let leads = follow_leads(page, alert, is_first_screen);
     let leaders = follow_leaders(page, leaders, charts.seq);
     let has_leaders = Memo::new(move |_| !leaders.read().html.is_empty());

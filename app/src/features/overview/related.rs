@@ -48,12 +48,12 @@ pub(super) fn follow_related(
 }
 
 pub(super) fn render_merge_notice(related: &RelatedScreen) -> Option<AnyView> {
-    let text = related.notice.clone();
+    let text = related.notice.as_str().to_owned();
     (!text.is_empty()).then(|| notice(Tone::Info, view! { <span inner_html=text></span> }))
 }
 
 pub(super) fn render_related(related: &RelatedScreen) -> Option<AnyView> {
-    let list = Some(related.list.clone()).filter(|list| !list.is_empty())?;
+    let list = Some(related.list.as_str().to_owned()).filter(|list| !list.is_empty())?;
     let card = view! {
         <section class="card overview-related" aria-label="Related">
             <header class="card-header"><h2>"Related"</h2></header>

@@ -81,7 +81,7 @@ fn render_wall(page: PageContext, initial: WallScreen) -> AnyView {
     focus_after_navigation();
     let live = use_context::<Live>().unwrap_or_default();
     let screen = follow_screen(page, live, initial);
-    let html = Memo::new(move |_| screen.read().html.clone());
+    let html = Memo::new(move |_| screen.read().html.as_str().to_owned());
     let clock = use_wall_clock();
     let received = RwSignal::new(clock.get_untracked());
     effect(move |_| {

@@ -1,17 +1,17 @@
-//! The parts of the order of events that the overview and "What changed" share, as markup in which
-//! all text is escaped. Each sentence must already have its target.
+//! The parts of the order of events that the overview and "What changed" share.
+//! Each sentence must already have its target.
 
 use super::axis::Axis;
 use super::change_lines::{choose_icon, describe_uncertainty, draw_time, draw_title};
-use super::facts::{draw_qualifiers, draw_series, emphasize, link_row};
+use super::facts::{draw_icon, draw_qualifiers, draw_series, emphasize, link_row};
 use super::lead_link::LeadLink;
+use crate::markup::html::{Html, tag};
 use crate::ui::icon::Icon;
 use api::changes::{
     Answer, OrderOfEvents, Question, ScanKind, Sentence, Target, write_configuration_query,
 };
 use evidence::time::Micros;
 use ledger::id::Slug;
-use ledger::text::escape_html;
 
 /// Names a question for the style sheet.
 pub(crate) fn name_question(question: Question) -> &'static str {
@@ -37,7 +37,7 @@ pub(crate) fn draw_answer(
     order: &OrderOfEvents,
     question: Question,
     answer: &Answer,
-) -> String {
+) -> Html {
     let change = answer.change.as_ref();
     let symbol = match (change, question) {
         (Some(change), _) => choose_icon(change.kind),
@@ -58,24 +58,22 @@ pub(crate) fn draw_answer(
         Some(own) => draw_lead(slug, answer, own),
         None => draw_heading(slug, axis, answer),
     };
-    let mut text = format!("<h4>{heading}</h4>");
+    let mut text = tag("h4").wrap(heading);
     for sentence in answer.sentences.iter().filter(|sentence| Some(*sentence) != own) {
-        text += &format!("<p class=\"answer-fact\">{}</p>", draw_fact(slug, sentence));
+        text += tag("p").class("answer-fact").wrap(draw_fact(slug, sentence));
     }
     let tone = choose_tone(question);
     let aside =
         draw_timing(order, answer).or_else(|| draw_chart(axis, tone, answer)).unwrap_or_default();
-    format!(
-        "<div class=\"answer-text{dated}\">{time} <span class=\"change-icon {tone}\">\
-         <span class=\"{}\"></span></span><div class=\"answer-line\">{text}</div></div>{aside}",
-        symbol.class(),
-    )
+    let icon = tag("span").class(format!("change-icon {tone}")).wrap(draw_icon(symbol));
+    let line = tag("div").class("answer-line").wrap(text);
+    tag("div").class(format!("answer-text{dated}")).wrap(time + " " + icon + line) + aside
 }
 
 /// Draws how long before its start a change came. A bracket joins the changes before one start, which
 /// is named once beside it, and on each line for a screen reader. Changes that may have followed
 /// the start get a bracket of their own.
-fn draw_timing(order: &OrderOfEvents, answer: &Answer) -> Option<String> {
+fn draw_timing(order: &OrderOfEvents, answer: &Answer) -> Option<Html> {
     let (start, change) = answer.precedes.zip(answer.change.as_ref())?;
     let has_lead = |change| start.format_lead(change).is_some();
     let is_before = has_lead(change);
@@ -94,116 +92,101 @@ fn draw_timing(order: &OrderOfEvents, answer: &Answer) -> Option<String> {
         name if is_before => format!("before {name}"),
         name => format!("as {name} began"),
     };
-    Some(format!(
-        "<p class=\"answer-timing{opens}{closes}\"><span class=\"timing-sentence\">{}</span>\
-         <span class=\"lead-time\" aria-hidden=\"true\">{}</span>\
-         <span class=\"start-name\" aria-hidden=\"true\">{name}</span></p>",
-        start.describe(change),
-        start.format_lead(change).unwrap_or_default(),
-    ))
+    let lead_time = start.format_lead(change).unwrap_or_default();
+    let content = tag("span").class("timing-sentence").wrap(start.describe(change))
+        + tag("span").class("lead-time").set("aria-hidden", "true").wrap(lead_time)
+        + tag("span").class("start-name").set("aria-hidden", "true").wrap(name);
+    Some(tag("p").class(format!("answer-timing{opens}{closes}")).wrap(content))
 }
 
 /// Draws an answer's title as a link to its service's row. The link also lists commits: a deploy's
 /// own, or for any other change the commits to the service's configuration.
-fn draw_heading(slug: &Slug, axis: Axis, answer: &Answer) -> String {
+fn draw_heading(slug: &Slug, axis: Axis, answer: &Answer) -> Html {
     let change = answer.change.as_ref();
     let title = match change {
         Some(change) if change.title == answer.title => draw_title(change),
         _ => emphasize(&answer.title, &answer.service),
     };
     if let Some(link) = answer.target.clone().and_then(|target| LeadLink::new(slug, target)) {
-        return format!("<a {}>{title}</a>", link.write_attributes());
+        return link.to_tag().wrap(title);
     }
     if let Some(page) = &answer.page {
-        return format!("<a href=\"{}\">{title}</a>", escape_html(&format!("/i/{slug}/{page}")));
+        return tag("a").set("href", format!("/i/{slug}/{page}")).wrap(title);
     }
     // The rows are about the scanned window, so a change from days before opens its evidence.
     let is_old = answer.precedes_origin() && answer.at.is_some_and(|at| !axis.shows_change(at));
     if let Some(evidence) = change.and_then(|change| change.evidence).filter(|_| is_old) {
-        return format!("<a href=\"/i/{}/{evidence}\">{title}</a>", escape_html(&slug.0));
+        return tag("a").set("href", format!("/i/{slug}/{evidence}")).wrap(title);
     }
     if answer.service.is_empty() {
         return title;
     }
-    link_service(slug, answer, &title)
+    link_service(slug, answer, title)
 }
 
-/// `content` is markup.
-fn link_service(slug: &Slug, answer: &Answer, content: &str) -> String {
+fn link_service(slug: &Slug, answer: &Answer, content: Html) -> Html {
     let link = LeadLink {
         url: link_row(&format!("/i/{slug}/changes"), &answer.service),
         query: answer.change.as_ref().and_then(|change| {
             change.write_commit_query().or_else(|| write_configuration_query(&answer.service))
         }),
     };
-    let service = escape_html(&answer.service);
-    format!("<a {} data-service=\"{service}\">{content}</a>", link.write_attributes())
+    link.to_tag().set("data-service", &answer.service).wrap(content)
 }
 
 /// Draws the subject, which opens its row, and the measurement, which opens its query. A log line has
 /// no figures, and nor has a lead of an earlier release, so their `own` sentence is drawn instead.
-fn draw_lead(slug: &Slug, answer: &Answer, own: &Sentence) -> String {
+fn draw_lead(slug: &Slug, answer: &Answer, own: &Sentence) -> Html {
     let name = answer.title.strip_suffix(&answer.figures).filter(|_| !answer.figures.is_empty());
     let (subject, fact) = match name.and_then(|name| name.split_once(": ")) {
         Some((subject, quantity)) => {
             let (before, after) = answer.figures.split_at(answer.figures.find('→').unwrap_or(0));
-            let html = format!(
-                "{}<span class=\"figures\">{}{}</span>",
-                escape_html(quantity),
-                escape_html(before),
-                emphasize(after, &own.emphasis)
-            );
+            let figures = Html::from(before) + emphasize(after, &own.emphasis);
+            let html = Html::from(quantity) + tag("span").class("figures").wrap(figures);
             (subject, link_sentence(slug, own, html))
         }
         None => (answer.service.as_str(), draw_fact(slug, own)),
     };
-    format!("{}: {fact}", link_service(slug, answer, &format!("<b>{}</b>", escape_html(subject))))
+    link_service(slug, answer, tag("b").wrap(subject)) + ": " + fact
 }
 
 /// Draws a sentence, with what it quotes from a log as code.
-fn draw_fact(slug: &Slug, sentence: &Sentence) -> String {
+fn draw_fact(slug: &Slug, sentence: &Sentence) -> Html {
     let Sentence { text, emphasis, target, .. } = sentence;
     let is_quote =
         matches!(target, Some(Target::Query { kind: ScanKind::Logs, .. })) && !emphasis.is_empty();
     let html = match text.split_once(emphasis.as_str()).filter(|_| is_quote) {
-        Some((before, after)) => {
-            let [before, quote, after] = [before, emphasis.as_str(), after].map(escape_html);
-            format!("{before}<code>{quote}</code>{after}")
-        }
+        Some((before, after)) => Html::from(before) + tag("code").wrap(emphasis) + after,
         None => emphasize(text, emphasis),
     };
     link_sentence(slug, sentence, html)
 }
 
 /// Links `html` to the sentence's query or log lines, if it has any, and adds its qualifiers.
-fn link_sentence(slug: &Slug, sentence: &Sentence, mut html: String) -> String {
+fn link_sentence(slug: &Slug, sentence: &Sentence, mut html: Html) -> Html {
     if let Some(link) = sentence.target.clone().and_then(|target| LeadLink::new(slug, target)) {
-        html = format!("<a {}>{html}</a>", link.write_attributes());
+        html = link.to_tag().wrap(html);
     }
-    html + &draw_qualifiers(sentence)
+    html + draw_qualifiers(sentence)
 }
 
-fn draw_chart(axis: Axis, tone: &str, answer: &Answer) -> Option<String> {
+fn draw_chart(axis: Axis, tone: &str, answer: &Answer) -> Option<Html> {
     let shift = &answer.chart.as_ref().filter(|signal| !signal.shift.points.is_empty())?.shift;
     let label = format!("{} over time", shift.title);
     let chart = draw_series(axis, shift, &label, tone);
-    Some(format!("<div class=\"chart\" title=\"{}\">{chart}</div>", escape_html(&label)))
+    Some(tag("div").class("chart").set("title", label).wrap(chart))
 }
 
 /// The services that pass the failure on, folded into one line. Empty if there are none.
-pub(crate) fn draw_passing_on(slug: &Slug, order: &OrderOfEvents) -> String {
-    let Some(summary) = order.name_passing_on() else { return String::new() };
-    let mut items = String::new();
+pub(crate) fn draw_passing_on(slug: &Slug, order: &OrderOfEvents) -> Html {
+    let Some(summary) = order.name_passing_on() else { return Html::default() };
+    let mut items = Html::default();
     for answer in &order.passing_on {
         let line = answer.sentences.first().map(|own| draw_lead(slug, answer, own));
-        items.extend(line.map(|line| format!("<li>{line}</li>")));
+        items.extend(line.map(|line| tag("li").wrap(line)));
     }
-    format!(
-        "<details class=\"passing-on\"><summary><span class=\"{}\"></span>{}</summary>\
-         <ul>{items}</ul></details>",
-        Icon::Right.class(),
-        escape_html(&summary),
-    )
+    let summary = tag("summary").wrap(draw_icon(Icon::Right) + summary);
+    tag("details").class("passing-on").wrap(summary + tag("ul").wrap(items))
 }
 
 #[cfg(test)]
@@ -234,7 +217,7 @@ mod tests {
         let mut order = OrderOfEvents::default();
         order.passing_on.push(answer.clone());
         let of_answer = draw_answer(&slug, axis, &order, Question::Failing, &answer);
-        for html in [of_answer, draw_passing_on(&slug, &order)] {
+        for html in [of_answer, draw_passing_on(&slug, &order)].map(Html::into_string) {
             assert!(html.contains("&lt;img") && !html.contains("<img"), "{html}");
         }
     }

@@ -1,13 +1,14 @@
 //! The changes beneath the large chart. Each has a line of its own, with its icon at its time, so
-//! that labels cannot collide. The functions return markup in which all text is escaped.
+//! that labels cannot collide.
 
 use super::axis::Axis;
-use super::facts::emphasize;
+use super::facts::{draw_icon, emphasize};
+use crate::markup::html::{Html, tag};
 use crate::ui::icon::Icon;
 use api::changes::{Event, EventKind, quote_name};
 use evidence::display::format_count;
 use evidence::time::Micros;
-use ledger::text::{escape_html, escape_markdown};
+use ledger::text::escape_markdown;
 
 /// More would push the leads off the first screen.
 const MAX_LINES: usize = 5;
@@ -86,15 +87,11 @@ pub(crate) fn place_change(axis: Axis, event: &Event) -> Placement {
 }
 
 /// Draws a change's icon, title and time.
-pub(crate) fn draw_change(axis: Axis, event: &Event) -> String {
-    format!(
-        "<span class=\"change-icon\"><span class=\"{}\"></span></span>\
-         <span class=\"what\" title=\"{}\">{}</span> {}",
-        choose_icon(event.kind).class(),
-        escape_html(&event.detail),
-        draw_title(event),
-        draw_time(&axis.format_time(event.at), event.at, describe_uncertainty(event)),
-    )
+pub(crate) fn draw_change(axis: Axis, event: &Event) -> Html {
+    tag("span").class("change-icon").wrap(draw_icon(choose_icon(event.kind)))
+        + tag("span").class("what").set("title", &event.detail).wrap(draw_title(event))
+        + " "
+        + draw_time(&axis.format_time(event.at), event.at, describe_uncertainty(event))
 }
 
 pub(super) fn choose_icon(kind: EventKind) -> Icon {
@@ -122,12 +119,10 @@ pub(super) fn describe_uncertainty(change: &Event) -> Option<String> {
 }
 
 /// Such as `by 18:53:50`, if there is a `doubt` that says why it may have been earlier.
-pub(super) fn draw_time(text: &str, at: Micros, doubt: Option<String>) -> String {
-    let (preposition, hint) = match doubt {
-        None => ("", String::new()),
-        Some(doubt) => ("by ", format!(" title=\"{doubt}\"")),
-    };
-    format!("<time class=\"meta\" datetime=\"{}\"{hint}>{preposition}{text}</time>", at.rfc3339(),)
+pub(super) fn draw_time(text: &str, at: Micros, doubt: Option<String>) -> Html {
+    let preposition = if doubt.is_some() { "by " } else { "" };
+    let time = tag("time").class("meta").set("datetime", at.rfc3339());
+    time.set_optional("title", doubt.as_deref()).wrap(format!("{preposition}{text}"))
 }
 
 /// The text of a timeline entry or an action that records `change`. It starts with the change's
@@ -151,7 +146,7 @@ fn names_its_version(event: &Event) -> bool {
 
 /// Draws the title with its subject in bold, and appends the changed values unless the title has
 /// the version.
-pub(super) fn draw_title(event: &Event) -> String {
+pub(super) fn draw_title(event: &Event) -> Html {
     let Event { title, subject, after, .. } = event;
     if event.is_quoted() {
         return emphasize(title, subject);
@@ -163,45 +158,39 @@ pub(super) fn draw_title(event: &Event) -> String {
         Some(rest) if !name.is_empty() => {
             // The name of an instance, such as `mail-2`, goes on after that of its service.
             let (ending, rest) = rest.split_at(rest.find([' ', ':', ',']).unwrap_or(rest.len()));
-            format!("<b>{}{}</b>{}", escape_html(name), escape_html(ending), escape_html(rest))
+            tag("b").wrap(format!("{name}{ending}")) + rest
         }
-        _ => escape_html(title),
+        _ => Html::from(title),
     };
     if !after.is_empty() && !names_its_version(event) {
-        html += &escape_html(&match event.find_versions() {
+        html += match event.find_versions() {
             Some((old, new)) => format!(", {old} → {new}"),
             None => format!(": {after}"),
-        });
+        };
     }
     html
 }
 
 /// For the overview, where each line is a link to `page` if one is given.
 #[cfg(feature = "ssr")]
-pub(crate) fn draw_change_lines(axis: Axis, events: &[Event], page: Option<&str>) -> String {
+pub(crate) fn draw_change_lines(axis: Axis, events: &[Event], page: Option<&str>) -> Html {
     let ChangeLines { shown, folded, fold_label } = ChangeLines::choose(axis, events);
-    let page = page.map(escape_html);
-    let mut items = String::new();
+    let mut items = Html::default();
     for event in &shown {
         let Placement { class, style } = place_change(axis, event);
-        let change = draw_change(axis, event);
-        let face = match &page {
-            Some(page) => format!("<a class=\"change-face\" href=\"{page}\">{change}</a>"),
-            None => format!("<span class=\"change-face\">{change}</span>"),
-        };
-        items += &format!("<li class=\"{class}\" style=\"{style}\">{face}</li>");
+        let face = tag(if page.is_some() { "a" } else { "span" }).class("change-face");
+        let change = face.set_optional("href", page).wrap(draw_change(axis, event));
+        items += tag("li").class(class).set("style", style).wrap(change);
     }
     if !folded.is_empty() {
-        let face = match &page {
-            Some(page) => {
-                format!("<a class=\"link\" href=\"{page}?all_changes=true\">{fold_label}</a>")
-            }
-            None => format!("<span class=\"meta\">{fold_label}</span>"),
+        let face = match page {
+            Some(page) => tag("a").class("link").set("href", format!("{page}?all_changes=true")),
+            None => tag("span").class("meta"),
         };
-        items += &format!("<li class=\"older\">{face}</li>");
+        items += tag("li").class("older").wrap(face.wrap(fold_label));
     }
     if items.is_empty() {
         return items;
     }
-    format!("<ol class=\"change-lines\" aria-label=\"Changes\">{items}</ol>")
+    tag("ol").class("change-lines").set("aria-label", "Changes").wrap(items)
 }

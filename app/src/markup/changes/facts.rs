@@ -1,10 +1,11 @@
-//! The sentences and small charts of a row, as markup in which all text is escaped.
+//! The sentences and small charts of a row.
 
 use super::axis::Axis;
 use super::shapes::{Plot, wrap_chart};
+use crate::markup::html::{Html, tag};
+use crate::ui::icon::Icon;
 use api::changes::{MetricShift, Sentence, Signal};
 use evidence::time::Window;
-use ledger::text::escape_html;
 use leptos_router::location::Url;
 
 /// In pixels. Two lines need more room than one.
@@ -39,73 +40,79 @@ pub(crate) fn name_row(service: &str) -> String {
 }
 
 /// Makes the first occurrence of `emphasis` bold that is not inside a longer word or number.
-pub(crate) fn emphasize(text: &str, emphasis: &str) -> String {
+pub(crate) fn emphasize(text: &str, emphasis: &str) -> Html {
     for (start, _) in text.match_indices(emphasis).filter(|_| !emphasis.is_empty()) {
         let (before, rest) = text.split_at(start);
         let (_, after) = rest.split_at(emphasis.len());
         let is_inside = before.ends_with(|letter: char| letter.is_alphanumeric() || letter == '.')
             || after.starts_with(char::is_alphanumeric);
         if !is_inside {
-            let [before, emphasis, after] = [before, emphasis, after].map(escape_words);
-            return format!("{before}<b>{emphasis}</b>{after}");
+            let [before, emphasis, after] = [before, emphasis, after].map(draw_words);
+            return before + tag("b").wrap(emphasis) + after;
         }
     }
-    escape_words(text)
+    draw_words(text)
 }
 
 /// Keeps a short name such as `db-02` on one line.
-fn escape_words(text: &str) -> String {
-    let escape = |word: &str| {
+fn draw_words(text: &str) -> Html {
+    let draw_word = |word: &str| {
         if word.contains('-') && word.len() <= MAX_UNBROKEN_BYTES {
-            format!("<span class=\"unbroken\">{}</span>", escape_html(word))
+            tag("span").class("unbroken").wrap(word)
         } else {
-            escape_html(word)
+            Html::from(word)
         }
     };
-    text.split(' ').map(escape).collect::<Vec<_>>().join(" ")
+    Html::join(text.split(' ').map(draw_word), " ")
+}
+
+pub(crate) fn draw_icon(symbol: Icon) -> Html {
+    tag("span").class(symbol.class()).close()
+}
+
+pub(crate) fn draw_meta(text: &str) -> Html {
+    tag("span").class("meta").wrap(text)
 }
 
 /// A sentence about a log pattern: its first words in the colour of `tone`, and its message as code.
-pub(crate) fn draw_log_line(sentence: &Sentence, tone: &str) -> String {
+pub(crate) fn draw_log_line(sentence: &Sentence, tone: &str) -> Html {
     let (label, message) =
         sentence.text.split_at(sentence.text.find(&sentence.emphasis).unwrap_or(0));
-    let [label, message] = [label, message].map(escape_html);
-    format!("<span class=\"log-label {tone}\">{label}</span><code>{message}</code>")
+    tag("span").class(format!("log-label {tone}")).wrap(label) + tag("code").wrap(message)
 }
 
 /// For the overview, where a sentence has no links.
 #[cfg(feature = "ssr")]
-pub(crate) fn draw_sentence(sentence: &Sentence) -> String {
-    emphasize(&sentence.text, &sentence.emphasis) + &draw_qualifiers(sentence)
+pub(crate) fn draw_sentence(sentence: &Sentence) -> Html {
+    emphasize(&sentence.text, &sentence.emphasis) + draw_qualifiers(sentence)
 }
 
 /// What follows a sentence: its detail, and whether the meaning of its metric was guessed.
-pub(super) fn draw_qualifiers(sentence: &Sentence) -> String {
-    let mut html = String::new();
+pub(super) fn draw_qualifiers(sentence: &Sentence) -> Html {
+    let mut html = Html::default();
     if !sentence.detail.is_empty() {
-        html += &format!(" <span class=\"meta\">{}</span>", escape_html(&sentence.detail));
+        html += " ";
+        html += draw_meta(&sentence.detail);
     }
     if sentence.is_guess {
-        html +=
-            &format!(" <span class=\"guess\" title=\"{GUESS_HINT}\">(unfamiliar metric)</span>");
+        html += " ";
+        html += tag("span").class("guess").set("title", GUESS_HINT).wrap("(unfamiliar metric)");
     }
     html
 }
 
 /// For the overview, where a chart has no link.
 #[cfg(feature = "ssr")]
-pub(crate) fn draw_cell(axis: Axis, signal: &Signal) -> String {
+pub(crate) fn draw_cell(axis: Axis, signal: &Signal) -> Html {
     let Cell { heading, chart } = Cell::of_signal(axis, signal, &signal.shift.title);
-    format!(
-        "<div class=\"cell\"><p class=\"cell-heading\">{heading}</p>\
-         <div class=\"chart\">{chart}</div></div>"
-    )
+    let heading = tag("p").class("cell-heading").wrap(heading);
+    tag("div").class("cell").wrap(heading + tag("div").class("chart").wrap(chart))
 }
 
 /// A small chart, and the label and figures above it.
 pub(crate) struct Cell {
-    pub heading: String,
-    pub chart: String,
+    pub heading: Html,
+    pub chart: Html,
 }
 
 impl Cell {
@@ -115,8 +122,7 @@ impl Cell {
         let label = &signal.add_end(label);
         let tone = if signal.stands_out() && signal.kind.is_symptom() { "danger" } else { "info" };
         if let Some(peers) = &signal.peers {
-            let [own, others] = [shift, peers].map(|shift| escape_html(&shift.after_text));
-            let figures = format!("<b>{own}</b> vs {others}");
+            let figures = tag("b").wrap(&shift.after_text) + " vs " + &peers.after_text;
             let description = format!(
                 "{label}: {} on {}, {} on its peers",
                 shift.after_text,
@@ -127,8 +133,8 @@ impl Cell {
             plot.include_points(&shift.points);
             plot.include_points(&peers.points);
             let lines =
-                plot.draw_line(&peers.points, "neutral") + &plot.draw_line(&shift.points, "danger");
-            return Self::new(label, &figures, draw_spark(plot, &description, &lines));
+                plot.draw_line(&peers.points, "neutral") + plot.draw_line(&shift.points, "danger");
+            return Self::new(label, figures, draw_spark(plot, &description, lines));
         }
         if signal.stands_out() || shift.began.is_some() {
             return Self::of_change(axis, shift, label, tone);
@@ -137,38 +143,34 @@ impl Cell {
             let MetricShift { before_text: before, after_text: after, .. } = shift;
             let description = format!("{label}: {before} in the baseline, {after} in the window");
             let chart = draw_series(axis, shift, &description, "neutral");
-            return Self::new(label, &draw_delta(before, after), chart);
+            return Self::new(label, draw_delta(before, after), chart);
         }
         let typical = if shift.before.is_some() { &shift.before_text } else { &shift.after_text };
         let description = format!("{label}: {typical}, no clear change");
-        Self::new(label, &escape_html(typical), draw_series(axis, shift, &description, "neutral"))
+        Self::new(label, Html::from(typical), draw_series(axis, shift, &description, "neutral"))
     }
 
     pub fn of_change(axis: Axis, shift: &MetricShift, label: &str, tone: &str) -> Self {
         let MetricShift { before_text: before, after_text: after, .. } = shift;
         let description = format!("{label}: {before} before, {after} at worst");
-        Self::new(label, &draw_delta(before, after), draw_series(axis, shift, &description, tone))
+        Self::new(label, draw_delta(before, after), draw_series(axis, shift, &description, tone))
     }
 
-    /// `counts` are those of equal parts of `window`, and `figures` is markup.
-    pub fn of_counts(axis: Axis, figures: &str, counts: &[u64], window: Window) -> Self {
+    /// `counts` are those of equal parts of `window`.
+    pub fn of_counts(axis: Axis, figures: Html, counts: &[u64], window: Window) -> Self {
         let plot = Plot::new(axis, 1.0, SPARK_HEIGHT - 1.0);
-        let chart = draw_spark(plot, "Lines over time", &plot.draw_bars(counts, window));
+        let chart = draw_spark(plot, "Lines over time", plot.draw_bars(counts, window));
         Self::new("Lines", figures, chart)
     }
 
-    /// `figures` is markup.
-    pub fn new(label: &str, figures: &str, chart: String) -> Self {
-        let heading = format!(
-            "<span class=\"meta\">{}</span> <span class=\"figures\">{figures}</span>",
-            escape_html(label)
-        );
+    pub fn new(label: &str, figures: Html, chart: Html) -> Self {
+        let heading = draw_meta(label) + " " + tag("span").class("figures").wrap(figures);
         Self { heading, chart }
     }
 }
 
-pub(crate) fn draw_delta(before: &str, after: &str) -> String {
-    format!("{} → <b>{}</b>", escape_html(before), escape_html(after))
+pub(crate) fn draw_delta(before: &str, after: &str) -> Html {
+    Html::from(before) + " → " + tag("b").wrap(after)
 }
 
 fn has_fallen(shift: &MetricShift) -> bool {
@@ -178,23 +180,18 @@ fn has_fallen(shift: &MetricShift) -> bool {
         .is_some_and(|(before, after)| before > 0.0 && before >= FALL_FACTOR * after)
 }
 
-pub(super) fn draw_series(
-    axis: Axis,
-    shift: &MetricShift,
-    description: &str,
-    tone: &str,
-) -> String {
+pub(super) fn draw_series(axis: Axis, shift: &MetricShift, description: &str, tone: &str) -> Html {
     let mut plot = Plot::new(axis, 1.0, SPARK_HEIGHT - 1.0);
     plot.include_points(&shift.points);
     if tone == "neutral" {
         plot.high *= STEADY_HEADROOM;
     }
-    draw_spark(plot, description, &plot.draw_line(&shift.points, tone))
+    draw_spark(plot, description, plot.draw_line(&shift.points, tone))
 }
 
-fn draw_spark(plot: Plot, description: &str, lines: &str) -> String {
-    let shapes = plot.draw_baseline() + &plot.draw_time(plot.axis.onset) + lines;
-    wrap_chart(plot.bottom + 1.0, description, &shapes)
+fn draw_spark(plot: Plot, description: &str, lines: Html) -> Html {
+    let shapes = plot.draw_baseline() + plot.draw_time(plot.axis.onset) + lines;
+    wrap_chart(plot.bottom + 1.0, description, shapes)
 }
 
 #[cfg(test)]
@@ -213,7 +210,7 @@ mod tests {
     #[test]
     fn a_figure_is_not_found_inside_a_name() {
         assert_eq!(
-            emphasize("Calls to <db01> fell to 0, from 1.0/s", "0"),
+            emphasize("Calls to <db01> fell to 0, from 1.0/s", "0").as_str(),
             "Calls to &lt;db01&gt; fell to <b>0</b>, from 1.0/s"
         );
     }

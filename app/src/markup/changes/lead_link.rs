@@ -1,12 +1,12 @@
 //! The address that opens a lead's result, and the query that a click on it runs.
 
+use crate::markup::html::{Tag, tag};
 use crate::ui::query_fields::Fields;
 use api::changes::{Event, ScanKind, Sentence, Service, Target};
 use ledger::id::Slug;
-use ledger::text::escape_html;
 use serde::{Deserialize, Serialize};
 #[cfg(feature = "ssr")]
-use {super::facts::link_row, api::alerts::FirstLeads};
+use {super::facts::link_row, crate::markup::html::Html, api::alerts::FirstLeads};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct LeadLink {
@@ -38,10 +38,9 @@ impl LeadLink {
         }
     }
 
-    /// The attributes of a link whose clicks are passed to `request_linked_run`.
-    pub fn write_attributes(&self) -> String {
-        let run = self.query.as_ref().map(|text| format!(" data-run=\"{}\"", escape_html(text)));
-        format!("href=\"{}\"{}", escape_html(&self.url), run.unwrap_or_default())
+    /// A link whose clicks are passed to `request_linked_run`.
+    pub fn to_tag(&self) -> Tag {
+        tag("a").set("href", &self.url).set_optional("data-run", self.query.as_deref())
     }
 
     /// A deploy opens its service's row, with the commits. So does any sentence without a query.
@@ -64,24 +63,23 @@ pub(crate) fn find_deploy<'a>(service: &'a Service, sentence: &Sentence) -> Opti
     })
 }
 
-/// For the overview. `content` is markup.
+/// For the overview.
 #[cfg(feature = "ssr")]
 pub(crate) fn draw_lead_link(
     slug: &Slug,
     service: &Service,
     sentence: &Sentence,
-    content: &str,
-) -> String {
-    let link = LeadLink::of_recorded(slug, service, sentence);
-    format!("<a {}>{content}</a>", link.write_attributes())
+    content: Html,
+) -> Html {
+    LeadLink::of_recorded(slug, service, sentence).to_tag().wrap(content)
 }
 
-/// Opens the first fact of the first lead, or else "What changed". `content` is markup.
+/// Opens the first fact of the first lead, or else "What changed".
 #[cfg(feature = "ssr")]
-pub(crate) fn draw_headline_link(slug: &Slug, leads: &FirstLeads, content: &str) -> String {
+pub(crate) fn draw_headline_link(slug: &Slug, leads: &FirstLeads, content: Html) -> Html {
     let first = leads.view.find_first_lead(&|_| true);
     match first.and_then(|service| Some((service, service.sentences.first()?))) {
         Some((service, sentence)) => draw_lead_link(slug, service, sentence, content),
-        None => format!("<a href=\"/i/{}/changes\">{content}</a>", escape_html(&slug.0)),
+        None => tag("a").set("href", format!("/i/{slug}/changes")).wrap(content),
     }
 }

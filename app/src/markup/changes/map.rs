@@ -1,31 +1,31 @@
-//! The map of the services involved, as markup in which all text is escaped.
+//! The map of the services involved.
 //!
 //! It is text in a grid, with a row for each band and the edge above it, so long names wrap and a
 //! screen reader reads it from top to bottom. An edge that passes other bands has a rail on the left.
 
 mod layout;
 
-use super::facts::link_row;
+use super::facts::{draw_meta, link_row};
+use crate::markup::html::{Html, Tag, tag};
 use crate::ui::icon::Icon;
 use api::changes::{Edge, EventKind, Service, ServiceState};
 use layout::{Band, Incoming, Layout, lay_out};
-use ledger::text::escape_html;
 
 /// Two fit beside a service without making its band taller.
 const MAX_NEIGHBOURS: usize = 2;
 
 /// `services` are in the order in which to check them, and each links to its row on `page`. Empty if
 /// no lead has an edge.
-pub(crate) fn draw_map(services: &[Service], edges: &[Edge], page: &str) -> String {
+pub(crate) fn draw_map(services: &[Service], edges: &[Edge], page: &str) -> Html {
     let Layout { bands, others } = lay_out(services, edges);
     if bands.is_empty() {
-        return String::new();
+        return Html::default();
     }
-    let mut map = Map { services, page, html: String::new(), row: 0, band_rows: Vec::new() };
+    let mut map = Map { services, page, html: Html::default(), row: 0, band_rows: Vec::new() };
     let lanes = list_lanes(&bands);
     for (position, band) in bands.iter().enumerate() {
         if position > 0 && band.incoming.is_none_or(|incoming| incoming.source.is_none()) {
-            map.add_row("div", "map-gap", "");
+            map.add_row(tag("div").class("map-gap"), Html::default());
         }
         if let Some(incoming) = band.incoming {
             map.add_edge(incoming, position, &lanes);
@@ -34,19 +34,12 @@ pub(crate) fn draw_map(services: &[Service], edges: &[Edge], page: &str) -> Stri
     }
     if !others.is_empty() {
         let noun = if others.len() == 1 { "lead" } else { "leads" };
-        let links = others.iter().map(|name| format!("<li>{}</li>", map.link(name)));
-        let content = format!(
-            "<summary class=\"link\">{} more {noun}</summary><ul>{}</ul>",
-            others.len(),
-            links.collect::<String>()
-        );
-        map.add_row("details", "map-rest", &content);
+        let links: Html = others.iter().map(|name| tag("li").wrap(map.link(name))).collect();
+        let summary = tag("summary").class("link").wrap(format!("{} more {noun}", others.len()));
+        map.add_row(tag("details").class("map-rest"), summary + tag("ul").wrap(links));
     }
-    format!(
-        "<figure class=\"map\" style=\"--lanes:{}\" aria-label=\"Services involved\">{}</figure>",
-        lanes.len(),
-        map.html
-    )
+    let figure = tag("figure").class("map").set("style", format!("--lanes:{}", lanes.len()));
+    figure.set("aria-label", "Services involved").wrap(map.html)
 }
 
 /// The bands from which a rail starts, the outermost first.
@@ -61,7 +54,7 @@ fn list_lanes(bands: &[Band<'_>]) -> Vec<usize> {
 struct Map<'a> {
     services: &'a [Service],
     page: &'a str,
-    html: String,
+    html: Html,
     /// The last row of the grid, counted from 1.
     row: usize,
     /// The row of each band so far.
@@ -69,80 +62,77 @@ struct Map<'a> {
 }
 
 impl Map<'_> {
-    /// `content` is markup.
-    fn add_row(&mut self, tag: &str, class: &str, content: &str) {
+    fn add_row(&mut self, element: Tag, content: Html) {
         self.row += 1;
-        self.html +=
-            &format!("<{tag} class=\"{class}\" style=\"grid-row:{}\">{content}</{tag}>", self.row);
+        self.html += element.set("style", format!("grid-row:{}", self.row)).wrap(content);
     }
 
     /// `position` is that of the band that it leads to.
     fn add_edge(&mut self, incoming: Incoming<'_>, position: usize, lanes: &[usize]) {
         let edge = incoming.edge;
-        let [from, to] = [&edge.from, &edge.to].map(|name| escape_html(name));
+        let Edge { from, to, .. } = edge;
         let mut class = classify(edge, "danger");
         let mut content = draw_warning(edge);
-        content += &match &edge.topic {
-            Some(topic) => format!(
-                "<span class=\"sr-only\">{to} consumes </span>Topic <b>{}</b> ",
-                escape_html(topic)
-            ),
-            None => format!("<span class=\"sr-only\">{from} calls {to}. </span>"),
+        let spoken = tag("span").class("sr-only");
+        content += match &edge.topic {
+            Some(topic) => {
+                spoken.wrap(format!("{to} consumes ")) + "Topic " + tag("b").wrap(topic) + " "
+            }
+            None => spoken.wrap(format!("{from} calls {to}. ")),
         };
-        content += &escape_html(&edge.text);
+        content += &edge.text;
         if let Some(source) = incoming.source.filter(|source| source + 1 < position) {
             let start = self.band_rows.get(source).copied().unwrap_or(1);
             let lane = lanes.iter().filter(|other| **other >= source).count();
-            self.html += &format!(
-                "<i class=\"map-rail {class}\" style=\"grid-row:{start}/{};--lane:{lane}\"></i>",
-                self.row + 2
-            );
+            let style = format!("grid-row:{start}/{};--lane:{lane}", self.row + 2);
+            self.html += tag("i").class(format!("map-rail {class}")).set("style", style).close();
             class += " bent";
-            content += &format!(" <span class=\"meta\">from {from}</span>");
+            content += " ";
+            content += draw_meta(&format!("from {from}"));
         }
-        self.add_row("p", &format!("map-edge {class}"), &format!("<span>{content}</span>"));
+        self.add_row(tag("p").class(format!("map-edge {class}")), tag("span").wrap(content));
     }
 
     fn add_band(&mut self, band: &Band<'_>) {
-        let mut items: Vec<String> =
+        let mut items: Vec<Html> =
             band.neighbours.iter().map(|edge| self.draw_neighbour(band.name, edge)).collect();
         if items.len() > MAX_NEIGHBOURS {
             let rest = items.split_off(MAX_NEIGHBOURS);
-            items.push(format!(
-                "<li class=\"rest\"><details><summary>{} more</summary><ul>{}</ul></details></li>",
-                rest.len(),
-                rest.concat()
-            ));
+            let summary = tag("summary").wrap(format!("{} more", rest.len()));
+            let fold = tag("details").wrap(summary + tag("ul").wrap(Html::from_iter(rest)));
+            items.push(tag("li").class("rest").wrap(fold));
         }
         let mut content = self.draw_node(band.name);
         if !items.is_empty() {
-            let name = escape_html(band.name);
-            content += &format!("<ul aria-label=\"Neighbours of {name}\">{}</ul>", items.concat());
+            let label = format!("Neighbours of {}", band.name);
+            content += tag("ul").set("aria-label", label).wrap(Html::from_iter(items));
         }
-        self.add_row("div", "map-band", &content);
+        self.add_row(tag("div").class("map-band"), content);
         self.band_rows.push(self.row);
     }
 
-    fn draw_node(&self, name: &str) -> String {
+    fn draw_node(&self, name: &str) -> Html {
         // A host name wraps at its dots.
-        let text = escape_html(name).replace('.', ".<wbr>");
+        let text = Html::join(name.split_inclusive('.').map(Html::from), Html::word_break());
         let Some(rank) = self.services.iter().position(|service| service.name == name) else {
-            return format!("<p class=\"map-node\">{text}</p>");
+            return tag("p").class("map-node").wrap(text);
         };
         let service = self.services.get(rank);
         let tone = match service.map(|service| service.state) {
             Some(ServiceState::StandsOut) if rank == 0 => "danger",
             Some(ServiceState::StandsOut | ServiceState::Moved) => "warning",
             Some(ServiceState::Changed) => "unknown",
-            _ => return format!("<a class=\"map-node\" {}>{text}</a>", self.address(name)),
+            _ => return self.start_link(name).class("map-node").wrap(text),
         };
-        let note = service.and_then(|service| write_note(service, rank));
-        let note = note.map(|note| format!(" <small>{}</small>", escape_html(&note)));
-        let note = note.unwrap_or_default();
-        format!("<a class=\"map-node {tone}\" {}><b>{text}</b>{note}</a>", self.address(name))
+        let mut content = tag("b").wrap(text);
+        if let Some(note) = service.and_then(|service| write_note(service, rank)) {
+            content += " ";
+            content += tag("small").wrap(note);
+        }
+        self.start_link(name).class(format!("map-node {tone}")).wrap(content)
     }
 
-    fn draw_neighbour(&self, own: &str, edge: &Edge) -> String {
+    fn draw_neighbour(&self, own: &str, edge: &Edge) -> Html {
         let is_caller = edge.to == own;
         let other = if is_caller { &edge.from } else { &edge.to };
         let relation = match (&edge.topic, is_caller) {
@@ -151,31 +141,32 @@ impl Map<'_> {
             (Some(_), true) => "Consumes from",
             (Some(_), false) => "Publishes to",
         };
-        let mut content = format!("<span class=\"sr-only\">{relation} </span>{}", self.link(other));
+        let mut content =
+            tag("span").class("sr-only").wrap(format!("{relation} ")) + self.link(other);
         if let Some(topic) = &edge.topic {
             let word = if other.is_empty() { "Topic" } else { " via" };
-            content += &format!("{word} {}", escape_html(topic));
+            content += format!("{word} {topic}");
         }
         if edge.stands_out {
-            content += &format!(" <b>{}{}</b>", draw_warning(edge), escape_html(&edge.text));
+            content += " ";
+            content += tag("b").wrap(draw_warning(edge) + &edge.text);
         }
         let side = if is_caller { "caller" } else { "callee" };
-        format!("<li class=\"{side} {}\">{content}</li>", classify(edge, "warning"))
+        tag("li").class(format!("{side} {}", classify(edge, "warning"))).wrap(content)
     }
 
     /// Plain text for a service without a row.
-    fn link(&self, name: &str) -> String {
+    fn link(&self, name: &str) -> Html {
         if self.services.iter().any(|service| service.name == name) {
-            format!("<a {}>{}</a>", self.address(name), escape_html(name))
+            self.start_link(name).wrap(name)
         } else {
-            escape_html(name)
+            Html::from(name)
         }
     }
 
-    /// The attributes of a link to a row. What changed opens it in place, by `data-service`.
-    fn address(&self, name: &str) -> String {
-        let url = link_row(self.page, name);
-        format!("href=\"{}\" data-service=\"{}\"", escape_html(&url), escape_html(name))
+    /// A link to a row. What changed opens it in place, by `data-service`.
+    fn start_link(&self, name: &str) -> Tag {
+        tag("a").set("href", link_row(self.page, name)).set("data-service", name)
     }
 }
 
@@ -187,11 +178,11 @@ fn classify(edge: &Edge, tone: &str) -> String {
 }
 
 /// Marks an edge that stands out by more than its colour.
-fn draw_warning(edge: &Edge) -> String {
+fn draw_warning(edge: &Edge) -> Html {
     if !edge.stands_out {
-        return String::new();
+        return Html::default();
     }
-    format!("<span class=\"{}\" role=\"img\" aria-label=\"Stands out\"></span>", Icon::Warn.class())
+    tag("span").class(Icon::Warn.class()).set("role", "img").set("aria-label", "Stands out").close()
 }
 
 /// A few words beneath a service's name, which say what its colour means.

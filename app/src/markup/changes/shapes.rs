@@ -2,9 +2,9 @@
 //! chart fills any width.
 
 use super::axis::Axis;
+use crate::markup::html::{Html, tag};
 use evidence::display::geometry::{Position, ValueRange, find_usual_step, trace_area, trace_line};
 use evidence::time::{Micros, Window};
-use ledger::text::escape_html;
 
 /// A line breaks where samples are this many times further apart than usual.
 const GAP_STEPS: i64 = 3;
@@ -49,31 +49,33 @@ impl Plot {
         ValueRange { low: self.low, high: self.high }.depth(value)
     }
 
-    pub fn draw_baseline(self) -> String {
+    pub fn draw_baseline(self) -> Html {
         let Window { start, end } = self.axis.windows.baseline;
         let x = self.axis.locate(start);
         let width = self.axis.locate(end) - x;
-        format!(
-            "<rect class=\"baseline\" x=\"{x:.2}%\" width=\"{width:.2}%\" y=\"{}\" height=\"{}\"/>",
-            self.top,
-            self.bottom - self.top
-        )
+        tag("rect")
+            .class("baseline")
+            .set_percent("x", x)
+            .set_percent("width", width)
+            .set("y", self.top)
+            .set("height", self.bottom - self.top)
+            .close()
     }
 
     /// A dashed line from the top of the chart. Empty for a time that is not on the axis.
-    pub fn draw_time(self, at: Option<Micros>) -> String {
-        let Some(at) = at.filter(|at| self.axis.shows(*at)) else { return String::new() };
+    pub fn draw_time(self, at: Option<Micros>) -> Html {
+        let Some(at) = at.filter(|at| self.axis.shows(*at)) else { return Html::default() };
         let x = self.axis.locate(at);
-        format!("<line class=\"reference\" x1=\"{x:.2}%\" x2=\"{x:.2}%\" y2=\"{}\"/>", self.bottom)
+        tag("line").class("reference").set_percent("x1", x).set_percent("x2", x).set("y2", self.bottom).close()
     }
 
-    pub fn draw_level(self, value: f64, class: &str) -> String {
-        let y = self.locate_value(value);
-        format!("<line class=\"{class}\" x2=\"100%\" y1=\"{y:.1}\" y2=\"{y:.1}\"/>")
+    pub fn draw_level(self, value: f64, class: &str) -> Html {
+        let y = format!("{:.1}", self.locate_value(value));
+        tag("line").class(class).set("x2", "100%").set("y1", &y).set("y2", &y).close()
     }
 
     /// `tone` is the class that colours it. Only a neutral line has no area beneath it.
-    pub fn draw_line(self, points: &[(Micros, f64)], tone: &str) -> String {
+    pub fn draw_line(self, points: &[(Micros, f64)], tone: &str) -> Html {
         let points = keep_visible(self.axis, points);
         let longest_step = GAP_STEPS * find_usual_step(&points);
         let locate = |(at, value): &(Micros, f64)| Position {
@@ -83,16 +85,16 @@ impl Plot {
         let runs = points.chunk_by(|(from, _), (to, _)| to.0 - from.0 <= longest_step);
         let runs: Vec<Vec<Position>> = runs.map(|run| run.iter().map(locate).collect()).collect();
         let line = trace_line(&runs);
-        let mut shapes = format!("<path class=\"line {tone}\" d=\"{line}\"/>");
+        let mut shapes = tag("path").class(format!("line {tone}")).set("d", line).close();
         if tone != "neutral" {
             let area = trace_area(&runs, self.measure_depth(0.0));
-            shapes += &format!("<path class=\"area {tone}\" d=\"{area}\"/>");
+            shapes += tag("path").class(format!("area {tone}")).set("d", area).close();
         }
-        self.stretch(&shapes)
+        self.stretch(shapes)
     }
 
     /// `counts` are those of equal parts of `window`.
-    pub fn draw_bars(self, counts: &[u64], window: Window) -> String {
+    pub fn draw_bars(self, counts: &[u64], window: Window) -> Html {
         let highest = counts.iter().copied().max().unwrap_or(0).max(1) as f64;
         let [left, right] =
             [window.start, window.end].map(|at| self.axis.locate(at).clamp(0.0, 100.0));
@@ -105,17 +107,18 @@ impl Plot {
             let height = (100.0 * *count as f64 / highest).max(MIN_BAR_HEIGHT);
             path += &format!("M{x:.1} 100v-{height:.0}h{filled:.2}V100z");
         }
-        self.stretch(&format!("<path class=\"mark series-1\" d=\"{path}\"/>"))
+        self.stretch(tag("path").class("mark series-1").set("d", path).close())
     }
 
     /// Scales shapes whose coordinates run from 0 to 100.
-    fn stretch(self, shapes: &str) -> String {
-        format!(
-            "<svg y=\"{}\" width=\"100%\" height=\"{}\" viewBox=\"0 0 100 100\" \
-             preserveAspectRatio=\"none\">{shapes}</svg>",
-            self.top,
-            self.bottom - self.top
-        )
+    fn stretch(self, shapes: Html) -> Html {
+        tag("svg")
+            .set("y", self.top)
+            .set("width", "100%")
+            .set("height", self.bottom - self.top)
+            .set("viewBox", "0 0 100 100")
+            .set("preserveAspectRatio", "none")
+            .wrap(shapes)
     }
 }
 
@@ -124,12 +127,9 @@ pub(crate) fn keep_visible(axis: Axis, points: &[(Micros, f64)]) -> Vec<(Micros,
 }
 
 /// The class `timed` marks an element that is exactly as wide as the axis, for the cursor.
-pub(super) fn wrap_chart(height: f64, label: &str, shapes: &str) -> String {
-    format!(
-        "<div class=\"timed\"><svg width=\"100%\" height=\"{height}\" role=\"img\" \
-         aria-label=\"{}\">{shapes}</svg></div>",
-        escape_html(label)
-    )
+pub(super) fn wrap_chart(height: f64, label: &str, shapes: Html) -> Html {
+    let image = tag("svg").set("width", "100%").set("height", height).set("role", "img");
+    tag("div").class("timed").wrap(image.set("aria-label", label).wrap(shapes))
 }
 
 #[cfg(test)]
@@ -144,6 +144,6 @@ mod tests {
         let windows = Windows { baseline: window(0), incident: window(500) };
         let plot = Plot::new(Axis { windows, onset: None }, 0.0, 30.0);
         let points = [0, 10, 20, 200, 210].map(|secs| (Micros::from_secs(secs), 0.0));
-        assert_eq!(plot.draw_line(&points, "neutral").matches("h0").count(), 2);
+        assert_eq!(plot.draw_line(&points, "neutral").as_str().matches("h0").count(), 2);
     }
 }

@@ -15,6 +15,7 @@ use crate::markup::changes::facts::{draw_cell, draw_sentence, link_row};
 use crate::markup::changes::lead_link::{draw_headline_link, draw_lead_link};
 use crate::markup::changes::map::draw_map;
 use crate::markup::fragments::{AlertScreen, CURRENT_SECS};
+use crate::markup::html::{Html, html};
 use api::alerts::{AlertChart, AlertView, FirstLeads, KnownFix, Outage, Present};
 use api::changes::{Event, EventKind, FIRST_ROWS, Sentence, Service, ServiceState, Windows};
 use evidence::display::format_count;
@@ -22,7 +23,7 @@ use evidence::time::{Micros, Window};
 use ledger::id::Slug;
 use ledger::model::state::State;
 use ledger::rules::{find_onset_of, list_impact_periods};
-use ledger::text::{escape_html, one_line};
+use ledger::text::one_line;
 use ledger::view::timeline;
 
 /// In pixels.
@@ -95,14 +96,14 @@ impl Scene<'_> {
         }
         if let Some((leads, axis)) = self.find_ordered().zip(self.find_scanned_axis()) {
             let doubt = self.draw_doubt(leads).unwrap_or_default();
-            let notes = doubt + &self.draw_date(axis.windows.incident.end);
+            let notes = doubt + self.draw_date(axis.windows.incident.end);
             screen.others = count_others(&leads.view);
             screen.leads = ShownOrder::new(leads, axis).draw(self.slug, &notes, &self.skipped);
             let above = self.choose_axis().filter(|_| screen.is_first_screen);
             screen.leads_style =
                 above.and_then(|above| align_charts(above, axis)).unwrap_or_default();
         } else if let Some(leads) = &self.leads {
-            screen.leads = self.draw_leads(leads) + &draw_skipped(&self.skipped);
+            screen.leads = self.draw_leads(leads) + draw_skipped(&self.skipped);
             screen.others = describe_others(leads);
         } else {
             screen.leads = draw_skipped(&self.skipped);
@@ -162,59 +163,40 @@ impl Scene<'_> {
         format!("/i/{}/changes", self.slug)
     }
 
-    fn draw_caption(&self) -> String {
-        let name = self.draw_name();
-        let runbook = self.draw_runbook();
+    fn draw_caption(&self) -> Html {
+        let name = self.state.alert().unwrap_or_default().name;
+        let runbook = html! {
+            @if let Some(url) = &self.view.runbook {
+                a href=(url) rel="external noopener noreferrer" { "Runbook" }
+            }
+        };
         let is_drawn = is_first_screen(self.state) || self.find_live().is_some();
         let Some(chart) = self.chart.as_ref().filter(|_| is_drawn) else {
-            return format!("<h2>{name}</h2>{runbook}{}", self.draw_onset());
+            return html! {
+                h2 { (name) }
+                (runbook)
+                @if let Some(onset) = &self.view.onset { span class="meta push" { (onset) } }
+            };
         };
-        let onset = self.draw_onset_origin().unwrap_or_default();
         let evidence = chart.evidence.map(|id| id.to_string()).unwrap_or_default();
-        let title = draw_link(&format!("/i/{}/{evidence}", self.slug), &name);
-        let heading = format!("<div class=\"alert-name\"><h2>{title}</h2> {runbook}</div>");
-        if self.find_live().is_some() {
-            return heading + &onset;
+        html! {
+            div class="alert-name" {
+                h2 { a href={ "/i/" (self.slug) "/" (evidence) } { (name) } } " " (runbook)
+            }
+            @if self.find_live().is_none() { (draw_worst_value(chart)) }
+            (self.draw_onset_origin().unwrap_or_default())
         }
-        let as_of =
-            chart.points.last().map(|(at, _)| format!("As of {}", at.clock_on(chart.fired)));
-        let comparison = match chart.comparison.as_str() {
-            "" => String::new(),
-            comparison => format!("({})", escape_html(comparison)),
-        };
-        format!(
-            "{heading}<p class=\"now-value\">Reached <span class=\"figure\">{}</span> \
-             <span class=\"dim\">{comparison}</span> <span class=\"meta\">{}</span></p>{onset}",
-            escape_html(&chart.figure),
-            as_of.unwrap_or_default(),
-        )
     }
 
     /// Gives the onset as an estimate, unless a person set it.
-    fn draw_onset_origin(&self) -> Option<String> {
+    fn draw_onset_origin(&self) -> Option<Html> {
         let (onset, origin) = (timeline::onset(self.state)?, self.state.qualify_onset()?);
         let now = self.present.as_ref().map_or(self.state.at, |present| present.read_at);
         let time = Present::format_time(onset, now);
-        Some(format!(
-            "<span class=\"meta push\" title=\"{origin}\">Impact began about {time}</span>"
-        ))
+        Some(html! { span class="meta push" title=(origin) { "Impact began about " (time) } })
     }
 
-    fn draw_name(&self) -> String {
-        escape_html(&self.state.alert().unwrap_or_default().name)
-    }
-
-    fn draw_runbook(&self) -> String {
-        let Some(url) = &self.view.runbook else { return String::new() };
-        format!("<a href=\"{}\" rel=\"external noopener noreferrer\">Runbook</a>", escape_html(url))
-    }
-
-    fn draw_onset(&self) -> String {
-        let Some(onset) = &self.view.onset else { return String::new() };
-        format!("<span class=\"meta push\">{}</span>", escape_html(onset))
-    }
-
-    fn draw_plot(&self) -> Option<String> {
+    fn draw_plot(&self) -> Option<Html> {
         let axis = self.choose_axis()?;
         // The order of events has the changes that are linked to the incident, and counts the others.
         let is_above_order = is_first_screen(self.state) && self.find_ordered().is_some();
@@ -224,18 +206,18 @@ impl Scene<'_> {
         changes.extend(
             detected.filter(|change| !self.state.is_lead_dismissed(&change.to_key())).cloned(),
         );
-        let mut plot = String::new();
+        let mut plot = Html::default();
         if let Some(chart) = &self.chart {
             let height = if is_above_order { CHART_HEIGHT_ABOVE_ORDER } else { CHART_HEIGHT };
             let drawing = draw_alert_chart(axis, chart, &changes, height);
             if self.name_figure().is_none() {
-                plot = format!("<p class=\"meta axis-title\">{}</p>", escape_html(&chart.title));
+                plot = html! { p class="meta axis-title" { (chart.title) } };
             }
-            plot += &format!("<div class=\"chart alert-plot\">{drawing}</div>");
+            plot += html! { div class="chart alert-plot" { (drawing) } };
         }
         // A link would lose the focus with every reading.
         let page = self.find_live().is_none().then(|| self.link_changes());
-        Some(plot + &draw_change_lines(axis, &changes, page.as_deref()))
+        Some(plot + draw_change_lines(axis, &changes, page.as_deref()))
     }
 
     /// The actions that were done, as changes on a chart that runs to now. The newest comes first.
@@ -283,41 +265,41 @@ impl Scene<'_> {
         Some(Axis { windows: Windows { baseline, incident }, onset })
     }
 
-    fn draw_leads(&self, leads: &FirstLeads) -> String {
+    fn draw_leads(&self, leads: &FirstLeads) -> Html {
         let shown = leads.view.choose_first_rows();
         let mut lines = Vec::new();
         if !leads.second_line.is_empty() {
-            lines.push(escape_html(&leads.second_line));
+            lines.push(leads.second_line.as_str());
         }
         match shown.first().map(|service| service.state) {
             Some(ServiceState::WithinNoise) => {
-                lines.push("These came nearest, but are within noise.".to_owned());
+                lines.push("These came nearest, but are within noise.");
             }
-            Some(_) => lines.push("Leads to check, not causes.".to_owned()),
+            Some(_) => lines.push("Leads to check, not causes."),
             None => {}
         }
-        let mut html = format!(
-            "<header class=\"scene\">{}<h2 class=\"headline\">{}</h2>{}<p>{}</p></header>",
-            leads.windows.map(|windows| self.draw_date(windows.incident.end)).unwrap_or_default(),
-            draw_headline_link(self.slug, leads, &escape_html(&leads.headline)),
-            self.draw_doubt(leads).unwrap_or_default(),
-            lines.join(" "),
-        );
-        if !shown.is_empty() {
-            let rows = shown.into_iter().zip(1..).map(|(row, rank)| self.draw_lead(row, rank));
-            html += &format!("<ol>{}</ol>", rows.collect::<String>());
+        let headline = draw_headline_link(self.slug, leads, Html::from(&leads.headline));
+        html! {
+            header class="scene" {
+                @if let Some(windows) = leads.windows { (self.draw_date(windows.incident.end)) }
+                h2 class="headline" { (headline) }
+                (self.draw_doubt(leads).unwrap_or_default())
+                p { (lines.join(" ")) }
+            }
+            @if !shown.is_empty() {
+                ol { @for (row, rank) in shown.iter().zip(1..) { (self.draw_lead(row, rank)) } }
+            }
         }
-        html
     }
 
-    pub fn draw_doubt(&self, leads: &FirstLeads) -> Option<String> {
+    pub fn draw_doubt(&self, leads: &FirstLeads) -> Option<Html> {
         let doubt = self.state.doubt_baseline(leads.windows?.baseline.end)?;
-        Some(format!("<p class=\"badge warning scan-date\">{}</p>", escape_html(doubt)))
+        Some(html! { p class="badge warning scan-date" { (doubt) } })
     }
 
     /// Draws the "As of" badge. The leads are in the present tense, so the badge warns if a
     /// recovery or a new outage came after the scan.
-    pub fn draw_date(&self, scanned: Micros) -> String {
+    pub fn draw_date(&self, scanned: Micros) -> Html {
         let last = self.present.as_ref().and_then(|present| present.outages.last().copied());
         let recorded = || {
             list_impact_periods(self.state).last().map(|last| Outage::new(last.began, last.ended))
@@ -333,7 +315,7 @@ impl Scene<'_> {
             if since.is_empty() { "neutral" } else { "warning" },
             Present::format_time(scanned, self.state.at),
         );
-        format!("<p class=\"badge {tone} scan-date\">As of {time}{since}</p>")
+        html! { p class={ "badge " (tone) " scan-date" } { "As of " (time) (since) } }
     }
 
     /// A slow rule begins to hold long after the onset. Without a recovery in between, that is still
@@ -348,32 +330,36 @@ impl Scene<'_> {
         })
     }
 
-    fn draw_lead(&self, service: &Service, rank: u32) -> String {
+    fn draw_lead(&self, service: &Service, rank: u32) -> Html {
         let row = link_row(&self.link_changes(), &service.name);
         let draw_fact = |sentence: &Sentence| {
-            format!(
-                "<p>{}{}</p>",
-                draw_lead_link(self.slug, service, sentence, &draw_sentence(sentence)),
-                draw_start(service, sentence)
-            )
+            let link = draw_lead_link(self.slug, service, sentence, draw_sentence(sentence));
+            html! { p { (link) (draw_start(service, sentence)) } }
         };
-        let mut facts = String::new();
+        let mut facts = Html::default();
         for (position, sentence) in service.sentences.iter().enumerate() {
             // There is room for the logs of only the first lead.
             let is_change = sentence.key.is_empty();
             if position == 0 || is_change || rank == 1 {
-                facts += &draw_fact(sentence);
+                facts += draw_fact(sentence);
             }
         }
         let chart = self.find_scanned_axis().zip(service.charts.first());
-        let cell = chart.map(|(axis, signal)| draw_cell(axis, signal)).unwrap_or_default();
-        format!(
-            "<li class=\"svc\"><div class=\"svc-row\"><div class=\"svc-text\">\
-             <h3><span class=\"rank\">{rank}</span>{}<span class=\"meta\">{}</span></h3>\
-             {facts}</div>{cell}</div></li>",
-            draw_link(&row, &escape_html(&service.name)),
-            escape_html(&service.remark),
-        )
+        html! {
+            li class="svc" {
+                div class="svc-row" {
+                    div class="svc-text" {
+                        h3 {
+                            span class="rank" { (rank) }
+                            a href=(row) { (service.name) }
+                            span class="meta" { (service.remark) }
+                        }
+                        (facts)
+                    }
+                    @if let Some((axis, signal)) = chart { (draw_cell(axis, signal)) }
+                }
+            }
+        }
     }
 }
 
@@ -390,16 +376,16 @@ fn list_involved(leads: &FirstLeads) -> Vec<Service> {
 }
 
 /// When the measurement of a sentence began to move, if that is known and it does not say so itself.
-fn draw_start(service: &Service, sentence: &Sentence) -> String {
+fn draw_start(service: &Service, sentence: &Sentence) -> Html {
     match service.find_start(sentence).filter(|at| !sentence.text.contains(&at.clock())) {
         Some(began) => {
             let time = service
                 .signals
                 .first()
                 .map_or_else(|| began.clock(), |signal| signal.format_time(began));
-            format!(" <span class=\"meta\">began\u{a0}{time}</span>")
+            html! { " " span class="meta" { "began\u{a0}" (time) } }
         }
-        None => String::new(),
+        None => Html::default(),
     }
 }
 
@@ -413,7 +399,14 @@ fn describe_others(leads: &FirstLeads) -> String {
     }
 }
 
-/// `content` is markup.
-fn draw_link(url: &str, content: &str) -> String {
-    format!("<a href=\"{}\">{content}</a>", escape_html(url))
+fn draw_worst_value(chart: &AlertChart) -> Html {
+    html! {
+        p class="now-value" {
+            "Reached " span class="figure" { (chart.figure) } " "
+            span class="dim" { @if !chart.comparison.is_empty() { "(" (chart.comparison) ")" } } " "
+            span class="meta" {
+                @if let Some((at, _)) = chart.points.last() { "As of " (at.clock_on(chart.fired)) }
+            }
+        }
+    }
 }

@@ -7,13 +7,13 @@ use super::present::draw_fold;
 use crate::markup::changes::alert_chart::draw_drift_chart;
 use crate::markup::changes::axis::Axis;
 use crate::markup::fragments::AlertScreen;
+use crate::markup::html::{Html, html};
 use api::alerts::AlertChart;
 use api::changes::Windows;
 use evidence::time::Window;
 use ledger::id::{EvidenceId, Slug};
 use ledger::model::state::State;
 use ledger::rules::episodes::{Background, Drift, Lane};
-use ledger::text::escape_html;
 use ledger::view::timeline;
 
 /// In pixels. A higher chart would push the leads off the first screen.
@@ -47,30 +47,29 @@ pub(super) fn draw_history(
         !has_one_rule && !other_lanes.is_empty() && background.lane.earlier.is_empty();
     let strip =
         strip_window.filter(|_| !is_in_lanes).map(|window| draw_strip(&background.lane, window));
-    plot += &match strip {
-        Some(strip) if has_one_rule => strip + &lanes.draw_doubts(state),
-        strip => strip.unwrap_or_default() + &other_lanes,
+    plot += match strip {
+        Some(strip) if has_one_rule => strip + lanes.draw_doubts(state),
+        strip => strip.unwrap_or_default() + other_lanes,
     };
     let is_named_above = has_one_rule && state.alert().is_some() && background.lane.is_opening;
     let history = draw_heading(slug, &background, is_named_above);
     Some(AlertScreen { history, history_plot: plot, ..AlertScreen::default() })
 }
 
-fn draw_heading(slug: &Slug, background: &Background, is_named_above: bool) -> String {
+fn draw_heading(slug: &Slug, background: &Background, is_named_above: bool) -> Html {
     let Background { drift, evidence, lane, .. } = background;
     // A strip on one line has no room for the name, so it is also the heading's title.
-    let name = escape_html(&lane.name);
+    let name = &lane.name;
     let draw_fact = |text: String, evidence: Option<EvidenceId>| match evidence {
-        Some(id) => format!("<h2><a href=\"/i/{slug}/{id}\" title=\"{name}\">{text}</a></h2> "),
-        None => format!("<h2 title=\"{name}\">{text}</h2> "),
+        Some(id) => html! { h2 { a href={ "/i/" (slug) "/" (id) } title=(name) { (text) } } " " },
+        None => html! { h2 title=(name) { (text) } " " },
     };
-    let mut html = String::new();
-    html.extend(background.describe_episodes().map(|text| draw_fact(text, *evidence)));
-    html.extend(drift.map(|drift| draw_fact(drift.describe(), Some(drift.chart))));
-    if !is_named_above {
-        html += &format!("<span class=\"meta\">{name}</span>");
+    html! {
+        @if let Some(text) = background.describe_episodes() { (draw_fact(text, *evidence)) }
+        @if let Some(drift) = drift { (draw_fact(drift.describe(), Some(drift.chart))) }
+        @if !is_named_above { span class="meta" { (name) } }
+        (draw_fold("meta", "History is incomplete", &background.caveats))
     }
-    html + &draw_fold("meta", "History is incomplete", &background.caveats)
 }
 
 /// Above a strip, the chart shares its axis.
@@ -79,12 +78,12 @@ fn draw_drift(
     drift: Drift,
     chart: &AlertChart,
     strip: Option<Window>,
-) -> Option<String> {
+) -> Option<Html> {
     let ((start, _), (end, _)) = (chart.points.first()?, chart.points.last()?);
     let window = Window { start: drift.began.min(*start), end: chart.fired.max(*end) };
     let axis = Axis { onset: timeline::onset(state), ..to_axis(strip.unwrap_or(window)) };
     let drawing = draw_drift_chart(axis, chart, drift, CHART_HEIGHT);
-    Some(format!("<div class=\"chart alert-plot\">{drawing}</div>"))
+    Some(html! { div class="chart alert-plot" { (drawing) } })
 }
 
 /// `None` unless the fault has recurred.
@@ -102,17 +101,19 @@ fn choose_strip_window(background: &Background, lanes: &ShownLanes) -> Option<Wi
     Some(window)
 }
 
-fn draw_strip(lane: &Lane, window: Window) -> String {
+fn draw_strip(lane: &Lane, window: Window) -> Html {
     let axis = to_axis(window);
-    let mut ticks = String::new();
-    for tick in axis.list_ticks() {
-        ticks +=
-            &format!("<span style=\"left:{:.2}%\">{}</span> ", axis.locate(tick.at), tick.label);
+    html! {
+        div class="episode-strip" {
+            (draw_track(lane, &lane.earlier, window))
+            p aria-hidden="true" {
+                @for tick in axis.list_ticks() {
+                    span style=(format!("left:{:.2}%", axis.locate(tick.at))) { (tick.label) }
+                    " "
+                }
+            }
+        }
     }
-    format!(
-        "<div class=\"episode-strip\">{}<p aria-hidden=\"true\">{ticks}</p></div>",
-        draw_track(lane, &lane.earlier, window)
-    )
 }
 
 /// An axis without a baseline.

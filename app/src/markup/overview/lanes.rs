@@ -1,8 +1,9 @@
 //! Draws each alert rule of the incident as a lane: its name, its episodes and its status.
 //!
-//! Like the rest of the present, this is markup without links, in which all text is escaped.
+//! Like the rest of the present, this is markup without links.
 
 use super::present::draw_label;
+use crate::markup::html::{Html, html};
 use crate::ui::icon::Icon;
 use crate::ui::status::Tone;
 use api::alerts::Present;
@@ -11,7 +12,6 @@ use evidence::time::{Micros, Window};
 use ledger::model::state::State;
 use ledger::rules::alert::UNKNOWN_ALERTS_WARNING;
 use ledger::rules::episodes::{Episode, Lane, Lanes, RuleStatus};
-use ledger::text::escape_html;
 use std::cmp::Reverse;
 
 /// More would push the leads off the first screen.
@@ -89,21 +89,24 @@ impl ShownLanes {
     }
 
     /// Empty for a closed incident, whose rules are no longer followed.
-    pub fn draw(&self, state: &State) -> String {
+    pub fn draw(&self, state: &State) -> Html {
         if is_closed(state) {
-            return String::new();
+            return Html::default();
         }
-        let html = self.draw_unknown_alerts();
-        let Some(axis) = self.find_axis().filter(|_| !self.repeats_badge()) else { return html };
+        let warning = self.draw_unknown_alerts();
+        let Some(axis) = self.find_axis().filter(|_| !self.repeats_badge()) else { return warning };
         let mut lanes = self.list_in_order(state);
         let folded = lanes.split_off(lanes.len().min(MAX_LANES));
-        let rows: String = lanes.iter().map(|lane| self.draw_lane(lane, axis)).collect();
-        format!(
-            "{html}<div class=\"rule-lanes\"><ul aria-label=\"Alert rules\">{rows}</ul>\
-             <p class=\"rule-axis\"><span>{}</span><span class=\"rule-times\">{}</span></p></div>",
-            count_folded(&folded),
-            self.draw_times(axis),
-        )
+        html! {
+            (warning)
+            div class="rule-lanes" {
+                ul aria-label="Alert rules" { @for lane in lanes { (self.draw_lane(lane, axis)) } }
+                p class="rule-axis" {
+                    span { (count_folded(&folded)) }
+                    span class="rule-times" { (self.draw_times(axis)) }
+                }
+            }
+        }
     }
 
     /// By group, and then the latest to clear first. A closed incident has none.
@@ -114,25 +117,25 @@ impl ShownLanes {
     }
 
     /// What only the lanes would say, for a screen on which a strip replaces them.
-    pub fn draw_doubts(&self, state: &State) -> String {
+    pub fn draw_doubts(&self, state: &State) -> Html {
         if is_closed(state) {
-            return String::new();
+            return Html::default();
         }
         let mut html = self.draw_unknown_alerts();
         for lane in &self.lanes.rules {
             if !matches!(Group::of(lane), Group::Firing | Group::Cleared) {
-                html += &format!("<p>{}</p>", self.draw_status(lane));
+                html += html! { p { (self.draw_status(lane)) } };
             }
         }
         html
     }
 
-    fn draw_unknown_alerts(&self) -> String {
+    fn draw_unknown_alerts(&self) -> Html {
         if !self.lanes.has_unknown_alerts {
-            return String::new();
+            return Html::default();
         }
         let label = draw_label("status", Tone::Warning, Icon::Warn, "Unknown");
-        format!("<p class=\"unknown-alerts\">{label} {UNKNOWN_ALERTS_WARNING}</p>")
+        html! { p class="unknown-alerts" { (label) " " (UNKNOWN_ALERTS_WARNING) } }
     }
 
     /// Whether the badge of the opening alert already says all that the lanes would.
@@ -153,33 +156,32 @@ impl ShownLanes {
         Some(Window { start: start.min(end.plus_secs(-MIN_AXIS_SECS)), end })
     }
 
-    fn draw_times(&self, axis: Window) -> String {
+    fn draw_times(&self, axis: Window) -> Html {
         let is_today = axis.start.day() == self.now.day();
         let draw = |at: Micros| {
             let dated = at.short();
             let minute = dated.rsplit(' ').next().filter(|_| is_today);
-            format!("<span>{}</span>", minute.unwrap_or(&dated))
+            html! { span { (minute.unwrap_or(&dated)) } }
         };
-        [axis.start, axis.start.plus_secs(axis.secs() / 2), axis.end].map(draw).join(" ")
+        Html::join([axis.start, axis.start.plus_secs(axis.secs() / 2), axis.end].map(draw), " ")
     }
 
-    fn draw_lane(&self, lane: &Lane, axis: Window) -> String {
-        let name = escape_html(&lane.name);
+    fn draw_lane(&self, lane: &Lane, axis: Window) -> Html {
+        let name = &lane.name;
         let subject = if lane.subject.is_empty() && lane.alert_count > 1 {
             format_count(lane.alert_count, "alert")
         } else {
-            escape_html(&lane.subject)
+            lane.subject.clone()
         };
-        format!(
-            "<li data-group=\"{}\"><span class=\"rule-name\" title=\"{name} {subject}\">\
-             <b>{name}</b> {subject}</span> {} {}</li>",
-            Group::of(lane).label(),
-            draw_track(lane, &[], axis),
-            self.draw_status(lane),
-        )
+        html! {
+            li data-group=(Group::of(lane).label()) {
+                span class="rule-name" title={ (name) " " (subject) } { b { (name) } " " (subject) }
+                " " (draw_track(lane, &[], axis)) " " (self.draw_status(lane))
+            }
+        }
     }
 
-    fn draw_status(&self, lane: &Lane) -> String {
+    fn draw_status(&self, lane: &Lane) -> Html {
         let LaneStatus { tone, symbol, text } = self.describe_status(lane);
         draw_label("status", tone, symbol, &text)
     }
@@ -230,7 +232,7 @@ fn is_closed(state: &State) -> bool {
 }
 
 /// A bar for each of the `earlier` episodes, and for each of the lane's own.
-pub(crate) fn draw_track(lane: &Lane, earlier: &[Episode], axis: Window) -> String {
+pub(crate) fn draw_track(lane: &Lane, earlier: &[Episode], axis: Window) -> Html {
     let counted = earlier.iter().chain(&lane.episodes).map(|episode| {
         let kind = match (episode.cleared, Group::of(lane)) {
             (None, Group::Firing) => "firing",
@@ -241,9 +243,9 @@ pub(crate) fn draw_track(lane: &Lane, earlier: &[Episode], axis: Window) -> Stri
         draw_episode(episode, kind, axis)
     });
     let unrelated = lane.unrelated.iter().map(|episode| draw_episode(episode, "aside", axis));
-    let bars: String = counted.chain(unrelated).collect();
+    let bars: Html = counted.chain(unrelated).collect();
     let label = describe_episodes(lane, earlier);
-    format!("<span class=\"rule-track\" role=\"img\" aria-label=\"{label}\">{bars}</span>")
+    html! { span class="rule-track" role="img" aria-label=(label) { (bars) } }
 }
 
 pub(crate) fn list_episodes(lane: &Lane) -> impl Iterator<Item = &Episode> {
@@ -254,15 +256,12 @@ pub(crate) fn find_clearing(lane: &Lane) -> Option<Micros> {
     lane.episodes.last()?.cleared
 }
 
-fn draw_episode(episode: &Episode, kind: &str, axis: Window) -> String {
+fn draw_episode(episode: &Episode, kind: &str, axis: Window) -> Html {
     let place =
         |at: Micros| 100.0 * (at.0 - axis.start.0) as f64 / (axis.end.0 - axis.start.0) as f64;
-    format!(
-        "<span data-episode=\"{kind}\" style=\"--from:{:.2}%;--to:{:.2}%\" title=\"{}\"></span>",
-        place(episode.began),
-        place(episode.cleared.unwrap_or(axis.end)),
-        episode.describe(),
-    )
+    let [from, to] = [episode.began, episode.cleared.unwrap_or(axis.end)].map(place);
+    let style = format!("--from:{from:.2}%;--to:{to:.2}%");
+    html! { span data-episode=(kind) style=(style) title=(episode.describe()) {} }
 }
 
 /// The text alternative of a lane's bars.

@@ -1,6 +1,7 @@
 //! Draws the overview's card "Partitions led".
 
 use crate::markup::fragments::LeadersCard;
+use crate::markup::html::{Html, html};
 use api::backend::Session;
 use api::leaders::{Balance, BrokerLeaders, BrokerState, Leaders};
 use api::services::Services;
@@ -8,7 +9,6 @@ use evidence::display::format_value;
 use evidence::time::Micros;
 use ledger::id::Slug;
 use ledger::model::state::State;
-use ledger::text::escape_html;
 
 /// As many names as fit beside the hypotheses.
 const MAX_BROKERS: usize = 5;
@@ -36,14 +36,16 @@ pub(crate) async fn draw_leaders_card(
 }
 
 /// A live card also has its time, which the style sheet shows instead once the page is late.
-fn draw(leaders: &Leaders) -> String {
-    let live =
-        if leaders.is_live { draw_status("success is-live", "dot", "Live") } else { String::new() };
+fn draw(leaders: &Leaders) -> Html {
+    let live = if leaders.is_live {
+        draw_status("success is-live", "dot", "Live")
+    } else {
+        Html::default()
+    };
     let dated = draw_status("warning", "warn", &format!("As of {} UTC", leaders.at.short()));
     let brokers = choose_brokers(leaders);
     let most = brokers.iter().filter_map(|broker| broker.led).max().unwrap_or(0).max(1) as f64;
     let top = leaders.even_share.map_or(most, |share| share.max(most));
-    let bars: String = brokers.iter().map(|broker| draw_bar(broker, top)).collect();
     let mut notes = Vec::new();
     if !matches!(leaders.balance, Balance::Even | Balance::BrokerMissing) {
         notes.push(leaders.balance.label().to_owned());
@@ -52,13 +54,13 @@ fn draw(leaders: &Leaders) -> String {
     if brokers.len() < leaders.brokers.len() {
         notes.push(format!("{} of {} brokers", brokers.len(), leaders.brokers.len()));
     }
-    notes.extend(leaders.problem.as_deref().map(escape_html));
-    let style = leaders.even_share.map(|share| format!(" style=\"--even:{:.3}\"", share / top));
-    format!(
-        "<header><h2>Partitions led</h2> {live} {dated}</header><ul{}>{bars}</ul><p class=\"meta\">{}</p>",
-        style.unwrap_or_default(),
-        notes.join(" · "),
-    )
+    notes.extend(leaders.problem.clone());
+    let style = leaders.even_share.map(|share| format!("--even:{:.3}", share / top));
+    html! {
+        header { h2 { "Partitions led" } " " (live) " " (dated) }
+        ul style=[style] { @for broker in brokers { (draw_bar(broker, top)) } }
+        p class="meta" { (notes.join(" · ")) }
+    }
 }
 
 /// Of a large cluster, the brokers in trouble and those furthest from an even share.
@@ -76,23 +78,23 @@ fn choose_brokers(leaders: &Leaders) -> Vec<&BrokerLeaders> {
 }
 
 /// `top` is the count of a bar of full height.
-fn draw_bar(broker: &BrokerLeaders, top: f64) -> String {
+fn draw_bar(broker: &BrokerLeaders, top: f64) -> Html {
     let (tone, icon) = match broker.state {
         BrokerState::Blocked | BrokerState::NotReporting => ("danger", "stop"),
         BrokerState::Elevated => ("warning", "warn"),
         BrokerState::Starting => ("info", "clock"),
         _ => ("neutral", "ring"),
     };
-    format!(
-        "<li class=\"{tone}\"><span class=\"truncate\" title=\"{name}\">{name}</span> \
-         <b style=\"--led:{:.3}\">{}</b> {}</li>",
-        broker.led.unwrap_or(0) as f64 / top,
-        broker.led.map_or_else(|| "No data".to_owned(), |led| led.to_string()),
-        broker.state.label().map(|label| draw_status(tone, icon, label)).unwrap_or_default(),
-        name = escape_html(&broker.name),
-    )
+    let style = format!("--led:{:.3}", broker.led.unwrap_or(0) as f64 / top);
+    html! {
+        li class=(tone) {
+            span class="truncate" title=(broker.name) { (broker.name) } " "
+            b style=(style) { @if let Some(led) = broker.led { (led) } @else { "No data" } } " "
+            @if let Some(label) = broker.state.label() { (draw_status(tone, icon, label)) }
+        }
+    }
 }
 
-fn draw_status(classes: &str, icon: &str, text: &str) -> String {
-    format!("<span class=\"status {classes}\"><span class=\"icon i-{icon}\"></span>{text}</span>")
+fn draw_status(classes: &str, icon: &str, text: &str) -> Html {
+    html! { span class={ "status " (classes) } { span class={ "icon i-" (icon) } {} (text) } }
 }

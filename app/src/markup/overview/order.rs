@@ -1,14 +1,14 @@
-//! Draws the order of events that the first look recorded, as markup in which all text is escaped.
+//! Draws the order of events that the first look recorded.
 //!
 //! Every answer is drawn. The analysis has already folded the changes for which there is no room.
 
 use crate::markup::changes::answers::{draw_answer, draw_passing_on, name_question};
 use crate::markup::changes::axis::Axis;
+use crate::markup::html::{Html, html};
 use api::alerts::FirstLeads;
 use api::changes::{Answer, OrderOfEvents, Question, ScanKind, ServiceState, ServicesView, Target};
 use evidence::display::format_count;
 use ledger::id::Slug;
-use ledger::text::escape_html;
 
 /// In percent of the alert's chart. Narrower charts would be too small to read.
 const MIN_SCANNED_WIDTH: f64 = 50.0;
@@ -34,46 +34,43 @@ impl<'a> ShownOrder<'a> {
         answer.precedes_origin() && answer.at.is_some_and(|at| at < recent)
     }
 
-    /// `notes` is markup that says as of when the answers hold, and what puts them in doubt.
-    pub fn draw(&self, slug: &Slug, notes: &str, skipped: &[String]) -> String {
-        let mut parts = Question::ALL.map(|question| self.draw_part(slug, question)).concat();
-        if self.order.has_only_changes() {
-            let headline = escape_html(self.headline);
-            parts += &format!("<p class=\"order-summary\">{headline}</p>");
+    /// `notes` say as of when the answers hold, and what puts them in doubt.
+    pub fn draw(&self, slug: &Slug, notes: &Html, skipped: &[String]) -> Html {
+        html! {
+            header class="order-header" {
+                h2 { "Order of events" } " " p class="meta" { "Leads, not causes" } " " (notes)
+            }
+            div class="order" {
+                @for question in Question::ALL { (self.draw_part(slug, question)) }
+                @if self.order.has_only_changes() { p class="order-summary" { (self.headline) } }
+                (draw_passing_on(slug, self.order))
+            }
+            (draw_skipped(skipped))
         }
-        format!(
-            "<header class=\"order-header\"><h2>Order of events</h2> \
-             <p class=\"meta\">Leads, not causes</p> {notes}</header>\
-             <div class=\"order\">{parts}{}</div>{}",
-            draw_passing_on(slug, self.order),
-            draw_skipped(skipped),
-        )
     }
 
-    fn draw_part(&self, slug: &Slug, question: Question) -> String {
+    fn draw_part(&self, slug: &Slug, question: Question) -> Html {
         let answers = self.order.answers_to(question);
-        let mut items = String::new();
-        for answer in answers {
-            let content = draw_answer(slug, self.axis, self.order, question, &self.abridge(answer));
-            let key = escape_html(&answer.key);
-            items += &format!("<li class=\"answer\" data-key=\"{key}\">{content}</li>");
+        if answers.is_empty() {
+            return Html::default();
         }
-        if items.is_empty() {
-            return items;
+        let more = self.order.other_changes;
+        html! {
+            section class="order-part" data-question=(name_question(question)) {
+                h3 { (question.title()) }
+                @if question == Question::Changed && more > 0 {
+                    a class="link order-more" href={ "/i/" (slug) "/changes?all_changes=true" }
+                        aria-label=(format_count(more, "more change")) { (more) " more" }
+                }
+                ol aria-label=(question.title()) {
+                    @for answer in answers.iter().map(|answer| self.abridge(answer)) {
+                        li class="answer" data-key=(answer.key) {
+                            (draw_answer(slug, self.axis, self.order, question, &answer))
+                        }
+                    }
+                }
+            }
         }
-        let more = match (question, self.order.other_changes) {
-            (Question::Changed, count @ 1..) => format!(
-                "<a class=\"link order-more\" href=\"/i/{slug}/changes?all_changes=true\" \
-                 aria-label=\"{}\">{count} more</a>",
-                format_count(count, "more change")
-            ),
-            _ => String::new(),
-        };
-        let (name, title) = (name_question(question), question.title());
-        format!(
-            "<section class=\"order-part\" data-question=\"{name}\"><h3>{title}</h3>{more}\
-             <ol aria-label=\"{title}\">{items}</ol></section>"
-        )
     }
 
     /// Leaves out what the times on the screen already show, and what an answer's own page explains.
@@ -100,11 +97,8 @@ impl<'a> ShownOrder<'a> {
 }
 
 /// The sentences about the sources that have no complete result.
-pub(super) fn draw_skipped(skipped: &[String]) -> String {
-    if skipped.is_empty() {
-        return String::new();
-    }
-    format!("<p class=\"scene meta\">{}</p>", escape_html(&skipped.join(" ")))
+pub(super) fn draw_skipped(skipped: &[String]) -> Html {
+    html! { @if !skipped.is_empty() { p class="scene meta" { (skipped.join(" ")) } } }
 }
 
 /// The style that narrows the answers' charts to the part of the alert's chart which the scan covers,
@@ -142,7 +136,7 @@ pub(super) fn count_others(view: &ServicesView) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{Answer, Axis, FirstLeads, ShownOrder, Slug, align_charts};
+    use super::{Answer, Axis, FirstLeads, Html, ShownOrder, Slug, align_charts};
     use api::changes::Windows;
     use evidence::time::{Micros, Window};
 
@@ -166,7 +160,8 @@ mod tests {
         leads.view.order.failing = vec![answer("errors")];
         leads.view.order.other_changes = 2;
         let shown = ShownOrder::new(&leads, axis(0, 900));
-        let html = shown.draw(&Slug("outage".to_owned()), "", &["No logs were read.".to_owned()]);
+        let (slug, skipped) = (Slug("outage".to_owned()), ["No logs were read.".to_owned()]);
+        let html = shown.draw(&slug, &Html::default(), &skipped).into_string();
         assert_eq!(html.matches("<li class=\"answer\"").count(), 8);
         for expected in ["2 more changes", "No logs were read."] {
             assert!(html.contains(expected), "{html}");

@@ -1,10 +1,11 @@
 //! Draws the live state of an incident: its alert, the metric's current value and the latest
 //! verdict.
 //!
-//! The functions return markup in which all text is escaped. It has no links, because it is replaced
-//! with every reading, which would take the focus from them.
+//! The markup has no links, because it is replaced with every reading, which would take the focus
+//! from them.
 
 use super::lanes::ShownLanes;
+use crate::markup::html::{Html, html};
 use crate::ui::icon::Icon;
 use crate::ui::status::Tone;
 use api::alerts::{Firing, Present};
@@ -13,14 +14,14 @@ use evidence::time::Window;
 use ledger::model::state::{Action, State};
 use ledger::rules::action_status::{ActionStatus, find_current_assessment, list_doubts};
 use ledger::rules::assessment::{Assessment, Judgement};
-use ledger::text::{escape_html, one_line};
+use ledger::text::one_line;
 
 const MAX_TEXT_CHARS: usize = 120;
 
 /// What followed an action.
 pub(crate) struct Verdict {
-    /// Markup. The other fields are plain text, and may be empty.
-    pub label: String,
+    pub label: Html,
+    /// May be empty.
     pub values: String,
     pub notes: Vec<String>,
 }
@@ -31,9 +32,9 @@ pub(super) fn draw_now(
     present: Option<&Present>,
     lanes: &ShownLanes,
     quantity: Option<&str>,
-) -> String {
+) -> Html {
     let now = present.map_or(state.at, |present| present.read_at);
-    let mut html = String::new();
+    let mut html = Html::default();
     let past_recovery = state.find_past_recovery();
     let recovery = present.and_then(Present::find_recovery).filter(|_| lanes.obstacle.is_none());
     // "Resolved" must not head an incident in which another rule finds a failure.
@@ -54,32 +55,32 @@ pub(super) fn draw_now(
             (false, Some(_)) if !is_quiet => (Tone::Success, Icon::Ok),
             (false, _) => (Tone::Neutral, Icon::Bell),
         };
-        html += &format!("<p>{}</p>", draw_label("badge", tone, symbol, &text));
+        html += html! { p { (draw_label("badge", tone, symbol, &text)) } };
     }
     if let Some(at) = past_recovery {
-        html += &format!("<p>The metric recovered at about {}.</p>", Present::format_time(at, now));
+        let time = Present::format_time(at, now);
+        html += html! { p { "The metric recovered at about " (time) "." } };
     }
     let Some(present) = present else { return html };
-    html.extend(quantity.map(|name| format!("<p class=\"axis-title\">{}</p>", escape_html(name))));
-    html += &match present.format_figure() {
-        Some(figure) => format!(
-            "<p class=\"now-value\"><span class=\"figure\">{}</span> {} \
-             <span class=\"meta\">As of {}</span></p>",
-            escape_html(&figure),
-            escape_html(&present.qualify_figure()),
-            present.format_as_of(),
-        ),
-        None if recovery.is_some() => format!("<p>{}.</p>", escape_html(&present.describe())),
-        None => {
-            let problem = escape_html(present.problem.as_deref().unwrap_or_default());
-            format!(
-                "<p>{} {problem}</p>",
-                draw_label("status", Tone::Warning, Icon::Warn, "No current value.")
-            )
+    html! {
+        (html)
+        @if let Some(name) = quantity { p class="axis-title" { (name) } }
+        @if let Some(figure) = present.format_figure() {
+            p class="now-value" {
+                span class="figure" { (figure) } " " (present.qualify_figure()) " "
+                span class="meta" { "As of " (present.format_as_of()) }
+            }
+        } @else if recovery.is_some() {
+            p { (present.describe()) "." }
+        } @else {
+            p {
+                (draw_label("status", Tone::Warning, Icon::Warn, "No current value.")) " "
+                (present.problem.as_deref().unwrap_or_default())
+            }
         }
-    };
-    html.extend(present.explain_withheld_names().map(|why| format!("<p class=\"meta\">{why}</p>")));
-    html + &draw_last_action(state, present, lanes).unwrap_or_default()
+        @if let Some(why) = present.explain_withheld_names() { p class="meta" { (why) } }
+        (draw_last_action(state, present, lanes).unwrap_or_default())
+    }
 }
 
 /// The most recently completed action.
@@ -111,23 +112,22 @@ pub(crate) fn find_verdict(
     })
 }
 
-fn draw_last_action(state: &State, present: &Present, lanes: &ShownLanes) -> Option<String> {
+fn draw_last_action(state: &State, present: &Present, lanes: &ShownLanes) -> Option<Html> {
     let action = find_last_action(state)?;
     let done = action.done.as_ref()?.at;
     let verdict = match find_verdict(state, action, present, lanes) {
-        Some(Verdict { label, notes, .. }) if notes.is_empty() => format!("<p>{label}</p>"),
-        Some(Verdict { label, values, notes }) => format!(
-            "<p>{label} {}</p><p class=\"meta\">{}</p>",
-            escape_html(&values),
-            escape_html(&crate::format::capitalize(&notes.join("; "))),
-        ),
-        None => String::new(),
+        Some(Verdict { label, notes, .. }) if notes.is_empty() => html! { p { (label) } },
+        Some(Verdict { label, values, notes }) => html! {
+            p { (label) " " (values) }
+            p class="meta" { (crate::format::capitalize(&notes.join("; "))) }
+        },
+        None => Html::default(),
     };
-    Some(format!(
-        "<div class=\"now-action\"><p>Last action, at {}: <b>{}</b></p>{verdict}</div>",
-        Present::format_time(done, present.read_at),
-        escape_html(&one_line(state.title(action.id).unwrap_or(&action.text), MAX_TEXT_CHARS)),
-    ))
+    let time = Present::format_time(done, present.read_at);
+    let title = one_line(state.title(action.id).unwrap_or(&action.text), MAX_TEXT_CHARS);
+    Some(html! {
+        div class="now-action" { p { "Last action, at " (time) ": " b { (title) } } (verdict) }
+    })
 }
 
 /// What to say instead of a verdict whose recovery the present does not confirm.
@@ -200,19 +200,13 @@ fn measure_known_share(assessment: &Assessment, present: &Present) -> f64 {
 }
 
 /// A short warning that unfolds to its reasons. Empty without any.
-pub(super) fn draw_fold(class: &str, warning: &str, reasons: &[String]) -> String {
+pub(super) fn draw_fold(class: &str, warning: &str, reasons: &[String]) -> Html {
     if reasons.is_empty() {
-        return String::new();
+        return Html::default();
     }
-    let reasons = escape_html(&reasons.join(" "));
-    format!("<details class=\"caveat {class}\"><summary>{warning}</summary>{reasons}</details>")
+    html! { details class={ "caveat " (class) } { summary { (warning) } (reasons.join(" ")) } }
 }
 
-pub(crate) fn draw_label(class: &str, tone: Tone, symbol: Icon, text: &str) -> String {
-    format!(
-        "<span class=\"{class} {}\"><span class=\"{}\"></span>{}</span>",
-        tone.class(),
-        symbol.class(),
-        escape_html(text)
-    )
+pub(crate) fn draw_label(class: &str, tone: Tone, symbol: Icon, text: &str) -> Html {
+    html! { span class={ (class) " " (tone.class()) } { span class=(symbol.class()) {} (text) } }
 }

@@ -1,7 +1,9 @@
 //! One lane for each alert rule, in the overview's order.
 
 use super::axis::{TimeAxis, measure_text};
-use super::parts::{Priority, draw_counter, draw_icon, draw_meta, draw_row, format_time};
+use super::parts::{Priority, draw_counter, draw_row, format_time};
+use crate::markup::changes::facts::{draw_icon, draw_meta};
+use crate::markup::html::{Html, html};
 use crate::markup::overview::lanes::{
     Group, LaneStatus, MAX_LANES, ShownLanes, count_groups, draw_track, find_clearing,
 };
@@ -9,7 +11,6 @@ use evidence::display::format_count;
 use evidence::telemetry::shorten_instance;
 use evidence::time::{Micros, Window};
 use ledger::rules::episodes::Lane;
-use ledger::text::escape_html;
 
 /// In percent of the axis: the room around the subject within its bar.
 const SUBJECT_MARGIN: f64 = 4.0;
@@ -19,9 +20,9 @@ pub(super) fn draw_alerts(
     rules: &[&Lane],
     axis: TimeAxis,
     now: Micros,
-) -> String {
+) -> Html {
     if rules.is_empty() {
-        return String::new();
+        return Html::default();
     }
     let rows = rules.iter().take(MAX_LANES).enumerate().map(|(position, lane)| {
         let priority = match position {
@@ -31,14 +32,16 @@ pub(super) fn draw_alerts(
         };
         draw_lane(shown, lane, priority, axis, now)
     });
-    format!(
-        "<section class=\"wall-alerts\" aria-label=\"Alerts\"><header><h2>Alerts</h2> {}</header>\
-         <ul>{}</ul><footer>{} {}</footer></section>",
-        draw_meta(&count_groups(rules)),
-        rows.collect::<String>(),
-        draw_counter(rules.len().saturating_sub(MAX_LANES)),
-        draw_meta(&describe_basis(shown, rules, now)),
-    )
+    html! {
+        section class="wall-alerts" aria-label="Alerts" {
+            header { h2 { "Alerts" } " " (draw_meta(&count_groups(rules))) }
+            ul { @for row in rows { (row) } }
+            footer {
+                (draw_counter(rules.len().saturating_sub(MAX_LANES))) " "
+                (draw_meta(&describe_basis(shown, rules, now)))
+            }
+        }
+    }
 }
 
 /// Says once for all lanes which of them no current reading confirms.
@@ -62,7 +65,7 @@ fn draw_lane(
     priority: Priority,
     axis: TimeAxis,
     now: Micros,
-) -> String {
+) -> Html {
     let group = Group::of(lane);
     let LaneStatus { tone, symbol, text } = shown.describe_status(lane);
     let brief = match (group, find_clearing(lane)) {
@@ -70,22 +73,23 @@ fn draw_lane(
         (Group::Firing, _) if lane.is_level => "Broken".to_owned(),
         _ => group.label().to_owned(),
     };
-    let content = format!(
-        "<p class=\"wall-name\">{}</p><div class=\"wall-track\">{}{}</div>\
-         <p class=\"status {}\">{}<span aria-hidden=\"true\">{brief}</span> <span class=\"sr-only\">{}</span></p>",
-        escape_html(&lane.name),
-        draw_track(lane, &[], axis.window),
-        draw_subject(lane, axis).unwrap_or_default(),
-        tone.class(),
-        draw_icon(symbol),
-        escape_html(&text),
-    );
+    let content = html! {
+        p class="wall-name" { (lane.name) }
+        div class="wall-track" {
+            (draw_track(lane, &[], axis.window))
+            (draw_subject(lane, axis).unwrap_or_default())
+        }
+        p class={ "status " (tone.class()) } {
+            (draw_icon(symbol))
+            span aria-hidden="true" { (brief) } " " span class="sr-only" { (text) }
+        }
+    };
     let class = if group == Group::Firing { "wall-lane wall-firing" } else { "wall-lane" };
     draw_row(priority, class, &content)
 }
 
 /// What the rule fired for, if the bar of its last episode has room for that.
-fn draw_subject(lane: &Lane, axis: TimeAxis) -> Option<String> {
+fn draw_subject(lane: &Lane, axis: TimeAxis) -> Option<Html> {
     let is_vague = lane.subject.is_empty() || lane.subject.starts_with("job ");
     // The most specific part of a subject comes first.
     let specific = lane.subject.split(", ").next().unwrap_or_default();
@@ -97,5 +101,5 @@ fn draw_subject(lane: &Lane, axis: TimeAxis) -> Option<String> {
     let episode = lane.episodes.last()?;
     let bar = Window { start: episode.began, end: episode.cleared.unwrap_or(axis.window.end) };
     let fits = !subject.is_empty() && measure_text(&subject) + SUBJECT_MARGIN <= axis.measure(bar);
-    fits.then(|| axis.draw_period(bar, "wall-subject", &escape_html(&subject)))
+    fits.then(|| axis.draw_period(bar, "wall-subject", &Html::from(subject)))
 }

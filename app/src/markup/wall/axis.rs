@@ -1,12 +1,13 @@
 //! The time axis that all lanes share, and the markers that cross them. Places and widths are in
 //! percent of the axis.
 
-use super::parts::draw_icon;
+use crate::markup::changes::facts::draw_icon;
+use crate::markup::html::{Html, html};
 use crate::ui::icon::Icon;
 use evidence::display::list_ticks;
 use evidence::time::{Micros, Window};
 use ledger::model::state::State;
-use ledger::text::{escape_html, one_line};
+use ledger::text::one_line;
 use ledger::view::timeline;
 use std::cmp::Reverse;
 
@@ -55,30 +56,34 @@ impl TimeAxis {
         self.locate(period.end) - self.locate(period.start)
     }
 
-    /// An element that covers `period`. `content` is markup.
-    pub fn draw_period(self, period: Window, class: &str, content: &str) -> String {
+    /// An element that covers `period`.
+    pub fn draw_period(self, period: Window, class: &str, content: &Html) -> Html {
         let [from, to] = [period.start, period.end].map(|at| self.locate(at));
-        format!(
-            "<span class=\"{class}\" style=\"--from:{from:.2}%;--to:{to:.2}%\">{content}</span>"
-        )
+        let style = format!("--from:{from:.2}%;--to:{to:.2}%");
+        html! { span class=(class) style=(style) { (content) } }
     }
 
-    pub fn draw_ticks(self) -> String {
-        let mut ticks = String::new();
-        for tick in list_ticks(self.window, 100.0, TICK_SPACING, |tick| tick.x <= LAST_TICK) {
-            ticks += &format!("<span style=\"--at:{:.2}%\">{}</span> ", tick.x, tick.label);
+    pub fn draw_ticks(self) -> Html {
+        let ticks = list_ticks(self.window, 100.0, TICK_SPACING, |tick| tick.x <= LAST_TICK);
+        html! {
+            div class="wall-lane wall-axis" aria-hidden="true" {
+                p {
+                    @for tick in ticks {
+                        span style=(format!("--at:{:.2}%", tick.x)) { (tick.label) } " "
+                    }
+                }
+                @if self.is_live {
+                    b { "Now" }
+                } @else {
+                    span class="meta" { (self.window.end.day()) }
+                }
+            }
         }
-        let end = if self.is_live {
-            "<b>Now</b>".to_owned()
-        } else {
-            format!("<span class=\"meta\">{}</span>", self.window.end.day())
-        };
-        format!("<div class=\"wall-lane wall-axis\" aria-hidden=\"true\"><p>{ticks}</p>{end}</div>")
     }
 
     /// A line for the start of impact and for each action. Of colliding labels, the newest stays.
-    pub fn draw_markers(self, state: &State) -> String {
-        let mut items = String::new();
+    pub fn draw_markers(self, state: &State) -> Html {
+        let mut items = Html::default();
         let mut free_until = LABELS_END;
         for marker in list_markers(state).into_iter().filter(|marker| self.shows(marker.at)) {
             let (place, width) =
@@ -88,16 +93,17 @@ impl TimeAxis {
             if fits {
                 free_until = left;
             }
-            items += &format!(
-                "<li class=\"{}\" style=\"--at:{place:.2}%;--shift:{:.0}%\"><span class=\"{}\">{}{}</span></li>",
-                if marker.is_action { "wall-acted" } else { "" },
-                100.0 * (left - place) / width,
-                if fits { "wall-marker" } else { "sr-only" },
-                if marker.is_action { draw_icon(Icon::Bolt) } else { String::new() },
-                escape_html(&marker.label),
-            );
+            let style = format!("--at:{place:.2}%;--shift:{:.0}%", 100.0 * (left - place) / width);
+            items += html! {
+                li class=(if marker.is_action { "wall-acted" } else { "" }) style=(style) {
+                    span class=(if fits { "wall-marker" } else { "sr-only" }) {
+                        @if marker.is_action { (draw_icon(Icon::Bolt)) }
+                        (marker.label)
+                    }
+                }
+            };
         }
-        format!("<ul class=\"wall-markers\" aria-label=\"Impact and actions\">{items}</ul>")
+        html! { ul class="wall-markers" aria-label="Impact and actions" { (items) } }
     }
 }
 

@@ -8,7 +8,9 @@ use super::alerts::draw_alerts;
 use super::axis::TimeAxis;
 use super::leaders::{draw_leaders, find_extent};
 use super::metric::{MAX_TITLE_CHARS, Metric};
-use super::parts::{draw_counter, draw_meta, draw_warning, format_time, shorten};
+use super::parts::{draw_counter, draw_warning, format_time, shorten};
+use crate::markup::changes::facts::draw_meta;
+use crate::markup::html::{Html, html};
 use crate::markup::overview::lanes::{ShownLanes, list_episodes};
 use api::alerts::Present;
 use api::charts::ChartCard;
@@ -16,14 +18,13 @@ use evidence::time::{Micros, Window};
 use ledger::rules::alert::UNKNOWN_ALERTS_WARNING;
 use ledger::rules::episodes::Lane;
 use ledger::rules::incident_start;
-use ledger::text::escape_html;
 
 /// The axis shows what was normal before the incident, for one part in this many of its length.
 const LEAD_IN_PARTS: i64 = 6;
 /// In the first minute, this still gives the axis a few samples and ticks.
 const MIN_AXIS_SECS: i64 = 300;
 
-pub(super) fn draw_course(screen: &Screen<'_>, lanes: &ShownLanes) -> String {
+pub(super) fn draw_course(screen: &Screen<'_>, lanes: &ShownLanes) -> Html {
     let (leaders, now) = (screen.leaders.as_ref(), screen.now);
     let rules = lanes.list_in_order(screen.state);
     let pinned = list_pinned(screen);
@@ -40,18 +41,18 @@ pub(super) fn draw_course(screen: &Screen<'_>, lanes: &ShownLanes) -> String {
         sections.extend(history.and(leaders).map(|leaders| draw_leaders(leaders, Some(axis), now)));
         sections.extend(metric.map(|metric| metric.draw(axis)));
         let (markers, ticks) = (axis.draw_markers(screen.state), axis.draw_ticks());
-        html += &format!("<div class=\"wall-lanes\">{markers}{sections}{ticks}</div>");
+        html += html! { div class="wall-lanes" { (markers) (sections) (ticks) } };
     }
     html.extend(
         leaders.filter(|_| history.is_none()).map(|leaders| draw_leaders(leaders, None, now)),
     );
     if let Some((newest, others)) = pinned.split_last() {
-        html += &draw_card(newest, others.len(), now);
+        html += draw_card(newest, others.len(), now);
     } else if history.is_none() && metric.is_none() {
         match screen.charts.cards.split_first() {
-            Some((first, others)) => html += &draw_card(first, others.len(), now),
+            Some((first, others)) => html += draw_card(first, others.len(), now),
             None if screen.charts.notice.is_empty() => {}
-            None => html += &draw_warning(&screen.charts.notice),
+            None => html += draw_warning(&screen.charts.notice),
         }
     }
     html
@@ -70,13 +71,13 @@ fn list_pinned<'a>(screen: &'a Screen<'_>) -> Vec<&'a ChartCard> {
 }
 
 /// What qualifies all charts: a recurrence, a quiet that proves nothing yet, and what is unknown.
-fn draw_background(screen: &Screen<'_>, lanes: &ShownLanes, has_metric: bool) -> String {
+fn draw_background(screen: &Screen<'_>, lanes: &ShownLanes, has_metric: bool) -> Html {
     let recurrence = screen.state.find_background(&lanes.lanes).and_then(|found| found.summarize());
     // The metric's own reading tells of the quiet.
     let quiet = screen.find_present().filter(|_| !has_metric).and_then(Present::describe_quiet);
-    let mut html = String::new();
+    let mut html = Html::default();
     for fact in recurrence.into_iter().chain(quiet) {
-        html += &format!("<p class=\"wall-background\">{}</p>", escape_html(&fact));
+        html += html! { p class="wall-background" { (fact) } };
     }
     html.extend(lanes.lanes.has_unknown_alerts.then(|| draw_warning(UNKNOWN_ALERTS_WARNING)));
     html.extend(screen.failures.iter().map(|failure| draw_warning(failure)));
@@ -108,17 +109,19 @@ fn choose_axis(screen: &Screen<'_>, rules: &[&Lane], data: Option<Window>) -> Op
     Some(TimeAxis { window: Window { start, end }, is_live })
 }
 
-fn draw_card(card: &ChartCard, others: usize, now: Micros) -> String {
+fn draw_card(card: &ChartCard, others: usize, now: Micros) -> Html {
     let date = card.as_of.map(|at| format!("As of {}", format_time(at, now)));
-    format!(
-        "<section class=\"wall-chart\" aria-label=\"Key chart\"><header><h2>{}</h2> {} {}</header>\
-         <p class=\"wall-reading\"><b>{}</b> {}</p>{}<div class=\"wall-plot\"><div>{}</div></div></section>",
-        escape_html(&shorten(&card.title, MAX_TITLE_CHARS)),
-        draw_meta(&date.unwrap_or_default()),
-        draw_counter(others),
-        escape_html(&card.figure),
-        escape_html(&shorten(&card.detail, MAX_TITLE_CHARS)),
-        card.warning.as_deref().map(draw_warning).unwrap_or_default(),
-        card.html,
-    )
+    html! {
+        section class="wall-chart" aria-label="Key chart" {
+            header {
+                h2 { (shorten(&card.title, MAX_TITLE_CHARS)) } " "
+                (draw_meta(&date.unwrap_or_default())) " " (draw_counter(others))
+            }
+            p class="wall-reading" {
+                b { (card.figure) } " " (shorten(&card.detail, MAX_TITLE_CHARS))
+            }
+            @if let Some(warning) = &card.warning { (draw_warning(warning)) }
+            div class="wall-plot" { div { (Html::trust(card.html.clone())) } }
+        }
+    }
 }

@@ -2,14 +2,15 @@
 
 use super::axis::{TimeAxis, measure_text};
 use super::curve::{Plot, Run};
-use super::parts::{draw_meta, draw_warning, format_time};
+use super::parts::{draw_warning, format_time};
+use crate::markup::changes::facts::draw_meta;
+use crate::markup::html::{Html, html};
 use crate::markup::overview::present::draw_label;
 use crate::ui::icon::Icon;
 use crate::ui::status::Tone;
 use api::leaders::{Balance, BrokerLeaders, BrokerState, Leaders, Span};
 use evidence::display::format_value;
 use evidence::time::{Micros, Window};
-use ledger::text::escape_html;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -25,7 +26,7 @@ pub(super) fn find_extent(leaders: &Leaders) -> Option<Window> {
 }
 
 /// Without an axis, only the counts are drawn, in one row.
-pub(super) fn draw_leaders(leaders: &Leaders, axis: Option<TimeAxis>, now: Micros) -> String {
+pub(super) fn draw_leaders(leaders: &Leaders, axis: Option<TimeAxis>, now: Micros) -> Html {
     let plot = axis.map(|axis| {
         let spans = leaders.brokers.iter().flat_map(|broker| list_spans(broker, Some(axis)));
         Plot::new(axis, spans.map(|span| span.led as f64))
@@ -35,28 +36,29 @@ pub(super) fn draw_leaders(leaders: &Leaders, axis: Option<TimeAxis>, now: Micro
     let others =
         if ranked.len() > MAX_LANES { ranked.split_off(MAX_LANES - 1) } else { Vec::new() };
     let notable = ranked.first().filter(|first| Concern::of(first, leaders, axis).is_notable());
-    let mut rows = String::new();
+    let mut rows = Html::default();
     for broker in leaders.brokers.iter().filter(|broker| ranked.contains(broker)) {
         let history =
             plot.zip(find_extent(leaders)).map(|(plot, read)| draw_history(broker, plot, read));
-        rows += &format!(
-            "<li class=\"wall-lane {}\"><p class=\"wall-name\">{} {}</p>\
-             <div class=\"wall-curve\">{}</div><p class=\"wall-value\">{}</p></li>",
-            if notable == Some(&broker) { "series-1" } else { "neutral" },
-            escape_html(&broker.name),
-            name_trouble(broker).map(draw_state).unwrap_or_default(),
-            history.unwrap_or_default(),
-            draw_count(broker),
-        );
+        let tone = if notable == Some(&broker) { "series-1" } else { "neutral" };
+        rows += html! {
+            li class={ "wall-lane " (tone) } {
+                p class="wall-name" {
+                    (broker.name) " "
+                    @if let Some(trouble) = name_trouble(broker) { (draw_state(trouble)) }
+                }
+                div class="wall-curve" { (history.unwrap_or_default()) }
+                p class="wall-value" { (draw_count(broker)) }
+            }
+        };
     }
-    if !others.is_empty() {
-        rows += &draw_shared_lane(&others, plot);
+    let class = if axis.is_some() { "wall-curves" } else { "wall-counts" };
+    html! {
+        section class=(class) aria-label="Partitions led" {
+            (draw_header(leaders, now))
+            ul { (rows) @if !others.is_empty() { (draw_shared_lane(&others, plot)) } }
+        }
     }
-    format!(
-        "<section class=\"{}\" aria-label=\"Partitions led\">{}<ul>{rows}</ul></section>",
-        if axis.is_some() { "wall-curves" } else { "wall-counts" },
-        draw_header(leaders, now),
-    )
 }
 
 /// A broker's claim to a lane of its own. The fields are compared in this order.
@@ -92,7 +94,7 @@ impl Concern {
     }
 }
 
-fn draw_header(leaders: &Leaders, now: Micros) -> String {
+fn draw_header(leaders: &Leaders, now: Micros) -> Html {
     let (tone, symbol) = match leaders.balance {
         // Only a current reading shows that it is still even.
         Balance::Even if leaders.is_live => (Tone::Success, Icon::Ok),
@@ -103,13 +105,15 @@ fn draw_header(leaders: &Leaders, now: Micros) -> String {
     };
     let share = leaders.even_share.map(|share| format!("Even share {}", format_value(share, "")));
     let date = (!leaders.is_live).then(|| format!("As of {}", format_time(leaders.at, now)));
-    format!(
-        "<header><h2>Partitions led</h2> {} {}</header>{}<p class=\"sr-only\">{}</p>",
-        draw_meta(&Vec::from_iter(share.into_iter().chain(date)).join(" · ")),
-        draw_label("status", tone, symbol, leaders.balance.label()),
-        leaders.problem.as_deref().map(draw_warning).unwrap_or_default(),
-        escape_html(&leaders.summary),
-    )
+    html! {
+        header {
+            h2 { "Partitions led" } " "
+            (draw_meta(&Vec::from_iter(share.into_iter().chain(date)).join(" · "))) " "
+            (draw_label("status", tone, symbol, leaders.balance.label()))
+        }
+        @if let Some(problem) = &leaders.problem { (draw_warning(problem)) }
+        p class="sr-only" { (leaders.summary) }
+    }
 }
 
 /// Elevated latency is left out, because beside a count it would be read as a high count.
@@ -117,19 +121,22 @@ fn name_trouble(broker: &BrokerLeaders) -> Option<&'static str> {
     broker.state.label().filter(|_| broker.state != BrokerState::Elevated)
 }
 
-fn draw_state(text: &str) -> String {
+fn draw_state(text: &str) -> Html {
     draw_label("status", Tone::Warning, Icon::Warn, text)
 }
 
-fn draw_count(broker: &BrokerLeaders) -> String {
-    let count = broker.led.map_or_else(|| draw_meta("No data"), |led| led.to_string());
-    format!("<b data-broker=\"{}\">{count}</b>", escape_html(&broker.name))
+fn draw_count(broker: &BrokerLeaders) -> Html {
+    html! {
+        b data-broker=(broker.name) {
+            @if let Some(led) = broker.led { (led) } @else { (draw_meta("No data")) }
+        }
+    }
 }
 
 /// The curve, with the earlier count that differs most from the last one and has room for a label.
-fn draw_history(broker: &BrokerLeaders, plot: Plot, read: Window) -> String {
+fn draw_history(broker: &BrokerLeaders, plot: Plot, read: Window) -> Html {
     let runs = list_runs(broker, plot.axis);
-    let mut html = plot.draw_gaps(&runs, read) + &plot.draw_runs(&runs);
+    let mut html = plot.draw_gaps(&runs, read) + plot.draw_runs(&runs);
     let period = |span: &Span| Window { start: span.start, end: span.end };
     let earlier = broker.spans.iter().filter(|span| {
         Some(span.led) != broker.led
@@ -137,28 +144,28 @@ fn draw_history(broker: &BrokerLeaders, plot: Plot, read: Window) -> String {
     });
     if let Some(span) = earlier.max_by_key(|span| span.led.abs_diff(broker.led.unwrap_or_default()))
     {
-        let label = format!("<span class=\"sr-only\">Earlier </span>{}", span.led);
-        html += &plot.axis.draw_period(period(span), "wall-level", &label);
+        let label = html! { span class="sr-only" { "Earlier " } (span.led) };
+        html += plot.axis.draw_period(period(span), "wall-level", &label);
     }
     html
 }
 
 /// The curves of all `brokers`, the range of their counts, and how many of them are unhealthy.
-fn draw_shared_lane(brokers: &[&BrokerLeaders], plot: Option<Plot>) -> String {
+fn draw_shared_lane(brokers: &[&BrokerLeaders], plot: Option<Plot>) -> Html {
     let mut states = BTreeMap::<&str, usize>::new();
-    let mut spoken = String::new();
+    let mut spoken = Html::default();
     for broker in brokers {
         if let Some(state) = name_trouble(broker).or(broker.led.is_none().then_some("unknown")) {
             *states.entry(state).or_default() += 1;
         }
-        spoken += &format!(" {}: {}.", escape_html(&broker.name), draw_count(broker));
+        spoken += html! { " " (broker.name) ": " (draw_count(broker)) "." };
     }
     let states = states.iter().map(|(state, count)| format!("{count} {}", state.to_lowercase()));
     let states = Vec::from_iter(states).join(", ");
     let counts = || brokers.iter().filter_map(|broker| broker.led);
     let range = match counts().min().zip(counts().max()) {
-        Some((least, most)) if least == most => format!("<b>{most}</b> {}", draw_meta("each")),
-        Some((least, most)) => format!("<b>{least}–{most}</b>"),
+        Some((least, most)) if least == most => html! { b { (most) } " " (draw_meta("each")) },
+        Some((least, most)) => html! { b { (least) "–" (most) } },
         None => draw_meta("No data"),
     };
     let curves = plot.map(|plot| {
@@ -166,14 +173,16 @@ fn draw_shared_lane(brokers: &[&BrokerLeaders], plot: Option<Plot>) -> String {
             brokers.iter().flat_map(|broker| list_runs(broker, plot.axis)),
         ))
     });
-    format!(
-        "<li class=\"wall-lane wall-shared neutral\"><p class=\"wall-name\">{} other brokers {}</p>\
-         <div class=\"wall-curve\">{}</div>\
-         <p class=\"wall-value\">{range}<span class=\"sr-only\">{spoken}</span></p></li>",
-        brokers.len(),
-        if states.is_empty() { String::new() } else { draw_state(&states) },
-        curves.unwrap_or_default(),
-    )
+    html! {
+        li class="wall-lane wall-shared neutral" {
+            p class="wall-name" {
+                (brokers.len()) " other brokers "
+                @if !states.is_empty() { (draw_state(&states)) }
+            }
+            div class="wall-curve" { (curves.unwrap_or_default()) }
+            p class="wall-value" { (range) span class="sr-only" { (spoken) } }
+        }
+    }
 }
 
 /// Leaves out the spans that ended before the axis begins.

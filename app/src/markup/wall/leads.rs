@@ -1,14 +1,14 @@
 //! What the first look found, which fills the rail until somebody writes.
 
-use super::parts::{List, Priority, draw_meta, draw_row, draw_warning, format_time};
-use crate::markup::changes::facts::draw_sentence;
+use super::parts::{List, Priority, draw_row, draw_warning, format_time};
+use crate::markup::changes::facts::{draw_meta, draw_sentence};
+use crate::markup::html::{Html, html};
 use crate::markup::overview::first_screen::Scene;
 use api::alerts::FirstLeads;
 use api::changes::{Answer, OrderOfEvents, Question, Sentence, ServiceState};
 use evidence::time::Micros;
-use ledger::text::escape_html;
 
-pub(super) fn draw_leads(scene: &Scene<'_>, now: Micros) -> String {
+pub(super) fn draw_leads(scene: &Scene<'_>, now: Micros) -> Html {
     let mut list = List { title: "Leads", class: "wall-leads", ..List::default() };
     let mut omitted = 0;
     if let Some(leads) = &scene.leads {
@@ -21,21 +21,22 @@ pub(super) fn draw_leads(scene: &Scene<'_>, now: Micros) -> String {
         if order.is_empty() || order.has_only_changes() {
             list.rows.extend(draw_services(leads));
         }
-        list.preface = format!(
-            "<div>{} {}{}</div>",
-            draw_meta("Leads to check, not causes"),
-            leads.windows.map(|windows| scene.draw_date(windows.incident.end)).unwrap_or_default(),
-            scene.draw_doubt(leads).unwrap_or_default(),
-        );
+        list.preface = html! {
+            div {
+                (draw_meta("Leads to check, not causes")) " "
+                @if let Some(windows) = leads.windows { (scene.draw_date(windows.incident.end)) }
+                (scene.draw_doubt(leads).unwrap_or_default())
+            }
+        };
     } else if scene.view.is_running {
-        list.rows.push(draw_row(Priority::Essential, "", "Looking for leads…"));
+        list.rows.push(draw_row(Priority::Essential, "", &Html::from("Looking for leads…")));
     }
     list.rows
         .extend(scene.skipped.iter().map(|why| draw_row(Priority::Normal, "", &draw_warning(why))));
     List { total: list.rows.len() + omitted, ..list }.draw()
 }
 
-fn draw_answers(order: &OrderOfEvents, now: Micros) -> Vec<String> {
+fn draw_answers(order: &OrderOfEvents, now: Micros) -> Vec<Html> {
     let mut rows = Vec::new();
     for question in Question::ALL {
         for (index, answer) in order.answers_to(question).iter().enumerate() {
@@ -52,7 +53,7 @@ fn draw_answers(order: &OrderOfEvents, now: Micros) -> Vec<String> {
             rows.push(draw_row(
                 priority,
                 "",
-                &(caption + &draw_lead(&answer.title, answer.list_additions().next())),
+                &(caption + draw_lead(&answer.title, answer.list_additions().next())),
             ));
         }
     }
@@ -71,16 +72,16 @@ fn rank_change(change: &Answer, changes: &[Answer]) -> Priority {
 }
 
 /// The headline, and the services that changed beyond their noise.
-fn draw_services(leads: &FirstLeads) -> impl Iterator<Item = String> {
+fn draw_services(leads: &FirstLeads) -> impl Iterator<Item = Html> {
     let services = leads.view.services.iter().filter(|row| row.state != ServiceState::WithinNoise);
     let rows = services
         .map(|row| draw_row(Priority::Detail, "", &draw_lead(&row.name, row.sentences.first())));
     [draw_row(Priority::High, "", &draw_lead(&leads.headline, None))].into_iter().chain(rows)
 }
 
-fn draw_lead(title: &str, fact: Option<&Sentence>) -> String {
+fn draw_lead(title: &str, fact: Option<&Sentence>) -> Html {
     let fact = fact.map(draw_sentence).unwrap_or_default();
-    format!("<h3>{}</h3><p>{fact}</p>", escape_html(title))
+    html! { h3 { (title) } p { (fact) } }
 }
 
 #[cfg(test)]

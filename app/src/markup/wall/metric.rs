@@ -2,13 +2,14 @@
 
 use super::axis::TimeAxis;
 use super::curve::{Plot, Point, Run};
-use super::parts::{draw_counter, draw_meta, draw_warning, shorten};
+use super::parts::{draw_counter, draw_warning, shorten};
+use crate::markup::changes::facts::draw_meta;
+use crate::markup::html::{Html, html};
 use crate::markup::overview::first_screen::Scene;
 use api::alerts::{AlertChart, Present};
 use evidence::display::format_value;
 use evidence::display::geometry::find_usual_step;
 use evidence::time::Window;
-use ledger::text::escape_html;
 
 /// Two lines beside a lane.
 const MAX_NAME_CHARS: usize = 44;
@@ -59,25 +60,24 @@ impl<'a> Metric<'a> {
         lanes.collect()
     }
 
-    pub fn draw(self, axis: TimeAxis) -> String {
+    pub fn draw(self, axis: TimeAxis) -> Html {
         let lanes = self.list_lanes();
         let points = lanes.iter().flat_map(|lane| lane.points).filter(|(at, _)| axis.shows(*at));
         let plot = Plot::new(axis, points.map(|(_, value)| *value).chain(self.chart.threshold));
         let series_count = self.present.map_or(0, |present| present.series_count);
-        format!(
-            "<section class=\"wall-curves wall-metric\" aria-label=\"Key chart\">\
-             <header><h2 title=\"{}\">{}</h2> {} {}</header>{}{}<ul>{}</ul></section>",
-            escape_html(&self.chart.title),
-            escape_html(&shorten(&self.chart.name, MAX_TITLE_CHARS)),
-            draw_meta(&self.describe_threshold().unwrap_or_default()),
-            draw_counter(series_count.saturating_sub(lanes.len())),
-            self.draw_reading(),
-            self.present
-                .and_then(Present::explain_withheld_names)
-                .map(draw_warning)
-                .unwrap_or_default(),
-            lanes.iter().map(|lane| self.draw_lane(lane, plot)).collect::<String>(),
-        )
+        let withheld = self.present.and_then(Present::explain_withheld_names);
+        html! {
+            section class="wall-curves wall-metric" aria-label="Key chart" {
+                header {
+                    h2 title=(self.chart.title) { (shorten(&self.chart.name, MAX_TITLE_CHARS)) } " "
+                    (draw_meta(&self.describe_threshold().unwrap_or_default())) " "
+                    (draw_counter(series_count.saturating_sub(lanes.len())))
+                }
+                (self.draw_reading())
+                @if let Some(why) = withheld { (draw_warning(why)) }
+                ul { @for lane in &lanes { (self.draw_lane(lane, plot)) } }
+            }
+        }
     }
 
     fn describe_threshold(self) -> Option<String> {
@@ -86,43 +86,46 @@ impl<'a> Metric<'a> {
         Some(format!("{meaning} {side} {}", format_value(self.chart.threshold?, &self.chart.unit)))
     }
 
-    fn draw_reading(self) -> String {
+    fn draw_reading(self) -> Html {
         let text = match self.present {
             Some(present) if present.problem.is_some() => return draw_warning(&present.describe()),
             Some(present) => present.describe(),
             None => format!("{} {}", self.chart.figure, self.chart.qualify_figure()),
         };
-        format!("<p class=\"wall-reading\">{}</p>", escape_html(&text))
+        html! { p class="wall-reading" { (text) } }
     }
 
-    fn draw_lane(self, lane: &MetricLane<'_>, plot: Plot) -> String {
+    fn draw_lane(self, lane: &MetricLane<'_>, plot: Plot) -> Html {
         let points =
             Vec::from_iter(lane.points.iter().copied().filter(|(at, _)| plot.axis.shows(*at)));
         let runs = self.split_at_gaps(&points);
-        let mut curve = String::new();
+        let mut curve = Html::default();
         let first = self.list_points().iter().find(|(at, _)| plot.axis.shows(*at));
         if let Some(((start, _), extent)) = first.zip(self.find_extent()) {
-            curve += &plot.draw_gaps(&runs, Window { start: *start, ..extent });
+            curve += plot.draw_gaps(&runs, Window { start: *start, ..extent });
         }
-        curve += &plot.draw_runs(&runs);
+        curve += plot.draw_runs(&runs);
         if let Some(top) = self.chart.threshold.map(|value| plot.locate_value(value)) {
-            curve += &format!("<i class=\"wall-threshold\" style=\"top:{top:.1}%\"></i>");
+            curve += html! { i class="wall-threshold" style=(format!("top:{top:.1}%")) {} };
         }
         let worse = if self.chart.fires_below { f64::min } else { f64::max };
         let worst = points.iter().map(|(_, value)| *value).reduce(worse);
         let worst =
             worst.map(|value| format!("{} at worst", format_value(value, &self.chart.unit)));
         let value = match (&lane.figure, self.present) {
-            (Some(figure), _) => format!("<b>{}</b>", escape_html(figure)),
+            (Some(figure), _) => html! { b { (figure) } },
             (None, Some(_)) => draw_meta("No data"),
-            (None, None) => String::new(),
+            (None, None) => Html::default(),
         };
-        format!(
-            "<li class=\"wall-lane series-1\"><p class=\"wall-name\">{} {}</p>\
-             <div class=\"wall-curve\">{curve}</div><p class=\"wall-value\">{value}</p></li>",
-            escape_html(&shorten(lane.name, MAX_NAME_CHARS)),
-            draw_meta(&worst.unwrap_or_default()),
-        )
+        html! {
+            li class="wall-lane series-1" {
+                p class="wall-name" {
+                    (shorten(lane.name, MAX_NAME_CHARS)) " " (draw_meta(&worst.unwrap_or_default()))
+                }
+                div class="wall-curve" { (curve) }
+                p class="wall-value" { (value) }
+            }
+        }
     }
 
     fn split_at_gaps(self, points: &[Point]) -> Vec<Run> {

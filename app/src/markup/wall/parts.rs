@@ -1,11 +1,12 @@
 //! The pieces of markup that the sections of the wall share.
 
 use crate::format::{age, describe_omitted, hour_and_minute, is_long_ago};
+use crate::markup::html::{Html, html};
 use crate::markup::overview::present::draw_label;
 use crate::ui::icon::Icon;
 use crate::ui::status::Tone;
 use evidence::time::Micros;
-use ledger::text::{escape_html, one_line};
+use ledger::text::one_line;
 
 /// The order in which rows are left out of a column that is too full.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -23,17 +24,14 @@ pub(super) enum Priority {
     Essential,
 }
 
-/// `content` is markup.
-pub(super) fn draw_row(priority: Priority, class: &str, content: &str) -> String {
-    if priority == Priority::Essential {
-        return format!("<li class=\"{class}\">{content}</li>");
-    }
-    format!("<li class=\"{class}\" data-priority=\"{}\">{content}</li>", priority as u8)
+pub(super) fn draw_row(priority: Priority, class: &str, content: &Html) -> Html {
+    let rank = (priority != Priority::Essential).then_some(priority as u8);
+    html! { li class=(class) data-priority=[rank] { (content) } }
 }
 
 /// Every section that can lose rows needs one, to which the browser adds them.
-pub(super) fn draw_counter(omitted: usize) -> String {
-    format!("<span class=\"meta\" data-omitted=\"{omitted}\">{}</span>", describe_omitted(omitted))
+pub(super) fn draw_counter(omitted: usize) -> Html {
+    html! { span class="meta" data-omitted=(omitted) { (describe_omitted(omitted)) } }
 }
 
 /// A list of the rail, which shows `rows` out of `total`.
@@ -41,24 +39,25 @@ pub(super) fn draw_counter(omitted: usize) -> String {
 pub(super) struct List {
     pub title: &'static str,
     pub class: &'static str,
-    /// Markup that qualifies all rows.
-    pub preface: String,
-    pub rows: Vec<String>,
+    /// What qualifies all rows.
+    pub preface: Html,
+    pub rows: Vec<Html>,
     pub total: usize,
 }
 
 impl List {
-    pub fn draw(self) -> String {
+    pub fn draw(self) -> Html {
         let Self { title, class, preface, rows, total } = self;
         if rows.is_empty() {
-            return String::new();
+            return Html::default();
         }
-        format!(
-            "<section class=\"card {class}\" aria-label=\"{title}\">\
-             <header><h2>{title}</h2> {}</header>{preface}<ul>{}</ul></section>",
-            draw_counter(total.saturating_sub(rows.len())),
-            rows.concat(),
-        )
+        html! {
+            section class={ "card " (class) } aria-label=(title) {
+                header { h2 { (title) } " " (draw_counter(total.saturating_sub(rows.len()))) }
+                (preface)
+                ul { @for row in rows { (row) } }
+            }
+        }
     }
 }
 
@@ -67,40 +66,27 @@ pub(super) fn format_time(at: Micros, now: Micros) -> String {
     if at.day() == now.day() { hour_and_minute(at) } else { at.short() }
 }
 
-pub(super) fn draw_time(at: Micros, now: Micros) -> String {
-    format!("<time datetime=\"{}\">{}</time>", at.rfc3339(), format_time(at, now))
+pub(super) fn draw_time(at: Micros, now: Micros) -> Html {
+    html! { time datetime=(at.rfc3339()) { (format_time(at, now)) } }
 }
 
 /// Such as `07:09, 2 min ago`. It counts no seconds, which would jump with every drawing.
-pub(super) fn draw_age(at: Micros, now: Micros) -> String {
+pub(super) fn draw_age(at: Micros, now: Micros) -> Html {
     if is_long_ago(at, now) {
-        return format!("<span class=\"meta\">{}</span>", draw_time(at, now));
+        return html! { span class="meta" { (draw_time(at, now)) } };
     }
     let elapsed = match (now.secs() - at.secs()) / 60 {
         ..=0 => "just now".to_owned(),
         minutes => format!("{} ago", age(at, at.plus_secs(minutes * 60))),
     };
-    format!("<span class=\"meta\">{}, <span>{elapsed}</span></span>", draw_time(at, now))
+    html! { span class="meta" { (draw_time(at, now)) ", " span { (elapsed) } } }
 }
 
-/// Draws note markup as plain text, which ends in an ellipsis if it had to be shortened.
-pub(super) fn draw_prose(source: &str, max_chars: usize) -> String {
-    escape_html(&one_line(source, max_chars))
-}
-
-pub(super) fn draw_icon(symbol: Icon) -> String {
-    format!("<span class=\"{}\"></span>", symbol.class())
-}
-
-pub(super) fn draw_meta(text: &str) -> String {
-    format!("<span class=\"meta\">{}</span>", escape_html(text))
-}
-
-pub(super) fn draw_warning(text: &str) -> String {
+pub(super) fn draw_warning(text: &str) -> Html {
     /// A warning can quote a person or a source at any length.
     const MAX_CHARS: usize = 200;
     let label = draw_label("status", Tone::Warning, Icon::Warn, &shorten(text, MAX_CHARS));
-    format!("<p class=\"wall-warning\">{label}</p>")
+    html! { p class="wall-warning" { (label) } }
 }
 
 /// Shortens plain text. One that fits is not read as markup.

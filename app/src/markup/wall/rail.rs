@@ -2,9 +2,9 @@
 
 use super::Screen;
 use super::leads::draw_leads;
-use super::parts::{
-    List, Priority, draw_icon, draw_prose, draw_row, draw_time, draw_warning, shorten,
-};
+use super::parts::{List, Priority, draw_row, draw_time, draw_warning, shorten};
+use crate::markup::changes::facts::draw_icon;
+use crate::markup::html::{Html, html};
 use crate::markup::overview::lanes::ShownLanes;
 use crate::markup::overview::present::draw_label;
 use crate::ui::appearance;
@@ -13,7 +13,7 @@ use crate::ui::status::Tone;
 use ledger::id::AnyId;
 use ledger::model::event::EntryType;
 use ledger::model::state::State;
-use ledger::text::escape_html;
+use ledger::text::one_line;
 use ledger::timeline::{Axis, Category, Lanes};
 use ledger::view::cautions::Cautions;
 use ledger::view::hypothesis_board::{HypothesisStatus, hypothesis_summaries};
@@ -34,16 +34,15 @@ pub(super) fn draw_rail(
     lanes: &ShownLanes,
     cautions: &Cautions,
     conflicts: &[String],
-) -> String {
-    let mut html =
-        draw_hypotheses(screen.state, cautions, conflicts) + &draw_note(screen, cautions);
+) -> Html {
+    let mut html = draw_hypotheses(screen.state, cautions, conflicts) + draw_note(screen, cautions);
     if html.is_empty() {
         html.extend(screen.alert.as_ref().map(|scene| draw_leads(scene, screen.now)));
     }
-    html + &draw_timeline(screen, lanes)
+    html + draw_timeline(screen, lanes)
 }
 
-fn draw_hypotheses(state: &State, cautions: &Cautions, conflicts: &[String]) -> String {
+fn draw_hypotheses(state: &State, cautions: &Cautions, conflicts: &[String]) -> Html {
     let hypotheses = hypothesis_summaries(state);
     let last_retracted = state.retractions.values().next_back().map(|retraction| retraction.claim);
     let mut rows = Vec::new();
@@ -58,12 +57,11 @@ fn draw_hypotheses(state: &State, cautions: &Cautions, conflicts: &[String]) -> 
             _ => Priority::Normal,
         };
         let (tone, symbol) = appearance::of_hypothesis(status);
-        let mut content = String::new();
+        let mut content = Html::default();
         if status != HypothesisStatus::Retracted {
             content = draw_label("status", tone, symbol, hypothesis.label(state));
         }
-        content +=
-            &draw_claim(state, id, &escape_html(&shorten(&hypothesis.title, MAX_TEXT_CHARS)));
+        content += draw_claim(state, id, &shorten(&hypothesis.title, MAX_TEXT_CHARS));
         let warning = cautions.find_retraction_warning(id).filter(|_| !status.is_eliminated());
         content.extend(warning.map(draw_warning));
         rows.push(draw_row(priority, if status.is_best() { "wall-best" } else { "" }, &content));
@@ -73,7 +71,7 @@ fn draw_hypotheses(state: &State, cautions: &Cautions, conflicts: &[String]) -> 
     List { title: "Hypotheses", class: "wall-hypotheses", rows, total, ..List::default() }.draw()
 }
 
-fn draw_note(screen: &Screen<'_>, cautions: &Cautions) -> String {
+fn draw_note(screen: &Screen<'_>, cautions: &Cautions) -> Html {
     let state = screen.state;
     let entries = list_latest_entries(state, screen.names, screen.viewer, MAX_ROWS);
     let find_retraction = |entry: &NoteEntry| Some(entry.fallen.as_ref()?.retraction);
@@ -92,7 +90,7 @@ fn draw_note(screen: &Screen<'_>, cautions: &Cautions) -> String {
     List { title: "Running note", class: "wall-note", rows, total, ..List::default() }.draw()
 }
 
-fn draw_entry(screen: &Screen<'_>, cautions: &Cautions, entry: &NoteEntry) -> String {
+fn draw_entry(screen: &Screen<'_>, cautions: &Cautions, entry: &NoteEntry) -> Html {
     let mut origin = match &entry.voice {
         Author::Stream(stream) => stream.name.clone(),
         Author::Person(person) => person.name.clone(),
@@ -100,13 +98,11 @@ fn draw_entry(screen: &Screen<'_>, cautions: &Cautions, entry: &NoteEntry) -> St
     origin.extend(
         cautions.find_supplied(entry.id).map(|supplied| format!(" · {}", supplied.description)),
     );
-    let text = draw_prose(screen.state.title(entry.id).unwrap_or(&entry.text.0), MAX_TEXT_CHARS);
-    let mut html = format!(
-        "<span class=\"meta\">{} · {}</span>{}",
-        draw_time(entry.at, screen.now),
-        escape_html(&origin),
-        draw_claim(screen.state, entry.id, &text),
-    );
+    let text = one_line(screen.state.title(entry.id).unwrap_or(&entry.text.0), MAX_TEXT_CHARS);
+    let mut html = html! {
+        span class="meta" { (draw_time(entry.at, screen.now)) " · " (origin) }
+        (draw_claim(screen.state, entry.id, &text))
+    };
     if entry.fallen.is_none() {
         html.extend(entry.marked.as_ref().map(|warning| draw_warning(&warning.describe())));
         html.extend(cautions.find_retraction_warning(entry.id).map(draw_warning));
@@ -114,18 +110,20 @@ fn draw_entry(screen: &Screen<'_>, cautions: &Cautions, entry: &NoteEntry) -> St
     html
 }
 
-/// A retracted claim is struck through, above the reason. `text` is markup.
-fn draw_claim(state: &State, id: AnyId, text: &str) -> String {
-    let Some(retraction) = state.retraction_of(id) else { return format!("<p>{text}</p>") };
-    format!(
-        "<p><s>{text}</s></p><p class=\"wall-retraction\">{} {}</p>",
-        draw_label("status", Tone::Danger, Icon::Undo, "Retracted"),
-        draw_prose(&retraction.why, MAX_LINE_CHARS),
-    )
+/// A retracted claim is struck through, above the reason.
+fn draw_claim(state: &State, id: AnyId, text: &str) -> Html {
+    let Some(retraction) = state.retraction_of(id) else { return html! { p { (text) } } };
+    html! {
+        p { s { (text) } }
+        p class="wall-retraction" {
+            (draw_label("status", Tone::Danger, Icon::Undo, "Retracted")) " "
+            (one_line(&retraction.why, MAX_LINE_CHARS))
+        }
+    }
 }
 
 /// Alerts are only counted while they have lanes, because they would push out everything else.
-fn draw_timeline(screen: &Screen<'_>, lanes: &ShownLanes) -> String {
+fn draw_timeline(screen: &Screen<'_>, lanes: &ShownLanes) -> Html {
     let state = screen.state;
     let mut items = listed_items(state, screen.names, Lanes::Kind, Axis::Occurred);
     let recorded = items.len();
@@ -146,11 +144,11 @@ fn draw_timeline(screen: &Screen<'_>, lanes: &ShownLanes) -> String {
             _ => appearance::of_category(entry.category),
         };
         let title = entry.id.and_then(|id| state.timeline_title(id));
-        let text = draw_prose(title.as_deref().unwrap_or(&entry.text.0), MAX_LINE_CHARS);
+        let text = one_line(title.as_deref().unwrap_or(&entry.text.0), MAX_LINE_CHARS);
         let claim =
-            entry.id.map_or_else(|| format!("<p>{text}</p>"), |id| draw_claim(state, id, &text));
+            entry.id.map_or_else(|| html! { p { (text) } }, |id| draw_claim(state, id, &text));
         let time = draw_time(entry.occurred.at, screen.now);
-        draw_row(priority, tone.class(), &format!("{time}{}<div>{claim}</div>", draw_icon(symbol)))
+        draw_row(priority, tone.class(), &html! { (time) (draw_icon(symbol)) div { (claim) } })
     });
     let (rows, total) = (rows.collect(), view.total + recorded - items.len());
     List { title: "Timeline", class: "wall-timeline", rows, total, ..List::default() }.draw()

@@ -1,11 +1,10 @@
 //! The status above the charts, and the last action beneath them.
 
 use super::Screen;
-use super::parts::{
-    Priority, draw_age, draw_counter, draw_icon, draw_prose, draw_row, draw_time, draw_warning,
-    shorten,
-};
+use super::parts::{Priority, draw_age, draw_counter, draw_row, draw_time, draw_warning, shorten};
 use crate::format::capitalize;
+use crate::markup::changes::facts::draw_icon;
+use crate::markup::html::{Html, html};
 use crate::markup::overview::lanes::ShownLanes;
 use crate::markup::overview::present::{Verdict, draw_label, find_last_action, find_verdict};
 use crate::ui::appearance;
@@ -16,7 +15,7 @@ use ledger::rules::action_status::{
     ActionStatus, action_status, describe_measurement, is_better_but_failing, list_outcome_notes,
     name_outcome,
 };
-use ledger::text::escape_html;
+use ledger::text::one_line;
 use ledger::view::cautions::Cautions;
 use ledger::view::wall::{Statement, Wall};
 
@@ -28,39 +27,43 @@ const MAX_STATUS_CHARS: usize = 400;
 const MAX_ACTION_CHARS: usize = 240;
 
 /// The status, followed by the impact and the next step. Without a status, the next of them leads.
-pub(super) fn draw_status(wall: &Wall, now: Micros) -> String {
+pub(super) fn draw_status(wall: &Wall, now: Micros) -> Html {
     let mut statements = [&wall.status, &wall.impact, &wall.next_step].into_iter().flatten();
-    let Some(first) = statements.next() else { return String::new() };
+    let Some(first) = statements.next() else { return Html::default() };
     let others = statements.map(|statement| {
         let time = statement.at.map(|at| draw_time(at, now)).unwrap_or_default();
-        let heading = escape_html(&statement.heading);
-        let content =
-            format!("<p><b>{heading}</b> {time}</p><div>{}</div>", draw_statement(statement));
+        let content = html! {
+            p { b { (statement.heading) } " " (time) }
+            div { (draw_statement(statement)) }
+        };
         draw_row(Priority::Detail, "", &content)
     });
     let class = if first.text.chars().count() > MAX_HEADLINE_CHARS { "" } else { "wall-headline" };
-    format!(
-        "<section class=\"card wall-status\" aria-label=\"Status\"><header><h2>{}</h2> {} {}</header>\
-         <div class=\"{class}\">{}</div><ul>{}</ul></section>",
-        escape_html(&first.heading),
-        first.at.map(|at| draw_age(at, now)).unwrap_or_default(),
-        draw_counter(0),
-        draw_statement(first),
-        others.collect::<String>(),
-    )
+    html! {
+        section class="card wall-status" aria-label="Status" {
+            header {
+                h2 { (first.heading) } " "
+                @if let Some(at) = first.at { (draw_age(at, now)) }
+                " " (draw_counter(0))
+            }
+            div class=(class) { (draw_statement(first)) }
+            ul { @for row in others { (row) } }
+        }
+    }
 }
 
-fn draw_statement(statement: &Statement) -> String {
-    let warning = statement.stale.as_ref().map(|why| draw_warning(&format!("Out of date: {why}")));
-    let text = escape_html(&shorten(&statement.text, MAX_STATUS_CHARS));
-    format!("{}<p>{text}</p>", warning.unwrap_or_default())
+fn draw_statement(statement: &Statement) -> Html {
+    html! {
+        @if let Some(why) = &statement.stale { (draw_warning(&format!("Out of date: {why}"))) }
+        p { (shorten(&statement.text, MAX_STATUS_CHARS)) }
+    }
 }
 
 pub(super) fn draw_last_action(
     screen: &Screen<'_>,
     lanes: &ShownLanes,
     cautions: &Cautions,
-) -> Option<String> {
+) -> Option<Html> {
     let state = screen.state;
     let action = find_last_action(state)?;
     let live =
@@ -69,20 +72,25 @@ pub(super) fn draw_last_action(
     let mut rows = draw_row(Priority::Essential, "wall-verdict", &label);
     // With several rules, what each of them did says more than the values of one.
     if !values.is_empty() && lanes.lanes.rules.len() <= 1 {
-        rows += &draw_row(Priority::Detail, "", &escape_html(&values));
+        rows += draw_row(Priority::Detail, "", &Html::from(values));
     }
     for note in notes {
-        rows += &draw_row(Priority::Normal, "", &escape_html(&capitalize(&note)));
+        rows += draw_row(Priority::Normal, "", &Html::from(capitalize(&note)));
     }
-    Some(format!(
-        "<section class=\"wall-action\" aria-label=\"Last action\">\
-         <header><h2>Last action</h2> <b>{}{}</b> {} {}</header>{}<ul>{rows}</ul></section>",
-        draw_icon(Icon::Bolt),
-        draw_prose(state.title(action.id).unwrap_or(&action.text), MAX_ACTION_CHARS),
-        draw_age(action.done.as_ref()?.at, screen.now),
-        draw_counter(0),
-        cautions.find_retraction_warning(action.id.into()).map(draw_warning).unwrap_or_default(),
-    ))
+    let title = one_line(state.title(action.id).unwrap_or(&action.text), MAX_ACTION_CHARS);
+    let done = action.done.as_ref()?.at;
+    Some(html! {
+        section class="wall-action" aria-label="Last action" {
+            header {
+                h2 { "Last action" } " " b { (draw_icon(Icon::Bolt)) (title) } " "
+                (draw_age(done, screen.now)) " " (draw_counter(0))
+            }
+            @if let Some(warning) = cautions.find_retraction_warning(action.id.into()) {
+                (draw_warning(warning))
+            }
+            ul { (rows) }
+        }
+    })
 }
 
 /// The verdict as the list of actions gives it.
