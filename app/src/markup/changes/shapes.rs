@@ -66,7 +66,12 @@ impl Plot {
     pub fn draw_time(self, at: Option<Micros>) -> Html {
         let Some(at) = at.filter(|at| self.axis.shows(*at)) else { return Html::default() };
         let x = self.axis.locate(at);
-        tag("line").class("reference").set_percent("x1", x).set_percent("x2", x).set("y2", self.bottom).close()
+        tag("line")
+            .class("reference")
+            .set_percent("x1", x)
+            .set_percent("x2", x)
+            .set("y2", self.bottom)
+            .close()
     }
 
     pub fn draw_level(self, value: f64, class: &str) -> Html {
