@@ -41,8 +41,10 @@ test("another team's deploy that overloads a shared database is the first place 
   const browser = await launchBrowser();
   context.after(() => browser.close(), LIMIT);
   const { page } = await server.open(browser, server.ada, `/i/${server.slug}`);
-  await page.getByText(/^Elsewhere/).click();
-  await page.getByRole("button", { name: /Look there too/ }).first().click();
+  const likeliest = page.locator(".scope-likeliest");
+  const [, before, after] = (await likeliest.innerText()).match(/from (\d+) to (\d+) connections/);
+  assert.equal(after / before, 12 / 2, "the generator gives each new pod 12 connections, and each old one 2");
+  await likeliest.getByRole("button", { name: `Look there too: ${company.culprit.namespace}/${company.culprit.service}` }).click();
   const showsDeploy = async () => (await page.locator(".overview-leads .answer").allInnerTexts()).some((text) => text.includes(company.culprit.service));
   await until("the other team's deploy", showsDeploy, 120_000);
 });

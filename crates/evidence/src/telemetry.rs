@@ -42,7 +42,9 @@ pub use places::{
     suggests_place,
 };
 pub use roles::Roles;
-pub use services::{is_proxy_name, normalize_service, workload_of_job, workload_of_pod};
+pub use services::{
+    CLIENT_CONNECTION_METRICS, is_proxy_name, normalize_service, workload_of_job, workload_of_pod,
+};
 #[cfg(feature = "readers")]
 pub(crate) use spans::reading::{
     HTTP_STATUS_KEYS, PEER_SERVICE_KEY, PORT_KEYS, SERVICE_KEY, URL_KEYS, is_connection_span,

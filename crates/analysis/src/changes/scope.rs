@@ -19,6 +19,7 @@ mod condition;
 mod contents;
 mod elsewhere;
 mod environment;
+mod fellow_clients;
 mod ingress;
 mod reporters;
 

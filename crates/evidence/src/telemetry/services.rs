@@ -1,5 +1,11 @@
 //! The service behind the name of a pod, a host or an exporter.
 
+/// The gauges by which mysqld_exporter and postgres_exporter count the connections of each client.
+pub const CLIENT_CONNECTION_METRICS: &[&str] = &[
+    "mysql_info_schema_processlist_processes_by_host",
+    "mysql_info_schema_processlist_processes_by_user",
+    "pg_stat_activity_count",
+];
 /// Kubernetes generates suffixes without vowels, so that they never spell a word.
 const GENERATED: &[u8] = b"bcdfghjklmnpqrstvwxz2456789";
 /// "Gateway" is missing because many ordinary services have it, as `payment-gateway` does.

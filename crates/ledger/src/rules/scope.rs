@@ -106,6 +106,12 @@ pub enum Link {
     FailsWithIngress,
     /// It is another client of a database or a broker in the scope.
     Shares(String),
+    /// It is such a client, and has more connections at the end of the window than in the baseline.
+    AddsConnections {
+        server: String,
+        before: i64,
+        after: i64,
+    },
 }
 
 /// What a source of metrics has said about a scope.

@@ -16,7 +16,7 @@ use ledger::rules::scope::{Link, Member, match_values};
 use std::collections::BTreeSet;
 
 /// Labels by which a database or a queue names a client.
-const CLIENT_LABELS: [&str; 8] = [
+pub(super) const CLIENT_LABELS: [&str; 8] = [
     "client_host",
     "client_addr",
     "client_address",

@@ -3,12 +3,13 @@
 //! A scan's search for changes reads hours of every series. These counts read only the latest sample of
 //! each process and workload, so they miss a change that neither starts a process nor edits a Deployment.
 
+use super::fellow_clients::count_added_connections;
 use super::{MAX_SERVICES_OF_TEAM, Surveyor};
 use crate::changes::fetch::labels::Labels;
 use crate::changes::fetch::promql::{join_matchers, select};
 use evidence::telemetry::{LabelRole, normalize_service};
 use evidence::time::Micros;
-use ledger::rules::scope::{Extent, Link, Member};
+use ledger::rules::scope::{Extent, Member};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -45,22 +46,24 @@ impl Surveyor<'_> {
         if neighbours.iter().all(|neighbour| neighbour.is_of_other_stage) {
             return neighbours;
         }
-        let (changes, alerts) = (self.list_changes(since), self.list_alerts(since));
-        for neighbour in neighbours.iter_mut().filter(|neighbour| !neighbour.is_of_other_stage) {
-            let name_own = |all: &Vec<Occurrence>| {
-                let own = all.iter().filter(|one| neighbour.member.contains(&one.part));
-                BTreeSet::from_iter(own.map(|one| one.name.clone()))
-            };
-            neighbour.changed = changes.as_ref().map(name_own);
-            neighbour.alerts = alerts.as_ref().map(name_own);
-        }
         if self.scope.extent == Extent::Members {
             self.link_fellow_clients(&mut neighbours);
+        }
+        let (mut changes, mut alerts) = (self.list_changes(since), self.list_alerts(since));
+        for neighbour in neighbours.iter_mut().filter(|neighbour| !neighbour.is_of_other_stage) {
+            // A client precedes its namespace, so nothing is counted for both.
+            let take_own = |all: &mut Vec<Occurrence>| {
+                let own = all.extract_if(.., |one| neighbour.member.contains(&one.part));
+                BTreeSet::from_iter(own.map(|one| one.name))
+            };
+            neighbour.changed = changes.as_mut().map(take_own);
+            neighbour.alerts = alerts.as_mut().map(take_own);
         }
         neighbours.sort_by_key(
             |Neighbour { member, is_of_other_stage, changed, alerts, .. }| {
                 let count: usize = changed.iter().chain(alerts).map(BTreeSet::len).sum();
-                (*is_of_other_stage, member.link.is_none(), Reverse(count))
+                let added = count_added_connections(member);
+                (*is_of_other_stage, member.link.is_none(), Reverse(added), Reverse(count))
             },
         );
         neighbours
@@ -96,15 +99,18 @@ impl Surveyor<'_> {
         neighbours
     }
 
-    fn link_fellow_clients(&mut self, neighbours: &mut [Neighbour]) {
-        for call in self.list_clients_in(&self.scope.write_matchers()) {
-            let likely = Vec::from_iter(call.callee.namespace.as_deref());
-            if let Some(client) = self.census.resolve(&call.caller, &likely)
-                && !self.scope.contains(client)
-                && let Some(neighbour) =
-                    neighbours.iter_mut().find(|one| one.member.contains(client))
-            {
-                neighbour.member.link = Some(Link::Shares(call.callee.name().to_owned()));
+    /// A client becomes a neighbour of its own, because the rest of its team has no tie to the incident.
+    fn link_fellow_clients(&mut self, neighbours: &mut Vec<Neighbour>) {
+        for client in self.list_fellow_clients() {
+            let targets = self.census.list_in(&client).count();
+            let Some(team) = neighbours.iter_mut().find(|one| one.member.contains(&client)) else {
+                continue;
+            };
+            if team.targets == targets {
+                team.member.link = client.link;
+            } else {
+                let own = Neighbour { member: client, targets, ..team.clone() };
+                neighbours.insert(0, own);
             }
         }
     }

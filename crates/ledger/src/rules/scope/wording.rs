@@ -55,6 +55,9 @@ impl Link {
             Self::CalledBy(caller) => format!("is called by {caller}"),
             Self::FailsWithIngress => "fails behind the ingress".to_owned(),
             Self::Shares(server) => format!("shares {server}"),
+            Self::AddsConnections { server, before, after } => {
+                format!("went from {before} to {after} connections to {server}")
+            }
         }
     }
 }
