@@ -15,7 +15,7 @@ import { GOALS, printFigure } from "./goals.mjs";
 import { readCpuSeconds, readPeakMib } from "./usage.mjs";
 
 /** @typedef {import("./goals.mjs").Report} Report */
-/** @typedef {Awaited<ReturnType<typeof serveCompany>> & { incidents: { blind_cutoff: string }[], services: string[] }} Company */
+/** @typedef {Omit<Awaited<ReturnType<typeof serveCompany>>, "incidents" | "services"> & { incidents: { blind_cutoff: string }[], services: string[] }} Company */
 /** @typedef {Awaited<ReturnType<typeof judgeLeads>> & { samples: number, cpuSeconds: number, seconds: number, peakMib: number }} Look */
 
 const RECORDINGS = ["rides", "kafka-live", "clinic"];
@@ -58,7 +58,7 @@ async function timeAlertsOfTeams(company) {
     const hasEnded = async () => !(await (await server.ada.get(`/rpc/overview-alert?slug=${slug}`)).json()).is_running;
     await until(`the first look at ${service}`, hasEnded, 600_000);
   };
-  const services = company.services.filter((/** @type {string} */ name) => name.endsWith("-api")).slice(0, ALERTING_TEAMS);
+  const services = company.services.filter((name) => name.endsWith("-api")).slice(0, ALERTING_TEAMS);
   const start = performance.now();
   try {
     await Promise.all(services.map(investigate));
