@@ -40,6 +40,10 @@ pub enum Judgement {
     NoData,
     /// Most of the traffic has gone, so fewer failures prove nothing.
     LostTraffic,
+    /// The alert cleared, and its metric does not show why.
+    Inconclusive,
+    /// The fault returned after a pause that was no longer than its earlier ones.
+    UsualPause,
 }
 
 impl Judgement {
@@ -56,6 +60,8 @@ impl Judgement {
             Self::TooEarly => "Too early to tell",
             Self::NoData => "No data to compare",
             Self::LostTraffic => "Traffic fell, so the effect is unknown",
+            Self::Inconclusive => "Alert cleared",
+            Self::UsualPause => "Only a usual pause",
         }
     }
 
@@ -66,9 +72,12 @@ impl Judgement {
             Self::NoEffect => ActionStatus::NoEffect,
             Self::Worse => ActionStatus::Worse,
             Self::Mixed | Self::RecoveredBriefly => ActionStatus::Mixed,
-            Self::AlreadyRecovering | Self::TooEarly | Self::NoData | Self::LostTraffic => {
-                ActionStatus::Inconclusive
-            }
+            Self::AlreadyRecovering
+            | Self::TooEarly
+            | Self::NoData
+            | Self::LostTraffic
+            | Self::Inconclusive
+            | Self::UsualPause => ActionStatus::Inconclusive,
         }
     }
 }
@@ -249,6 +258,7 @@ impl Assessment {
             (Some(before), None, _) => format!("{} before the action", format(before.value)),
             (None, ..) => return "no data before the action".to_owned(),
         };
+        text.extend(self.describe_range());
         if let Some(requests) = self.requests {
             text += &format!(", over about {} requests", format_value(requests, ""));
         }
@@ -264,6 +274,15 @@ impl Assessment {
             text.extend(threshold.map(|value| format!("; the threshold is {value}")));
         }
         text
+    }
+
+    /// A remark for a level after the action that is an average which still includes the time before it.
+    fn describe_range(&self) -> Option<String> {
+        let range_secs = self.rules.as_ref()?.averaged_secs;
+        let includes_before =
+            self.after?.window.start < self.window_before.end.plus_secs(range_secs);
+        let range = format_duration(Micros::from_secs(range_secs).0);
+        (range_secs > 0 && includes_before).then(|| format!(", as a figure over {range}"))
     }
 
     /// The caveats to show with the verdict, such as a relapse or an early end of the data.

@@ -5,6 +5,7 @@
 //!
 //! - `rule` records what the server has learned about a rule, and `history` what it has read of it.
 //! - `lanes` joins those records with the notifications, and with what people have set aside.
+//! - `clearing` keeps an alert's end apart from its metric's recovery.
 //! - `lookback` records the two weeks before the incident, and `recurrence` counts all the episodes.
 //! - `background` puts those two into words.
 //! - `level` records the level on a chart that stands in for a rule.
@@ -14,6 +15,7 @@
 //! that entry.
 
 mod background;
+mod clearing;
 mod history;
 mod lanes;
 mod level;
@@ -24,6 +26,7 @@ mod set_aside;
 mod verdict;
 
 pub use background::{Background, Drift};
+pub use clearing::{AlertState, Doubt, Unconfirmed};
 pub use history::{Episode, Histories, History, Progress, RuleStatus};
 pub use lanes::{Lane, Lanes};
 pub use level::{ChartLevel, Crossings, LevelChoice, Side};

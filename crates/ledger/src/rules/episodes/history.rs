@@ -1,5 +1,6 @@
 //! What has been read of one rule. It holds times and numbers, but no text.
 
+use super::{AlertState, Doubt};
 use crate::id::TimelineEntryId;
 use crate::model::event::{Attribute, Event};
 use crate::model::state::State;
@@ -14,7 +15,7 @@ const INTERMITTENT_SECS: i64 = 60;
 /// A change usually takes up to this long to show.
 const EFFECT_SECS: i64 = 60;
 
-/// A period in which a rule held. Missing data does not end it.
+/// A period in which a rule held. It ends only when both its alert and its metric show that.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Episode {
@@ -24,6 +25,12 @@ pub struct Episode {
     pub stopped: Option<Micros>,
     /// When the rule stopped holding. It is set only once further data has confirmed that.
     pub cleared: Option<Micros>,
+    /// When the alert itself ended, even if the metric went on failing. See [`Self::find_alert_end`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub alert_ended: Option<Micros>,
+    /// Whether a person has ended it, because its metric did not show the recovery.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_confirmed: bool,
     /// The longest pause of a fault that comes in bursts, or else 0.
     pub pause_secs: i64,
     /// The step at which its end was read, and so how exact that is.
@@ -46,6 +53,16 @@ impl Episode {
     /// When the metric stopped failing, provided that the rule has cleared since.
     pub fn find_recovery(&self) -> Option<Micros> {
         self.cleared.and(self.stopped)
+    }
+
+    /// When the alert ended. Notifications and earlier releases give only [`Self::cleared`].
+    pub fn find_alert_end(&self) -> Option<Micros> {
+        self.alert_ended.or(self.cleared)
+    }
+
+    /// Whether the alert has ended, and the metric has not shown a recovery.
+    pub fn awaits_metric(&self) -> bool {
+        self.alert_ended.is_some() && self.cleared.is_none()
     }
 
     /// The part of `range` in which the metric failed, if there is one.
@@ -77,6 +94,8 @@ impl Episode {
         episodes.dedup_by(|next, joined| {
             let overlaps = joined.lasts_until(next.began);
             if overlaps {
+                joined.alert_ended = find_later(joined.find_alert_end(), next.find_alert_end());
+                joined.is_confirmed |= next.is_confirmed;
                 joined.stopped = find_later(joined.stopped, next.stopped);
                 joined.cleared = find_later(joined.cleared, next.cleared);
                 joined.pause_secs = joined.pause_secs.max(next.pause_secs);
@@ -97,6 +116,8 @@ pub enum RuleStatus {
     /// The rule has stopped holding too recently for its episode to end.
     Clearing,
     Clear,
+    /// The alert has cleared, and its metric does not show a recovery. A [`Doubt`] says why.
+    Unconfirmed,
     /// A series that the rule reads has ended, or one of its targets is down.
     NoData,
     /// So much traffic has gone that a lack of failures proves nothing.
@@ -108,8 +129,9 @@ pub enum RuleStatus {
 }
 
 impl RuleStatus {
+    /// Whether the rule shows neither a failure nor a recovery.
     pub fn is_unknown(self) -> bool {
-        matches!(self, Self::NoData | Self::LostTraffic | Self::NotRead | Self::ResultEnded)
+        !matches!(self, Self::Firing | Self::Pending | Self::Clearing | Self::Clear)
     }
 
     /// The words that follow the name of a rule in a sentence.
@@ -119,6 +141,7 @@ impl RuleStatus {
             Self::Pending => "is pending",
             Self::Clearing => "is clearing",
             Self::Clear => "has cleared",
+            Self::Unconfirmed => "has cleared, but its metric has not recovered",
             Self::NoData => "is unknown, because its data is missing",
             Self::LostTraffic => "is unknown, because most of its traffic has gone",
             Self::NotRead => "is unknown, because it could not be read",
@@ -138,6 +161,10 @@ pub struct History {
     /// The last step that was read. `None` before the first reading.
     pub through: Option<Micros>,
     pub status: RuleStatus,
+    pub alert_state: AlertState,
+    /// Set while the status is [`RuleStatus::Unconfirmed`].
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub doubt: Option<Doubt>,
     /// Oldest first.
     pub episodes: Vec<Episode>,
     /// The level of the rule's metric before the incident.
@@ -166,13 +193,40 @@ pub struct Progress {
     pub unknown_until: Option<i64>,
     /// The time between two scrapes of the slowest input.
     pub interval_secs: i64,
-    /// The requests per second when the last episode began.
+    /// The requests per second while the last episode was failing.
     pub traffic: f64,
     /// The positions of the rule's inputs whose series exist only during a fault.
     pub transient_inputs: Vec<usize>,
+    /// Whether the source keeps a record of the rule's alerts.
+    pub has_alerts: bool,
+    /// The last step at which the alert was firing or pending.
+    pub alerting_until: Option<i64>,
+    /// The last step at which the charted comparison held.
+    pub compared_until: Option<i64>,
+    /// How long the rule's condition could hold in healthy times, if it often did.
+    pub usual_hold_secs: i64,
+    /// For a rule whose `for` is unknown, how long its first alert took to fire.
+    pub first_hold_secs: i64,
+    /// For a rule whose limit moves, the level of its metric before the fault, and during it.
+    pub normal_level: Option<f64>,
+    pub failing_level: Option<f64>,
+    /// The number of steps over which that level of the fault is the mean.
+    pub failing_steps: u32,
+    /// Whether the last reading ended with samples that may still be on their way to the store.
+    pub awaits_samples: bool,
+    /// How late such samples have arrived.
+    pub delay_secs: i64,
+    /// The readings that have failed since the last one that did not.
+    pub failure_count: u32,
 }
 
 impl History {
+    /// The rule is unknown until the next reading, which asks the source for less at once.
+    pub fn note_failed_reading(&mut self) {
+        self.status = RuleStatus::NotRead;
+        self.progress.failure_count = self.progress.failure_count.saturating_add(1);
+    }
+
     pub fn to_event(&self, rule: TimelineEntryId) -> Event {
         let (item, value) = (Some(rule.into()), json!(self).to_string());
         Event::AttributeSet { item, attribute: Attribute::Episodes, value, cites: Vec::new() }

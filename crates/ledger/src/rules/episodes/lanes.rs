@@ -4,8 +4,8 @@
 //! as resolved. Any other firing follows its notifications.
 
 use super::{
-    AlertRule, ChartLevel, Episode, Histories, History, Lookback, RuleQuery, RuleStatus, SetAside,
-    Symptom,
+    AlertRule, AlertState, ChartLevel, Doubt, Episode, Histories, History, Lookback, RuleQuery,
+    RuleStatus, SetAside, Symptom,
 };
 use crate::id::TimelineEntryId;
 use crate::model::state::State;
@@ -37,6 +37,14 @@ pub struct Lane {
     #[serde(default)]
     pub is_level: bool,
     pub status: RuleStatus,
+    #[serde(default)]
+    pub alert_state: AlertState,
+    /// Set if the alert has cleared, and its metric does not show a recovery.
+    #[serde(default)]
+    pub doubt: Option<Doubt>,
+    /// Whether a person has confirmed the last recovery in the place of the metric.
+    #[serde(default)]
+    pub is_confirmed: bool,
     /// The time that the status describes. `None` if only notifications give the status.
     pub as_of: Option<Micros>,
     /// The episodes that count, oldest first.
@@ -66,9 +74,14 @@ impl Lane {
     }
 
     /// The words that follow its name in a sentence.
-    pub(super) fn describe_status(&self) -> &'static str {
-        let is_crossed = self.is_level && self.status == RuleStatus::Firing;
-        if is_crossed { "still holds" } else { self.status.describe() }
+    pub(super) fn describe_status(&self) -> String {
+        match (self.status, self.doubt) {
+            (RuleStatus::Firing, _) if self.is_level => "still holds".to_owned(),
+            (RuleStatus::Unconfirmed, Some(doubt)) => {
+                format!("has cleared, but {}", doubt.describe())
+            }
+            (status, _) => status.describe().to_owned(),
+        }
     }
 
     /// Its episodes with the earlier ones. One that outlasts its only result is cut at that end.
@@ -222,13 +235,14 @@ impl State {
         let groups = self.group_current_spans();
         let mut ends = BTreeMap::new();
         for (id, rule) in self.list_alert_rules() {
-            let Some(history) = self.find_history(id).filter(|_| rule.is_surveyed) else {
+            let Some(mut history) = self.find_history(id).filter(|_| rule.is_surveyed) else {
                 continue;
             };
+            self.apply_confirmations(&mut history);
             let spans = rule.alerts.iter().filter_map(|alert| groups.get(alert)).flatten();
             for span in spans.filter(|span| span.entry.occurred.open) {
-                let cleared = find_covering(&history, span).and_then(|episode| episode.cleared);
-                ends.extend(cleared.map(|at| (span.entry.id, at)));
+                let over = find_covering(&history, span).filter(|found| found.cleared.is_some());
+                ends.extend(over.and_then(Episode::find_alert_end).map(|at| (span.entry.id, at)));
             }
         }
         ends
@@ -261,6 +275,11 @@ impl State {
     ) -> Lane {
         let mut history = history.filter(|_| rule.query.is_some()).unwrap_or_default();
         let is_redacted = self.is_rule_redacted(rule);
+        history.take_notified_ends(spans);
+        let is_confirmed = self.apply_confirmations(&mut history);
+        if is_confirmed && history.status.is_unknown() {
+            history.status = RuleStatus::Clear;
+        }
         if is_redacted {
             end_by_notifications(&mut history, spans);
         }
@@ -282,6 +301,12 @@ impl State {
         } else {
             (RuleStatus::NotRead, history.through)
         };
+        let alert_state = match status {
+            RuleStatus::Firing if as_of.is_none() => AlertState::Firing,
+            RuleStatus::Clear if as_of.is_none() => AlertState::Cleared,
+            _ => history.find_alert_state(),
+        };
+        let doubt = history.find_doubt().filter(|_| status == history.status);
         episodes.extend(history.episodes);
         let set_aside = self.find_set_aside(id);
         let (unrelated, episodes) = (Episode::join(episodes).into_iter())
@@ -296,6 +321,9 @@ impl State {
             is_opening: false,
             is_level: false,
             status,
+            alert_state,
+            doubt,
+            is_confirmed,
             as_of,
             episodes,
             earlier: Vec::new(),

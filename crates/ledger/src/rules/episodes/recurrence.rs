@@ -2,7 +2,7 @@
 
 use super::{Episode, Lane, Lanes};
 use evidence::display::format_duration;
-use evidence::time::Micros;
+use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 
 /// One pause may be a fix that failed. Two show that the fault also stops by itself.
@@ -70,10 +70,22 @@ impl Quiet {
 impl Lane {
     /// In seconds. `None` if it has had too few episodes to show that the fault pauses by itself.
     fn measure_longest_pause(&self) -> Option<i64> {
+        let has_enough = self.earlier.len() + self.episodes.len() >= MIN_EPISODES_FOR_QUIET;
+        self.list_pauses().map(|pause| pause.secs()).max().filter(|_| has_enough)
+    }
+
+    /// The pause from `recovery` to `relapse`, if the fault had already paused for as long.
+    pub(super) fn find_usual_pause(&self, recovery: Micros, relapse: Micros) -> Option<Quiet> {
+        let earlier = self.list_pauses().filter(|pause| pause.end < recovery);
+        let longest_pause_secs = earlier.map(|pause| pause.secs()).max()?;
+        let quiet = Quiet { since: recovery, longest_pause_secs };
+        (relapse <= quiet.find_end()).then_some(quiet)
+    }
+
+    fn list_pauses(&self) -> impl Iterator<Item = Window> {
         let episodes = || self.earlier.iter().chain(&self.episodes);
         let pairs = episodes().zip(episodes().skip(1));
-        let pauses = pairs.filter_map(|(one, next)| Some(next.began.secs() - one.stopped?.secs()));
-        pauses.max().filter(|_| episodes().count() >= MIN_EPISODES_FOR_QUIET)
+        pairs.filter_map(|(one, next)| Some(Window { start: one.stopped?, end: next.began }))
     }
 }
 

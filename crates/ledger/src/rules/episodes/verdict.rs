@@ -9,11 +9,13 @@
 //! | Stopped after it, and all rules cleared | Recovered, or only quiet if the fault has paused as long before |
 //! | Stopped after it, and another rule went on failing | Better, but still failing |
 //! | Stopped after it, and a rule has not cleared yet | Improved |
+//! | Stopped after it, and returned after no more than its earlier pauses | Only a usual pause |
+//! | Goes on although its alert has cleared | No effect while the charted comparison holds, or else inconclusive |
 //! | Has lost its data or its traffic | No data, or traffic fell |
 //! | Went on | The movement |
 
 use super::lanes::{MAX_NAMED_RULES, UNKNOWN_ALERTS};
-use super::{Episode, Lane, Lanes, Quiet, RuleStatus, Symptom};
+use super::{Doubt, Episode, Lane, Lanes, Quiet, RuleStatus, Symptom};
 use crate::id::TimelineEntryId;
 use crate::model::event::Event;
 use crate::model::state::State;
@@ -56,6 +58,20 @@ pub struct RuleFindings {
     /// not undo that.
     #[serde(default)]
     has_outlasted_pauses: bool,
+    /// Set if the alert cleared after the action, and its metric does not show a recovery.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub doubt: Option<Doubt>,
+    /// For how long after the window a fall that was still under way can explain the end of the
+    /// episode. `None` in a verdict of an earlier release, which is judged as it was then.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub drain_secs: Option<i64>,
+    /// The range that each of the metric's values covers, if it could not be read without one.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub averaged_secs: i64,
+}
+
+fn is_zero(secs: &i64) -> bool {
+    *secs == 0
 }
 
 impl RuleFindings {
@@ -75,6 +91,9 @@ impl RuleFindings {
             details: Vec::new(),
             quiet: None,
             has_outlasted_pauses: false,
+            doubt: None,
+            drain_secs: None,
+            averaged_secs: 0,
         }
     }
 }
@@ -131,6 +150,13 @@ impl Lanes {
             || self.list_counted().any(is_in_doubt);
         let recovery = stopped.and(recovery).filter(|_| relapse.is_some() || !is_unconfirmed);
 
+        let is_earlier_relapse = findings.drain_secs.is_none()
+            && assessment.judgement == Judgement::Recovered
+            && assessment.failed_again_at.is_some();
+        let usual_pause = (recovery.zip(relapse).filter(|_| !is_earlier_relapse))
+            .and_then(|(recovery, relapse)| measured.find_usual_pause(recovery, relapse));
+        findings.doubt = case.find_doubt().filter(|_| stopped.is_none());
+
         assessment.judgement = match (stopped, recovery) {
             (None, _) => case.judge_lasting_failure(assessment.window_after.end),
             (Some(at), _) if case.was_recovering(at) => Judgement::AlreadyRecovering,
@@ -139,6 +165,7 @@ impl Lanes {
             {
                 Judgement::RecoveredBriefly
             }
+            (_, Some(_)) if usual_pause.is_some() => Judgement::UsualPause,
             (_, Some(_)) => Judgement::Recovered,
             _ if case.has_failing_rule() => Judgement::StillFailing,
             _ => Judgement::Improved,
@@ -158,6 +185,12 @@ impl Lanes {
         findings.details.extend(pending.map(|lane| format!("{} is pending again", lane.name)));
         if stopped.is_none() && measured.symptom == Symptom::Percentile {
             findings.details.push("this percentile can lag by minutes".to_owned());
+        }
+        if assessment.judgement == Judgement::UsualPause {
+            findings.details.extend(usual_pause.map(Quiet::describe_pauses));
+        }
+        if recovery.is_some() && outage.is_some_and(|outage| outage.is_confirmed) {
+            findings.details.push("a person confirmed the recovery".to_owned());
         }
         let is_lasting = assessment.judgement == Judgement::Recovered && relapse.is_none();
         self.qualify_recovery(recovery.filter(|_| is_lasting), &mut findings);
@@ -207,8 +240,11 @@ impl<'a> Case<'a> {
         let window_end = assessment.window_after.start.plus_secs(assessment.planned_secs);
         // A backlog that began to drain in the window may take much longer to empty.
         let is_draining = matches!(movement, Judgement::Improved | Judgement::StillFailing);
-        let drained = episode.and_then(|episode| episode.stopped).filter(|_| is_draining);
-        let reach = window_end.plus_secs(measured.lag_secs).max(drained.unwrap_or_default());
+        let reach = window_end.plus_secs(measured.lag_secs);
+        let drained = episode.and_then(|episode| episode.stopped).filter(|stopped| {
+            is_draining && findings.drain_secs.is_none_or(|secs| *stopped <= reach.plus_secs(secs))
+        });
+        let reach = reach.max(drained.unwrap_or_default());
         let episode = episode.copied().unwrap_or_default();
         let untimed_secs = if findings.is_untimed { UNTIMED_SECS } else { 0 };
         Self {
@@ -246,12 +282,23 @@ impl<'a> Case<'a> {
         if is_earlier { stopped } else { stopped.max(self.done) }
     }
 
+    /// The doubt of an alert that cleared so soon after the action that the action may have cleared it.
+    fn find_doubt(&self) -> Option<Doubt> {
+        let ended = self.measured.find_episode_at(self.done)?.alert_ended?;
+        let doubt = self.measured.doubt.filter(|_| self.lanes.find_unconfirmed().is_some());
+        doubt.filter(|_| (self.earliest..=self.reach).contains(&ended))
+    }
+
     fn judge_lasting_failure(&self, window_end: Micros) -> Judgement {
         let episode = self.measured.find_episode_at(self.done);
         let is_open = episode.is_some_and(|episode| episode.cleared.is_none());
+        let doubt = self.find_doubt();
         match (self.movement, self.measured.status) {
+            (Judgement::Worse, _) => Judgement::Worse,
+            _ if doubt == Some(Doubt::StillFailing) => Judgement::NoEffect,
+            _ if doubt == Some(Doubt::Unchanged) => Judgement::Inconclusive,
             // What the metric showed of the failure stays true when its data ends later.
-            (Judgement::NoEffect | Judgement::Worse | Judgement::StillFailing, _) => self.movement,
+            (Judgement::NoEffect | Judgement::StillFailing, _) => self.movement,
             (_, RuleStatus::NoData) if is_open => Judgement::NoData,
             (_, RuleStatus::LostTraffic) if is_open => Judgement::LostTraffic,
             (Judgement::NoData, RuleStatus::Clearing) if is_open => Judgement::TooEarly,
@@ -299,8 +346,12 @@ impl<'a> Case<'a> {
         for (lane, episode) in self.list_involved() {
             let Lane { name, status, range_secs, .. } = lane;
             let has_stopped = episode.stopped.is_some_and(|at| at <= self.reach);
-            match episode.cleared.map(|at| format_near(at, self.done)) {
+            let ended = episode.cleared.and(episode.find_alert_end());
+            match ended.map(|at| format_near(at, self.done)) {
                 Some(time) if has_stopped => cleared.push(format!("{name} cleared at {time}")),
+                Some(time) if ended <= Some(self.reach) => {
+                    others.push(format!("{name} cleared at {time}, before its metric recovered"));
+                }
                 Some(time) => others.push(format!("{name} did not clear until {time}")),
                 None if has_stopped && *status == RuleStatus::Firing && *range_secs > 0 => {
                     let range = format_duration(Micros::from_secs(*range_secs).0);

@@ -1,0 +1,179 @@
+//! Keeps what an alert did apart from what its metric did.
+//!
+//! An alert also clears when a guard in its rule applies, when its baseline adapts to the fault, or
+//! when its data ends. Its episode then stays open until the metric agrees, or a person confirms the
+//! recovery with an entry on the timeline.
+
+use super::{Episode, History, Lane, Lanes, RuleStatus};
+use crate::model::event::{EntryType, Milestone};
+use crate::model::state::{State, TimelineEntry};
+use crate::rules::alert::Span;
+use evidence::time::Micros;
+use serde::{Deserialize, Serialize};
+
+/// A notification and a reading date the same end of an alert up to two usual evaluations apart.
+const SAME_END_SECS: i64 = 120;
+
+/// What an alert itself did, whatever its metric shows.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum AlertState {
+    Firing,
+    Pending,
+    Cleared,
+    #[default]
+    Unknown,
+}
+
+/// Why an alert that has cleared shows no recovery.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Doubt {
+    /// The charted comparison still holds, so a guard or an edit of the rule has cleared the alert.
+    StillFailing,
+    /// The limit has moved, and the metric has not.
+    Unchanged,
+    DataMissing,
+    TrafficFell,
+}
+
+impl Doubt {
+    /// A clause that can follow "Alert cleared, but".
+    pub fn describe(self) -> &'static str {
+        match self {
+            Self::StillFailing => "the metric is still beyond its limit",
+            Self::Unchanged => "the metric is not back to normal",
+            Self::DataMissing => "the metric's data is missing",
+            Self::TrafficFell => "most of the traffic has gone",
+        }
+    }
+}
+
+/// An incident whose alerts have all cleared, without a recovery of their metrics.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Unconfirmed {
+    /// When the last alert ended.
+    pub cleared: Micros,
+    pub doubt: Doubt,
+}
+
+impl Lanes {
+    pub fn find_unconfirmed(&self) -> Option<Unconfirmed> {
+        let open = || self.rules.iter().filter(|lane| lane.is_open());
+        let have_cleared = open().all(|lane| lane.alert_state == AlertState::Cleared);
+        let doubt = open().find_map(|lane| lane.doubt)?;
+        let cleared = self.list_counted().filter_map(Lane::find_alert_end).max()?;
+        (have_cleared && !self.has_unknown_alerts).then_some(Unconfirmed { cleared, doubt })
+    }
+}
+
+impl Lane {
+    /// When the alert of its last episode ended.
+    pub fn find_alert_end(&self) -> Option<Micros> {
+        self.episodes.last()?.find_alert_end()
+    }
+}
+
+impl History {
+    /// A history that an earlier release has stored has only its status.
+    pub(super) fn find_alert_state(&self) -> AlertState {
+        let has_ended = self.episodes.last().is_some_and(|last| last.alert_ended.is_some());
+        match (self.status, self.alert_state) {
+            (RuleStatus::NotRead, _) | (_, AlertState::Unknown) if has_ended => AlertState::Cleared,
+            (RuleStatus::NotRead, _) => AlertState::Unknown,
+            (RuleStatus::Firing, AlertState::Unknown) => AlertState::Firing,
+            (RuleStatus::Pending, AlertState::Unknown) => AlertState::Pending,
+            (RuleStatus::Clearing | RuleStatus::Clear, AlertState::Unknown) => AlertState::Cleared,
+            (_, state) => state,
+        }
+    }
+
+    pub(super) fn find_doubt(&self) -> Option<Doubt> {
+        self.episodes.last().filter(|last| last.awaits_metric())?;
+        match self.status {
+            RuleStatus::Unconfirmed => self.doubt,
+            RuleStatus::NoData => Some(Doubt::DataMissing),
+            RuleStatus::LostTraffic => Some(Doubt::TrafficFell),
+            _ => None,
+        }
+    }
+
+    /// Gives each alert's end the time of its notification, so that every screen shows one time. If the
+    /// source cannot tell whether the alert still fires, the notification decides that too.
+    pub(super) fn take_notified_ends(&mut self, spans: &[Span<'_>]) {
+        let mut ends = Vec::from_iter(spans.iter().filter_map(|span| span.end));
+        ends.sort_unstable();
+        for episode in &mut self.episodes {
+            let Some(read) = episode.alert_ended else { continue };
+            let near = ends.partition_point(|end| *end <= read.plus_secs(SAME_END_SECS));
+            let latest = near.checked_sub(1).and_then(|position| ends.get(position));
+            let earliest = read.plus_secs(-SAME_END_SECS).max(episode.began);
+            if let Some(&notified) = latest.filter(|end| **end >= earliest) {
+                episode.alert_ended = Some(notified);
+                episode.cleared = episode.find_recovery().map(|stopped| stopped.max(notified));
+            }
+        }
+        let is_told = self.status == RuleStatus::NoData
+            && self.alert_state == AlertState::Unknown
+            && spans.iter().all(|span| span.end.is_some());
+        if let Some(open) = self.episodes.last_mut().filter(|last| last.cleared.is_none()) {
+            let notified = ends.last().copied().filter(|end| is_told && *end > open.began);
+            open.alert_ended = open.alert_ended.or(notified);
+        }
+    }
+}
+
+impl State {
+    /// Ends the episodes whose recovery a person has confirmed. An unconfirmed one whose alert fired
+    /// again becomes one with the next. Returns whether the last episode was confirmed.
+    pub(super) fn apply_confirmations(&self, history: &mut History) -> bool {
+        if !history.episodes.iter().any(Episode::awaits_metric) {
+            return false;
+        }
+        let entries = Vec::from_iter(self.list_confirmations());
+        let (mut is_confirmed, mut unbroken_since) = (false, None);
+        let mut read = std::mem::take(&mut history.episodes).into_iter().peekable();
+        while let Some(mut episode) = read.next() {
+            episode.began = unbroken_since.take().unwrap_or(episode.began);
+            let next = read.peek().map(|next| next.began);
+            let confirmed = find_confirmation(&entries, &episode, next);
+            is_confirmed = confirmed.is_some();
+            if let Some(at) = confirmed {
+                episode.stopped = Some(at);
+                episode.cleared = episode.alert_ended.max(Some(at));
+                episode.is_confirmed = true;
+            }
+            if episode.cleared.is_none() && next.is_some() {
+                unbroken_since = Some(episode.began);
+            } else {
+                history.episodes.push(episode);
+            }
+        }
+        is_confirmed
+    }
+
+    /// The entry that marks the resolution has the same type, but says nothing about the metric.
+    fn list_confirmations(&self) -> impl Iterator<Item = &TimelineEntry> {
+        self.timeline_entries().filter(|entry| {
+            self.entry_type(entry.id) == Some(EntryType::Recovery)
+                && self.milestones.get(&Milestone::Resolved) != Some(&entry.id)
+                && !self.is_retracted(entry.id)
+                && self.find_agent_owner(&entry.recorded.by).is_none()
+        })
+    }
+}
+
+/// An entry that was written while the alert still fired says nothing about why it cleared.
+fn find_confirmation(
+    entries: &[&TimelineEntry],
+    episode: &Episode,
+    next: Option<Micros>,
+) -> Option<Micros> {
+    let ended = episode.alert_ended.filter(|_| episode.awaits_metric())?;
+    let later = entries.iter().filter(|entry| entry.recorded.at >= ended);
+    let times = later.map(|entry| entry.occurred.at);
+    times.filter(|at| *at > episode.began && next.is_none_or(|next| *at < next)).max()
+}
