@@ -9,7 +9,7 @@ use crate::ui::reactive::spawn_local;
 use evidence::time::Micros;
 use ledger::id::ActorId;
 use ledger::replay::apply::{Entry, Touched};
-use ledger::replay::history::{History, redaction_count};
+use ledger::replay::history::{ReplayLog, redaction_count};
 use ledger::view::changes::{Changes, changes};
 use leptos::prelude::*;
 use std::sync::Arc;
@@ -22,7 +22,7 @@ pub struct Past {
     pub log: RwSignal<Log>,
     /// `None` until the log has loaded; pages show the server's rendering meanwhile.
     pub(super) incident: RwSignal<Option<Arc<LoadedIncident>>>,
-    history: StoredValue<History>,
+    history: StoredValue<ReplayLog>,
     /// Whether the log has been requested and must be kept current.
     is_requested: StoredValue<bool>,
     /// A move requested before the log had loaded.
@@ -63,7 +63,7 @@ impl Past {
             at: RwSignal::new(None),
             log: RwSignal::new(Log::Asleep),
             incident: RwSignal::new(None),
-            history: StoredValue::new(History::default()),
+            history: StoredValue::new(ReplayLog::default()),
             is_requested: StoredValue::new(false),
             pending_move: StoredValue::new(None),
         }
@@ -81,7 +81,7 @@ impl Past {
         }
         self.incident.set(None);
         self.log.set(Log::Asleep);
-        self.history.set_value(History::default());
+        self.history.set_value(ReplayLog::default());
         self.is_requested.set_value(false);
         self.pending_move.set_value(None);
     }
@@ -189,7 +189,7 @@ impl Live {
             return;
         }
         past.is_requested.set_value(true);
-        past.log.set(Log::Coming { have: past.history.with_value(History::seq), of: 0 });
+        past.log.set(Log::Coming { have: past.history.with_value(ReplayLog::seq), of: 0 });
         spawn_local(async move {
             loop {
                 // The request needs the redaction count.
@@ -206,7 +206,7 @@ impl Live {
                     past.log.set(Log::Asleep);
                     return;
                 };
-                let have = past.history.with_value(History::seq);
+                let have = past.history.with_value(ReplayLog::seq);
                 if have >= of {
                     break;
                 }

@@ -71,13 +71,13 @@ pub struct Check {
 #[derive(Clone)]
 struct Entry {
     measurement: Measurement,
-    verdict: Verdict,
+    verdict: NumberMatch,
     /// The cited evidence that was not searched completely for it.
     unsearched: Vec<EvidenceId>,
 }
 
 #[derive(Clone)]
-enum Verdict {
+enum NumberMatch {
     Confirmed {
         status: NumberStatus,
         /// The unrounded magnitude in the measurement's unit.
@@ -98,17 +98,18 @@ enum Verdict {
 
 impl Entry {
     fn is_confirmed(&self) -> bool {
-        matches!(self.verdict, Verdict::Confirmed { .. })
+        matches!(self.verdict, NumberMatch::Confirmed { .. })
     }
 
     fn is_missing(&self) -> bool {
-        matches!(self.verdict, Verdict::Missing { .. })
+        matches!(self.verdict, NumberMatch::Missing { .. })
     }
 
     /// Whether it is reported at all. A number that may be a name or a setting is reported only if
     /// the evidence has it.
     fn is_listed(&self) -> bool {
-        let is_in_evidence = self.is_confirmed() || matches!(self.verdict, Verdict::Reported(_));
+        let is_in_evidence =
+            self.is_confirmed() || matches!(self.verdict, NumberMatch::Reported(_));
         is_in_evidence || !self.measurement.is_optional
     }
 
@@ -118,12 +119,12 @@ impl Entry {
         let to_number =
             |status: NumberStatus| CheckedNumber { text: measurement.text, offset, status };
         let (reason, offers) = match verdict {
-            Verdict::Confirmed { status, .. } => return to_number(status).into(),
-            Verdict::Missing { nearest, elsewhere } => {
+            NumberMatch::Confirmed { status, .. } => return to_number(status).into(),
+            NumberMatch::Missing { nearest, elsewhere } => {
                 return to_number(NumberStatus::NotFound { nearest, elsewhere, unsearched }).into();
             }
-            Verdict::Ambiguous(offers) => (Reason::Ambiguous, offers),
-            Verdict::Reported(origin) => (Reason::Reported, vec![Offer::new(origin, None)]),
+            NumberMatch::Ambiguous(offers) => (Reason::Ambiguous, offers),
+            NumberMatch::Reported(origin) => (Reason::Reported, vec![Offer::new(origin, None)]),
         };
         let nearest = offers.first().map(|offer| offer.origin.clone());
         let status = NumberStatus::NotFound { nearest, elsewhere: Vec::new(), unsearched };
@@ -157,60 +158,60 @@ struct Sources<'a> {
 
 impl Sources<'_> {
     /// Tries the first three steps of the [module](self), and then the text that agents typed.
-    fn judge(&self, wanted: &Measurement) -> Verdict {
+    fn judge(&self, wanted: &Measurement) -> NumberMatch {
         let search = Search::new(wanted, &self.trusted, &self.cited.lines, self.pins);
         let is_misattributed = || search.is_misattributed();
         let copied = self.quotes.find_in_findings(wanted, is_misattributed);
-        if let Some(verdict @ Verdict::Confirmed { .. }) = copied {
+        if let Some(verdict @ NumberMatch::Confirmed { .. }) = copied {
             return verdict;
         }
         let verdict = match repeat::find(wanted, &self.cited.findings) {
-            Some(verdict @ Verdict::Confirmed { .. }) if !is_misattributed() => verdict,
+            Some(verdict @ NumberMatch::Confirmed { .. }) if !is_misattributed() => verdict,
             repeated => match (self.judge_values(wanted, &search), repeated) {
                 // A finding's unconfirmed number is not called absent when it is repeated.
                 (
-                    Verdict::Missing { .. },
-                    Some(verdict @ (Verdict::Ambiguous(_) | Verdict::Reported(_))),
+                    NumberMatch::Missing { .. },
+                    Some(verdict @ (NumberMatch::Ambiguous(_) | NumberMatch::Reported(_))),
                 ) => verdict,
                 (searched, _) => searched,
             },
         };
-        if matches!(verdict, Verdict::Confirmed { .. } | Verdict::Reported(_)) {
+        if matches!(verdict, NumberMatch::Confirmed { .. } | NumberMatch::Reported(_)) {
             return verdict;
         }
         let drafted = self.quotes.find_in_drafts(wanted, is_misattributed);
         match (drafted.unwrap_or_else(|| self.consult_typed(wanted, verdict)), copied) {
             // A copy is marked like its finding, although it may cite more evidence.
-            (Verdict::Missing { .. } | Verdict::Ambiguous(_), Some(copied)) => copied,
+            (NumberMatch::Missing { .. } | NumberMatch::Ambiguous(_), Some(copied)) => copied,
             (verdict, _) => verdict,
         }
     }
 
     /// A pinned sample is a rival of every other match, although it was cited for one number. So a
     /// number that is found without the pins stays found.
-    fn judge_values(&self, wanted: &Measurement, search: &Search<'_>) -> Verdict {
+    fn judge_values(&self, wanted: &Measurement, search: &Search<'_>) -> NumberMatch {
         let verdict = search.judge();
-        if self.pins.is_empty() || !matches!(verdict, Verdict::Ambiguous(_)) {
+        if self.pins.is_empty() || !matches!(verdict, NumberMatch::Ambiguous(_)) {
             return verdict;
         }
         match Search::new(wanted, &self.trusted, &self.cited.lines, &[]).judge() {
-            found @ Verdict::Confirmed { .. } => found,
+            found @ NumberMatch::Confirmed { .. } => found,
             _ => verdict,
         }
     }
 
     /// Marks a number as reported if an agent's text fits it better than the trusted evidence does.
     /// `verdict` is that of the trusted evidence, which has not confirmed the number.
-    fn consult_typed(&self, wanted: &Measurement, verdict: Verdict) -> Verdict {
+    fn consult_typed(&self, wanted: &Measurement, verdict: NumberMatch) -> NumberMatch {
         let search = Search::new(wanted, &self.typed, &self.cited.lines, self.pins);
         let origin = match (search.judge(), &verdict) {
-            (Verdict::Confirmed { .. } | Verdict::Reported(_), _) => search.locate(),
-            (Verdict::Ambiguous(offers), Verdict::Missing { .. }) => {
+            (NumberMatch::Confirmed { .. } | NumberMatch::Reported(_), _) => search.locate(),
+            (NumberMatch::Ambiguous(offers), NumberMatch::Missing { .. }) => {
                 offers.into_iter().next().map(|offer| offer.origin)
             }
             _ => None,
         };
-        origin.map_or(verdict, Verdict::Reported)
+        origin.map_or(verdict, NumberMatch::Reported)
     }
 }
 
@@ -222,17 +223,17 @@ fn withdraw_contradictions(entries: &mut [Entry]) {
     let mut stated = BTreeSet::new();
     for entry in entries.iter() {
         match &entry.verdict {
-            Verdict::Confirmed { status: NumberStatus::Found { origin }, .. } => {
+            NumberMatch::Confirmed { status: NumberStatus::Found { origin }, .. } => {
                 stated.insert(locate(origin));
             }
-            Verdict::Ambiguous(offers) => {
+            NumberMatch::Ambiguous(offers) => {
                 stated.extend(offers.iter().map(|offer| locate(&offer.origin)))
             }
             _ => {}
         }
     }
     for Entry { verdict, unsearched, .. } in entries {
-        if let Verdict::Missing { nearest, .. } = verdict {
+        if let NumberMatch::Missing { nearest, .. } = verdict {
             nearest.take_if(|other| !unsearched.is_empty() || stated.contains(&locate(other)));
         }
     }
@@ -253,7 +254,7 @@ impl Check {
             let verdict = if is_searched {
                 sources.judge(&measurement)
             } else {
-                Verdict::Missing { nearest: None, elsewhere: Vec::new() }
+                NumberMatch::Missing { nearest: None, elsewhere: Vec::new() }
             };
             let partial = cited.indexes.iter().filter(|index| !index.is_complete || !is_searched);
             let mut unsearched: Vec<_> = partial.map(|index| index.evidence).collect();
@@ -298,7 +299,7 @@ impl Check {
         let missing =
             self.entries.iter_mut().filter(|entry| entry.is_missing() && entry.is_listed());
         for Entry { measurement, verdict, .. } in missing.take(count_affordable(&others)) {
-            if let Verdict::Missing { elsewhere, .. } = verdict {
+            if let NumberMatch::Missing { elsewhere, .. } = verdict {
                 *elsewhere =
                     Search::new(measurement, &others, &[], &[]).find_in_each(MAX_ELSEWHERE);
             }

@@ -44,6 +44,10 @@ impl View {
     }
 }
 
+pub(crate) mod released_diagnosis {
+    pub use crate::query_diagnosis::FoundCause as Verdict;
+}
+
 pub(crate) mod released_patterns {
     pub use crate::files::readers::analyze_with_patterns;
 }

@@ -11,6 +11,8 @@ mod similar;
 #[cfg(test)]
 mod tests;
 
+#[doc(hidden)]
+pub use crate::compat::released_diagnosis::*;
 pub use cause::Cause;
 
 use evidence::query::Query;
@@ -52,17 +54,17 @@ pub struct Response {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
     Probe(Query),
-    Verdict(Verdict),
+    Verdict(FoundCause),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Verdict {
+pub struct FoundCause {
     pub cause: Cause,
     pub explanation: String,
     pub correction: Option<Query>,
 }
 
-impl Verdict {
+impl FoundCause {
     fn new(cause: Cause, explanation: impl Into<String>) -> Self {
         Self { cause, explanation: explanation.into(), correction: None }
     }

@@ -182,7 +182,10 @@ impl ChartRenderer {
 }
 
 pub(crate) mod root {
-    pub use crate::{CachedIncident as Room, compare_windows as compared, is_redacted as is_gone};
+    pub use crate::{
+        CachedIncident as Room, RoutedIncident as Episode, compare_windows as compared,
+        is_redacted as is_gone,
+    };
 }
 
 pub(crate) mod auth {

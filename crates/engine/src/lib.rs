@@ -52,7 +52,7 @@ pub use access::command_line_session;
 pub use access::seats::{Bearer, CredentialCaller, Seat};
 pub use access::tokens::children::{ConnectedAgent, NewAgent, StreamOffer};
 pub use access::tokens::{Caller, is_budget_exhausted};
-pub use alerts::related::{AlertRoute, Episode};
+pub use alerts::related::{AlertRoute, RoutedIncident};
 pub use commands::execute::Executed;
 pub use commands::upload::{DEFAULT_MAX_FILE_MIB, NewUpload, UploadError, UploadReceipt};
 pub use exports::charts::draw_all;

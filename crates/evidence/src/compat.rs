@@ -95,7 +95,7 @@ pub(crate) mod kafka {
 
     pub use crate::kafka::{
         CandidateCauses as Separating, LeadershipMetric as Wanted, LeadershipSeries as Led,
-        QueryFilter as Only, Unavailability as Out,
+        QueryFilter as Only, StressPeriod as Episode, Unavailability as Out,
     };
 
     #[doc(hidden)]
@@ -155,6 +155,10 @@ pub(crate) mod prometheus {
 #[cfg(feature = "readers")]
 pub(crate) mod promql {
     pub use crate::query::promql::{filters_result as leaves_out, has_matcher_on as chooses_by};
+}
+
+pub(crate) mod queue_map {
+    pub use crate::kafka::StageChange as Verdict;
 }
 
 pub(crate) mod reduce {

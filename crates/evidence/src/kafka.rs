@@ -55,6 +55,8 @@ mod topics;
 #[cfg(feature = "readers")]
 #[doc(hidden)]
 pub use crate::compat::kafka::*;
+#[doc(hidden)]
+pub use crate::compat::queue_map::*;
 #[cfg(feature = "readers")]
 pub use crate::query::promql::context::has_context;
 #[cfg(feature = "readers")]
@@ -84,11 +86,11 @@ pub use queries::{
 pub use queue_map::{
     Agreement, BrokerSamples, CandidateCauses, Check, ClientLatency, Conclusion, EXPORTER_RULES,
     MORE_REQUESTS, Neighbour, Peer, Qualifier, QueueMap, REQUESTS, RequestMetrics, RequestRow,
-    SampleShortfall, ScrapeTimes, SlowFollower, SlowStage, Spread, Stage, StageCell, State, Tag,
-    Verdict, queue_map,
+    SampleShortfall, ScrapeTimes, SlowFollower, SlowStage, Spread, Stage, StageCell, StageChange,
+    State, Tag, queue_map,
 };
 #[cfg(feature = "readers")]
-pub use queue_map::{Episode, EpisodeSearch, RequestQueryKind, RequestSelection};
+pub use queue_map::{EpisodeSearch, RequestQueryKind, RequestSelection, StressPeriod};
 #[cfg(feature = "readers")]
 pub use ranking::{Judgement, Ranking, Row, join, spearman};
 #[cfg(feature = "readers")]

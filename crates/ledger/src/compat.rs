@@ -41,7 +41,7 @@ pub(crate) mod event {
 
 pub(crate) mod history {
     pub use crate::replay::history::{
-        redaction_count as redactions, retracted_since as fell_since,
+        ReplayLog as History, redaction_count as redactions, retracted_since as fell_since,
     };
 }
 

@@ -17,7 +17,7 @@ pub(super) use shares::contradict_shares;
 
 use super::chance::Rivals;
 use super::index::Index;
-use super::{Entry, Verdict};
+use super::{Entry, NumberMatch};
 use crate::checked_numbers::describe_value;
 use api::numbers::{NumberStatus, Offer};
 use arithmetic::{Derivation, combine, combine_with_wholes};
@@ -60,7 +60,7 @@ pub(super) fn derive_missing(entries: &mut [Entry], times: &[NamedTime], indexes
     excuse_missing(entries, times, indexes);
 }
 
-fn confirm(entries: &[Entry], position: usize, times: &[NamedTime]) -> Option<Verdict> {
+fn confirm(entries: &[Entry], position: usize, times: &[NamedTime]) -> Option<NumberMatch> {
     let wanted = &entries.get(position).filter(|entry| !entry.is_confirmed())?.measurement;
     let gaps = list_gaps(wanted, times, wanted.sentence..=wanted.sentence);
     if let Some(gap) = gaps.iter().find(|gap| is_result(wanted, gap.secs))
@@ -77,7 +77,7 @@ fn confirm(entries: &[Entry], position: usize, times: &[NamedTime]) -> Option<Ve
 
 /// Confirms the number with the matching calculation whose operands are closest to it in the text.
 /// The test for chance counts only calculations whose operands are at least as close.
-fn confirm_from(wanted: &Measurement, operands: &[Operand]) -> Option<Verdict> {
+fn confirm_from(wanted: &Measurement, operands: &[Operand]) -> Option<NumberMatch> {
     let mut derivations = combine(wanted, operands);
     derivations.retain(|derivation| derivation.is_as_worded(&wanted.wording));
     let best = derivations.iter().find(|derivation| is_result(wanted, derivation.value))?;
@@ -95,11 +95,11 @@ fn to_computed(
     expression: &str,
     value: f64,
     evidence: BTreeSet<EvidenceId>,
-) -> Verdict {
+) -> NumberMatch {
     let value = value / wanted.quantity.unit.scale;
     let arithmetic = format!("{expression} = {}", wanted.format(value));
     let status = NumberStatus::Computed { arithmetic, evidence: evidence.into_iter().collect() };
-    Verdict::Confirmed { status, exact: value.abs() }
+    NumberMatch::Confirmed { status, exact: value.abs() }
 }
 
 /// Of two missing numbers that explain each other, only the likelier result is excused, so that the
@@ -121,9 +121,9 @@ fn excuse_missing(entries: &mut [Entry], times: &[NamedTime], indexes: &[Arc<Ind
             let value = excuse.value / entry.measurement.quantity.unit.scale;
             let origin = describe_value(&entry.measurement, evidence, excuse.expression, value);
             entry.verdict = if excuse.is_reported {
-                Verdict::Reported(origin)
+                NumberMatch::Reported(origin)
             } else {
-                Verdict::Ambiguous(vec![Offer::new(origin, None)])
+                NumberMatch::Ambiguous(vec![Offer::new(origin, None)])
             };
         }
     }

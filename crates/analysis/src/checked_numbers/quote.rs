@@ -10,7 +10,7 @@
 //! other.
 
 use super::index::Typed;
-use super::{Check, Cited, Verdict};
+use super::{Check, Cited, NumberMatch};
 use crate::checked_numbers::describe_value;
 use api::analyses::Draft;
 use api::numbers::NumberStatus;
@@ -80,7 +80,7 @@ impl<'a> Quotes<'a> {
         &self,
         wanted: &Measurement,
         is_misattributed: impl Fn() -> bool,
-    ) -> Option<Verdict> {
+    ) -> Option<NumberMatch> {
         if wanted.is_optional {
             return None;
         }
@@ -93,9 +93,9 @@ impl<'a> Quotes<'a> {
             describe_value(wanted, draft.evidence, "Inquest's summary".to_owned(), exact);
         origin.line = draft.row;
         Some(match typed {
-            Typed::All => Verdict::Reported(origin),
+            Typed::All => NumberMatch::Reported(origin),
             Typed::Nothing | Typed::Query => {
-                Verdict::Confirmed { status: NumberStatus::Found { origin }, exact }
+                NumberMatch::Confirmed { status: NumberStatus::Found { origin }, exact }
             }
         })
     }
@@ -105,7 +105,7 @@ impl<'a> Quotes<'a> {
         &self,
         wanted: &Measurement,
         is_misattributed: impl Fn() -> bool,
-    ) -> Option<Verdict> {
+    ) -> Option<NumberMatch> {
         let FindingQuote { passage, finding } = self
             .findings
             .iter()

@@ -8,7 +8,7 @@
 //! although no evidence has it.
 
 use super::chance::Rivals;
-use super::{Check, Entry, Verdict};
+use super::{Check, Entry, NumberMatch};
 use crate::checked_numbers::describe_value;
 use api::numbers::{NumberStatus, Offer};
 use claims::measurement::Measurement;
@@ -21,7 +21,7 @@ struct Original<'a> {
 }
 
 /// `None` unless a finding has the number, and it is not missing there.
-pub(super) fn find(wanted: &Measurement, findings: &[Check]) -> Option<Verdict> {
+pub(super) fn find(wanted: &Measurement, findings: &[Check]) -> Option<NumberMatch> {
     let entries = findings.iter().flat_map(|check| &check.entries);
     let originals: Vec<_> = entries.filter_map(|entry| Original::of(entry, wanted)).collect();
     // Reversed, so that the first of equal ones wins.
@@ -29,7 +29,7 @@ pub(super) fn find(wanted: &Measurement, findings: &[Check]) -> Option<Verdict> 
     let best = matches.max_by_key(|original| {
         (original.entry.is_confirmed(), original.count_shared_words(wanted))
     })?;
-    let Verdict::Confirmed { status, .. } = &best.entry.verdict else {
+    let NumberMatch::Confirmed { status, .. } = &best.entry.verdict else {
         return Some(best.entry.verdict.clone());
     };
     let shared_words = best.count_shared_words(wanted);
@@ -40,7 +40,7 @@ pub(super) fn find(wanted: &Measurement, findings: &[Check]) -> Option<Verdict> 
         }
     }
     if rivals.are_few() {
-        return Some(Verdict::Confirmed { status: status.clone(), exact: best.value });
+        return Some(NumberMatch::Confirmed { status: status.clone(), exact: best.value });
     }
     let origin = match status {
         NumberStatus::Computed { arithmetic, evidence } => {
@@ -49,7 +49,7 @@ pub(super) fn find(wanted: &Measurement, findings: &[Check]) -> Option<Verdict> 
         NumberStatus::Found { origin } => origin.clone(),
         NumberStatus::NotFound { .. } => return None,
     };
-    Some(Verdict::Ambiguous(vec![Offer::new(origin, None)]))
+    Some(NumberMatch::Ambiguous(vec![Offer::new(origin, None)]))
 }
 
 impl<'a> Original<'a> {
@@ -60,9 +60,9 @@ impl<'a> Original<'a> {
             return None;
         }
         let value = match entry.verdict {
-            Verdict::Confirmed { exact, .. } => exact,
-            Verdict::Ambiguous(_) | Verdict::Reported(_) => quantity.magnitude,
-            Verdict::Missing { .. } => return None,
+            NumberMatch::Confirmed { exact, .. } => exact,
+            NumberMatch::Ambiguous(_) | NumberMatch::Reported(_) => quantity.magnitude,
+            NumberMatch::Missing { .. } => return None,
         };
         Some(Self { entry, value: value * quantity.unit.factor_to(wanted.quantity.unit)? })
     }

@@ -21,7 +21,7 @@ mod statistics;
 #[cfg(test)]
 mod tests;
 
-use super::Verdict;
+use super::NumberMatch;
 use super::chance::Rivals;
 use super::index::{Index, Kind};
 use super::subject::list_mentions;
@@ -68,7 +68,7 @@ impl<'a> Search<'a> {
         Self { wanted, scopes: scopes.collect() }
     }
 
-    pub fn judge(&self) -> Verdict {
+    pub fn judge(&self) -> NumberMatch {
         let mut matches = self.list_matches(&self.scopes);
         if let Some(best) = matches.first()
             && self.is_convincing(best, &self.scopes)
@@ -89,15 +89,15 @@ impl<'a> Search<'a> {
             matches.sort_by_key(|place| !self.has_written_digits(place));
             let offer =
                 |place: &Candidate<'a>| place.offer(self.wanted, self.is_distinct_if_cited(place));
-            return Verdict::Ambiguous(matches.iter().map(offer).collect());
+            return NumberMatch::Ambiguous(matches.iter().map(offer).collect());
         }
         let implied = implied::list(self.wanted, &self.scopes);
         if implied.is_empty() {
             let nearest = contradiction::find(self.wanted, &self.scopes);
-            return Verdict::Missing { nearest, elsewhere: Vec::new() };
+            return NumberMatch::Missing { nearest, elsewhere: Vec::new() };
         }
         let offers = implied.into_iter().take(MAX_OFFERS).map(|origin| Offer::new(origin, None));
-        Verdict::Ambiguous(offers.collect())
+        NumberMatch::Ambiguous(offers.collect())
     }
 
     /// Whether it matches without the tolerance of a bound, an approximation or trailing zeros.

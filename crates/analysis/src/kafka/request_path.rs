@@ -19,7 +19,7 @@ use api::error::ApiError;
 use api::records::{Choice, QueueMapPage, QueueMapParams, QueueMapQueryForm, RunStarted};
 use async_trait::async_trait;
 use clients::may_be_client_latency;
-use evidence::kafka::{Check, Episode, QueueMap, Stall, describe_stalls, queue_map};
+use evidence::kafka::{Check, QueueMap, Stall, StressPeriod, describe_stalls, queue_map};
 use evidence::time::{Micros, Window};
 use ledger::id::{AnyId, EvidenceId, QuestionId, StreamKey};
 use ledger::model::event::Material;
@@ -92,7 +92,7 @@ fn read_params(params: &Params) -> QueueMapParams {
 pub async fn analyze(
     store: &dyn EvidenceStore,
     params: QueueMapParams,
-) -> Result<(QueueMapPage, Vec<Episode>), ApiError> {
+) -> Result<(QueueMapPage, Vec<StressPeriod>), ApiError> {
     let state = store.state();
     let loader = Loader { store, state };
     let candidates = loader.list_candidates();

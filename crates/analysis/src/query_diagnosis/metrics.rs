@@ -8,7 +8,7 @@ mod selector;
 mod tree;
 
 use super::prober::{Prober, TOO_LARGE, give_up};
-use super::{Planned, Verdict};
+use super::{FoundCause, Planned};
 use checks::{Checks, Counts};
 use evidence::query::{MAX_QUERY_CHARS, Query, QuerySpec};
 use evidence::time::Window;
@@ -21,7 +21,7 @@ struct Metrics<'a> {
     root: &'a Expr,
 }
 
-pub(super) fn diagnose(prober: Prober<'_>) -> Planned<Verdict> {
+pub(super) fn diagnose(prober: Prober<'_>) -> Planned<FoundCause> {
     let root = evidence::query::promql::parse(prober.case.query.ask.text())
         .map_err(|_| give_up("Only standard PromQL can be diagnosed."))?;
     let metrics = Metrics { prober, root: &root };
@@ -38,7 +38,7 @@ pub(super) fn diagnose(prober: Prober<'_>) -> Planned<Verdict> {
     }
     match metrics.find_first_empty(&operators)? {
         Some(node) => operators::explain(&metrics, node),
-        None => Ok(Verdict::no_longer_empty(prober.case.query)),
+        None => Ok(FoundCause::no_longer_empty(prober.case.query)),
     }
 }
 

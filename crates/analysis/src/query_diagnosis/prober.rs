@@ -1,6 +1,6 @@
 //! Looks up the response to a probe, or interrupts the reasoning to have it run.
 
-use super::{Case, Cause, MAX_PROBES, Planned, ProbeResult, Response, Step, Verdict};
+use super::{Case, Cause, FoundCause, MAX_PROBES, Planned, ProbeResult, Response, Step};
 use evidence::query::{MAX_QUERY_CHARS, Query};
 use evidence::reading::RemarkLevel;
 
@@ -41,7 +41,7 @@ impl<'a> Prober<'a> {
 }
 
 pub(super) fn give_up(why: &str) -> Box<Step> {
-    Box::new(Step::Verdict(Verdict::new(Cause::Unknown, why)))
+    Box::new(Step::Verdict(FoundCause::new(Cause::Unknown, why)))
 }
 
 fn require_complete(result: &ProbeResult) -> Result<&Response, String> {

@@ -12,7 +12,7 @@ mod spans;
 mod time;
 
 use super::prober::{Prober, give_up};
-use super::{Planned, Verdict};
+use super::{FoundCause, Planned};
 use checks::{Checks, Counts};
 use evidence::query::{DslQuery, Query, QueryKind, QuerySpec};
 use filter::Filter;
@@ -29,7 +29,7 @@ struct Search<'a> {
     filter: Filter<'a>,
 }
 
-pub(super) fn diagnose(prober: Prober<'_>) -> Planned<Verdict> {
+pub(super) fn diagnose(prober: Prober<'_>) -> Planned<FoundCause> {
     let query = prober.case.query;
     let (QueryKind::Dsl(DslQuery { index, time_field, .. })
     | QueryKind::Lucene { index, time_field, .. }) = query.ask.kind()

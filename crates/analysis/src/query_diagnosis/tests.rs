@@ -29,7 +29,7 @@ fn diagnose(
     spec: QuerySpec,
     max_secs: i64,
     reading: &Result<Reading, String>,
-) -> (Verdict, Vec<Query>) {
+) -> (FoundCause, Vec<Query>) {
     let case = Case {
         query: &Query { ask: spec, window: WINDOW },
         summary: &build_empty_reading().summary(),
@@ -58,7 +58,7 @@ fn a_failed_or_partial_probe_proves_nothing_and_is_not_repeated() {
     for reading in [Err("overloaded".to_owned()), Ok(partial), Ok(failed)] {
         for spec in list_specs() {
             let (verdict, probes) = diagnose(spec, i64::MAX, &reading);
-            assert_eq!(verdict, Verdict::new(Cause::Unknown, "A check failed: overloaded."));
+            assert_eq!(verdict, FoundCause::new(Cause::Unknown, "A check failed: overloaded."));
             assert_eq!(probes.len(), 1);
         }
     }

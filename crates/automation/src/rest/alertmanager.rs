@@ -11,7 +11,7 @@ use api::services::{Commands, Services};
 use axum::body::Bytes;
 use axum::extract::rejection::BytesRejection;
 use axum::{Extension, Json};
-use engine::{AlertRoute, Caller, Engine, Episode, SENDER_LABEL};
+use engine::{AlertRoute, Caller, Engine, RoutedIncident, SENDER_LABEL};
 use group::{AlertGroup, clip_label};
 use ledger::id::{AnyId, EvidenceId, Slug};
 use ledger::model::command::{Command, NewIncident};
@@ -133,7 +133,7 @@ async fn update_incident(
     let opened = route.episode.is_none() && group.is_firing();
     let (slug, ongoing_at_seq) = match route.episode {
         _ if opened => (open_incident(caller, group, sender).await?, None),
-        Some(Episode { slug, is_closed: false, ended, seq, .. }) => {
+        Some(RoutedIncident { slug, is_closed: false, ended, seq, .. }) => {
             (slug, ended.is_none().then_some(seq))
         }
         _ => return Ok(AlertReceipt::default()),

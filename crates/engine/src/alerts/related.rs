@@ -12,7 +12,7 @@ mod previous;
 mod routing;
 mod scope;
 
-pub use routing::{AlertRoute, Episode};
+pub use routing::{AlertRoute, RoutedIncident};
 
 use crate::incidents::alert_facts::{SENDER_LABEL, Whereabouts};
 use crate::incidents::listing::Summary;

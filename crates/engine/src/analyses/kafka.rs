@@ -19,7 +19,7 @@ use api::records::{
 };
 use api::services::Kafka;
 use async_trait::async_trait;
-use evidence::kafka::Episode;
+use evidence::kafka::StressPeriod;
 use evidence::time::Micros;
 use ledger::id::{CommandId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::Actor;
@@ -200,7 +200,7 @@ impl Engine {
         ledger: &LedgerId,
         state: &State,
         params: QueueMapParams,
-    ) -> Result<(QueueMapPage, Vec<Episode>), ApiError> {
+    ) -> Result<(QueueMapPage, Vec<StressPeriod>), ApiError> {
         let stored = StoredEvidence { blobs: self.bodies.as_ref(), ledger, state };
         require_reads(hold_memory(request_path::analyze(&stored, params))).await
     }

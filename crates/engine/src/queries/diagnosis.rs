@@ -7,7 +7,7 @@ use crate::requests::ids;
 use crate::requests::refusal::refuse;
 use crate::tasks::spawn_blocking;
 use crate::{Engine, failed};
-use analysis::query_diagnosis::{Case, ProbeResult, Response, Step, Verdict, plan};
+use analysis::query_diagnosis::{Case, FoundCause, ProbeResult, Response, Step, plan};
 use api::backend::Session;
 use api::error::ApiError;
 use api::records::RunStarted;
@@ -184,7 +184,7 @@ impl DiagnosisTask {
 
     async fn record(
         &self,
-        verdict: Verdict,
+        verdict: FoundCause,
         probes: Vec<EvidenceId>,
     ) -> Result<Diagnosis, ApiError> {
         let diagnosis = Diagnosis {

@@ -30,7 +30,7 @@ pub use assessment::Conclusion;
 pub use client::ClientLatency;
 pub use coverage::{BrokerSamples, SampleShortfall, ScrapeTimes};
 #[cfg(feature = "readers")]
-pub use episodes::{Episode, EpisodeSearch};
+pub use episodes::{EpisodeSearch, StressPeriod};
 pub use export::EXPORTER_RULES;
 pub use neighbours::{Agreement, Neighbour};
 #[cfg(feature = "readers")]
@@ -138,7 +138,7 @@ impl Timer {
 /// How a stage compares with the healthy window.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Verdict {
+pub enum StageChange {
     /// The first slower stage on the path.
     First,
     /// Slower, and directly after the first.
@@ -161,14 +161,14 @@ pub enum Verdict {
     Stale,
 }
 
-impl Verdict {
+impl StageChange {
     /// Whether the stage is slower than its healthy range.
     pub fn moved(self) -> bool {
         matches!(self, Self::First | Self::Agrees | Self::Further | Self::Small)
     }
 }
 
-/// A more specific result than a [`Verdict`] or [`Tag`]. It is shown in their place.
+/// A more specific result than a [`StageChange`] or [`Tag`]. It is shown in their place.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Qualifier {
@@ -192,7 +192,7 @@ pub struct StageCell {
     /// `None` for the total and the throttle time.
     pub stage: Option<Stage>,
     /// The result of the comparison.
-    pub verdict: Verdict,
+    pub verdict: StageChange,
     /// Refines the verdict.
     #[serde(default)]
     pub qualifier: Option<Qualifier>,
@@ -206,7 +206,7 @@ pub struct StageCell {
 
 impl StageCell {
     fn is_compared(&self) -> bool {
-        self.verdict.moved() || self.verdict == Verdict::Still
+        self.verdict.moved() || self.verdict == StageChange::Still
     }
 }
 
@@ -231,7 +231,7 @@ impl RequestRow {
     }
 
     fn first_stage(&self) -> Option<Stage> {
-        self.cells.iter().find(|cell| cell.verdict == Verdict::First)?.stage
+        self.cells.iter().find(|cell| cell.verdict == StageChange::First)?.stage
     }
 }
 

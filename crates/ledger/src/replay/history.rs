@@ -16,14 +16,14 @@ pub const SNAPSHOT_EVERY: usize = 125;
 
 /// All entries of an incident, with periodic state snapshots.
 #[derive(Clone, Debug, Default)]
-pub struct History {
+pub struct ReplayLog {
     entries: Vec<Entry>,
     /// Element `i` is the state after `(i + 1) * SNAPSHOT_EVERY` entries.
     snapshots: Vec<State>,
     last: State,
 }
 
-impl History {
+impl ReplayLog {
     /// Appends `entry` if it is next in sequence. Returns `false` for a gap or a duplicate.
     pub fn push(&mut self, entry: Entry) -> bool {
         if entry.seq != self.seq().saturating_add(1) {

@@ -10,14 +10,14 @@ use ledger::model::command::{Command, NewRefuter};
 use ledger::model::event::{Event, Observed, Rating};
 use ledger::model::state::State;
 use ledger::replay::apply::{Content, Entry, fold};
-use ledger::replay::history::{History, SNAPSHOT_EVERY, redaction_count, retracted_since};
+use ledger::replay::history::{ReplayLog, SNAPSHOT_EVERY, redaction_count, retracted_since};
 use ledger::replay::ratings::Ratings;
 use ledger::rules::HypothesisState;
 use ledger::view::changes::{Changes, changes};
 use proptest::prelude::*;
 
-fn history(entries: &[Entry]) -> History {
-    let mut history = History::default();
+fn history(entries: &[Entry]) -> ReplayLog {
+    let mut history = ReplayLog::default();
     assert!(entries.iter().all(|entry| history.push(entry.clone())));
     history
 }

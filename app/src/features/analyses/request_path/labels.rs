@@ -2,7 +2,7 @@
 
 use crate::ui::icon::Icon;
 use crate::ui::status::{Tone, status};
-use evidence::kafka::{Qualifier, RequestRow, StageCell, State, Tag, Verdict};
+use evidence::kafka::{Qualifier, RequestRow, StageCell, StageChange, State, Tag};
 use leptos::prelude::*;
 
 /// The stages in path order, then the total and the quota delay, each with its name.
@@ -13,15 +13,17 @@ pub(super) fn list_timers(row: &RequestRow) -> impl Iterator<Item = (&'static st
 
 pub(super) fn timer_status(cell: &StageCell) -> AnyView {
     let (tone, symbol, text) = match cell.verdict {
-        Verdict::First if cell.stage.is_some() => (Tone::Danger, Icon::Up, "First slow stage"),
-        Verdict::First | Verdict::Agrees | Verdict::Further => (Tone::Warning, Icon::Up, "Slower"),
-        Verdict::Small => (Tone::Warning, Icon::Up, "Slightly slower"),
-        Verdict::Still => (Tone::Neutral, Icon::Equal, "No clear rise"),
-        Verdict::ByDesign => (Tone::Neutral, Icon::Clock, "Waits by design"),
-        Verdict::NotExported => (Tone::Neutral, Icon::None, "Not exported"),
-        Verdict::NoReport => (Tone::Danger, Icon::None, "Not reporting"),
-        Verdict::OneWindow => (Tone::Unknown, Icon::Ask, "One window only"),
-        Verdict::Stale => (Tone::Unknown, Icon::Clock, "No new requests"),
+        StageChange::First if cell.stage.is_some() => (Tone::Danger, Icon::Up, "First slow stage"),
+        StageChange::First | StageChange::Agrees | StageChange::Further => {
+            (Tone::Warning, Icon::Up, "Slower")
+        }
+        StageChange::Small => (Tone::Warning, Icon::Up, "Slightly slower"),
+        StageChange::Still => (Tone::Neutral, Icon::Equal, "No clear rise"),
+        StageChange::ByDesign => (Tone::Neutral, Icon::Clock, "Waits by design"),
+        StageChange::NotExported => (Tone::Neutral, Icon::None, "Not exported"),
+        StageChange::NoReport => (Tone::Danger, Icon::None, "Not reporting"),
+        StageChange::OneWindow => (Tone::Unknown, Icon::Ask, "One window only"),
+        StageChange::Stale => (Tone::Unknown, Icon::Clock, "No new requests"),
     };
     cell.qualifier.map_or_else(|| status(tone, symbol, text), qualifier_status)
 }

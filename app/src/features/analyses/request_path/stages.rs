@@ -20,7 +20,7 @@ use crate::ui::icon::Icon;
 use crate::ui::status::{Tone, badge, status};
 use api::records::QueueMapPage;
 use evidence::display::{format_tick, format_value};
-use evidence::kafka::{Agreement, QueueMap, RequestRow, Spread, Stage, StageCell, Verdict};
+use evidence::kafka::{Agreement, QueueMap, RequestRow, Spread, Stage, StageCell, StageChange};
 use ledger::view::chip::Chips;
 use leptos::prelude::*;
 use std::collections::BTreeSet;
@@ -178,7 +178,7 @@ fn tiles(map: &QueueMap, selection: Selection) -> Vec<AnyView> {
         let title = format!("{number}. {}", stage.label());
         let state = (timer_status(cell), mark_bottleneck(map, stage)).into_any();
         // A qualifier puts the verdict in doubt, for example because the broker restarted.
-        let is_first_slow = cell.verdict == Verdict::First && cell.qualifier.is_none();
+        let is_first_slow = cell.verdict == StageChange::First && cell.qualifier.is_none();
         let detail = format!("Baseline {baseline}, p{}", f64::from(selection.permille) / 10.0);
         tiles.push(tile(&title, &incident, &detail, state, is_first_slow));
     }

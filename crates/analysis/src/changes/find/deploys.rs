@@ -40,13 +40,13 @@ const SIDECAR_WORDS: [&str; 7] =
 pub(super) const SUBJECT: &str = "deploys";
 
 /// The versions that were running, by time.
-type History = BTreeMap<i64, BTreeSet<Labels>>;
+type VersionHistory = BTreeMap<i64, BTreeSet<Labels>>;
 
 /// What one metric says about the versions of one unit.
 struct UnitHistory {
     metric: String,
     unit: Labels,
-    history: History,
+    history: VersionHistory,
     is_of_runtime: bool,
     /// The seconds between the samples of the metric.
     interval: i64,
@@ -295,7 +295,7 @@ fn load_histories(
         .map(|name| (name, find_scrape_interval(client, name, matchers, last)))
         .collect();
     let find_interval = |name: &str| intervals.get(name).copied().unwrap_or(search.scrape_secs);
-    let mut histories = BTreeMap::<(String, Labels), History>::new();
+    let mut histories = BTreeMap::<(String, Labels), VersionHistory>::new();
     for range in search.ranges() {
         let write = |Series { name, labels, .. }: &Series| {
             let selector = select(name, &join_matchers(&match_unit(labels, listing), matchers));
@@ -316,7 +316,7 @@ fn load_histories(
             }
         }
     }
-    let finish = |((metric, unit), history): ((String, Labels), History)| {
+    let finish = |((metric, unit), history): ((String, Labels), VersionHistory)| {
         let interval = find_interval(&metric);
         let is_of_runtime = listing.describe(&metric).find_entry(&unit).runtime;
         UnitHistory { metric, unit, history, is_of_runtime, interval }
@@ -384,7 +384,7 @@ fn compare(old: &Labels, new: &Labels, roles: &Roles) -> Vec<LabelChange> {
     changes
 }
 
-fn find_replacements(history: &History) -> Vec<Replacement<'_>> {
+fn find_replacements(history: &VersionHistory) -> Vec<Replacement<'_>> {
     let steps: Vec<(&i64, &BTreeSet<Labels>)> = history.iter().collect();
     let mut last_seen: BTreeMap<&Labels, usize> = BTreeMap::new();
     let mut replacements = Vec::new();

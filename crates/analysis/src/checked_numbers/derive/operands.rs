@@ -1,7 +1,7 @@
 //! Chooses the numbers that arithmetic may start from.
 
 use crate::checked_numbers::index::{Index, Kind};
-use crate::checked_numbers::{Entry, Verdict};
+use crate::checked_numbers::{Entry, NumberMatch};
 use api::numbers::NumberStatus;
 use claims::measurement::Measurement;
 use claims::unit::{Dimension, Unit};
@@ -99,13 +99,13 @@ impl Operand {
     fn of_entry(entry: &Entry, position: usize, precision: Precision) -> Self {
         let Entry { measurement, verdict, .. } = entry;
         let (exact, evidence) = match verdict {
-            Verdict::Confirmed { status: NumberStatus::Found { origin }, exact } => {
+            NumberMatch::Confirmed { status: NumberStatus::Found { origin }, exact } => {
                 (Some(*exact), vec![origin.evidence])
             }
-            Verdict::Confirmed { status: NumberStatus::Computed { evidence, .. }, exact } => {
+            NumberMatch::Confirmed { status: NumberStatus::Computed { evidence, .. }, exact } => {
                 (Some(*exact), evidence.clone())
             }
-            Verdict::Reported(origin) => (None, vec![origin.evidence]),
+            NumberMatch::Reported(origin) => (None, vec![origin.evidence]),
             _ => (None, Vec::new()),
         };
         let value = match (precision, exact) {
@@ -120,7 +120,7 @@ impl Operand {
             evidence,
             position,
             is_missing: entry.is_missing(),
-            is_reported: matches!(verdict, Verdict::Reported(_)),
+            is_reported: matches!(verdict, NumberMatch::Reported(_)),
         }
     }
 

@@ -2,7 +2,7 @@
 //!
 //! For example, the evidence confirms 137 and 619. In `137 of 619 failed (32%)`, the share is 22.1%.
 
-use crate::checked_numbers::{Entry, Verdict, describe_value};
+use crate::checked_numbers::{Entry, NumberMatch, describe_value};
 use api::numbers::{NumberStatus, Origin};
 use claims::unit::Unit;
 
@@ -13,7 +13,7 @@ pub(in crate::checked_numbers) fn contradict_shares(text: &str, entries: &mut [E
     for start in 0..entries.len() {
         if let Some([part, whole, share, ..]) = entries.get_mut(start..)
             && let Some(other) = find_other_share(text, part, whole, share)
-            && let Verdict::Missing { nearest, .. } = &mut share.verdict
+            && let NumberMatch::Missing { nearest, .. } = &mut share.verdict
         {
             *nearest = Some(other);
         }
@@ -21,8 +21,8 @@ pub(in crate::checked_numbers) fn contradict_shares(text: &str, entries: &mut [E
 }
 
 fn find_other_share(text: &str, part: &Entry, whole: &Entry, share: &Entry) -> Option<Origin> {
-    let Verdict::Confirmed { exact: count, .. } = &part.verdict else { return None };
-    let Verdict::Confirmed { status: NumberStatus::Found { origin }, exact: total } =
+    let NumberMatch::Confirmed { exact: count, .. } = &part.verdict else { return None };
+    let NumberMatch::Confirmed { status: NumberStatus::Found { origin }, exact: total } =
         &whole.verdict
     else {
         return None;

@@ -2,7 +2,7 @@
 
 use super::statistics::Statistic;
 use crate::calculation::Provenance;
-use crate::checked_numbers::Verdict;
+use crate::checked_numbers::NumberMatch;
 use crate::checked_numbers::index::{Column, Index, Kind, Value, WordMask, join};
 use crate::framework::series_citations::split_name;
 use api::numbers::{NumberStatus, Offer, Origin};
@@ -167,11 +167,11 @@ impl Candidate<'_> {
     }
 
     /// The verdict on a number that this value matches convincingly, among the other `matches`.
-    pub fn confirm(self, wanted: &Measurement, matches: &[Self]) -> Verdict {
+    pub fn confirm(self, wanted: &Measurement, matches: &[Self]) -> NumberMatch {
         let origin = self.to_shared_origin(wanted, matches);
         match self.find_provenance() {
-            Provenance::Typed => return Verdict::Reported(origin),
-            Provenance::Mixed => return Verdict::Ambiguous(vec![Offer::new(origin, None)]),
+            Provenance::Typed => return NumberMatch::Reported(origin),
+            Provenance::Mixed => return NumberMatch::Ambiguous(vec![Offer::new(origin, None)]),
             Provenance::Read => {}
         }
         let status = match self.describe_operation(wanted) {
@@ -181,7 +181,7 @@ impl Candidate<'_> {
                 evidence: vec![origin.evidence],
             },
         };
-        Verdict::Confirmed { status, exact: self.converted().abs() }
+        NumberMatch::Confirmed { status, exact: self.converted().abs() }
     }
 
     /// Whether a citation of this value would also cover `other`.

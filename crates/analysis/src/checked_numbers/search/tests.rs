@@ -65,7 +65,7 @@ fn the_nearest_value_is_of_the_stated_series_and_time() {
     let wanted = measure("web-b had 41 at 12:01.");
     let verdict = Search::new(&wanted, &[index_queues()], &[], &[]).judge();
     assert!(
-        matches!(verdict, Verdict::Missing { nearest: Some(nearest), .. } if nearest.value == 57.0)
+        matches!(verdict, NumberMatch::Missing { nearest: Some(nearest), .. } if nearest.value == 57.0)
     );
 }
 
@@ -74,7 +74,7 @@ fn a_fall_to_zero_is_confirmed_by_the_final_level_of_the_only_series() {
     let is_confirmed = |pods: &[(&str, &[f64])]| {
         let wanted = measure("Calls fell to 0.");
         let verdict = Search::new(&wanted, &[index_series("sent", pods)], &[], &[]).judge();
-        matches!(verdict, Verdict::Confirmed { .. })
+        matches!(verdict, NumberMatch::Confirmed { .. })
     };
     let stopped: &[f64] = &[1.5, 1.7, 0.8, 0.0, 0.0, 0.0];
     let recovered: &[f64] = &[1.5, 0.0, 0.0, 0.0, 0.8, 1.7];

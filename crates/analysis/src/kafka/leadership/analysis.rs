@@ -2,7 +2,7 @@
 
 use super::disagreement::Disagreement;
 use super::dumps::find_dependent_findings;
-use super::history::History;
+use super::history::ClusterHistory;
 use super::kinds::{is_condition_signal, is_ranking_signal};
 use super::marks::{Annotation, to_marker};
 use super::ranked::{RankedBrokers, SignalSnapshot};
@@ -44,7 +44,7 @@ pub(super) struct ClusterAnalysis {
     /// The default signal, which documents rank by.
     pub default_signal: Option<EvidenceId>,
     pub comparison: Option<Snapshot>,
-    pub history: Option<History>,
+    pub history: Option<ClusterHistory>,
     /// Annotations within the history's window.
     pub marks: Vec<Annotation>,
     /// The same, for charts.
@@ -175,7 +175,7 @@ impl Loader<'_> {
                 // It may count thousands of partitions at hundreds of times.
                 Some(
                     self.store
-                        .compute(move || History::new(&history_reading, &known, &stalls))
+                        .compute(move || ClusterHistory::new(&history_reading, &known, &stalls))
                         .await?,
                 )
             }

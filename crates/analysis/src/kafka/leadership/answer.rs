@@ -17,7 +17,7 @@ struct Sample {
     distribution: Distribution,
 }
 
-struct History<'a> {
+struct SampledLeadership<'a> {
     look: Look<'a>,
     evidence: EvidenceId,
     /// Oldest first.
@@ -40,7 +40,7 @@ pub(in crate::kafka) async fn list_lines(look: Look<'_>) -> Option<Vec<Line>> {
     let read = |at| Sample { at, distribution: reading.distribution(at, &known) };
     let samples: Vec<Sample> = reading.times().into_iter().map(read).collect();
     let last = &samples.last().filter(|last| last.at >= look.window.start)?.distribution;
-    let history = History { look, evidence, samples: &samples, last };
+    let history = SampledLeadership { look, evidence, samples: &samples, last };
     let lines = [
         history.describe_loss().or_else(|| history.describe_skew()),
         history.describe_stalls().await,
@@ -49,7 +49,7 @@ pub(in crate::kafka) async fn list_lines(look: Look<'_>) -> Option<Vec<Line>> {
     Some(lines.into_iter().flatten().collect())
 }
 
-impl History<'_> {
+impl SampledLeadership<'_> {
     fn describe_loss(&self) -> Option<Line> {
         let mut losses =
             Vec::from_iter(self.brokers().iter().filter_map(|one| self.find_loss(one)));

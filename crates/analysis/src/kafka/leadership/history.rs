@@ -29,7 +29,7 @@ pub(super) struct BrokerHistory {
 }
 
 /// Leader counts per broker over time.
-pub(super) struct History {
+pub(super) struct ClusterHistory {
     pub id: EvidenceId,
     /// A description of the data's origin.
     pub description: String,
@@ -48,7 +48,7 @@ pub(super) struct History {
     max_led: u64,
 }
 
-impl History {
+impl ClusterHistory {
     pub fn new(reading: &LeadershipReading, known: &KnownBrokers, stalls: &[Stall]) -> Self {
         let times = reading.times();
         let distributions: Vec<Distribution> =

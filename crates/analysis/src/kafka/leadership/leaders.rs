@@ -3,7 +3,7 @@
 use super::Loader;
 use super::cards::{MAX_SEARCHED_BYTES, label_broker};
 use super::headline::{describe_counts, list_idle, qualify_remedy, shorten_names};
-use super::history::{BrokerHistory, History};
+use super::history::{BrokerHistory, ClusterHistory};
 use super::ranked::RankedRow;
 use crate::framework::registry::{Builder, Context, EvidenceStore, Shared};
 use api::error::ApiError;
@@ -115,7 +115,7 @@ async fn read_stored(store: &dyn EvidenceStore) -> Option<Leaders> {
     Some(leaders)
 }
 
-fn list_stored_spans(history: &History, broker: &BrokerHistory, end: Micros) -> Vec<Span> {
+fn list_stored_spans(history: &ClusterHistory, broker: &BrokerHistory, end: Micros) -> Vec<Span> {
     let mut changes = Vec::new();
     for (&at, led) in history.times.iter().zip(&broker.sampled) {
         changes.push(CountChange { at, led: led.filter(|_| !broker.inferred_at.contains(&at)) });

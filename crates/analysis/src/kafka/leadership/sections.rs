@@ -3,7 +3,7 @@
 use super::analysis::ClusterAnalysis;
 use super::disagreement::{self, DISAGREEMENT_TITLE};
 use super::headline::{draft_finding, qualify_remedy};
-use super::history::{History, has_inferred_zero};
+use super::history::{ClusterHistory, has_inferred_zero};
 use super::ranked::{RankedBrokers, RankedRow};
 use super::reading::Snapshot;
 use super::scrapes::summarize_scrapes;
@@ -110,7 +110,10 @@ impl Loader<'_> {
 }
 
 /// Leader counts over time.
-fn build_history_section(analysis: &ClusterAnalysis, history: &History) -> LeadershipSection {
+fn build_history_section(
+    analysis: &ClusterAnalysis,
+    history: &ClusterHistory,
+) -> LeadershipSection {
     let query = analysis.build_query_string(&[("part", "history")]);
     let chart = SectionChart { title: String::new(), query, said: history.describe() };
     let mut notes = vec!["A lane is hatched where its broker did not report. The table repeats the last count there if the total confirms it.".to_owned()];

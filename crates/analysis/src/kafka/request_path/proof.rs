@@ -7,7 +7,7 @@ use crate::framework::registry::EvidenceStore;
 use crate::framework::selection::find_impact;
 use api::records::{NOTHING, QueueMapParams};
 use evidence::display::format_latency;
-use evidence::kafka::{QueueMap, RequestQueryKind, RequestRow, Spread, StageCell, Verdict};
+use evidence::kafka::{QueueMap, RequestQueryKind, RequestRow, Spread, StageCell, StageChange};
 use evidence::time::Window;
 use ledger::id::EvidenceId;
 use ledger::model::state::State;
@@ -116,7 +116,7 @@ fn tabulate_stages(map: &QueueMap, row: &RequestRow) -> Option<TableProof> {
     }
     let to_row = |cell: &StageCell| {
         let mut name = cell.stage?.label().to_owned();
-        if cell.verdict == Verdict::Stale {
+        if cell.verdict == StageChange::Stale {
             name += " (earlier requests)";
         }
         let mut cells = vec![name];
@@ -124,7 +124,8 @@ fn tabulate_stages(map: &QueueMap, row: &RequestRow) -> Option<TableProof> {
             cells.push(format_median(&cell.healthy, *permille));
             cells.push(format_median(&cell.incident, *permille));
         }
-        let is_cited = matches!(cell.verdict, Verdict::First | Verdict::Agrees | Verdict::Further);
+        let is_cited =
+            matches!(cell.verdict, StageChange::First | StageChange::Agrees | StageChange::Further);
         Some(TableRow::new(cells, is_cited))
     };
     let timed = row.cells.iter().filter(|cell| !cell.incident.is_empty());

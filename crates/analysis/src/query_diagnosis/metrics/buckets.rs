@@ -2,7 +2,7 @@
 
 use super::Metrics;
 use super::tree::{self, Node};
-use crate::query_diagnosis::{Cause, Verdict};
+use crate::query_diagnosis::{Cause, FoundCause};
 use promql_parser::label::Labels;
 use promql_parser::parser::{Expr, LabelModifier};
 
@@ -10,7 +10,7 @@ const BUCKET_LABEL: &str = "le";
 const VICTORIA_BUCKET_LABEL: &str = "vmrange";
 
 /// Needs no probe, which Prometheus would answer with a warning.
-pub(super) fn explain(metrics: &Metrics<'_>, node: &Node<'_>) -> Option<Verdict> {
+pub(super) fn explain(metrics: &Metrics<'_>, node: &Node<'_>) -> Option<FoundCause> {
     let Expr::Call(call) = node.expr else { return None };
     if call.func.name != "histogram_quantile" || !node.unions.is_empty() || !is_classic(node) {
         return None;
@@ -20,7 +20,7 @@ pub(super) fn explain(metrics: &Metrics<'_>, node: &Node<'_>) -> Option<Verdict>
     keep_bucket_label(&mut corrected);
     (corrected != *operand).then(|| {
         let text = format!("`{operand}` drops the label `le`, which `histogram_quantile` needs.");
-        Verdict::new(Cause::MissingBucketLabel, text)
+        FoundCause::new(Cause::MissingBucketLabel, text)
             .with_correction(metrics.replace(operand, &corrected))
     })
 }

@@ -8,7 +8,7 @@ use super::selector::{
     EmptySelector, METRIC_NOW, SELECTOR, SIMILAR_NAMES, Survey, TARGETS, TARGETS_NOW,
 };
 use crate::query_diagnosis::similar::find_similar;
-use crate::query_diagnosis::{Cause, Planned, Verdict};
+use crate::query_diagnosis::{Cause, FoundCause, Planned};
 use evidence::query::{Query, QuerySpec};
 use evidence::time::{Window, default_step};
 
@@ -29,13 +29,13 @@ enum Coverage {
     Sampled,
 }
 
-struct History<'a> {
+struct SeriesPresence<'a> {
     counts: Counts<'a>,
     window: Window,
     period_secs: i64,
 }
 
-impl History<'_> {
+impl SeriesPresence<'_> {
     /// The periods in which a check found samples.
     fn list_periods(&self, check: &str) -> impl Iterator<Item = Window> {
         let length = self.period_secs;
@@ -54,7 +54,7 @@ impl History<'_> {
     }
 }
 
-pub(super) fn explain(empty: &EmptySelector<'_>, survey: &Survey<'_>) -> Planned<Verdict> {
+pub(super) fn explain(empty: &EmptySelector<'_>, survey: &Survey<'_>) -> Planned<FoundCause> {
     if let Some(verdict) = empty.blame_matcher(survey) {
         return confirm_blame(empty, survey, verdict);
     }
@@ -83,15 +83,15 @@ pub(super) fn explain(empty: &EmptySelector<'_>, survey: &Survey<'_>) -> Planned
     }
     let note = "No earlier samples were found, and `up` has none for that time either: the data \
         has expired, or was not collected yet.";
-    Ok(Verdict { cause: Cause::OutsideRetention, ..verdict }.with_note(note))
+    Ok(FoundCause { cause: Cause::OutsideRetention, ..verdict }.with_note(note))
 }
 
 /// The survey covers only the end of a long range, and the blamed matcher may have series earlier.
 fn confirm_blame(
     empty: &EmptySelector<'_>,
     survey: &Survey<'_>,
-    verdict: Verdict,
-) -> Planned<Verdict> {
+    verdict: FoundCause,
+) -> Planned<FoundCause> {
     let near = search_near(empty, empty.select_through_blamed(survey).as_deref())?;
     let find = |check| near.as_ref()?.find_nearest(check, empty.span);
     Ok(match (find(SELECTOR), find(BROADER)) {
@@ -116,7 +116,7 @@ fn choose_far_coverage(survey: &Survey<'_>) -> Coverage {
 fn search_near<'a>(
     empty: &EmptySelector<'a>,
     broader: Option<&str>,
-) -> Planned<Option<History<'a>>> {
+) -> Planned<Option<SeriesPresence<'a>>> {
     let Window { start, end } = empty.span;
     let mut probes = NEAR_MARGINS_SECS.into_iter().map(|margin| {
         let window = Window { start: start.plus_secs(-margin), end: end.plus_secs(margin) };
@@ -129,8 +129,8 @@ fn search_near<'a>(
 fn search_far<'a>(
     empty: &EmptySelector<'a>,
     survey: &Survey<'_>,
-    near: &History<'_>,
-) -> Planned<Option<History<'a>>> {
+    near: &SeriesPresence<'_>,
+) -> Planned<Option<SeriesPresence<'a>>> {
     let (span, now) = (empty.span, empty.metrics.prober.case.now);
     let window = if survey.counts.has(METRIC_NOW) && now < span.start {
         return Ok(None);
@@ -171,17 +171,21 @@ fn build_probe(
 fn run<'a>(
     empty: &EmptySelector<'a>,
     (query, period_secs): (Query, i64),
-) -> Planned<Option<History<'a>>> {
+) -> Planned<Option<SeriesPresence<'a>>> {
     let window = query.window;
     let response = empty.metrics.prober.try_run(query)?;
-    Ok(response.map(|response| History { counts: Counts::of(response), window, period_secs }))
+    Ok(response.map(|response| SeriesPresence {
+        counts: Counts::of(response),
+        window,
+        period_secs,
+    }))
 }
 
 fn contains(span: Window, period: Window) -> bool {
     span.start.secs() <= period.start.secs() && period.end.secs() <= span.end.secs()
 }
 
-fn explain_gap(empty: &EmptySelector<'_>, series: &str, period: Window) -> Verdict {
+fn explain_gap(empty: &EmptySelector<'_>, series: &str, period: Window) -> FoundCause {
     if contains(empty.span, period) {
         return explain_missed(empty, period);
     }
@@ -192,23 +196,23 @@ fn explain_gap(empty: &EmptySelector<'_>, series: &str, period: Window) -> Verdi
         Window { end: period.start.plus_secs(length), ..period }
     };
     let text = format!("`{series}` has no samples here, but has some within {}.", period.text());
-    Verdict::new(Cause::NoSamples, text).with_correction(move_query(empty, window))
+    FoundCause::new(Cause::NoSamples, text).with_correction(move_query(empty, window))
 }
 
-pub(super) fn explain_missed(empty: &EmptySelector<'_>, period: Window) -> Verdict {
+pub(super) fn explain_missed(empty: &EmptySelector<'_>, period: Window) -> FoundCause {
     let text = format!(
         "`{}` has samples within {}, but none at the times that the query evaluates.",
         empty.selector(),
         period.text()
     );
-    Verdict::new(Cause::NoSamples, text).with_correction(move_query(empty, period))
+    FoundCause::new(Cause::NoSamples, text).with_correction(move_query(empty, period))
 }
 
 fn explain_missing(
     empty: &EmptySelector<'_>,
     survey: &Survey<'_>,
-    searched: Option<&History<'_>>,
-) -> Verdict {
+    searched: Option<&SeriesPresence<'_>>,
+) -> FoundCause {
     let verdict = match searched {
         Some(far) if !shows_other_data(survey) => {
             let text = format!(
@@ -217,22 +221,23 @@ fn explain_missing(
                 empty.metric(),
                 far.window.start.day()
             );
-            Verdict::new(Cause::NoSamples, text)
+            FoundCause::new(Cause::NoSamples, text)
         }
-        Some(History { window: Window { start, end }, .. }) => {
+        Some(SeriesPresence { window: Window { start, end }, .. }) => {
             let (metric, start, end) = (empty.metric(), start.day(), end.day());
             let text = format!(
                 "`{metric}` has no series near this time, or in spot checks from {start} to {end}."
             );
-            Verdict::new(
+            FoundCause::new(
                 if empty.name.is_some() { Cause::UnknownMetric } else { Cause::Matcher },
                 text,
             )
         }
-        None => {
-            Verdict::new(Cause::NoSamples, format!("`{}` has no samples here.", empty.selector()))
-                .with_note("Whether the metric exists at other times could not be checked.")
-        }
+        None => FoundCause::new(
+            Cause::NoSamples,
+            format!("`{}` has no samples here.", empty.selector()),
+        )
+        .with_note("Whether the metric exists at other times could not be checked."),
     };
     match empty.name.and_then(|name| find_similar(name, survey.counts.values(SIMILAR_NAMES))) {
         Some(name) => {

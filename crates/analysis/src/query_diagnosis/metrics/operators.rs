@@ -3,7 +3,7 @@
 use super::Metrics;
 use super::checks::{Checks, Counts};
 use super::tree::{self, LOOK_BACK, Node};
-use crate::query_diagnosis::{Cause, Planned, Verdict};
+use crate::query_diagnosis::{Cause, FoundCause, Planned};
 use evidence::display::format_rounded;
 use promql_parser::parser::token::T_LUNLESS;
 use promql_parser::parser::value::ValueType;
@@ -11,29 +11,35 @@ use promql_parser::parser::{BinaryExpr, Expr};
 
 const RANGE_FACTOR: u32 = 4;
 
-pub(super) fn explain(metrics: &Metrics<'_>, node: &Node<'_>) -> Planned<Verdict> {
+pub(super) fn explain(metrics: &Metrics<'_>, node: &Node<'_>) -> Planned<FoundCause> {
     match node.expr {
         Expr::Binary(binary) if binary.op.is_comparison_operator() && !binary.return_bool() => {
             explain_comparison(metrics, node, binary)
         }
         Expr::Binary(binary) if binary.op.id() == T_LUNLESS => {
             let text = format!("`{}` has data, and `unless` removes all of it.", binary.lhs);
-            Ok(Verdict::new(Cause::NoFault, text))
+            Ok(FoundCause::new(Cause::NoFault, text))
         }
         Expr::Binary(binary) if !is_scalar(&binary.lhs) && !is_scalar(&binary.rhs) => {
             explain_unpaired(metrics, node, binary)
         }
         Expr::Call(call) if call.func.name.starts_with("absent") => {
             let text = format!("`{}` is empty because `{}` has data.", call.func.name, call.args);
-            Ok(Verdict::new(Cause::NoFault, text))
+            Ok(FoundCause::new(Cause::NoFault, text))
         }
         expr => Ok(try_longer_range(metrics, node)?.unwrap_or_else(|| {
-            Verdict::new(Cause::Unknown, format!("`{expr}` is empty although its input has data."))
+            FoundCause::new(
+                Cause::Unknown,
+                format!("`{expr}` is empty although its input has data."),
+            )
         })),
     }
 }
 
-pub(super) fn try_longer_range(metrics: &Metrics<'_>, node: &Node<'_>) -> Planned<Option<Verdict>> {
+pub(super) fn try_longer_range(
+    metrics: &Metrics<'_>,
+    node: &Node<'_>,
+) -> Planned<Option<FoundCause>> {
     let lengthen = |expr: &mut Expr| {
         if let Expr::MatrixSelector(matrix) = expr {
             matrix.range = matrix.range.saturating_mul(RANGE_FACTOR).max(LOOK_BACK);
@@ -44,14 +50,14 @@ pub(super) fn try_longer_range(metrics: &Metrics<'_>, node: &Node<'_>) -> Planne
         return Ok(None);
     }
     let text = format!("`{}` covers too few samples. `{longer}` has data.", node.expr);
-    Ok(Some(Verdict::new(Cause::RangeTooShort, text).with_correction(metrics.rewrite(lengthen))))
+    Ok(Some(FoundCause::new(Cause::RangeTooShort, text).with_correction(metrics.rewrite(lengthen))))
 }
 
 fn explain_comparison(
     metrics: &Metrics<'_>,
     node: &Node<'_>,
     binary: &BinaryExpr,
-) -> Planned<Verdict> {
+) -> Planned<FoundCause> {
     let mut unfiltered = node.expr.clone();
     disable_filter(&mut unfiltered);
     let has_threshold = is_scalar(&binary.lhs) || is_scalar(&binary.rhs);
@@ -68,11 +74,12 @@ fn explain_comparison(
             "`{threshold}` is NaN, so no value can pass the comparison. `scalar` returns NaN \
              unless its argument has exactly one series."
         );
-        return Ok(Verdict::new(Cause::Comparison, text));
+        return Ok(FoundCause::new(Cause::Comparison, text));
     }
     let range = if node.is_in_subquery() { None } else { describe_values(metrics, operand)? };
     let text = format!("There is data, but `{binary}` is never true.{}", range.unwrap_or_default());
-    Ok(Verdict::new(Cause::Comparison, text).with_correction(metrics.replace(node.expr, operand)))
+    Ok(FoundCause::new(Cause::Comparison, text)
+        .with_correction(metrics.replace(node.expr, operand)))
 }
 
 /// Probes only a threshold that depends on data. NaN is the one value that differs from itself.
@@ -112,20 +119,20 @@ fn explain_unpaired(
     metrics: &Metrics<'_>,
     node: &Node<'_>,
     BinaryExpr { lhs, rhs, .. }: &BinaryExpr,
-) -> Planned<Verdict> {
+) -> Planned<FoundCause> {
     let unfiltered = tree::rewrite(node.expr, disable_filter);
     if unfiltered != *node.expr && has_series(metrics, node, &unfiltered)? {
         let text = format!(
             "`{lhs}` and `{rhs}` both have data, but their comparisons never let matching series \
              through at the same time."
         );
-        return Ok(Verdict::new(Cause::Comparison, text));
+        return Ok(FoundCause::new(Cause::Comparison, text));
     }
     let text = format!(
         "`{lhs}` and `{rhs}` both have data, but never with matching labels at the same time. \
          If their labels differ, match them with `on` or `ignoring`."
     );
-    Ok(Verdict::new(Cause::LabelMismatch, text))
+    Ok(FoundCause::new(Cause::LabelMismatch, text))
 }
 
 fn has_series(metrics: &Metrics<'_>, node: &Node<'_>, replacement: &Expr) -> Planned<bool> {

@@ -5,7 +5,7 @@ use super::tree::Node;
 use super::{Metrics, history, operators};
 use crate::query_diagnosis::prober::give_up;
 use crate::query_diagnosis::similar::find_similar;
-use crate::query_diagnosis::{Cause, Planned, Verdict};
+use crate::query_diagnosis::{Cause, FoundCause, Planned};
 use evidence::query::{Query, QuerySpec};
 use evidence::time::Window;
 use promql_parser::label::{METRIC_NAME, MatchOp, Matcher, Matchers};
@@ -44,7 +44,7 @@ pub(super) fn explain(
     metrics: &Metrics<'_>,
     node: &Node<'_>,
     selector: &VectorSelector,
-) -> Planned<Verdict> {
+) -> Planned<FoundCause> {
     if !selector.matchers.or_matchers.is_empty() {
         return Err(give_up(&format!("`{selector}` matches no series.")));
     }
@@ -131,7 +131,7 @@ impl<'a> EmptySelector<'a> {
     }
 
     /// Names the matcher that removed the last series. `None` if the metric had none.
-    pub fn blame_matcher(&self, survey: &Survey<'_>) -> Option<Verdict> {
+    pub fn blame_matcher(&self, survey: &Survey<'_>) -> Option<FoundCause> {
         let (position, matcher) = self.find_blamed(survey)?;
         let values = survey.counts.values(&name_matcher_check(position));
         let replacement = correct_matcher(matcher, &values);
@@ -146,10 +146,10 @@ impl<'a> EmptySelector<'a> {
         if replacement.is_none() && !values.is_empty() {
             // Without the matcher, a count of errors would become a count of all requests.
             text.push_str(" If the matcher is right, no such series was reported.");
-            return Some(Verdict::new(Cause::Matcher, text));
+            return Some(FoundCause::new(Cause::Matcher, text));
         }
         let correction = self.replace_matcher(matcher, replacement.as_ref());
-        Some(Verdict::new(Cause::Matcher, text).with_correction(correction))
+        Some(FoundCause::new(Cause::Matcher, text).with_correction(correction))
     }
 
     /// `None` if this would remove what distinguishes two selectors, as in an error ratio.

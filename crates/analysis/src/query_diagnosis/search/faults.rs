@@ -5,7 +5,7 @@ use super::checks::{Checks, Counts, describe_count, exists, ignored, match_all, 
 use super::condition::Operator;
 use super::filter::Leaf;
 use super::{Search, fields, partial, time};
-use crate::query_diagnosis::{Cause, Planned, Verdict};
+use crate::query_diagnosis::{Cause, FoundCause, Planned};
 use serde_json::Value;
 use std::collections::HashSet;
 use std::rc::Rc;
@@ -15,7 +15,7 @@ const MAX_SUSPECTS: usize = 6;
 
 pub(super) type Faults<'a> = Vec<(&'a Leaf, Fault)>;
 
-pub(super) fn explain(search: &Search<'_>) -> Planned<Verdict> {
+pub(super) fn explain(search: &Search<'_>) -> Planned<FoundCause> {
     let leaves = search.filter.list_leaves()?;
     let whole = search.filter.to_clause();
     let clauses = [match_all(), whole.clone()].into_iter().chain(list_checks(&leaves));
@@ -127,10 +127,10 @@ fn try_alternatives<'a>(
 }
 
 /// Runs the corrected search. A fault whose correction changes nothing is not the cause.
-fn confirm(search: &Search<'_>, cause: Cause, faults: &Faults<'_>) -> Planned<Verdict> {
+fn confirm(search: &Search<'_>, cause: Cause, faults: &Faults<'_>) -> Planned<FoundCause> {
     let mut texts: Vec<_> = faults.iter().map(|(_, fault)| fault.explanation.as_str()).collect();
     texts.dedup();
-    let verdict = Verdict::new(cause, texts.join(" "));
+    let verdict = FoundCause::new(cause, texts.join(" "));
     let replacements: Vec<_> = (faults.iter())
         .filter_map(|(leaf, fault)| Some((*leaf, fault.replacement.as_ref()?)))
         .collect();
@@ -149,13 +149,17 @@ fn confirm(search: &Search<'_>, cause: Cause, faults: &Faults<'_>) -> Planned<Ve
         (1.., _) => verdict
             .with_note(&format!("The suggested query matches {}.", describe_count(count)))
             .with_correction(correction),
-        (0, Some(fault)) => Verdict { cause: fault.cause, ..verdict },
-        (0, None) => Verdict { cause: Cause::Unknown, ..verdict }
+        (0, Some(fault)) => FoundCause { cause: fault.cause, ..verdict },
+        (0, None) => FoundCause { cause: Cause::Unknown, ..verdict }
             .with_note("However, the search is still empty with that corrected."),
     })
 }
 
-fn explain_absence(search: &Search<'_>, suspects: &[&Leaf], counts: &Counts) -> Planned<Verdict> {
+fn explain_absence(
+    search: &Search<'_>,
+    suspects: &[&Leaf],
+    counts: &Counts,
+) -> Planned<FoundCause> {
     let documents = describe_count(counts.get(&match_all()));
     let text = match suspects.iter().find(|leaf| !counts.has(&leaf.clause)) {
         Some(leaf) => format!("Of {documents} in this time range, none matches `{}`.", leaf.text),
@@ -177,7 +181,7 @@ fn explain_absence(search: &Search<'_>, suspects: &[&Leaf], counts: &Counts) -> 
     } else if !search.is_unrestricted() && suspects.iter().any(may_be_partial) {
         "It may be a part of a longer term, which is not checked while the source is restricted."
     } else {
-        return time::check_undated(search, Verdict::new(Cause::NoFault, text));
+        return time::check_undated(search, FoundCause::new(Cause::NoFault, text));
     };
-    Ok(Verdict::new(Cause::Unknown, text).with_note(doubt))
+    Ok(FoundCause::new(Cause::Unknown, text).with_note(doubt))
 }

@@ -7,7 +7,7 @@ use super::condition::{Condition, Operator};
 use super::faults::Faults;
 use super::filter::Leaf;
 use crate::query_diagnosis::similar::find_similar;
-use crate::query_diagnosis::{Cause, Planned, Verdict};
+use crate::query_diagnosis::{Cause, FoundCause, Planned};
 use serde_json::{Value, json};
 
 /// Returns `None` if all fields are fully indexed, so that no probe was needed.
@@ -120,18 +120,18 @@ pub(super) fn find_omitted_value(
 }
 
 /// Explains an empty result although the search's conditions match documents.
-pub(super) fn explain_aggregations(search: &Search<'_>, matches: u64) -> Planned<Verdict> {
+pub(super) fn explain_aggregations(search: &Search<'_>, matches: u64) -> Planned<FoundCause> {
     let body = &search.filter.body;
     let text = format!("The conditions match {}", describe_count(matches));
     let aggregations = body.get("aggs").or(body.get("aggregations"));
     if aggregations.is_none() && body.get("min_score").is_none() {
-        return Ok(Verdict::no_longer_empty(search.prober.case.query));
+        return Ok(FoundCause::no_longer_empty(search.prober.case.query));
     }
     let fields = aggregations.map(list_fields).unwrap_or_default();
     let checks = Checks::of(fields.iter().map(|field| exists(field)).chain([match_all()]));
     let counts = search.count(&Checks { sample: Some(match_all()), ..checks })?;
     let Some(field) = fields.iter().find(|field| !counts.has(&exists(field))) else {
-        return Ok(Verdict::new(Cause::Unknown, format!("{text}, and all fields exist.")));
+        return Ok(FoundCause::new(Cause::Unknown, format!("{text}, and all fields exist.")));
     };
     let sample = counts.list_sample_fields();
     let similar = find_similar(field, sample.iter().map(|(name, _)| name.as_str()));
@@ -142,7 +142,7 @@ pub(super) fn explain_aggregations(search: &Search<'_>, matches: u64) -> Planned
         filter.to_query(search.index, search.time_field)
     });
     let text = format!("{text}, but none has the aggregated field `{field}`.");
-    Ok(Verdict::new(Cause::UnknownField, text).with_correction(correction))
+    Ok(FoundCause::new(Cause::UnknownField, text).with_correction(correction))
 }
 
 /// Skips nested aggregations, whose fields do not exist on the parent documents.

@@ -3,15 +3,16 @@
 use super::Search;
 use super::checks::{Checks, Counts};
 use crate::query_diagnosis::similar::find_similar;
-use crate::query_diagnosis::{Cause, Planned, Verdict};
+use crate::query_diagnosis::{Cause, FoundCause, Planned};
 use serde_json::{Value, json};
 
 const MAX_INDICES: usize = 100;
 const MIN_PREFIX_CHARS: usize = 2;
 
-pub(super) fn explain(search: &Search<'_>) -> Planned<Verdict> {
+pub(super) fn explain(search: &Search<'_>) -> Planned<FoundCause> {
     let (wanted, default) = (search.index, search.prober.case.default_index);
-    let verdict = Verdict::new(Cause::UnknownIndex, format!("The source cannot find `{wanted}`."));
+    let verdict =
+        FoundCause::new(Cause::UnknownIndex, format!("The source cannot find `{wanted}`."));
     let suggest = |index: &str| {
         (verdict.clone().with_note(&format!("`{index}` has documents in this time range.")))
             .with_correction(search.filter.to_query(index, search.time_field))

@@ -2,7 +2,7 @@
 
 use super::Search;
 use super::checks::{Checks, Counts, describe_count, exists, match_all, without};
-use crate::query_diagnosis::{Cause, Planned, Verdict};
+use crate::query_diagnosis::{Cause, FoundCause, Planned};
 use evidence::query::Query;
 use evidence::telemetry::TIME_FIELDS;
 use evidence::time::{Micros, Window, parse_timestamp};
@@ -10,9 +10,9 @@ use serde_json::{Value, json};
 
 const EMPTY_WINDOW: &str = "The index has no documents at all in this time range.";
 
-pub(super) fn explain_empty_window(search: &Search<'_>) -> Planned<Verdict> {
+pub(super) fn explain_empty_window(search: &Search<'_>) -> Planned<FoundCause> {
     let field = search.time_field;
-    let empty_index = Verdict::new(Cause::NoSamples, "The index has no documents.");
+    let empty_index = FoundCause::new(Cause::NoSamples, "The index has no documents.");
     if field.is_empty() {
         return Ok(empty_index);
     }
@@ -24,10 +24,10 @@ pub(super) fn explain_empty_window(search: &Search<'_>) -> Planned<Verdict> {
     let verdict = match &overall {
         Some(overall) if !overall.has(&match_all()) => return Ok(empty_index),
         Some(overall) if !overall.has(&exists(field)) => {
-            Verdict::new(Cause::WrongTimeField, format!("No document has the field `{field}`."))
+            FoundCause::new(Cause::WrongTimeField, format!("No document has the field `{field}`."))
         }
         Some(overall) => explain_extent(search, overall),
-        None => Verdict::new(Cause::Unknown, EMPTY_WINDOW)
+        None => FoundCause::new(Cause::Unknown, EMPTY_WINDOW)
             .with_note("Its retention and its time field could not be checked."),
     };
     let clause = search.filter.to_clause();
@@ -47,7 +47,7 @@ pub(super) fn explain_empty_window(search: &Search<'_>) -> Planned<Verdict> {
                 );
             }
             let correction = search.filter.to_query(search.index, other);
-            return Ok(Verdict::new(Cause::WrongTimeField, text).with_correction(correction));
+            return Ok(FoundCause::new(Cause::WrongTimeField, text).with_correction(correction));
         }
     }
     Ok(match candidates.first().filter(|_| verdict.cause == Cause::WrongTimeField) {
@@ -67,9 +67,9 @@ fn read_extent(overall: &Counts) -> Option<Window> {
     Some(Window { start: read("min")?, end: read("max")? })
 }
 
-fn explain_extent(search: &Search<'_>, overall: &Counts) -> Verdict {
+fn explain_extent(search: &Search<'_>, overall: &Counts) -> FoundCause {
     let Some(extent @ Window { start: oldest, end: newest }) = read_extent(overall) else {
-        return Verdict::new(Cause::Unknown, EMPTY_WINDOW);
+        return FoundCause::new(Cause::Unknown, EMPTY_WINDOW);
     };
     let Query { ask: spec, window } = search.prober.case.query;
     let (cause, start) = if window.end < oldest {
@@ -78,13 +78,13 @@ fn explain_extent(search: &Search<'_>, overall: &Counts) -> Verdict {
         (Cause::NoSamples, (newest < window.start).then(|| newest.plus_secs(1 - window.secs())))
     };
     let moved = start.map(|start| Window { start, end: start.plus_secs(window.secs()) });
-    Verdict::new(cause, EMPTY_WINDOW)
+    FoundCause::new(cause, EMPTY_WINDOW)
         .with_note(&format!("It covers {}.", extent.text()))
         .with_correction(moved.map(|window| Query { ask: spec.clone(), window }))
 }
 
 /// Looks for matches that no time range can find, as when indices use different time fields.
-pub(super) fn check_undated(search: &Search<'_>, otherwise: Verdict) -> Planned<Verdict> {
+pub(super) fn check_undated(search: &Search<'_>, otherwise: FoundCause) -> Planned<FoundCause> {
     let field = search.time_field;
     if field.is_empty() {
         return Ok(otherwise);
@@ -95,13 +95,13 @@ pub(super) fn check_undated(search: &Search<'_>, otherwise: Verdict) -> Planned<
         let is_partial = !search.prober.case.summary.missing.is_empty();
         let cause = if is_partial { Cause::Unknown } else { otherwise.cause };
         let note = format!("Documents without `{field}` could not be checked.");
-        return Ok(Verdict { cause, ..otherwise }.with_note(&note));
+        return Ok(FoundCause { cause, ..otherwise }.with_note(&note));
     };
     let count @ 1.. = counts.get(&match_all()) else { return Ok(otherwise) };
     let text = format!("The query matches {} without the field `{field}`.", describe_count(count));
     let other = list_time_fields(search, Some(&counts)).into_iter().next();
     let correction = other.and_then(|other| search.filter.to_query(search.index, &other));
-    Ok(Verdict::new(Cause::WrongTimeField, text).with_correction(correction))
+    Ok(FoundCause::new(Cause::WrongTimeField, text).with_correction(correction))
 }
 
 /// The other date fields of the sample, usual names first. Without a sample, just the usual names.

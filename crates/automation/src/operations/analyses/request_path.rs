@@ -5,7 +5,9 @@ use crate::context::{Context, non_empty, to_strings};
 use crate::operations::results::TimeRange;
 use crate::problem::Problem;
 use api::records::QueueMapParams;
-use evidence::kafka::{Conclusion, Episode, Qualifier, QueueMap, Stage, StageCell, Verdict};
+use evidence::kafka::{
+    Conclusion, Qualifier, QueueMap, Stage, StageCell, StageChange, StressPeriod,
+};
 use ledger::id::EvidenceId;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -102,8 +104,8 @@ pub(super) async fn analyze(
     Ok(RequestPath { scope: page.about, evidence: to_strings(page.cites), ..path })
 }
 
-impl From<Episode> for BrokerEpisode {
-    fn from(episode: Episode) -> Self {
+impl From<StressPeriod> for BrokerEpisode {
+    fn from(episode: StressPeriod) -> Self {
         Self {
             first_slow_stage: episode.conclusion.slow_stage().map(|slow| name_stage(slow.stage)),
             confirmed: matches!(episode.conclusion, Conclusion::Confirmed(_)),
@@ -164,14 +166,14 @@ fn name_verdict(cell: &StageCell) -> &'static str {
     match (cell.qualifier, cell.verdict) {
         (Some(Qualifier::Fell | Qualifier::MoreIdle), _) => "faster",
         (Some(Qualifier::Restarted), _) => "restarted",
-        (Some(Qualifier::LeftOver), _) | (None, Verdict::Stale) => "stale",
+        (Some(Qualifier::LeftOver), _) | (None, StageChange::Stale) => "stale",
         (Some(Qualifier::NotRead | Qualifier::NotEnoughData), _)
-        | (None, Verdict::NotExported | Verdict::NoReport | Verdict::OneWindow) => {
+        | (None, StageChange::NotExported | StageChange::NoReport | StageChange::OneWindow) => {
             "not_enough_data"
         }
-        (None, Verdict::First | Verdict::Agrees | Verdict::Further) => "slower",
-        (None, Verdict::Small) => "slightly_slower",
-        (None, Verdict::Still) => "not_slower",
-        (None, Verdict::ByDesign) => "waits_by_design",
+        (None, StageChange::First | StageChange::Agrees | StageChange::Further) => "slower",
+        (None, StageChange::Small) => "slightly_slower",
+        (None, StageChange::Still) => "not_slower",
+        (None, StageChange::ByDesign) => "waits_by_design",
     }
 }

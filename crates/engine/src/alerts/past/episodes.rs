@@ -44,7 +44,7 @@ pub(super) struct Firing<'a> {
     pub pattern: AlertPattern,
 }
 
-pub(super) struct Episode<'a> {
+pub(super) struct FiringGroup<'a> {
     pub first: Firing<'a>,
     /// In the order of their starts.
     pub others: Vec<Firing<'a>>,
@@ -83,7 +83,7 @@ impl<'a> Firing<'a> {
     }
 }
 
-impl<'a> Episode<'a> {
+impl<'a> FiringGroup<'a> {
     pub fn start(&self) -> Micros {
         self.first.evaluated.start
     }
@@ -127,8 +127,8 @@ pub(super) fn locate_alerts<'a>(
 pub(super) fn list_episodes<'a>(
     history: &'a AlertHistory,
     locations: &'a [AlertLocation<'a>],
-) -> Vec<Episode<'a>> {
-    let mut episodes: Vec<Episode<'_>> = Vec::new();
+) -> Vec<FiringGroup<'a>> {
+    let mut episodes: Vec<FiringGroup<'_>> = Vec::new();
     for firing in list_firings(history, locations) {
         let earliest = firing.evaluated.start.plus_secs(-TOGETHER_SECS);
         let mut recent = episodes.iter_mut().rev().take_while(|one| one.start() >= earliest);
@@ -138,20 +138,25 @@ pub(super) fn list_episodes<'a>(
                 episode.end = episode.end.max(firing.end());
                 episode.others.push(firing);
             }
-            None => episodes.push(Episode { first: firing, others: Vec::new(), end: firing.end() }),
+            None => {
+                episodes.push(FiringGroup { first: firing, others: Vec::new(), end: firing.end() })
+            }
         }
     }
     join_siblings(episodes, history)
 }
 
 /// Adds each episode that has only the pods of one workload to the one in which that workload still fires.
-fn join_siblings<'a>(episodes: Vec<Episode<'a>>, history: &AlertHistory) -> Vec<Episode<'a>> {
+fn join_siblings<'a>(
+    episodes: Vec<FiringGroup<'a>>,
+    history: &AlertHistory,
+) -> Vec<FiringGroup<'a>> {
     /// The last episode that a workload began, and until when the workload fired in it.
     struct Latest {
         position: usize,
         end: Micros,
     }
-    let mut joined: Vec<Episode<'a>> = Vec::new();
+    let mut joined: Vec<FiringGroup<'a>> = Vec::new();
     let mut latest = BTreeMap::<(AlertPattern, Workload<'a>), Latest>::new();
     for episode in episodes {
         let (pattern, workload) = (episode.first.pattern, episode.first.identify_workload());
@@ -262,7 +267,7 @@ pub(super) mod tests {
     }
 
     fn group(alerts: &[(&str, &[(i64, i64)])]) -> Vec<String> {
-        let name = |episode: &Episode<'_>| {
+        let name = |episode: &FiringGroup<'_>| {
             Vec::from_iter(episode.list_firings().map(Firing::rule)).join("+")
         };
         let history = build_history(alerts);

@@ -1,6 +1,6 @@
 //! Arranges episodes in rows: one for each rule and workload that was the first of an episode.
 
-use super::episodes::{Episode, Firing, Workload, list_episodes, locate_alerts};
+use super::episodes::{Firing, FiringGroup, Workload, list_episodes, locate_alerts};
 use super::filter::Filter;
 use super::opening::Choice;
 use super::subjects::{MAX_NAME_CHARS, Subjects};
@@ -81,9 +81,11 @@ pub(super) fn add_rows(
 }
 
 /// Each row has its newest episode first.
-fn group_episodes<'a>(episodes: &[&'a Episode<'a>]) -> BTreeMap<RowKey<'a>, Vec<&'a Episode<'a>>> {
+fn group_episodes<'a>(
+    episodes: &[&'a FiringGroup<'a>],
+) -> BTreeMap<RowKey<'a>, Vec<&'a FiringGroup<'a>>> {
     let mut leaders = BTreeMap::<_, BTreeSet<_>>::new();
-    for Episode { first, .. } in episodes {
+    for FiringGroup { first, .. } in episodes {
         leaders.entry(RowKey::of_service(first)).or_default().insert(first.identify_workload());
     }
     let mut groups = BTreeMap::<_, Vec<_>>::new();
@@ -99,7 +101,9 @@ fn group_episodes<'a>(episodes: &[&'a Episode<'a>]) -> BTreeMap<RowKey<'a>, Vec<
 }
 
 /// The episodes in which each rule fired for each workload, including those that another alert began.
-fn list_times<'a>(episodes: &'a [Episode<'a>]) -> BTreeMap<RowKey<'a>, Vec<&'a Episode<'a>>> {
+fn list_times<'a>(
+    episodes: &'a [FiringGroup<'a>],
+) -> BTreeMap<RowKey<'a>, Vec<&'a FiringGroup<'a>>> {
     let mut times = BTreeMap::<_, Vec<_>>::new();
     for episode in episodes {
         for key in BTreeSet::from_iter(episode.list_firings().map(RowKey::of_workload)) {
@@ -110,7 +114,7 @@ fn list_times<'a>(episodes: &'a [Episode<'a>]) -> BTreeMap<RowKey<'a>, Vec<&'a E
 }
 
 /// Says that the count of a whole service's row is not that of its latest alert alone.
-fn count_alerts<'a>(key: &RowKey<'a>, episodes: &[&Episode<'a>]) -> Option<String> {
+fn count_alerts<'a>(key: &RowKey<'a>, episodes: &[&FiringGroup<'a>]) -> Option<String> {
     let firings = episodes.iter().flat_map(|episode| episode.list_firings());
     let own = firings.filter(|firing| RowKey::of_service(firing) == *key);
     let alerts = BTreeSet::from_iter(own.map(|firing| firing.labels)).len();
@@ -118,7 +122,7 @@ fn count_alerts<'a>(key: &RowKey<'a>, episodes: &[&Episode<'a>]) -> Option<Strin
 }
 
 /// Such as `5 pods of kafka`. `None` unless several pods of the workload fired.
-fn name_pods(workload: &Workload<'_>, episodes: &[&Episode<'_>]) -> Option<String> {
+fn name_pods(workload: &Workload<'_>, episodes: &[&FiringGroup<'_>]) -> Option<String> {
     let (label, name) = workload.iter().find(|(label, _)| LabelRole::Pod.includes(label))?;
     let firings = episodes.iter().flat_map(|episode| episode.list_firings());
     let own = firings.filter(|firing| firing.identify_workload() == *workload);
@@ -131,7 +135,7 @@ fn describe_episode(
     source: &str,
     history: &AlertHistory,
     subjects: &Subjects<'_>,
-    episode: &Episode<'_>,
+    episode: &FiringGroup<'_>,
 ) -> AlertEpisode {
     let mut shown = AlertEpisode::default();
     shown.name = shorten(episode.first.rule(), MAX_NAME_CHARS);
@@ -147,7 +151,7 @@ fn describe_episode(
 }
 
 /// Such as `ProxyErrors on backend map, TargetDown (12 alerts) and 3 other rules`.
-fn name_others(subjects: &Subjects<'_>, episode: &Episode<'_>) -> String {
+fn name_others(subjects: &Subjects<'_>, episode: &FiringGroup<'_>) -> String {
     let mut rules = BTreeMap::<&str, Vec<&Firing<'_>>>::new();
     for firing in &episode.others {
         rules.entry(firing.rule()).or_default().push(firing);

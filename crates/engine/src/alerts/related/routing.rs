@@ -37,7 +37,7 @@ const MAX_HOPS: usize = 64;
 #[non_exhaustive]
 pub struct AlertRoute {
     /// `None` if they have no incident or have outlived it, so that any firing alert is news.
-    pub episode: Option<Episode>,
+    pub episode: Option<RoutedIncident>,
     /// The notification with only those alerts. `None` if that is all of it.
     pub part: Option<String>,
     /// The positions among those alerts, from 1, of the resolved ones that belong to earlier incidents.
@@ -46,13 +46,17 @@ pub struct AlertRoute {
 
 impl AlertRoute {
     fn new(incident: Option<&Summary>, part: Option<String>) -> Self {
-        Self { episode: incident.and_then(Episode::of), part, earlier_alerts: BTreeSet::new() }
+        Self {
+            episode: incident.and_then(RoutedIncident::of),
+            part,
+            earlier_alerts: BTreeSet::new(),
+        }
     }
 }
 
 /// An incident as it was before the current notification.
 #[non_exhaustive]
-pub struct Episode {
+pub struct RoutedIncident {
     pub slug: Slug,
     pub is_closed: bool,
     /// When it was resolved or closed.
@@ -60,7 +64,7 @@ pub struct Episode {
     pub seq: u64,
 }
 
-impl Episode {
+impl RoutedIncident {
     /// `None` for an incident that closed by itself. All its alerts had resolved, so one that fires is
     /// news even if it began before the closing.
     fn of(summary: &Summary) -> Option<Self> {

@@ -6,7 +6,7 @@ use super::neighbours::{Neighbour, are_confirming};
 use super::replication::SlowFollower;
 use super::stages::{SlowStage, find_first};
 use super::states::States;
-use super::{Comparison, Qualifier, RequestRow, Stage, Verdict};
+use super::{Comparison, Qualifier, RequestRow, Stage, StageChange};
 use crate::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
 
@@ -147,9 +147,9 @@ impl<'a> Assessment<'a> {
     /// Keeps the table from claiming what the conclusion withholds. The figures stay.
     fn withdraw_unsupported_verdicts(&mut self) {
         let (verdict, qualifier) = match self.conclusion {
-            Conclusion::NotEnoughData { .. } => (Verdict::OneWindow, Qualifier::NotEnoughData),
-            Conclusion::Restarted { .. } => (Verdict::OneWindow, Qualifier::Restarted),
-            Conclusion::LeftOver(_) => (Verdict::Stale, Qualifier::LeftOver),
+            Conclusion::NotEnoughData { .. } => (StageChange::OneWindow, Qualifier::NotEnoughData),
+            Conclusion::Restarted { .. } => (StageChange::OneWindow, Qualifier::Restarted),
+            Conclusion::LeftOver(_) => (StageChange::Stale, Qualifier::LeftOver),
             _ => return,
         };
         let withdraws_all = qualifier != Qualifier::LeftOver;
@@ -159,7 +159,7 @@ impl<'a> Assessment<'a> {
             .iter_mut()
             .flat_map(|row| row.cells.iter_mut().chain([&mut row.total, &mut row.throttle]))
         {
-            if cell.verdict.moved() || withdraws_all && cell.verdict == Verdict::Still {
+            if cell.verdict.moved() || withdraws_all && cell.verdict == StageChange::Still {
                 (cell.verdict, cell.qualifier) = (verdict, Some(qualifier));
             }
         }

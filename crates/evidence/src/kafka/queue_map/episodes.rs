@@ -27,7 +27,7 @@ const MAX_DESCRIBED: usize = 5;
 /// A period in which one broker was slow or its threads were busy.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
-pub struct Episode {
+pub struct StressPeriod {
     /// The broker's name in the source.
     pub broker: String,
     /// From the last sample before the stress to the last one that shows it.
@@ -61,11 +61,11 @@ impl<'a> EpisodeSearch<'a> {
 
     /// The episodes, earliest first. A broker with busy threads slows its peers, so their slow
     /// requests during that time are not episodes of their own.
-    pub fn find(self) -> Vec<Episode> {
+    pub fn find(self) -> Vec<StressPeriod> {
         let cluster = self.build_cluster(self.incident, self.query.window);
         let brokers: Vec<Comparison<'_>> =
             self.incident.by_broker.keys().filter_map(|name| compare(&cluster, name)).collect();
-        let mut episodes: Vec<Episode> = brokers
+        let mut episodes: Vec<StressPeriod> = brokers
             .iter()
             .flat_map(|broker| self.judge_all(broker.broker, broker.list_busy_periods(), true))
             .collect();
@@ -84,13 +84,14 @@ impl<'a> EpisodeSearch<'a> {
     pub fn focus(
         self,
         whole: QueueMap,
-        episodes: &[Episode],
+        episodes: &[StressPeriod],
         broker: Option<&str>,
         impact: Option<Window>,
         client: Option<&ClientLatency>,
     ) -> QueueMap {
-        let is_in_impact = |one: &Episode| impact.is_some_and(|impact| impact.overlaps(one.window));
-        let mut ranked: Vec<&Episode> = episodes.iter().collect();
+        let is_in_impact =
+            |one: &StressPeriod| impact.is_some_and(|impact| impact.overlaps(one.window));
+        let mut ranked: Vec<&StressPeriod> = episodes.iter().collect();
         ranked.sort_by_key(|one| {
             Reverse((is_in_impact(one), one.has_busy_threads, one.window.secs()))
         });
@@ -151,7 +152,12 @@ impl<'a> EpisodeSearch<'a> {
         RequestMetrics::read_response(&Query { ask: self.query.ask.clone(), window }, series)
     }
 
-    fn judge_all(self, broker: &str, periods: Vec<Window>, has_busy_threads: bool) -> Vec<Episode> {
+    fn judge_all(
+        self,
+        broker: &str,
+        periods: Vec<Window>,
+        has_busy_threads: bool,
+    ) -> Vec<StressPeriod> {
         let mut periods = merge_overlapping(periods);
         if periods.is_empty() {
             return Vec::new();
@@ -174,7 +180,7 @@ impl<'a> EpisodeSearch<'a> {
                 _ => return None,
             };
             let (broker, conclusion) = (broker.to_owned(), assessment.conclusion);
-            Some(Episode { broker, window, conclusion, summary, has_busy_threads })
+            Some(StressPeriod { broker, window, conclusion, summary, has_busy_threads })
         };
         periods.into_iter().take(MAX_PER_BROKER).filter_map(judge).collect()
     }
@@ -312,12 +318,12 @@ fn merge_overlapping(mut periods: Vec<Window>) -> Vec<Window> {
 }
 
 /// Takes the episodes in order of relevance, and lists them in time order.
-fn describe_episodes(mut episodes: Vec<&Episode>) -> String {
+fn describe_episodes(mut episodes: Vec<&StressPeriod>) -> String {
     let omitted = episodes.len().saturating_sub(MAX_DESCRIBED);
     episodes.truncate(MAX_DESCRIBED);
     episodes.sort_by_key(|episode| episode.window.start);
     let describe =
-        |one: &&Episode| format!("{}, {}: {}", one.broker, one.window.text(), one.summary);
+        |one: &&StressPeriod| format!("{}, {}: {}", one.broker, one.window.text(), one.summary);
     let more = (omitted > 0).then(|| format!("Episodes not listed: {omitted}."));
     episodes.iter().map(describe).chain(more).collect::<Vec<_>>().join(" ")
 }

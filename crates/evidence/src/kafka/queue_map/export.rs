@@ -2,7 +2,7 @@
 
 use super::coverage::MIN_SAMPLES;
 use super::states::{State, States, Tag};
-use super::{Comparison, RequestRow, Verdict};
+use super::{Comparison, RequestRow, StageChange};
 
 const TIMERS: &str = "# Every timer of every request, with its percentiles
 - pattern: kafka.network<type=RequestMetrics, name=(.+)TimeMs, request=(.+)><>(\\d+)thPercentile
@@ -64,7 +64,7 @@ impl Comparison<'_> {
                 TIMERS,
                 rows.is_empty()
                     || timers.any(|cell| {
-                        cell.verdict == Verdict::NotExported && cell.qualifier.is_none()
+                        cell.verdict == StageChange::NotExported && cell.qualifier.is_none()
                     }),
             ),
             (REQUESTS, self.incident.requests.is_empty()),

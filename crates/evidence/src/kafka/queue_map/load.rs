@@ -10,7 +10,7 @@ use super::samples::{Sample, Trace, secs_between};
 use super::spread::{ROUNDING_MS, find_change};
 use super::stages::SlowStage;
 use super::states::{States, Tag};
-use super::{Comparison, RequestRow, Stage, Timer, Verdict};
+use super::{Comparison, RequestRow, Stage, StageChange, Timer};
 use crate::time::{Micros, Window};
 
 /// Threads are busy when their idle time is below this fraction of their own baseline.
@@ -68,7 +68,7 @@ impl Comparison<'_> {
     /// Finds a stage that exceeded `above_ms` for a while, although its median did not rise.
     pub(super) fn find_spike(&self, rows: &[RequestRow], above_ms: f64) -> Option<Stress> {
         let cells = rows.iter().flat_map(|row| row.cells.iter().map(move |cell| (row, cell)));
-        cells.filter(|(_, cell)| cell.verdict == Verdict::Still).find_map(|(row, cell)| {
+        cells.filter(|(_, cell)| cell.verdict == StageChange::Still).find_map(|(row, cell)| {
             let (healthy, incident) = self.percentiles(&row.request, Timer::On(cell.stage?));
             let (permille, _) = find_change(healthy?, incident?)?;
             let limit =

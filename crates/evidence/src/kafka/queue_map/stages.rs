@@ -4,7 +4,7 @@ use super::assessment::Assessment;
 use super::readings::{Percentiles, RequestMetrics};
 use super::spread::{Change, P75, P99, find_change};
 use super::text::{format_percentile, name_stage};
-use super::{Comparison, Peer, Qualifier, RequestRow, Stage, StageCell, Timer, Verdict};
+use super::{Comparison, Peer, Qualifier, RequestRow, Stage, StageCell, StageChange, Timer};
 use crate::display::format_latency;
 use serde::{Deserialize, Serialize};
 
@@ -56,10 +56,10 @@ impl Comparison<'_> {
         let next = Stage::ALL.into_iter().find(|stage| Some(*stage) > first);
         for cell in cells.iter_mut().filter(|cell| cell.verdict.moved()) {
             cell.verdict = match cell.stage {
-                stage if first.is_none() || stage < first => Verdict::Small,
-                stage if stage == first => Verdict::First,
-                stage if stage == next => Verdict::Agrees,
-                _ => Verdict::Further,
+                stage if first.is_none() || stage < first => StageChange::Small,
+                stage if stage == first => StageChange::First,
+                stage if stage == next => StageChange::Agrees,
+                _ => StageChange::Further,
             };
         }
         let (total, throttle) =
@@ -73,33 +73,33 @@ impl Comparison<'_> {
         }
     }
 
-    /// Judges a timer in isolation; any rise is [`Verdict::Further`] until the row ranks it.
+    /// Judges a timer in isolation; any rise is [`StageChange::Further`] until the row ranks it.
     fn build_cell(&self, request: &str, timer: Timer) -> StageCell {
         let (healthy, incident) = self.percentiles(request, timer);
         let change =
             healthy.zip(incident).and_then(|(healthy, incident)| find_change(healthy, incident));
         let verdict = match (incident, change) {
-            (None, _) if self.incident.scrapes.is_empty() => Verdict::NoReport,
+            (None, _) if self.incident.scrapes.is_empty() => StageChange::NoReport,
             // A histogram has no percentiles while no request completes.
             (None, _) if self.incident.timers.contains_key(&(request.to_owned(), timer)) => {
-                Verdict::Stale
+                StageChange::Stale
             }
-            (None, _) => Verdict::NotExported,
-            (_, None) => Verdict::OneWindow,
+            (None, _) => StageChange::NotExported,
+            (_, None) => StageChange::OneWindow,
             _ if [self.healthy.rate(request), self.incident.rate(request)].contains(&Some(0.0)) => {
-                Verdict::Stale
+                StageChange::Stale
             }
             _ if matches!(timer, Timer::On(Stage::Remote) | Timer::Total)
                 && waits_by_design(request) =>
             {
-                Verdict::ByDesign
+                StageChange::ByDesign
             }
-            (_, Some((_, Change::Rose | Change::TailRose))) => Verdict::Further,
-            (_, Some((_, Change::Unchanged | Change::Fell))) => Verdict::Still,
+            (_, Some((_, Change::Rose | Change::TailRose))) => StageChange::Further,
+            (_, Some((_, Change::Unchanged | Change::Fell))) => StageChange::Still,
         };
         let qualifier = match (verdict, change) {
-            (Verdict::Still, Some((_, Change::Fell))) => Some(Qualifier::Fell),
-            (Verdict::NotExported, _) if !self.cluster.incident.covers(request) => {
+            (StageChange::Still, Some((_, Change::Fell))) => Some(Qualifier::Fell),
+            (StageChange::NotExported, _) if !self.cluster.incident.covers(request) => {
                 Some(Qualifier::NotRead)
             }
             _ => None,

@@ -64,7 +64,7 @@ fn map(incident: &[Series]) -> QueueMap {
     queue_map(None, &metrics(incident), Some(&metrics(&healthy())), None).unwrap()
 }
 
-fn verdicts(map: &QueueMap, request: &str) -> Vec<Verdict> {
+fn verdicts(map: &QueueMap, request: &str) -> Vec<StageChange> {
     map.rows
         .iter()
         .find(|row| row.request == request)
@@ -79,8 +79,8 @@ fn verdicts(map: &QueueMap, request: &str) -> Vec<Verdict> {
 fn a_healthy_pair_of_windows_marks_nothing() {
     let map = map(&healthy());
     assert_eq!((map.first, map.named), (None, false));
-    assert_eq!(verdicts(&map, "Produce"), [Verdict::Still; 5]);
-    assert_eq!(verdicts(&map, "FetchFollower")[2], Verdict::ByDesign);
+    assert_eq!(verdicts(&map, "Produce"), [StageChange::Still; 5]);
+    assert_eq!(verdicts(&map, "FetchFollower")[2], StageChange::ByDesign);
     assert!(map.said.starts_with("No stage is clearly slower"), "{}", map.said);
     // The remaining checks concern the clients.
     let checks = map.separating.unwrap().checks;
@@ -100,11 +100,23 @@ fn a_convoy_moves_the_queue_first_and_the_handlers_agree() {
     assert_eq!((map.first, map.named), (Some(Stage::RequestQueue), true));
     assert_eq!(
         verdicts(&map, "Produce"),
-        [Verdict::First, Verdict::Agrees, Verdict::Further, Verdict::Still, Verdict::Still]
+        [
+            StageChange::First,
+            StageChange::Agrees,
+            StageChange::Further,
+            StageChange::Still,
+            StageChange::Still
+        ]
     );
     assert_eq!(
         verdicts(&map, "FetchFollower"),
-        [Verdict::First, Verdict::Agrees, Verdict::ByDesign, Verdict::Still, Verdict::Still]
+        [
+            StageChange::First,
+            StageChange::Agrees,
+            StageChange::ByDesign,
+            StageChange::Still,
+            StageChange::Still
+        ]
     );
     assert_eq!(map.said, "Requests get stuck before the handlers, and the handlers are slow too.");
     // The total is Kafka's own timer, not the sum of the stages.
@@ -113,7 +125,7 @@ fn a_convoy_moves_the_queue_first_and_the_handlers_agree() {
         (total.verdict.moved(), total.figures[1].as_str()),
         (true, "15 ms \u{2192} 2.5 s p75")
     );
-    assert_eq!(throttle.verdict, Verdict::NotExported);
+    assert_eq!(throttle.verdict, StageChange::NotExported);
 }
 
 #[test]
@@ -124,7 +136,7 @@ fn a_slow_disk_moves_the_handlers_first_though_the_queue_grows_a_little() {
         [4.0, 120.0, 480.0, 0.1, 0.2, 600.0],
     ));
     assert_eq!((map.first, map.named), (Some(Stage::Local), true));
-    assert_eq!(verdicts(&map, "Produce")[..2], [Verdict::Small, Verdict::First]);
+    assert_eq!(verdicts(&map, "Produce")[..2], [StageChange::Small, StageChange::First]);
 }
 
 #[test]
@@ -205,9 +217,9 @@ fn a_missing_timer_is_not_reported_as_unchanged() {
             one.label("__name__") != Some("kafka_network_requestmetrics_responsequeuetimems")
         })
         .collect();
-    assert_eq!(verdicts(&map(&without), "Produce")[3], Verdict::NotExported);
+    assert_eq!(verdicts(&map(&without), "Produce")[3], StageChange::NotExported);
     let map = queue_map(None, &metrics(&healthy()), Some(&metrics(&without)), None).unwrap();
-    assert_eq!(verdicts(&map, "Produce")[3], Verdict::OneWindow);
+    assert_eq!(verdicts(&map, "Produce")[3], StageChange::OneWindow);
 }
 
 #[test]
@@ -222,10 +234,10 @@ fn percentiles_are_stale_while_no_request_completes() {
     };
     let with = |gain| healthy().into_iter().chain([count(gain)]).collect::<Vec<_>>();
     let map = queue_map(None, &metrics(&with(0.0)), Some(&metrics(&with(600.0))), None).unwrap();
-    assert_eq!(verdicts(&map, "Produce"), [Verdict::Stale; 5]);
+    assert_eq!(verdicts(&map, "Produce"), [StageChange::Stale; 5]);
     assert_eq!(map.rows[0].work, "10 \u{2192} 0 a second");
     // The other kind has no count, so nothing is known of it.
-    assert_eq!(verdicts(&map, "FetchFollower")[0], Verdict::Still);
+    assert_eq!(verdicts(&map, "FetchFollower")[0], StageChange::Still);
     assert_eq!(map.said, "In one of the windows no Produce request was answered.");
     // Percentiles that repeat say nothing of clients either.
     let client = ClientLatency::new(&clients(&[&[20.0]]), &clients(&[&[240_000.0]]), "ms");
@@ -246,7 +258,7 @@ fn an_empty_histogram_counts_as_exported() {
         Series { points, ..one }
     };
     let map = map(&healthy().into_iter().map(empty).collect::<Vec<_>>());
-    assert_eq!(verdicts(&map, "Produce"), [Verdict::Stale; 5]);
+    assert_eq!(verdicts(&map, "Produce"), [StageChange::Stale; 5]);
 }
 
 #[test]
@@ -254,7 +266,7 @@ fn a_short_wait_does_not_mask_a_long_one_of_another_request_type() {
     let map =
         map(&broker("a", [0.4, 1.5, 900.0, 0.1, 0.3, 900.0], [3.0, 1.6, 480.0, 0.1, 0.2, 490.0]));
     assert_eq!(map.first, Some(Stage::Remote));
-    assert_eq!(verdicts(&map, "FetchFollower")[0], Verdict::Small);
+    assert_eq!(verdicts(&map, "FetchFollower")[0], StageChange::Small);
 }
 
 #[test]
@@ -266,7 +278,7 @@ fn a_rebalance_is_not_a_slow_follower() {
             .collect::<Vec<_>>()
     };
     let map = queue_map(None, &metrics(&with(45_000.0)), Some(&metrics(&with(3.0))), None).unwrap();
-    assert_eq!((map.first, verdicts(&map, "JoinGroup")[2]), (None, Verdict::ByDesign));
+    assert_eq!((map.first, verdicts(&map, "JoinGroup")[2]), (None, StageChange::ByDesign));
 }
 
 #[test]
@@ -274,9 +286,9 @@ fn a_broker_that_did_not_report_is_first_among_its_peers_though_it_has_no_map() 
     let before: Vec<Series> = healthy().into_iter().chain(broker("z", PRODUCE, FOLLOWER)).collect();
     let map = queue_map(Some("a"), &metrics(&healthy()), Some(&metrics(&before)), None).unwrap();
     assert_eq!((map.broker.as_str(), map.silent.as_slice()), ("a", &["z".to_owned()][..]));
-    let peers: Vec<(&str, Verdict)> =
+    let peers: Vec<(&str, StageChange)> =
         map.peers.iter().map(|peer| (peer.broker.as_str(), peer.cell.verdict)).collect();
-    assert_eq!(peers, [("z", Verdict::NoReport), ("a", Verdict::Still)]);
+    assert_eq!(peers, [("z", StageChange::NoReport), ("a", StageChange::Still)]);
     assert!(map.remarks[0].contains('z'), "{:?}", map.remarks);
     let gone = queue_map(None, &metrics(&healthy()), Some(&metrics(&before)), None).unwrap();
     assert_eq!((gone.broker.as_str(), shortfall(&gone)), ("z", Some(SampleShortfall::NoSamples)));
@@ -458,7 +470,7 @@ fn without_any_timer_the_map_shows_the_queue_and_the_idle_threads() {
         metrics(&all).with_queried_requests(["Produce".to_owned()])
     };
     let map = queue_map(None, &with(0.0, 500.0), Some(&with(0.95, 2.0)), None).unwrap();
-    assert_eq!((map.first, verdicts(&map, "Produce")), (None, vec![Verdict::NotExported; 5]));
+    assert_eq!((map.first, verdicts(&map, "Produce")), (None, vec![StageChange::NotExported; 5]));
     let moved = "Network threads (idle, client): 0.95 \u{2192} 0.00. Request queue (length): 2 \u{2192} 500.";
     assert!(map.advice.starts_with(moved), "{}", map.advice);
     // Exported metrics need no rule.
@@ -672,7 +684,7 @@ fn idle_handlers_as_a_mean_since_the_start_are_refused() {
 fn no_change_is_reported_without_a_healthy_window() {
     let map = queue_map(None, &metrics(&healthy()), None, None).unwrap();
     assert_eq!(map.said, "There is no healthy window to compare with.");
-    assert_eq!(verdicts(&map, "Produce"), [Verdict::OneWindow; 5]);
+    assert_eq!(verdicts(&map, "Produce"), [StageChange::OneWindow; 5]);
 }
 
 #[test]
@@ -686,9 +698,9 @@ fn the_worst_broker_is_shown_first_and_its_peers_beside_it() {
     let before: Vec<Series> = healthy().into_iter().chain(broker("b", PRODUCE, FOLLOWER)).collect();
     let map = queue_map(None, &metrics(&incident), Some(&metrics(&before)), None).unwrap();
     assert_eq!(map.broker, "b");
-    let peers: Vec<(&str, Verdict)> =
+    let peers: Vec<(&str, StageChange)> =
         map.peers.iter().map(|peer| (peer.broker.as_str(), peer.cell.verdict)).collect();
-    assert_eq!(peers, [("b", Verdict::First), ("a", Verdict::Still)]);
+    assert_eq!(peers, [("b", StageChange::First), ("a", StageChange::Still)]);
     assert_eq!(map.peers_by, "Produce, request queue time");
     assert!(queue_map(Some("c"), &metrics(&incident), Some(&metrics(&before)), None).is_none());
 }
@@ -724,7 +736,7 @@ fn a_missed_completion_shows_in_the_tail_of_offset_commits() {
     };
     let map = queue_map(None, &commits(|ms| ms), Some(&commits(|ms| ms.min(9.0))), None).unwrap();
     assert_eq!((map.first, map.named), (Some(Stage::Remote), false));
-    assert_eq!(verdicts(&map, "OffsetCommit")[2], Verdict::First);
+    assert_eq!(verdicts(&map, "OffsetCommit")[2], StageChange::First);
     assert!(
         map.advice.contains("OffsetCommit purgatory time p99.9: 9 ms \u{2192} 5.0 s."),
         "{}",
@@ -736,7 +748,7 @@ fn a_missed_completion_shows_in_the_tail_of_offset_commits() {
 fn a_request_that_was_asked_for_and_has_no_timer_is_shown_as_not_exported() {
     let asked = metrics(&healthy()).with_queried_requests(["OffsetCommit".to_owned()]);
     let map = queue_map(None, &asked, Some(&metrics(&healthy())), None).unwrap();
-    assert_eq!(verdicts(&map, "OffsetCommit"), [Verdict::NotExported; 5]);
+    assert_eq!(verdicts(&map, "OffsetCommit"), [StageChange::NotExported; 5]);
 }
 
 fn shortfall(map: &QueueMap) -> Option<SampleShortfall> {

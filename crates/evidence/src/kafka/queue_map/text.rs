@@ -4,7 +4,7 @@ use super::assessment::{Assessment, Conclusion};
 use super::coverage::{BrokerSamples, MIN_SAMPLES, SampleShortfall};
 use super::load::never_rises;
 use super::stages::{SlowStage, has_slower_total};
-use super::{Agreement, ClientLatency, RequestRow, Stage, Verdict};
+use super::{Agreement, ClientLatency, RequestRow, Stage, StageChange};
 use crate::display::format_latency;
 
 /// Request rates that differ by more than this factor are pointed out.
@@ -161,7 +161,7 @@ fn list_measurements(shown: &Assessment<'_>) -> String {
     let slow_handlers = shown
         .rows
         .iter()
-        .find(|row| row.cell(Stage::Local).is_some_and(|cell| cell.verdict == Verdict::Agrees));
+        .find(|row| row.cell(Stage::Local).is_some_and(|cell| cell.verdict == StageChange::Agrees));
     stages
         .extend(slow_handlers.and_then(|row| shown.comparison.measure(&row.request, Stage::Local)));
     let worse = shown.states.list().into_iter().filter(|(_, state)| state.moved());
@@ -214,10 +214,10 @@ fn summarize_uncompared(rows: &[RequestRow]) -> Option<Summary> {
     let any_compared = rows
         .iter()
         .flat_map(|row| &row.cells)
-        .any(|cell| cell.is_compared() || cell.verdict == Verdict::ByDesign);
+        .any(|cell| cell.is_compared() || cell.verdict == StageChange::ByDesign);
     let is_stopped = |row: &&RequestRow| {
         (is_continuous(row) || !any_compared)
-            && row.cells.iter().any(|cell| cell.verdict == Verdict::Stale)
+            && row.cells.iter().any(|cell| cell.verdict == StageChange::Stale)
     };
     let stopped = rows
         .iter()
@@ -306,7 +306,7 @@ pub(super) fn list_remarks(shown: &Assessment<'_>, brokers: &[Assessment<'_>]) -
             ));
         }
     }
-    if shown.rows.iter().flat_map(|row| &row.cells).any(|cell| cell.verdict == Verdict::Small) {
+    if shown.rows.iter().flat_map(|row| &row.cells).any(|cell| cell.verdict == StageChange::Small) {
         remarks.push("Very short stages are ignored.".to_owned());
     }
     remarks
