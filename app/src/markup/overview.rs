@@ -1,5 +1,6 @@
 //! The parts of the overview that the server draws. Start at `first_screen`.
 
+mod episode_bars;
 pub(crate) mod first_screen;
 pub(crate) mod history;
 pub(crate) mod lanes;

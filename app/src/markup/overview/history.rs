@@ -91,6 +91,7 @@ fn choose_strip_window(background: &Background, lanes: &ShownLanes) -> Option<Wi
     let Background { recurrence, drift, lane, window: searched, .. } = background;
     let mut window = lanes.find_axis()?;
     window.start = window.start.min(recurrence.as_ref()?.since);
+    window.start = lane.unrelated.first().map_or(window.start, |old| old.began.min(window.start));
     window.start = drift.map_or(window.start, |drift| drift.began.min(window.start));
     window.end = window.end.max(lane.as_of.unwrap_or_default());
     // Over two weeks, the episodes of one hour would merge into a single mark.

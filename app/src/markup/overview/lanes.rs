@@ -2,6 +2,7 @@
 //!
 //! Like the rest of the present, this is markup without links.
 
+use super::episode_bars::draw_bars;
 use super::present::draw_label;
 use crate::markup::html::{Html, html};
 use crate::ui::icon::Icon;
@@ -23,6 +24,8 @@ const MIN_AXIS_SECS: i64 = 120;
 pub(crate) struct ShownLanes {
     pub lanes: Lanes,
     now: Micros,
+    /// When the alert that the incident began with fired.
+    alert_started: Option<Micros>,
     /// Otherwise they come from the record, and describe the time of their last change.
     pub is_current: bool,
     /// What stands in the way of a recovery, such as `DiskFull still fires`.
@@ -77,7 +80,8 @@ impl ShownLanes {
         let lanes = read.cloned().unwrap_or_else(|| state.list_lanes());
         let obstacle = lanes.describe_open().filter(|_| is_current || state.may_alerts_fire());
         let now = present.map_or(state.at, |present| present.read_at);
-        Self { lanes, now, is_current, obstacle }
+        let alert_started = state.alert().map(|alert| alert.started);
+        Self { lanes, now, alert_started, is_current, obstacle }
     }
 
     pub fn is_opening_set_aside(&self) -> bool {
@@ -147,9 +151,20 @@ impl ShownLanes {
             && matches!(Group::of(lane), Group::Firing | Group::Cleared)
     }
 
+    /// The episodes that an axis must cover. An episode from before the incident is not among them,
+    /// whether or not a person has set it aside.
+    pub fn list_incident_episodes(&self) -> impl Iterator<Item = &Episode> {
+        self.lanes.rules.iter().flat_map(move |lane| {
+            // Only the opening rule has episodes from before the incident.
+            let start = self.alert_started.filter(|_| lane.is_opening);
+            let is_own = move |episode: &&Episode| start.is_none_or(|at| episode.lasts_until(at));
+            lane.episodes.iter().chain(lane.unrelated.iter().filter(is_own))
+        })
+    }
+
     /// From the first episode to the last time of which something is known.
     pub fn find_axis(&self) -> Option<Window> {
-        let episodes = || self.lanes.rules.iter().flat_map(list_episodes);
+        let episodes = || self.list_incident_episodes();
         let ends = episodes().map(|episode| episode.cleared.unwrap_or(self.now).max(episode.began));
         let end = ends.chain(self.is_current.then_some(self.now)).max()?;
         let start = episodes().map(|episode| episode.began).min()?;
@@ -231,37 +246,26 @@ fn is_closed(state: &State) -> bool {
     state.incident.as_ref().is_none_or(|incident| incident.closed.is_some())
 }
 
-/// A bar for each of the `earlier` episodes, and for each of the lane's own.
+/// The bars of the `earlier` episodes and of the lane's own, as far as they lie on the axis.
 pub(crate) fn draw_track(lane: &Lane, earlier: &[Episode], axis: Window) -> Html {
-    let counted = earlier.iter().chain(&lane.episodes).map(|episode| {
-        let kind = match (episode.cleared, Group::of(lane)) {
-            (None, Group::Firing) => "firing",
-            (None, Group::Unknown) => "unknown",
-            (None, _) => "clearing",
-            (Some(_), _) => "cleared",
-        };
-        draw_episode(episode, kind, axis)
-    });
-    let unrelated = lane.unrelated.iter().map(|episode| draw_episode(episode, "aside", axis));
-    let bars: Html = counted.chain(unrelated).collect();
+    let open_kind = match Group::of(lane) {
+        Group::Firing => "firing",
+        Group::Unknown => "unknown",
+        _ => "clearing",
+    };
+    let name_kind = |last: &Episode| if last.cleared.is_some() { "cleared" } else { open_kind };
+    let bars = draw_bars(&[earlier, &lane.episodes].concat(), axis, &name_kind)
+        + draw_bars(&lane.unrelated, axis, &|_| "aside");
     let label = describe_episodes(lane, earlier);
     html! { span class="rule-track" role="img" aria-label=(label) { (bars) } }
 }
 
-pub(crate) fn list_episodes(lane: &Lane) -> impl Iterator<Item = &Episode> {
+fn list_episodes(lane: &Lane) -> impl Iterator<Item = &Episode> {
     lane.episodes.iter().chain(&lane.unrelated)
 }
 
 pub(crate) fn find_clearing(lane: &Lane) -> Option<Micros> {
     lane.episodes.last()?.cleared
-}
-
-fn draw_episode(episode: &Episode, kind: &str, axis: Window) -> Html {
-    let place =
-        |at: Micros| 100.0 * (at.0 - axis.start.0) as f64 / (axis.end.0 - axis.start.0) as f64;
-    let [from, to] = [episode.began, episode.cleared.unwrap_or(axis.end)].map(place);
-    let style = format!("--from:{from:.2}%;--to:{to:.2}%");
-    html! { span data-episode=(kind) style=(style) title=(episode.describe()) {} }
 }
 
 /// The text alternative of a lane's bars.

@@ -11,12 +11,11 @@ use super::metric::{MAX_TITLE_CHARS, Metric};
 use super::parts::{draw_counter, draw_warning, format_time, shorten};
 use crate::markup::changes::facts::draw_meta;
 use crate::markup::html::{Html, html};
-use crate::markup::overview::lanes::{ShownLanes, list_episodes};
+use crate::markup::overview::lanes::ShownLanes;
 use api::alerts::Present;
 use api::charts::ChartCard;
 use evidence::time::{Micros, Window};
 use ledger::rules::alert::UNKNOWN_ALERTS_WARNING;
-use ledger::rules::episodes::Lane;
 use ledger::rules::incident_start;
 
 /// The axis shows what was normal before the incident, for one part in this many of its length.
@@ -34,8 +33,7 @@ pub(super) fn draw_course(screen: &Screen<'_>, lanes: &ShownLanes) -> Html {
     let history = leaders.filter(|_| rules.is_empty() || pinned.is_empty()).and_then(find_extent);
 
     let mut html = draw_background(screen, lanes, metric.is_some());
-    if let Some(axis) =
-        choose_axis(screen, &rules, history.or(metric.and_then(Metric::find_extent)))
+    if let Some(axis) = choose_axis(screen, lanes, history.or(metric.and_then(Metric::find_extent)))
     {
         let mut sections = draw_alerts(lanes, &rules, axis, now);
         sections.extend(history.and(leaders).map(|leaders| draw_leaders(leaders, Some(axis), now)));
@@ -86,7 +84,8 @@ fn draw_background(screen: &Screen<'_>, lanes: &ShownLanes, has_metric: bool) ->
 
 /// From shortly before the incident to the present, or else to the last time of which something is
 /// known. `data` is the time that the curves cover. `None` if there is nothing to put on it.
-fn choose_axis(screen: &Screen<'_>, rules: &[&Lane], data: Option<Window>) -> Option<TimeAxis> {
+fn choose_axis(screen: &Screen<'_>, lanes: &ShownLanes, data: Option<Window>) -> Option<TimeAxis> {
+    let rules = lanes.list_in_order(screen.state);
     let is_live = match &screen.leaders {
         Some(leaders) if data.is_some() => leaders.is_live,
         _ => screen.find_present().is_some(),
@@ -94,7 +93,8 @@ fn choose_axis(screen: &Screen<'_>, rules: &[&Lane], data: Option<Window>) -> Op
     if rules.is_empty() && !is_live {
         return Some(TimeAxis { window: data?, is_live });
     }
-    let episodes = || rules.iter().flat_map(|lane| list_episodes(lane));
+    // A closed incident shows no rules.
+    let episodes = || lanes.list_incident_episodes().filter(|_| !rules.is_empty());
     let changes = episodes().map(|episode| episode.cleared.unwrap_or(episode.began));
     let open = || rules.iter().filter(|lane| lane.is_open());
     let readings = open().filter_map(|lane| lane.as_of);
