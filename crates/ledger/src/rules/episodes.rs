@@ -4,6 +4,7 @@
 //! relapses and verdicts all follow from the episodes.
 //!
 //! - `rule` records what the server has learned about a rule, and `history` what it has read of it.
+//! - `storage` writes a history as events, and reads it back.
 //! - `lanes` joins those records with the notifications, and with what people have set aside.
 //! - `clearing` keeps an alert's end apart from its metric's recovery.
 //! - `lookback` records the two weeks before the incident, and `recurrence` counts all the episodes.
@@ -23,6 +24,7 @@ mod lookback;
 mod recurrence;
 mod rule;
 mod set_aside;
+mod storage;
 mod verdict;
 
 pub use background::{Background, Drift};

@@ -2,12 +2,9 @@
 
 use super::{AlertState, Doubt};
 use crate::id::TimelineEntryId;
-use crate::model::event::{Attribute, Event};
-use crate::model::state::State;
 use crate::rules::assessment::ESTIMATE_ERROR_SECS;
 use evidence::time::{Micros, Window};
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use std::collections::BTreeMap;
 
 /// Shorter pauses are the noise of few requests.
@@ -225,17 +222,5 @@ impl History {
     pub fn note_failed_reading(&mut self) {
         self.status = RuleStatus::NotRead;
         self.progress.failure_count = self.progress.failure_count.saturating_add(1);
-    }
-
-    pub fn to_event(&self, rule: TimelineEntryId) -> Event {
-        let (item, value) = (Some(rule.into()), json!(self).to_string());
-        Event::AttributeSet { item, attribute: Attribute::Episodes, value, cites: Vec::new() }
-    }
-}
-
-impl State {
-    /// The history as of its last change.
-    pub fn find_history(&self, rule: TimelineEntryId) -> Option<History> {
-        serde_json::from_str(self.attribute(Some(rule.into()), Attribute::Episodes)?).ok()
     }
 }
