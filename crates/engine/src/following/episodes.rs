@@ -301,22 +301,12 @@ impl AlertFollower {
         let list_changes = |state: &State| {
             let ends_quiet =
                 state.list_lanes().is_quiet() && !state.list_lanes_with(histories).is_quiet();
-            let has_changed = |(id, history): &(&TimelineEntryId, &History)| {
-                let recorded = state.find_history(**id).unwrap_or_default();
-                // The pauses of a noisy fault change with every reading.
-                let to_times = |episode: &Episode| {
-                    (episode.began, episode.stopped, episode.cleared, episode.is_intermittent())
-                };
-                ends_quiet
-                    || recorded.status != history.status
-                    || recorded
-                        .episodes
-                        .iter()
-                        .map(to_times)
-                        .ne(history.episodes.iter().map(to_times))
+            let to_event = |(id, history): (&TimelineEntryId, &History)| {
+                let recorded = state.find_history(*id).unwrap_or_default();
+                (ends_quiet || has_changed(&recorded, history))
+                    .then(|| history.to_change_event(*id, &recorded))
             };
-            let changed = histories.iter().filter(has_changed);
-            Vec::from_iter(changed.map(|(id, history)| history.to_event(*id)))
+            Vec::from_iter(histories.iter().filter_map(to_event))
         };
         self.record_if_any(ledger, &list_changes).await?;
         self.record_consequences(ledger).await
@@ -379,6 +369,20 @@ pub(super) fn list_consequences(state: &State) -> Vec<Event> {
     };
     let ends = state.list_unreported_ends().into_iter().filter_map(end_entry);
     ends.chain(state.list_verdict_revisions()).collect()
+}
+
+/// Leaves out what changes with every reading, such as the pauses of a noisy fault.
+fn has_changed(recorded: &History, read: &History) -> bool {
+    let is_same = |(old, new): (&Episode, &Episode)| {
+        (old.began, old.stopped, old.cleared) == (new.began, new.stopped, new.cleared)
+            && old.alert_ended == new.alert_ended
+            && old.is_intermittent() == new.is_intermittent()
+    };
+    recorded.status != read.status
+        || recorded.alert_state != read.alert_state
+        || recorded.doubt != read.doubt
+        || recorded.episodes.len() != read.episodes.len()
+        || !recorded.episodes.iter().zip(&read.episodes).all(is_same)
 }
 
 /// Gives each rule its newest history. One from before the clock was set back starts again.

@@ -49,6 +49,7 @@ mod set_aside;
 mod shortening;
 mod source_modes;
 mod steps;
+mod stored_episodes;
 mod stored_forms;
 mod stories;
 mod summary;

@@ -149,6 +149,8 @@ pub enum Attribute {
     Scope,
     /// The [scope for later alerts](crate::rules::scope::RuleChoice) of the incident's rule.
     RememberedScope,
+    /// What has changed in [`Self::Episodes`]. The state has only that attribute, with the change merged in.
+    EpisodeChange,
 }
 
 impl Attribute {
@@ -221,6 +223,7 @@ impl Attribute {
             Self::AlertGaps => "list of incomplete alert groups",
             Self::AlertRule => "alert rule",
             Self::Episodes => "list of episodes",
+            Self::EpisodeChange => "change of the episodes",
             Self::Level => "level",
             Self::ProofView => "view of a proof",
             Self::Fixes => "list of fixes",
@@ -296,6 +299,7 @@ impl Attribute {
             | Self::ReportedStart
             | Self::AlertRule
             | Self::Episodes
+            | Self::EpisodeChange
             | Self::SetAside => {
                 matches!(item, Some(AnyId::MomentId(_)))
             }
@@ -335,7 +339,7 @@ impl Attribute {
             || matches!(self, Self::StoredVersion | Self::AgentAmendment)
             || matches!(self, Self::Assessment | Self::ReportEdition | Self::Transfers)
             || matches!(self, Self::AlertGaps | Self::ReportedStart)
-            || matches!(self, Self::Scope | Self::RememberedScope)
+            || matches!(self, Self::Scope | Self::RememberedScope | Self::EpisodeChange)
             || matches!(self, Self::AlertRule | Self::Episodes | Self::Lookback | Self::Level)
     }
 

@@ -11,6 +11,15 @@ use std::sync::Arc;
 
 pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<Touched, String> {
     match event {
+        Event::AttributeSet { item, attribute: Attribute::EpisodeChange, value, .. } => {
+            // A redaction can make a change unreadable. The next reading then records it again.
+            let Some(value) = state.merge_episode_change(*item, value) else {
+                return Ok(Touched::EVIDENCE);
+            };
+            let (item, attribute) = (*item, Attribute::Episodes);
+            let merged = Event::AttributeSet { item, attribute, value, cites: Vec::new() };
+            return apply(state, stamp, &merged);
+        }
         Event::AttributeSet { item, attribute, value, cites } => {
             let attributes = match item {
                 Some(id) if !state.has(*id) => return Err(not_found(id)),
