@@ -9,6 +9,8 @@ const STALE_MARKER = 0x7ff0000000000002n;
 /** Prometheus refuses a query of over 11,000 steps. */
 const MAX_STEPS = 10_000;
 const MAX_SAMPLE_BYTES = 20;
+/** The only form of a templated label that these rules may have. */
+const LABEL_TEMPLATE = /^{{ if gt \$value (?<limit>\S+) }}(?<above>.*){{ else }}(?<otherwise>.*){{ end }}$/;
 
 function encodeVarint(number) {
   const bytes = [];
@@ -62,26 +64,70 @@ function listPeriods(times, step) {
   return periods;
 }
 
-/** Lists `rules`, each `{ name, expr, holdSecs, labels, records }`. A *grid* is `{ start, end, step }`. */
+/** Applies the rule's `for` and `keep_firing_for` to the periods in which its expression held. */
+function listSpells({ holdSecs, keepSecs = 0 }, periods, step) {
+  const roundUp = (secs) => Math.ceil(secs / step) * step;
+  const spells = [];
+  for (const { start, end } of periods) {
+    const last = spells.at(-1);
+    const due = start + roundUp(holdSecs);
+    if (last?.fired && start <= last.end) last.end = end + roundUp(keepSecs);
+    else spells.push(due < end ? { start, fired: due, end: end + roundUp(keepSecs) } : { start, end });
+  }
+  return spells;
+}
+
+function expandLabel(text, value) {
+  const template = text.match(LABEL_TEMPLATE)?.groups;
+  if (!template) return text;
+  return value > Number(template.limit) ? template.above : template.otherwise;
+}
+
+/** The alerts of one series, each with the `times` at which it held. A templated label makes several of them. */
+function listAlerts({ name, labels = {} }, { metric, values }) {
+  const templated = Object.keys(labels).filter((label) => LABEL_TEMPLATE.test(labels[label]));
+  const alerts = new Map();
+  for (const [at, value] of values) {
+    const key = templated.map((label) => expandLabel(labels[label], value)).join();
+    if (!alerts.has(key)) {
+      const expanded = Object.fromEntries(templated.map((label) => [label, expandLabel(labels[label], value)]));
+      alerts.set(key, { labels: { ...metric, ...labels, ...expanded, alertname: name }, times: [] });
+    }
+    alerts.get(key).times.push(at);
+  }
+  return [...alerts.values()];
+}
+
+/** Lists `rules`, each `{ name, expr, holdSecs, keepSecs, labels, records }`. A *grid* is `{ start, end, step }`. */
 export async function startRuleStore(context, rules) {
-  const listed = rules.flatMap(({ name, expr, holdSecs, labels, records = {} }) => [
+  const listed = rules.flatMap(({ name, expr, holdSecs, keepSecs = 0, labels, records = {} }) => [
     ...Object.entries(records).map(([record, expr]) => ({ record, expr })),
-    { alert: name, expr, for: `${holdSecs}s`, labels },
+    { alert: name, expr, for: `${holdSecs}s`, keep_firing_for: `${keepSecs}s`, labels },
   ]);
   const { url, stop } = await serveWritable(listed);
   context.after(stop);
 
-  async function ask(path, fields) {
-    const { data, error } = await (await fetch(`${url}/api/v1/${path}`, { method: "POST", body: new URLSearchParams(fields) })).json();
+  const post = async (path, fields) => (await fetch(`${url}/api/v1/${path}`, { method: "POST", body: new URLSearchParams(fields) })).json();
+
+  function readResult({ data, error }) {
     assert.ok(data, error);
     return data.result;
   }
 
-  function write(labels, { start, end, step }, valueAt) {
+  /** Leaves out the steps at which a join has duplicates. They cost a rule one evaluation each, but fail a whole range. */
+  async function queryRange(query, { start, end, step }) {
+    const answer = await post("query_range", { query, start, end, step });
+    if (!answer.error?.includes("duplicate series")) return readResult(answer);
+    if (end < start + step) return [];
+    const middle = start + Math.floor((end - start) / step / 2) * step;
+    return [...(await queryRange(query, { start, end: middle, step })), ...(await queryRange(query, { start: middle + step, end, step }))];
+  }
+
+  function write(labels, { start, end, step }, valueAt, { marksStale = true } = {}) {
     const samples = [];
     for (let at = start, last = null; at <= end; at += step) {
       const value = valueAt(at) ?? null;
-      if (value !== null || last !== null) samples.push([at, value]);
+      if (value !== null || (last !== null && marksStale)) samples.push([at, value]);
       last = value;
     }
     return send(labels, samples);
@@ -95,7 +141,7 @@ export async function startRuleStore(context, rules) {
   async function evaluate(query, { start, end, step }) {
     const series = new Map();
     for (let from = start; from <= end; from += MAX_STEPS * step) {
-      for (const { metric, values } of await ask("query_range", { query, start: from, end: Math.min(end, from + (MAX_STEPS - 1) * step), step })) {
+      for (const { metric, values } of await queryRange(query, { start: from, end: Math.min(end, from + (MAX_STEPS - 1) * step), step })) {
         delete metric.__name__;
         const key = JSON.stringify(metric);
         if (!series.has(key)) series.set(key, { metric, values: new Map() });
@@ -107,7 +153,7 @@ export async function startRuleStore(context, rules) {
 
   return {
     url,
-    holds: async (query, time) => (await ask("query", { query, time })).length > 0,
+    holds: async (query, time) => readResult(await post("query", { query, time })).length > 0,
 
     /** Each sample is `[at, value]`. The value `null` marks the series as stale. */
     add: (selector, samples) => send(parseSelector(selector), samples),
@@ -121,25 +167,25 @@ export async function startRuleStore(context, rules) {
     },
 
     /**
-     * Evaluates the rule at each step, and writes its recorded series and `ALERTS`. Returns each period in which it held for a series, as
+     * Evaluates the rule at each step, and writes its recorded series and `ALERTS`. Returns each period in which it had an alert for a series, as
      * `{ rule, labels, start, fired, end }`. `fired` is missing if the period was too short. `evaluated` replaces the rule's expression.
+     * Without `marksStale`, the last sample of `ALERTS` stays visible for five minutes, as it does after a restart of Prometheus.
      */
-    async run(rule, grid, { evaluated = rule.expr, keepsAlerts = true } = {}) {
+    async run(rule, grid, { evaluated = rule.expr, keepsAlerts = true, marksStale = true } = {}) {
       for (const [name, expr] of Object.entries(rule.records ?? {})) {
         for (const { metric, values } of await evaluate(expr, grid)) await write({ ...metric, __name__: name }, grid, (at) => values.get(at));
       }
       const spells = [];
-      for (const { metric, values } of await evaluate(evaluated, grid)) {
-        const labels = { ...metric, ...rule.labels, alertname: rule.name };
-        const own = listPeriods(values.keys(), grid.step).map(({ start, end }) => {
-          const due = start + Math.ceil(rule.holdSecs / grid.step) * grid.step;
-          return { rule, labels, start, fired: due < end ? due : undefined, end };
-        });
-        const stateAt = (at) => values.has(at) && (own.some(({ fired, end }) => fired <= at && at < end) ? "firing" : "pending");
+      for (const { labels, times } of (await evaluate(evaluated, grid)).flatMap((series) => listAlerts(rule, series))) {
+        const own = listSpells(rule, listPeriods(times, grid.step), grid.step);
+        const findState = (at) => {
+          const spell = own.find(({ start, end }) => start <= at && at < end);
+          return spell && (spell.fired <= at ? "firing" : "pending");
+        };
         for (const alertstate of keepsAlerts ? ["pending", "firing"] : []) {
-          await write({ ...labels, __name__: "ALERTS", alertstate }, grid, (at) => (stateAt(at) === alertstate ? 1 : null));
+          await write({ ...labels, __name__: "ALERTS", alertstate }, grid, (at) => (findState(at) === alertstate ? 1 : null), { marksStale });
         }
-        spells.push(...own);
+        spells.push(...own.map((spell) => ({ rule, labels, ...spell })));
       }
       return spells.sort((one, other) => one.start - other.start);
     },

@@ -9,16 +9,19 @@ import { startRuleStore } from "./rule-store.mjs";
 const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 const { rules, series, evaluations, paging } = JSON.parse((await lines.next()).value);
 
-/** The periods in which the rule holds for the labels that are paged. */
+const isExternal = (rule) => rule.evaluator === "external";
+
+/** The periods in which the rule has an alert with the labels that are paged. */
 async function listSpells(store, rule) {
   if (paging.firedElsewhere) return [{ rule, labels: { alertname: rule.name, ...rule.labels, ...paging.labels }, fired: paging.firedElsewhere, end: evaluations.end }];
-  const spells = await store.run(rule, evaluations);
+  const grid = { ...evaluations, step: rule.intervalSecs ?? evaluations.step };
+  const spells = await store.run(rule, grid, { keepsAlerts: !isExternal(rule), marksStale: rule.evaluator !== "restarting" });
   return spells.filter(({ labels }) => Object.entries(paging.labels).every(([name, value]) => labels[name] === value));
 }
 
 const cleanups = [];
 try {
-  const store = await startRuleStore({ after: (cleanup) => cleanups.push(cleanup) }, paging.firedElsewhere ? [] : rules);
+  const store = await startRuleStore({ after: (cleanup) => cleanups.push(cleanup) }, paging.firedElsewhere ? [] : rules.filter((rule) => !isExternal(rule)));
   for (const [selector, samples] of Object.entries(series)) await store.add(selector, samples);
   const spells = [];
   for (const rule of rules) spells.push(...(await listSpells(store, rule)));
