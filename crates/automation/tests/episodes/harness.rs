@@ -25,7 +25,7 @@ use source::Source;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// A row takes about a second, so this only ends one that hangs.
+/// A row takes a few seconds at most, so this only ends one that hangs.
 const TIME_LIMIT: Duration = Duration::from_secs(120);
 
 pub async fn run(module: &str, row: &str, mut case: Case) {
@@ -48,7 +48,7 @@ pub async fn run(module: &str, row: &str, mut case: Case) {
         biased;
         request = source.wait_for_unrecorded() => panic!("No answer to {request}\n{hint}"),
         () = tokio::time::sleep(TIME_LIMIT) => panic!("the row did not end in {TIME_LIMIT:?}"),
-        failures = play(&case, &notifications, &source.url) => failures,
+        failures = play(&case, &notifications, &source) => failures,
     };
     // A failing row is recorded too, so that the product can be corrected without Prometheus.
     if prometheus.is_some() {
@@ -58,16 +58,20 @@ pub async fn run(module: &str, row: &str, mut case: Case) {
 }
 
 /// Returns a description of each look that did not meet its expectations.
-async fn play(case: &Case, notifications: &[Notification], source_url: &str) -> Vec<String> {
+async fn play(case: &Case, notifications: &[Notification], source: &Source) -> Vec<String> {
     let mut failures = Vec::new();
     for opening in case.list_openings(notifications) {
-        let mut site = Site::start(source_url, opening).await;
+        source.set_reachable(true);
+        let mut site = Site::start(&source.url, opening).await;
         for (at, step) in case.list_steps(notifications, opening) {
             site.advance_to(at.max(opening));
             match step {
                 Step::Notify(body) => site.notify(&body).await,
                 Step::Act { is_timed } => site.record_action(is_timed.then_some(at)).await,
+                Step::Confirm => site.confirm_recovery(at).await,
+                Step::RetractConfirmation => site.retract_confirmation().await,
                 Step::Restart => site.restart().await,
+                Step::Connect { is_reachable } => source.set_reachable(is_reachable),
                 Step::Look { measures, mut expected } => {
                     let report = site.look(measures).await;
                     expected.retain(|expectation| !expectation.is_met_by(&report));

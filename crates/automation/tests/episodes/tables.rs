@@ -17,7 +17,17 @@ macro_rules! table {
     };
 }
 
+mod scene;
+
+mod alert_timing;
+mod confirmations;
+mod credit;
 mod faults;
+mod guards;
 mod long_incidents;
+mod long_ranges;
+mod moving_limits;
 mod rule_forms;
+mod subjects;
+mod unread_time;
 mod verdicts;

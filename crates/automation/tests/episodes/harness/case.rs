@@ -3,7 +3,7 @@
 use super::expect::Expect;
 use super::prometheus::Notification;
 use super::series::{Exporter, Sample, Scrape};
-use super::time::{HOUR, MINUTE, ORIGIN};
+use super::time::{DAY, HOUR, MINUTE, ORIGIN};
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -23,11 +23,29 @@ pub struct Rule {
     pub expr: String,
     /// The rule's `for`.
     pub hold_secs: i64,
+    /// The rule's `keep_firing_for`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub keep_secs: Option<i64>,
+    /// The interval of its group, if that is not the interval of the scrapes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub interval_secs: Option<i64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub evaluator: Option<Evaluator>,
     pub labels: Pairs,
     /// The recording rules that the expression reads, by name.
     pub records: Pairs,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub summary: Option<&'static str>,
+}
+
+/// What evaluates a rule, if that is not a healthy Prometheus.
+#[derive(Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Evaluator {
+    /// The source has neither the rule nor its `ALERTS`, as with a rule that Grafana manages.
+    External,
+    /// `ALERTS` gets no staleness marker, so its last sample stays visible for five minutes.
+    Restarting,
 }
 
 impl Rule {
@@ -40,7 +58,10 @@ impl Rule {
 pub(super) enum Step {
     Notify(Value),
     Act { is_timed: bool },
+    Confirm,
+    RetractConfirmation,
     Restart,
+    Connect { is_reachable: bool },
     Look { measures: bool, expected: Vec<Expect> },
 }
 
@@ -131,6 +152,21 @@ impl Case {
         self.add_step(at, Step::Act { is_timed: false })
     }
 
+    /// A person says on the timeline that the incident has recovered.
+    pub fn confirm_recovery(self, at: i64) -> Self {
+        self.add_step(at, Step::Confirm)
+    }
+
+    pub fn retract_confirmation(self, at: i64) -> Self {
+        self.add_step(at, Step::RetractConfirmation)
+    }
+
+    /// Every request to the source fails in this period. The source goes on storing its series.
+    pub fn cut_off_source(self, start: i64, end: i64) -> Self {
+        self.add_step(start, Step::Connect { is_reachable: false })
+            .add_step(end, Step::Connect { is_reachable: true })
+    }
+
     pub fn restart_inquest(self, at: i64) -> Self {
         self.add_step(at, Step::Restart)
     }
@@ -143,6 +179,18 @@ impl Case {
     /// Reads the alert, and checks it together with the verdicts that are on record.
     pub fn read(self, at: i64, expected: impl Into<Vec<Expect>>) -> Self {
         self.add_step(at, Step::Look { measures: false, expected: expected.into() })
+    }
+
+    /// Measures after an hour. The answer must be the same after 25 hours and after eight days.
+    pub fn at_every_age(self, expected: impl Into<Vec<Expect>>) -> Self {
+        let expected = expected.into();
+        self.measure(HOUR, expected.clone()).read_for_days(expected)
+    }
+
+    /// Reads after 25 hours and after eight days, which are beyond the usual limits of age.
+    pub fn read_for_days(self, expected: impl Into<Vec<Expect>>) -> Self {
+        let expected = expected.into();
+        self.read(25 * HOUR, expected.clone()).read(8 * DAY, expected)
     }
 
     fn add_step(mut self, at: i64, step: Step) -> Self {

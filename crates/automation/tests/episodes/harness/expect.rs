@@ -3,15 +3,20 @@
 use super::report::{Report, Time};
 use super::time::Period;
 use ledger::rules::assessment::Judgement;
-use ledger::rules::episodes::RuleStatus;
+use ledger::rules::episodes::{AlertState, Doubt, RuleStatus};
 use regex::Regex;
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
 #[derive(Clone, Debug)]
 pub enum Expect {
     Onset(Period),
     /// The status of each rule.
     Statuses(&'static [RuleStatus]),
+    /// What the alert of each rule did, whatever its metric shows.
+    AlertStates(&'static [AlertState]),
+    /// Why the alert of a rule has cleared without a recovery.
+    Doubted(Doubt),
     /// No two rules have the same name and subject.
     DistinctRules,
     /// The numbers of episodes of all rules.
@@ -21,15 +26,21 @@ pub enum Expect {
     },
     /// A rule stopped holding in this period.
     Cleared(Period),
+    /// An alert ended in this period, whatever its metric did.
+    AlertEnded(Period),
     /// The whole incident recovered in this period.
     Recovery(Period),
     NoRecovery,
 
     /// The outcome of each action.
     Outcomes(&'static [&'static str]),
-    /// This and the next five describe the last action.
+    /// This and the rest of its group describe the last action.
     Verdict(Judgement),
+    /// Use it only if each of the verdicts is true.
+    VerdictAmong(&'static [Judgement]),
     Basis(&'static str),
+    /// The level of the metric after the action.
+    LevelAfter(RangeInclusive<f64>),
     RecoveredAt(Period),
     FailedAgainAt(Period),
     UnprovenUntil(Period),
@@ -77,6 +88,22 @@ impl Expect {
         ]
     }
 
+    /// The only alert has cleared, but that ends neither its episode nor the incident.
+    pub fn cleared_as(status: &'static [RuleStatus; 1]) -> Vec<Self> {
+        vec![
+            Self::Statuses(status),
+            Self::AlertStates(&[AlertState::Cleared]),
+            Self::Episodes { ended: 0, open: 1 },
+            Self::NoRecovery,
+        ]
+    }
+
+    /// The alert has cleared because its series ended, which says nothing about the last action.
+    pub fn without_data() -> Vec<Self> {
+        let verdict = vec![Self::Doubted(Doubt::DataMissing), Self::Verdict(Judgement::NoData)];
+        [Self::cleared_as(&[RuleStatus::NoData]), verdict].concat()
+    }
+
     pub(super) fn is_met_by(&self, report: &Report) -> bool {
         let Report { incident, alert, effects } = report;
         let verdict = effects.last().and_then(|effect| effect.verdict.as_ref());
@@ -84,6 +111,10 @@ impl Expect {
         match self {
             Self::Onset(period) => is_in(incident.onset, period),
             Self::Statuses(statuses) => alert.rules.iter().map(|rule| &rule.status).eq(*statuses),
+            Self::AlertStates(states) => {
+                alert.rules.iter().map(|rule| &rule.alert_state).eq(*states)
+            }
+            Self::Doubted(doubt) => alert.rules.iter().any(|rule| rule.doubt == Some(*doubt)),
             Self::DistinctRules => {
                 let names = alert.rules.iter().map(|rule| (&rule.name, &rule.subject));
                 BTreeSet::from_iter(names).len() == alert.rules.len()
@@ -93,6 +124,9 @@ impl Expect {
                     && episodes().filter(|episode| episode.stopped.is_none()).count() == *open
             }
             Self::Cleared(period) => episodes().any(|episode| is_in(episode.cleared, period)),
+            Self::AlertEnded(period) => {
+                episodes().any(|episode| is_in(episode.alert_ended, period))
+            }
             Self::Recovery(period) => is_in(alert.recovered_at, period),
             Self::NoRecovery => {
                 let denial = Self::Omits(Text::Now, "since about|[Rr]ecovered at");
@@ -100,6 +134,12 @@ impl Expect {
             }
             Self::Outcomes(outcomes) => effects.iter().map(|effect| &effect.outcome).eq(*outcomes),
             Self::Verdict(kind) => verdict.is_some_and(|verdict| verdict.kind == *kind),
+            Self::VerdictAmong(kinds) => {
+                verdict.is_some_and(|verdict| kinds.contains(&verdict.kind))
+            }
+            Self::LevelAfter(levels) => verdict
+                .and_then(|verdict| verdict.after)
+                .is_some_and(|level| levels.contains(&level)),
             Self::Basis(basis) => {
                 effects.last().and_then(|last| last.basis.as_deref()) == Some(basis)
             }

@@ -3,7 +3,7 @@
 use super::time::{ORIGIN, to_micros};
 use evidence::time::parse_timestamp;
 use ledger::rules::assessment::Judgement;
-use ledger::rules::episodes::RuleStatus;
+use ledger::rules::episodes::{AlertState, Doubt, RuleStatus};
 use serde::Deserialize;
 use std::fmt;
 
@@ -36,6 +36,8 @@ pub struct FollowedRule {
     pub name: String,
     pub subject: Option<String>,
     pub status: RuleStatus,
+    pub alert_state: AlertState,
+    pub doubt: Option<Doubt>,
     #[serde(default)]
     pub episodes: Vec<RuleEpisode>,
 }
@@ -44,6 +46,7 @@ pub struct FollowedRule {
 pub struct RuleEpisode {
     pub stopped: Option<Time>,
     pub cleared: Option<Time>,
+    pub alert_ended: Option<Time>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -58,6 +61,7 @@ pub struct Effect {
 #[derive(Debug, Deserialize)]
 pub struct DetailedVerdict {
     pub kind: Judgement,
+    pub after: Option<f64>,
     pub recovered_at: Option<Time>,
     pub failed_again_at: Option<Time>,
     pub unproven_until: Option<Time>,

@@ -33,6 +33,8 @@ pub struct Site {
     token: String,
     incident: Option<Slug>,
     action_count: usize,
+    /// The ID of the timeline entry with which a person last confirmed a recovery.
+    confirmation: Option<String>,
     folder: TempDir,
 }
 
@@ -63,7 +65,15 @@ impl Site {
             query_budget: 1_000,
         };
         let token = engine.create_token(&session, token).await.unwrap().secret;
-        Self { server, client: build_client(), token, incident: None, action_count: 0, folder }
+        Self {
+            server,
+            client: build_client(),
+            token,
+            incident: None,
+            action_count: 0,
+            confirmation: None,
+            folder,
+        }
     }
 
     pub fn advance_to(&self, at: i64) {
@@ -88,6 +98,19 @@ impl Site {
         let action = json!({ "text": "An action", "done_at": done_at });
         self.post(&format!("/incidents/{}/actions", self.slug()), &action).await;
         self.action_count += 1;
+    }
+
+    pub async fn confirm_recovery(&mut self, at: i64) {
+        let at = to_micros(at).rfc3339();
+        let entry = json!({ "text": "It works again", "kind": "recovery", "at": at });
+        let receipt = self.post(&format!("/incidents/{}/timeline", self.slug()), &entry).await;
+        self.confirmation = receipt["id"].as_str().map(str::to_owned);
+    }
+
+    pub async fn retract_confirmation(&mut self) {
+        let entry = self.confirmation.take().expect("the row must confirm a recovery first");
+        let retraction = json!({ "claim": entry, "reason": "It still fails" });
+        self.post(&format!("/incidents/{}/retractions", self.slug()), &retraction).await;
     }
 
     pub async fn look(&self, measures: bool) -> Report {

@@ -8,6 +8,7 @@ use axum::routing::any;
 use axum::{Json, Router};
 use serde_json::Value;
 use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use tokio::sync::watch;
 
@@ -24,12 +25,14 @@ struct Shared {
     recording: Mutex<Recording>,
     prometheus_url: Option<String>,
     unrecorded: watch::Sender<Option<String>>,
+    is_reachable: AtomicBool,
 }
 
 impl Source {
     pub async fn start(recording: Recording, prometheus_url: Option<String>) -> Self {
         let (recording, unrecorded) = (Mutex::new(recording), watch::Sender::new(None));
-        let shared = Arc::new(Shared { recording, prometheus_url, unrecorded });
+        let is_reachable = AtomicBool::new(true);
+        let shared = Arc::new(Shared { recording, prometheus_url, unrecorded, is_reachable });
         let router =
             ROUTES.iter().fold(Router::new(), |router, path| router.route(path, any(respond)));
         Self { url: serve(router.with_state(shared.clone())).await, shared }
@@ -42,6 +45,11 @@ impl Source {
         requests.wait_for(Option::is_some).await.unwrap().clone().unwrap()
     }
 
+    /// While the source is unreachable, it answers as the gateway in front of it would.
+    pub fn set_reachable(&self, is_reachable: bool) {
+        self.shared.is_reachable.store(is_reachable, Ordering::Relaxed);
+    }
+
     pub fn save(&self, path: &Path) {
         self.shared.recording.lock().unwrap().save(path);
     }
@@ -52,6 +60,9 @@ async fn respond(
     uri: Uri,
     RawForm(form): RawForm,
 ) -> (StatusCode, Json<Value>) {
+    if !shared.is_reachable.load(Ordering::Relaxed) {
+        return (StatusCode::BAD_GATEWAY, Json(Value::Null));
+    }
     let request = describe_request(uri.path(), &form);
     if let Some(base) = &shared.prometheus_url {
         let url = format!("{base}{}?{}", uri.path(), String::from_utf8_lossy(&form));

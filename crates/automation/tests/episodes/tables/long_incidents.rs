@@ -2,12 +2,12 @@
 
 use crate::harness::case::{Case, Rule};
 use crate::harness::expect::Expect::{
-    self, FailedAgainAt, Lasting, Omits, Says, UnprovenUntil, Verdict,
+    self, FailedAgainAt, Lasting, Omits, Outcomes, Says, UnprovenUntil, Verdict,
 };
 use crate::harness::expect::Text::{Now, Summary};
 use crate::harness::series::{gauge, steps};
 use crate::harness::time::{DAY, HOUR, MINUTE, near};
-use ledger::rules::assessment::Judgement::Recovered;
+use ledger::rules::assessment::Judgement::{Recovered, UsualPause};
 
 const QUEUE: &str = r#"queue_size{job="mail"}"#;
 const EPISODE_SECS: i64 = 30 * MINUTE;
@@ -23,11 +23,9 @@ table! {
         .act(0)
         .measure(HOUR, Expect::fixed(near(0, MINUTE)))
         .read(8 * DAY, Expect::fixed(near(0, MINUTE))),
-    a_fix_stays_a_fix: at_every_age(queue(recur([0])), Expect::fixed(near(0, MINUTE))),
-    a_useless_action_stays_useless: at_every_age(
-        queue(steps(5.0, [(-EPISODE_SECS, 500.0)])),
-        Expect::still_broken(&["no_effect"]),
-    ),
+    a_fix_stays_a_fix: queue(recur([0])).at_every_age(Expect::fixed(near(0, MINUTE))),
+    a_useless_action_stays_useless: queue(steps(5.0, [(-EPISODE_SECS, 500.0)]))
+        .at_every_age(Expect::still_broken(&["no_effect"])),
 
     a_second_recovery_needs_no_proof: queue(recur([-9 * HOUR - EPISODE_SECS, 0]))
         .measure(WITHIN_PAUSE, proven())
@@ -40,7 +38,8 @@ table! {
         .measure(WITHIN_PAUSE, quiet())
         .read(BEYOND_PAUSE, [
             FailedAgainAt(near(8 * HOUR - EPISODE_SECS, MINUTE)),
-            Says(Summary, "^Recovered for a time"),
+            Verdict(UsualPause),
+            Outcomes(&["inconclusive"]),
         ]),
     a_quiet_fault_stays_unproven_without_data:
         queue(|at| (at <= 7 * HOUR).then(|| recur([FIRST_END, SECOND_END, 0])(at)))
@@ -64,10 +63,6 @@ fn recur<const N: usize>(ends: [i64; N]) -> impl Fn(i64) -> f64 {
         let is_failing = ends.iter().any(|&end| end - EPISODE_SECS < at && at <= end);
         if is_failing { 500.0 } else { 5.0 }
     }
-}
-
-fn at_every_age(case: Case, expected: Vec<Expect>) -> Case {
-    case.measure(HOUR, expected.clone()).read(25 * HOUR, expected.clone()).read(8 * DAY, expected)
 }
 
 fn quiet() -> [Expect; 2] {

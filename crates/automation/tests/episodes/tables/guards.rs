@@ -1,0 +1,52 @@
+//! Rules with a further clause, which can clear the alert while the fault goes on.
+
+use super::scene::{
+    NOW, SHARE, TOLERANCE_SECS, act_on_shop, fixed_at_once, phases, shop_gauge, shop_requests,
+};
+use crate::harness::case::{Case, Rule};
+use crate::harness::expect::Expect::{self, AlertEnded, Doubted, Verdict, VerdictAmong};
+use crate::harness::series::steps;
+use crate::harness::time::{HOUR, MINUTE, near};
+use ledger::rules::assessment::Judgement::{Inconclusive, NoEffect};
+use ledger::rules::episodes::Doubt::StillFailing;
+use ledger::rules::episodes::RuleStatus::Unconfirmed;
+
+table! {
+    errors_that_go_on_during_maintenance:
+        maintain_from(5 * MINUTE, phases(0.0, 0.4, 0.4)).at_every_age(hidden()),
+    an_alert_that_a_guard_clears_has_its_own_end: maintain_from(5 * MINUTE, phases(0.0, 0.4, 0.4))
+        .measure(NOW, [AlertEnded(near(5 * MINUTE, TOLERANCE_SECS))]),
+    errors_that_are_fixed_during_maintenance:
+        maintain_from(-10 * MINUTE, phases(0.0, 0.4, 0.0)).at_every_age(fixed_at_once()),
+    a_useless_rollout_pauses_its_rule: roll_out(1.0).measure(7 * MINUTE, hidden()),
+    a_pause_of_the_rule_does_not_split_its_episode: roll_out(1.0)
+        .measure(7 * MINUTE, [])
+        .measure(HOUR, Expect::still_broken(&["no_effect"])),
+    a_rollout_that_helps_while_its_rule_is_paused: roll_out(4.0).measure(NOW, fixed_at_once()),
+    // Nothing tells this repair from a guard, so it needs a person's confirmation.
+    a_repair_of_the_second_clause: act_on_shop(Rule::new("jobs_waiting > 0 and workers == 0"))
+        .with(shop_gauge("jobs_waiting", |_| 30.0))
+        .with(shop_gauge("workers", phases(4.0, 0.0, 4.0)))
+        .measure(NOW, Expect::cleared_as(&[Unconfirmed]))
+        .read(NOW, [VerdictAmong(&[NoEffect, Inconclusive])]),
+}
+
+/// A guard has cleared the alert, and the charted comparison still holds.
+pub(super) fn hidden() -> Vec<Expect> {
+    [Expect::cleared_as(&[Unconfirmed]), vec![Doubted(StillFailing), Verdict(NoEffect)]].concat()
+}
+
+pub(super) fn maintain_from(start: i64, error_share: impl Fn(i64) -> f64 + Copy + 'static) -> Case {
+    act_on_shop(Rule::new(&format!("{SHARE} unless on (job) maintenance == 1")))
+        .with(shop_requests(error_share))
+        .with(shop_gauge("maintenance", steps(0.0, [(start, 1.0)])))
+}
+
+/// Three of four replicas are missing. The action is a rollout, which pauses the rule for 10 min.
+fn roll_out(available_afterwards: f64) -> Case {
+    let rule = "replicas_wanted > replicas_available and changes(replicas_updated[10m]) == 0";
+    act_on_shop(Rule::new(rule))
+        .with(shop_gauge("replicas_wanted", |_| 4.0))
+        .with(shop_gauge("replicas_available", phases(4.0, 1.0, available_afterwards)))
+        .with(shop_gauge("replicas_updated", phases(4.0, 4.0, 2.0)))
+}
