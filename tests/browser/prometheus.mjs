@@ -24,6 +24,15 @@ export function serveArchive(path, ruleFiles) {
   return serve((folder) => run("tar", ["xzf", path, "-C", folder]), "prometheus", ruleFiles);
 }
 
+/** Serves the folder `name` of a `.tar.gz` file, which may have native histograms, and lists the rule `groups`. Returns `{ url, stop }`. */
+export function serveArchivedFolder(path, name, groups, program) {
+  async function unpack(folder) {
+    await run("tar", ["xzf", path, "-C", folder, `--transform=s,^${name},tsdb,`, name]);
+    await writeFile(join(folder, "rules.yml"), JSON.stringify({ groups }));
+  }
+  return serve(unpack, program, ["rules.yml"], ["--enable-feature=native-histograms"]);
+}
+
 /** Serves what `create(folder)` leaves in `tsdb` and `rules.yml`: samples a minute apart, without staleness markers. Returns `{ url, stop }`. */
 export function serveBackfill(create) {
   return serve(create, "prometheus", ["rules.yml"], ["--query.lookback-delta=59999ms"]);

@@ -28,7 +28,7 @@ async function startVictoriaMetrics(t, history) {
   return url;
 }
 
-const buildPrometheus3 = () =>
+export const buildPrometheus3 = () =>
   buildGoProgram("github.com/prometheus/prometheus/cmd/prometheus", "v0.316.0", "-X github.com/prometheus/common/version.Version=3.16.0");
 
 /** `dialect` has queries that are specific to a server, with their values for the samples in metrics.mjs. */

@@ -3,6 +3,7 @@
 import { test } from "node:test";
 import { agentPrograms } from "./agent-programs.mjs";
 import { alertCourses } from "./alert-courses.mjs";
+import { alertRules } from "./alert-rules.mjs";
 import { jaegers } from "./jaegers.mjs";
 import { mcpServers } from "./mcp-servers.mjs";
 import { metricStores } from "./metric-stores.mjs";
@@ -13,7 +14,7 @@ import { prepareSearchChecks } from "./searches.mjs";
 import { prepareTraceChecks } from "./traces.mjs";
 
 const COLUMNS = ["Health", "Outcomes", "Windows", "Languages", "Completion", "Options", "Diagnosis", "Explorer", "Replies", "Alerts", "Agents"];
-const servers = { ...metricStores, ...searchEngines, recordings, ...jaegers, ...mcpServers, ...alertCourses, ...agentPrograms };
+const servers = { ...metricStores, ...searchEngines, recordings, ...jaegers, ...mcpServers, ...alertCourses, ...alertRules, ...agentPrograms };
 const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(servers);
 const unknown = names.find((name) => !Object.hasOwn(servers, name));
 if (unknown) {
