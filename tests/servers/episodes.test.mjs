@@ -1,4 +1,5 @@
-// Generated rules, faults and actions, for which a real Prometheus's own evaluation says what is true.
+// Generated rules, faults and actions, for which a real Prometheus's own evaluation says what the alert did. What the metric
+// did follows from how each case was generated.
 //
 // INQUEST_EPISODE_CASES sets the number of cases, and INQUEST_EPISODE_SEED gives other ones. INQUEST_EPISODE_FIRST skips to a case.
 
@@ -20,6 +21,8 @@ const SEED = readSetting("INQUEST_EPISODE_SEED", 1);
 const FIRST = readSetting("INQUEST_EPISODE_FIRST", 0);
 /** A first look scans every series of its source, so a large batch would cost more than a further server. */
 const BATCH_SIZE = 25;
+/** After a jump of the clock, the server may be catching up on a whole batch. */
+const IDLE_LIMIT_MS = 240_000;
 const AGES = { "3 minutes": 3 * MINUTE, "3 hours": 3 * HOUR, "3 days": 3 * DAY };
 
 /** A scrape, a recording rule and an alert rule can each be one step late, and Inquest reads at steps of its own. */
@@ -31,80 +34,118 @@ function flickers({ spells, relapses }) {
   return separate.length > (relapses ? 2 : 1);
 }
 
-function checkNoFalseRecovery(scenario, { alert, effects, holds, isBlind }) {
-  const effect = effects.at(-1);
-  if (holds || isBlind) {
-    const reason = holds ? "the rule holds" : "the data or the traffic is missing";
+/** The periods for which an episode must stay open. Each lasts as long as its alert, or as a fault that the alert has stopped showing. */
+function listOutages({ spells, faults, canClearWhileFailing }) {
+  const findHiddenEnd = (at) => faults.find(({ start, end }) => canClearWhileFailing && start <= at && at < end)?.end;
+  return spells.map((spell) => ({ ...spell, end: findHiddenEnd(spell.end) ?? spell.end }));
+}
+
+function findReasonAgainstRecovery({ holds, isKept, isHidden, isBlind }) {
+  if (holds) return "the rule holds";
+  if (isKept) return "its alert is kept firing";
+  if (isHidden) return "the metric goes on failing";
+  return isBlind ? "the data or the traffic is missing" : undefined;
+}
+
+function checkNoFalseRecovery(scenario, seen) {
+  const { alert, effects } = seen;
+  const reason = findReasonAgainstRecovery(seen);
+  if (reason) {
+    const { kind, failed_again_at } = effects.at(-1).verdict ?? {};
     assert.ok(!saysRecovered(alert) && !listStatuses(alert).includes("clear"), `the incident reads as recovered, but ${reason}`);
-    assert.doesNotMatch(effect.summary, /^Recovered(?! for a time| only briefly)/, `the action reads as recovered, but ${reason}`);
+    assert.ok(kind !== "recovered" || failed_again_at, `the action reads as recovered, but ${reason}`);
   }
   if (flickers(scenario)) return;
-  for (const useless of scenario.isFixed ? effects.slice(0, -1) : effects) assert.doesNotMatch(useless.summary, /^Recovered/, "a useless action reads as recovered");
+  for (const useless of scenario.isFixed ? effects.slice(0, -1) : effects) assert.doesNotMatch(useless.verdict?.kind ?? "", /^recovered/, "a useless action reads as recovered");
 }
 
 function checkEpisodes(scenario, { alert, now, isBlind }) {
   assert.equal(alert.rules?.length, 1, "the rule has one lane");
   const [{ episodes }] = alert.rules;
   const tolerance = findTolerance(scenario);
-  const spells = scenario.spells.filter(({ start }) => start <= now + tolerance);
+  // Behind a guard, the comparison can outlast the alert by its range.
+  const endTolerance = tolerance + (scenario.isGuarded ? scenario.rangeSecs : 0);
+  const outages = listOutages(scenario).filter(({ start }) => start <= now + tolerance);
   const findEnd = ({ cleared }) => (cleared ? toSecs(cleared) : now);
   const overlaps = (episode, { start, end }) => toSecs(episode.began) <= end && start <= findEnd(episode);
   for (const episode of episodes) {
-    const own = spells.filter((spell) => overlaps(episode, spell));
+    const own = outages.filter((outage) => overlaps(episode, outage));
     assert.ok(own.length > 0, `no rule held in the episode from ${episode.began}`);
     assertNear(episode.began, own[0].start, scenario.rangeSecs + tolerance, "the episode's start");
-    const end = Math.max(...own.map((spell) => spell.end));
-    if (episode.cleared) assertNear(episode.cleared, end, tolerance, "the episode's end");
-    else assert.ok(isBlind || now <= end + MINUTE + tolerance, "the episode has outlasted its rule");
+    const end = Math.max(...own.map((outage) => outage.end));
+    if (episode.cleared) {
+      assert.ok(end <= now + tolerance, "the episode has ended before its outage");
+      assertNear(episode.cleared, end, endTolerance, "the episode's end");
+    } else assert.ok(isBlind || now <= end + MINUTE + endTolerance, "the episode has outlasted its outage");
   }
-  for (const spell of spells.filter(({ fired }) => fired + tolerance < now)) {
-    assert.ok(episodes.some((episode) => overlaps(episode, spell)), "an alert has no episode");
+  for (const outage of outages.filter(({ fired }) => fired + tolerance < now)) {
+    assert.ok(episodes.some((episode) => overlaps(episode, outage)), "an alert has no episode");
   }
+}
+
+function listRightStatuses({ holds, isKept, isHidden, isBlind }) {
+  if (holds || isKept) return ["firing"];
+  if (isBlind) return ["no_data", "lost_traffic"];
+  return [isHidden ? "unconfirmed" : "clear"];
 }
 
 /** Without these checks, Inquest could pass by calling everything unknown. */
-function checkPlainAnswers(scenario, { alert, effects, now, holds, isBlind }) {
-  const [[status], effect] = [listStatuses(alert), effects.at(-1)];
-  const tolerance = findTolerance(scenario) + scenario.pauseSecs;
+function checkPlainAnswers(scenario, seen) {
+  const { alert, effects, now } = seen;
+  const [[{ status, alert_state, doubt, episodes }], { outcome, verdict }] = [alert.rules, effects.at(-1)];
+  // Only its name tells that a recorded series averages over a range.
+  const tolerance = findTolerance(scenario) + scenario.pauseSecs + (scenario.rule.records ? scenario.rangeSecs : 0);
   assert.notEqual(status, "not_read");
   const isPlainAtOnce = scenario.isFixed && scenario.rangeSecs === 0 && scenario.step <= 30;
   if (now < ACTION + HOUR && !isPlainAtOnce) return;
-  if (holds) assert.equal(status, "firing");
-  else assert.match(status, isBlind ? /^(no_data|lost_traffic)$/ : /^clear$/);
+  const statuses = listRightStatuses(seen);
+  assert.ok(statuses.includes(status), `the status is ${status}, and should be ${statuses.join(" or ")}`);
+  assert.equal(alert_state, status === "firing" ? "firing" : "cleared");
+  if (status === "unconfirmed") assert.equal(doubt, scenario.isGuarded ? "still_failing" : "unchanged");
   if (flickers(scenario)) return;
-  if (status === "clear") {
-    // Only its name tells that a recorded series averages over a range.
-    const lagSecs = scenario.rule.records ? scenario.rangeSecs : 0;
-    assertNear(alert.recovered_at, scenario.relapseEnd < now ? scenario.relapseEnd : ACTION, tolerance + lagSecs, "the recovery");
-  }
-  if (!scenario.isFixed) return assert.notEqual(effect.outcome, "improved");
-  assert.deepEqual([effect.outcome, effect.verdict?.kind], ["improved", "recovered"]);
+  if (alert_state === "cleared") assertNear(episodes.at(-1).alert_ended, Math.max(...scenario.spells.filter(({ fired }) => fired < now).map(({ end }) => end)), findTolerance(scenario), "the alert's end");
+  if (status === "clear") assertNear(alert.recovered_at, scenario.faults.findLast(({ end }) => end < now).end, tolerance, "the recovery");
+  if (scenario.isGuarded && !scenario.isFixed) assert.equal(verdict?.kind, "no_effect");
+  if (!scenario.isFixed) return assert.notEqual(outcome, "improved");
+  assert.deepEqual([outcome, verdict?.kind], ["improved", seen.isKept ? "improved" : "recovered"]);
   if (now < ACTION + HOUR) return;
-  assert.match(effect.summary, scenario.relapses ? /^Recovered for a time \(\w+ cleared at .*failed again at/ : /^Recovered \(\w+ cleared at/);
-  assert.equal(effect.verdict.settled, true);
-  assert.equal(alert.rules[0].episodes.length, scenario.relapses ? 2 : 1);
+  assertNear(verdict.recovered_at, ACTION, tolerance, "the action's recovery");
+  if (scenario.relapses) assertNear(verdict.failed_again_at, scenario.faults[1].start, scenario.rangeSecs + tolerance, "the relapse");
+  else assert.ok(!verdict.failed_again_at && !verdict.unproven_until, "the recovery does not read as lasting");
+  assert.equal(verdict.settled, true);
+  assert.equal(episodes.length, scenario.faults.length);
 }
 
-/** The server waits only a second for a renewal, and then answers with its last reading. After a jump of the clock, a whole batch is due. */
+/** The server waits only a second for a renewal, and then answers with its last reading. So the first request only starts the renewal. */
 async function awaitReading(incident, server) {
-  const first = await incident.read();
-  if (!listStatuses(first).includes("not_read")) return first;
-  await waitForIdle(server);
+  await incident.call("/briefing");
+  await waitForIdle(server, IDLE_LIMIT_MS);
+  const alert = await incident.read();
+  if (!listStatuses(alert).includes("not_read")) return alert;
+  await waitForIdle(server, IDLE_LIMIT_MS);
   return incident.read();
 }
 
-async function observe({ incident, actions, rule, job, losesTraffic }, store, replay) {
+/** What Inquest says, beside what Prometheus and the case's own making say. */
+async function observe(scenario, store, replay) {
+  const { incident, actions, rule, job, spells, faults } = scenario;
   const alert = await awaitReading(incident, replay.server);
   const [now, effects] = [replay.now(), []];
   // After days, the verdict on record must still be right.
   const findEffect = now < ACTION + DAY ? incident.measure : incident.loadEffect;
   for (const index of actions.keys()) effects.push(await findEffect(`A-${index + 1}`));
-  return { alert, effects, now, holds: await store.holds(rule.expr, now), isBlind: losesTraffic || (await store.holds(`up{job="${job}"} == 0`, now)) };
+  const holds = await store.holds(rule.expr, now);
+  return {
+    alert, effects, now, holds,
+    isKept: !holds && rule.keepSecs > 0 && spells.some(({ fired, end }) => fired <= now && now < end),
+    isHidden: !holds && scenario.canClearWhileFailing && faults.some(({ start, end }) => start <= now && now < end),
+    isBlind: scenario.losesTraffic || (await store.holds(`up{job="${job}"} == 0`, now)),
+  };
 }
 
 async function testBatch(context, scenarios) {
   const store = await startRuleStore(context, scenarios.map(({ rule }) => rule));
-  const replay = await startReplay(context, store.url, ACTION - HOUR);
+  const replay = await startReplay(context, store.url, ACTION - DAY);
   for (const scenario of scenarios) {
     const { job, rule, series, scrapes, evaluations, keepsAlerts, isSilenced, actions } = scenario;
     await Promise.all(Object.entries(series).map(([selector, valueAt]) => store.scrape(selector, scrapes, valueAt)));
