@@ -7,6 +7,7 @@
 //! | `schedule`, `checks` | When an incident is checked while nobody looks, and what is then done |
 //! | `rules`, `episodes` | Recording the rules behind the alerts, and reading them |
 //! | `course`, `present` | Reading a metric, and describing its current value |
+//! | `kept_steps` | What a reading need not fetch again |
 //! | `kafka` | Reading leadership and consumer groups |
 //! | `subject`, `pace` | When a viewer's request renews a reading |
 //! | `measure`, `effects` | The verdict on an action, and the requests for one |
@@ -24,6 +25,7 @@ mod effects;
 mod episodes;
 mod host;
 pub(crate) mod kafka;
+mod kept_steps;
 mod lending;
 mod measure;
 mod pace;
@@ -34,6 +36,7 @@ mod subject;
 
 pub(crate) use course::QUERY_TIMEOUT;
 pub(crate) use episodes::MAX_UNATTENDED_SECS;
+pub(crate) use kept_steps::KeptSteps;
 pub(crate) use pace::ReadingPaces;
 pub(crate) use rules::{describe_rule, fit_event, write_survey};
 pub(crate) use schedule::Schedule;
@@ -66,6 +69,7 @@ pub(crate) struct AlertFollower {
     coordination: Coordination,
     schedule: Arc<Schedule>,
     paces: Arc<ReadingPaces>,
+    kept_steps: Arc<KeptSteps>,
 }
 
 /// Whether the present says anything about the incident.

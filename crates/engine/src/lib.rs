@@ -133,6 +133,7 @@ struct Inner {
     watches: queries::watch::Watches,
     schedule: Arc<following::Schedule>,
     reading_paces: Arc<following::ReadingPaces>,
+    kept_steps: Arc<following::KeptSteps>,
     first_looks: alerts::FirstLooks,
     deliveries: incidents::webhook_counts::DeliveryCounts,
     /// Keeps this server's setup link valid.
@@ -224,6 +225,7 @@ impl Engine {
             watches: queries::watch::Watches::default(),
             schedule: Arc::new(following::Schedule::new(tasks)),
             reading_paces: Arc::default(),
+            kept_steps: Arc::default(),
             first_looks: alerts::FirstLooks::default(),
             deliveries: incidents::webhook_counts::DeliveryCounts::default(),
             setup_link: Default::default(),

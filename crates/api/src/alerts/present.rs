@@ -66,6 +66,9 @@ pub struct Present {
     /// Whether the series go unnamed, because a name may contain redacted text.
     #[serde(default)]
     pub has_withheld_names: bool,
+    /// Whether the source has warned that data may be missing. The value then proves no recovery.
+    #[serde(default)]
+    pub is_partial: bool,
 }
 
 /// One of several series of a metric.
@@ -298,6 +301,9 @@ impl Present {
             _ if self.value == Some(0.0) => "now".to_owned(),
             secs => format!("over the last {}", format_duration(Micros::from_secs(secs).0)),
         };
+        if self.is_partial {
+            text += " (the source warns that data may be missing)";
+        }
         if let Some(quiet) = self.describe_quiet() {
             let period =
                 if self.since_recovery.is_some() { "since the last episode" } else { &text };

@@ -2,6 +2,7 @@
 //! or without storing them as evidence.
 
 use super::AlertFollower;
+use super::kept_steps::Renewal;
 use crate::failed;
 use crate::parsing::{compute, hold_memory, parse_evidence};
 use crate::queries::effects::parse_series;
@@ -65,6 +66,28 @@ pub(super) struct Answers {
     pub checks: Vec<Series>,
 }
 
+/// The results of a [`Request`] that is repeated as time passes.
+pub(super) struct LiveAnswers {
+    pub answers: Answers,
+    /// That of the values, and then that of the checks if there are any.
+    renewals: Vec<Renewal>,
+}
+
+impl LiveAnswers {
+    pub fn is_partial(&self) -> bool {
+        self.renewals.iter().any(|renewal| renewal.is_partial)
+    }
+
+    /// Spares the next reading the steps before the end of the data.
+    pub fn keep_settled(&self, course: &Course) {
+        let Some(data_end) = course.find_data_end() else { return };
+        let Answers { values, checks } = &self.answers;
+        for (renewal, series) in self.renewals.iter().zip([values, checks]) {
+            renewal.keep(series, data_end);
+        }
+    }
+}
+
 /// The runs that hold the [`Answers`].
 #[derive(Clone, Copy)]
 pub(super) struct Runs {
@@ -109,9 +132,23 @@ impl AlertFollower {
         needed_start: Micros,
         end: Micros,
     ) -> Result<Request, ApiError> {
-        let onset = timeline::onset(state).unwrap_or(needed_start).min(needed_start);
-        let start = onset.plus_secs(-BASELINE_SECS).max(end.plus_secs(-MAX_RECENT_SECS));
-        self.plan_course(state, effect, Window { start: start.min(needed_start), end })
+        self.plan_course(state, effect, choose_recent_window(state, needed_start, end))
+    }
+
+    /// Like [`Self::plan_recent_course`], but no later reading begins at an earlier step, which would
+    /// have to fetch its whole window.
+    pub(super) fn plan_live_course(
+        &self,
+        state: &State,
+        effect: &Effect,
+        needed_start: Micros,
+        now: Micros,
+    ) -> Result<Request, ApiError> {
+        let window = choose_recent_window(state, needed_start, now);
+        let mut request = self.plan_course(state, effect, window)?;
+        let last_start = request.window.end.plus_secs(-i64::from(request.step_secs));
+        request.skip_steps_before(window.start.min(last_start));
+        Ok(request)
     }
 
     /// The window is cut to what the source allows, and moved to whole steps, so that readings at
@@ -188,7 +225,8 @@ impl AlertFollower {
         let effect = state.find_alert_metric()?;
         self.check_unasked_reading(who, &effect.source).await.ok()?;
         let request = self.plan_recent_course(state, &effect, end, end).ok()?;
-        let answers = self.peek_course(ledger, who, &request).await.ok()?;
+        let live = self.peek_course(ledger, who, &request).await.ok()?;
+        let answers = (!live.is_partial()).then_some(live.answers)?;
         let read = move || {
             let mut condition = request.read(&answers).find_condition(request.reference);
             condition.outages.extend(condition.fresh_relapse.map(|began| Outage::new(began, None)));
@@ -197,21 +235,24 @@ impl AlertFollower {
         compute(ledger, read).await.ok()
     }
 
-    /// Nothing is recorded. The error says why there are no complete answers.
+    /// Nothing is recorded. The error says why there are no answers.
     pub(super) async fn peek_course(
         &self,
         ledger: &LedgerId,
         who: &ActorId,
         request: &Request,
-    ) -> Result<Answers, String> {
+    ) -> Result<LiveAnswers, String> {
         let Effect { stream, source, .. } = &request.effect;
         let reader = Reader { ledger, who, stream, source };
-        let values = self.host.peek_series(reader, request.to_query(&request.plan.values)).await?;
-        let checks = match &request.plan.checks {
-            Some(text) => self.host.peek_series(reader, request.to_query(text)).await?,
-            None => Vec::new(),
-        };
-        Ok(Answers { values, checks })
+        let values = self.peek_steps(reader, request.to_query(&request.plan.values)).await?;
+        let mut answers = Answers { values: values.series, checks: Vec::new() };
+        let mut renewals = vec![values.renewal];
+        if let Some(text) = &request.plan.checks {
+            let checks = self.peek_steps(reader, request.to_query(text)).await?;
+            answers.checks = checks.series;
+            renewals.push(checks.renewal);
+        }
+        Ok(LiveAnswers { answers, renewals })
     }
 
     /// Stores the results as evidence. Without `has_checks`, it stores only the values.
@@ -324,4 +365,10 @@ impl AlertFollower {
         })
         .await
     }
+}
+
+fn choose_recent_window(state: &State, needed_start: Micros, end: Micros) -> Window {
+    let onset = timeline::onset(state).unwrap_or(needed_start).min(needed_start);
+    let start = onset.plus_secs(-BASELINE_SECS).max(end.plus_secs(-MAX_RECENT_SECS));
+    Window { start: start.min(needed_start), end }
 }

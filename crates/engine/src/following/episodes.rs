@@ -4,6 +4,7 @@
 //! the reading continues from the record.
 
 use super::AlertFollower;
+use super::kept_steps::Steps;
 use super::subject::{INTERVAL_SECS, MAX_AGE_SECS};
 use crate::failed;
 use crate::parsing::compute;
@@ -23,7 +24,7 @@ use ledger::rules::episodes::{
 use ledger::view::timeline;
 use serde::{Deserialize, Serialize};
 use sources::clock::{is_ahead, is_recent};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 const LIFETIME: Duration = Duration::from_secs(86_400);
@@ -37,6 +38,8 @@ const EVALUATION_SECS: i64 = 60;
 const MAX_NOTIFICATION_DELAY_SECS: i64 = 600;
 /// How often the rules are read to see whether a recovery outlasts the earlier pauses, which takes hours.
 const QUIET_POLL_SECS: i64 = 300;
+/// Samples that have not arrived after this long are missing. Prometheus looks back no further.
+const MAX_LATENESS_SECS: i64 = 300;
 /// A chat message or the closing of other incidents waits no longer for a slow source.
 const MAX_WAIT: Duration = Duration::from_secs(10);
 /// An episode that has been open for two weeks belongs to a forgotten incident.
@@ -77,8 +80,8 @@ impl AlertFollower {
         let mut histories = complete(shared.histories, state, now);
         let is_current = is_recent(shared.read_at, MAX_AGE_SECS, now);
         for (id, history) in &mut histories {
-            let is_old = !is_current
-                || history.through < Some(now.plus_secs(-MAX_AGE_SECS - EVALUATION_SECS));
+            let max_age_secs = MAX_AGE_SECS + EVALUATION_SECS + history.progress.delay_secs;
+            let is_old = !is_current || history.through < Some(now.plus_secs(-max_age_secs));
             let reaches_present = |rule: AlertRule| self.find_reading_end(state, &rule, now) == now;
             if is_old
                 && !state.is_about_past_alert()
@@ -260,24 +263,57 @@ impl AlertFollower {
             batch.add(*id, rule, history_of(id));
         }
         let members = batch.list_rules();
-        let answer = async {
-            let query = batch.to_query().filter(|_| members.contains(&first_id))?;
-            let who = self.choose_lender(state, sponsor, first).await;
-            self.check_unasked_reading(who, &source).await.ok()?;
-            let reader = Reader { ledger, who, stream: &target?.stream, source: &source };
-            self.host.peek_series(reader, query).await.ok()
-        };
-        let Some(result) = answer.await else {
+        let who = self.choose_lender(state, sponsor, first).await;
+        let is_allowed = self.check_unasked_reading(who, &source).await.is_ok();
+        let fits = members.contains(&first_id);
+        let Some(target) = target.filter(|_| is_allowed && fits) else {
             // A rule that is too large for any query fails alone.
-            for id in if members.contains(&first_id) { members } else { vec![first_id] } {
+            for id in if fits { members } else { vec![first_id] } {
                 rules.remove(&id);
                 histories.entry(id).or_default().status = RuleStatus::NotRead;
             }
             return Ok(true);
         };
-        let (is_behind, onset) = (!batch.reaches_present(), timeline::onset(state));
-        histories.extend(compute(ledger, move || batch.read(&result, onset)).await?);
+        let reader = Reader { ledger, who, stream: &target.stream, source: &source };
+        let Some((batch, Steps { series, renewal })) = self.send_batch(reader, batch).await else {
+            for id in members {
+                rules.remove(&id);
+                histories.entry(id).or_default().note_failed_reading();
+            }
+            return Ok(true);
+        };
+        let (is_behind, is_partial) = (!batch.reaches_present(), renewal.is_partial);
+        let onset = timeline::onset(state);
+        let read = move || {
+            let advanced = batch.read(&series, onset);
+            let settled = advanced.values().map(find_settled_end).min().flatten();
+            if let Some(settled) = settled.filter(|_| !is_behind) {
+                renewal.keep(&series, settled);
+            }
+            advanced
+        };
+        for (id, advanced) in compute(ledger, read).await? {
+            let history = histories.entry(id).or_default();
+            if !is_partial || shows_only_failure(history, &advanced) {
+                *history = advanced;
+            } else {
+                // These steps are read again once the source answers in full.
+                history.status = RuleStatus::NotRead;
+                rules.remove(&id);
+            }
+        }
         Ok(is_behind)
+    }
+
+    /// The batch that was answered, with its result. That is a later one if the source keeps failing on
+    /// the data of the first.
+    async fn send_batch(&self, reader: Reader<'_>, batch: Batch) -> Option<(Batch, Steps)> {
+        if let Ok(steps) = self.peek_steps(reader, batch.to_query()?).await {
+            return Some((batch, steps));
+        }
+        let later = batch.skip_unreadable()?;
+        let steps = self.peek_steps(reader, later.to_query()?).await.ok()?;
+        Some((later, steps))
     }
 
     pub(crate) fn find_limits(&self, source: &str, rules: &Rules) -> Limits {
@@ -369,6 +405,27 @@ pub(super) fn list_consequences(state: &State) -> Vec<Event> {
     };
     let ends = state.list_unreported_ends().into_iter().filter_map(end_entry);
     ends.chain(state.list_verdict_revisions()).collect()
+}
+
+/// Up to when the samples of a rule have arrived. Those of a gap that has just begun may only be late,
+/// which the next reading can tell only if it fetches them again.
+fn find_settled_end(history: &History) -> Option<Micros> {
+    let through = history.through?;
+    let gap_start = history.progress.unknown_from.map(Micros::from_secs);
+    let may_be_late = |start: &Micros| {
+        history.status == RuleStatus::NoData && through < start.plus_secs(MAX_LATENESS_SECS)
+    };
+    Some(gap_start.filter(may_be_late).unwrap_or(through))
+}
+
+/// Whether `advanced` would be true even if data was missing: the rule fires, and nothing more has ended.
+fn shows_only_failure(known: &History, advanced: &History) -> bool {
+    let list_ends = |history: &History| {
+        let episodes = history.episodes.iter();
+        let ends = episodes.flat_map(|one| [one.stopped, one.cleared, one.alert_ended]);
+        BTreeSet::from_iter(ends.flatten())
+    };
+    advanced.status == RuleStatus::Firing && list_ends(advanced).is_subset(&list_ends(known))
 }
 
 /// Leaves out what changes with every reading, such as the pauses of a noisy fault.

@@ -1,7 +1,7 @@
 //! What an [`AlertFollower`] needs from the engine, and how the engine builds one.
 
 use super::AlertFollower;
-use crate::queries::peek::Reader;
+use crate::queries::peek::{PeekedSeries, Reader};
 use crate::queries::redacted::SafeNames;
 use crate::queries::runs::RunRequest;
 use crate::{Engine, failed};
@@ -56,6 +56,13 @@ pub(super) trait Host: Send + Sync {
     /// Sends a query and stores nothing. The error says why there is no complete answer.
     async fn peek_series(&self, reader: Reader<'_>, query: Query) -> Result<Vec<Series>, String>;
 
+    /// Like [`Self::peek_series`], but accepts a partial answer.
+    async fn peek_partial_series(
+        &self,
+        reader: Reader<'_>,
+        query: Query,
+    ) -> Result<PeekedSeries, String>;
+
     /// Records a query as evidence, and queues it.
     async fn enqueue(
         &self,
@@ -86,6 +93,7 @@ impl Engine {
             coordination: self.coordination().clone(),
             schedule: self.0.schedule.clone(),
             paces: self.0.reading_paces.clone(),
+            kept_steps: self.0.kept_steps.clone(),
         }
     }
 
@@ -151,6 +159,14 @@ impl Host for Engine {
 
     async fn peek_series(&self, reader: Reader<'_>, query: Query) -> Result<Vec<Series>, String> {
         Engine::peek_series(self, reader, query).await
+    }
+
+    async fn peek_partial_series(
+        &self,
+        reader: Reader<'_>,
+        query: Query,
+    ) -> Result<PeekedSeries, String> {
+        Engine::peek_partial_series(self, reader, query).await
     }
 
     async fn enqueue(

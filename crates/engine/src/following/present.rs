@@ -130,9 +130,9 @@ impl AlertFollower {
         let open =
             active.find_map(|id| Some((*id, Setup::find(state, *id).filter(is_measured_now)?)));
         let needed_start = open.as_ref().map_or(now, |(_, setup)| setup.before.start);
-        let request = self.plan_recent_course(state, effect, needed_start, now)?;
-        let answers = match self.peek_course(ledger, who, &request).await {
-            Ok(answers) => answers,
+        let request = self.plan_live_course(state, effect, needed_start, now)?;
+        let live = match self.peek_course(ledger, who, &request).await {
+            Ok(live) => live,
             Err(why) => {
                 return Ok(Present::unknown(
                     now,
@@ -142,9 +142,13 @@ impl AlertFollower {
         };
         let safe = self.host.load_safe_names(ledger, state).await?;
         compute(ledger, move || {
-            let course = request.read(&answers);
-            let mut present = describe(&request, &course, &answers, &lanes, now);
-            if let Some((id, setup)) = open {
+            let answers = &live.answers;
+            let course = request.read(answers);
+            live.keep_settled(&course);
+            let mut present = describe(&request, &course, answers, &lanes, now);
+            if live.is_partial() {
+                mark_partial(&mut present);
+            } else if let Some((id, setup)) = open {
                 present.action = Some(id);
                 present.assessment =
                     Some(setup.assess(&request, &course, &answers.values, &lanes, now));
@@ -155,6 +159,17 @@ impl AlertFollower {
             present
         })
         .await
+    }
+}
+
+/// The failing series may be the ones that are missing, so a partial result shows no recovery.
+fn mark_partial(present: &mut Present) {
+    present.is_partial = true;
+    present.is_healthy = false;
+    present.since_recovery = None;
+    present.firing = present.firing.filter(|firing| firing.is_firing);
+    if let Some(last) = present.outages.last_mut() {
+        last.ended = None;
     }
 }
 

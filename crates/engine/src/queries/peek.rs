@@ -14,6 +14,8 @@ use sources::{Initiator, QueryOutcome, QueryRequest};
 use store::blobs::{BlobStore, TransientBlobStore};
 use tokio_util::sync::CancellationToken;
 
+const PARTIAL: &str = "the result is partial";
+
 /// On whose behalf a query is sent, and where to.
 #[derive(Clone, Copy)]
 pub(crate) struct Reader<'a> {
@@ -27,6 +29,12 @@ pub(crate) struct Reader<'a> {
 pub(crate) struct Peeked {
     pub outcome: QueryOutcome,
     pub blobs: TransientBlobStore,
+}
+
+pub(crate) struct PeekedSeries {
+    pub series: Vec<Series>,
+    /// Whether the source may have left data out, as it may while one of its stores is down.
+    pub is_partial: bool,
 }
 
 impl Peeked {
@@ -56,6 +64,16 @@ impl Engine {
         reader: Reader<'_>,
         query: Query,
     ) -> Result<Vec<Series>, String> {
+        let peeked = self.peek_partial_series(reader, query).await?;
+        if peeked.is_partial { Err(PARTIAL.to_owned()) } else { Ok(peeked.series) }
+    }
+
+    /// Like [`Self::peek_series`], but accepts a partial answer.
+    pub(crate) async fn peek_partial_series(
+        &self,
+        reader: Reader<'_>,
+        query: Query,
+    ) -> Result<PeekedSeries, String> {
         let request = QueryRequest {
             source: reader.source.to_owned(),
             query: query.clone(),
@@ -74,7 +92,7 @@ impl Engine {
             }
         };
         let Some(raw) = &answer.raw else {
-            return find_flaw(&answer.summary).map_or(Ok(Vec::new()), Err);
+            return accept_series(&answer.summary, Vec::new());
         };
         let (status, media_type) = (answer.status.unwrap_or(200), raw.media_type.clone());
         let mut summary = answer.summary.clone();
@@ -86,11 +104,12 @@ impl Engine {
                 let shortfalls = list_shortfalls(&reading, &query);
                 summary.missing.retain(|remark| !shortfalls.contains(remark));
             }
-            find_flaw(&summary).map_or_else(|| Ok(series_of(reading.data)), Err)
+            accept_series(&summary, series_of(reading.data))
         };
         let series = parse_blob(&peeked.blobs, reader.ledger, raw.into(), parse).await;
         peeked.discard(reader.ledger).await;
-        series.map_err(|error| find_flaw(&answer.summary).unwrap_or_else(|| error.to_string()))?
+        series
+            .map_err(|error| find_failure(&answer.summary).unwrap_or_else(|| error.to_string()))?
     }
 }
 
@@ -101,11 +120,19 @@ fn list_shortfalls(reading: &Reading, query: &Query) -> Vec<String> {
     reduced.missing
 }
 
-/// Why a result cannot be used. Missing data would look like a drop in the metric.
-pub(crate) fn find_flaw(summary: &Summary) -> Option<String> {
-    if summary.outcome == Outcome::CouldNotAsk {
-        let reason = summary.reason.as_ref();
-        return Some(reason.map_or("no reason given", |reason| &reason.what).to_owned());
+fn accept_series(summary: &Summary, series: Vec<Series>) -> Result<PeekedSeries, String> {
+    match find_failure(summary) {
+        Some(why) => Err(why),
+        None => Ok(PeekedSeries { series, is_partial: !summary.missing.is_empty() }),
     }
-    (!summary.missing.is_empty()).then(|| "the result is partial".to_owned())
+}
+
+fn find_failure(summary: &Summary) -> Option<String> {
+    let why = summary.reason.as_ref().map_or("no reason given", |reason| &reason.what);
+    (summary.outcome == Outcome::CouldNotAsk).then(|| why.to_owned())
+}
+
+/// Why a result cannot prove anything. Missing data would look like a drop in the metric.
+pub(crate) fn find_flaw(summary: &Summary) -> Option<String> {
+    find_failure(summary).or_else(|| (!summary.missing.is_empty()).then(|| PARTIAL.to_owned()))
 }

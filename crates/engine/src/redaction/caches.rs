@@ -94,6 +94,7 @@ impl Engine {
         self.0.safe_names.clear();
         self.0.cards.clear();
         self.0.summaries.invalidate(ledger);
+        self.0.kept_steps.forget(ledger);
         self.forget_leads(ledger);
         self.forget_neighbours();
     }
