@@ -52,7 +52,7 @@ test("the chart of a claim masks its labels", async () => {
 test("the verdict and the chart of an action mask their labels", async () => {
   const { slug, call } = await openCase(server, token, stream);
   await call("/actions", { text: "Restart the cache", done_at: DONE, expected_effect: { stream, query: "queue_length", direction: "down" } });
-  assert.match(await checkExports(slug), /after the action.*redis:\/\/app:\[masked\]@/);
+  assert.match(await checkExports(slug), /The metric for .*redis:\/\/app:\[masked\]@/);
   // With results that a person chose, each series is compared with itself, and the chart names it.
   const { state } = await (await server.ada.get(`/i/${slug}/state`)).json();
   const { text: query, step_secs: step } = state.actions["A-1"].expects[1].ask;

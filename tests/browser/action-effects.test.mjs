@@ -56,7 +56,8 @@ test("a restart gets no credit for the rollback after it, and every surface agre
   await agent.client.close();
   assert.match(await postMortem(), /id="resolution".*Roll back[^]*Measured: recovered[^]*Timeline[^]*Restart.*Measured: no effect/);
   const appendix = await (await server.ada.get(`/i/${slug}/post-mortem.html?appendices=actions`)).text();
-  for (const { summary, change } of [restart, rollback]) assert.ok(appendix.includes(summary) && appendix.includes(change), summary);
+  for (const { summary } of [restart, rollback]) assert.ok(appendix.includes(summary), summary);
+  assert.match(appendix, /No effect.*The metric (stayed at|went from) [\d.]+\/s.*Recovered.*The metric fell from [\d.]+\/s to 0/s);
 });
 
 test("healthy time before the onset does not hide a recovery", async () => {

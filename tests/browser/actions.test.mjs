@@ -97,7 +97,7 @@ test("an action logged afterwards has a reported outcome until a measurement ove
   await form.getByLabel("PromQL").fill("requests");
   await submitDialog(form, "Measure");
   await drawer.getByText("Improved (metric chosen afterwards; reported: No effect)", { exact: true }).waitFor();
-  await drawer.getByText('33,100 after the action, from 12,015, for {pod="kafka-d"}').first().waitFor();
+  await drawer.getByText('The metric for {pod="kafka-d"} rose from 12,015 to 33,100').first().waitFor();
   assert.deepEqual(await drawer.locator(".effect-table td.number").allInnerTexts(), ["12,015", "33,100"]);
 
   // Only the series that changed gets its own chart, with its own earlier range.

@@ -48,7 +48,7 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   await see(/Resolved at [\d:]+\s*0% since about [\d:]+, from .*Roll back to 1\.0\.0\s*Recovered/);
   assert.match(await hear(/the effect of A-1/), /"Clear the cache"\nNo effect(?! so far)/);
   await hear(/all alerts have resolved/);
-  assert.match(await hear(/the effect of A-2.*\nRecovered/), /0% since about/);
+  assert.match(await hear(/the effect of A-2.*\nRecovered/), /the metric fell from [\d.]+% to 0%, the failure stopped/);
   assert.match((await call("/briefing")).alert.now, /^0% since/);
   assert.match((await call("/briefing")).actions.latest[0].effect_summary, /^Recovered/);
   assert.deepEqual(await findBarriers(page), []);
@@ -66,7 +66,7 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   await sleep(Math.max(0, (fixed + 30) * 1000 - Date.now()));
   const brokenAgain = site.shop.deploy("1.1.1", true);
   await hear(/an alert is firing again/);
-  await see(/Firing since.*% over the last 10 s, normally 0%\. It began to fail again at.*OrdersFail cleared at [\d:]+; failed again at/s);
+  await see(/Firing since.*% over the last 10 s, normally 0%\. It began to fail again at.*OrdersFail cleared at [\d:]+, and the failure returned at/s);
   await wallChart.filter({ hasText: /1 firing.*% over the last/s }).waitFor({ timeout: PATIENCE_MS });
   assert.match((await call("/briefing")).alert.now, /It began to fail again/);
   await wall.getByText(/Out of date: A-2 was followed by another outage/).waitFor({ timeout: PATIENCE_MS });

@@ -25,5 +25,5 @@ test("a third recovery is announced as quiet, and later as proven", async (conte
 
   await replay.playUntil(ACTION + 12 * HOUR);
   await incident.read();
-  await incident.hear(/Recovered \(/);
+  await incident.hear(/\nRecovered\b/);
 });

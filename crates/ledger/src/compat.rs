@@ -1,5 +1,6 @@
 //! Aliases that keep previously released paths compiling. Do not use them in new code.
 
+pub(crate) mod action_status;
 mod attributes;
 mod documents;
 mod markup;
@@ -257,10 +258,6 @@ pub(crate) mod view_timeline {
     pub use crate::view::timeline::{
         TimelineParams as TimelineAsk, draw_standalone as drawn_alone, draw_window as drawn,
     };
-}
-
-pub(crate) mod view_action_list {
-    pub use crate::view::action_summary::{ActionSummary, action_summaries};
 }
 
 pub(crate) mod view_steps {

@@ -43,6 +43,7 @@ pub mod supplier;
 mod support;
 mod test_result;
 pub mod titles;
+pub mod verdict_sentence;
 
 pub use absence::{Absence, absence_of, absence_of_finding};
 pub use corroboration::{Corroboration, corroboration_of};

@@ -10,7 +10,7 @@ use crate::ui::prose::InlineProse;
 use crate::ui::status::{Tone, notice};
 use ledger::id::{ActionId, EvidenceId, Slug};
 use ledger::model::event::{Direction, Measurement};
-use ledger::rules::action_status::list_doubts;
+use ledger::rules::action_status::judge_action;
 use ledger::rules::{SeriesChange, compare_series, format_measured};
 use ledger::text::Prose;
 use ledger::view::action::EffectRow;
@@ -86,7 +86,7 @@ fn render_measurement(
         }
     };
     let doubts = live_view(String::new(), move |live| {
-        Some(list_doubts(&live.state, live.state.actions.get(&id)?).join("; "))
+        Some(judge_action(&live.state, live.state.actions.get(&id)?).list_objections().join("; "))
     });
     let warning = move || {
         let doubts = Some(doubts.get()).filter(|doubts| !doubts.is_empty())?;

@@ -92,6 +92,20 @@ impl ShownLanes {
         self.lanes.rules.iter().any(|lane| lane.is_opening && Group::of(lane) == Group::Clearing)
     }
 
+    /// Whether a current reading finds every rule that is still open to be clearing.
+    pub fn is_clearing(&self) -> bool {
+        let mut open = self.lanes.rules.iter().filter(|lane| lane.is_open()).peekable();
+        self.is_current
+            && !self.lanes.has_unknown_alerts
+            && open.peek().is_some()
+            && open.all(|lane| lane.status == RuleStatus::Clearing)
+    }
+
+    /// Whether no alert fires any more, although the incident has not recovered.
+    pub fn are_unsettled(&self) -> bool {
+        self.is_clearing() || self.lanes.find_unconfirmed().is_some()
+    }
+
     /// Empty for a closed incident, whose rules are no longer followed.
     pub fn draw(&self, state: &State) -> Html {
         if is_closed(state) {

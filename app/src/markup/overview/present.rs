@@ -12,17 +12,19 @@ use api::alerts::{Firing, Present};
 use evidence::display::{format_duration, format_value};
 use evidence::time::Window;
 use ledger::model::state::{Action, State};
-use ledger::rules::action_status::{ActionStatus, find_current_assessment, list_doubts};
+use ledger::rules::action_status::{ActionStatus, find_current_assessment, judge_action};
 use ledger::rules::assessment::{Assessment, Judgement};
+use ledger::rules::verdict_sentence::VerdictSentence;
 use ledger::text::one_line;
 
 const MAX_TEXT_CHARS: usize = 120;
 
 /// What followed an action.
-pub(crate) struct Verdict {
+pub(crate) struct ShownVerdict {
     pub label: Html,
     /// May be empty.
-    pub values: String,
+    pub sentence: String,
+    /// How it was measured, and what speaks against it.
     pub notes: Vec<String>,
 }
 
@@ -97,7 +99,7 @@ pub(crate) fn find_verdict(
     action: &Action,
     present: &Present,
     lanes: &ShownLanes,
-) -> Option<Verdict> {
+) -> Option<ShownVerdict> {
     let done = action.done.as_ref()?.at;
     let is_own =
         |found: &&Assessment| present.action == Some(action.id) && found.window_before.end == done;
@@ -106,9 +108,9 @@ pub(crate) fn find_verdict(
     Some(match doubt_recovery(&assessment, present, lanes) {
         Some(doubt) => {
             let label = draw_label("status", Tone::Warning, Icon::Warn, &doubt);
-            Verdict { label, values: String::new(), notes: Vec::new() }
+            ShownVerdict { label, sentence: String::new(), notes: Vec::new() }
         }
-        None => describe_assessment(state, action, &assessment, present),
+        None => describe_assessment(state, action, &assessment, present, lanes),
     })
 }
 
@@ -116,10 +118,9 @@ fn draw_last_action(state: &State, present: &Present, lanes: &ShownLanes) -> Opt
     let action = find_last_action(state)?;
     let done = action.done.as_ref()?.at;
     let verdict = match find_verdict(state, action, present, lanes) {
-        Some(Verdict { label, notes, .. }) if notes.is_empty() => html! { p { (label) } },
-        Some(Verdict { label, values, notes }) => html! {
-            p { (label) " " (values) }
-            p class="meta" { (crate::format::capitalize(&notes.join("; "))) }
+        Some(ShownVerdict { label, sentence, notes }) => html! {
+            p { (label) " " (sentence) }
+            @if !notes.is_empty() { p class="meta" { (crate::format::capitalize(&notes.join("; "))) } }
         },
         None => Html::default(),
     };
@@ -137,6 +138,11 @@ fn doubt_recovery(
     lanes: &ShownLanes,
 ) -> Option<String> {
     assessment.recovered_at.filter(|_| assessment.failed_again_at.is_none())?;
+    if lanes.are_unsettled() {
+        return Some(
+            "The metric had recovered, but the last reading does not confirm it".to_owned(),
+        );
+    }
     let is_unhealthy = !present.has_rules() && present.problem.is_none() && !present.is_healthy;
     let doubt =
         lanes.obstacle.as_deref().or(is_unhealthy.then_some("its newest value is failing"))?;
@@ -148,7 +154,8 @@ fn describe_assessment(
     action: &Action,
     assessment: &Assessment,
     present: &Present,
-) -> Verdict {
+    lanes: &ShownLanes,
+) -> ShownVerdict {
     let (tone, symbol) = match (assessment.judgement, assessment.judgement.to_status()) {
         (Judgement::StillFailing, _) | (_, ActionStatus::Mixed) => (Tone::Warning, Icon::Warn),
         _ if assessment.failed_again_at.is_some() => (Tone::Warning, Icon::Warn),
@@ -166,20 +173,20 @@ fn describe_assessment(
         && (!present.has_rules() || present.since_recovery.is_some())
         && assessment.rules.as_ref().is_none_or(|rules| rules.name.is_none())
         && present.find_recovery().is_some_and(|at| at <= assessment.window_after.end);
-    let values = match (assessment.recovered_at, assessment.requests) {
-        (Some(_), Some(count)) if is_lasting => {
-            let count = (count * measure_known_share(assessment, present)).round();
-            format!("over about {} requests", format_value(count, ""))
-        }
-        (Some(_), None) if is_lasting => String::new(),
-        _ => assessment.describe_values().replace('`', ""),
-    };
-    let mut notes = assessment.list_remarks();
-    // The current value has already given the earlier pauses.
-    if let Some(quiet) = present.describe_quiet().and(assessment.find_quiet()) {
-        notes.retain(|note| *note != quiet.describe_pauses());
+    let mut sentence = VerdictSentence::new(state, assessment);
+    if is_lasting {
+        sentence = sentence.without_values();
     }
-    notes.extend(list_doubts(state, action));
+    // A screen says in only one place that a recovery is still in doubt.
+    if lanes.are_unsettled() || present.describe_quiet().is_some() {
+        sentence = sentence.without_rules();
+    }
+    let mut notes = assessment.list_limits();
+    notes.extend(judge_action(state, action).list_objections());
+    if let Some(count) = assessment.requests {
+        let share = if is_lasting { measure_known_share(assessment, present) } else { 1.0 };
+        notes.push(format!("over about {} requests", format_value((count * share).round(), "")));
+    }
     if is_lasting && assessment.is_early() {
         // Give only a duration. The current value above has its own time, which can be one scrape
         // earlier than this reading.
@@ -188,7 +195,8 @@ fn describe_assessment(
     } else {
         notes.push(assessment.describe_extent());
     }
-    Verdict { label: draw_label("status", tone, symbol, &assessment.name_verdict()), values, notes }
+    let label = draw_label("status", tone, symbol, &assessment.name_verdict());
+    ShownVerdict { label, sentence: sentence.to_text(), notes }
 }
 
 /// The fraction of the assessment's `after` window that lies before `present.known_end`. The known

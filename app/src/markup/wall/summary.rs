@@ -6,15 +6,12 @@ use crate::format::capitalize;
 use crate::markup::changes::facts::draw_icon;
 use crate::markup::html::{Html, html};
 use crate::markup::overview::lanes::ShownLanes;
-use crate::markup::overview::present::{Verdict, draw_label, find_last_action, find_verdict};
+use crate::markup::overview::present::{ShownVerdict, draw_label, find_last_action, find_verdict};
 use crate::ui::appearance;
 use crate::ui::icon::Icon;
 use evidence::time::Micros;
 use ledger::model::state::{Action, State};
-use ledger::rules::action_status::{
-    ActionStatus, action_status, describe_measurement, is_better_but_failing, list_outcome_notes,
-    name_outcome,
-};
+use ledger::rules::action_status::judge_action;
 use ledger::text::one_line;
 use ledger::view::cautions::Cautions;
 use ledger::view::wall::{Statement, Wall};
@@ -68,11 +65,11 @@ pub(super) fn draw_last_action(
     let action = find_last_action(state)?;
     let live =
         screen.find_present().and_then(|present| find_verdict(state, action, present, lanes));
-    let Verdict { label, values, notes } = live.unwrap_or_else(|| recall_verdict(state, action));
+    let ShownVerdict { label, sentence, notes } =
+        live.unwrap_or_else(|| recall_verdict(state, action));
     let mut rows = draw_row(Priority::Essential, "wall-verdict", &label);
-    // With several rules, what each of them did says more than the values of one.
-    if !values.is_empty() && lanes.lanes.rules.len() <= 1 {
-        rows += draw_row(Priority::Detail, "", &Html::from(values));
+    if !sentence.is_empty() {
+        rows += draw_row(Priority::Normal, "", &Html::from(sentence));
     }
     for note in notes {
         rows += draw_row(Priority::Normal, "", &Html::from(capitalize(&note)));
@@ -94,16 +91,13 @@ pub(super) fn draw_last_action(
 }
 
 /// The verdict as the list of actions gives it.
-fn recall_verdict(state: &State, action: &Action) -> Verdict {
-    let (status, _) = action_status(state, action);
-    let (tone, symbol) = appearance::of_action(if is_better_but_failing(state, action) {
-        ActionStatus::Mixed
-    } else {
-        status
-    });
-    Verdict {
-        label: draw_label("status", tone, symbol, &name_outcome(state, action)),
-        values: describe_measurement(state, action).unwrap_or_default().replace('`', ""),
-        notes: list_outcome_notes(state, action),
-    }
+fn recall_verdict(state: &State, action: &Action) -> ShownVerdict {
+    let verdict = judge_action(state, action);
+    let (tone, symbol) = appearance::of_action(verdict.choose_shown_status());
+    let sentence = match verdict.explain() {
+        Some(sentence) => sentence.to_text(),
+        None => verdict.describe_change().unwrap_or_default().replace('`', ""),
+    };
+    let label = draw_label("status", tone, symbol, &verdict.name());
+    ShownVerdict { label, sentence, notes: verdict.list_caveats() }
 }

@@ -3,7 +3,7 @@
 use ledger::id::{ActionId, AnyId};
 use ledger::model::event::{Attribute, Event, TimelineEntryKind};
 use ledger::model::state::State;
-use ledger::rules::action_status::{describe_status, find_current_assessment};
+use ledger::rules::action_status::judge_action;
 use ledger::rules::alert::{FiringChange, STEADY_SECS};
 use ledger::rules::assessment::Assessment;
 use ledger::text::one_line;
@@ -60,11 +60,8 @@ pub(super) fn find_verdict(event: &Event) -> Option<ActionId> {
 /// `None` if the action has lost its settled verdict meanwhile.
 pub(super) fn describe_verdict(state: &State, id: ActionId) -> Option<String> {
     let action = state.actions.get(&id)?;
-    let values =
-        find_current_assessment(state, action).filter(Assessment::is_settled)?.describe_values();
+    let verdict = judge_action(state, action);
+    verdict.assessment.as_ref().filter(|assessment| assessment.is_settled())?;
     let text = one_line(&action.text, MAX_TEXT_CHARS);
-    Some(format!(
-        "the effect of {id}, \"{text}\"\n{}: {values}. Times are UTC.",
-        describe_status(state, action)
-    ))
+    Some(format!("the effect of {id}, \"{text}\"\n{}. Times are UTC.", verdict.describe()))
 }

@@ -17,9 +17,7 @@ use ledger::model::event::{
     self, Attribute, Effect, Measurement, Milestone, Occurred, Precision, Role, TimelineEntryKind,
 };
 use ledger::model::state::{Action, State};
-use ledger::rules::action_status::{
-    ActionStatus, action_status, describe_measurement, describe_status, find_current_assessment,
-};
+use ledger::rules::action_status::{ActionStatus, judge_action};
 use ledger::rules::assessment::{Assessment, Judgement};
 use ledger::rules::{MeasurementStage, likely_duplicate, measured_windows, measurement_stage};
 use serde::{Deserialize, Serialize};
@@ -198,7 +196,7 @@ pub(crate) struct ActionEffect {
     outcome: &'static str,
     /// `measured`, `early_reading`, `outdated` or `reported`.
     basis: Option<&'static str>,
-    /// The outcome as the pages and the post-mortem state it.
+    /// The name of the verdict, with its caveats and what the alert rules did.
     pub(super) summary: String,
     change: Option<String>,
     before: Option<MeasuredWindow>,
@@ -269,7 +267,8 @@ struct MeasuredWindow {
 impl ActionEffect {
     /// `None` until the action is done.
     pub(crate) fn of(state: &State, action: &Action) -> Option<Self> {
-        let outcome = match action_status(state, action).0 {
+        let verdict = judge_action(state, action);
+        let outcome = match verdict.status {
             ActionStatus::Proposed | ActionStatus::Approved | ActionStatus::Declined => {
                 return None;
             }
@@ -300,12 +299,11 @@ impl ActionEffect {
         Some(Self {
             outcome,
             basis,
-            summary: describe_status(state, action),
-            change: describe_measurement(state, action),
+            summary: verdict.summarize(),
+            change: verdict.describe_change(),
             before,
             after,
-            verdict: find_current_assessment(state, action)
-                .map(|found| DetailedVerdict::new(state, &found)),
+            verdict: verdict.assessment.as_ref().map(|found| DetailedVerdict::new(state, found)),
         })
     }
 }

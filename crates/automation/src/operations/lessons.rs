@@ -6,7 +6,7 @@ use ledger::id::AnyId;
 use ledger::model::event::Part;
 use ledger::model::publication::section_text;
 use ledger::model::state::{Action, Hypothesis, State};
-use ledger::rules::action_status::describe_status;
+use ledger::rules::action_status::judge_action;
 use ledger::rules::stale::check_action;
 use ledger::rules::titles::derive_title;
 use ledger::rules::{HypothesisState, explanations, state_of};
@@ -127,7 +127,7 @@ fn describe_action(state: &State, action: &Action) -> LessonAction {
     LessonAction {
         id: action.id.into(),
         text: one_line(&action.text, MAX_TEXT_CHARS),
-        status: describe_status(state, action),
+        status: judge_action(state, action).summarize(),
         warning,
     }
 }

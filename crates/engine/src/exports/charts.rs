@@ -31,7 +31,7 @@ use evidence::responses::tool_reply::fit_query;
 use evidence::time::{Micros, Window};
 use ledger::id::{ActionId, AnyId, LedgerId};
 use ledger::model::state::{Evidence, EvidenceKind, State};
-use ledger::rules::action_status::describe_measurement;
+use ledger::rules::action_status::judge_action;
 use ledger::rules::{Verdict, current_verdict, describe_change};
 use markers::list_markers;
 use std::sync::Arc;
@@ -181,7 +181,7 @@ async fn build_effect_chart(
         .or_else(|| promql::infer_share_unit(effect.ask.text(), all));
     let is_judged = |name: &str| assessment.as_ref().is_some_and(|found| found.series == name);
     let change = if series.is_none_or(is_judged) {
-        describe_measurement(state, action).unwrap_or_default()
+        judge_action(state, action).describe_change().unwrap_or_default()
     } else {
         describe_change(before, after)
     };

@@ -16,7 +16,7 @@ use crate::id::{ActorId, AnyId, EvidenceId, FindingId};
 use crate::model::actor::Names;
 use crate::model::event::{Occurred, Precision};
 use crate::model::state::{Incident, State};
-use crate::rules::action_status::describe_status;
+use crate::rules::action_status::judge_action;
 use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::steps::rows::{StepRow, explanation_with_steps, list_steps};
 use crate::rules::{
@@ -255,7 +255,7 @@ fn list_actions(state: &State, names: &Names) -> Vec<Block> {
             action.id.to_string(),
             single_line(&action.text),
             done,
-            describe_status(state, action) + &remark,
+            escape_markdown(&judge_action(state, action).describe()) + &remark,
         ])
     });
     table(["ID", "Action", "Done", "Status"], rows.collect())

@@ -7,7 +7,7 @@ use crate::id::{AnyId, EvidenceId};
 use crate::model::event::Material;
 use crate::model::state::{Action, Evidence, EvidenceKind, State};
 use crate::proof::ProofRequest;
-use crate::rules::action_status::{ActionStatus, action_status};
+use crate::rules::action_status::{ActionStatus, judge_action};
 use crate::rules::{find_impact_span, list_fixes, supporting_results, symptom_results};
 use crate::text::{Prose, code_span, escape_markdown};
 use crate::view::context::describe_result;
@@ -86,7 +86,7 @@ pub(super) fn list_pinned(state: &State) -> Vec<EvidenceId> {
 fn find_measured_fix(state: &State) -> Option<&Action> {
     let fixes = if state.is_first_edition() { Vec::new() } else { list_fixes(state) };
     let helped = measured_actions(state)
-        .filter(|action| action_status(state, action).0 == ActionStatus::Improved);
+        .filter(|action| judge_action(state, action).status == ActionStatus::Improved);
     helped.max_by_key(|action| fixes.iter().any(|fix| fix.id == action.id))
 }
 

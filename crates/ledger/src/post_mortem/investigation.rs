@@ -5,7 +5,7 @@ use super::format::{cite, format_time, join_ids, stream_name};
 use super::sections::{prose, table};
 use crate::model::event::{Attribute, Score};
 use crate::model::state::{Action, Hypothesis, Refuter, State};
-use crate::rules::action_status::{describe_measurement, describe_status};
+use crate::rules::action_status::judge_action;
 use crate::rules::{
     CausalRole, already_seen, backing_findings, causal_role, describe_objections, ruling_findings,
     score_of, test_result,
@@ -166,14 +166,14 @@ pub(super) fn list_actions(state: &State) -> Vec<Block> {
 }
 
 fn describe_effect(state: &State, action: &Action) -> String {
-    let mut text = format!("**{}**", describe_status(state, action));
-    if let (Some((_, before, after)), Some(change)) =
-        (&action.measured, describe_measurement(state, action))
+    let verdict = judge_action(state, action);
+    let mut text = format!("**{}**", verdict.name_with_caveats());
+    if let (Some((_, before, after)), Some(change)) = (&action.measured, verdict.describe_figures())
     {
         let checks = state.find_assessment(action).and_then(|found| found.checks);
         let mut cited = vec![before.evidence, checks.unwrap_or(after.evidence)];
         cited.dedup();
-        text.push_str(&format!(": {change}{}", cite(cited)));
+        text.push_str(&format!(": {}{}", change.trim_end_matches('.'), cite(cited)));
         if let Some((_, effect)) = &action.expects {
             text.push_str(&format!("\nMetric: {}", code_span(&mask(effect.ask.text()))));
         }

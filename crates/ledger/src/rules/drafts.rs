@@ -7,10 +7,7 @@
 use crate::id::AnyId;
 use crate::model::event::{Attribute, Cite};
 use crate::model::state::{Action, AuthoredText, Done, Hypothesis, Question, State};
-use crate::rules::action_status::{
-    ActionStatus, action_status, describe_status, find_current_assessment, is_better_but_failing,
-    pending_actions,
-};
+use crate::rules::action_status::{ActionStatus, judge_action, pending_actions};
 use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::stale::{
     Lapse, Purpose, StaleSummary, check_action, check_live_summary, find_elimination, list_lapses,
@@ -306,8 +303,9 @@ fn draft_test(state: &State, hypotheses: &[&Hypothesis]) -> Option<Draft> {
 fn draft_follow_on(state: &State, written: &AuthoredText) -> Draft {
     if let Some((action, done)) = find_latest_done(state) {
         let is_about_action = written.cites.iter().any(|cite| cite.id == action.id.into());
-        let text = match action_status(state, action).0 {
-            ActionStatus::Improved if is_better_but_failing(state, action) => {
+        let verdict = judge_action(state, action);
+        let text = match verdict.status {
+            ActionStatus::Improved if verdict.is_better_but_failing() => {
                 format!("Check whether {} is enough.", action.id)
             }
             ActionStatus::Improved => "Confirm the recovery, then resolve the incident.".to_owned(),
@@ -332,8 +330,9 @@ fn draft_follow_on(state: &State, written: &AuthoredText) -> Draft {
 /// The action's status, with the time of an early reading instead of its length. No evidence
 /// contains that length, so the number check would flag it.
 fn describe_verdict(state: &State, action: &Action) -> String {
-    let status = describe_status(state, action);
-    match find_current_assessment(state, action) {
+    let verdict = judge_action(state, action);
+    let status = verdict.name_with_caveats();
+    match verdict.assessment {
         Some(found) => {
             let dated =
                 format!("early reading, as of {}", found.window_after.end.clock_on(state.at));

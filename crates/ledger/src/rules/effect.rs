@@ -6,9 +6,7 @@ use super::{
 };
 use crate::model::event::{Direction, Measurement};
 use crate::model::state::{Action, State};
-use crate::rules::action_status::{
-    ActionStatus, OutcomeCaveat, action_status, find_current_assessment,
-};
+use crate::rules::action_status::{ActionStatus, OutcomeCaveat, judge_action};
 use crate::rules::assessment::Judgement;
 use evidence::display::{format_relative_change, format_rounded, format_significant};
 use evidence::reading::reduce::MIN_POINTS;
@@ -108,8 +106,9 @@ pub fn verdict_of(action: &Action) -> Option<Verdict> {
 /// Like [`verdict_of`], but follows the action's assessment if it has one, and gives no verdict for an
 /// outdated measurement, or for an early reading of the medians.
 pub fn current_verdict(state: &State, action: &Action) -> Option<Verdict> {
-    if let Some(assessment) = find_current_assessment(state, action) {
-        return Some(match action_status(state, action) {
+    let verdict = judge_action(state, action);
+    if let Some(assessment) = &verdict.assessment {
+        return Some(match (verdict.status, verdict.caveat) {
             (_, Some(OutcomeCaveat::MetricChosenAfterwards)) => Verdict::StatedAfterwards,
             (ActionStatus::Improved, _) => Verdict::Improved,
             (ActionStatus::NoEffect, _) => Verdict::None,

@@ -6,9 +6,7 @@ use super::{
 use crate::id::AnyId;
 use crate::model::event::IncidentState;
 use crate::model::state::{Action, State};
-use crate::rules::action_status::{
-    ActionStatus, action_status, has_helped_for_a_time, is_better_but_failing,
-};
+use crate::rules::action_status::{ActionStatus, judge_action};
 use evidence::time::Micros;
 
 /// The actions that a person has [named](State::find_named_fixes), oldest first. Until then, these are
@@ -25,7 +23,7 @@ pub fn list_fixes(state: &State) -> Vec<&Action> {
             list_impact_periods(state).iter().skip(1).map(|period| period.began).max();
         fixes.retain(|action| {
             last_relapse <= done_at(action)
-                && !is_better_but_failing(state, action)
+                && !judge_action(state, action).is_better_but_failing()
                 && !has_lost_hypothesis(state, action)
         });
     }
@@ -101,17 +99,18 @@ fn find_declared_end(state: &State, periods: &[ImpactPeriod]) -> Option<Micros> 
 /// have helped count.
 fn choose_fixes<'a>(state: &State, done: &[&'a Action], end: Option<Micros>) -> Vec<&'a Action> {
     let mut helped = done.to_vec();
-    helped.retain(|action| action_status(state, action).0 == ActionStatus::Improved);
+    helped.retain(|action| judge_action(state, action).status == ActionStatus::Improved);
     let is_lasting = |action: &&Action| {
         state.is_first_edition()
-            || !has_helped_for_a_time(state, action) && !has_lost_hypothesis(state, action)
+            || !judge_action(state, action).has_helped_for_a_time()
+                && !has_lost_hypothesis(state, action)
     };
     if helped.iter().any(is_lasting) || end.is_none() {
         return helped;
     }
     let last = done.iter().copied().rfind(|action| done_at(action) <= end);
     let is_unknown = |action: &&Action| {
-        let (status, _) = action_status(state, action);
+        let status = judge_action(state, action).status;
         matches!(status, ActionStatus::NotMeasured | ActionStatus::Inconclusive)
     };
     last.into_iter().filter(is_unknown).collect()

@@ -5,7 +5,7 @@ use crate::id::{ActionId, ActorId, AnyId, EvidenceId, PredictionId};
 use crate::model::actor::Names;
 use crate::model::event::{Effect, Measurement, Score};
 use crate::model::state::{Action, EvidenceKind, Progress, Run, State};
-use crate::rules::action_status::{describe_outcome, is_picked_afterwards};
+use crate::rules::action_status::{is_picked_afterwards, judge_action};
 use crate::rules::{
     Verdict, current_verdict, effect_windows, latest_possible_time, measured_windows, score_of,
 };
@@ -259,7 +259,7 @@ fn action_row(context: &ViewContext<'_>, action: &Action) -> ActionRow {
         done,
         effect,
         verdict: current_verdict(context.state, action),
-        did: describe_outcome(context.state, action),
+        did: judge_action(context.state, action).describe_for_title(),
         marked: context.impact.for_item(action.id.into()),
     }
 }

@@ -4,7 +4,7 @@ use crate::id::{ActionId, ActorId};
 use crate::model::actor::Names;
 use crate::model::event::Attribute;
 use crate::model::state::{Action, State};
-use crate::rules::action_status::{ActionStatus, OutcomeCaveat, action_status};
+use crate::rules::action_status::{ActionStatus, ActionVerdict, OutcomeCaveat, judge_action};
 use crate::text::Prose;
 use crate::view::hypothesis_board::{earlier_texts, short_title};
 use evidence::time::Micros;
@@ -53,7 +53,7 @@ fn summarize(state: &State, names: &Names, action: &Action) -> ActionSummary {
         Some(done) => (done.by.clone(), done.at),
         None => (name_of(&action.proposed.by), action.proposed.at),
     };
-    let (status, caveat) = action_status(state, action);
+    let ActionVerdict { status, caveat, .. } = judge_action(state, action);
     let outcome_note = state.attribute(Some(action.id.into()), Attribute::OutcomeNote);
     ActionSummary {
         id: action.id,

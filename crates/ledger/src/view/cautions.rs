@@ -3,9 +3,7 @@
 use crate::id::{ActionId, AnyId};
 use crate::model::actor::Names;
 use crate::model::state::State;
-use crate::rules::action_status::{
-    describe_measurement, is_better_but_failing, list_outcome_notes, name_outcome, pending_actions,
-};
+use crate::rules::action_status::{judge_action, pending_actions};
 use crate::rules::assessment::{Assessment, Level};
 use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::stale::check_pending_action;
@@ -35,9 +33,9 @@ pub struct DetailedOutcome {
     id: ActionId,
     /// Such as `Better, but still failing`.
     pub label: String,
-    /// Such as `failed again at about 14:05:00`; may be empty.
+    /// Such as `metric chosen afterwards`; may be empty.
     pub notes: String,
-    /// The values before and after it, in note markup.
+    /// The sentence on what followed it, in note markup.
     pub figures: String,
     /// Whether it reads as good news although the failure goes on.
     pub is_still_failing: bool,
@@ -109,12 +107,13 @@ impl Cautions {
             cautions.pending.push(PendingAction::new(state, names, &impact, action));
         }
         for action in state.actions.values().filter(|action| action.measured.is_some()) {
+            let verdict = judge_action(state, action);
             cautions.outcomes.push(DetailedOutcome {
                 id: action.id,
-                label: name_outcome(state, action),
-                notes: list_outcome_notes(state, action).join("; "),
-                figures: describe_measurement(state, action).unwrap_or_default(),
-                is_still_failing: is_better_but_failing(state, action),
+                label: verdict.name(),
+                notes: verdict.list_caveats().join("; "),
+                figures: verdict.describe_figures().unwrap_or_default(),
+                is_still_failing: verdict.is_better_but_failing(),
                 means: state.find_assessment(action).map(format_means),
             });
         }

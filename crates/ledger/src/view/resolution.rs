@@ -2,9 +2,7 @@
 
 use crate::id::ActionId;
 use crate::model::state::{Action, State};
-use crate::rules::action_status::{
-    ActionStatus, action_status, find_current_assessment, is_better_but_failing, name_outcome,
-};
+use crate::rules::action_status::{ActionStatus, judge_action};
 use crate::rules::episodes::Quiet;
 use crate::rules::impact::{list_onsets, list_recoveries};
 use crate::rules::{find_key_times, has_lost_hypothesis, list_done_actions, list_fixes};
@@ -40,14 +38,14 @@ pub fn list_fix_choices(state: &State) -> Vec<FixChoice> {
     let fixes = list_fixes(state);
     let is_answered = state.find_named_fixes().is_some();
     let describe = |action: &Action| {
-        let assessment = find_current_assessment(state, action);
-        let quiet = assessment.as_ref().and_then(|found| found.find_quiet());
+        let verdict = judge_action(state, action);
+        let assessment = verdict.assessment.as_ref();
+        let quiet = assessment.and_then(|found| found.find_quiet());
         let lasted =
             assessment.and_then(|found| Some(found.failed_again_at?.0 - found.recovered_at?.0));
         let is_refuted = has_lost_hypothesis(state, action);
-        let (status, caveat) = action_status(state, action);
-        let mut notes = vec![name_outcome(state, action)];
-        notes.extend(caveat.map(|caveat| caveat.label().to_owned()));
+        let mut notes = vec![verdict.name()];
+        notes.extend(verdict.caveat.map(|caveat| caveat.label().to_owned()));
         notes.extend(quiet.map(Quiet::describe_pauses));
         notes.extend(lasted.map(|time| format!("failed again {} later", format_duration(time))));
         notes.extend(is_refuted.then(|| "its hypothesis no longer stands".to_owned()));
@@ -55,7 +53,7 @@ pub fn list_fix_choices(state: &State) -> Vec<FixChoice> {
             id: action.id,
             text: headline(&action.text, usize::MAX),
             done: action.done.as_ref()?.at,
-            status: if is_better_but_failing(state, action) { ActionStatus::Mixed } else { status },
+            status: verdict.choose_shown_status(),
             outcome: notes.join("; "),
             is_selected: fixes.iter().any(|fix| fix.id == action.id)
                 || quiet.is_some() && !is_refuted && !is_answered,

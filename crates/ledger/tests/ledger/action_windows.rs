@@ -11,7 +11,7 @@ use ledger::model::event::{
 };
 use ledger::model::refusal::Refusal;
 use ledger::post_mortem::{NumberPoints, build_report};
-use ledger::rules::action_status::describe_status;
+use ledger::rules::action_status::judge_action;
 use ledger::rules::{describe_change, effect_windows, lookback_secs};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -107,7 +107,7 @@ fn measure(
 }
 
 fn status(fixture: &Fixture) -> String {
-    describe_status(&fixture.state, &fixture.state.actions[&A1])
+    judge_action(&fixture.state, &fixture.state.actions[&A1]).summarize()
 }
 
 #[test]

@@ -7,7 +7,7 @@ use api::alerts::KnownFix;
 use api::related::PreviousIncident;
 use ledger::access::authorization::Audience;
 use ledger::model::state::State;
-use ledger::rules::action_status::describe_status;
+use ledger::rules::action_status::judge_action;
 use ledger::rules::titles::derive_title;
 use ledger::rules::{HypothesisState, list_fixes, root_cause, state_of};
 use ledger::text::one_line;
@@ -51,7 +51,7 @@ impl Engine {
             previous.fix = fix.done.as_ref().map(|done| KnownFix { text, done_at: done.at });
             let doubt =
                 if state.find_named_fixes().is_some() { "" } else { "; not confirmed as the fix" };
-            previous.outcome = Some(describe_status(&state, fix) + doubt);
+            previous.outcome = Some(judge_action(&state, fix).name_with_caveats() + doubt);
         }
         Some(previous)
     }

@@ -16,7 +16,7 @@ use ledger::id::{ActionId, AnyId, EvidenceId, LedgerId, Slug};
 use ledger::model::event::{Material, Pin};
 use ledger::model::state::{Evidence, EvidenceKind, State};
 use ledger::proof::Proof;
-use ledger::rules::action_status::{ActionStatus, action_status, is_better_but_failing};
+use ledger::rules::action_status::{ActionStatus, judge_action};
 use ledger::rules::{
     Verdict, absence_of, current_verdict, find_newest_run, other_results, supporting_results,
     symptom_results,
@@ -252,9 +252,10 @@ fn list_actions(
     });
     let latest = shown.rev().take(MAX_ACTIONS).map(|action| {
         let title = state.title(action.id).unwrap_or(&action.text);
-        let verdict = match (current_verdict(state, action), action_status(state, action).0) {
+        let judged = judge_action(state, action);
+        let verdict = match (current_verdict(state, action), judged.status) {
             // A card has no room to say more than "improved", which would read as a cure.
-            _ if is_better_but_failing(state, action) => None,
+            _ if judged.is_better_but_failing() => None,
             (Some(Verdict::StatedAfterwards), ActionStatus::Improved) => Some(Verdict::Improved),
             (Some(Verdict::StatedAfterwards), ActionStatus::NoEffect) => Some(Verdict::None),
             (Some(Verdict::StatedAfterwards), ActionStatus::Worse) => Some(Verdict::Worse),

@@ -15,7 +15,7 @@ use evidence::time::{Micros, Window};
 use ledger::id::{AnyId, EvidenceId, LedgerId, Slug};
 use ledger::model::actor::Names;
 use ledger::model::state::{EvidenceKind, State};
-use ledger::rules::action_status::describe_outcome;
+use ledger::rules::action_status::judge_action;
 use ledger::rules::effect_title;
 use ledger::text::one_line;
 
@@ -159,7 +159,7 @@ fn find_title(state: &State, id: AnyId) -> Option<String> {
         AnyId::ActionId(id) => {
             let action = state.actions.get(&id)?;
             Some(one_line(
-                &effect_title(&action.text, &describe_outcome(state, action)),
+                &effect_title(&action.text, &judge_action(state, action).describe_for_title()),
                 MAX_TITLE_CHARS,
             ))
         }

@@ -19,10 +19,7 @@ use ledger::model::event::Measurement;
 use ledger::model::state::{Action, State};
 use ledger::post_mortem::evidence_title::title_evidence;
 use ledger::proof::{Proof, ProofContent};
-use ledger::rules::action_status::{
-    ActionStatus, action_status, find_current_assessment, is_better_but_failing, list_doubts,
-    name_outcome,
-};
+use ledger::rules::action_status::{ActionStatus, judge_action};
 use ledger::rules::assessment::Assessment;
 use ledger::rules::{SeriesChange, are_fixes_drafted, compare_series, list_fixes};
 use store::blobs::BlobStore;
@@ -138,19 +135,19 @@ fn find_median(measurement: &Measurement, key: &str) -> Option<f64> {
 }
 
 fn judge(state: &State, action: &Action) -> (String, Tone) {
-    let (status, _) = action_status(state, action);
-    let tone = match status {
-        ActionStatus::Improved if !is_better_but_failing(state, action) => Tone::Success,
+    let verdict = judge_action(state, action);
+    let tone = match verdict.choose_shown_status() {
+        ActionStatus::Improved => Tone::Success,
         ActionStatus::Worse => Tone::Danger,
-        ActionStatus::Improved | ActionStatus::Mixed | ActionStatus::Inconclusive => Tone::Warning,
+        ActionStatus::Mixed | ActionStatus::Inconclusive => Tone::Warning,
         _ => Tone::Neutral,
     };
     // The usual label for this status blames a lack of data, but the windows may be outdated
     // instead.
-    if status == ActionStatus::Inconclusive && find_current_assessment(state, action).is_none() {
+    if verdict.status == ActionStatus::Inconclusive && verdict.assessment.is_none() {
         return ("Inconclusive".to_owned(), tone);
     }
-    (name_outcome(state, action), tone)
+    (verdict.name(), tone)
 }
 
 /// The metric of a measured action in the window before it, and in the window after it.
@@ -173,12 +170,12 @@ pub(super) async fn load_sides(
 }
 
 fn list_caveats(state: &State, action: &Action) -> Vec<String> {
-    let (_, caveat) = action_status(state, action);
-    let caveat = caveat.map(|caveat| caveat.label().to_owned());
-    let remarks = state.find_assessment(action).map(|found| found.list_remarks());
+    let verdict = judge_action(state, action);
+    let caveat = verdict.caveat.map(|caveat| caveat.label().to_owned());
+    let remarks = state.find_assessment(action).map(|found| found.list_limits());
     caveat
         .into_iter()
         .chain(remarks.into_iter().flatten())
-        .chain(list_doubts(state, action))
+        .chain(verdict.list_objections())
         .collect()
 }

@@ -6,10 +6,10 @@ use crate::model::state::{Action, LifecycleChange, Stamp, State};
 use crate::post_mortem::Section;
 use crate::post_mortem::format::{format_time, join_ids};
 use crate::post_mortem::sections::{prose, section, table};
-use crate::rules::action_status::{describe_status, pending_actions};
+use crate::rules::action_status::{judge_action, pending_actions};
 use crate::rules::find_reopening;
 use crate::rules::stale::find_elimination;
-use crate::text::{abridge, single_line};
+use crate::text::{abridge, escape_markdown, single_line};
 use crate::view::chip::newest_head;
 use crate::view::context::claim_text;
 use crate::view::hypothesis_board::hypothesis_summaries;
@@ -160,7 +160,8 @@ fn list_actions(state: &State) -> Vec<Item> {
 
 /// An action is a decision, so it is quoted whole. Its outcome says nothing about the present.
 fn describe_action(state: &State, action: &Action) -> Item {
-    let (text, status) = (single_line(&action.text), describe_status(state, action));
+    let text = single_line(&action.text);
+    let status = escape_markdown(&judge_action(state, action).describe());
     let Some(done) = &action.done else {
         let stamp = action.decided.as_ref().map_or(&action.proposed, |(stamp, ..)| stamp);
         return Item::new(action.id, stamp, format!("**{status}:** {text}"));

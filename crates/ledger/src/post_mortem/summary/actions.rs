@@ -10,10 +10,8 @@ use crate::post_mortem::report::{Statement, SummaryRow, Tag, TagTone};
 use crate::post_mortem::sections::heading;
 use crate::post_mortem::timeline::TimeFormat;
 use crate::post_mortem::wording::{count_of, join_sentences};
-use crate::rules::action_status::{
-    ActionStatus, OutcomeCaveat, action_status, describe_status, find_current_assessment,
-    is_better_but_failing, list_doubts, name_outcome, pending_actions,
-};
+use crate::rules::action_status::{ActionStatus, OutcomeCaveat, judge_action, pending_actions};
+use crate::rules::verdict_sentence::VerdictSentence;
 use crate::rules::{
     MeasurementStage, are_fixes_drafted, list_done_actions, list_fixes, measurement_stage,
 };
@@ -38,7 +36,7 @@ pub(super) fn list_rows(state: &State, profile: Profile) -> Vec<SummaryRow> {
     if written.is_some() && state.find_named_fixes().is_none() {
         // The written text may not mention an action whose effect is unknown, so such an action
         // keeps its own row.
-        fixes.retain(|fix| action_status(state, fix).0 == ActionStatus::Improved);
+        fixes.retain(|fix| judge_action(state, fix).status == ActionStatus::Improved);
     }
     for attempts in [&mut unclear, &mut in_vain] {
         attempts.retain(|action| fixes.iter().all(|fix| fix.id != action.id));
@@ -103,14 +101,14 @@ fn quote_command(action: &Action, profile: Profile) -> Option<Statement> {
 /// Earliest first.
 fn list_done(state: &State, is_wanted: fn(ActionStatus) -> bool) -> Vec<&Action> {
     let mut done = list_done_actions(state);
-    done.retain(|action| is_wanted(action_status(state, action).0));
+    done.retain(|action| is_wanted(judge_action(state, action).status));
     done
 }
 
 /// Its outcome, and whether that was measured or only reported.
 pub(in crate::post_mortem) fn tag_action(state: &State, action: &Action) -> Tag {
-    let (status, caveat) = action_status(state, action);
-    let outcome = name_outcome(state, action).to_lowercase();
+    let verdict = judge_action(state, action);
+    let (status, outcome) = (verdict.status, verdict.name().to_lowercase());
     let tone = match status {
         ActionStatus::Proposed | ActionStatus::Approved | ActionStatus::Declined => {
             return Tag::new(status.label(), TagTone::Neutral);
@@ -122,14 +120,14 @@ pub(in crate::post_mortem) fn tag_action(state: &State, action: &Action) -> Tag 
                 Some(MeasurementStage::IncludesAction(_)) => {
                     "Inconclusive: the measurement includes another action".to_owned()
                 }
-                _ => describe_status(state, action),
+                _ => verdict.name_with_caveats(),
             };
             return Tag::new(text, TagTone::Doubtful);
         }
-        _ if caveat == Some(OutcomeCaveat::Reported) => {
+        _ if verdict.caveat == Some(OutcomeCaveat::Reported) => {
             return Tag::new(format!("Reported, not measured: {outcome}"), TagTone::Doubtful);
         }
-        ActionStatus::Improved if !is_better_but_failing(state, action) => TagTone::Good,
+        ActionStatus::Improved if !verdict.is_better_but_failing() => TagTone::Good,
         ActionStatus::Improved | ActionStatus::Mixed => TagTone::Doubtful,
         ActionStatus::NoEffect | ActionStatus::Worse => TagTone::Bad,
     };
@@ -140,6 +138,7 @@ pub(in crate::post_mortem) fn tag_action(state: &State, action: &Action) -> Tag 
 fn describe_action(state: &State, action: &Action, profile: Profile) -> Statement {
     let note = state.attribute(Some(action.id.into()), Attribute::OutcomeNote);
     let text = join_sentences([action.text.as_str(), note.unwrap_or_default()].map(single_line));
+    let verdict = judge_action(state, action);
     let mut remarks = Vec::new();
     if profile == Profile::Management {
         if let Some(done) = &action.done {
@@ -148,20 +147,21 @@ fn describe_action(state: &State, action: &Action, profile: Profile) -> Statemen
             remarks.push(format!("Done at {}.", format.format(time)));
         }
         remarks.extend(describe_values(state, action));
+    } else {
+        remarks.extend(verdict.explain().map(|sentence| sentence.to_text()));
     }
-    if let (_, Some(caveat @ OutcomeCaveat::MetricChosenAfterwards)) = action_status(state, action)
-    {
+    if let Some(caveat @ OutcomeCaveat::MetricChosenAfterwards) = verdict.caveat {
         remarks.push(format!("{}.", capitalize(caveat.label())));
     }
     // The tag of an inconclusive action already includes these notes.
-    if let Some(assessment) = find_current_assessment(state, action)
-        && assessment.judgement.to_status() != ActionStatus::Inconclusive
+    if let Some(assessment) = &verdict.assessment
+        && verdict.status != ActionStatus::Inconclusive
     {
         let extent = assessment.is_early().then(|| assessment.describe_extent());
-        let notes = extent.into_iter().chain(assessment.list_remarks());
+        let notes = extent.into_iter().chain(assessment.list_limits());
         remarks.extend(notes.map(|note| capitalize(&note) + "."));
     }
-    remarks.extend(list_doubts(state, action).iter().map(|doubt| capitalize(doubt) + "."));
+    remarks.extend(verdict.list_objections().iter().map(|objection| capitalize(objection) + "."));
     Statement {
         tag: Some(tag_action(state, action)),
         remark: join_sentences(remarks),
@@ -177,7 +177,7 @@ fn describe_values(state: &State, action: &Action) -> Option<String> {
     let format = |median: &str| Headline::new(median, unit.as_str()).rounded().phrase();
     let title = title_without_query(state, record);
     if let Some(assessment) = state.find_assessment(action) {
-        return Some(format!("{title}: {}.", assessment.describe_values()));
+        return Some(format!("{title}: {}.", VerdictSentence::new(state, &assessment).to_clause()));
     }
     if before.series.len() > 1 || before.median.is_empty() || after.median.is_empty() {
         return None;
