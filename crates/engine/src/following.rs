@@ -4,6 +4,7 @@
 //! | Module | Contents |
 //! |---|---|
 //! | `host` | What the [`AlertFollower`] needs from the engine |
+//! | `ongoing` | Whether an incident goes on |
 //! | `schedule`, `checks` | When an incident is checked while nobody looks, and what is then done |
 //! | `rules`, `episodes` | Recording the rules behind the alerts, and reading them |
 //! | `course`, `present` | Reading a metric, and describing its current value |
@@ -28,6 +29,7 @@ pub(crate) mod kafka;
 mod kept_steps;
 mod lending;
 mod measure;
+mod ongoing;
 mod pace;
 mod present;
 mod rules;
@@ -35,8 +37,8 @@ mod schedule;
 mod subject;
 
 pub(crate) use course::QUERY_TIMEOUT;
-pub(crate) use episodes::MAX_UNATTENDED_SECS;
 pub(crate) use kept_steps::KeptSteps;
+pub(crate) use ongoing::{is_ongoing, may_fail_until};
 pub(crate) use pace::ReadingPaces;
 pub(crate) use rules::{describe_rule, fit_event, write_survey};
 pub(crate) use schedule::Schedule;
@@ -44,8 +46,6 @@ pub(crate) use schedule::Schedule;
 use crate::tasks::Tasks;
 use host::Host;
 use ledger::id::LedgerId;
-use ledger::model::event::IncidentState;
-use ledger::model::state::State;
 use sources::Sources;
 use sources::clock::Clock;
 use std::sync::Arc;
@@ -55,8 +55,6 @@ use store::coordination::Coordination;
 /// Work that is this much overdue is left to a person, so that an old or imported incident stays as it
 /// is.
 const MAX_DELAY_SECS: i64 = 6 * 3_600;
-/// An incident that began longer ago is being written up, so its charts and scans do not run to now.
-pub(crate) const MAX_ONGOING_SECS: i64 = 86_400;
 
 /// Follows the incidents of one server. Its fields are all that it can reach. Cheap to clone.
 #[derive(Clone)]
@@ -70,13 +68,6 @@ pub(crate) struct AlertFollower {
     schedule: Arc<Schedule>,
     paces: Arc<ReadingPaces>,
     kept_steps: Arc<KeptSteps>,
-}
-
-/// Whether the present says anything about the incident.
-fn is_ongoing(state: &State) -> bool {
-    let is_open = (state.incident.as_ref())
-        .is_some_and(|found| found.closed.is_none() && found.state != IncidentState::Resolved);
-    is_open && !state.is_about_past_alert()
 }
 
 /// The name of the lease that a server must hold to measure the incident's actions.

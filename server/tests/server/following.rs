@@ -74,3 +74,19 @@ async fn an_incident_is_followed_for_eight_days_through_a_restart_and_an_unreach
         assert!((found.secs() - actual.secs()).abs() <= SCRAPE_SECS, "{outage:?} is not {fault:?}");
     }
 }
+
+#[tokio::test]
+async fn a_rule_that_has_fired_for_three_weeks_is_still_followed() {
+    let after = |secs| ONSET.plus_secs(secs);
+    let fault = ONSET..after(21 * DAY);
+    let source = Gauge { faults: vec![fault] }.serve().await;
+    let mut server = Simulation::start(source, after(2 * MINUTE)).await;
+    let incident = server.notify(Gauge::describe_alert(ONSET)).await;
+    server.run_until(after(10 * MINUTE), 2 * MINUTE).await;
+    server.run_until(after(20 * DAY), 12 * HOUR).await;
+    check_record(&server, &incident, Firing, &[]).await;
+
+    server.restart(10 * MINUTE).await;
+    server.run_until(after(21 * DAY + 3 * HOUR), HOUR).await;
+    check_record(&server, &incident, Clear, &[]).await;
+}

@@ -4,7 +4,6 @@
 //! level then takes the path of a pasted alert: it gets a first look, and is read like a rule.
 
 use super::first_look::{FirstLook, name_lease};
-use crate::following::MAX_UNATTENDED_SECS;
 use crate::parsing::hold_memory;
 use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
@@ -27,6 +26,8 @@ use ledger::text::printable;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 const OPERATION: &str = "could not set the level";
+/// Following a level reads its last episode from the start, and Prometheus keeps 15 days by default.
+const MAX_READABLE_SECS: i64 = 14 * 86_400;
 /// With its level, a name fits in that of an alert. It is never cut, or a redaction could miss it.
 const MAX_TEXT_CHARS: usize = 80;
 /// To show an episode of this length, the lines of a file are counted by the minute. Counts by the
@@ -109,7 +110,7 @@ impl Engine {
             return Err("something in the incident was redacted");
         }
         let started = level.find_latest_start();
-        if started.plus_secs(MAX_UNATTENDED_SECS) < self.clock.now() {
+        if started.plus_secs(MAX_READABLE_SECS) < self.clock.now() {
             return Err("its last episode began over two weeks ago");
         }
         let operator = if level.choice.side == Side::Above { '>' } else { '<' };

@@ -13,7 +13,7 @@
 use super::chart::{Timing, update_alert};
 use super::first_look::FirstLook;
 use super::leads::Leads;
-use crate::following::MAX_ONGOING_SECS;
+use crate::following::{is_ongoing, may_fail_until};
 use api::changes::Windows;
 use evidence::time::{Micros, Window};
 use ledger::model::event::Attribute;
@@ -98,8 +98,8 @@ impl FirstLook {
         Some(self.engine.0.first_looks.windows.align(Windows { baseline, ..scanned }))
     }
 
-    /// The baseline of the earlier scans, and the last period of the impact up to now. An old incident,
-    /// and one about a past alert, keep the windows that they had.
+    /// The baseline of the earlier scans, and the last period of the impact up to now. An incident
+    /// whose fault ended before that window keeps the windows that it had.
     pub(super) async fn choose_latest_windows(&self) -> Windows {
         if let Some(windows) = self.given_windows {
             return windows;
@@ -113,13 +113,18 @@ impl FirstLook {
             Some(windows) => windows,
             None => self.choose_windows(Timing::default()).await,
         };
-        let now = Micros::from_secs(self.engine.query_now(&state).secs());
-        let began =
-            list_impact_periods(&state).last().map_or(self.firing.started, |last| last.began);
-        if began.plus_secs(MAX_ONGOING_SECS) < now || state.is_about_past_alert() {
+        if !is_ongoing(&state) {
             return earlier;
         }
+        // This reads the rules, so the state that follows has their current episodes.
         let relapse = self.find_relapse(&state).await;
+        let state = self.engine.state(&self.ledger).await.unwrap_or(state);
+        let now = Micros::from_secs(self.engine.query_now(&state).secs());
+        if !may_fail_until(&state, now.plus_secs(-MAX_RESCAN_SECS)) {
+            return earlier;
+        }
+        let began =
+            list_impact_periods(&state).last().map_or(self.firing.started, |last| last.began);
         if relapse.is_some() {
             // If this cannot be recorded, no scan can be either.
             let note = |state: &State| update_alert(state, |alert| alert.scanned_relapse = relapse);

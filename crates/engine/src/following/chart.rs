@@ -5,7 +5,7 @@
 //! an alert that had resolved before the incident was opened gets the time of its recovery.
 
 use super::course::BASELINE_SECS;
-use super::{AlertFollower, MAX_DELAY_SECS, MAX_ONGOING_SECS};
+use super::{AlertFollower, MAX_DELAY_SECS, may_fail_until};
 use crate::commands::execute::system_actor;
 use crate::queries::targets::SourceFacts;
 use crate::requests::ids;
@@ -123,19 +123,20 @@ fn find_recovery(outages: &[Episode], resolved: Micros) -> Option<Micros> {
     outages.iter().rfind(|outage| outage.began < resolved)?.find_recovery()
 }
 
-/// From the baseline to now, or for an old incident or a past alert to its last known time.
+/// From the baseline to now, or to the last known time of a fault that is over.
 fn choose_window(state: &State, now: Micros) -> Window {
     let began = incident_start(state);
     let first = state.list_chosen_periods().first().map_or(began, |first| first.start.min(began));
     let margin_secs = (began.secs() - first.secs()) * MARGIN_PERCENT / 100;
     let start = first.plus_secs(-BASELINE_SECS - margin_secs);
-    if now < began.plus_secs(MAX_ONGOING_SECS) && !state.is_about_past_alert() {
+    if may_fail_until(state, now.plus_secs(-AFTERMATH_SECS)) {
         return Window { start, end: now };
     }
     let changes = state.list_firing_changes().into_iter().map(|change| change.at);
     let ends = list_impact_periods(state).into_iter().filter_map(|period| period.ended);
     let actions = state.actions.values().filter_map(|action| Some(action.done.as_ref()?.at));
-    let last = changes.chain(ends).chain(actions).fold(began, Micros::max);
+    let recovery = state.list_lanes().find_recovery();
+    let last = changes.chain(ends).chain(actions).chain(recovery).fold(began, Micros::max);
     Window { start, end: last.plus_secs(AFTERMATH_SECS + margin_secs).min(now) }
 }
 

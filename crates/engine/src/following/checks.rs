@@ -1,7 +1,7 @@
 //! Finds the incidents with open jobs, and does those jobs while nobody looks.
 
 use super::schedule::{CHECK_INTERVAL, CHECK_TASK, FIRST_RETRY_DELAY, Job};
-use super::{AlertFollower, MAX_DELAY_SECS, MAX_UNATTENDED_SECS, episodes, name_lease};
+use super::{AlertFollower, MAX_DELAY_SECS, episodes, name_lease};
 use crate::failed;
 use crate::tasks::Rounds;
 use api::error::ApiError;
@@ -23,8 +23,7 @@ impl AlertFollower {
                 max_age_secs = RECENT_ACTION_SECS;
             }
             rounds.wait().await;
-            let oldest = self.clock.now().plus_secs(-MAX_UNATTENDED_SECS);
-            for ledger in self.host.list_firing_since(oldest) {
+            for ledger in self.host.list_firing() {
                 // Loading an incident schedules its check.
                 let _ = self.host.state(&ledger).await;
             }
@@ -61,10 +60,17 @@ impl AlertFollower {
             Err(ApiError::Missing) => Vec::new(),
             state => self.list_jobs(&*state?),
         };
+        let measure_rest = |job: &Job| self.schedule.measure_rest(ledger, *job);
+        // The alerts of an imported incident fired elsewhere, and nobody here has asked about them.
+        if jobs.contains(&Job::Rules)
+            && measure_rest(&Job::Rules).is_zero()
+            && self.host.is_untouched_import(ledger).await?
+        {
+            jobs.retain(|job| *job != Job::Rules);
+        }
         if jobs.is_empty() {
             return Ok(None);
         }
-        let measure_rest = |job: &Job| self.schedule.measure_rest(ledger, *job);
         let rest = jobs.iter().map(measure_rest).min().unwrap_or_default();
         jobs.retain(|job| measure_rest(job).is_zero());
         if !jobs.is_empty()

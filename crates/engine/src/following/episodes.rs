@@ -3,9 +3,9 @@
 //! The servers share the newest reading, which the next one continues. Without it, as after a restart,
 //! the reading continues from the record.
 
-use super::AlertFollower;
 use super::kept_steps::Steps;
 use super::subject::{INTERVAL_SECS, MAX_AGE_SECS};
+use super::{AlertFollower, is_ongoing};
 use crate::failed;
 use crate::parsing::compute;
 use crate::queries::peek::Reader;
@@ -16,7 +16,7 @@ use analysis::metrics::episodes::{Batch, Limits};
 use api::error::ApiError;
 use evidence::time::Micros;
 use ledger::id::{ActorId, LedgerId, TimelineEntryId};
-use ledger::model::event::{Event, IncidentState, Occurred};
+use ledger::model::event::{Event, Occurred};
 use ledger::model::state::State;
 use ledger::rules::episodes::{
     AlertRule, Episode, Histories, History, Lanes, RuleStatus, SetAside,
@@ -42,8 +42,9 @@ const QUIET_POLL_SECS: i64 = 300;
 const MAX_LATENESS_SECS: i64 = 300;
 /// A chat message or the closing of other incidents waits no longer for a slow source.
 const MAX_WAIT: Duration = Duration::from_secs(10);
-/// An episode that has been open for two weeks belongs to a forgotten incident.
-pub(crate) const MAX_UNATTENDED_SECS: i64 = 14 * 86_400;
+/// After two weeks without a new episode, nobody is waiting for the minute in which a rule clears.
+const FORGOTTEN_SECS: i64 = 14 * 86_400;
+const FORGOTTEN_POLL_SECS: i64 = 900;
 
 type Rules = BTreeMap<TimelineEntryId, AlertRule>;
 
@@ -171,19 +172,16 @@ impl AlertFollower {
     /// Whether a rule must be read although nobody looks, because its end may never be notified, or
     /// because its recovery is still to outlast the earlier pauses.
     pub(super) fn awaits_rules(&self, state: &State) -> bool {
-        let is_ongoing =
-            state.incident.as_ref().is_some_and(|found| found.state != IncidentState::Resolved);
-        if !is_ongoing || !self.reads_rules(state) || state.is_about_past_alert() {
+        if !is_ongoing(state) || !self.reads_rules(state) {
             return false;
         }
-        let oldest = self.clock.now().plus_secs(-MAX_UNATTENDED_SECS);
         let lanes = state.list_lanes();
         let is_quiet = lanes.is_quiet();
         lanes.rules.iter().any(|lane| {
             let rule = state.find_alert_rule(lane.rule);
             (lane.is_open() || is_quiet)
                 && !lane.is_redacted
-                && lane.episodes.last().is_some_and(|last| last.began > oldest)
+                && !lane.episodes.is_empty()
                 && rule.is_none_or(|rule| !rule.is_surveyed || rule.query.is_some())
         })
     }
@@ -350,10 +348,24 @@ impl AlertFollower {
 
     /// Reads the rules while nobody looks, and returns how soon to do so again.
     pub(super) async fn poll_rules(&self, ledger: &LedgerId) -> Result<Duration, ApiError> {
+        let (state, now) = (self.host.state(ledger).await?, self.clock.now());
+        let is_forgotten = |lanes: &Lanes| {
+            let mut latest = lanes.rules.iter().filter_map(|lane| lane.episodes.last());
+            latest.all(|episode| episode.began.plus_secs(FORGOTTEN_SECS) < now)
+        };
+        // An incident that is opened for such an old alert waits for its first reading too.
+        let is_new = (state.incident.as_ref())
+            .is_some_and(|incident| is_recent(incident.opened.at, FORGOTTEN_POLL_SECS, now));
+        if is_new && is_forgotten(&state.list_lanes()) {
+            return Ok(Duration::from_secs(FORGOTTEN_POLL_SECS.unsigned_abs()));
+        }
+        drop(state);
         let lanes = self.check_lanes(ledger).await?;
         let is_ending = lanes.rules.iter().any(|lane| lane.status == RuleStatus::Clearing);
         let secs = if is_ending {
             INTERVAL_SECS
+        } else if is_forgotten(&lanes) {
+            FORGOTTEN_POLL_SECS
         } else if lanes.is_quiet() {
             QUIET_POLL_SECS
         } else {

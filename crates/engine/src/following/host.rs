@@ -33,8 +33,11 @@ pub(super) trait Host: Send + Sync {
         derive: &Derive<'_>,
     ) -> Result<(), ApiError>;
 
-    /// The incidents that go on, have had a first look, and have a firing alert newer than `oldest`.
-    fn list_firing_since(&self, oldest: Micros) -> Vec<LedgerId>;
+    /// The incidents that go on, have had a first look, and have a firing alert.
+    fn list_firing(&self) -> Vec<LedgerId>;
+
+    /// Whether the incident was imported, and nothing has been recorded in it since.
+    async fn is_untouched_import(&self, ledger: &LedgerId) -> Result<bool, ApiError>;
 
     /// The incident of each action that was recorded as done after `oldest`.
     async fn list_acted_on_since(&self, oldest: Micros) -> Result<Vec<LedgerId>, ApiError>;
@@ -122,10 +125,16 @@ impl Host for Engine {
         Engine::record_events(self, ledger, author, derive).await
     }
 
-    fn list_firing_since(&self, oldest: Micros) -> Vec<LedgerId> {
+    fn list_firing(&self) -> Vec<LedgerId> {
         self.0.summaries.list_matching(|summary| {
-            summary.ended().is_none() && summary.alerts.firing_since > Some(oldest)
+            summary.ended().is_none() && summary.alerts.firing_since.is_some()
         })
+    }
+
+    async fn is_untouched_import(&self, ledger: &LedgerId) -> Result<bool, ApiError> {
+        let last_event_at = Engine::state(self, ledger).await?.at;
+        let rows = self.store.find_ledgers(std::slice::from_ref(ledger)).await.map_err(failed)?;
+        Ok(rows.iter().any(|row| last_event_at < row.created_at))
     }
 
     async fn list_acted_on_since(&self, oldest: Micros) -> Result<Vec<LedgerId>, ApiError> {
