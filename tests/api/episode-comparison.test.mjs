@@ -13,7 +13,7 @@ const START = Date.parse("2024-03-01T00:00:00Z") / 1000;
 const hour = (count) => START + count * 3600;
 /** The third is the longest. The pauses add up to 36 hours. */
 const EPISODES = [[10, 11], [20, 20.5], [30, 32.5], [50, 51]].map((hours) => hours.map(hour));
-const WHOLE = { from: toTime(hour(0)), to: toTime(hour(60)), step: "5m" };
+const WHOLE = { from: toTime(hour(0)), to: toTime(hour(60)), step: "1m" };
 const LAST = { from: toTime(hour(49)), to: toTime(hour(52)), step: "1m" };
 const isIn = (at, ...numbers) => numbers.some((number) => EPISODES[number - 1][0] <= at && at < EPISODES[number - 1][1]);
 const isFailing = (at) => isIn(at, 1, 2, 3, 4);
@@ -27,13 +27,15 @@ const SERIES = {
   free: (at) => (isFailing(at) ? 10 : 90),
   '<img src="x">': () => 0.1,
 };
+/** It runs for three minutes of each episode, between two multiples of five minutes. */
+const BRIEF = { task: (at) => Number(EPISODES.some(([start]) => start + 660 <= at && at < start + 840)) };
 
 let requests = 0;
 function answerRange(form) {
   requests += 1;
   const times = listTimes(...["start", "end", "step"].map((name) => parseFloat(form.get(name))));
   const sample = (valueAt) => times.filter((at) => valueAt(at) !== null).map((at) => [at, String(valueAt(at))]);
-  const result = Object.entries(SERIES).map(([container, valueAt]) => ({ metric: { container }, values: sample(valueAt) }));
+  const result = Object.entries(form.get("query").includes("brief") ? BRIEF : SERIES).map(([container, valueAt]) => ({ metric: { container }, values: sample(valueAt) }));
   return { status: "success", data: { resultType: "matrix", result: result.filter(({ values }) => values.length > 0) } };
 }
 
@@ -102,8 +104,24 @@ test("an episode outside the result, or shorter than its step, stays unknown eve
   assert.equal(listMarks(short).mirror, "???↑");
   assert.match(short.warnings.join(), /does not cover 3 of 4 episodes/);
   const coarse = await compare(await query({ ...WHOLE, step: "2h" }), fields);
-  assert.equal(listMarks(coarse).backup, "??–?");
-  assert.match(coarse.warnings.join(), /2 h, is too long for 3 of 4 episodes/);
+  assert.equal(listMarks(coarse).backup, "????");
+  assert.match(coarse.warnings.join(), /2 h, is too long for 4 of 4 episodes/);
+});
+
+test("a cause that lies between the points of a result is found by running the query again", async () => {
+  for (const fields of [LAST, { ...WHOLE, step: "5m" }]) {
+    const { marks, counter_example } = listRows(await compare(await query({ ...fields, query: "brief" })))[0];
+    assert.deepEqual([marks, counter_example], ["~~~~", null]);
+  }
+});
+
+test("points five minutes apart decide half an hour only if their ranges meet", async () => {
+  const compareStored = async (text) => compare(await query({ ...WHOLE, step: "5m", query: text }), { as_stored: true });
+  const gauge = await compareStored("load");
+  assert.equal(listMarks(gauge).backup, "↑?––");
+  assert.match(gauge.warnings.join(), /up to 5 min between two points/);
+  assert.equal(listMarks(await compareStored("max_over_time(load[5m])")).backup, "↑–––");
+  assert.equal(listMarks(await compareStored("last_over_time(load[5m])")).backup, "↑?––");
 });
 
 test("one call over MCP runs a short or coarse query over all episodes", async (context) => {
@@ -142,13 +160,13 @@ test("calculations, tables and log files with times are compared", async () => {
   const expected = { mirror: "↑↑↑↑", backup: "↑–––" };
   assert.deepEqual(listMarks(await compare((await call("/calculations", { sql })).id)), expected);
 
-  const times = listTimes(hour(9), hour(52), 300);
+  const times = listTimes(hour(9), hour(52), 150);
   const compareFile = async (name, lines) => listMarks(await compare((await call("/evidence", { title: name, file_name: name, text: lines.join("\n") })).id));
   const wide = times.map((at) => `${toTime(at)},${SERIES.mirror(at)},${SERIES.backup(at)}`);
   assert.deepEqual(await compareFile("wide.csv", ["time,mirror,backup", ...wide]), expected);
   const long = times.flatMap((at) => Object.keys(expected).map((name) => `${toTime(at)},${name},${SERIES[name](at).toFixed(2)}`));
   assert.deepEqual(await compareFile("long.csv", ["time,service,value", ...long]), expected);
-  const log = times.map((at) => `${toTime(at)} ${isIn(at, 2, 3) ? "ERROR the request timed out" : "INFO the request was served"}`);
+  const log = listTimes(hour(9), hour(52), 300).map((at) => `${toTime(at)} ${isIn(at, 2, 3) ? "ERROR the request timed out" : "INFO the request was served"}`);
   assert.deepEqual(await compareFile("app.log", log), { error: "–↑↑–", info: "↑––↑", "All lines": "––––" });
 });
 

@@ -106,11 +106,14 @@ pub enum Mark {
     Beyond,
     /// It was beyond its level for less than half.
     Brief,
+    /// It was seen closely throughout the episode, and was never beyond its level.
     Within,
     NoData,
     Outside,
     /// The episode is shorter than the result's step.
     TooShort,
+    /// It was within its level at every point, but a rise could lie between two of them.
+    TooCoarse,
     /// It seems to have been within its level, but a part of the result is missing.
     Partial,
 }
@@ -126,7 +129,7 @@ impl Mark {
             Self::Beyond => '↑',
             Self::Brief => '~',
             Self::Within => '–',
-            Self::NoData | Self::Outside | Self::TooShort | Self::Partial => '?',
+            Self::NoData | Self::Outside | Self::TooShort | Self::TooCoarse | Self::Partial => '?',
         }
     }
 
@@ -138,6 +141,7 @@ impl Mark {
             Self::NoData => "No data".to_owned(),
             Self::Outside => "Outside the result".to_owned(),
             Self::TooShort => "Shorter than the step".to_owned(),
+            Self::TooCoarse => "Too few points".to_owned(),
             Self::Partial => "Partial data".to_owned(),
         }
     }

@@ -9,6 +9,8 @@ mod marks;
 mod plan;
 mod signals;
 mod stored;
+#[cfg(test)]
+mod tests;
 
 pub use crossings::{CrossingError, find_crossings};
 pub(crate) use plan::choose_step;
@@ -18,9 +20,10 @@ pub(crate) use signals::{Sample, SignalsByName};
 pub use stored::{StoredTally, describe_query};
 
 use api::tally::{Mark, NewTally, Row, Tally};
+use evidence::display::format_duration;
 use evidence::time::{Micros, Window};
 use ledger::model::state::State;
-use marks::Judge;
+use marks::{CLOSE_SECS, Judge};
 use signals::Signal;
 use std::cmp::Reverse;
 
@@ -104,6 +107,10 @@ pub fn compare(
     }
     let has_single_run =
         rows.iter().any(|(row, signal)| judge.counts_absence_of_one_run(signal, &row.marks));
+    let measure_unseen = |(row, signal): &(Row, &Signal)| {
+        Some(judge.measure_unseen_secs(signal, *episodes.get(row.counter_example?)?))
+    };
+    let unseen_secs = rows.iter().filter_map(measure_unseen).max().unwrap_or(0);
     let mut tally = Tally::default();
     tally.criteria = request.criteria;
     tally.episodes = episodes.to_vec();
@@ -111,6 +118,12 @@ pub fn compare(
     tally.unit.clone_from(&signals.unit);
     tally.rows = rows.into_iter().map(|(row, _)| row).collect();
     let mut stored = StoredTally::new(tally, signals, request.evidence);
+    if unseen_secs > CLOSE_SECS {
+        let unseen = format_duration(Micros::from_secs(unseen_secs).0);
+        stored.warn(format!(
+            "A counter-example has up to {unseen} between two points, so it can hide a shorter spike."
+        ));
+    }
     if has_single_run {
         stored.warn(ONE_RUN_WARNING.to_owned());
     }

@@ -8,6 +8,12 @@ use evidence::time::{Micros, Window};
 const MIN_KNOWN_SHARE: f64 = 0.9;
 /// Failed scrapes do not divide a series into several runs, unless they last for an hour.
 const MAX_SCRAPE_GAP_SECS: i64 = 3_600;
+/// Many sources scrape once a minute, so points that are this close show all that there is.
+pub(super) const CLOSE_SECS: i64 = 60;
+/// A cause that lasts for this share of an episode must not fit between two points of a counter-example.
+const MAX_UNSEEN_PERCENT: i64 = 10;
+/// Nor may one of this length, however long the episode is. It is the step of a chart over two weeks.
+const MAX_UNSEEN_SECS: i64 = 300;
 
 #[derive(Clone, Copy)]
 pub(super) struct Judge<'a> {
@@ -26,7 +32,7 @@ pub(super) struct Between {
 
 impl Judge<'_> {
     /// A mark is known only if no value of the missing samples could move the episode's median to
-    /// the other side of the level.
+    /// the other side of the level. "Never beyond" needs more, because one sample can disprove it.
     pub fn mark(self, signal: &Signal, level: f64, episode: Window) -> Mark {
         let steps = self.count_steps(episode);
         if steps == 0 && episode.overlaps(self.signals.covered) {
@@ -51,8 +57,38 @@ impl Judge<'_> {
         } else if beyond > 0 {
             Mark::Brief
         } else {
-            Mark::Within
+            self.find_blind_spot(signal, episode).unwrap_or(Mark::Within)
         }
+    }
+
+    /// The mark that says why the series could have been beyond its level without a sample showing it.
+    fn find_blind_spot(self, signal: &Signal, episode: Window) -> Option<Mark> {
+        let Signals { step_us, reach_us, covered, .. } = *self.signals;
+        let max_secs = find_max_unseen_secs(episode);
+        let is_sparse = !self.criteria.counts_no_data
+            && (signal.select(episode).len() as f64)
+                < MIN_KNOWN_SHARE * self.count_covered_steps(episode) as f64;
+        if measure_uncovered_secs(episode, covered) - Micros(reach_us).secs() > max_secs {
+            Some(Mark::Outside)
+        } else if Micros(step_us - reach_us).secs() > max_secs {
+            Some(Mark::TooCoarse)
+        } else if is_sparse || self.measure_unseen_secs(signal, episode) > max_secs {
+            Some(Mark::NoData)
+        } else {
+            None
+        }
+    }
+
+    /// The longest time that no sample shows, in the part of the episode that the result covers.
+    pub fn measure_unseen_secs(self, signal: &Signal, episode: Window) -> i64 {
+        let Signals { step_us, reach_us, covered, .. } = *self.signals;
+        let seen = intersect(episode, covered).unwrap_or(episode);
+        let times = signal.select(seen).iter().map(|sample| sample.at);
+        let starts = [seen.start].into_iter().chain(times.clone());
+        let gaps_us = starts.zip(times.chain([seen.end])).map(|(start, end)| end.0 - start.0);
+        // The times in a file can be a little irregular although no sample is missing.
+        let is_hole = |gap_us: &i64| !self.criteria.counts_no_data && gap_us / 3 > step_us / 2;
+        Micros(gaps_us.filter(is_hole).max().unwrap_or(step_us) - reach_us).secs()
     }
 
     /// Whether the series exists only once, and its absence is what decides one of its `marks`.
@@ -112,6 +148,15 @@ impl Judge<'_> {
     }
 }
 
-pub(super) fn intersect(one: Window, other: Window) -> Option<Window> {
+/// The longest time of a counter-example that may lie between two points, or outside the result.
+pub(super) fn find_max_unseen_secs(episode: Window) -> i64 {
+    (episode.secs() * MAX_UNSEEN_PERCENT / 100).clamp(CLOSE_SECS, MAX_UNSEEN_SECS)
+}
+
+pub(super) fn measure_uncovered_secs(episode: Window, covered: Window) -> i64 {
+    episode.secs() - intersect(episode, covered).map_or(0, Window::secs)
+}
+
+fn intersect(one: Window, other: Window) -> Option<Window> {
     Window::new(one.start.max(other.start), one.end.min(other.end))
 }

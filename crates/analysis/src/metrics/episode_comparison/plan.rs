@@ -1,6 +1,7 @@
 //! Rewrites a query so that its result shows every episode.
 
-use super::marks::intersect;
+use super::marks::{CLOSE_SECS, find_max_unseen_secs, measure_uncovered_secs};
+use super::signals::measure_reach_secs;
 use crate::framework::selection::step_of;
 use evidence::query::{Query, QueryKind, QuerySpec};
 use evidence::reading::Summary;
@@ -10,12 +11,10 @@ use serde_json::{Map, Value, json};
 
 /// Rounding the step up leaves at least two of these in the shortest episode.
 const POINTS_PER_EPISODE: u32 = 7;
-/// Two weeks and a margin, at five minutes.
-const MAX_POINTS: u32 = 5_000;
+/// Prometheus returns no more. They show a week at one minute, or two weeks at two.
+const MAX_POINTS: u32 = 11_000;
 /// In all series. Their response takes about half of the default limit.
 const MAX_SAMPLES: u64 = 500_000;
-/// An episode that goes on has always grown since the query ran.
-const MIN_COVERED_PERCENT: i64 = 90;
 
 /// `None` if the result already shows the episodes as well as a new one would, or if its language
 /// gives no way to ask for more.
@@ -30,14 +29,22 @@ pub fn plan_query(
     let affordable = u32::try_from(MAX_SAMPLES / summary.series.max(1)).unwrap_or(MAX_POINTS);
     // Aligning the start adds up to one point.
     let max_points = max_points.min(affordable).min(MAX_POINTS).saturating_sub(1);
-    let step_secs = choose_step(episodes, window, max_points);
+    // A brief cause can lie between two points of PromQL, unless their ranges meet. Counts miss nothing.
+    let reach_secs = if query.ask.is_promql() { measure_reach_secs(query) } else { i64::MAX };
+    let is_close = |step_secs: u32| i64::from(step_secs) - reach_secs <= CLOSE_SECS;
+    let mut step_secs = choose_step(episodes, window, max_points);
+    if !is_close(step_secs) {
+        step_secs = default_step(window, max_points).max(u32::try_from(CLOSE_SECS).ok()?);
+    }
+    // An episode that goes on has always grown since the query ran.
     let is_covered = |episode: &Window| {
-        intersect(*episode, query.window)
-            .is_some_and(|shared| 100 * shared.secs() >= MIN_COVERED_PERCENT * episode.secs())
+        episode.overlaps(query.window)
+            && measure_uncovered_secs(*episode, query.window) <= find_max_unseen_secs(*episode)
     };
     let own_step = step_of(query).or(query.ask.page_size().map(|_| choose_interval(query.window)));
     let is_fine = own_step.is_some_and(|own| {
-        own <= step_secs || episodes.iter().all(|episode| episode.secs() >= 2 * i64::from(own))
+        own <= step_secs
+            || is_close(own) && episodes.iter().all(|episode| episode.secs() >= 2 * i64::from(own))
     });
     let has_fixed_step = matches!(query.ask.kind(), QueryKind::Esql { .. });
     if (is_fine || has_fixed_step) && episodes.iter().all(is_covered) {

@@ -3,8 +3,8 @@
 use crate::framework::selection::step_of;
 use charts::{distinguishing_names, name_only_series};
 use evidence::display::shorten;
-use evidence::query::Query;
-use evidence::query::promql::{infer_share_unit, mark_counters};
+use evidence::query::promql::{infer_share_unit, mark_counters, measure_shortest_range, parse};
+use evidence::query::{Query, QueryKind};
 use evidence::reading::{Cell, ColumnRole, Data, Reading, RemarkLevel, Series, Summary, Table};
 use evidence::responses::elasticsearch::histogram;
 use evidence::responses::tool_reply::{MAY_BE_INCOMPLETE, fit_query};
@@ -14,6 +14,8 @@ use std::collections::{BTreeMap, HashSet};
 
 const MAX_NAME_CHARS: usize = 160;
 const COUNTER_WARNING: &str = "a counter only grows, so compare its rate() instead";
+/// These read only the last samples of their range.
+const SAMPLING_FUNCTIONS: [&str; 3] = ["irate(", "idelta(", "last_over_time("];
 
 pub(crate) type SignalsByName = BTreeMap<String, Vec<Sample>>;
 
@@ -37,6 +39,8 @@ pub struct Signals {
     pub(super) all: Vec<Signal>,
     /// The usual time between samples. It is positive.
     pub(super) step_us: i64,
+    /// How much of its step one sample sums up: all of it for a count, and none for a gauge.
+    pub(super) reach_us: i64,
     pub(super) covered: Window,
     pub(super) unit: String,
     /// Whether any value may be too low, or any sample lost.
@@ -71,6 +75,8 @@ impl Signals {
                 Self::of_counts([("Matching lines", found.buckets)], found.interval_secs)
             }
         };
+        let reach_us = Micros::from_secs(measure_reach_secs(query)).0;
+        signals.reach_us = signals.reach_us.max(reach_us.min(signals.step_us));
         // Other results, such as calculations, may have left out a part of their window.
         if query.ask.is_promql() || query.ask.index().is_some() {
             let end = reading.unanswered.map_or(query.window.end, |rest| rest.start);
@@ -112,6 +118,7 @@ impl Signals {
         Self {
             all,
             step_us: step_us.unwrap_or_default().max(1),
+            reach_us: 0,
             covered: Window { start, end },
             unit: String::new(),
             is_partial: false,
@@ -138,7 +145,8 @@ impl Signals {
             (name.to_owned(), samples.collect())
         };
         let unit = format!("per {}", duration_text(step_secs));
-        Self { unit, ..Self::new(named.into_iter().map(to_samples), Some(step_secs)) }
+        let signals = Self::new(named.into_iter().map(to_samples), Some(step_secs));
+        Self { unit, reach_us: signals.step_us, ..signals }
     }
 
     fn of_series(series: &[Series], query: &Query, unit: &str) -> Self {
@@ -187,6 +195,22 @@ impl Signals {
             _ if measures == 1 => keys.join(", "),
             _ => format!("{} ({column})", keys.join(", ")),
         }
+    }
+}
+
+/// The time that one point of the query sums up. It has no limit for buckets, which leave nothing out.
+pub(super) fn measure_reach_secs(query: &Query) -> i64 {
+    let text = query.ask.text();
+    match query.ask.kind() {
+        QueryKind::Dsl(_) if step_of(query).is_some() => i64::MAX,
+        QueryKind::Esql { .. } if text.to_uppercase().contains("STATS") => i64::MAX,
+        _ if query.ask.is_promql()
+            && !SAMPLING_FUNCTIONS.iter().any(|call| text.contains(call)) =>
+        {
+            let range = parse(text).ok().and_then(|expr| measure_shortest_range(&expr));
+            range.map_or(0, |range| i64::try_from(range.as_secs()).unwrap_or(i64::MAX))
+        }
+        _ => 0,
     }
 }
 

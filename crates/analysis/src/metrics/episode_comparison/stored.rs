@@ -94,12 +94,21 @@ fn describe_coverage(
 ) -> impl Iterator<Item = String> {
     let step = format_duration(step_us);
     let reasons = [
-        (Mark::Outside, format!("{input} does not cover")),
-        (Mark::TooShort, format!("The step of {input}, {step}, is too long for")),
+        (vec![Mark::Outside], format!("{input} does not cover")),
+        (
+            vec![Mark::TooShort, Mark::TooCoarse],
+            format!("The step of {input}, {step}, is too long for"),
+        ),
+        (vec![Mark::NoData], format!("A series of {input} lacks data in")),
     ];
-    reasons.into_iter().filter_map(move |(mark, reason)| {
-        let has_mark =
-            |index: &usize| tally.rows.iter().any(|row| row.marks.get(*index) == Some(&mark));
+    reasons.into_iter().filter_map(move |(marks, reason)| {
+        let has_mark = |index: &usize| {
+            tally
+                .rows
+                .iter()
+                .filter_map(|row| row.marks.get(*index))
+                .any(|mark| marks.contains(mark))
+        };
         let count = (0..tally.episodes.len()).filter(has_mark).count();
         let all = format_count(tally.episodes.len(), "episode");
         (count > 0).then(|| format!("{reason} {count} of {all}. What happened then is unknown."))
