@@ -1,12 +1,14 @@
 //! UTC timestamps and windows, with parsing and formatting.
 
 pub mod capture_time;
+mod episodes;
 mod mentioned;
 mod parse;
 mod typed;
 pub(crate) mod written;
 mod zone;
 
+pub use episodes::{find_min_pause_us, join_episodes};
 pub use parse::{
     TimeError, default_step, duration_text, parse_duration, parse_timestamp, parse_window,
 };

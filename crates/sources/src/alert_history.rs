@@ -14,7 +14,7 @@ pub use refine::ExactAlert;
 
 use crate::{Initiator, Sources};
 use evidence::reading::Reason;
-use evidence::time::{Micros, Window};
+use evidence::time::{Micros, Window, join_episodes};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
@@ -71,8 +71,9 @@ impl AlertTrack {
     /// The step of a summary. It gives 288 points per rule and day.
     pub const ROUGH_SECS: u32 = 300;
 
-    /// One evaluation that is missing does not end a firing, but two do.
-    fn max_gap_us(&self) -> i64 {
+    /// One evaluation that is missing does not end a firing, but two do. An episode needs a longer
+    /// pause, but each time that the alert resolved and fired again must count as a firing.
+    fn find_min_pause_us(&self) -> i64 {
         let interval_us = self.interval_us.filter(|_| !self.is_summary);
         interval_us.unwrap_or(USUAL_INTERVAL_US) * 5 / 2
     }
@@ -86,15 +87,8 @@ impl AlertTrack {
     }
 
     fn join_firings(&mut self) {
-        let max_gap_us = self.max_gap_us();
-        self.firings.sort_by_key(|firing| firing.start);
-        self.firings.dedup_by(|next, firing| {
-            let continues = next.start.0.saturating_sub(firing.end.0) <= max_gap_us;
-            if continues {
-                firing.end = firing.end.max(next.end);
-            }
-            continues
-        });
+        let min_pause_us = self.find_min_pause_us();
+        self.firings = join_episodes(std::mem::take(&mut self.firings), min_pause_us, |_| false);
         self.firings.shrink_to_fit();
     }
 }

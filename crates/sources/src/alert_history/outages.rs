@@ -5,7 +5,7 @@
 
 use super::queries::{SILENCE_SECS, Session};
 use super::{AlertHistory, AlertTrack};
-use evidence::time::Window;
+use evidence::time::{Window, join_episodes};
 
 /// A source may go on scraping for this long after its last evaluation.
 const EVALUATION_SECS: i64 = 60;
@@ -51,13 +51,10 @@ fn list_new_pauses(history: &AlertHistory) -> Vec<Window> {
 
 fn bridge(track: &mut AlertTrack, outage: Window) {
     let around = outage.start.plus_secs(-EVALUATION_SECS)..=outage.end.plus_secs(PENDING_SECS);
-    track.firings.dedup_by(|next, firing| {
-        let spans_outage = firing.end < outage.end && outage.start < next.start;
-        let continues =
-            spans_outage && around.contains(&firing.end) && around.contains(&next.start);
-        if continues {
-            firing.end = next.end;
-        }
-        continues
-    });
+    let is_outage = |pause: Window| {
+        let spans_outage = pause.start < outage.end && outage.start < pause.end;
+        spans_outage && around.contains(&pause.start) && around.contains(&pause.end)
+    };
+    let min_pause_us = track.find_min_pause_us();
+    track.firings = join_episodes(std::mem::take(&mut track.firings), min_pause_us, is_outage);
 }

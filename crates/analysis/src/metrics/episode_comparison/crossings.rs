@@ -3,7 +3,7 @@
 use super::signals::{Sample, Signal, Signals};
 use super::{MAX_EPISODES, MAX_SERIES, TallyError};
 use evidence::display::format_value;
-use evidence::time::{Micros, Window, parse_duration};
+use evidence::time::{Micros, Window, find_min_pause_us, join_episodes, parse_duration};
 use evidence::values::units::{Dimension, Unit};
 use ledger::rules::episodes::{Crossings, Episode, LevelChoice, Side};
 
@@ -73,13 +73,10 @@ pub fn find_crossings(
         Side::Above => sample.value > level,
         Side::Below => sample.value < level,
     };
-    let periods = join(
-        signals
-            .all
-            .iter()
-            .flat_map(|signal| list_periods(signal, signals.step_us, is_beyond))
-            .collect(),
-    );
+    let min_pause_us = find_min_pause_us(signals.step_us);
+    let of_series = |signal| list_periods(signal, signals.step_us, is_beyond);
+    let periods =
+        join_episodes(signals.all.iter().flat_map(of_series).collect(), min_pause_us, |_| false);
     let latest = *periods.last().ok_or(CrossingError::NeverCrossed { range })?;
     if periods.len() > MAX_EPISODES {
         return Err(CrossingError::TooOften(periods.len()));
@@ -88,8 +85,10 @@ pub fn find_crossings(
     let mut last_samples = signals.all.iter().filter_map(|signal| signal.samples.last());
     let unrecovered =
         last_samples.find(|last| is_beyond(last) && latest.end.0 - last.at.0 <= signals.step_us);
+    let last_pause_us = end.0.saturating_add(signals.step_us) - latest.end.0;
+    let has_recovered = unrecovered.is_none() && last_pause_us >= min_pause_us;
     let to_episode = |period: Window| {
-        let has_ended = period != latest || unrecovered.is_none();
+        let has_ended = period != latest || has_recovered;
         let mut episode = Episode::new(period.start, has_ended.then_some(period.end));
         episode.step_secs = Micros(signals.step_us).secs();
         episode
@@ -104,26 +103,20 @@ pub fn find_crossings(
 
 /// Each period lasts from its first sample until one step after its last.
 fn list_periods(signal: &Signal, step_us: i64, is_beyond: impl Fn(&Sample) -> bool) -> Vec<Window> {
-    let runs = signal.samples.chunk_by(|one, next| {
-        is_beyond(one) == is_beyond(next) && next.at.0 - step_us <= one.at.plus_secs(MAX_GAP_SECS).0
-    });
-    let periods = runs.filter_map(|run| {
-        let start = run.first().filter(|first| is_beyond(first))?.at;
-        Some(Window { start, end: Micros(run.last()?.at.0.saturating_add(step_us)) })
-    });
-    periods.collect()
-}
-
-fn join(mut periods: Vec<Window>) -> Vec<Window> {
-    periods.sort_by_key(|period| period.start);
-    periods.dedup_by(|next, joined| {
-        let touches = next.start <= joined.end;
-        if touches {
-            joined.end = joined.end.max(next.end);
-        }
-        touches
-    });
-    periods
+    let to_step = |sample: &Sample| Window {
+        start: sample.at,
+        end: Micros(sample.at.0.saturating_add(step_us)),
+    };
+    let failing = signal.samples.iter().filter(|sample| is_beyond(sample)).map(to_step);
+    let min_pause_us = find_min_pause_us(step_us);
+    let is_unknown = |pause: Window| {
+        // The times in a file can be a little irregular, so the first healthy sample may come early.
+        let start = Micros(pause.start.0 - step_us / 2);
+        let healthy = i64::try_from(signal.select(Window { start, ..pause }).len());
+        pause.secs() <= MAX_GAP_SECS
+            && healthy.is_ok_and(|count| count.saturating_mul(step_us) < min_pause_us)
+    };
+    join_episodes(failing.collect(), min_pause_us, is_unknown)
 }
 
 /// Converts a text such as `200 ms` to the result's unit. A plain number already has that unit.

@@ -1,8 +1,9 @@
-//! When an episode may be a counter-example. Times are in minutes from the start of the episode.
+//! When an episode may be a counter-example, and when one of a level ends. Times are in minutes from the start of the episode.
 
-use super::{Sample, Signals, StoredTally, compare};
+use super::{Sample, Signals, StoredTally, compare, find_crossings};
 use api::tally::{Mark, NewTally};
 use evidence::time::{Micros, Window};
+use ledger::rules::episodes::{LevelChoice, Side};
 
 /// The series is sampled until this long after the episode's start, and as long before it.
 const MARGIN_MINUTES: i64 = 120;
@@ -78,4 +79,28 @@ fn counts_leave_nothing_unseen_between_their_points() {
     let stored = compare_with_episode(Signals::of_counts([("lines", buckets)], 600), 40);
     assert_eq!(stored.tally.rows[0].marks, [Mark::Within]);
     assert!(stored.reading.remarks.is_empty());
+}
+
+/// Takes a character for each minute: `#` is above the level, `.` below it, and a space has no data.
+/// Returns the minutes at which the episodes begin and end.
+fn list_crossings(minutes: &str) -> Vec<(i64, Option<i64>)> {
+    let known = (0..).zip(minutes.chars()).filter(|(_, state)| *state != ' ');
+    let samples =
+        known.map(|(minute, state)| Sample { at: to_time(minute), value: f64::from(state == '#') });
+    let signals = Signals::new([("load".to_owned(), Vec::from_iter(samples))], Some(60));
+    let choice = LevelChoice::new("E-1".parse().unwrap(), "Load", Side::Above, "0.5");
+    let to_minute = |at: Micros| (at.secs() - to_time(0).secs()) / 60;
+    let episodes = find_crossings(&signals, &choice, None).unwrap().episodes;
+    episodes.iter().map(|one| (to_minute(one.began), one.cleared.map(to_minute))).collect()
+}
+
+#[test]
+fn two_healthy_samples_end_the_episode_of_a_level() {
+    assert_eq!(list_crossings(".##.##..#.."), [(1, Some(6)), (8, Some(9))]);
+    assert_eq!(list_crossings(".##."), [(1, None)]);
+}
+
+#[test]
+fn missing_samples_are_no_pause_of_a_level() {
+    assert_eq!(list_crossings(".##   .   ##.."), [(1, Some(12))]);
 }

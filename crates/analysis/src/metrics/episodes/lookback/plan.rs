@@ -20,7 +20,7 @@ use promql_parser::parser::Expr;
 use std::collections::BTreeSet;
 
 /// Prometheus evaluates its rules this often by default.
-const EVALUATION_SECS: i64 = 60;
+pub(super) const EVALUATION_SECS: i64 = 60;
 /// The finest step in whole minutes at which Prometheus returns two weeks.
 const FIRINGS_STEP_SECS: i64 = 120;
 /// The series times their evaluations in one query. It is a fifth of Prometheus's default limit,
