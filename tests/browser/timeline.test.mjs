@@ -179,7 +179,7 @@ test("an entry is added, edited, made a milestone and merged", async (t) => {
     await dialog(page).getByLabel("Detected").check();
     await submitDialog(dialog(page), "Set milestone");
     // The onset is 2 September, 17:46.
-    await rows(page, "Milestones", /Detected\s+\+7\s?d\s19\s?h.*10 Sep 13:18/s).waitFor();
+    await rows(page, "Milestones", /Detected\s+(about )?7\s?d\s19\s?h later.*10 Sep 13:18/s).waitFor();
     await choose("Clear “Detected”");
     await rows(page, "Milestones", /Detected.*Set time/s).waitFor();
   }

@@ -8,12 +8,13 @@ use crate::ui::field::{TextAreaField, TextField, hidden};
 use crate::ui::list::CollectView;
 use crate::ui::status::{Tone, notice, status};
 use crate::ui::submission::Submission;
-use evidence::display::{format_count, format_duration};
+use evidence::display::format_count;
 use evidence::time::{Micros, Window};
 use ledger::model::event::Attribute;
 use ledger::model::state::State;
 use ledger::rules::action_status::describe_pending_actions;
 use ledger::rules::drafts::draft_resolution;
+use ledger::rules::length::Length;
 use ledger::rules::resolution::encode_period;
 use ledger::view::resolution::{
     FixChoice, PeriodChoice, list_fix_choices, list_period_choices, prefers_episodes,
@@ -109,8 +110,8 @@ fn render_periods(state: &State) -> Option<AnyView> {
 
 fn describe_total(choices: &[PeriodChoice]) -> String {
     let selected = || choices.iter().filter(|choice| choice.is_selected);
-    let length = Micros::from_secs(selected().map(|choice| choice.period.secs()).sum());
-    format!("{} in {}", format_duration(length.0), format_count(selected().count(), "episode"))
+    let length = Length::of_episodes(selected().map(|choice| choice.period));
+    format!("{} in {}", length.format(), format_count(selected().count(), "episode"))
 }
 
 fn render_period(choice: PeriodChoice, choices: RwSignal<Vec<PeriodChoice>>) -> AnyView {
@@ -120,7 +121,7 @@ fn render_period(choice: PeriodChoice, choices: RwSignal<Vec<PeriodChoice>>) -> 
             own.is_selected = event_target_checked(&event);
         }
     };
-    let (value, length) = (encode_period(period), format_duration(period.end.0 - period.start.0));
+    let (value, length) = (encode_period(period), Length::of_episodes([period]).format());
     view! {
         <label class="choice">
             <input type="checkbox" name="answers[periods][]" value=value checked=is_selected on:change=toggle/>

@@ -30,6 +30,7 @@ pub mod kafka_defaults;
 mod kafka_pages;
 mod key_times;
 mod leading;
+pub mod length;
 mod milestone;
 mod prediction;
 mod relevance;

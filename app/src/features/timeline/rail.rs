@@ -2,6 +2,7 @@
 
 use crate::api::timeline::FeedTimeline;
 use crate::format::span;
+use crate::live::live_view;
 use crate::ui::chip::id_chip;
 use crate::ui::dialog::{dialog_button, dialog_icon_button};
 use crate::ui::field::hidden;
@@ -37,8 +38,8 @@ pub(crate) fn render_milestone_times(times: &[MilestoneTime], can_write: bool) -
 
 fn render_milestone(time: MilestoneTime, can_write: bool) -> AnyView {
     let label = time.milestone.label();
-    let offset = time.since_onset_secs.map(|secs| {
-        format!(" {}{}", if secs < 0 { '−' } else { '+' }, format_secs(secs.saturating_abs()))
+    let offset = live_view(time.describe_offset(None), move |live| {
+        Some(time.describe_offset(Some(&live.state)))
     });
     let (dialog, key, value) = match time.moment {
         Some(id) => ("edit-entry", "item", id.to_string()),
@@ -54,7 +55,7 @@ fn render_milestone(time: MilestoneTime, can_write: bool) -> AnyView {
     };
     view! {
         <li class="row milestone">
-            <div class="grow">{label} <span class="meta">{offset}</span></div>
+            <div class="grow">{label} " " <span class="meta">{move || offset.get()}</span></div>
             {time.at.map(short_time)} {control}
         </li>
     }

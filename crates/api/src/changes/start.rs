@@ -1,9 +1,9 @@
 //! The times before which changes are listed: the start of the impact, and that of an older fault.
 
 use super::{Event, Windows};
-use evidence::display::format_duration;
 use evidence::time::{Micros, Window};
 use ledger::model::state::State;
+use ledger::rules::length::format_gap;
 use serde::{Deserialize, Serialize};
 
 const HOUR_SECS: i64 = 3_600;
@@ -111,7 +111,7 @@ impl Start {
         } else {
             (secs + HOUR_SECS / 2) / HOUR_SECS * HOUR_SECS
         };
-        (secs > SAME_TIME_SECS).then(|| format_duration(Micros::from_secs(rounded).0))
+        (secs > SAME_TIME_SECS).then(|| format_gap(rounded))
     }
 
     /// Such as `6 min before the first episode`.

@@ -53,7 +53,10 @@ fn describe_rules(state: &State, now: Micros) -> Option<String> {
     let lanes = state.list_lanes();
     let known_end = lanes.find_known_end();
     let condition = lanes.describe_open().or_else(|| {
-        let recovered = format!("No rule has held since {}", format_time(lanes.find_recovery()?));
+        let recovered = format!(
+            "no rule holds, and the failure stopped on {}",
+            format_time(lanes.find_recovery()?)
+        );
         Some(match lanes.find_quiet(now) {
             Some(quiet) => format!("{recovered}; {}", quiet.describe_pauses()),
             None => recovered,

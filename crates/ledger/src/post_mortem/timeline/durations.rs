@@ -3,30 +3,19 @@
 //! Each is the time between two [key times](find_key_times), and is left out if either is unknown
 //! or has only a day.
 //! The impact lasted the sum of its periods. If it has one period and no end, the time until the
-//! incident was mitigated or resolved stands in, under that name. A duration is rounded if one of
-//! its ends is an estimate.
-//!
-//! For example, a deploy at 10:00:00 and errors from 10:04:02 give "Trigger to impact: 4 min 2 s".
-//! If the errors were entered as "about 10:04", it is "about 4 min".
+//! incident was mitigated or resolved stands in, under that name.
 
-use crate::model::event::Precision;
-use crate::model::state::{State, TimelineEntry};
+use crate::model::state::State;
 use crate::post_mortem::report::KeyFigure;
 use crate::rules::impact::list_onsets;
+use crate::rules::length::Length;
 use crate::rules::{
     ImpactPeriod, MilestoneTime, are_fixes_drafted, find_key_times, list_fixes,
     list_impact_periods, milestone_times,
 };
 use crate::text::Prose;
-use evidence::display::{capitalize, format_duration};
+use evidence::display::capitalize;
 use evidence::time::Micros;
-
-const SECS_PER_MINUTE: i64 = 60;
-/// Seconds are noise in a longer duration.
-const MAX_SECS_WITH_SECONDS: i64 = 15 * SECS_PER_MINUTE;
-/// An estimated duration below this reads "under 1 min". Estimates can be off by a scrape interval,
-/// so a longer duration may really exceed a minute.
-const MAX_SECS_UNDER_A_MINUTE: i64 = 45;
 
 /// The most important first.
 pub(in crate::post_mortem) fn list_durations(state: &State) -> Vec<KeyFigure> {
@@ -126,53 +115,4 @@ impl Point {
 
 fn measure(state: &State, from: Option<Micros>, to: Option<Micros>) -> Option<Prose> {
     Some(Prose(Length::between(state, from?, to?)?.format()))
-}
-
-#[derive(Clone, Copy)]
-struct Length {
-    secs: i64,
-    is_exact: bool,
-}
-
-impl Length {
-    /// `None` unless `from` is at least a second before `to`. Like the timeline, it ignores fractions.
-    fn between(state: &State, from: Micros, to: Micros) -> Option<Self> {
-        let secs = to.secs() - from.secs();
-        if secs < 1 || is_only_a_day(state, from) || is_only_a_day(state, to) {
-            return None;
-        }
-        Some(Self { secs, is_exact: is_exact(state, from) && is_exact(state, to) })
-    }
-
-    fn format(self) -> String {
-        let secs = self.secs;
-        let format_secs = |secs: i64| format_duration(secs.saturating_mul(1_000_000));
-        let seconds = secs % SECS_PER_MINUTE;
-        let rounded = format_secs(secs + SECS_PER_MINUTE / 2);
-        match self.is_exact {
-            true if secs < SECS_PER_MINUTE => format_secs(secs),
-            true if seconds > 0 && secs < MAX_SECS_WITH_SECONDS => {
-                format!("{} {}", format_secs(secs), format_secs(seconds))
-            }
-            true => rounded,
-            false if secs < MAX_SECS_UNDER_A_MINUTE => "under 1 min".to_owned(),
-            false => format!("about {rounded}"),
-        }
-    }
-}
-
-fn is_only_a_day(state: &State, at: Micros) -> bool {
-    let mut times = state.timeline_entries().map(|entry| entry.occurred);
-    times.any(|time| time.precision == Precision::Day && (time.at == at || time.until == Some(at)))
-}
-
-fn is_exact(state: &State, at: Micros) -> bool {
-    let [onset, ..] = milestone_times(state);
-    let is_estimated_onset = onset.at == Some(at) && state.qualify_onset().is_some();
-    let is_vague = |entry: &TimelineEntry| {
-        let is_precise = matches!(entry.occurred.precision, Precision::Second | Precision::Minute);
-        entry.occurred.at == at && !is_precise
-    };
-    let is_episode = state.list_chosen_periods().iter().any(|period| period.start == at);
-    !is_estimated_onset && !is_episode && !state.timeline_entries().any(is_vague)
 }

@@ -1,8 +1,8 @@
 //! The times of the incident to which rows relate their facts.
 
 use api::changes::{Event, EventKind, Windows};
-use evidence::display::format_duration;
 use evidence::time::Micros;
+use ledger::rules::length::format_gap;
 
 /// A change this long before the window is near its onset.
 const NEAR_SECS: i64 = 900;
@@ -82,7 +82,7 @@ impl Times {
         let most_secs = least_secs + event.uncertainty_secs;
         let format = |secs: i64| match secs {
             61..EXACT_SECS => format!("1 min {} s", secs - 60),
-            _ => format_duration(Micros::from_secs(secs).0),
+            _ => format_gap(secs),
         };
         if most_secs < -self.error_secs() {
             format!("after {start} began")
