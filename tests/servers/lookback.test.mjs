@@ -15,6 +15,8 @@ const OWN = [-16, HOUR];
 const STALLS = [[-9 * DAY, -9 * DAY + 40], [-5 * DAY, -5 * DAY + 5 * HOUR], [-2 * DAY, -2 * DAY + HOUR]];
 const GAP = [-5 * DAY + HOUR, -5 * DAY + 4 * HOUR];
 const SPIKE = [-11 * DAY, -11 * DAY + SCRAPE];
+/** What `ALERTS` has of each rule. The old one was not evaluated during the second stall, and the others were added later. */
+const RECORDED = { Old: [STALLS[0], STALLS[2], OWN], Recent: [STALLS[2], OWN], New: [OWN] };
 
 const during = (at, ...periods) => periods.some(([start, end]) => start <= at && at < end);
 const toMinutes = (micros) => (micros / 1e6 - FAULT) / 60;
@@ -47,9 +49,10 @@ function writeSamples() {
       if (fault(at) !== null) lines.push(`${series} ${(14 + 4 * cycle(at) + 8 * random() + fault(at)).toFixed(1)} ${FAULT + 60 * at}`);
     }
   }
-  // This rule was added after the first two stalls.
-  for (const [start, end] of [STALLS[2], OWN]) {
-    for (let at = start + HOLD; at < end; at += 1) lines.push(`ALERTS{alertname="Recorded",alertstate="firing",pod="broker-1"} 1 ${FAULT + 60 * at}`);
+  for (const [rule, episodes] of Object.entries(RECORDED)) {
+    for (const [start, end] of episodes) {
+      for (let at = start + HOLD; at < end; at += 1) lines.push(`ALERTS{alertname="${rule}",alertstate="firing",pod="broker-1"} 1 ${FAULT + 60 * at}`);
+    }
   }
   return `${lines.join("\n")}\n# EOF\n`;
 }
@@ -66,13 +69,13 @@ after(async () => {
   await prometheus?.stop();
 });
 
-/** `intercept` may answer a request in the place of Prometheus, given the minutes that it spans. */
+/** `intercept` may answer a request in the place of Prometheus, given the minutes that it spans and its query. */
 async function start(context, { policy, intercept } = {}) {
-  const rules = Object.entries({ Stalls: "stalls", Recorded: "stalls", waiting: "waiting" })
+  const rules = Object.entries({ Stalls: "stalls", Old: "stalls", Recent: "stalls", New: "stalls", waiting: "waiting" })
     .map(([name, metric]) => ({ name, query: `${metric} > 100`, duration: 60 * HOLD }));
   const source = await startWatchedSource(context, ({ path, form }) => {
     if (path === "/api/v1/rules") return { groups: [{ rules }] };
-    return intercept?.((form.get("end") - form.get("start")) / 60) || fetch(`${prometheus.url}${path}?${form}`);
+    return intercept?.((form.get("end") - form.get("start")) / 60, form.get("query")) || fetch(`${prometheus.url}${path}?${form}`);
   });
   const server = await startAlertServer(context, describeSource("metrics", "prometheus", source, policy));
   async function open(name, expression = `${name} > 100`, labels = {}) {
@@ -108,8 +111,14 @@ test("the episodes of a workload are those that outlast the rule's wait, and a g
   });
 });
 
-test("the source's own record of the alert is preferred", async () => {
-  assertEpisodes((await shared.openStalls("Recorded")).lookback, [STALLS[2]]);
+test("the source's own record of the alert is preferred, and costs no further query", async () => {
+  const { slug, lookback } = await shared.openStalls("Old");
+  assertEpisodes(lookback, [STALLS[0], STALLS[2]]);
+  assert.equal((await shared.server.loadState(slug)).run_links.length, 4);
+});
+
+test("a rule that is newer than its fault does not hide the earlier episodes", async () => {
+  for (const name of ["Recent", "New"]) assertEpisodes((await shared.openStalls(name)).lookback, STALLS);
 });
 
 test("the wait of a rule that the source does not list is taken from the alert's own", async () => {
@@ -168,6 +177,14 @@ for (const [name, settings, shortfall, days] of [
     assertEpisodes(lookback, [STALLS[2]]);
   });
 }
+
+test("the history of a new rule begins with its record if the expression is too slow", async (context) => {
+  const intercept = (minutes, query) => minutes > 3 * DAY && query.includes("count_over_time((") && timeOut();
+  const { lookback } = await (await start(context, { intercept })).openStalls("Recent");
+  assert.deepEqual([lookback.shortfall, lookback.healthy], ["slow_source", null]);
+  assertEpisodes(lookback, [STALLS[2]]);
+  assertNear(toMinutes(lookback.window.start), STALLS[2][0], 6);
+});
 
 test("failed histories go unmentioned, and do not stop the charts and scans of later alerts", async (context) => {
   const { open } = await start(context, { intercept: (minutes) => minutes >= 2 * DAY && timeOut() });

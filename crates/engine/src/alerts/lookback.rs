@@ -1,9 +1,10 @@
-//! Reads and records the two weeks before the alert, in at most four queries.
+//! Reads and records the two weeks before the alert, usually in at most four queries.
 //!
 //! The first counts the rule's series, and so decides how much the source can afford. The next two
 //! read the metric and the firings. The last either repeats one of those over a shorter time, or
-//! measures the normal level. They are stored as supporting requests of the alert's
-//! chart, so that no page takes them for the latest result.
+//! measures the normal level. A fault that is older than its rule takes one more, for the firings that
+//! `ALERTS` lacks. They are stored as supporting requests of the alert's chart,
+//! so that no page takes them for the latest result.
 
 use super::first_look::{FirstLook, Skip};
 use super::lanes::{Lane, Turn};
@@ -83,7 +84,7 @@ impl FirstLook {
             narrowed.plan(&census.series, engine.follower().find_limits(source, &BTreeMap::new()));
         let mut plan = plan.ok_or(Shortfall::SourceLimit)?;
         let mut chart = reader.read(CHART_TITLE, &mut plan, LookbackPlan::write_chart).await?;
-        let firings = reader.read(FIRINGS_TITLE, &mut plan, LookbackPlan::write_firings).await?;
+        let firings = reader.read_firings(&mut plan, &chart).await?;
         // If only the firings had to be shortened, the older part of the chart may hide episodes.
         let start = plan.write_chart().window.start;
         chart.series.iter_mut().for_each(|series| series.points.retain(|point| point.at >= start));
@@ -109,6 +110,31 @@ impl From<Shortfall> for Skip {
 }
 
 impl LookbackReader<'_> {
+    /// Adds the firings of the expression to those of `ALERTS`, if the metric failed before the rule existed.
+    async fn read_firings(
+        &mut self,
+        plan: &mut LookbackPlan,
+        chart: &Answer,
+    ) -> Result<Answer, Skip> {
+        let recorded = self.read(FIRINGS_TITLE, plan, LookbackPlan::write_firings).await?;
+        let Some(record_start) = plan.find_late_record(&chart.series, &recorded.series) else {
+            return Ok(recorded);
+        };
+        let mut by_expression = plan.clone();
+        by_expression.use_expression();
+        match self.run(FIRINGS_TITLE, by_expression.write_firings()).await? {
+            Ok(mut firings) => {
+                *plan = by_expression;
+                firings.series.extend(recorded.series);
+                Ok(firings)
+            }
+            Err(why) => {
+                plan.cut_at(record_start, why);
+                Ok(recorded)
+            }
+        }
+    }
+
     /// Tries again over a shorter time, if a query is left for that.
     async fn read(
         &mut self,

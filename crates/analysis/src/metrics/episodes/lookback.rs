@@ -2,6 +2,7 @@
 //! from before both.
 //!
 //! `plan` writes the queries, `firings` finds the episodes, and `drift` finds the start of a climb.
+//! `unrecorded` notices a fault that is older than its rule.
 //!
 //! For example, a release on Monday at 10:00 leaks memory, and the rule fires every six hours from
 //! 15:00. On Wednesday the history has those episodes, a drift since Monday at 10:05, and the day
@@ -10,6 +11,7 @@
 mod drift;
 mod firings;
 mod plan;
+mod unrecorded;
 
 pub use plan::{LookbackPlan, LookbackRule};
 

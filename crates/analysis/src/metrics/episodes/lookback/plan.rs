@@ -37,7 +37,8 @@ pub struct LookbackRule {
     inputs: BTreeSet<String>,
     /// The selector of the source's own record of the rule.
     alerts: String,
-    range_secs: i64,
+    pub(super) range_secs: i64,
+    pub(super) threshold: Option<f64>,
     pub(super) hold_secs: i64,
     pub(super) fired: Micros,
     /// `None` if the values of the metric cannot be ranked.
@@ -69,7 +70,8 @@ impl LookbackRule {
     ) -> Option<Self> {
         let own_labels = collect_labels(own_labels);
         let matchers = Scope::new(&own_labels).list_matchers();
-        let mut metric = parse(&RuleMetric::of_condition(condition, &own_labels)?.text).ok()?;
+        let measured = RuleMetric::of_condition(condition, &own_labels)?;
+        let mut metric = parse(&measured.text).ok()?;
         remove_forecasts(&mut metric);
         let metric = fill_absent_errors(&metric.to_string());
         let mut condition = parse(condition).ok()?;
@@ -85,6 +87,7 @@ impl LookbackRule {
             // The branches of an `or` measure different things.
             recovery: recovery.filter(|_| !metric.contains(BRANCH_LABEL)),
             range_secs: measure_range(&condition),
+            threshold: measured.threshold.map(|threshold| threshold.value),
             condition: filter_result(condition.to_string(), &matchers),
             metric: filter_result(metric, &matchers),
             inputs: inputs.iter().map(ToString::to_string).collect(),
@@ -139,6 +142,19 @@ impl LookbackPlan {
     pub fn shorten(&mut self, why: Shortfall) {
         self.metric_secs = (self.metric_secs / SHORTENING).max(HOUR_SECS);
         self.firings_secs = self.metric_secs;
+        self.shortfall = Some(why);
+    }
+
+    /// Finds the firings by the rule's expression, as for a source without `ALERTS`.
+    pub fn use_expression(&mut self) {
+        self.has_alerts = false;
+        self.firings_secs = self.metric_secs;
+    }
+
+    /// Leaves out the time before `start`, which could not be read.
+    pub fn cut_at(&mut self, start: Micros, why: Shortfall) {
+        self.metric_secs =
+            self.metric_secs.min(self.rule.fired.secs() - start.secs()).max(STEP_SECS);
         self.shortfall = Some(why);
     }
 
