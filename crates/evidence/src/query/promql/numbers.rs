@@ -5,6 +5,7 @@ use super::{SyntaxError, name_of, parse, selectors};
 use crate::query::zero_fill::strip_zero_fill;
 use crate::reading::Series;
 use crate::telemetry::unit_of_name;
+use crate::time::parse_duration;
 use promql_parser::parser::{Call, Expr, VectorSelector};
 
 /// Infers a unit such as `s` or `bytes per second` from metric names and functions; empty if it is uncertain.
@@ -80,17 +81,47 @@ pub fn share_unit_of(text: &str) -> Option<&'static str> {
     find_share_unit(&parse_measurement(text).ok()?)
 }
 
-/// Like [`share_unit_of`], but a quotient that exceeds 1 is not a share.
+/// Like [`share_unit_of`], but a quotient that exceeds 1 is not a share, and a gauge that is named as
+/// a percentage is one if its values agree.
 pub fn infer_share_unit<'a>(
     text: &str,
     series: impl IntoIterator<Item = &'a Series>,
 ) -> Option<&'static str> {
     // The rates of two counters can differ slightly although they count the same events.
     const MAX_SHARE: f64 = 1.05;
-    let unit = share_unit_of(text)?;
+    // Kafka's idle "percentages" are fractions, which add up to about 2 over two pools of threads.
+    const MAX_FRACTION: f64 = 2.5;
+    let expr = parse_measurement(text).ok()?;
     let values = series.into_iter().flat_map(|one| &one.points).map(|point| point.value.value());
-    let is_share = values.filter(|value| value.is_finite()).all(|value| value.abs() <= MAX_SHARE);
-    (unit == "%" || is_share).then_some(unit)
+    let find_highest =
+        || values.filter(|value| value.is_finite()).map(f64::abs).fold(0.0, f64::max);
+    match find_share_unit(&expr) {
+        Some(unit) => (unit == "%" || find_highest() <= MAX_SHARE).then_some(unit),
+        None => (names_percent(&expr) && (MAX_FRACTION..=100.0).contains(&find_highest()))
+            .then_some("%"),
+    }
+}
+
+fn names_percent(expr: &Expr) -> bool {
+    match expr {
+        Expr::Paren(paren) => names_percent(&paren.expr),
+        Expr::VectorSelector(selector) => name_of(selector)
+            .is_some_and(|name| name.ends_with("_percent") || name.ends_with("_percentage")),
+        Expr::Aggregate(aggregate) => {
+            keeps_share(&aggregate.op.to_string()) && names_percent(&aggregate.expr)
+        }
+        Expr::Binary(binary) => {
+            binary.op.is_comparison_operator()
+                && !binary.return_bool()
+                && names_percent(&binary.lhs)
+        }
+        _ => false,
+    }
+}
+
+/// A sum of shares is no share.
+fn keeps_share(aggregation: &str) -> bool {
+    ["min", "max", "avg", "topk", "bottomk"].contains(&aggregation)
 }
 
 fn find_share_unit(expr: &Expr) -> Option<&'static str> {
@@ -98,9 +129,7 @@ fn find_share_unit(expr: &Expr) -> Option<&'static str> {
         Expr::Paren(paren) => find_share_unit(&paren.expr),
         Expr::VectorSelector(selector) => names_ratio(name_of(selector)?).then_some("ratio"),
         Expr::Aggregate(aggregate) => {
-            let keeps_unit = ["min", "max", "avg", "topk", "bottomk"];
-            let is_kept = keeps_unit.contains(&aggregate.op.to_string().as_str());
-            find_share_unit(&aggregate.expr).filter(|_| is_kept)
+            find_share_unit(&aggregate.expr).filter(|_| keeps_share(&aggregate.op.to_string()))
         }
         Expr::Binary(binary) => {
             let (left, right) = (&*binary.lhs, &*binary.rhs);
@@ -131,14 +160,26 @@ fn names_ratio(name: &str) -> bool {
 }
 
 fn have_same_unit(left: &Expr, right: &Expr) -> bool {
-    let counts_series =
-        |side: &Expr| matches!(side, Expr::Aggregate(outer) if outer.op.to_string() == "count");
     let (unit, other) = (infer_unit(left), infer_unit(right));
     unit.base.is_some() && unit == other || counts_series(left) && counts_series(right)
 }
 
+/// Each series of `up` is 0 or 1, so their sum counts the targets that are up.
+fn counts_series(expr: &Expr) -> bool {
+    let Expr::Aggregate(outer) = expr else { return false };
+    match (outer.op.to_string().as_str(), &*outer.expr) {
+        ("count", _) => true,
+        ("sum", Expr::VectorSelector(selector)) => name_of(selector) == Some("up"),
+        _ => false,
+    }
+}
+
+/// A metric that names no unit may count the same things as one named `_total`, and may be a rate.
 fn may_have_same_unit(left: &Expr, right: &Expr) -> bool {
-    infer_unit(left) == infer_unit(right) && evaluate(left).or(evaluate(right)).is_none()
+    let (unit, other) = (infer_unit(left), infer_unit(right));
+    let is_alike = unit.base.unwrap_or_default() == other.base.unwrap_or_default()
+        && (unit.per_second == other.per_second || unit.base.or(other.base).is_none());
+    is_alike && evaluate(left).or(evaluate(right)).is_none()
 }
 
 /// Whoever multiplies a quotient by 100 means a percentage, even if its metrics name no unit.
@@ -206,12 +247,8 @@ fn infer_unit(expr: &Expr) -> Unit {
         Expr::Paren(paren) => infer_unit(&paren.expr),
         Expr::Unary(unary) => infer_unit(&unary.expr),
         Expr::Subquery(subquery) => infer_unit(&subquery.expr),
-        Expr::VectorSelector(selector) => {
-            Unit { base: infer_selector_unit(selector), per_second: false }
-        }
-        Expr::MatrixSelector(selector) => {
-            Unit { base: infer_selector_unit(&selector.vs), per_second: false }
-        }
+        Expr::VectorSelector(selector) => infer_selector_unit(selector),
+        Expr::MatrixSelector(selector) => infer_selector_unit(&selector.vs),
         Expr::Aggregate(aggregate) if keeps_unit(&aggregate.op.to_string()) => {
             infer_unit(&aggregate.expr)
         }
@@ -265,13 +302,33 @@ fn infer_call_unit(call: &Call) -> Unit {
     }
 }
 
-/// Returns the unit suffix of the metric name; empty for a plain count.
-fn infer_selector_unit(selector: &VectorSelector) -> Option<&'static str> {
-    let name = name_of(selector)?;
-    match unit_of_name(name) {
+fn infer_selector_unit(selector: &VectorSelector) -> Unit {
+    let name = name_of(selector).unwrap_or_default();
+    let base = match unit_of_name(name) {
         "" => ["_total", "_count", "_bucket"].iter().any(|end| name.ends_with(end)).then_some(""),
         unit => Some(unit),
-    }
+    };
+    infer_recorded_rate(name).unwrap_or(Unit { base, per_second: false })
+}
+
+/// The unit of a recorded rate such as `job:requests:rate5m`. Its metric must name things that are
+/// counted, because `instance:cpu_utilisation:rate5m` is a share, and a rate of seconds is often a mean.
+fn infer_recorded_rate(name: &str) -> Option<Unit> {
+    let mut parts = name.rsplit(':');
+    let (operations, metric) = (parts.next()?, parts.next()?);
+    let operation = operations.strip_prefix("sum_").unwrap_or(operations);
+    let range = operation.strip_prefix("rate").or(operation.strip_prefix("irate"))?;
+    let range = range.trim_start_matches('_');
+    let is_rate = range.is_empty() || parse_duration(range).is_ok();
+    let is_plural = metric.ends_with('s') && !metric.ends_with("ss") && !metric.ends_with("us");
+    let is_counted = (is_plural || metric.ends_with("_total")) && !metric.contains("_per_");
+    let base = match unit_of_name(metric) {
+        // Two such rates may count different things, so their quotient is not known to be a share.
+        "" => None,
+        "bytes" => Some("bytes"),
+        _ => return None,
+    };
+    (is_rate && is_counted).then_some(Unit { base, per_second: true })
 }
 
 /// An info metric is always 1, so multiplying by it only adds its labels.
@@ -325,6 +382,9 @@ fn is_alerts(selector: &VectorSelector) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::reading::{Outcome, Point};
+    use crate::time::Micros;
+    use crate::values::number::Number;
 
     #[test]
     fn context_series_affect_neither_the_unit_nor_the_meaning_of_gaps() {
@@ -355,6 +415,9 @@ mod tests {
             ("time() - process_start_time_seconds", "s"),
             ("predict_linear(node_filesystem_avail_bytes[1h], 86400)", "bytes"),
             ("free_bytes * on (instance) group_left (nodename) node_uname_info", "bytes"),
+            ("job:stamps:rate_30m == 0", "per second"),
+            ("sum(job:requests_total:sum_rate5m)", "per second"),
+            ("instance:network_receive_bytes:rate5m", "bytes per second"),
         ] {
             assert_eq!(unit_of(query), unit, "{query}");
         }
@@ -372,6 +435,12 @@ mod tests {
             "node_memory_free_bytes or node_load1",
             "histogram_quantile(0.9, sum by (le) (rate(request_size_bucket[5m])))",
             "rate(up[",
+            "instance:node_cpu_utilisation:rate5m",
+            "job:latency_seconds:rate5m",
+            "job:success:rate5m",
+            "job:errors:ratio_rate5m",
+            "job:requests:rate_limit",
+            "job:messages:rate1m / job:requests:rate1m",
         ] {
             assert_eq!(unit_of(query), "", "{query}");
         }
@@ -390,6 +459,12 @@ mod tests {
             ("(1 - slots_free / slots) * 100", Some("%")),
             ("100 * (count(up == 0) / count(up))", Some("%")),
             ("count(up == 0) / count(up)", Some("ratio")),
+            ("1 - sum(up) / count(up)", Some("ratio")),
+            ("sum(clients) / count(up)", None),
+            ("sum(clients_total) / max(setting) * 100", Some("%")),
+            ("100 * job:errors:rate5m / job:all:rate5m", Some("%")),
+            ("100 * rate(errors_total[5m]) / threads", None),
+            ("job:messages:rate1m / job:requests:rate1m", None),
             ("post:error:ratio_rate5m", Some("ratio")),
             ("post_requests:burnrate5m", Some("ratio")),
             ("post:duration:rate5m", None),
@@ -400,6 +475,23 @@ mod tests {
             ("errors_total / 100", None),
         ] {
             assert_eq!(share_unit_of(query), unit, "{query}");
+        }
+    }
+
+    #[test]
+    fn a_gauge_is_a_percentage_only_if_its_name_and_its_values_agree() {
+        for (query, value, unit) in [
+            ("max(disk_used_percent) > 80", "85", Some("%")),
+            ("processor_idle_percent", "0.85", None),
+            ("handler_idle_percent", "1.9", None),
+            ("handler_idle_percent", "4000000", None),
+            ("sum(disk_used_percent)", "85", None),
+            ("disk_used", "85", None),
+        ] {
+            let points = vec![Point { at: Micros(0), value: Number::parse(value).unwrap() }];
+            let series =
+                Series { labels: Vec::new(), outcome: Outcome::Value, points, histograms: 0 };
+            assert_eq!(infer_share_unit(query, [&series]), unit, "{query} at {value}");
         }
     }
 
