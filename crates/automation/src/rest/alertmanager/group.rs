@@ -43,6 +43,8 @@ struct Alert {
 #[derive(Deserialize, Serialize, ToSchema)]
 struct AlertAnnotations {
     summary: Option<String>,
+    /// Names the incident if `summary` cannot.
+    title: Option<String>,
     runbook_url: Option<String>,
     /// The PromQL to chart, for an alert whose `generatorURL` has none.
     expression: Option<String>,

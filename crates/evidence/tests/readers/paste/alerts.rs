@@ -138,6 +138,15 @@ fn alerts_of_one_rule_are_counted_by_their_subjects() {
 }
 
 #[test]
+fn the_annotation_title_stands_in_for_a_summary() {
+    for (summary, expected) in [("", "The scales are offline"), ("Scales fail", "Scales fail")] {
+        let mut titled = alert("Offline", summary, "");
+        titled["annotations"]["title"] = json!("The scales are offline");
+        assert_eq!(title(&[titled]), expected);
+    }
+}
+
+#[test]
 fn a_long_title_keeps_its_subject_and_other_json_has_none() {
     let long = title(&[alert("Bad", &"word ".repeat(100), "node=quay-b")]);
     assert!(long.chars().count() <= 200 && long.ends_with("… (node quay-b)"), "{long}");

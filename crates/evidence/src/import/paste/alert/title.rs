@@ -1,7 +1,7 @@
 //! Writes the title of a group of alerts: what has happened, and to what.
 //!
-//! What has happened is the summary of the leading alert, or else its name. For example, two
-//! `KubePodCrashLooping` alerts and a less severe one of another rule give
+//! What has happened is the summary of the leading alert, or else its title or its name. For example,
+//! two `KubePodCrashLooping` alerts and a less severe one of another rule give
 //! `Pod is crash looping (pod web-1 and 1 more) and 1 other alert`.
 //!
 //! A title reaches addresses, file names and the chat, so its secrets are masked. That comes before
@@ -21,6 +21,8 @@ const MAX_TITLE_CHARS: usize = 199;
 const MIN_HEADLINE_CHARS: usize = 60;
 /// Far more than a real alert has. It bounds the work for one that fills a whole request.
 const MAX_LABELS: usize = 256;
+/// The annotations that say what has happened. Most rules have the first, and some the second instead.
+const HEADLINE_ANNOTATIONS: [&str; 2] = ["summary", "title"];
 const UNNAMED: &str = "Alert without a name";
 
 /// The title for an incident that begins with these alerts. `None` unless the text is
@@ -37,7 +39,8 @@ pub(super) fn write_title(json: &Value, leading: &Leading<'_>) -> String {
         Masker::default().mask_named(name, value);
     }
     let name = collapse(&mask(find_text(leading.first, "/labels/alertname")));
-    let headline = find_summary(json, leading, &labels).unwrap_or(name);
+    let read = |annotation| find_summary(json, leading, &labels, annotation);
+    let headline = HEADLINE_ANNOTATIONS.into_iter().find_map(read).unwrap_or(name);
     let headline = if headline.is_empty() { UNNAMED } else { &headline };
     let suffix = write_suffix(json, leading, &labels, headline);
     if suffix.is_empty() {
@@ -48,18 +51,19 @@ pub(super) fn write_title(json: &Value, leading: &Leading<'_>) -> String {
     shorten(&format!("{headline}{suffix}"), MAX_TITLE_CHARS)
 }
 
-/// The summary that all leading alerts share. `None` if it contains a number that may change at the
-/// next evaluation.
+/// The text of an annotation that all leading alerts share. `None` if it contains a number that may
+/// change at the next evaluation.
 fn find_summary(
     json: &Value,
     leading: &Leading<'_>,
     labels: &[(String, String)],
+    annotation: &str,
 ) -> Option<String> {
     let clean =
         |text: &str| collapse(&remove_raw_values(&shorten(&mask(text), 2 * MAX_TITLE_CHARS)));
-    let common = clean(find_text(json, "/commonAnnotations/summary"));
+    let common = clean(find_text(json, &format!("/commonAnnotations/{annotation}")));
     let read = |alert: &Value| {
-        let own = find_text(alert, "/annotations/summary");
+        let own = find_text(alert, &format!("/annotations/{annotation}"));
         let summary = if own.is_empty() { common.clone() } else { clean(own) };
         // Many rules end every summary like this, even if the instance is an exporter or is absent.
         let ending = format!(" (instance {})", mask(find_text(alert, "/labels/instance")));
