@@ -282,7 +282,7 @@ impl Assessment {
         let includes_before =
             self.after?.window.start < self.window_before.end.plus_secs(range_secs);
         let range = format_duration(Micros::from_secs(range_secs).0);
-        (range_secs > 0 && includes_before).then(|| format!(", as a figure over {range}"))
+        (range_secs > 0 && includes_before).then(|| format!(", with each value covering {range}"))
     }
 
     /// The caveats to show with the verdict, such as a relapse or an early end of the data.

@@ -72,6 +72,8 @@ pub struct Course {
     pub(super) hold_secs: i64,
     /// How long the lines go on showing a level that has ended.
     pub(super) lag_secs: i64,
+    /// The longest range in the metric as it is written.
+    pub(super) lookback_secs: i64,
     /// How much data may be missing at the end before it has ended.
     pub(super) patience_secs: i64,
     /// The time of the newest sample in the source.
@@ -124,6 +126,7 @@ impl Course {
                 .max(2 * interval_secs)
                 .max(plan.lookback_secs.min(MAX_HOLD_FOR_RANGE_SECS)),
             lag_secs: if has_latest { 0 } else { plan.lookback_secs },
+            lookback_secs: plan.lookback_secs,
             patience_secs: MISSED_SCRAPES * interval_secs + measure_delay(&scraped),
             start: results.window.start.secs(),
             end: results.window.end.secs(),

@@ -6,6 +6,8 @@ use super::lines::Sample;
 const SLOPE_ERRORS: f64 = 2.0;
 /// The smaller of those two moves is at least this share of the larger, or else it is a step.
 const MIN_EVENNESS: f64 = 0.25;
+/// Noise keeps a level just below its earlier height, so a dip ends within this share of the deepest.
+const RIM_SHARE: f64 = 0.25;
 
 /// The samples after `start` and until `end`.
 pub(super) fn select(samples: &[Sample], start: i64, end: i64) -> &[Sample] {
@@ -57,6 +59,23 @@ pub(super) fn find_slope(samples: &[Sample]) -> Option<f64> {
         && smaller >= MIN_EVENNESS * first_move.abs().max(second_move.abs());
     let secs = late.first()?.secs - early.first()?.secs;
     is_steady.then(|| (first_move + second_move) / secs as f64)
+}
+
+/// The depth that at least two dips have reached, from each of which the level came back.
+pub(super) fn find_usual_dip(levels: &[f64]) -> f64 {
+    let keep_highest = |highest: &mut f64, level: &f64| {
+        *highest = highest.max(*level);
+        Some(*highest)
+    };
+    let before = levels.iter().scan(f64::NEG_INFINITY, keep_highest);
+    let after = Vec::from_iter(levels.iter().rev().scan(f64::NEG_INFINITY, keep_highest));
+    let rims = before.zip(after.into_iter().rev()).map(|(before, after)| before.min(after));
+    let depths = Vec::from_iter(rims.zip(levels).map(|(rim, level)| rim - level));
+    let find_deepest = |depths: &[f64]| depths.iter().copied().fold(0.0, f64::max);
+    let shallow = RIM_SHARE * find_deepest(&depths);
+    let mut dips = Vec::from_iter(depths.split(|depth| *depth <= shallow).map(find_deepest));
+    dips.sort_by(|one, other| other.total_cmp(one));
+    dips.get(1).copied().unwrap_or(0.0)
 }
 
 /// The largest fall from one level to a later one.

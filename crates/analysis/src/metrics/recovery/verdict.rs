@@ -18,11 +18,12 @@
 use super::lines::{Course, Line, Sample};
 use super::outages::{Reference, Scale, Span, Subject};
 use super::trend::{
-    find_largest_fall, find_slope, list_levels, measure_jitter, measure_level, select,
+    find_largest_fall, find_slope, find_usual_dip, list_levels, measure_jitter, measure_level,
+    select,
 };
 use evidence::time::{Micros, Window};
 use ledger::rules::assessment::{Assessment, Judgement, Level};
-use ledger::rules::episodes::{Episode, Lane, RuleFindings};
+use ledger::rules::episodes::{Episode, Lane, RuleFindings, Symptom};
 
 /// The course before an action covers this many periods of `hold_secs`, or about five minutes.
 const EARLIER_HOLDS: i64 = 5;
@@ -43,6 +44,8 @@ const SWING_FACTOR: f64 = 1.25;
 /// If this share of an improvement came before the action, or follows from the slope before it, the
 /// action gets no credit.
 const EARLIER_SHARE: f64 = 0.5;
+/// A fall slows as it nears its end, so it may take this many times as long as its slope suggests.
+const DRAIN_FACTOR: f64 = 3.0;
 
 /// From the least reassuring to the most.
 const ORDER: [Judgement; 10] = [
@@ -149,12 +152,16 @@ impl Course {
         if lane.as_of.is_some() {
             assessment.normal = lane.normal;
         }
-        assessment.rules = Some(RuleFindings::new(
-            lane.rule,
-            assessment.judgement,
-            may_be_earlier,
-            SETTLED_HOLDS * self.hold_secs,
-        ));
+        let brief_secs = SETTLED_HOLDS * self.hold_secs;
+        let mut findings =
+            RuleFindings::new(lane.rule, assessment.judgement, may_be_earlier, brief_secs);
+        findings.drain_secs = Some(case.estimate_drain().unwrap_or(0));
+        // An application's own percentile has no range that could be named.
+        if lane.symptom != Symptom::Percentile {
+            let written_secs = if ongoing.is_intermittent() { self.lookback_secs } else { 0 };
+            findings.averaged_secs = lane.lag_secs.max(written_secs);
+        }
+        assessment.rules = Some(findings);
         assessment
     }
 }
@@ -342,6 +349,23 @@ impl<'a> Case<'a> {
             .or_else(|| find_slope(self.list_earlier(EARLIER_HOLDS)))
     }
 
+    /// How many more seconds a line that is still falling may need to become healthy. `None` if it has
+    /// levelled off, so that a later end of the outage has another cause.
+    fn estimate_drain(&self) -> Option<i64> {
+        let after = self.select(self.start, self.end);
+        let (_, later_half) = after.split_at(after.len() / 2);
+        let slope =
+            find_slope(later_half).or_else(|| find_slope(after)).filter(|slope| *slope < 0.0)?;
+        let remaining = measure_level(later_half)? - self.scale?.healthy;
+        Micros::from_secs_f64(DRAIN_FACTOR * remaining.max(0.0) / -slope).map(Micros::secs)
+    }
+
+    /// How far the line has dipped again and again during the outage, before the action.
+    fn measure_usual_dip(&self) -> f64 {
+        let Some(outage) = self.outage else { return 0.0 };
+        find_usual_dip(&list_levels(self.select(outage.began, self.done), self.course().hold_secs))
+    }
+
     /// The standard error of the difference between two levels.
     fn measure_error(&self, samples: &[Sample]) -> f64 {
         let count = self.course().hold_secs / self.course().step_secs;
@@ -431,7 +455,7 @@ impl<'a> Case<'a> {
         let least_fall = least(if is_falling { MIN_STEADY_FALL_SHARE } else { MIN_FALL_SHARE });
         if fall > least_fall && self.was_improving(after, end) {
             Judgement::AlreadyRecovering
-        } else if fall > least_fall.max(swing) {
+        } else if fall > least_fall.max(swing) && self.is_below_usual_dips(fall, latest) {
             let limit =
                 self.outage.and(self.scale).map(|scale| scale.edge.max(self.find_limit(scale)));
             // A mean can stay beyond the limit for a while after the last failure.
@@ -448,6 +472,11 @@ impl<'a> Case<'a> {
         } else {
             Judgement::NoEffect
         }
+    }
+
+    /// Whether a `fall` is more than another dip. A line that looks healthy is left to its episode.
+    fn is_below_usual_dips(&self, fall: f64, latest: &[Sample]) -> bool {
+        fall > SWING_FACTOR * self.measure_usual_dip() || self.are_healthy(latest)
     }
 
     /// A level beyond it is still failing.
