@@ -4,8 +4,9 @@
 //!
 //! 1. `survey` asks once which series a rule read when it fired. With `scope`, that narrows the rule
 //!    to the workload and cluster of its alerts.
-//! 2. `query` writes one query for all rules. For each, it asks whether the rule holds, whether its
-//!    newest samples fail, and whether its data and traffic go on.
+//! 2. `query` writes one query for all rules. For each, it asks whether the alert fires, whether the
+//!    `comparison` holds without its guards, whether the newest samples fail, and whether the data and
+//!    the traffic go on. If the limit can move, `movement` adds the metric's level.
 //! 3. `steps` turns the result into one observation for each step.
 //! 4. `advance` carries the rule's history through those observations. A reading therefore needs only
 //!    the time since the last one, however old the incident is.
@@ -19,7 +20,10 @@
 //! *cleared*. Only then is it a recovery.
 
 mod advance;
+mod comparison;
+mod joins;
 mod lookback;
+mod movement;
 mod query;
 mod ranges;
 mod scope;
@@ -27,7 +31,8 @@ mod steps;
 mod survey;
 
 pub use evidence::telemetry::is_place_label;
+pub use joins::tolerate_duplicates;
 pub use lookback::{LookbackPlan, LookbackRule};
 pub use query::{Batch, Limits};
-pub use scope::{add_labels, identify_rule};
+pub use scope::{add_labels, identify_rule, is_exporter_label, widens_rule};
 pub use survey::{RuleMetric, Survey};

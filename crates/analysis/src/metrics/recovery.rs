@@ -30,4 +30,6 @@ pub use lines::{Course, Results};
 pub use outages::{Condition, Reference};
 pub use plan::{Plan, fill_absent_errors};
 
-pub(crate) use plan::{choose_live_sibling, is_error_rate, shorten_ranges, write_request_rate};
+pub(crate) use plan::{
+    choose_live_sibling, is_error_rate, list_error_inputs, shorten_ranges, write_request_rate,
+};

@@ -19,18 +19,18 @@ use crate::commands::execute::system_actor;
 use crate::parsing::StoredEvidence;
 use crate::queries::effects::series_of;
 use crate::queries::runs::RunRequest;
-use crate::queries::targets::Target;
+use crate::queries::targets::{SourceFacts, Target};
 use crate::requests::ids;
 use analysis::changes::Onset;
 use analysis::framework::registry::EvidenceStore;
-use analysis::metrics::episodes::RuleMetric;
+use analysis::metrics::episodes::{RuleMetric, is_exporter_label, tolerate_duplicates};
 use analysis::metrics::recovery::fill_absent_errors;
 use api::error::ApiError;
 use evidence::import::paste::FiringAlert;
 use evidence::query::promql::{Threshold, measure_delay, measure_lookback, parse};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Series;
-use evidence::telemetry::{POD_SUFFIX, name_subject};
+use evidence::telemetry::name_subject;
 use evidence::time::{Micros, Window, default_step};
 use ledger::id::EvidenceId;
 use ledger::model::event::{Attribute, Direction, Event, Pin};
@@ -77,6 +77,8 @@ struct Measurement {
     text: String,
     /// The alert's labels that select series.
     labels: Labels,
+    /// Whether the series also cover other pods of the alert's workload.
+    includes_siblings: bool,
     started: Micros,
     /// When the rule's condition became true.
     held_since: Micros,
@@ -110,6 +112,10 @@ impl FirstLook {
     async fn try_chart(&self, timing: &mut Timing) -> Result<(), Skip> {
         let mut rule = self.find_rule().await?;
         self.record_pasted_rule(&rule).await?;
+        // A recording answers only the rule as it was written.
+        if self.engine.sources.is_live_source(&rule.target.source) {
+            rule.condition = tolerate_duplicates(&rule.condition);
+        }
         let started = self.firing.started;
         let held_since = started.plus_secs(-rule.hold_secs);
         if held_since < started {
@@ -126,9 +132,18 @@ impl FirstLook {
             rule.condition = condition;
             labels = self.find_own_labels(&turn, &rule).await?;
         }
-        let RuleMetric { text, threshold, recovery, .. } = rule.describe_metric(&labels)?;
-        let measurement =
-            Measurement { text, labels, started, held_since, lookback_secs, threshold, recovery };
+        let RuleMetric { text, threshold, recovery, includes_siblings, .. } =
+            rule.describe_metric(&labels)?;
+        let measurement = Measurement {
+            text,
+            labels,
+            includes_siblings,
+            started,
+            held_since,
+            lookback_secs,
+            threshold,
+            recovery,
+        };
         let chart = self.draw_until_onset(&turn, &rule, &measurement).await?;
         self.record(|state| list_chart_events(state, &chart, &measurement)).await?;
         self.charted_rule.get_or_init(|| rule.clone());
@@ -352,7 +367,9 @@ fn find_shared_labels(firing: &FiringAlert, all: &[Series]) -> Labels {
         (shared.count(), Reverse(contradicting.count()))
     };
     let Some(closest) = all.iter().max_by_key(rank) else { return Labels::new() };
-    firing.labels.iter().filter(|label| closest.labels.contains(label)).cloned().collect()
+    let all = Vec::from_iter(all);
+    let shared = firing.labels.iter().filter(|label| closest.labels.contains(label));
+    shared.filter(|(name, _)| !is_exporter_label(name, closest, &all)).cloned().collect()
 }
 
 fn to_secs(range: Duration) -> i64 {
@@ -364,7 +381,7 @@ fn list_chart_events(state: &State, chart: &Chart, measurement: &Measurement) ->
     let mut name = state.alert().unwrap_or_default().name;
     let subject = name_subject(&measurement.labels);
     let siblings =
-        if measurement.text.contains(POD_SUFFIX) { ", and the workload's other pods" } else { "" };
+        if measurement.includes_siblings { ", and the workload's other pods" } else { "" };
     name.extend(subject.map(|subject| format!(" ({subject}{siblings})")));
     let item = Some(chart.id.into());
     let mut events = vec![

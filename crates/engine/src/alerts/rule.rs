@@ -77,9 +77,10 @@ impl FirstLook {
         let mut survey = Survey::new(&rule.condition, &describe_rule(&self.firing).labels)?
             .with_source(&self.engine.sources.roles(source), &rule.added_labels);
         let mut added = self.firing.labels.iter().filter(|label| !own_labels.contains(label));
-        added.find(|(name, _)| {
-            survey.may_separate_by(name) && self.engine.sources.is_live_source(source)
-        })?;
+        let may_mix = survey.joins_places() || added.any(|(name, _)| survey.may_separate_by(name));
+        if !may_mix || !self.engine.sources.is_live_source(source) {
+            return None;
+        }
         let reader = Reader { ledger: &self.ledger, who: &self.opener, stream, source };
         let result =
             self.engine.peek_series(reader, write_survey(&survey, self.firing.started)).await;

@@ -10,7 +10,7 @@ use crate::queries::peek::Reader;
 use crate::queries::redacted::{SafeNames, list_label_values};
 use crate::queries::targets::{SourceFacts, Target};
 use crate::requests::ids;
-use analysis::metrics::episodes::{RuleMetric, Survey, add_labels, identify_rule};
+use analysis::metrics::episodes::{RuleMetric, Survey, add_labels, identify_rule, widens_rule};
 use api::error::ApiError;
 use evidence::import::paste::{Context, FiringAlert, read_alert};
 use evidence::query::{Query, QuerySpec};
@@ -56,7 +56,7 @@ impl AlertFollower {
             rule.alerts.push(place.entry);
             rule.first_fired = rule.first_fired.min(firing.started);
             let labels_before = rule.labels.clone();
-            if add_labels(&mut rule.labels, &firing.labels) {
+            if add_labels(&mut rule.labels, &firing.labels) || widens_rule(rule, &labels_before) {
                 (rule.is_surveyed, rule.last_added) = (false, firing.started);
             }
             if known.is_none() || rule.labels != labels_before {
@@ -143,9 +143,15 @@ impl AlertFollower {
         }
         let safe =
             self.host.load_safe_names(ledger, state).await.map_err(|error| error.to_string())?;
-        rule.query = survey
-            .conclude(&result)
-            .filter(|query| copies_safe_names(query, &result, &safe, &recorded));
+        let mut query = survey.conclude(&result);
+        if let Some(query) = &mut query
+            && let Some(text) = Survey::write_down_query(query)
+        {
+            let down = self.host.peek_series(reader, ask_at(text, rule.last_added)).await?;
+            Survey::ignore_down_targets(query, &down);
+            result.extend(down);
+        }
+        rule.query = query.filter(|query| copies_safe_names(query, &result, &safe, &recorded));
         let Some(RuleQuery { own_labels, .. }) = &rule.query else { return Ok(rule) };
         let mut labels = rule.labels.clone();
         labels.retain(|name, _| own_labels.contains(name));
@@ -226,10 +232,11 @@ pub(crate) fn describe_rule(firing: &FiringAlert) -> AlertRule {
 }
 
 pub(crate) fn write_survey(survey: &Survey, fired: Micros) -> Query {
-    Query {
-        ask: QuerySpec::promql_instant(survey.write_query()),
-        window: Window { start: fired, end: fired },
-    }
+    ask_at(survey.write_query(), fired)
+}
+
+fn ask_at(text: String, at: Micros) -> Query {
+    Query { ask: QuerySpec::promql_instant(text), window: Window { start: at, end: at } }
 }
 
 /// Whether each name that the query took from its `survey` is safe, or part of the `recorded` rule.

@@ -1,12 +1,12 @@
 //! Carries the history of a rule through further steps. Times are in seconds.
 //!
-//! Only the rule begins and ends an episode. The newest samples merely date it more exactly, within
-//! the rule's range.
+//! The rule begins an episode. It ends once the alert has ended and the metric agrees. The newest
+//! samples date both more exactly, within the rule's range.
 
-use super::query::MAX_GAP_SECS;
+use super::query::Member;
 use super::steps::{Observation, Reading};
 use evidence::time::Micros;
-use ledger::rules::episodes::{AlertRule, Episode, History, Progress, RuleQuery, RuleStatus};
+use ledger::rules::episodes::{AlertState, Doubt, Episode, History, Progress, RuleStatus};
 
 /// A rule must be clear for this many scrapes, so that a restart's pause does not end an episode.
 const CONFIRMING_SCRAPES: i64 = 4;
@@ -16,6 +16,8 @@ const CONFIRMING_SECS: i64 = 60;
 const MIN_TRAFFIC_SHARE: f64 = 0.5;
 /// After an episode, traffic may follow the time of day, down to this share.
 const MIN_LATER_TRAFFIC_SHARE: f64 = 0.02;
+/// The usual traffic is a mean over about this long. It follows the time of day, but no sudden loss.
+const TRAFFIC_MEMORY_SECS: f64 = 1_800.0;
 /// A restart loses data for up to this long. After a longer gap, the fault counts until the gap's end.
 const RESTART_SECS: i64 = 120;
 /// One pause may be a failed fix. With this many, the fault comes in bursts.
@@ -27,7 +29,7 @@ const MAX_EPISODES: usize = 200;
 
 struct Follower<'a> {
     history: &'a mut History,
-    rule: &'a AlertRule,
+    member: &'a Member,
     reading: &'a Reading,
     range_secs: i64,
     step_secs: i64,
@@ -35,26 +37,18 @@ struct Follower<'a> {
     confirming_secs: i64,
 }
 
-pub(super) fn advance(
-    history: &mut History,
-    rule: &AlertRule,
-    query: &RuleQuery,
-    reading: &Reading,
-) {
-    // A time that was skipped is unknown, and an open episode does not stretch over weeks of it.
-    if let Some(through) = history.through.filter(|through| *through < reading.window.start) {
-        history.progress.unknown_from = Some(through.secs());
-        history.progress.unknown_until = Some(reading.window.start.secs());
-        if through.plus_secs(MAX_GAP_SECS) < reading.window.end {
-            history.episodes.retain(|episode| episode.cleared.is_some());
-        }
+pub(super) fn advance(history: &mut History, member: &Member, reading: &Reading) {
+    note_skipped_time(history, reading.window.start);
+    if history.status == RuleStatus::NoData {
+        let delay_secs = reading.measure_delay(&history.progress).unwrap_or(0);
+        history.progress.delay_secs = history.progress.delay_secs.max(delay_secs);
     }
     let interval_secs = reading.find_interval();
     let mut follower = Follower {
         history,
-        rule,
+        member,
         reading,
-        range_secs: query.range_secs,
+        range_secs: member.rule.query.as_ref().map_or(0, |query| query.range_secs),
         step_secs: reading.step_secs,
         interval_secs,
         confirming_secs: CONFIRMING_SECS
@@ -63,58 +57,103 @@ pub(super) fn advance(
     // The last step is repeated, which gives a status even if no time has passed.
     let start = follower.history.through.map_or(i64::MIN, Micros::secs);
     for secs in reading.list_steps().filter(|secs| *secs >= start) {
-        if secs > start && reading.awaits_samples(secs) {
+        if secs > start && reading.awaits_samples(secs, follower.history.progress.delay_secs) {
             break;
         }
-        follower.take_step(reading.observe(secs, &follower.history.progress.transient_inputs));
+        follower.take_step(reading.observe(secs, &follower.history.progress));
     }
-    history.episodes.retain(|episode| episode.lasts_until(rule.first_fired));
+    history.episodes.retain(|episode| episode.lasts_until(member.rule.first_fired));
     history.episodes.drain(..history.episodes.len().saturating_sub(MAX_EPISODES));
 }
 
+/// Nothing is known of a time that could not be read, so an alert ends only where the data resumes.
+fn note_skipped_time(history: &mut History, resumed: Micros) {
+    let Some(through) = history.through.filter(|through| *through < resumed) else { return };
+    let progress = &mut history.progress;
+    progress.unknown_from = Some(through.secs());
+    progress.unknown_until = Some(resumed.secs());
+    if progress.alerting_until == Some(through.secs()) {
+        progress.alerting_until = Some(resumed.secs());
+    }
+}
+
 impl Follower<'_> {
-    fn take_step(&mut self, seen: Observation) {
-        let doubt = self.find_doubt(seen);
-        if doubt.is_some() {
-            self.note_doubt(seen);
+    fn take_step(&mut self, mut seen: Observation) {
+        let blindness = self.find_blindness(seen);
+        if blindness.is_some() {
+            self.note_blindness(seen);
         }
-        // Once the rule has stopped holding, a failing sample is noise that it tolerates.
-        if seen.is_failing && (seen.holds || !self.has_open_episode()) {
+        let begins_run = seen.holds() && self.note_hold(seen.secs);
+        if self.is_usual_hold(seen) {
+            seen = seen.without_hold();
+        }
+        // Once the comparison has stopped holding, a failing sample is noise that the rule tolerates.
+        if seen.is_failing && (seen.is_beyond_limit || self.find_open_episode().is_none()) {
             self.note_failure(seen.secs);
         }
-        if seen.holds {
-            self.note_hold(seen);
+        if begins_run {
+            self.date_onset(seen.secs);
         }
+        if self.begins_episode(seen) {
+            self.begin_episode(seen.secs);
+        }
+        let mut doubt = None;
         if let Some(open) = self.history.episodes.pop_if(|last| last.cleared.is_none()) {
-            let updated = self.update_episode(open, seen);
+            self.note_alert(seen);
+            let is_unmoved = self.note_metric(seen, blindness.is_some());
+            let updated = self.update_episode(open, seen, is_unmoved);
+            doubt = self.find_doubt(seen, is_unmoved).filter(|_| updated.awaits_metric());
             self.history.episodes.push(updated);
         }
-        self.history.through = Some(Micros::from_secs(seen.secs));
-        self.history.status = match (seen.holds, self.has_open_episode()) {
-            (true, true) => RuleStatus::Firing,
-            (true, false) => RuleStatus::Pending,
-            (false, true) => doubt.unwrap_or(RuleStatus::Clearing),
-            (false, false) => doubt.unwrap_or(RuleStatus::Clear),
-        };
+        self.conclude_step(seen, blindness, doubt);
     }
 
-    fn has_open_episode(&self) -> bool {
-        self.history.episodes.last().is_some_and(|last| last.cleared.is_none())
+    fn conclude_step(
+        &mut self,
+        seen: Observation,
+        blindness: Option<RuleStatus>,
+        doubt: Option<Doubt>,
+    ) {
+        let open = self.find_open_episode();
+        let is_alerting = open.is_some_and(|open| open.alert_ended.is_none())
+            && self.history.progress.alerting_until == Some(seen.secs);
+        let is_pending = seen.is_pending || open.is_none() && seen.holds();
+        let (alert_state, status) = if is_pending {
+            (AlertState::Pending, RuleStatus::Pending)
+        } else if is_alerting {
+            (AlertState::Firing, RuleStatus::Firing)
+        } else if let Some(status) = blindness {
+            let is_known = seen.sampled.is_some();
+            (if is_known { AlertState::Cleared } else { AlertState::Unknown }, status)
+        } else if doubt.is_some() {
+            (AlertState::Cleared, RuleStatus::Unconfirmed)
+        } else {
+            let status = if open.is_some() { RuleStatus::Clearing } else { RuleStatus::Clear };
+            (AlertState::Cleared, status)
+        };
+        self.history.through = Some(Micros::from_secs(seen.secs));
+        self.history.alert_state = alert_state;
+        self.history.status = status;
+        self.history.doubt = doubt.filter(|_| status == RuleStatus::Unconfirmed);
+    }
+
+    fn find_open_episode(&self) -> Option<Episode> {
+        self.history.episodes.last().copied().filter(|last| last.cleared.is_none())
     }
 
     /// Why it would prove nothing if the rule did not hold.
-    fn find_doubt(&self, seen: Observation) -> Option<RuleStatus> {
+    fn find_blindness(&self, seen: Observation) -> Option<RuleStatus> {
         if seen.sampled.is_none() {
             return Some(RuleStatus::NoData);
         }
-        let share =
-            if self.has_open_episode() { MIN_TRAFFIC_SHARE } else { MIN_LATER_TRAFFIC_SHARE };
+        let has_episode = self.find_open_episode().is_some();
+        let share = if has_episode { MIN_TRAFFIC_SHARE } else { MIN_LATER_TRAFFIC_SHARE };
         let traffic = self.reading.measure_traffic(seen.secs, self.confirming_secs);
         (traffic < share * self.history.progress.traffic).then_some(RuleStatus::LostTraffic)
     }
 
-    fn note_doubt(&mut self, seen: Observation) {
-        let (secs, has_episode) = (seen.secs, self.has_open_episode());
+    fn note_blindness(&mut self, seen: Observation) {
+        let (secs, has_episode) = (seen.secs, self.find_open_episode().is_some());
         let progress = &mut self.history.progress;
         // A failure that ends together with its data or traffic has not been seen to stop.
         let is_blind = seen.sampled.is_none()
@@ -146,59 +185,165 @@ impl Follower<'_> {
         progress.failing_until = Some(secs);
     }
 
-    /// Begins an episode once the rule has held for as long as its alert needs.
-    fn note_hold(&mut self, seen: Observation) {
-        let (secs, has_episode) = (seen.secs, self.has_open_episode());
+    /// Extends the unbroken run of steps at which the rule holds. Returns whether this one begins it.
+    fn note_hold(&mut self, secs: i64) -> bool {
         let progress = &mut self.history.progress;
-        if progress.held_until < Some(secs - self.step_secs) {
-            let earliest = secs - self.range_secs;
-            let failing =
-                progress.failing_from.filter(|_| progress.failing_until >= Some(earliest));
-            let last_healthy = failing.unwrap_or(secs).max(earliest) - self.step_secs;
-            let previous = self.history.episodes.last().and_then(|last| last.cleared);
-            progress.onset = last_healthy.max(previous.map_or(i64::MIN, |end| end.secs() + 1));
+        let is_first = progress.held_until < Some(secs - self.step_secs);
+        if is_first {
             progress.held_from = Some(secs);
         }
         progress.held_until = Some(secs);
-        let held_secs = secs - progress.held_from.unwrap_or(secs);
-        // A source that lists no rules leaves the `for` unknown, so one bad step is no relapse.
-        let has_unknown_hold =
-            self.rule.hold_secs == 0 && secs > self.rule.first_fired.secs() + self.step_secs;
-        let needed_secs = if has_unknown_hold { CONFIRMING_SECS } else { self.rule.hold_secs };
-        if !has_episode && (seen.is_firing || !seen.is_pending && held_secs >= needed_secs) {
-            progress.traffic = self.reading.find_usual_traffic(progress.onset, secs);
-            self.history.episodes.push(Episode::new(Micros::from_secs(progress.onset), None));
+        let first_fired = self.member.rule.first_fired.secs();
+        if (secs..secs + self.step_secs).contains(&first_fired) {
+            progress.first_hold_secs = secs - progress.held_from.unwrap_or(secs);
+        }
+        is_first
+    }
+
+    /// Dates the failure behind a run that begins at `secs`.
+    fn date_onset(&mut self, secs: i64) {
+        let progress = &mut self.history.progress;
+        let earliest = secs - self.range_secs;
+        let failing = progress.failing_from.filter(|_| progress.failing_until >= Some(earliest));
+        let last_healthy = failing.unwrap_or(secs).max(earliest) - self.step_secs;
+        let previous = self.history.episodes.last().and_then(|last| last.cleared);
+        progress.onset = last_healthy.max(previous.map_or(i64::MIN, |end| end.secs() + 1));
+    }
+
+    /// Whether the rule holds no longer than it often did before the fault. Such a rule relies on its
+    /// `for`.
+    fn is_usual_hold(&self, seen: Observation) -> bool {
+        let Progress { held_from, usual_hold_secs, .. } = self.history.progress;
+        let limit_secs = (PAUSE_FACTOR * usual_hold_secs).min(self.find_needed_hold(seen.secs));
+        let is_short = held_from.is_some_and(|from| seen.secs - from < limit_secs);
+        seen.holds() && !seen.is_firing && is_short
+    }
+
+    /// The rule's `for`. If its source lists no rules, the first alert shows it to within an evaluation,
+    /// and one bad step is no relapse.
+    fn find_needed_hold(&self, secs: i64) -> i64 {
+        let rule = &self.member.rule;
+        if rule.hold_secs > 0 || secs <= rule.first_fired.secs() + self.step_secs {
+            return rule.hold_secs;
+        }
+        (self.history.progress.first_hold_secs - CONFIRMING_SECS).max(CONFIRMING_SECS)
+    }
+
+    /// An alert that fires again before its metric has recovered also begins an episode, because a
+    /// person may confirm a recovery between the two.
+    fn begins_episode(&self, seen: Observation) -> bool {
+        let held_from = self.history.progress.held_from.unwrap_or(seen.secs);
+        let has_waited = seen.is_held
+            && !seen.is_pending
+            && seen.secs - held_from >= self.find_needed_hold(seen.secs);
+        match self.find_open_episode().map(|open| open.alert_ended) {
+            None => seen.is_firing || has_waited,
+            Some(Some(ended)) => seen.is_firing || has_waited && ended.secs() < held_from,
+            Some(None) => false,
         }
     }
 
-    fn update_episode(&self, mut episode: Episode, seen: Observation) -> Episode {
-        let Progress { held_until, failing_until, unknown_from, unknown_until, .. } =
-            self.history.progress;
-        let Progress { pause_count, longest_pause_secs, .. } = self.history.progress;
+    fn begin_episode(&mut self, secs: i64) {
+        let unconfirmed = self.find_open_episode();
+        let progress = &mut self.history.progress;
+        if unconfirmed.is_none() {
+            progress.traffic = self.reading.find_usual_traffic(progress.onset, secs);
+            progress.first_traffic = progress.traffic;
+            (progress.failing_level, progress.failing_steps) = (None, 0);
+        }
+        progress.has_alerts = false;
+        let earlier_end = unconfirmed.and_then(|earlier| earlier.alert_ended);
+        let began = Micros::from_secs(progress.onset).max(earlier_end.unwrap_or_default());
+        self.history.episodes.push(Episode::new(began, None));
+    }
+
+    /// Once the source has recorded the alert of an episode, only that record says whether it goes on.
+    fn note_alert(&mut self, seen: Observation) {
+        let progress = &mut self.history.progress;
+        progress.has_alerts |= seen.is_firing;
+        if seen.is_firing || seen.is_pending || seen.is_held && !progress.has_alerts {
+            progress.alerting_until = Some(seen.secs);
+        }
+    }
+
+    /// Returns whether the metric is within its limit only because that has moved.
+    fn note_metric(&mut self, seen: Observation, is_blind: bool) -> bool {
+        let progress = &mut self.history.progress;
+        let level = self.reading.measure_level(seen.secs, self.confirming_secs);
+        if seen.is_beyond_limit {
+            progress.beyond_until = Some(seen.secs);
+            if let Some(level) = level {
+                progress.failing_steps = progress.failing_steps.saturating_add(1);
+                let mean = progress.failing_level.get_or_insert(level);
+                *mean += (level - *mean) / f64::from(progress.failing_steps);
+            }
+        }
+        // Retries can raise the traffic of an outage, so the usual one never exceeds that at its start.
+        if seen.is_failing && !is_blind {
+            let current = self.reading.measure_traffic(seen.secs, self.step_secs);
+            let weight = (self.step_secs as f64 / TRAFFIC_MEMORY_SECS).min(1.0);
+            let highest = progress.first_traffic.max(progress.traffic);
+            progress.traffic =
+                (progress.traffic + weight * (current - progress.traffic)).min(highest);
+        }
+        // A series that exists only during its fault has no level once that is over.
+        let (Some(check), Some(level)) = (&self.member.movement, level) else { return false };
+        let better = self.member.rule.metrics.last().map(|metric| metric.direction);
+        let is_unmoved = check.objects(level, progress, better);
+        if is_unmoved {
+            let lag_secs = check.settling_secs + self.confirming_secs - self.step_secs;
+            progress.unmoved_until = Some(seen.secs - lag_secs);
+        }
+        is_unmoved
+    }
+
+    fn find_doubt(&self, seen: Observation, is_unmoved: bool) -> Option<Doubt> {
+        let Progress { beyond_until, unmoved_until, .. } = self.history.progress;
+        if seen.is_beyond_limit {
+            return Some(Doubt::StillFailing);
+        }
+        (is_unmoved && unmoved_until > beyond_until).then_some(Doubt::Unchanged)
+    }
+
+    fn update_episode(&self, mut episode: Episode, seen: Observation, is_unmoved: bool) -> Episode {
+        let progress = &self.history.progress;
+        let Progress { failing_until, unknown_from, unknown_until, .. } = *progress;
         // Only samples that were scraped after a time can show that nothing has failed since.
+        let is_sampled_until =
+            |end: i64| seen.secs >= end && seen.sampled >= Some(end - self.interval_secs);
         let is_quiet_since = |since: i64, length_secs: i64| {
-            let end = since.max(unknown_until.unwrap_or(since)) + length_secs;
-            seen.secs >= end && seen.sampled >= Some(end - self.interval_secs)
+            is_sampled_until(since.max(unknown_until.unwrap_or(since)) + length_secs)
         };
         let long_gap_end = unknown_until.filter(|end| Some(end - RESTART_SECS) > unknown_from);
         let date = |secs: i64| Micros::from_secs(secs.max(long_gap_end.unwrap_or(secs)));
-        let last_held = held_until.unwrap_or(seen.secs);
-        // If the rule outlasts its range, the newest samples have missed what it sees.
-        let earliest = episode.began.secs().max(last_held - self.range_secs - RESTART_SECS);
-        let last_failing = failing_until.filter(|secs| *secs >= earliest);
+        let is_own = |secs: &i64| *secs >= episode.began.secs();
+        let last_alerting = progress.alerting_until.or(progress.held_until).unwrap_or(seen.secs);
+        // An alert can outlast its comparison by minutes, as under `keep_firing_for`.
+        let last_beyond = progress.beyond_until.filter(is_own).unwrap_or(last_alerting);
+        let last_unmoved = progress.unmoved_until.filter(|secs| *secs > last_beyond);
+        // If the comparison outlasts its range, the newest samples have missed what it sees.
+        let earliest = episode.began.secs().max(last_beyond - self.range_secs - RESTART_SECS);
+        let last_failing = failing_until.filter(|secs| *secs >= earliest).max(last_unmoved);
+        let last_held = last_alerting.max(last_beyond);
 
+        let has_bursts = progress.pause_count >= MIN_PAUSES;
         episode.pause_secs =
-            if pause_count >= MIN_PAUSES { longest_pause_secs + self.interval_secs } else { 0 };
+            if has_bursts { progress.longest_pause_secs + self.interval_secs } else { 0 };
         episode.step_secs = self.step_secs;
-        if is_quiet_since(last_held, self.confirming_secs) {
-            let stopped = last_failing.unwrap_or(last_held);
+        if episode.alert_ended.is_none() && is_sampled_until(last_alerting + self.confirming_secs) {
+            episode.alert_ended = Some(Micros::from_secs(last_alerting + self.step_secs));
+        }
+        if is_unmoved {
+            episode.stopped = None;
+        } else if is_quiet_since(last_held, self.confirming_secs) {
+            let stopped = last_failing.unwrap_or(last_beyond);
             episode.stopped = Some(date(stopped));
             episode.cleared = Some(date(last_held.max(stopped) + self.step_secs));
         } else if episode.stopped.is_none()
             || episode.stopped != last_failing.map(Micros::from_secs)
         {
             // A stop that samples have shown is kept when the data ends later.
-            let needed_secs = self.confirming_secs.max(PAUSE_FACTOR * longest_pause_secs);
+            let needed_secs = self.confirming_secs.max(PAUSE_FACTOR * progress.longest_pause_secs);
             episode.stopped =
                 last_failing.filter(|secs| is_quiet_since(*secs, needed_secs)).map(date);
         }

@@ -1,6 +1,8 @@
 //! Writes the one query that reads several rules, and chooses its window.
 
 use super::advance::advance;
+use super::comparison::remove_guards;
+use super::movement::MovementCheck;
 use super::ranges::write_quick_condition;
 use super::scope::{Scope, write_names, write_selector};
 use super::steps::Reading;
@@ -11,7 +13,8 @@ use evidence::reading::Series;
 use evidence::time::{Micros, Window};
 use ledger::id::TimelineEntryId;
 use ledger::model::event::Direction;
-use ledger::rules::episodes::{AlertRule, Histories, History, RuleQuery, RuleStatus};
+use ledger::rules::episodes::{AlertRule, Histories, History, RuleQuery};
+use promql_parser::parser::Expr;
 
 /// The label that says to which rules and parts a series belongs.
 const PART_LABEL: &str = "inquest_rule";
@@ -28,16 +31,22 @@ const CATCH_UP_STEP_SECS: i64 = 60;
 const MAX_STEPS: i64 = 1_500;
 /// A longer time is read more coarsely, which costs the source far less.
 const MAX_FINE_SECS: i64 = 4 * 3_600;
-/// Prometheus keeps 15 days by default. A longer gap is left to the notifications.
-pub(super) const MAX_GAP_SECS: i64 = 14 * 86_400;
-/// A query can fail on one stretch of data for good, as a join of duplicate series does.
-const MAX_RETRIED_SECS: i64 = 1_800;
+/// Prometheus keeps 15 days by default, so no more of a gap is read.
+const MAX_GAP_SECS: i64 = 14 * 86_400;
+/// After each failure, a reading asks for this many times less, in case it was too much for the source.
+const SHORTENING: i64 = 4;
+/// It asks for no less new time than this, and skips a stretch that fails for good in such pieces.
+const PIECE_SECS: i64 = 600;
+/// This many failures shorten the longest window to one piece.
+const MAX_SHORTENINGS: u32 = 4;
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Part {
     /// The series for which the rule's condition holds.
     Held,
-    /// The source's own record of the rule's alerts, by state.
+    /// The series for which it would hold without its guards.
+    Compared,
+    /// The time of the source's newest record of the rule's alerts, by state.
     Alerts,
     /// The series for which the condition holds over the newest samples.
     Failing,
@@ -49,6 +58,8 @@ pub(super) enum Part {
     Traffic,
     /// The rule's metric.
     Level,
+    /// The metric of a [`MovementCheck`].
+    Movement,
 }
 
 impl Part {
@@ -111,8 +122,10 @@ pub(super) struct Member {
     id: TimelineEntryId,
     pub rule: AlertRule,
     history: History,
-    /// Whether the query has a [`Part::Failing`] for it.
+    /// Whether the query has a [`Part::Failing`] for it, and a [`Part::Compared`].
     pub has_quick_form: bool,
+    pub has_guard: bool,
+    pub movement: Option<MovementCheck>,
 }
 
 /// The rules that one query reads.
@@ -143,11 +156,7 @@ impl Batch {
         let mut step_secs = limits.finest_step_secs;
         let mut is_catching_up = false;
         if history.through.is_some() {
-            let has_failed = history.status == RuleStatus::NotRead;
-            if start + if has_failed { MAX_RETRIED_SECS } else { MAX_GAP_SECS } < end {
-                start = end;
-            }
-            start -= overlap_secs;
+            start = start.max(end - MAX_GAP_SECS) - overlap_secs;
             // The last minutes are left to a further query, which has fine steps again.
             is_catching_up = start + fine_secs + CATCH_UP_STEP_SECS < end;
             if is_catching_up {
@@ -156,10 +165,34 @@ impl Batch {
             }
         }
         let align = |secs: i64| Micros::from_secs(secs - secs.rem_euclid(step_secs));
-        let end =
-            end.min(start + if is_catching_up { measure_length(step_secs) } else { fine_secs });
+        let full_secs = if is_catching_up { measure_length(step_secs) } else { fine_secs };
+        let least_secs = match history.through {
+            Some(_) => overlap_secs + PIECE_SECS,
+            None => rule.first_fired.secs() - start + PIECE_SECS,
+        };
+        let shortening = SHORTENING.pow(history.progress.failure_count.min(MAX_SHORTENINGS));
+        let end = end.min(start + (full_secs / shortening).max(least_secs).min(full_secs));
         let window = Window { start: align(start), end: align(end) };
         Self { members: Vec::new(), terms: Vec::new(), window, step_secs, is_catching_up, now }
+    }
+
+    /// After this batch has failed, the same one with a later window. A query can fail on one stretch of
+    /// data for good, and each further failure skips more. `None` while a shorter window may yet do.
+    pub fn skip_unreadable(self) -> Option<Self> {
+        let first = self.members.first()?;
+        let pieces = first.history.progress.failure_count.checked_sub(MAX_SHORTENINGS)?;
+        let Window { start, end } = self.window;
+        let (skipped_from, latest) = match first.history.through {
+            Some(_) => (end, self.now.plus_secs(-PIECE_SECS)),
+            // A first reading can give up its baseline, but not the firing.
+            None => (start.plus_secs(PIECE_SECS), find_healthy_end(&first.rule)),
+        };
+        let align =
+            |at: Micros| Micros::from_secs(at.secs() - at.secs().rem_euclid(self.step_secs));
+        let later = align(skipped_from.plus_secs(i64::from(pieces) * PIECE_SECS).min(latest));
+        let least_end = align(later.plus_secs(2 * PIECE_SECS).min(self.now));
+        let window = Window { start: later, end: end.max(least_end) };
+        (later > start).then_some(Self { window, ..self })
     }
 
     /// Adds the rule, unless it does not suit the window or would make the query too large.
@@ -175,13 +208,17 @@ impl Batch {
         if !is_suited {
             return;
         }
-        let mut own = list_parts(rule, query, history.through.is_none());
+        let condition = parse(&query.condition).ok();
+        let movement = condition.as_ref().and_then(MovementCheck::new);
+        let mut own = list_parts(rule, query, condition.as_ref(), history.through.is_none());
+        own.extend(movement.as_ref().map(|check| (Part::Movement, check.text.clone())));
         if self.is_catching_up && !query.condition.contains("timestamp(") {
             for (_, text) in &mut own {
                 *text = estimate_timestamps(text, history.progress.interval_secs);
             }
         }
         let has_quick_form = own.iter().any(|(part, _)| matches!(part, Part::Failing));
+        let has_guard = own.iter().any(|(part, _)| matches!(part, Part::Compared));
         let mut terms = self.terms.clone();
         for (part, text) in own {
             let name = part.name(self.members.len());
@@ -197,6 +234,8 @@ impl Batch {
                 rule: rule.clone(),
                 history: history.clone(),
                 has_quick_form,
+                has_guard,
+                movement,
             });
         }
     }
@@ -221,22 +260,27 @@ impl Batch {
     /// time before `onset`.
     pub fn read(self, result: &[Series], onset: Option<Micros>) -> Histories {
         let mut histories = Histories::new();
-        for (position, member) in self.members.into_iter().enumerate() {
+        for (position, mut member) in self.members.into_iter().enumerate() {
+            let mut history = std::mem::take(&mut member.history);
             let rule = &member.rule;
             let Some(query) = &rule.query else { continue };
             let reading =
                 Reading::new(&member, query, position, result, self.window, self.step_secs);
-            let mut history = member.history;
+            history.progress.failure_count = 0;
             if history.through.is_none() {
                 let healthy_end = find_healthy_end(rule);
                 history.progress.transient_inputs = reading.list_transient_inputs(healthy_end);
-                history.normal = reading.find_normal(onset.unwrap_or(healthy_end).min(healthy_end));
+                history.progress.usual_hold_secs = reading.measure_usual_hold(healthy_end);
+                let before_onset = onset.unwrap_or(healthy_end).min(healthy_end);
+                history.progress.is_comparison_usual = reading.is_comparison_usual(before_onset);
+                history.progress.normal_level = reading.find_normal_level(before_onset);
+                history.normal = reading.find_normal(before_onset);
             }
             if !self.is_catching_up {
                 history.progress.interval_secs =
                     history.progress.interval_secs.max(reading.find_interval());
             }
-            advance(&mut history, rule, query, &reading);
+            advance(&mut history, &member, &reading);
             histories.insert(member.id, history);
         }
         histories
@@ -247,11 +291,6 @@ impl Batch {
 fn find_healthy_end(rule: &AlertRule) -> Micros {
     let range_secs = rule.query.as_ref().map_or(0, |query| query.range_secs);
     rule.first_fired.plus_secs(-rule.hold_secs - range_secs.min(MAX_NOTICE_SECS))
-}
-
-/// `None` if the rule has no quicker form than its own.
-fn write_failing(query: &RuleQuery) -> Option<String> {
-    write_quick_condition(&parse(&query.condition).ok()?)
 }
 
 /// Takes a series with a sample in its last two scrapes as sampled just now. In Prometheus 2.42, the
@@ -267,16 +306,29 @@ fn estimate_timestamps(text: &str, interval_secs: i64) -> String {
     estimated
 }
 
-fn list_parts(rule: &AlertRule, query: &RuleQuery, has_level: bool) -> Vec<(Part, String)> {
+fn list_parts(
+    rule: &AlertRule,
+    query: &RuleQuery,
+    condition: Option<&Expr>,
+    has_level: bool,
+) -> Vec<(Part, String)> {
     // A matcher cannot select a label that the condition makes itself, so the result is filtered too.
     let names = write_names(Scope::of_names(&rule.labels, &query.own_labels).list_names());
     let count = |condition: &str| format!("count by ({names}) ({condition})");
-    let alerts = write_selector("ALERTS", &Scope::new(&rule.labels).list_lenient_matchers());
+    let of_alerts = Scope::of_alerts(&rule.labels, &query.own_labels).list_lenient_matchers();
+    // The parser's own spelling lets `estimate_timestamps` find the selector.
+    let alerts = parse(&write_selector("ALERTS", &of_alerts));
     let mut parts = vec![(Part::Held, count(&query.condition))];
-    if rule.labels.contains_key("alertname") {
-        parts.push((Part::Alerts, format!("count by (alertstate) ({alerts})")));
+    if let Some(alerts) = alerts.ok().filter(|_| rule.labels.contains_key("alertname")) {
+        parts.push((Part::Alerts, format!("max by (alertstate) (timestamp({alerts}))")));
     }
-    parts.extend(write_failing(query).map(|quick| (Part::Failing, count(&quick))));
+    if let Some(comparison) = condition.map(remove_guards) {
+        if condition != Some(&comparison) {
+            parts.push((Part::Compared, count(&comparison.to_string())));
+        }
+        let quick = write_quick_condition(&comparison);
+        parts.extend(quick.map(|quick| (Part::Failing, count(&quick))));
+    }
     for (position, input) in query.inputs.iter().enumerate() {
         // A recorded ratio goes on as NaN when its traffic has gone, and only NaN differs from itself.
         let is_recorded = input.split('{').next().is_some_and(|name| name.contains(':'));

@@ -1,5 +1,6 @@
 //! Finds the quickest form of a rule, whose ranges may also be hidden in the names of recorded series.
 
+use super::comparison::Limit;
 use crate::metrics::recovery::shorten_ranges;
 use evidence::query::promql::{
     Threshold, edit_selectors, find_threshold, measure_lookback, selectors,
@@ -26,6 +27,11 @@ impl RecordedName {
     fn list(expr: &Expr) -> Vec<Self> {
         selectors(expr).iter().filter_map(|found| Self::parse(found.name.as_ref()?)).collect()
     }
+}
+
+/// The name of a recorded series without its range. Any other name is returned as it is.
+pub(super) fn remove_recorded_range(name: String) -> String {
+    RecordedName::parse(&name).map_or(name, |recorded| recorded.stem)
 }
 
 /// The longest range in the names of the expression's recorded series.
@@ -56,8 +62,8 @@ pub(super) fn find_shortest_window(condition: &Expr) -> Option<&Expr> {
     let shortest = tests.iter().copied().min_by_key(|test| measure_range(test))?;
     let list_inputs = |test: &Expr| {
         let mut inputs = selectors(test);
-        for name in inputs.iter_mut().filter_map(|input| input.name.as_mut()) {
-            *name = RecordedName::parse(name).map_or_else(|| name.clone(), |found| found.stem);
+        for input in &mut inputs {
+            input.name = input.name.take().map(remove_recorded_range);
         }
         Vec::from_iter(inputs.iter().map(ToString::to_string))
     };
@@ -88,6 +94,10 @@ fn list_tests(condition: &Expr) -> Vec<&Expr> {
 
 /// The condition over the newest samples only. `None` if it has no quicker form than its own.
 pub(super) fn write_quick_condition(condition: &Expr) -> Option<String> {
+    // A baseline over the newest samples would be the metric itself.
+    if matches!(Limit::of(condition), Limit::OwnPast(_)) {
+        return None;
+    }
     let recorded = find_shortest_window(condition).map(RecordedName::list).unwrap_or_default();
     let mut quick = condition.clone();
     edit_selectors(&mut quick, &|selector| {

@@ -5,7 +5,7 @@ use super::scope::Scope;
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
 use evidence::values::statistics::{median, percentile};
-use ledger::rules::episodes::RuleQuery;
+use ledger::rules::episodes::{Progress, RuleQuery};
 use std::collections::BTreeMap;
 
 /// One scrape may be lost and the next one late. Data that is older than that has ended.
@@ -14,6 +14,12 @@ const FRESH_INTERVALS: f64 = 2.5;
 const LATE_INTERVALS: f64 = 1.25;
 /// Remote write delays samples, and VictoriaMetrics withholds those of the last 30 seconds.
 const MAX_INGESTION_SECS: i64 = 45;
+/// Prometheus shows a sample for five minutes, so a longer delay cannot be told from an end.
+const MAX_DELAY_SECS: i64 = 240;
+/// A comparison that held for this share of the time before the fault does not describe the fault.
+const USUAL_COMPARISON_SHARE: f64 = 0.25;
+/// One hold before the fault may have been its herald. This many show that the rule relies on its `for`.
+const MIN_USUAL_HOLDS: usize = 2;
 /// Several targets are scraped at uneven distances, so the longer gaps give the interval.
 const INTERVAL_PERCENTILE: f64 = 75.0;
 /// The traffic before a fault is that of this many seconds.
@@ -29,7 +35,10 @@ type Values = BTreeMap<i64, f64>;
 #[derive(Clone, Copy)]
 pub(super) struct Observation {
     pub secs: i64,
-    pub holds: bool,
+    /// Whether the whole condition holds, with its guards.
+    pub is_held: bool,
+    /// Whether the charted comparison holds.
+    pub is_beyond_limit: bool,
     /// Whether the source has recorded the alert as firing, or only as pending.
     pub is_firing: bool,
     pub is_pending: bool,
@@ -37,6 +46,22 @@ pub(super) struct Observation {
     pub is_failing: bool,
     /// The time up to which all inputs have samples. `None` if one has ended, or a target is down.
     pub sampled: Option<i64>,
+}
+
+impl Observation {
+    pub fn holds(self) -> bool {
+        self.is_held || self.is_firing || self.is_pending
+    }
+
+    pub fn without_hold(self) -> Self {
+        Self {
+            is_held: false,
+            is_beyond_limit: false,
+            is_pending: false,
+            is_failing: false,
+            ..self
+        }
+    }
 }
 
 /// The time of the newest sample of some series, at each step.
@@ -51,8 +76,10 @@ pub(super) struct Reading {
     pub window: Window,
     pub step_secs: i64,
     held: Values,
-    firing: Values,
-    pending: Values,
+    /// `None` if the rule has no guard.
+    compared: Option<Values>,
+    firing: Scrapes,
+    pending: Scrapes,
     /// `None` if the rule has no quicker form.
     failing: Option<Values>,
     inputs: Vec<Scrapes>,
@@ -60,6 +87,7 @@ pub(super) struct Reading {
     down: Values,
     traffic: Values,
     level: Values,
+    movement: Values,
 }
 
 impl Scrapes {
@@ -97,13 +125,14 @@ impl Reading {
         let read_state = |state: &str| {
             let has_state =
                 |series: &&Series| series.labels.iter().any(|(_, value)| value == state);
-            collect(select(Part::Alerts).filter(has_state))
+            Scrapes::new(collect(select(Part::Alerts).filter(has_state)), step_secs)
         };
         let read_scrapes = |part| Scrapes::new(read(part), step_secs);
         Self {
             window,
             step_secs,
             held: read(Part::Held),
+            compared: member.has_guard.then(|| read(Part::Compared)),
             firing: read_state("firing"),
             pending: read_state("pending"),
             failing: member.has_quick_form.then(|| read(Part::Failing)),
@@ -112,6 +141,7 @@ impl Reading {
             down: read(Part::Down),
             traffic: read(Part::Traffic),
             level: read(Part::Level),
+            movement: read(Part::Movement),
         }
     }
 
@@ -126,33 +156,57 @@ impl Reading {
         scrapes.map(|found| to_whole(found.interval_secs.round())).fold(self.step_secs, i64::max)
     }
 
+    pub fn observe(&self, secs: i64, progress: &Progress) -> Observation {
+        let is_held = self.held.contains_key(&secs);
+        // A Prometheus that stops leaves its last record of the alert visible for five minutes.
+        let is_recorded = |record: &Scrapes| {
+            record.find_fresh(secs).is_some() || is_held && record.newest.contains_key(&secs)
+        };
+        let is_firing = is_recorded(&self.firing);
+        // The record lags by an evaluation, which would join a healthy rule's short holds into one.
+        let is_pending =
+            !is_firing && is_recorded(&self.pending) && (is_held || progress.usual_hold_secs == 0);
+        let compared = self.compared.as_ref().filter(|_| !progress.is_comparison_usual);
+        let is_beyond_limit = compared.unwrap_or(&self.held).contains_key(&secs);
+        let failing = self.failing.as_ref().filter(|_| !progress.is_comparison_usual);
+        Observation {
+            secs,
+            is_held,
+            is_beyond_limit,
+            is_firing,
+            is_pending,
+            is_failing: failing.map_or(is_beyond_limit, |failing| failing.contains_key(&secs)),
+            sampled: self.find_sampled(secs, &progress.transient_inputs),
+        }
+    }
+
     /// The inputs at the positions `transient` may be absent while their targets are up.
-    pub fn observe(&self, secs: i64, transient: &[usize]) -> Observation {
+    fn find_sampled(&self, secs: i64, transient: &[usize]) -> Option<i64> {
         let mut sampled = Some(secs).filter(|_| !self.down.contains_key(&secs));
         for (position, input) in self.inputs.iter().enumerate() {
             let of_targets =
                 self.targets.find_fresh(secs).filter(|_| transient.contains(&position));
             sampled = sampled.min(input.find_fresh(secs).or(of_targets));
         }
-        let is_firing = self.firing.contains_key(&secs);
-        let is_pending = !is_firing && self.pending.contains_key(&secs);
-        Observation {
-            secs,
-            holds: is_firing || is_pending || self.held.contains_key(&secs),
-            is_firing,
-            is_pending,
-            is_failing: self.failing.as_ref().unwrap_or(&self.held).contains_key(&secs),
-            sampled,
-        }
+        sampled
+    }
+
+    /// How late the samples arrive. `None` unless those that the last reading missed have come since.
+    pub fn measure_delay(&self, progress: &Progress) -> Option<i64> {
+        self.find_sampled(progress.unknown_from?, &progress.transient_inputs)?;
+        let end = self.window.end.secs();
+        let newest = self.inputs.iter().filter_map(|input| input.newest.get(&end));
+        newest.map(|sampled| (end - to_whole(*sampled)).min(MAX_DELAY_SECS)).max()
     }
 
     /// Whether a step at the end lacks a sample that may still be on its way to the store.
-    pub fn awaits_samples(&self, secs: i64) -> bool {
+    pub fn awaits_samples(&self, secs: i64, delay_secs: i64) -> bool {
         let is_late = |input: &Scrapes| {
             let due = secs as f64 - LATE_INTERVALS * input.interval_secs;
             input.newest.get(&secs).is_some_and(|sampled| *sampled < due)
         };
-        self.window.end.secs() < secs + MAX_INGESTION_SECS && self.inputs.iter().any(is_late)
+        self.window.end.secs() < secs + MAX_INGESTION_SECS + delay_secs
+            && self.inputs.iter().any(is_late)
     }
 
     /// The inputs that were mostly absent before the fault although their targets were up, as the
@@ -168,10 +222,46 @@ impl Reading {
         inputs.filter(|(_, input)| is_transient(input)).map(|(position, _)| position).collect()
     }
 
-    /// The median of the rule's metric before the fault, unless it was already climbing.
+    /// Whether the charted comparison often held before the fault, while a guard kept the rule clear.
+    pub fn is_comparison_usual(&self, healthy_end: Micros) -> bool {
+        let Some(compared) = &self.compared else { return false };
+        let steps = Vec::from_iter(self.list_healthy_steps(healthy_end));
+        let beyond = steps.iter().filter(|secs| compared.contains_key(secs)).count();
+        beyond as f64 > USUAL_COMPARISON_SHARE * steps.len() as f64
+    }
+
+    /// The longest time for which the rule held before the fault without firing, if it often did.
+    pub fn measure_usual_hold(&self, healthy_end: Micros) -> i64 {
+        let steps = Vec::from_iter(self.held.keys().copied());
+        let runs = steps.chunk_by(|one, next| next - one == self.step_secs);
+        let lengths = Vec::from_iter(runs.filter_map(|run| {
+            let (first, last) = (*run.first()?, *run.last()?);
+            let has_fired = self.firing.newest.range(first..=last).next().is_some();
+            (last < healthy_end.secs() && !has_fired).then_some(last - first + self.step_secs)
+        }));
+        lengths.iter().copied().max().filter(|_| lengths.len() >= MIN_USUAL_HOLDS).unwrap_or(0)
+    }
+
     pub fn find_normal(&self, healthy_end: Micros) -> Option<f64> {
+        self.find_healthy_median(&self.level, healthy_end)
+    }
+
+    /// The normal level of the metric whose movement is checked.
+    pub fn find_normal_level(&self, healthy_end: Micros) -> Option<f64> {
+        self.find_healthy_median(&self.movement, healthy_end)
+    }
+
+    /// The mean of that metric over the `length_secs` until `end`. `None` if it has no value at `end`.
+    pub fn measure_level(&self, end: i64, length_secs: i64) -> Option<f64> {
+        self.movement.get(&end)?;
+        let recent = self.movement.range(end - length_secs + 1..=end).map(|(_, level)| *level);
+        Some(recent.clone().sum::<f64>() / recent.count() as f64)
+    }
+
+    /// The median before the fault, unless the metric was already climbing.
+    fn find_healthy_median(&self, values: &Values, healthy_end: Micros) -> Option<f64> {
         let steps = self.list_healthy_steps(healthy_end);
-        let mut levels = Vec::from_iter(steps.filter_map(|secs| self.level.get(&secs).copied()));
+        let mut levels = Vec::from_iter(steps.filter_map(|secs| values.get(&secs).copied()));
         let pairs = || levels.iter().zip(levels.iter().skip(1));
         let rises = pairs().filter(|(one, next)| next > one).count();
         let falls = pairs().filter(|(one, next)| next < one).count();

@@ -3,13 +3,17 @@
 //! The labels of an alert do not say that: a rule can add and overwrite labels, and a store of several
 //! clusters adds the cluster afterwards.
 
+use super::comparison::{Limit, find_charted_metric, remove_guards};
+use super::joins::{has_join, tolerate_duplicates};
 use super::query::{Part, tag};
 use super::ranges::{
     find_mildest_threshold, find_shortest_window, measure_range, measure_recorded_range,
     write_quick_condition,
 };
-use super::scope::{Scope, write_names, write_selector};
-use crate::metrics::recovery::{choose_live_sibling, fill_absent_errors, is_error_rate};
+use super::scope::{Scope, exclude_values, is_exporter_label, write_names, write_selector};
+use crate::metrics::recovery::{
+    choose_live_sibling, fill_absent_errors, is_error_rate, list_error_inputs,
+};
 use evidence::query::promql::{
     Threshold, check_structure, edit_selectors, find_threshold, infer_firing_side, narrow, parse,
     remove_threshold, selectors,
@@ -39,6 +43,8 @@ pub struct RuleMetric {
     pub threshold: Option<Threshold>,
     /// Which way it must move for the rule to clear, if the rule's text shows that.
     pub recovery: Option<Direction>,
+    /// Whether it also covers pods of the workload for which no alert has fired.
+    pub includes_siblings: bool,
 }
 
 impl RuleMetric {
@@ -47,17 +53,20 @@ impl RuleMetric {
     pub fn of_condition(condition: &str, labels: &LabelValues) -> Option<Self> {
         let Ok(condition) = parse(condition) else {
             check_structure(condition).ok()?;
-            return Some(Self { text: condition.to_owned(), threshold: None, recovery: None });
+            let text = condition.to_owned();
+            return Some(Self { text, threshold: None, recovery: None, includes_siblings: false });
         };
-        let test = find_shortest_window(&condition).unwrap_or(&condition);
-        let mut measured = parse(&remove_threshold(&test.to_string(), &[])?).ok()?;
-        for matcher in Scope::new(labels).list_matchers() {
+        let (comparison, scope) = (remove_guards(&condition), Scope::new(labels));
+        let test = find_shortest_window(&comparison).unwrap_or(&comparison);
+        let mut measured = find_charted_metric(&comparison)?;
+        for matcher in scope.list_matchers() {
             narrow(&mut measured, &matcher);
         }
-        let threshold = find_mildest_threshold(&condition);
+        let threshold = find_mildest_threshold(&comparison);
         let fires_above = threshold.map(|found| !found.fires_below).or(infer_firing_side(test));
         let recovery = fires_above.map(|above| if above { Direction::Down } else { Direction::Up });
-        Some(Self { text: measured.to_string(), threshold, recovery })
+        let includes_siblings = scope.includes_siblings();
+        Some(Self { text: measured.to_string(), threshold, recovery, includes_siblings })
     }
 
     /// The text, with absent errors as zero.
@@ -83,7 +92,8 @@ impl Survey {
         let select =
             |test: fn(&str) -> bool| labels.keys().filter(|name| test(name)).cloned().collect();
         let (places, possible_places) = (select(is_place_label), select(may_be_external));
-        Some(Self { condition: parse(expression).ok()?, labels, possible_places, places })
+        let condition = parse(&tolerate_duplicates(expression)).ok()?;
+        Some(Self { condition, labels, possible_places, places })
     }
 
     /// Adds what the source knows: its configured places, and the labels that the rule sets itself. Such
@@ -99,6 +109,11 @@ impl Survey {
     /// Whether [`Self::separate_clusters`] would use this label if it divided the rule's inputs.
     pub fn may_separate_by(&self, label: &str) -> bool {
         self.possible_places.contains(label)
+    }
+
+    /// Whether a join may pair the series of several clusters, although its result tells them apart.
+    pub fn joins_places(&self) -> bool {
+        self.labels.keys().any(|name| self.places.contains(name)) && has_join(&self.condition)
     }
 
     pub fn write_condition(&self) -> String {
@@ -123,7 +138,7 @@ impl Survey {
     pub fn separate_clusters(&mut self, result: &[Series]) -> bool {
         let (measured, inputs): (Vec<&Series>, Vec<&Series>) =
             result.iter().partition(|series| Part::Level.is_of(0, series));
-        let mut places = self.labels.clone();
+        let (mut places, joins_places) = (self.labels.clone(), self.joins_places());
         places.retain(|name, own| {
             let found = list_values(&inputs, name);
             // Without any series of the alert's place, the rule itself has set the label.
@@ -131,7 +146,9 @@ impl Survey {
             // A store adds its label to every series.
             let is_place = self.places.contains(name)
                 || inputs.iter().all(|series| series.label(name).is_some());
-            let is_mixed = list_values(&measured, name).is_empty() && !found.is_subset(own);
+            let is_lost = list_values(&measured, name).is_empty()
+                || joins_places && self.places.contains(name);
+            let is_mixed = is_lost && !found.is_subset(own);
             self.may_separate_by(name) && is_place && has_own && is_mixed
         });
         self.places.extend(places.keys().cloned());
@@ -151,17 +168,28 @@ impl Survey {
             narrow(&mut condition, &matcher);
         }
         let mut query = describe(&condition);
+        let list_own = |position: usize| {
+            let of_input = result.iter().filter(|series| Part::Input(position).is_of(0, series));
+            Vec::from_iter(of_input.filter(|series| scope.allows(&series.labels)))
+        };
+        let (inputs, errors) = (list_inputs(&condition), list_absent_when_healthy(&condition));
+        let lasting = inputs.iter().enumerate().filter(|(_, input)| !errors.contains(input));
+        let lasting = Vec::from_iter(lasting.flat_map(|(position, _)| list_own(position)));
         let mut scraped = Vec::new();
-        for (position, input) in list_inputs(&condition).iter().enumerate() {
-            let is_own = |series: &&Series| {
-                Part::Input(position).is_of(0, series) && scope.allows(&series.labels)
-            };
-            let own = Vec::from_iter(result.iter().filter(is_own));
+        for (position, mut input) in inputs.into_iter().enumerate() {
+            let own = list_own(position);
+            // A new pod has no counter of errors, so the traffic of the same job vouches for it.
+            let is_vouched_for = errors.contains(&input)
+                && list_values(&own, "job").is_subset(&list_values(&lasting, "job"))
+                && !lasting.is_empty();
+            input.matchers.matchers.extend(scope.exclude_siblings(&own));
             if own.is_empty() || query.inputs.contains(&input.to_string()) {
                 continue;
             }
-            query.inputs.push(input.to_string());
-            query.subject_counts.push(scope.count_subjects(&own));
+            if !is_vouched_for {
+                query.inputs.push(input.to_string());
+                query.subject_counts.push(scope.count_subjects(&own));
+            }
             // For a rule about `up`, a target that is down is the fault, and not a lack of data.
             if input.name.as_deref() != Some("up") {
                 scraped.extend(own);
@@ -170,6 +198,25 @@ impl Survey {
         query.targets = write_targets(&scraped, &self.places);
         query.own_labels = own_labels;
         (!query.inputs.is_empty() || self.tests_absence()).then_some(query)
+    }
+
+    /// An instant query for the targets that were down when the rule fired. `None` if `query` names its
+    /// targets one by one, and so has only those that contributed.
+    pub fn write_down_query(query: &RuleQuery) -> Option<String> {
+        let targets = query.targets.as_ref()?;
+        let selector = selectors(&parse(targets).ok()?).pop()?;
+        let is_listed = selector.matchers.matchers.iter().any(|found| found.name == "instance");
+        (!is_listed).then(|| format!("count by (instance) ({targets} == 0)"))
+    }
+
+    /// Those targets gave the rule nothing, so they cast no doubt on its clearing.
+    pub fn ignore_down_targets(query: &mut RuleQuery, down: &[Series]) {
+        let instances = Vec::from_iter(down.iter().filter_map(|series| series.label("instance")));
+        let targets = query.targets.as_deref().and_then(|targets| parse(targets).ok());
+        if let Some((mut targets, matcher)) = targets.zip(exclude_values("instance", &instances)) {
+            narrow(&mut targets, &matcher);
+            query.targets = Some(targets.to_string());
+        }
     }
 
     fn tests_absence(&self) -> bool {
@@ -181,11 +228,12 @@ impl Survey {
         let is_shared = |(name, value): &&(String, String)| {
             self.labels.get(name).is_some_and(|known| known.is_empty() || known.contains(value))
         };
-        let measured = result.iter().filter(|series| Part::Level.is_of(0, series));
-        let closest = measured.max_by_key(|series| {
+        let measured = Vec::from_iter(result.iter().filter(|series| Part::Level.is_of(0, series)));
+        let closest = measured.iter().max_by_key(|series| {
             (series.labels.iter().filter(is_shared).count(), Reverse(series.labels.len()))
         })?;
-        Some(closest.labels.iter().filter(is_shared).map(|(name, _)| name.clone()).collect())
+        let shared = closest.labels.iter().filter(is_shared).map(|(name, _)| name.clone());
+        Some(shared.filter(|name| !is_exporter_label(name, closest, &measured)).collect())
     }
 }
 
@@ -199,12 +247,17 @@ pub(super) fn tests_absence(condition: &str) -> bool {
 
 /// Fills in what follows from the text of the condition.
 fn describe(condition: &Expr) -> RuleQuery {
-    let test = find_shortest_window(condition).unwrap_or(condition);
+    let comparison = remove_guards(condition);
+    let test = find_shortest_window(&comparison).unwrap_or(&comparison);
     let mut query = RuleQuery::default();
     query.condition = condition.to_string();
-    query.threshold = find_mildest_threshold(condition).map(|threshold| threshold.value);
-    query.range_secs = measure_range(condition);
-    query.lag_secs = match write_quick_condition(condition) {
+    query.threshold = find_mildest_threshold(&comparison).map(|threshold| threshold.value);
+    query.range_secs = match Limit::of(&comparison) {
+        // The range of a baseline does not keep the rule firing.
+        Limit::OwnPast(metric) => measure_range(&metric),
+        _ => measure_range(&comparison),
+    };
+    query.lag_secs = match write_quick_condition(&comparison) {
         Some(_) => measure_recorded_range(test),
         None => query.range_secs,
     };
@@ -228,6 +281,14 @@ fn list_inputs(condition: &Expr) -> Vec<VectorSelector> {
     let mut present = selectors(condition);
     present.retain(|selector| selector.offset.is_none() && selector.at.is_none());
     present.iter().map(choose_live_sibling).collect()
+}
+
+/// The inputs that count only errors, in a rule that fires while their share is too high.
+fn list_absent_when_healthy(condition: &Expr) -> Vec<VectorSelector> {
+    let comparison = remove_guards(condition);
+    let fires_above = find_mildest_threshold(&comparison).is_some_and(|found| !found.fires_below);
+    let metric = find_charted_metric(&comparison).filter(|_| fires_above);
+    metric.as_ref().map(list_error_inputs).unwrap_or_default()
 }
 
 fn list_values(all: &[&Series], label: &str) -> BTreeSet<String> {

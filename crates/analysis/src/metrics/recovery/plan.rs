@@ -19,6 +19,7 @@ const OUTCOME_WORDS: [&str; 6] = ["status", "code", "outcome", "result", "error"
 /// A counter whose name contains one of these counts requests, rather than bytes or seconds.
 const REQUEST_WORDS: [&str; 3] = ["request", "response", "handled"];
 const RATES: [&str; 3] = ["rate", "irate", "increase"];
+const COUNT_FUNCTION: &str = "histogram_count";
 /// Over a single sample, each of these gives that sample.
 const SUMMARIES: [&str; 4] = ["avg_over_time", "min_over_time", "max_over_time", "last_over_time"];
 /// A series whose last sample is older than this many scrape intervals has ended.
@@ -115,6 +116,17 @@ pub(crate) fn write_request_rate(metric: &str) -> Option<String> {
     Some(write_traffic(&parse(&traffic.text).ok().filter(is_rate)?))
 }
 
+/// For a share of errors, the selectors that its traffic does not have. Their series may be absent.
+pub(crate) fn list_error_inputs(metric: &Expr) -> Vec<VectorSelector> {
+    let traffic = find_traffic(metric).filter(|found| found.is_filled && found.is_per_request);
+    let Some(traffic) = traffic.and_then(|found| parse(&found.text).ok()) else {
+        return Vec::new();
+    };
+    let list = |expr: &Expr| Vec::from_iter(selectors(expr).iter().map(choose_live_sibling));
+    let counted = list(&traffic);
+    list(metric).into_iter().filter(|input| !counted.contains(input)).collect()
+}
+
 /// Whether the expression begins with a counter of errors, or selects some outcomes of a counter.
 pub(crate) fn is_error_rate(expr: &Expr) -> bool {
     selectors(expr).into_iter().next().is_some_and(|mut first| {
@@ -134,8 +146,13 @@ fn find_traffic(expr: &Expr) -> Option<Traffic> {
         Expr::Paren(paren) => find_traffic(&paren.expr),
         Expr::Binary(binary) => find_traffic_of_operation(binary),
         Expr::Call(call) if call.func.name == "histogram_quantile" => {
-            // The largest bucket counts all events.
-            let text = format!("max without (le) ({})", call.args.args.get(1)?);
+            let buckets = call.args.args.get(1)?;
+            let text = if is_native_histogram(buckets) {
+                format!("{COUNT_FUNCTION}({buckets})")
+            } else {
+                // The largest bucket counts all events.
+                format!("max without (le) ({buckets})")
+            };
             Some(Traffic { is_filled: false, is_per_request: true, ..count(text) })
         }
         Expr::Call(call) if call.func.name == "absent" => {
@@ -150,6 +167,14 @@ fn find_traffic(expr: &Expr) -> Option<Traffic> {
         }
         _ => find_traffic_of_errors(expr),
     }
+}
+
+/// A classic histogram shows itself by its name or its label `le`, unless a rule has recorded it.
+fn is_native_histogram(buckets: &Expr) -> bool {
+    let text = buckets.to_string();
+    let mut words = text.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
+    let is_recorded = selectors(buckets).iter().any(|input| name_of(input).contains(':'));
+    !is_recorded && !words.any(|word| word == "le" || word.contains("bucket"))
 }
 
 fn find_traffic_of_operation(binary: &BinaryExpr) -> Option<Traffic> {
@@ -226,6 +251,9 @@ fn is_rate(expr: &Expr) -> bool {
         Expr::Paren(paren) => is_rate(&paren.expr),
         Expr::Aggregate(aggregate) => is_rate(&aggregate.expr),
         Expr::Binary(binary) => is_rate(&binary.lhs) || is_rate(&binary.rhs),
+        Expr::Call(call) if call.func.name == COUNT_FUNCTION => {
+            call.args.args.iter().any(|histogram| is_rate(histogram))
+        }
         Expr::Call(call) => RATES.contains(&call.func.name),
         Expr::VectorSelector(selector) => name_of(selector).contains(":rate"),
         _ => false,
@@ -258,7 +286,9 @@ fn name_of(selector: &VectorSelector) -> &str {
 
 /// Per second, and without its range if that can be removed.
 fn write_traffic(traffic: &Expr) -> String {
-    shorten_ranges(traffic, false).unwrap_or_else(|| traffic.to_string())
+    // Older releases of Prometheus have no `irate` for native histograms.
+    let is_native = matches!(traffic, Expr::Call(call) if call.func.name == COUNT_FUNCTION);
+    shorten_ranges(traffic, false).filter(|_| !is_native).unwrap_or_else(|| traffic.to_string())
 }
 
 /// The expression over only the last two samples of each range. `None` if it has no range, or one
@@ -286,6 +316,23 @@ fn shorten(expr: &mut Expr, keeps_scale: bool) -> Option<()> {
             name if SUMMARIES.contains(&name) => selector.to_string(),
             "increase" if keeps_scale => format!("({} * {secs})", write_last_rate(selector, secs)),
             name if RATES.contains(&name) => write_last_rate(selector, secs),
+            _ => return None,
+        };
+        *expr = parse(&text).ok()?;
+        return Some(());
+    }
+    if let Expr::Call(call) = expr
+        && let Some(Expr::Subquery(subquery)) = call.args.args.first().map(AsRef::as_ref)
+    {
+        let secs = subquery.range.as_secs();
+        let text = match call.func.name {
+            _ if subquery.offset.is_some() || subquery.at.is_some() => return None,
+            name if SUMMARIES.contains(&name) => {
+                let inner = shorten_ranges(&subquery.expr, keeps_scale);
+                format!("({})", inner.unwrap_or_else(|| subquery.expr.to_string()))
+            }
+            "increase" if keeps_scale => format!("(irate({subquery}) * {secs})"),
+            name if RATES.contains(&name) => format!("irate({subquery})"),
             _ => return None,
         };
         *expr = parse(&text).ok()?;

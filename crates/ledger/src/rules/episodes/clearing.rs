@@ -44,7 +44,7 @@ impl Doubt {
     pub fn describe(self) -> &'static str {
         match self {
             Self::StillFailing => "the metric is still beyond its limit",
-            Self::Unchanged => "the metric is not back to normal",
+            Self::Unchanged => "the metric shows no recovery",
             Self::DataMissing => "the metric's data is missing",
             Self::TrafficFell => "most of the traffic has gone",
         }

@@ -192,14 +192,20 @@ pub struct Progress {
     pub interval_secs: i64,
     /// The requests per second while the last episode was failing.
     pub traffic: f64,
+    /// The requests per second when it began.
+    pub first_traffic: f64,
     /// The positions of the rule's inputs whose series exist only during a fault.
     pub transient_inputs: Vec<usize>,
-    /// Whether the source keeps a record of the rule's alerts.
+    /// Whether the source has recorded the alert of the last episode.
     pub has_alerts: bool,
     /// The last step at which the alert was firing or pending.
     pub alerting_until: Option<i64>,
     /// The last step at which the charted comparison held.
-    pub compared_until: Option<i64>,
+    pub beyond_until: Option<i64>,
+    /// Whether that comparison often held before the fault too, while a guard kept the rule clear.
+    pub is_comparison_usual: bool,
+    /// The last time at which a metric within its limit was still near its failing level.
+    pub unmoved_until: Option<i64>,
     /// How long the rule's condition could hold in healthy times, if it often did.
     pub usual_hold_secs: i64,
     /// For a rule whose `for` is unknown, how long its first alert took to fire.
@@ -209,9 +215,7 @@ pub struct Progress {
     pub failing_level: Option<f64>,
     /// The number of steps over which that level of the fault is the mean.
     pub failing_steps: u32,
-    /// Whether the last reading ended with samples that may still be on their way to the store.
-    pub awaits_samples: bool,
-    /// How late such samples have arrived.
+    /// How late the rule's samples have reached the store.
     pub delay_secs: i64,
     /// The readings that have failed since the last one that did not.
     pub failure_count: u32,

@@ -322,7 +322,7 @@ impl<'a> Case<'a> {
     fn has_failing_rule(&self) -> bool {
         self.list_involved().into_iter().any(|(lane, episode)| match episode.stopped {
             Some(stopped) => stopped > self.reach,
-            None => lane.status == RuleStatus::Firing,
+            None => matches!(lane.status, RuleStatus::Firing | RuleStatus::Pending),
         })
     }
 

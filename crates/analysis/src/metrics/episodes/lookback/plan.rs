@@ -80,7 +80,8 @@ impl LookbackRule {
 
         let mut labels = collect_labels(&alert.labels);
         let name = labels.remove("alertname").and_then(|mut names| names.pop_first());
-        let mut of_alerts = Scope::new(&labels).list_lenient_matchers();
+        let own_names = Vec::from_iter(own_labels.into_keys());
+        let mut of_alerts = Scope::of_alerts(&labels, &own_names).list_lenient_matchers();
         let name = name.as_ref().unwrap_or(&alert.name);
         of_alerts.insert(0, Matcher::new(MatchOp::Equal, "alertname", name));
         Some(Self {

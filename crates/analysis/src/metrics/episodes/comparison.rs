@@ -1,0 +1,187 @@
+//! Finds the comparison that a rule's chart shows, and whether its limit can move.
+//!
+//! A rule clears without a recovery if a guard applies, as in `errors > 5 unless maintenance == 1`, or
+//! if its limit follows the fault, as in `latency > 3 * (latency offset 1h)`.
+
+use super::ranges::{find_shortest_window, measure_range, remove_recorded_range};
+use evidence::query::promql::{find_threshold, parse, remove_threshold, selectors};
+use promql_parser::parser::token::{T_EQLC, T_LAND, T_LOR, T_LUNLESS, T_NEQ};
+use promql_parser::parser::value::ValueType;
+use promql_parser::parser::{BinaryExpr, Expr, Offset, VectorSelector};
+
+/// What a rule compares its metric with.
+pub(super) enum Limit {
+    /// A number, or the metric's peer. Crossing it is itself a movement of the metric.
+    Fixed,
+    /// Another metric, such as a capacity. It holds the rule's own metric.
+    OtherMetric(Expr),
+    /// The past of the metric, which it holds without that past.
+    OwnPast(Expr),
+}
+
+impl Limit {
+    /// `comparison` has no guards.
+    pub fn of(comparison: &Expr) -> Self {
+        if let Some(present) = find_present_operand(comparison) {
+            return Self::OwnPast(present.clone());
+        }
+        let metric = find_charted_metric(comparison).filter(|_| has_other_metric(comparison));
+        metric.map_or(Self::Fixed, Self::OtherMetric)
+    }
+}
+
+/// The condition without the tests that only say when it may fire. The windows of a burn rate test one
+/// quantity, and so stay together.
+pub(super) fn remove_guards(condition: &Expr) -> Expr {
+    let mut comparison = condition.clone();
+    match &mut comparison {
+        Expr::Paren(paren) => *paren.expr = remove_guards(&paren.expr),
+        Expr::Binary(binary) if binary.op.id() == T_LOR => {
+            *binary.lhs = remove_guards(&binary.lhs);
+            *binary.rhs = remove_guards(&binary.rhs);
+        }
+        Expr::Binary(binary) if is_guarded(binary) && find_shortest_window(condition).is_none() => {
+            return remove_guards(&binary.lhs);
+        }
+        _ => {}
+    }
+    comparison
+}
+
+/// The comparison without its limit.
+pub(super) fn find_charted_metric(comparison: &Expr) -> Option<Expr> {
+    let test = find_shortest_window(comparison).unwrap_or(comparison);
+    parse(&remove_threshold(&test.to_string(), &[])?).ok()
+}
+
+/// In `pod_info and on (pod) restarts > 3`, the left only selects series, and the right is no guard.
+fn is_guarded(binary: &BinaryExpr) -> bool {
+    let left = binary.lhs.to_string();
+    let is_test = remove_threshold(&left, &[]).is_some_and(|metric| metric != left)
+        || left.starts_with("absent");
+    [T_LAND, T_LUNLESS].contains(&binary.op.id()) && is_test
+}
+
+fn has_other_metric(comparison: &Expr) -> bool {
+    match comparison {
+        Expr::Paren(paren) => has_other_metric(&paren.expr),
+        Expr::Binary(binary) if binary.op.is_set_operator() => {
+            has_other_metric(&binary.lhs) || has_other_metric(&binary.rhs)
+        }
+        Expr::Binary(binary) if binary.op.is_comparison_operator() => {
+            let sides = [&*binary.lhs, &*binary.rhs];
+            // The chart shows the difference of two peers, such as wanted and ready replicas.
+            let are_peers = [T_EQLC, T_NEQ].contains(&binary.op.id())
+                || sides.iter().all(|side| matches!(side, Expr::VectorSelector(_)));
+            let reads_metrics = sides.iter().all(|side| !selectors(side).is_empty());
+            reads_metrics && !are_peers && find_threshold(comparison).is_none()
+        }
+        _ => false,
+    }
+}
+
+/// The innermost operand that an operation relates to the same series at an earlier time, or over a
+/// longer one.
+fn find_present_operand(expr: &Expr) -> Option<&Expr> {
+    match expr {
+        Expr::Paren(paren) => find_present_operand(&paren.expr),
+        Expr::Unary(unary) => find_present_operand(&unary.expr),
+        Expr::Aggregate(aggregate) => find_present_operand(&aggregate.expr),
+        Expr::Subquery(subquery) => find_present_operand(&subquery.expr),
+        Expr::Call(call) => call.args.args.iter().find_map(|operand| find_present_operand(operand)),
+        Expr::Binary(binary) => find_present_operand(&binary.lhs)
+            .or_else(|| find_present_operand(&binary.rhs))
+            .or_else(|| choose_present_side(binary)),
+        _ => None,
+    }
+}
+
+fn choose_present_side(binary: &BinaryExpr) -> Option<&Expr> {
+    let (left, right) = (&*binary.lhs, &*binary.rhs);
+    let right_series = list_series(right);
+    let shares_series = list_series(left).iter().any(|series| right_series.contains(series));
+    let (left_secs, right_secs) = (measure_reach(left), measure_reach(right));
+    let present = if left_secs < right_secs { left } else { right };
+    let has_baseline = shares_series && left_secs != right_secs && !binary.op.is_set_operator();
+    Some(present).filter(|side| {
+        has_baseline && side.value_type() == ValueType::Vector && !is_raw_counter(side)
+    })
+}
+
+/// `restarts_total - restarts_total offset 10m` is an increase, and its counter has no normal level.
+fn is_raw_counter(expr: &Expr) -> bool {
+    let is_counter = |selector: &VectorSelector| {
+        let name = selector.name.as_deref().unwrap_or_default();
+        name.ends_with("_total") || name.ends_with("_count")
+    };
+    measure_range(expr) == 0 && selectors(expr).iter().all(is_counter)
+}
+
+/// The selectors of the expression, without anything that says which time they read.
+fn list_series(expr: &Expr) -> Vec<String> {
+    let remove_time = |mut selector: VectorSelector| {
+        (selector.offset, selector.at) = (None, None);
+        selector.name = selector.name.map(remove_recorded_range);
+        selector.to_string()
+    };
+    selectors(expr).into_iter().map(remove_time).collect()
+}
+
+/// How many seconds into the past the expression reads.
+fn measure_reach(expr: &Expr) -> i64 {
+    let offsets = selectors(expr).into_iter().filter_map(|selector| match selector.offset? {
+        Offset::Pos(back) => i64::try_from(back.as_secs()).ok(),
+        Offset::Neg(_) => None,
+    });
+    measure_range(expr) + offsets.max().unwrap_or(0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_guard_is_no_part_of_the_comparison() {
+        let cases = [
+            ("errors > 5 unless on (job) maintenance == 1", "errors > 5"),
+            ("wanted > ready and changes(updated[10m]) == 0", "wanted > ready"),
+            ("(a > 1 and b > 2) or (c > 3 unless d)", "(a > 1) or (c > 3)"),
+            ("e:ratio1h > 1 and e:ratio5m > 1 and calls > 9", "e:ratio1h > 1 and e:ratio5m > 1"),
+            ("pod_info and on (pod) restarts > 3", "pod_info and on (pod) restarts > 3"),
+        ];
+        for (condition, comparison) in cases {
+            assert_eq!(remove_guards(&parse(condition).unwrap()).to_string(), comparison);
+        }
+    }
+
+    #[test]
+    fn a_baseline_is_found_wherever_the_rule_hides_it() {
+        let cases = [
+            ("latency > 3 * (latency offset 1h)", "latency"),
+            ("latency / (latency offset 1h) > 3", "latency"),
+            ("0.5 * avg_over_time(sum(rate(x[5m]))[1h:1m]) > sum(rate(x[5m]))", "sum(rate(x[5m]))"),
+            ("abs(x - avg_over_time(x[1h])) / stddev_over_time(x[1h]) > 3", "x"),
+            ("job:x:rate5m / job:x:rate1h < 0.5", "job:x:rate5m"),
+        ];
+        for (comparison, metric) in cases {
+            let Limit::OwnPast(found) = Limit::of(&parse(comparison).unwrap()) else {
+                panic!("{comparison} has a baseline");
+            };
+            assert_eq!(found.to_string(), metric);
+        }
+    }
+
+    #[test]
+    fn other_limits_are_fixed_unless_they_are_a_metric() {
+        let find_limit = |comparison| Limit::of(&parse(comparison).unwrap());
+        assert!(matches!(find_limit("sessions > 0.8 * max_sessions"), Limit::OtherMetric(_)));
+        for comparison in [
+            "rate(errors[5m]) / rate(calls[5m]) > 0.05",
+            "rate(errors[1h]) > 1 and rate(errors[5m]) > 1",
+            "wanted > ready",
+            "restarts_total - restarts_total offset 10m >= 1",
+        ] {
+            assert!(matches!(find_limit(comparison), Limit::Fixed), "{comparison}");
+        }
+    }
+}

@@ -1,0 +1,73 @@
+//! Says whether a rule's metric has moved back, where the rule's clearing does not show that.
+//!
+//! That is so if the limit can move, or if the charted comparison also held before the fault, as
+//! `waiting > 0` does in `waiting > 0 and workers == 0`.
+
+use super::comparison::{Limit, find_charted_metric, remove_guards};
+use super::ranges::measure_range;
+use crate::metrics::recovery::fill_absent_errors;
+use ledger::model::event::Direction;
+use ledger::rules::episodes::Progress;
+use promql_parser::parser::Expr;
+
+/// A metric that is below an independent limit need only have made this share of its way back.
+const RETURN_SHARE: f64 = 0.5;
+/// A baseline clears its rule at any level, so the metric must be nearly back to normal.
+const BASELINE_RETURN_SHARE: f64 = 0.8;
+/// A failing level within this share of the normal one means that the limit moved, and not the metric.
+const SAME_LEVEL_SHARE: f64 = 0.05;
+/// Without a way back to measure, the metric must improve by this share of its failing level.
+const MIN_IMPROVEMENT_SHARE: f64 = 0.2;
+/// A metric gets the length of its range to show its new level, but a doubt waits no longer than this.
+const MAX_SETTLING_SECS: i64 = 600;
+
+/// How to check the metric of one rule.
+#[derive(Clone)]
+pub(super) struct MovementCheck {
+    /// The query for the metric's level.
+    pub text: String,
+    /// How long that level takes to follow a fix.
+    pub settling_secs: i64,
+    has_moving_limit: bool,
+    return_share: f64,
+}
+
+impl MovementCheck {
+    /// `None` for a rule with neither a guard nor a limit that moves.
+    pub fn new(condition: &Expr) -> Option<Self> {
+        let comparison = remove_guards(condition);
+        let limit = Limit::of(&comparison);
+        let has_moving_limit = !matches!(limit, Limit::Fixed);
+        let (metric, return_share) = match limit {
+            Limit::OwnPast(metric) => (metric, BASELINE_RETURN_SHARE),
+            Limit::OtherMetric(metric) => (metric, RETURN_SHARE),
+            Limit::Fixed if comparison == *condition => return None,
+            Limit::Fixed => (find_charted_metric(&comparison)?, BASELINE_RETURN_SHARE),
+        };
+        Some(Self {
+            text: format!("avg({})", fill_absent_errors(&metric.to_string())),
+            settling_secs: measure_range(&metric).min(MAX_SETTLING_SECS),
+            has_moving_limit,
+            return_share,
+        })
+    }
+
+    /// Whether a metric that is now at `level` speaks against a recovery. `better` is the direction in
+    /// which it recovers, if the rule shows that.
+    pub fn objects(&self, level: f64, progress: &Progress, better: Option<Direction>) -> bool {
+        let is_needed = self.has_moving_limit || progress.is_comparison_usual;
+        let Some(failing) = progress.failing_level.filter(|_| is_needed) else { return false };
+        let way = progress.normal_level.map(|normal| failing - normal);
+        if let Some(way) = way.filter(|way| way.abs() > SAME_LEVEL_SHARE * failing.abs()) {
+            return (failing - level) / way < self.return_share;
+        }
+        // A steady metric that was always above its limit may be a minimum of traffic, which has gone.
+        let may_be_guard = progress.is_comparison_usual && way.is_some();
+        let improvement = match better {
+            Some(Direction::Down) if !may_be_guard => failing - level,
+            Some(Direction::Up) => level - failing,
+            _ => return true,
+        };
+        improvement <= MIN_IMPROVEMENT_SHARE * failing.abs()
+    }
+}
