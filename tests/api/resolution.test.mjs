@@ -71,6 +71,13 @@ test("the chosen episodes become the periods of impact", async () => {
   assert.deepEqual((await listBoxes("periods")).map(({ isChecked }) => isChecked), [true, false, true]);
 });
 
+test("an episode from days before the incident starts unselected", async () => {
+  const episodes = [FAULT - 240 * HOUR, FAULT - HOUR, FAULT].map((start) => [start, start + 600]);
+  const { send, listBoxes } = connect(await openRecurring(site.ada, "Old", episodes));
+  await send("save-entry", { text: "Errors began.", at: toTime(FAULT), milestone: "onset" });
+  assert.deepEqual((await listBoxes("periods")).map(({ isChecked }) => isChecked), [false, true, true]);
+});
+
 test("a wrong answer resolves nothing, and an episode that goes on is not offered", async () => {
   const { call, send, listBoxes } = await openIncident("Refused");
   await call("/actions", { text: "Add disks" });

@@ -5,13 +5,17 @@ use crate::model::state::{Action, State};
 use crate::rules::action_status::{ActionStatus, judge_action};
 use crate::rules::episodes::Quiet;
 use crate::rules::impact::{list_onsets, list_recoveries};
-use crate::rules::{find_key_times, has_lost_hypothesis, list_done_actions, list_fixes};
+use crate::rules::{
+    find_key_times, has_lost_hypothesis, incident_start, list_done_actions, list_fixes,
+};
 use crate::text::headline;
 use evidence::display::format_duration;
 use evidence::time::{Micros, Window};
 
 /// An onset and an episode that begin within two slow scrapes of each other date the same event.
 const SAME_START_SECS: u64 = 120;
+/// Only a trigger ties an episode to an incident that began more than a day after it.
+const MAX_EARLIER_SECS: i64 = 86_400;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -63,14 +67,15 @@ pub fn list_fix_choices(state: &State) -> Vec<FixChoice> {
 }
 
 /// The periods that were chosen, and the other episodes, oldest first. Until a person has chosen, all
-/// are selected but those that had ended before the trigger.
+/// are selected but those that had ended before the trigger, or without one, long before the incident.
 pub fn list_period_choices(state: &State) -> Vec<PeriodChoice> {
     let (chosen, trigger) = (state.list_chosen_periods(), find_key_times(state).trigger);
+    let earliest = trigger.unwrap_or_else(|| incident_start(state).plus_secs(-MAX_EARLIER_SECS));
     let mut choices =
         Vec::from_iter(chosen.iter().map(|&period| PeriodChoice { period, is_selected: true }));
     for period in list_ended_episodes(state).unwrap_or_default() {
         if chosen.iter().all(|other| other.end <= period.start || period.end <= other.start) {
-            let is_selected = chosen.is_empty() && trigger < Some(period.end);
+            let is_selected = chosen.is_empty() && earliest < period.end;
             choices.push(PeriodChoice { period, is_selected });
         }
     }
