@@ -19,6 +19,7 @@ use ledger::model::event::{
 use ledger::model::state::{Action, State};
 use ledger::rules::action_status::{ActionStatus, judge_action};
 use ledger::rules::assessment::{Assessment, Judgement};
+use ledger::rules::episodes::Doubt;
 use ledger::rules::{MeasurementStage, likely_duplicate, measured_windows, measurement_stage};
 use serde::{Deserialize, Serialize};
 use sources::Source;
@@ -208,7 +209,7 @@ pub(crate) struct ActionEffect {
 #[derive(Serialize, ToSchema)]
 struct DetailedVerdict {
     /// `recovered`, `recovered_briefly`, `improved`, `still_failing`, `no_effect`, `worse`, `mixed`,
-    /// `already_recovering`, `too_early`, `no_data` or `lost_traffic`.
+    /// `already_recovering`, `usual_pause`, `too_early`, `no_data`, `lost_traffic` or `inconclusive`.
     #[schema(value_type = String)]
     kind: Judgement,
     /// The mean just before the action.
@@ -227,6 +228,9 @@ struct DetailedVerdict {
     rule: Option<String>,
     /// What the rules did, such as `DiskFull still fires`.
     details: Vec<String>,
+    /// Set if the alert cleared without its metric. It has the values of a rule's `doubt`.
+    #[schema(value_type = Option<String>)]
+    doubt: Option<Doubt>,
     /// Whether more data is unlikely to change it, except by a relapse.
     settled: bool,
 }
@@ -250,6 +254,7 @@ impl DetailedVerdict {
             data_ended_at: found.data_ended_at.map(Micros::rfc3339),
             rule,
             details: findings.map(|findings| findings.details.clone()).unwrap_or_default(),
+            doubt: findings.and_then(|findings| findings.doubt),
             settled: found.is_settled(),
         }
     }

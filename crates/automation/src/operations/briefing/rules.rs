@@ -2,7 +2,7 @@
 
 use crate::context::non_empty;
 use evidence::time::Micros;
-use ledger::rules::episodes::{Episode, Lane, Lanes, RuleStatus};
+use ledger::rules::episodes::{AlertState, Doubt, Episode, Lane, Lanes, RuleStatus};
 use serde::Serialize;
 use utoipa::ToSchema;
 
@@ -17,9 +17,16 @@ pub(super) struct FollowedRule {
     name: String,
     /// What it fired for, such as `pod kafka-2`.
     subject: Option<String>,
-    /// `firing`, `pending`, `clearing`, `clear`, `no_data`, `lost_traffic`, `result_ended` or `not_read`.
+    /// `firing`, `pending`, `clearing`, `clear`, `unconfirmed`, `no_data`, `lost_traffic`, `result_ended`
+    /// or `not_read`. Only `clear` is a recovery.
     #[schema(value_type = String)]
     status: RuleStatus,
+    /// What the alert itself did: `firing`, `pending`, `cleared` or `unknown`.
+    #[schema(value_type = String)]
+    alert_state: AlertState,
+    /// Why a cleared alert is no recovery: `still_failing`, `unchanged`, `data_missing` or `traffic_fell`.
+    #[schema(value_type = Option<String>)]
+    doubt: Option<Doubt>,
     /// The time that `status` describes. Without it, only notifications give the status.
     as_of: Option<String>,
     /// Whether a person has declared the whole rule unrelated.
@@ -35,8 +42,10 @@ pub(super) struct RuleEpisode {
     began: String,
     /// When the metric stopped failing.
     stopped: Option<String>,
-    /// When the rule stopped holding.
+    /// When it was over, by both the alert and the metric.
     cleared: Option<String>,
+    /// When the alert ended, even if the metric went on failing.
+    alert_ended: Option<String>,
 }
 
 /// Of too many rules, those that prevent a recovery are kept.
@@ -54,6 +63,8 @@ fn describe_rule(lane: &Lane) -> FollowedRule {
         name: lane.name.clone(),
         subject: non_empty(&lane.subject),
         status: lane.status,
+        alert_state: lane.alert_state,
+        doubt: lane.doubt,
         as_of: lane.as_of.map(Micros::rfc3339),
         set_aside: lane.is_set_aside,
         episodes: describe_latest(&lane.episodes),
@@ -72,5 +83,6 @@ fn describe_episode(episode: &Episode) -> RuleEpisode {
         began: episode.began.rfc3339(),
         stopped: episode.stopped.map(Micros::rfc3339),
         cleared: episode.cleared.map(Micros::rfc3339),
+        alert_ended: episode.find_alert_end().map(Micros::rfc3339),
     }
 }
