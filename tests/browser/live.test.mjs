@@ -35,7 +35,7 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
     await page.getByLabel("Time (UTC)").fill(toTime(Math.floor(secs)));
     await submitDialog(dialog(page), "Add action");
   }
-  await see(/Firing since [\d:]+\s*(49|50|51)(\.\d)?% over the last 10 s, normally 0% As of/);
+  await see(/Firing since [\d:]+\s*The metric\s*(49|50|51)(\.\d)?% over the last 10 s, normally 0% As of/);
   assert.match((await call("/briefing")).alert.state, /^Firing since/);
 
   await recordAction("Clear the cache");
@@ -45,7 +45,7 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
 
   const fixed = site.shop.deploy("1.0.0", false);
   await recordAction("Roll back to 1.0.0", fixed);
-  await see(/Resolved at [\d:]+\s*0% since about [\d:]+, from .*Roll back to 1\.0\.0\s*Recovered/);
+  await see(/Recovered\s*The alert\s*Cleared at [\d:]+\s*The metric\s*0% since about [\d:]+, from .*Roll back to 1\.0\.0\s*Recovered/);
   assert.match(await hear(/the effect of A-1/), /"Clear the cache"\nNo effect(?! so far)/);
   await hear(/all alerts have resolved/);
   assert.match(await hear(/the effect of A-2.*\nRecovered/), /the metric fell from [\d.]+% to 0%, the failure stopped/);

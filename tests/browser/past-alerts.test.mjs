@@ -96,7 +96,7 @@ test("an alert whose rule is gone still gets its leads and its end", async (cont
     await investigateBookings(page).click();
     await page.waitForURL("**/i/*");
     await waitForLeads(page, bookings);
-    await region(page, "Alert").getByText(/Resolved at 30 Dec 18:50/).waitFor();
+    await region(page, "Alert").getByText(/Cleared at 30 Dec 18:50/).waitFor();
   } finally {
     await stop();
   }

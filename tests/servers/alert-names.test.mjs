@@ -139,7 +139,7 @@ test("a past alert shows its outage and offers to record the recovery", async ()
 
   const screen = await until("the recovery", () => loadScreen(slug).then((found) => found.offers.length > 0 && found));
   assert.match(screen.offers.map(({ label }) => label).join(), /^Record recovery at 7 Apr 08:25:\d\d$/);
-  assert.match(screen.now, /Resolved at 7 Apr 08:26:\d\d<.*recovered at about 7 Apr 08:25/);
+  assert.match(screen.now, /Cleared at 7 Apr 08:26:\d\d<.*recovered at about 7 Apr 08:25/);
   assert.doesNotMatch(screen.now, /Firing|No current value/);
   const { alert } = await call("/briefing");
   assert.ok(alert.worst === "500, up from 3" && alert.worst_until >= "2026-04-07T08:35:00Z" && !alert.now, JSON.stringify(alert));

@@ -24,12 +24,16 @@ use leptos::prelude::*;
 pub(super) fn resolve(state: &State) -> Dialog {
     let pending = describe_pending_actions(state).map(|text| notice(Tone::Warning, text));
     let firing = state.describe_firing_alerts().map(|text| notice(Tone::Warning, text));
+    let unconfirmed = state.list_lanes().find_unconfirmed().map(|found| {
+        notice(Tone::Warning, format!("The alerts have cleared, but {}.", found.doubt.describe()))
+    });
     let next_step = state.attribute(None, Attribute::NextStep);
     let cleared =
         next_step.map(|_| view! { <p class="meta">"Resolving clears the next step."</p> });
     let questions = (render_fixes(state), render_periods(state));
     let fields = view! {
         {firing}
+        {unconfirmed}
         {pending}
         <TextAreaField
             name="summary"

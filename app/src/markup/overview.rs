@@ -10,3 +10,4 @@ mod order;
 pub(crate) mod present;
 pub(crate) mod related_list;
 mod same_metric;
+pub(crate) mod two_facts;

@@ -3,7 +3,8 @@
 use super::history::draw_history;
 use super::lanes::ShownLanes;
 use super::offers::{
-    list_offers, offer_known_fix, offer_origin_scan, offer_past_recovery, offer_status,
+    list_offers, offer_confirmation, offer_known_fix, offer_origin_scan, offer_past_recovery,
+    offer_status,
 };
 use super::order::{ShownOrder, align_charts, count_others, draw_skipped};
 use super::present::draw_now;
@@ -89,7 +90,8 @@ impl Scene<'_> {
         }
         screen.offers.extend(self.fix.as_ref().and_then(|fix| offer_known_fix(self.state, fix)));
         screen.offers.extend(offer_status(self.state, self.present.as_ref(), &lanes));
-        screen.offers.extend(offer_past_recovery(self.state));
+        let confirmation = offer_confirmation(self.state, self.present.as_ref(), &lanes);
+        screen.offers.extend(confirmation.or_else(|| offer_past_recovery(self.state)));
         if screen.is_first_screen || self.find_live().is_some() {
             screen.chart = self.chart.as_ref().and(self.state.find_alert_chart());
             screen.plot = self.draw_plot().unwrap_or_default();

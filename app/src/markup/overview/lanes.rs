@@ -12,7 +12,7 @@ use evidence::display::format_count;
 use evidence::time::{Micros, Window};
 use ledger::model::state::State;
 use ledger::rules::alert::UNKNOWN_ALERTS_WARNING;
-use ledger::rules::episodes::{Episode, Lane, Lanes, RuleStatus};
+use ledger::rules::episodes::{Doubt, Episode, Lane, Lanes, RuleStatus, Unconfirmed};
 use std::cmp::Reverse;
 
 /// More would push the leads off the first screen.
@@ -42,6 +42,7 @@ pub(crate) struct LaneStatus {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Group {
     Firing,
+    Unconfirmed,
     Unknown,
     Pending,
     Clearing,
@@ -57,6 +58,7 @@ impl Group {
             RuleStatus::Firing => Self::Firing,
             RuleStatus::Pending => Self::Pending,
             RuleStatus::Clearing => Self::Clearing,
+            _ if lane.doubt.is_some() => Self::Unconfirmed,
             _ => Self::Unknown,
         }
     }
@@ -64,6 +66,7 @@ impl Group {
     pub fn label(self) -> &'static str {
         match self {
             Self::Firing => "Firing",
+            Self::Unconfirmed => "Unconfirmed",
             Self::Unknown => "Unknown",
             Self::Pending => "Pending",
             Self::Clearing => "May be recovering",
@@ -99,6 +102,11 @@ impl ShownLanes {
             && !self.lanes.has_unknown_alerts
             && open.peek().is_some()
             && open.all(|lane| lane.status == RuleStatus::Clearing)
+    }
+
+    /// `None` for a closed incident, whose rules are no longer followed.
+    pub fn find_unconfirmed(&self, state: &State) -> Option<Unconfirmed> {
+        self.lanes.find_unconfirmed().filter(|_| !is_closed(state))
     }
 
     /// Whether no alert fires any more, although the incident has not recovered.
@@ -141,7 +149,7 @@ impl ShownLanes {
         }
         let mut html = self.draw_unknown_alerts();
         for lane in &self.lanes.rules {
-            if !matches!(Group::of(lane), Group::Firing | Group::Cleared) {
+            if !self.is_stated_above(lane) {
                 html += html! { p { (self.draw_status(lane)) } };
             }
         }
@@ -156,13 +164,22 @@ impl ShownLanes {
         html! { p class="unknown-alerts" { (label) " " (UNKNOWN_ALERTS_WARNING) } }
     }
 
-    /// Whether the badge of the opening alert already says all that the lanes would.
+    /// Whether the alert's card gives the state of a rule, if that is its only one.
+    fn is_stated_above(&self, lane: &Lane) -> bool {
+        match Group::of(lane) {
+            Group::Firing | Group::Cleared => true,
+            Group::Clearing | Group::Unconfirmed => self.is_current && self.are_unsettled(),
+            _ => false,
+        }
+    }
+
+    /// Whether the card of the opening alert already says all that the lanes would.
     fn repeats_badge(&self) -> bool {
         let [lane] = self.lanes.rules.as_slice() else { return false };
         lane.is_opening
             && lane.alert_count == 1
             && list_episodes(lane).count() == 1
-            && matches!(Group::of(lane), Group::Firing | Group::Cleared)
+            && self.is_stated_above(lane)
     }
 
     /// The episodes that an axis must cover. An episode from before the incident is not among them,
@@ -219,8 +236,10 @@ impl ShownLanes {
         let group = Group::of(lane);
         let (tone, symbol) = match group {
             Group::Firing => (Tone::Danger, Icon::Bell),
+            Group::Unconfirmed => (Tone::Warning, Icon::Warn),
             Group::Unknown => (Tone::Warning, Icon::Ask),
             Group::Pending | Group::Clearing => (Tone::Warning, Icon::Clock),
+            Group::Cleared if lane.is_confirmed => (Tone::Neutral, Icon::Person),
             // Only a current reading shows that the rule is still clear.
             Group::Cleared if self.is_current && lane.as_of.is_some() => (Tone::Success, Icon::Ok),
             Group::Cleared => (Tone::Neutral, Icon::Ok),
@@ -231,6 +250,15 @@ impl ShownLanes {
         match (group, lane.status) {
             (Group::Cleared, _) => {
                 text.extend(find_clearing(lane).map(|at| format!(" {}", time(at))));
+            }
+            (Group::Unconfirmed, _) => {
+                let ended = lane.find_alert_end().map(|at| format!(" {}", time(at)));
+                let reason = match lane.doubt {
+                    Some(Doubt::DataMissing) => "no data",
+                    Some(Doubt::TrafficFell) => "traffic fell",
+                    _ => "no recovery",
+                };
+                text = format!("Cleared{}, but {reason}", ended.unwrap_or_default());
             }
             (Group::Firing, _) if lane.is_level => "Beyond the level".clone_into(&mut text),
             (Group::Unknown, RuleStatus::ResultEnded) => {
@@ -264,7 +292,7 @@ fn is_closed(state: &State) -> bool {
 pub(crate) fn draw_track(lane: &Lane, earlier: &[Episode], axis: Window) -> Html {
     let open_kind = match Group::of(lane) {
         Group::Firing => "firing",
-        Group::Unknown => "unknown",
+        Group::Unconfirmed | Group::Unknown => "unknown",
         _ => "clearing",
     };
     let name_kind = |last: &Episode| if last.cleared.is_some() { "cleared" } else { open_kind };
@@ -278,8 +306,9 @@ fn list_episodes(lane: &Lane) -> impl Iterator<Item = &Episode> {
     lane.episodes.iter().chain(&lane.unrelated)
 }
 
+/// When the alert ended, if its last episode is over.
 pub(crate) fn find_clearing(lane: &Lane) -> Option<Micros> {
-    lane.episodes.last()?.cleared
+    lane.episodes.last()?.cleared.and(lane.find_alert_end())
 }
 
 /// The text alternative of a lane's bars.

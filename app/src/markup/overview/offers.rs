@@ -54,6 +54,18 @@ pub(super) fn offer_past_recovery(state: &State) -> Option<Offer> {
     period.ended.is_none().then(|| offer_recovery_entry(at, state.at))
 }
 
+/// Lets a person say that a cleared alert is a recovery, although its metric does not show one.
+pub(super) fn offer_confirmation(
+    state: &State,
+    present: Option<&Present>,
+    lanes: &ShownLanes,
+) -> Option<Offer> {
+    let at = lanes.find_unconfirmed(state)?.cleared;
+    let now = present.map_or(state.at, |present| present.read_at);
+    let label = format!("Confirm recovery at {}", Present::format_time(at, now));
+    Some(offer_entry(label, at, "Recovery confirmed", ("entry_type", "recovery")))
+}
+
 fn offer_recovery_entry(at: Micros, now: Micros) -> Offer {
     let label = format!("Record recovery at {}", Present::format_time(at, now));
     offer_entry(label, at, "The metric recovered", ("entry_type", "recovery"))

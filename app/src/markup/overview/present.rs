@@ -5,10 +5,11 @@
 //! from them.
 
 use super::lanes::ShownLanes;
+use super::two_facts::draw_facts;
 use crate::markup::html::{Html, html};
 use crate::ui::icon::Icon;
 use crate::ui::status::Tone;
-use api::alerts::{Firing, Present};
+use api::alerts::Present;
 use evidence::display::{format_duration, format_value};
 use evidence::time::Window;
 use ledger::model::state::{Action, State};
@@ -35,54 +36,8 @@ pub(super) fn draw_now(
     lanes: &ShownLanes,
     quantity: Option<&str>,
 ) -> Html {
-    let now = present.map_or(state.at, |present| present.read_at);
-    let mut html = Html::default();
-    let past_recovery = state.find_past_recovery();
-    let recovery = present.and_then(Present::find_recovery).filter(|_| lanes.obstacle.is_none());
-    // "Resolved" must not head an incident in which another rule finds a failure.
-    let is_failing = present.is_some_and(|present| present.has_rules() && present.is_failing);
-    // Nor must a notification's "Firing" head a lane that is already clearing.
-    let fits =
-        |own: &Firing| if own.is_firing { !lanes.is_opening_clearing() } else { !is_failing };
-    if let Some(mut firing) = Firing::find(state, present).filter(fits) {
-        // No later notification is awaited for a past alert.
-        firing.is_reported &= !state.is_about_past_alert();
-        let is_set_aside = lanes.is_opening_set_aside();
-        let text = firing.describe(now) + if is_set_aside { " (set aside)" } else { "" };
-        // An alert also resolves when its service is gone, so only a healthy value is good news.
-        let is_quiet = present.and_then(Present::describe_quiet).is_some();
-        let (tone, symbol) = match (firing.is_firing, recovery.or(past_recovery)) {
-            _ if is_set_aside => (Tone::Neutral, Icon::Minus),
-            (true, _) => (Tone::Danger, Icon::Bell),
-            (false, Some(_)) if !is_quiet => (Tone::Success, Icon::Ok),
-            (false, _) => (Tone::Neutral, Icon::Bell),
-        };
-        html += html! { p { (draw_label("badge", tone, symbol, &text)) } };
-    }
-    if let Some(at) = past_recovery {
-        let time = Present::format_time(at, now);
-        html += html! { p { "The metric recovered at about " (time) "." } };
-    }
-    let Some(present) = present else { return html };
-    html! {
-        (html)
-        @if let Some(name) = quantity { p class="axis-title" { (name) } }
-        @if let Some(figure) = present.format_figure() {
-            p class="now-value" {
-                span class="figure" { (figure) } " " (present.qualify_figure()) " "
-                span class="meta" { "As of " (present.format_as_of()) }
-            }
-        } @else if recovery.is_some() {
-            p { (present.describe()) "." }
-        } @else {
-            p {
-                (draw_label("status", Tone::Warning, Icon::Warn, "No current value.")) " "
-                (present.problem.as_deref().unwrap_or_default())
-            }
-        }
-        @if let Some(why) = present.explain_withheld_names() { p class="meta" { (why) } }
-        (draw_last_action(state, present, lanes).unwrap_or_default())
-    }
+    let action = present.and_then(|present| draw_last_action(state, present, lanes));
+    draw_facts(state, present, lanes, quantity) + action.unwrap_or_default()
 }
 
 /// The most recently completed action.

@@ -12,6 +12,7 @@ use super::parts::{draw_counter, draw_warning, format_time, shorten};
 use crate::markup::changes::facts::draw_meta;
 use crate::markup::html::{Html, html};
 use crate::markup::overview::lanes::ShownLanes;
+use crate::markup::overview::two_facts::describe_doubt;
 use api::alerts::Present;
 use api::charts::ChartCard;
 use evidence::time::{Micros, Window};
@@ -77,6 +78,8 @@ fn draw_background(screen: &Screen<'_>, lanes: &ShownLanes, has_metric: bool) ->
     for fact in recurrence.into_iter().chain(quiet) {
         html += html! { p class="wall-background" { (fact) } };
     }
+    let unconfirmed = lanes.find_unconfirmed(screen.state);
+    html.extend(unconfirmed.map(|found| draw_warning(&describe_doubt(found.doubt))));
     html.extend(lanes.lanes.has_unknown_alerts.then(|| draw_warning(UNKNOWN_ALERTS_WARNING)));
     html.extend(screen.failures.iter().map(|failure| draw_warning(failure)));
     html

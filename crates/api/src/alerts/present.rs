@@ -6,7 +6,7 @@ use ledger::id::ActionId;
 use ledger::model::state::State;
 use ledger::rules::alert::ReportedAlert;
 use ledger::rules::assessment::{Assessment, Level};
-use ledger::rules::episodes::{Lane, Lanes, RuleStatus};
+use ledger::rules::episodes::{AlertState, Lane, Lanes, RuleStatus};
 use serde::{Deserialize, Serialize};
 
 /// How far apart a reading and a notification may date the same change of an alert. This is a usual
@@ -127,10 +127,12 @@ impl Firing {
     /// `None` unless the source has shown the rule's state.
     fn of_lane(lane: &Lane) -> Option<Self> {
         let last = lane.as_of.and(lane.episodes.last())?;
-        match (lane.status, last.cleared) {
-            (RuleStatus::Firing, None) => Some(Self::of_reading(true, last.began)),
-            (RuleStatus::Clear | RuleStatus::Pending, Some(at)) => {
-                Some(Self::of_reading(false, at))
+        match (lane.status, lane.alert_state) {
+            (RuleStatus::Firing, _) => {
+                last.cleared.is_none().then(|| Self::of_reading(true, last.began))
+            }
+            (_, AlertState::Cleared | AlertState::Pending) => {
+                Some(Self::of_reading(false, last.find_alert_end()?))
             }
             _ => None,
         }
@@ -164,18 +166,33 @@ impl Firing {
         // The newest step of a reading may be a little older than the reading.
         let is_newer =
             reported.since > read.since && reported.since.plus_secs(MAX_DIFFERENCE_SECS) > read_at;
+        let has_lane = present.is_some_and(Present::has_rules);
         Some(match (is_same, is_newer) {
+            // The lane's end is the one that the other screens and the verdicts give.
+            (true, _) if has_lane && !read.is_firing => {
+                Self { is_approximate: read.since != reported.since, ..read }
+            }
             (true, _) => Self::new(read.is_firing, reported.since),
             (false, true) => reported,
             (false, false) => read,
         })
     }
 
-    /// Such as `Firing since 18:56:19`.
+    /// The released words of the API, such as `Resolved at 18:56:19 (last known state)`.
     pub fn describe(self, now: Micros) -> String {
+        let origin = if self.is_reported { " (last known state)" } else { "" };
+        self.write("Resolved at", now) + origin
+    }
+
+    /// Such as `Cleared at 18:56:19`. On a screen, only an incident is resolved.
+    pub fn state_fact(self, now: Micros) -> String {
+        self.write("Cleared at", now)
+    }
+
+    fn write(self, ended: &str, now: Micros) -> String {
         let state = match (self.is_level, self.is_firing) {
             (false, true) => "Firing since",
-            (false, false) => "Resolved at",
+            (false, false) => ended,
             (true, true) => "Beyond the level since",
             (true, false) => "Within the level since",
         };
@@ -184,8 +201,7 @@ impl Firing {
             (false, true) => " about",
             (false, false) => "",
         };
-        let origin = if self.is_reported { " (last known state)" } else { "" };
-        format!("{state}{hedge} {}{origin}", Present::format_time(self.since, now))
+        format!("{state}{hedge} {}", Present::format_time(self.since, now))
     }
 }
 
@@ -237,6 +253,11 @@ impl Present {
         self.lanes.list_counted().next().is_some()
     }
 
+    /// Whether a person has confirmed the last recovery, which the metric does not show.
+    pub fn is_confirmed(&self) -> bool {
+        self.lanes.list_outages().last().is_some_and(|last| last.is_confirmed)
+    }
+
     /// `18:56:19`, with the day unless it is that of `now`.
     pub fn format_time(at: Micros, now: Micros) -> String {
         if at.day() == now.day() {
@@ -264,6 +285,10 @@ impl Present {
                 format!("{figure} {} (as of {})", self.qualify_figure(), self.format_as_of())
             }
             None => match self.find_recovery() {
+                Some(at) if self.is_confirmed() => format!(
+                    "No current value. A person confirmed a recovery at about {}",
+                    Self::format_time(at, self.read_at),
+                ),
                 Some(at) => format!(
                     "{}. The alert's series ended with the fault (as of {})",
                     self.describe_quiet().unwrap_or_else(|| format!(
@@ -308,6 +333,13 @@ impl Present {
             let period =
                 if self.since_recovery.is_some() { "since the last episode" } else { &text };
             return format!("{period}. {quiet}");
+        }
+        if let Some(recovered) = self.find_recovery().filter(|_| self.is_confirmed()) {
+            if self.since_recovery.is_some() {
+                "since the last episode".clone_into(&mut text);
+            }
+            text.extend(self.normal.map(|normal| format!(", normally {}", format(normal))));
+            return format!("{text}; a person confirmed a recovery at about {}", time(recovered));
         }
         if let Some(recovered) = self.find_recovery() {
             if self.has_rules() && self.since_recovery.is_none() {
