@@ -4,7 +4,9 @@
 //! Each incident with news gets a task of its own, so that its messages stay in order and no other
 //! incident waits for them.
 
+mod correction;
 mod course;
+mod flapping;
 mod message;
 mod poster;
 mod webhook;
@@ -12,7 +14,7 @@ mod webhook;
 use api::error::ApiError;
 use engine::Engine;
 use ledger::id::LedgerId;
-use poster::{Outbox, Poster, Withheld};
+use poster::{Memory, Outbox, Poster};
 use reqwest::Proxy;
 use sources::config::Secret;
 use std::collections::HashMap;
@@ -29,7 +31,7 @@ pub struct Notifier {
     poster: Arc<Poster>,
     /// What no task has taken yet.
     outboxes: HashMap<LedgerId, Outbox>,
-    tasks: JoinSet<Option<Withheld>>,
+    tasks: JoinSet<Memory>,
     /// The incidents whose task is running.
     busy: HashMap<LedgerId, task::Id>,
 }
@@ -83,21 +85,21 @@ impl Notifier {
         };
         let ready: Vec<_> = self.outboxes.extract_if(is_ready).collect();
         for (ledger, outbox) in ready {
-            let poster = Arc::clone(&self.poster);
-            let task = self.tasks.spawn(async move { poster.post_all(outbox).await });
+            let (poster, own) = (Arc::clone(&self.poster), ledger.clone());
+            let task = self.tasks.spawn(async move { poster.post_all(&own, outbox).await });
             self.busy.insert(ledger, task.id());
         }
     }
 
-    fn finish_task(&mut self, ended: Result<(task::Id, Option<Withheld>), JoinError>) {
-        let (id, withheld) = ended.unwrap_or_else(|error| {
+    fn finish_task(&mut self, ended: Result<(task::Id, Memory), JoinError>) {
+        let (id, memory) = ended.unwrap_or_else(|error| {
             tracing::error!(%error, "could not post to the webhook");
-            (error.id(), None)
+            (error.id(), Memory::default())
         });
         if let Some((ledger, _)) = self.busy.extract_if(|_, task| *task == id).next()
-            && withheld.is_some()
+            && !memory.is_empty()
         {
-            self.outboxes.entry(ledger).or_default().withheld = withheld;
+            self.outboxes.entry(ledger).or_default().memory = memory;
         }
     }
 }

@@ -1,14 +1,22 @@
 //! The chat messages during an incident: the state of its alerts, and the verdicts on its actions.
 
+use super::correction::is_firing;
+use super::flapping::Flapping;
 use ledger::id::{ActionId, AnyId};
 use ledger::model::event::{Attribute, Event, TimelineEntryKind};
 use ledger::model::state::State;
 use ledger::rules::action_status::judge_action;
-use ledger::rules::alert::{FiringChange, STEADY_SECS};
-use ledger::rules::assessment::Assessment;
+use ledger::rules::alert::FiringChange;
+use ledger::rules::assessment::{Assessment, Judgement};
 use ledger::text::one_line;
 
 const MAX_TEXT_CHARS: usize = 200;
+
+pub(super) struct LastChange {
+    pub change: FiringChange,
+    /// Set if the change is one flap among many.
+    pub flapping: Option<Flapping>,
+}
 
 /// Whether the event may say that an alert has fired or resolved.
 pub(super) fn concerns_alert(event: &Event) -> bool {
@@ -22,21 +30,15 @@ pub(super) fn concerns_alert(event: &Event) -> bool {
 
 /// The change of the alerts that has overtaken all others, which are no news. Only Alertmanager's
 /// notifications count, and not a list that somebody has imported.
-pub(super) fn find_last_change(state: &State) -> Option<FiringChange> {
+pub(super) fn find_last_change(state: &State) -> Option<LastChange> {
     state.list_alert_groups().first()?;
-    state.list_firing_changes().pop()
+    let mut changes = state.list_firing_changes();
+    let flapping = Flapping::find(&changes);
+    Some(LastChange { change: changes.pop()?, flapping })
 }
 
-/// The notice of flapping names no state, because it may be the last message for a long time.
-pub(super) fn describe_change(state: &State, change: &FiringChange, is_steady: bool) -> String {
+pub(super) fn describe_change(state: &State, change: &FiringChange) -> String {
     let at = change.at.clock();
-    if change.flaps > 0 && !is_steady {
-        return format!(
-            "its alerts keep firing and resolving, last at {at} UTC\nThe next message comes once they \
-             have been steady for {} minutes.",
-            STEADY_SECS / 60
-        );
-    }
     if !change.is_firing {
         return format!("all alerts have resolved, at {at} UTC");
     }
@@ -57,11 +59,16 @@ pub(super) fn find_verdict(event: &Event) -> Option<ActionId> {
     assessment.is_settled_news.then_some(*action)
 }
 
-/// `None` if the action has lost its settled verdict meanwhile.
+/// `None` if the action has lost its settled verdict meanwhile, or if a relapse has overtaken its recovery.
 pub(super) fn describe_verdict(state: &State, id: ActionId) -> Option<String> {
     let action = state.actions.get(&id)?;
     let verdict = judge_action(state, action);
-    verdict.assessment.as_ref().filter(|assessment| assessment.is_settled())?;
+    let assessment = verdict.assessment.as_ref().filter(|assessment| assessment.is_settled())?;
+    if assessment.judgement == Judgement::Recovered
+        && state.list_lanes().rules.iter().any(is_firing)
+    {
+        return None;
+    }
     let text = one_line(&action.text, MAX_TEXT_CHARS);
     Some(format!("the effect of {id}, \"{text}\"\n{}. Times are UTC.", verdict.describe()))
 }

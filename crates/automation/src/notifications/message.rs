@@ -1,14 +1,15 @@
 //! Which events the chat hears of, and in which words.
 
-use super::course;
+use super::correction::{self, Correction};
+use super::course::{self, LastChange};
 use super::poster::{Poster, Timing, wait_for_store};
 use api::alerts::Alerts;
 use engine::{Change, command_line_session};
 use evidence::secrets::mask;
-use ledger::id::AnyId;
+use ledger::id::{AnyId, LedgerId, Slug};
 use ledger::model::event::{Attribute, Event, IncidentState};
 use ledger::model::state::State;
-use ledger::rules::alert::FirstLookStatus;
+use ledger::rules::alert::{FiringChange, FirstLookStatus};
 use ledger::text::one_line;
 use ledger::view::chip::chip;
 
@@ -42,20 +43,13 @@ impl Poster {
             (news, reason) = (format!("merged into {url}"), "");
         }
         if course::concerns_alert(&change.event) {
-            let found =
-                course::find_last_change(&state).filter(|last| last.known.seq == change.seq)?;
-            news = course::describe_change(&state, &found, timing == Timing::OnceSteady);
-            if !found.is_firing
-                && (found.flaps == 0 || timing == Timing::OnceSteady)
-                && let Some(doubt) =
-                    wait_for_store(|| self.engine.doubt_resolution(&change.ledger, found.at))
-                        .await?
-            {
-                news = format!(
-                    "its alerts were last reported at {} UTC, but {doubt}",
-                    found.at.clock()
-                );
-            }
+            let LastChange { change: last, flapping } = course::find_last_change(&state)
+                .filter(|last| last.change.known.seq == change.seq)?;
+            news = match flapping.filter(|_| timing == Timing::AtOnce) {
+                Some(flapping) => flapping.describe(last.at),
+                None if last.is_firing => course::describe_change(&state, &last),
+                None => self.describe_resolution(&change.ledger, &last).await?,
+            };
         }
         if let Some(action) = course::find_verdict(&change.event) {
             news = course::describe_verdict(&state, action)?;
@@ -91,9 +85,41 @@ impl Poster {
         let may_be_redacted =
             state.redactions.iter().any(|redaction| redaction.stamp.seq > change.seq);
         let reason = if may_be_redacted { "" } else { reason };
+        self.frame(&slug, &state, &format!("{news}\n{}", one_line(reason, MAX_REASON_CHARS)))
+    }
+
+    /// `None` if the correction no longer holds, or the incident is private.
+    pub(super) async fn format_correction(
+        &self,
+        ledger: &LedgerId,
+        correction: Correction,
+    ) -> Option<String> {
+        let slug = wait_for_store(|| self.find_slug(ledger)).await?;
+        let state = wait_for_store(|| self.engine.state(ledger)).await?;
+        if state.is_private() || Correction::find(&state) != Some(correction) {
+            return None;
+        }
+        self.frame(&slug, &state, &correction.describe(&state.list_lanes())?)
+    }
+
+    /// Reads the rules first, because alerts also resolve when their metric has not recovered.
+    async fn describe_resolution(&self, ledger: &LedgerId, last: &FiringChange) -> Option<String> {
+        let doubt = wait_for_store(|| self.engine.doubt_resolution(ledger, last.at)).await?;
+        let state = wait_for_store(|| self.engine.state(ledger)).await?;
+        Some(match (state.list_lanes().find_unconfirmed(), doubt) {
+            (Some(unconfirmed), _) => correction::describe_unconfirmed(unconfirmed),
+            (None, Some(doubt)) => {
+                format!("its alerts were last reported at {} UTC, but {doubt}", last.at.clock())
+            }
+            (None, None) => course::describe_change(&state, last),
+        })
+    }
+
+    /// Puts a link to the incident before the news.
+    fn frame(&self, slug: &Slug, state: &State, news: &str) -> Option<String> {
         // Mattermost shows no link whose text has a vertical bar.
         let title = escape(&mask(&state.incident.as_ref()?.title)).replace('|', "¦");
-        let body = escape(&format!("{news}\n{}", one_line(reason, MAX_REASON_CHARS)));
+        let body = escape(news);
         let text = format!("<{}/i/{slug}|{title}>: {}", self.engine.public_url, body.trim_end());
         Some(mask(&text).into_owned())
     }
@@ -108,7 +134,7 @@ impl Poster {
 }
 
 pub(super) fn may_be_news(event: &Event) -> bool {
-    describe(event).is_some()
+    describe(event).is_some() || correction::concerns_reading(event)
 }
 
 /// Returns the news and the reason given for it, if the event is worth a notification.

@@ -1,11 +1,14 @@
 //! Posts the changes of one incident, in order.
 
+use super::POLL_INTERVAL;
+use super::correction::{self, Correction};
+use super::course::{self, LastChange};
+use super::flapping::SUMMARY_SECS;
 use super::webhook::Webhook;
-use super::{POLL_INTERVAL, course};
 use api::error::ApiError;
 use engine::{Change, ChangeFeed, Engine};
+use evidence::time::Micros;
 use ledger::id::{LedgerId, Slug};
-use ledger::rules::alert::{FiringChange, STEADY_SECS};
 use std::time::Duration;
 use tokio::sync::RwLock;
 use tokio::time::Instant;
@@ -24,11 +27,23 @@ pub(super) struct Poster {
 #[derive(Default)]
 pub(super) struct Outbox {
     pub changes: Vec<Change>,
-    pub withheld: Option<Withheld>,
+    pub memory: Memory,
+}
+
+/// What the chat has last heard of an incident's alerts, and what it is still to hear. Without this, as
+/// after a restart, the next change is posted.
+#[derive(Default)]
+pub(super) struct Memory {
+    withheld: Option<Withheld>,
+    /// The time of the flap in the last message, if that was about flapping.
+    told_flap: Option<Micros>,
+    told_correction: Option<Correction>,
+    /// When to check whether a reading calls for a correction.
+    review_due: Option<Instant>,
 }
 
 /// The last change of alerts that are flapping.
-pub(super) struct Withheld {
+struct Withheld {
     change: Change,
     /// When they will have been steady for long enough to post it.
     due: Instant,
@@ -42,7 +57,19 @@ pub(super) enum Timing {
 
 impl Outbox {
     pub fn is_due(&self) -> bool {
-        !self.changes.is_empty() || self.withheld.as_ref().is_some_and(Withheld::is_due)
+        let Memory { withheld, review_due, .. } = &self.memory;
+        !self.changes.is_empty()
+            || withheld.as_ref().is_some_and(Withheld::is_due)
+            || review_due.is_some_and(|due| due <= Instant::now())
+    }
+}
+
+impl Memory {
+    pub fn is_empty(&self) -> bool {
+        self.withheld.is_none()
+            && self.told_flap.is_none()
+            && self.told_correction.is_none()
+            && self.review_due.is_none()
     }
 }
 
@@ -53,27 +80,74 @@ impl Withheld {
 }
 
 impl Poster {
-    /// Returns the change that is still withheld.
-    pub async fn post_all(&self, Outbox { changes, mut withheld }: Outbox) -> Option<Withheld> {
-        let firing = self.find_firing_change(&changes).await;
+    pub async fn post_all(&self, ledger: &LedgerId, outbox: Outbox) -> Memory {
+        let Outbox { changes, mut memory } = outbox;
+        let last = self.find_firing_change(&changes).await;
         for change in changes {
-            if !course::concerns_alert(&change.event) {
-                self.deliver(&change).await;
-            } else if let Some(firing) = &firing
-                && firing.known.seq == change.seq
-            {
-                // The first flap is announced as such, and the later ones are not.
-                if firing.flaps <= 1 {
-                    self.deliver(&change).await;
+            if correction::concerns_reading(&change.event) {
+                memory.review_due.get_or_insert_with(|| Instant::now() + correction::DELAY);
+            } else if !course::concerns_alert(&change.event) {
+                if self.deliver(&change).await && course::find_verdict(&change.event).is_some() {
+                    self.note_state_told(ledger, &mut memory).await;
                 }
-                let due = Instant::now() + Duration::from_secs(STEADY_SECS.unsigned_abs());
-                withheld = (firing.flaps > 0).then_some(Withheld { change, due });
+            } else if let Some(last) = &last
+                && last.change.known.seq == change.seq
+            {
+                self.post_alert_change(change, last, &mut memory).await;
             }
         }
-        if let Some(steady) = withheld.take_if(|withheld| withheld.is_due()) {
-            self.post(&steady.change, Timing::OnceSteady).await;
+        if let Some(steady) = memory.withheld.take_if(|withheld| withheld.is_due()) {
+            // Even if this message is lost, the next flap is news again.
+            memory.told_flap = None;
+            if self.post(|| self.format_message(&steady.change, Timing::OnceSteady)).await {
+                self.note_state_told(ledger, &mut memory).await;
+            }
         }
-        withheld
+        if memory.review_due.take_if(|due| *due <= Instant::now()).is_some() {
+            self.post_correction(ledger, &mut memory).await;
+        }
+        memory
+    }
+
+    /// A flap is withheld only while the last message says that the alerts flap. After any other
+    /// message, silence would leave the chat with a state that no longer holds.
+    async fn post_alert_change(&self, change: Change, last: &LastChange, memory: &mut Memory) {
+        let Some(flapping) = last.flapping else {
+            (memory.withheld, memory.told_flap) = (None, None);
+            if self.deliver(&change).await {
+                self.note_state_told(&change.ledger, memory).await;
+            }
+            return;
+        };
+        let at = last.change.at;
+        let is_news = memory.told_flap.is_none_or(|told| told.plus_secs(SUMMARY_SECS) <= at);
+        if is_news && self.deliver(&change).await {
+            memory.told_flap = Some(at);
+        }
+        let due = Instant::now() + Duration::from_secs(flapping.steady_secs.unsigned_abs());
+        memory.withheld = Some(Withheld { change, due });
+    }
+
+    async fn post_correction(&self, ledger: &LedgerId, memory: &mut Memory) {
+        // A message about flapping names no state, so it needs no correction.
+        if memory.told_flap.is_none()
+            && let Some(correction) = self.find_correction(ledger).await
+            && Some(correction) > memory.told_correction
+            && self.post(|| self.format_correction(ledger, correction)).await
+        {
+            memory.told_correction = Some(correction);
+        }
+    }
+
+    /// A message about the alerts or a verdict has told the chat what the rules show now.
+    async fn note_state_told(&self, ledger: &LedgerId, memory: &mut Memory) {
+        memory.told_flap = None;
+        memory.told_correction = self.find_correction(ledger).await;
+    }
+
+    async fn find_correction(&self, ledger: &LedgerId) -> Option<Correction> {
+        let state = wait_for_store(|| self.engine.state(ledger)).await?;
+        Correction::find(&state)
     }
 
     pub async fn find_slug(&self, ledger: &LedgerId) -> Result<Slug, ApiError> {
@@ -81,16 +155,17 @@ impl Poster {
     }
 
     /// This reads all alerts of the incident, so it must not be repeated for each alert's event.
-    async fn find_firing_change(&self, changes: &[Change]) -> Option<FiringChange> {
+    async fn find_firing_change(&self, changes: &[Change]) -> Option<LastChange> {
         let change = changes.iter().find(|change| course::concerns_alert(&change.event))?;
         let state = wait_for_store(|| self.engine.state(&change.ledger)).await?;
         course::find_last_change(&state)
     }
 
     /// A crash between the two steps makes another server post the change again.
-    async fn deliver(&self, change: &Change) {
-        self.post(change, Timing::AtOnce).await;
+    async fn deliver(&self, change: &Change) -> bool {
+        let is_posted = self.post(|| self.format_message(change, Timing::AtOnce)).await;
         wait_for_store(|| self.acknowledge(change)).await;
+        is_posted
     }
 
     /// Fails for a deleted incident, whose position would silence the next incident with its ID.
@@ -99,14 +174,17 @@ impl Poster {
         self.feed.read().await.acknowledge(change).await
     }
 
-    async fn post(&self, change: &Change, timing: Timing) {
-        let Some(result) = self.webhook.post(|| self.format_message(change, timing)).await else {
-            return;
-        };
+    /// Returns whether the chat has accepted a message.
+    async fn post<F>(&self, compose: impl Fn() -> F + Sync) -> bool
+    where
+        F: Future<Output = Option<String>>,
+    {
+        let Some(result) = self.webhook.post(compose).await else { return false };
         self.engine.count_delivery(result.is_ok());
-        if let Err(failure) = result {
+        if let Err(failure) = &result {
             tracing::warn!(error = %failure.cause, "could not post to the webhook");
         }
+        result.is_ok()
     }
 }
 
