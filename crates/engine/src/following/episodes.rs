@@ -257,9 +257,18 @@ impl AlertFollower {
         let end = self.find_reading_end(state, first, read_at);
         let mut batch =
             Batch::open(first, history_of(&first_id), self.find_limits(&source, rules), end);
-        for (id, rule) in waiting.into_iter().filter(|(_, rule)| rule.source == first.source) {
-            batch.add(*id, rule, history_of(id));
-        }
+        waiting.retain(|(_, rule)| rule.source == first.source);
+        let candidates = Vec::from_iter(
+            waiting.into_iter().map(|(id, rule)| (*id, rule.clone(), history_of(id).clone())),
+        );
+        // Adding a rule parses PromQL several times, which must not hold up the delivery of writes.
+        let fill = move || {
+            for (id, rule, history) in &candidates {
+                batch.add(*id, rule, history);
+            }
+            batch
+        };
+        let batch = compute(ledger, fill).await?;
         let members = batch.list_rules();
         let who = self.choose_lender(state, sponsor, first).await;
         let is_allowed = self.check_unasked_reading(who, &source).await.is_ok();
