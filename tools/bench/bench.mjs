@@ -21,6 +21,7 @@ import { measureFirstLookCpu } from "./first-look.mjs";
 import { measureCompany } from "./company.mjs";
 import { measureFirstScreen } from "./first-screen.mjs";
 import { measureFollowing } from "./following.mjs";
+import { measureGrowth } from "./growth.mjs";
 import { measureLeadership } from "./leadership.mjs";
 import { measureLookback } from "./lookback.mjs";
 import { measureGit } from "./git.mjs";
@@ -365,7 +366,7 @@ await prometheus.stop();
 const parts = [
   measureCluster, measureMcp, measureWrites, measureNumbers, measureScale, measureHistory, measureReaders, measurePatterns, measureGit,
   measureChanges, measureParsing, measureAlerts, measureFirstPass, measureFirstScreen, measureFollowing, measureLeadership, measureLookback, measureTally, measureTraces,
-  measureFirstLookCpu, measureCompany,
+  measureFirstLookCpu, measureCompany, measureGrowth,
 ];
 for (const measure of parts) {
   // One failure must not lose the other figures.
