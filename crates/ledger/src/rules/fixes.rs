@@ -7,6 +7,7 @@ use crate::id::AnyId;
 use crate::model::event::IncidentState;
 use crate::model::state::{Action, State};
 use crate::rules::action_status::{ActionStatus, judge_action};
+use crate::rules::assessment::{Assessment, Judgement};
 use evidence::time::Micros;
 
 /// The actions that a person has [named](State::find_named_fixes), oldest first. Until then, these are
@@ -26,6 +27,10 @@ pub fn list_fixes(state: &State) -> Vec<&Action> {
                 && !judge_action(state, action).is_better_but_failing()
                 && !has_lost_hypothesis(state, action)
         });
+        // An alert that has cleared without its metric shows no fix.
+        if !fixes.is_empty() && state.list_lanes().find_unconfirmed().is_some() {
+            fixes.clear();
+        }
     }
     fixes
 }
@@ -110,8 +115,16 @@ fn choose_fixes<'a>(state: &State, done: &[&'a Action], end: Option<Micros>) -> 
     }
     let last = done.iter().copied().rfind(|action| done_at(action) <= end);
     let is_unknown = |action: &&Action| {
-        let status = judge_action(state, action).status;
-        matches!(status, ActionStatus::NotMeasured | ActionStatus::Inconclusive)
+        let verdict = judge_action(state, action);
+        matches!(verdict.status, ActionStatus::NotMeasured | ActionStatus::Inconclusive)
+            && !verdict.assessment.as_ref().is_some_and(has_deceptive_ending)
     };
     last.into_iter().filter(is_unknown).collect()
+}
+
+/// Whether the alert ended after the action for a reason that says nothing about the action.
+fn has_deceptive_ending(assessment: &Assessment) -> bool {
+    use Judgement::{Inconclusive, LostTraffic, NoData, UsualPause};
+    assessment.rules.is_some()
+        && matches!(assessment.judgement, Inconclusive | LostTraffic | NoData | UsualPause)
 }
