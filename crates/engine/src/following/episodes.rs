@@ -164,7 +164,10 @@ impl AlertFollower {
         let mut lanes = self.check_lanes(ledger).await?;
         lanes.rules.retain(|lane| {
             let is_later = lane.as_of > Some(resolved.plus_secs(EVALUATION_SECS));
-            lane.status.is_unknown() || lane.status == RuleStatus::Firing && is_later
+            // The fault may have moved to a sibling, whose alert is still pending.
+            let goes_on = lane.episodes.last().is_some_and(|last| last.cleared.is_none());
+            let holds = matches!(lane.status, RuleStatus::Firing | RuleStatus::Pending);
+            lane.status.is_unknown() || holds && goes_on && is_later
         });
         Ok(lanes.describe_open())
     }
@@ -319,8 +322,12 @@ impl AlertFollower {
             return Some((batch, steps));
         }
         let later = batch.skip_unreadable()?;
-        let steps = self.peek_steps(reader, later.to_query()?).await.ok()?;
-        Some((later, steps))
+        let later_steps = self.peek_steps(reader, later.to_query()?).await.ok()?;
+        // The source may just have returned, and then nothing need be skipped.
+        match self.peek_steps(reader, batch.to_query()?).await {
+            Ok(steps) => Some((batch, steps)),
+            Err(_) => Some((later, later_steps)),
+        }
     }
 
     pub(crate) fn find_limits(&self, source: &str, rules: &Rules) -> Limits {

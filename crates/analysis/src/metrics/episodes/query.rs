@@ -118,6 +118,7 @@ impl Limits {
 }
 
 /// A rule in a batch.
+#[derive(Clone)]
 pub(super) struct Member {
     id: TimelineEntryId,
     pub rule: AlertRule,
@@ -129,6 +130,7 @@ pub(super) struct Member {
 }
 
 /// The rules that one query reads.
+#[derive(Clone)]
 pub struct Batch {
     members: Vec<Member>,
     terms: Vec<Term>,
@@ -178,7 +180,7 @@ impl Batch {
 
     /// After this batch has failed, the same one with a later window. A query can fail on one stretch of
     /// data for good, and each further failure skips more. `None` while a shorter window may yet do.
-    pub fn skip_unreadable(self) -> Option<Self> {
+    pub fn skip_unreadable(&self) -> Option<Self> {
         let first = self.members.first()?;
         let pieces = first.history.progress.failure_count.checked_sub(MAX_SHORTENINGS)?;
         let Window { start, end } = self.window;
@@ -192,7 +194,7 @@ impl Batch {
         let later = align(skipped_from.plus_secs(i64::from(pieces) * PIECE_SECS).min(latest));
         let least_end = align(later.plus_secs(2 * PIECE_SECS).min(self.now));
         let window = Window { start: later, end: end.max(least_end) };
-        (later > start).then_some(Self { window, ..self })
+        (later > start).then(|| Self { window, ..self.clone() })
     }
 
     /// Adds the rule, unless it does not suit the window or would make the query too large.
