@@ -6,9 +6,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ACTION, DAY, generateCase, HOUR, MINUTE } from "../support/episode-cases.mjs";
-import { waitForIdle } from "../support/idle.mjs";
+import { waitForIdle, waitForTask } from "../support/idle.mjs";
 import { assertNear, describeAlert, describeEffect, listNotifications, listStatuses, saysRecovered, startReplay, toSecs } from "../support/replay.mjs";
 import { startRuleStore } from "../support/rule-store.mjs";
+import { startScanlessSource } from "../support/scanless-source.mjs";
 
 function readSetting(name, fallback) {
   const text = process.env[name] ?? String(fallback);
@@ -19,7 +20,7 @@ function readSetting(name, fallback) {
 const COUNT = readSetting("INQUEST_EPISODE_CASES", 12);
 const SEED = readSetting("INQUEST_EPISODE_SEED", 1);
 const FIRST = readSetting("INQUEST_EPISODE_FIRST", 0);
-/** A first look scans every series of its source, so a large batch would cost more than a further server. */
+/** Each batch has its own servers, so that several can run at once. */
 const BATCH_SIZE = 25;
 /** After a jump of the clock, the server may be catching up on a whole batch. */
 const IDLE_LIMIT_MS = 240_000;
@@ -116,12 +117,19 @@ function checkPlainAnswers(scenario, seen) {
   assert.equal(episodes.length, scenario.faults.length);
 }
 
-/** The server waits only a second for a renewal, and then answers with its last reading. So the first request only starts the renewal. */
-async function awaitReading(incident, server) {
-  await incident.call("/briefing");
+/** The server waits only a second for a renewal, and then answers with its last reading. One renewal at a time cannot overload the source. */
+async function renewReadings(scenarios, server) {
+  for (const { incident } of scenarios) {
+    await incident.call("/briefing");
+    await waitForTask(server, "live_reading", IDLE_LIMIT_MS);
+  }
   await waitForIdle(server, IDLE_LIMIT_MS);
-  const alert = await incident.read();
-  if (!listStatuses(alert).includes("not_read")) return alert;
+}
+
+/** A reading that the jump of the clock overtook is renewed only now. */
+async function awaitReading(incident, server) {
+  const first = await incident.read();
+  if (!listStatuses(first).includes("not_read")) return first;
   await waitForIdle(server, IDLE_LIMIT_MS);
   return incident.read();
 }
@@ -145,7 +153,7 @@ async function observe(scenario, store, replay) {
 
 async function testBatch(context, scenarios) {
   const store = await startRuleStore(context, scenarios.map(({ rule }) => rule));
-  const replay = await startReplay(context, store.url, ACTION - DAY);
+  const replay = await startReplay(context, await startScanlessSource(context, () => store.url), Math.min(...scenarios.map(({ faults }) => faults[0].start)));
   for (const scenario of scenarios) {
     const { job, rule, series, scrapes, evaluations, keepsAlerts, isSilenced, actions } = scenario;
     await Promise.all(Object.entries(series).map(([selector, valueAt]) => store.scrape(selector, scrapes, valueAt)));
@@ -155,6 +163,7 @@ async function testBatch(context, scenarios) {
   }
   for (const [age, secs] of Object.entries(AGES)) {
     await replay.playUntil(ACTION + secs);
+    await renewReadings(scenarios, replay.server);
     for (const scenario of scenarios) {
       await context.test(`${scenario.title}, after ${age}`, async (context) => {
         const seen = await observe(scenario, store, replay);

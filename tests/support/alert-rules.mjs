@@ -5,12 +5,13 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { serveArchivedFolder } from "../browser/prometheus.mjs";
-import { startRoom, startSource } from "../browser/stub.mjs";
+import { startRoom } from "../browser/stub.mjs";
 import { createToken, restClient } from "./agents.mjs";
 import { startChat, toTime } from "./alerts.mjs";
 import { createClock } from "./clock.mjs";
-import { waitForIdle } from "./idle.mjs";
+import { waitForIdle, waitForTask } from "./idle.mjs";
 import { toSecs } from "./replay.mjs";
+import { startScanlessSource } from "./scanless-source.mjs";
 
 const FOLDER = fileURLToPath(new URL("../samples/alert-rules", import.meta.url));
 const readSample = (path) => readFile(join(FOLDER, path), "utf8");
@@ -38,32 +39,26 @@ async function serveDatabase(context, { suffix, cases, program }) {
 }
 
 /**
- * A load balancer in front of two replicas. For each case that both have, their answers take turns.
- * @param {import("node:test").TestContext} context
+ * Chooses between replicas as a load balancer does. For each case that they all have, their answers take turns.
  * @param {string[]} replicas their URLs
- * @returns {Promise<string>}
+ * @returns {(query: string) => string}
  */
-async function startBalancer(context, replicas) {
+function balance(replicas) {
   const turns = new Map(CASES.filter((name) => TRUTH.cases[name].tsdb.length > 1).map((name) => [name, 0]));
-  const balancer = await startSource(async ({ url, method }, response, body) => {
-    const query = new URLSearchParams(body || url.split("?")[1]).get("query");
-    const shared = [...turns.keys()].find((name) => query?.includes(`"${name}"`));
-    if (shared) turns.set(shared, turns.get(shared) + 1);
-    const replica = replicas[(turns.get(shared) ?? 0) % replicas.length];
-    const request = { method, headers: { "content-type": "application/x-www-form-urlencoded" }, body: body || undefined };
-    // A replica stops before the server does.
-    const answer = await fetch(replica + url, request).catch(() => new Response("", { status: 502 }));
-    response.writeHead(answer.status, { "content-type": "application/json" }).end(await answer.text());
-  });
-  context.after(() => balancer.close());
-  return balancer.address;
+  return (query) => {
+    const shared = [...turns.keys()].find((name) => query.includes(`"${name}"`));
+    if (!shared) return replicas[0];
+    turns.set(shared, turns.get(shared) + 1);
+    return replicas[turns.get(shared) % replicas.length];
+  };
 }
 
 /** Starts the recording's sources, and returns their configuration. The links of the alerts name the `hosts`. */
 async function startSources(context, cases, program) {
   const [first, second, store] = await Promise.all(["", "-b", "-store"].map((suffix) => serveDatabase(context, { suffix, cases, program })));
   const describe = (name, url, hosts) => `[[source]]\nname = "${name}"\nkind = "prometheus"\nurl = "${url}"\nui_url = ${JSON.stringify(hosts.map((host) => `http://${host}.example`))}\n`;
-  return describe("pair", await startBalancer(context, [first, second]), ["a", "b"]) + describe("store", store, ["edge"]);
+  const [pairUrl, storeUrl] = [await startScanlessSource(context, balance([first, second])), await startScanlessSource(context, () => store)];
+  return describe("pair", pairUrl, ["a", "b"]) + describe("store", storeUrl, ["edge"]);
 }
 
 /** Delivers the case's notifications and records its action. Returns the path of its incident. */
@@ -115,14 +110,16 @@ export async function replayAlertRules(context, cases, program) {
   const paths = {};
   for (const name of cases) {
     paths[name] = await deliver(api, name);
-    await waitForIdle(server, IDLE_LIMIT_MS);
+    // In a storm of alerts, a first look may leave out the history.
+    await waitForTask(server, "first_look", IDLE_LIMIT_MS);
   }
+  await waitForIdle(server, IDLE_LIMIT_MS);
   await setClock(toSecs(TRUTH.read_at));
+  // The server answers with its last reading if the renewal takes long, so these requests only start the renewals.
+  for (const path of Object.values(paths)) await api.call(`${path}/briefing`);
+  await waitForIdle(server, IDLE_LIMIT_MS);
 
   async function read(path) {
-    // The server answers with its last reading if the renewal takes long.
-    await api.call(`${path}/briefing`);
-    await waitForIdle(server, IDLE_LIMIT_MS);
     await api.call(`${path}/actions/A-1/measurement`, {});
     return { alert: (await api.call(`${path}/briefing`)).alert, effect: (await api.call(`${path}/items/A-1`)).effect };
   }

@@ -31,3 +31,13 @@ export async function waitForIdle(server, limitMs = 60_000) {
     throw new Error(`the server did not become idle: ${open.join(", ")}`, { cause });
   });
 }
+
+/**
+ * Waits until no task of this name runs. Unlike `waitForIdle`, it does not wait out the pause before work that is due.
+ * @param {{ address: string }} server
+ * @param {string} task
+ * @param {number} [limitMs]
+ */
+export async function waitForTask(server, task, limitMs = 60_000) {
+  await until(`the end of the task ${task}`, async () => !(await listOpenWork(server)).includes(`running{task="${task}"}`), limitMs);
+}

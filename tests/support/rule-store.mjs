@@ -9,6 +9,8 @@ const STALE_MARKER = 0x7ff0000000000002n;
 /** Prometheus refuses a query of over 11,000 steps. */
 const MAX_STEPS = 10_000;
 const MAX_SAMPLE_BYTES = 20;
+/** On loopback, compressing days of steps only costs time. */
+const UNCOMPRESSED = { "accept-encoding": "identity" };
 /** The only form of a templated label that these rules may have. */
 const LABEL_TEMPLATE = /^{{ if gt \$value (?<limit>\S+) }}(?<above>.*){{ else }}(?<otherwise>.*){{ end }}$/;
 
@@ -107,7 +109,7 @@ export async function startRuleStore(context, rules) {
   const { url, stop } = await serveWritable(listed);
   context.after(stop);
 
-  const post = async (path, fields) => (await fetch(`${url}/api/v1/${path}`, { method: "POST", body: new URLSearchParams(fields) })).json();
+  const post = async (path, fields) => (await fetch(`${url}/api/v1/${path}`, { method: "POST", headers: UNCOMPRESSED, body: new URLSearchParams(fields) })).json();
 
   function readResult({ data, error }) {
     assert.ok(data, error);
