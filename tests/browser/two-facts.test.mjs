@@ -37,7 +37,7 @@ test("a cleared alert is no recovery until its metric agrees or a person confirm
     await card.getByText("Alert cleared, but the metric is still beyond its limit").waitFor();
     const [alert, metric] = await card.getByRole("definition").allInnerTexts();
     assert.equal(alert, `Cleared at ${clock}`);
-    assert.match(metric, /^(41%|0\.41) now, normally (0\.2%|0\.002)/);
+    assert.match(metric, /^41%\s+now, normally 0\.2%/);
     assert.match(await card.innerText(), /An action\s*No effect/);
     assert.doesNotMatch(await card.innerText(), /Recovered|May be recovering|last known state/);
     assert.equal(await card.locator(".success").count(), 0);
@@ -60,7 +60,10 @@ test("a cleared alert is no recovery until its metric agrees or a person confirm
     assert.deepEqual((await listRecoveries()).map((entry) => toSecs(entry.occurred_at)), [cleared]);
     assert.equal(await card.getByRole("button", { name: /recovery/ }).count(), 0);
     assert.equal((await incident.read()).rules[0].status, "clear");
-    assert.match(await loadReport(), /Impact lasted\W+about 20 min/);
+    await incident.measure("A-1");
+    const report = await loadReport();
+    assert.match(report, /Impact lasted\W+about 20 min/);
+    assert.doesNotMatch(report, /Measured: recovered/, "the metric has shown no recovery");
     assert.deepEqual(complaints, []);
   });
 });

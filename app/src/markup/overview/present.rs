@@ -115,6 +115,7 @@ fn describe_assessment(
         (Judgement::StillFailing, _) | (_, ActionStatus::Mixed) => (Tone::Warning, Icon::Warn),
         _ if assessment.failed_again_at.is_some() => (Tone::Warning, Icon::Warn),
         _ if assessment.find_quiet().is_some() => (Tone::Unknown, Icon::Ask),
+        _ if assessment.rests_on_confirmation(state) => (Tone::Neutral, Icon::Person),
         (_, ActionStatus::Improved) => (Tone::Success, Icon::Ok),
         (_, ActionStatus::NoEffect) => (Tone::Neutral, Icon::Equal),
         (_, ActionStatus::Worse) => (Tone::Danger, Icon::Stop),

@@ -159,7 +159,24 @@ pub(crate) fn is_picked_afterwards(state: &State, action: &Action) -> bool {
     stated_afterwards(action) && (!is_alert_metric || is_by_medians)
 }
 
+impl Assessment {
+    /// Whether its recovery is a person's word, which the metric did not show.
+    pub fn rests_on_confirmation(&self, state: &State) -> bool {
+        if self.judgement != Judgement::Recovered || self.rules.is_none() {
+            return false;
+        }
+        let outages = state.list_lanes().list_outages();
+        let own = outages.iter().rfind(|outage| outage.began < self.window_before.end);
+        own.is_some_and(|outage| outage.is_confirmed)
+    }
+}
+
 impl ActionVerdict<'_> {
+    /// Whether a person has confirmed the recovery in the place of the metric.
+    pub fn is_confirmed(&self) -> bool {
+        self.assessment.as_ref().is_some_and(|found| found.rests_on_confirmation(self.state))
+    }
+
     /// Whether the status is "improved" although the failure goes on, has come back, or may only have
     /// paused.
     pub fn is_better_but_failing(&self) -> bool {
@@ -172,9 +189,13 @@ impl ActionVerdict<'_> {
         })
     }
 
-    /// The status that chooses its colour and icon. Only an improvement that has lasted is green.
+    /// The status that chooses its colour and icon. Only a lasting improvement of the metric is green.
     pub fn choose_shown_status(&self) -> ActionStatus {
-        if self.is_better_but_failing() { ActionStatus::Mixed } else { self.status }
+        if self.is_better_but_failing() || self.is_confirmed() {
+            ActionStatus::Mixed
+        } else {
+            self.status
+        }
     }
 
     /// Whether the measurement of a later action found the same metric nearer to its old level than to

@@ -37,7 +37,7 @@ pub struct DetailedOutcome {
     pub notes: String,
     /// The sentence on what followed it, in note markup.
     pub figures: String,
-    /// Whether it reads as good news although the failure goes on.
+    /// Whether it reads as good news although the failure may go on.
     pub is_still_failing: bool,
     /// The means before and after it that `figures` quotes. `None` if it was judged by its medians.
     #[serde(default)]
@@ -113,7 +113,7 @@ impl Cautions {
                 label: verdict.name(),
                 notes: verdict.list_caveats().join("; "),
                 figures: verdict.describe_figures().unwrap_or_default(),
-                is_still_failing: verdict.is_better_but_failing(),
+                is_still_failing: verdict.choose_shown_status() != verdict.status,
                 means: state.find_assessment(action).map(format_means),
             });
         }

@@ -127,6 +127,7 @@ pub(in crate::post_mortem) fn tag_action(state: &State, action: &Action) -> Tag 
         _ if verdict.caveat == Some(OutcomeCaveat::Reported) => {
             return Tag::new(format!("Reported, not measured: {outcome}"), TagTone::Doubtful);
         }
+        _ if verdict.is_confirmed() => return Tag::new(verdict.name(), TagTone::Doubtful),
         ActionStatus::Improved if !verdict.is_better_but_failing() => TagTone::Good,
         ActionStatus::Improved | ActionStatus::Mixed => TagTone::Doubtful,
         ActionStatus::NoEffect | ActionStatus::Worse => TagTone::Bad,

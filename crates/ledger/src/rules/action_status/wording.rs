@@ -28,6 +28,7 @@ impl ActionVerdict<'_> {
             .and_then(|assessment| assessment.rules.as_ref()?.doubt);
         match doubt {
             Some(doubt) => format!("{}, but {}", self.choose_label(), doubt.describe()),
+            None if self.is_confirmed() => format!("{}, by a person's word", self.choose_label()),
             None => self.choose_label(),
         }
     }
