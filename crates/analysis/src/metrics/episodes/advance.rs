@@ -5,13 +5,11 @@
 
 use super::query::Member;
 use super::steps::{Observation, Reading};
-use evidence::time::Micros;
+use evidence::time::{Micros, find_min_pause_us};
 use ledger::rules::episodes::{AlertState, Doubt, Episode, History, Progress, RuleStatus};
 
-/// A rule must be clear for this many scrapes, so that a restart's pause does not end an episode.
-const CONFIRMING_SCRAPES: i64 = 4;
-/// With slow scrapes it must be clear for this long instead, or for two scrapes.
-const CONFIRMING_SECS: i64 = 60;
+/// Prometheus and Grafana evaluate a rule this often by default.
+const EVALUATION_SECS: i64 = 60;
 /// With less than this share of the usual traffic, a rule that clears proves nothing.
 const MIN_TRAFFIC_SHARE: f64 = 0.5;
 /// After an episode, traffic may follow the time of day, down to this share.
@@ -34,6 +32,7 @@ struct Follower<'a> {
     range_secs: i64,
     step_secs: i64,
     interval_secs: i64,
+    /// How long a rule must be clear for its episode to end.
     confirming_secs: i64,
 }
 
@@ -51,8 +50,7 @@ pub(super) fn advance(history: &mut History, member: &Member, reading: &Reading)
         range_secs: member.rule.query.as_ref().map_or(0, |query| query.range_secs),
         step_secs: reading.step_secs,
         interval_secs,
-        confirming_secs: CONFIRMING_SECS
-            .clamp(2 * interval_secs, CONFIRMING_SCRAPES * interval_secs),
+        confirming_secs: Micros(find_min_pause_us(Micros::from_secs(interval_secs).0)).secs(),
     };
     // The last step is repeated, which gives a status even if no time has passed.
     let start = follower.history.through.map_or(i64::MIN, Micros::secs);
@@ -226,7 +224,7 @@ impl Follower<'_> {
         if rule.hold_secs > 0 || secs <= rule.first_fired.secs() + self.step_secs {
             return rule.hold_secs;
         }
-        (self.history.progress.first_hold_secs - CONFIRMING_SECS).max(CONFIRMING_SECS)
+        (self.history.progress.first_hold_secs - EVALUATION_SECS).max(EVALUATION_SECS)
     }
 
     /// An alert that fires again before its metric has recovered also begins an episode, because a
