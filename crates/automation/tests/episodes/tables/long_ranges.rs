@@ -3,7 +3,7 @@
 use super::scene::{NOW, TOLERANCE_SECS, act_on_shop, phases, shop_counter, shop_requests};
 use crate::harness::case::{Case, Rule};
 use crate::harness::expect::Expect::{self, LevelAfter, Omits, Says, Verdict};
-use crate::harness::expect::Text::{Change, Now, Worst};
+use crate::harness::expect::Text::{Change, Now};
 use crate::harness::series::steps;
 use crate::harness::time::{MINUTE, near};
 use ledger::rules::assessment::Judgement::Recovered;
@@ -16,7 +16,7 @@ table! {
     a_guarded_burn_rate_is_dated_by_its_shortest_window:
         burn().measure(NOW, Expect::fixed(-TOLERANCE_SECS..=5 * MINUTE + 30)),
     a_guarded_burn_rate_has_the_figures_of_its_shortest_window:
-        burn().measure(NOW, [Says(Worst, "^20%"), LevelAfter(0.0..=0.01)]),
+        burn().measure(NOW, [Says(Now, "from 20% at worst"), LevelAfter(0.0..=0.01)]),
     the_range_of_a_subquery_does_not_delay_the_recovery:
         change_rarely().measure(NOW, Expect::fixed(near(0, EVENT_SECS + TOLERANCE_SECS))),
     events_before_the_fix_are_not_counted_as_since_it:
