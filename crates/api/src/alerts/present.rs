@@ -6,7 +6,7 @@ use ledger::id::ActionId;
 use ledger::model::state::State;
 use ledger::rules::alert::ReportedAlert;
 use ledger::rules::assessment::{Assessment, Level};
-use ledger::rules::episodes::{AlertState, Lane, Lanes, RuleStatus};
+use ledger::rules::episodes::{AlertState, Lane, Lanes, RuleStatus, Symptom};
 use serde::{Deserialize, Serialize};
 
 /// How far apart a reading and a notification may date the same change of an alert. This is a usual
@@ -316,6 +316,16 @@ impl Present {
         self.value.filter(|_| self.problem.is_none()).map(|value| format_value(value, &self.unit))
     }
 
+    /// A remark while most values since the recovery are averages that still include the outage.
+    fn describe_range(&self, recovered: Micros) -> Option<String> {
+        let lane = self.lanes.list_counted().next()?;
+        // An application's own percentile has no range that could be named.
+        let is_mixed = lane.symptom != Symptom::Percentile
+            && self.read_at < recovered.plus_secs(2 * lane.lag_secs);
+        let range = format_duration(Micros::from_secs(lane.lag_secs).0);
+        is_mixed.then(|| format!(", with each value covering {range}"))
+    }
+
     /// What follows the figure, such as `since about 18:58:04, from 54% at worst`.
     pub fn qualify_figure(&self) -> String {
         let format = |value: f64| format_value(value, &self.unit);
@@ -347,6 +357,7 @@ impl Present {
             }
             text = format!("since about {}", time(recovered));
             text.extend(self.worst.map(|worst| format!(", from {} at worst", format(worst))));
+            text.extend(self.describe_range(recovered));
             return text;
         }
         text.extend(self.normal.map(|normal| format!(", normally {}", format(normal))));
