@@ -54,7 +54,7 @@ test("a level gets a history and verdicts, and can be corrected", async (context
   await replay.playUntil(ACTION + 100 * MINUTE);
   await waitForStatus("firing");
   assert.match((await loadScreen()).history, /4th time since/);
-  assert.match(await loadVerdict(), /^Recovered for a time/);
+  assert.match(await loadVerdict(), /^Only a usual pause/);
   assert.doesNotMatch(await (await ada.get(`/i/${slug}/post-mortem.md`)).text(), CLAIMS_ALERT);
 
   await setLevel("2 s");
