@@ -29,6 +29,7 @@ pub const SWEEPS: [Sweeps; 5] = [
             "tests/servers/alert-storms.test.mjs",
             "tests/servers/cluster-crashes.test.mjs",
             "tests/servers/figures.test.mjs",
+            "tests/servers/following-costs.test.mjs",
             "tests/servers/kafka-analyses.test.mjs",
             "tests/servers/leadership-dropped-scrapes.test.mjs",
             "tests/servers/leadership-recording.test.mjs",
