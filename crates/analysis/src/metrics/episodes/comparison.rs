@@ -5,7 +5,9 @@
 
 use super::ranges::{find_shortest_window, measure_range, remove_recorded_range};
 use evidence::query::promql::{find_threshold, parse, remove_threshold, selectors};
-use promql_parser::parser::token::{T_EQLC, T_LAND, T_LOR, T_LUNLESS, T_NEQ};
+use promql_parser::parser::token::{
+    T_EQLC, T_LAND, T_LOR, T_LUNLESS, T_MAX, T_MIN, T_MUL, T_NEQ, T_TOPK,
+};
 use promql_parser::parser::value::ValueType;
 use promql_parser::parser::{BinaryExpr, Expr, Offset, VectorSelector};
 
@@ -43,9 +45,36 @@ pub(super) fn remove_guards(condition: &Expr) -> Expr {
         Expr::Binary(binary) if is_guarded(binary) && find_shortest_window(condition).is_none() => {
             return remove_guards(&binary.lhs);
         }
+        Expr::Binary(binary) if binary.op.is_comparison_operator() => {
+            *binary.lhs = remove_filters(&binary.lhs);
+        }
+        // A rule may scale, label or reduce its result after the threshold.
+        Expr::Binary(binary) if binary.op.id() == T_MUL => *binary.lhs = remove_guards(&binary.lhs),
+        Expr::Aggregate(aggregate) if [T_MAX, T_MIN, T_TOPK].contains(&aggregate.op.id()) => {
+            *aggregate.expr = remove_guards(&aggregate.expr);
+        }
+        Expr::Call(call) if call.func.name.starts_with("label_") => {
+            if let Some(input) = call.args.args.first_mut() {
+                **input = remove_guards(input);
+            }
+        }
         _ => {}
     }
     comparison
+}
+
+/// The operand without a guard of its own, as in `(errors unless maintenance == 1) > 5`. An `and` with
+/// no test on its right only selects the rule's series.
+fn remove_filters(operand: &Expr) -> Expr {
+    let mut metric = operand.clone();
+    if let Expr::Paren(paren) = &mut metric {
+        while let Expr::Binary(binary) = &*paren.expr
+            && (binary.op.id() == T_LUNLESS || binary.op.id() == T_LAND && is_test(&binary.rhs))
+        {
+            paren.expr = binary.lhs.clone();
+        }
+    }
+    metric
 }
 
 /// The comparison without its limit.
@@ -56,10 +85,12 @@ pub(super) fn find_charted_metric(comparison: &Expr) -> Option<Expr> {
 
 /// In `pod_info and on (pod) restarts > 3`, the left only selects series, and the right is no guard.
 fn is_guarded(binary: &BinaryExpr) -> bool {
-    let left = binary.lhs.to_string();
-    let is_test = remove_threshold(&left, &[]).is_some_and(|metric| metric != left)
-        || left.starts_with("absent");
-    [T_LAND, T_LUNLESS].contains(&binary.op.id()) && is_test
+    [T_LAND, T_LUNLESS].contains(&binary.op.id()) && is_test(&binary.lhs)
+}
+
+fn is_test(expr: &Expr) -> bool {
+    let text = expr.to_string();
+    remove_threshold(&text, &[]).is_some_and(|metric| metric != text) || text.starts_with("absent")
 }
 
 fn has_other_metric(comparison: &Expr) -> bool {
@@ -147,6 +178,10 @@ mod tests {
             ("wanted > ready and changes(updated[10m]) == 0", "wanted > ready"),
             ("(a > 1 and b > 2) or (c > 3 unless d)", "(a > 1) or (c > 3)"),
             ("e:ratio1h > 1 and e:ratio5m > 1 and calls > 9", "e:ratio1h > 1 and e:ratio5m > 1"),
+            ("max(errors > 5 unless maintenance)", "max(errors > 5)"),
+            ("(errors > 5 and calls > 9) * team_info", "(errors > 5) * team_info"),
+            ("(errors unless maintenance == 1) > 5", "(errors) > 5"),
+            ("(errors and on (pod) own_pods) > 5", "(errors and on (pod) own_pods) > 5"),
             ("pod_info and on (pod) restarts > 3", "pod_info and on (pod) restarts > 3"),
         ];
         for (condition, comparison) in cases {

@@ -18,6 +18,11 @@ table! {
         .measure(NOW, [AlertEnded(near(5 * MINUTE, TOLERANCE_SECS))]),
     errors_that_are_fixed_during_maintenance:
         maintain_from(-10 * MINUTE, phases(0.0, 0.4, 0.0)).at_every_age(fixed_at_once()),
+    a_guard_inside_the_compared_operand:
+        hide_backlog("(jobs_waiting unless on (job) maintenance == 1) > 100").measure(NOW, hidden()),
+    a_guard_inside_an_aggregation:
+        hide_backlog("max by (job) (jobs_waiting > 100 unless on (job) maintenance == 1)")
+            .measure(NOW, hidden()),
     a_useless_rollout_pauses_its_rule: roll_out(1.0).measure(7 * MINUTE, hidden()),
     a_pause_of_the_rule_does_not_split_its_episode: roll_out(1.0)
         .measure(7 * MINUTE, [])
@@ -40,6 +45,13 @@ pub(super) fn maintain_from(start: i64, error_share: impl Fn(i64) -> f64 + Copy 
     act_on_shop(Rule::new(&format!("{SHARE} unless on (job) maintenance == 1")))
         .with(shop_requests(error_share))
         .with(shop_gauge("maintenance", steps(0.0, [(start, 1.0)])))
+}
+
+/// The action only begins a maintenance.
+fn hide_backlog(expr: &str) -> Case {
+    act_on_shop(Rule::new(expr))
+        .with(shop_gauge("jobs_waiting", phases(5.0, 900.0, 900.0)))
+        .with(shop_gauge("maintenance", phases(0.0, 0.0, 1.0)))
 }
 
 /// Three of four replicas are missing. The action is a rollout, which pauses the rule for 10 min.
