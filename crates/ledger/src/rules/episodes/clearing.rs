@@ -106,16 +106,7 @@ impl History {
     pub(super) fn take_notified_ends(&mut self, spans: &[Span<'_>]) {
         let mut ends = Vec::from_iter(spans.iter().filter_map(|span| span.end));
         ends.sort_unstable();
-        for episode in &mut self.episodes {
-            let Some(read) = episode.alert_ended else { continue };
-            let near = ends.partition_point(|end| *end <= read.plus_secs(SAME_END_SECS));
-            let latest = near.checked_sub(1).and_then(|position| ends.get(position));
-            let earliest = read.plus_secs(-SAME_END_SECS).max(episode.began);
-            if let Some(&notified) = latest.filter(|end| **end >= earliest) {
-                episode.alert_ended = Some(notified);
-                episode.cleared = episode.find_recovery().map(|stopped| stopped.max(notified));
-            }
-        }
+        align_ends(&mut self.episodes, &ends);
         let is_told = self.status == RuleStatus::NoData
             && self.alert_state == AlertState::Unknown
             && spans.iter().all(|span| span.end.is_some());
@@ -166,6 +157,24 @@ impl State {
     }
 }
 
+/// `ends` are the sorted times of the notifications. Each episode takes the nearest one that lies
+/// between its own start and that of the next.
+fn align_ends(episodes: &mut [Episode], ends: &[Micros]) {
+    let mut next_start = Micros(i64::MAX);
+    for episode in episodes.iter_mut().rev() {
+        let own = episode.began..std::mem::replace(&mut next_start, episode.began);
+        let Some(read) = episode.alert_ended else { continue };
+        let first = ends.partition_point(|end| *end < read.plus_secs(-SAME_END_SECS));
+        let near = ends.iter().skip(first).take_while(|end| **end <= read.plus_secs(SAME_END_SECS));
+        let nearest =
+            near.filter(|end| own.contains(*end)).min_by_key(|end| end.0.abs_diff(read.0));
+        if let Some(&notified) = nearest {
+            episode.alert_ended = Some(notified);
+            episode.cleared = episode.find_recovery().map(|stopped| stopped.max(notified));
+        }
+    }
+}
+
 /// An entry that was written while the alert still fired says nothing about why it cleared.
 fn find_confirmation(
     entries: &[&TimelineEntry],
@@ -176,4 +185,25 @@ fn find_confirmation(
     let later = entries.iter().filter(|entry| entry.recorded.at >= ended);
     let times = later.map(|entry| entry.occurred.at);
     times.filter(|at| *at > episode.began && next.is_none_or(|next| *at < next)).max()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_episode_never_takes_the_notified_end_of_the_next() {
+        let at = Micros::from_secs;
+        let read = |began, ended| Episode {
+            alert_ended: Some(at(ended)),
+            ..Episode::new(at(began), Some(at(ended)))
+        };
+        let list_ends = |notified: &[Micros]| {
+            let mut episodes = [read(0, 70), read(100, 150)];
+            align_ends(&mut episodes, notified);
+            episodes.map(|episode| episode.alert_ended)
+        };
+        assert_eq!(list_ends(&[at(67), at(145)]), [Some(at(67)), Some(at(145))]);
+        assert_eq!(list_ends(&[at(145)]), [Some(at(70)), Some(at(145))]);
+    }
 }
