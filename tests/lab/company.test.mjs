@@ -10,11 +10,13 @@ import { judgeLeads, serveCompany } from "../support/company.mjs";
 
 const FLAGS = ["--series", "30000", "--lines", "8000", "--deploy-minutes", "3", "--layers", "bulk", "changes", "staging", "shared-database"];
 const LIMIT = { timeout: 240_000 };
+/** Generating and indexing the company takes over a minute of CPU time, on cores that other test files share. */
+const SETUP_LIMIT = { timeout: 420_000 };
 
 let company;
 before(async () => {
   company = await serveCompany("rides", process.env.LAB_SEARCH, FLAGS);
-}, LIMIT);
+}, SETUP_LIMIT);
 after(() => company?.stop(), LIMIT);
 
 async function open(context, index) {
