@@ -94,7 +94,8 @@ test("a scan shows early results, lets a query go first, and keeps its leads whe
   const scanning = scan(METRICS, {});
   await first.arrived;
   const early = await readUntil((result) => result.metrics.length > 0);
-  assert.ok(early.pending && early.changes.length > 0);
+  assert.ok(early.pending);
+  assert.deepEqual(early.changes, [], "the search for changes comes after the measurements");
   assert.match(early.scans[0].progress, /^[1-9]\d* of \d+$/);
   await rest.call("/queries", { stream: METRICS, query: "vector(42)", from: leak.onset, to: leak.blind_cutoff, wait_secs: 0 });
   const second = hold(READ);
