@@ -17,7 +17,9 @@ pub use metrics::{Metric, split_by_metric};
 pub use narrow::{edit_selectors, narrow};
 pub use numbers::{filters_result, infer_share_unit, scaled_unit_of, share_unit_of, unit_of};
 pub use parse::{check_structure, parse};
-pub use threshold::{BRANCH_LABEL, Threshold, find_threshold, infer_firing_side, remove_threshold};
+pub use threshold::{
+    BRANCH_LABEL, Threshold, find_threshold, find_wrapped, infer_firing_side, remove_threshold,
+};
 
 #[doc(hidden)]
 pub use crate::compat::promql::*;

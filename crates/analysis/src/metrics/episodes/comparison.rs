@@ -4,10 +4,8 @@
 //! if its limit follows the fault, as in `latency > 3 * (latency offset 1h)`.
 
 use super::ranges::{find_shortest_window, measure_range, remove_recorded_range};
-use evidence::query::promql::{find_threshold, parse, remove_threshold, selectors};
-use promql_parser::parser::token::{
-    T_EQLC, T_LAND, T_LOR, T_LUNLESS, T_MAX, T_MIN, T_MUL, T_NEQ, T_TOPK,
-};
+use evidence::query::promql::{find_threshold, find_wrapped, parse, remove_threshold, selectors};
+use promql_parser::parser::token::{T_EQLC, T_LAND, T_LOR, T_LUNLESS, T_NEQ};
 use promql_parser::parser::value::ValueType;
 use promql_parser::parser::{BinaryExpr, Expr, Offset, VectorSelector};
 
@@ -48,17 +46,11 @@ pub(super) fn remove_guards(condition: &Expr) -> Expr {
         Expr::Binary(binary) if binary.op.is_comparison_operator() => {
             *binary.lhs = remove_filters(&binary.lhs);
         }
-        // A rule may scale, label or reduce its result after the threshold.
-        Expr::Binary(binary) if binary.op.id() == T_MUL => *binary.lhs = remove_guards(&binary.lhs),
-        Expr::Aggregate(aggregate) if [T_MAX, T_MIN, T_TOPK].contains(&aggregate.op.id()) => {
-            *aggregate.expr = remove_guards(&aggregate.expr);
-        }
-        Expr::Call(call) if call.func.name.starts_with("label_") => {
-            if let Some(input) = call.args.args.first_mut() {
-                **input = remove_guards(input);
+        wrapper => {
+            if let Some(operand) = find_wrapped(wrapper) {
+                *operand = remove_guards(operand);
             }
         }
-        _ => {}
     }
     comparison
 }

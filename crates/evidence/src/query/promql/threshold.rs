@@ -104,7 +104,7 @@ fn find_measurements(expr: &Expr) -> Option<Vec<Expr>> {
 }
 
 /// The operand of an operation that a rule may apply after its threshold.
-fn find_wrapped(expr: &mut Expr) -> Option<&mut Expr> {
+pub fn find_wrapped(expr: &mut Expr) -> Option<&mut Expr> {
     match expr {
         // Scaling the value, or adding the labels of an info metric.
         Expr::Binary(BinaryExpr { op, lhs, .. }) if op.id() == token::T_MUL => Some(lhs),
