@@ -39,6 +39,8 @@ const SHORTENING: i64 = 4;
 const PIECE_SECS: i64 = 600;
 /// This many failures shorten the longest window to one piece.
 const MAX_SHORTENINGS: u32 = 4;
+/// The time that [`Part::Alerts`] gives a record which is visible, but too old for an estimate.
+pub(super) const UNDATED: f64 = 0.0;
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Part {
@@ -215,8 +217,8 @@ impl Batch {
         let mut own = list_parts(rule, query, condition.as_ref(), history.through.is_none());
         own.extend(movement.as_ref().map(|check| (Part::Movement, check.text.clone())));
         if self.is_catching_up && !query.condition.contains("timestamp(") {
-            for (_, text) in &mut own {
-                *text = estimate_timestamps(text, history.progress.interval_secs);
+            for (part, text) in &mut own {
+                *text = estimate_timestamps(*part, text, history.progress.interval_secs);
             }
         }
         let has_quick_form = own.iter().any(|(part, _)| matches!(part, Part::Failing));
@@ -297,13 +299,19 @@ fn find_healthy_end(rule: &AlertRule) -> Micros {
 
 /// Takes a series with a sample in its last two scrapes as sampled just now. In Prometheus 2.42, the
 /// cost of `timestamp` grows with the square of the window, and a day of it can time out.
-fn estimate_timestamps(text: &str, interval_secs: i64) -> String {
+///
+/// A rule's group may run less often than the scrapes. An older record of its alerts therefore stays
+/// visible, with the time [`UNDATED`].
+fn estimate_timestamps(part: Part, text: &str, interval_secs: i64) -> String {
     let recent_secs = CATCH_UP_STEP_SECS.max(2 * interval_secs);
     let mut estimated = text.to_owned();
     for selector in parse(text).iter().flat_map(selectors) {
-        let estimate =
-            format!("(count_over_time({selector}[{recent_secs}s]) * 0 + time() and {selector})");
-        estimated = estimated.replace(&format!("timestamp({selector})"), &estimate);
+        let mut estimate =
+            format!("count_over_time({selector}[{recent_secs}s]) * 0 + time() and {selector}");
+        if matches!(part, Part::Alerts) {
+            estimate += &format!(" or {selector} * {UNDATED}");
+        }
+        estimated = estimated.replace(&format!("timestamp({selector})"), &format!("({estimate})"));
     }
     estimated
 }

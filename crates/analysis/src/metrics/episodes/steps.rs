@@ -1,6 +1,6 @@
 //! Reads what the result of a batch shows of one rule at each step. Times are in seconds.
 
-use super::query::{Member, Part};
+use super::query::{Member, Part, UNDATED};
 use super::scope::Scope;
 use evidence::reading::Series;
 use evidence::time::{Micros, Window};
@@ -125,7 +125,8 @@ impl Reading {
         let read_state = |state: &str| {
             let has_state =
                 |series: &&Series| series.labels.iter().any(|(_, value)| value == state);
-            Scrapes::new(collect(select(Part::Alerts).filter(has_state)), step_secs)
+            let records = collect(select(Part::Alerts).filter(has_state));
+            Scrapes::new(date_records(records), step_secs)
         };
         let read_scrapes = |part| Scrapes::new(read(part), step_secs);
         Self {
@@ -298,6 +299,44 @@ fn collect<'a>(all: impl Iterator<Item = &'a Series>) -> Values {
     values.filter(|(_, value)| value.is_finite()).collect()
 }
 
+/// Gives each undated record the time of the one before it. At the start of the window, it gets the
+/// time of its step.
+fn date_records(mut records: Values) -> Values {
+    let mut previous = None;
+    for (secs, recorded) in &mut records {
+        if *recorded == UNDATED {
+            *recorded = previous.unwrap_or(*secs as f64);
+        }
+        previous = Some(*recorded);
+    }
+    records
+}
+
 fn to_whole(secs: f64) -> i64 {
     Micros::from_secs_f64(secs).unwrap_or_default().secs()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Takes a character for each minute: `#` has a new record of the alert, and at `.` an older one is
+    /// still visible. Returns the number of minutes at which the record is fresh.
+    fn count_fresh(minutes: &str) -> usize {
+        let steps = (1..).map(|minute: i64| minute * 60).zip(minutes.chars());
+        let records =
+            steps.map(|(secs, state)| (secs, if state == '#' { secs as f64 } else { UNDATED }));
+        let scrapes = Scrapes::new(date_records(records.collect()), 60);
+        scrapes.newest.keys().filter_map(|secs| scrapes.find_fresh(*secs)).count()
+    }
+
+    #[test]
+    fn the_record_of_a_slow_group_is_fresh_until_its_next_evaluation() {
+        assert_eq!(count_fresh("..#....#....#...."), 17);
+    }
+
+    #[test]
+    fn the_last_record_of_a_quick_group_is_fresh_for_two_more_evaluations() {
+        assert_eq!(count_fresh("######...."), 8);
+    }
 }

@@ -3,7 +3,7 @@
 use super::scene::{NOW, ONSET, TOLERANCE_SECS, act_on_shop, fixed_at_once, shop_gauge};
 use crate::harness::case::{Case, Rule};
 use crate::harness::expect::Expect::{
-    self, Episodes, FailedAgainAt, NoRecovery, Recovery, Statuses,
+    self, AlertEnded, Episodes, FailedAgainAt, NoRecovery, Recovery, Statuses,
 };
 use crate::harness::series::steps;
 use crate::harness::time::{DAY, HOUR, MINUTE, near};
@@ -34,6 +34,17 @@ table! {
         .read(-27 * DAY, [Statuses(&[Firing])])
         .restart_inquest(0)
         .read(0, [Statuses(&[Clear]), Episodes { ended: 1, open: 0 }]),
+    // The group runs ten seconds after every fifth minute, so its alert outlasts the fault by 250 seconds.
+    a_slow_group_that_cleared_during_ten_hours_of_downtime:
+        Case::of_rules([Rule { hold_secs: 0, interval_secs: Some(5 * MINUTE), ..Rule::new(BACKLOG) }])
+            .with(shop_gauge("jobs_waiting", steps(5.0, [(-10 * HOUR, 900.0), (-HOUR + MINUTE, 5.0)])))
+            .with(shop_gauge("up", |_| 1.0))
+            .scraped_from(-12 * HOUR - 598, 30)
+            .paged_between(-10 * HOUR, -10 * HOUR + 10 * MINUTE)
+            .read(-10 * HOUR + 20 * MINUTE, [Statuses(&[Firing])])
+            .restart_inquest(0)
+            .read(0, Expect::over(near(-HOUR + MINUTE, TOLERANCE_SECS)))
+            .read(0, [AlertEnded(near(-HOUR + 310, TOLERANCE_SECS))]),
 }
 
 /// The action works, and the source then becomes unreachable. Later changes are not notified.
