@@ -9,6 +9,20 @@ use promql_parser::parser::token::{T_EQLC, T_LAND, T_LOR, T_LUNLESS, T_NEQ};
 use promql_parser::parser::value::ValueType;
 use promql_parser::parser::{BinaryExpr, Expr, Offset, VectorSelector};
 
+/// The part of a rule's condition that its chart shows.
+pub(super) struct Comparison {
+    pub expr: Expr,
+    /// Whether the condition also has a guard, which `expr` lacks.
+    pub has_guard: bool,
+}
+
+impl Comparison {
+    pub fn of(condition: &Expr) -> Self {
+        let expr = remove_guards(condition);
+        Self { has_guard: expr != *condition, expr }
+    }
+}
+
 /// What a rule compares its metric with.
 pub(super) enum Limit {
     /// A number, or the metric's peer. Crossing it is itself a movement of the metric.
@@ -25,8 +39,10 @@ impl Limit {
         if let Some(present) = find_present_operand(comparison) {
             return Self::OwnPast(present.clone());
         }
-        let metric = find_charted_metric(comparison).filter(|_| has_other_metric(comparison));
-        metric.map_or(Self::Fixed, Self::OtherMetric)
+        if !has_other_metric(comparison) {
+            return Self::Fixed;
+        }
+        find_charted_metric(comparison).map_or(Self::Fixed, Self::OtherMetric)
     }
 }
 

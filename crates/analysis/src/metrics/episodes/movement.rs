@@ -3,12 +3,11 @@
 //! That is so if the limit can move, or if the charted comparison also held before the fault, as
 //! `waiting > 0` does in `waiting > 0 and workers == 0`.
 
-use super::comparison::{Limit, find_charted_metric, remove_guards};
+use super::comparison::{Comparison, Limit, find_charted_metric};
 use super::ranges::measure_range;
 use crate::metrics::recovery::fill_absent_errors;
 use ledger::model::event::Direction;
 use ledger::rules::episodes::Progress;
-use promql_parser::parser::Expr;
 
 /// A metric that is below an independent limit need only have made this share of its way back.
 const RETURN_SHARE: f64 = 0.5;
@@ -34,15 +33,14 @@ pub(super) struct MovementCheck {
 
 impl MovementCheck {
     /// `None` for a rule with neither a guard nor a limit that moves.
-    pub fn new(condition: &Expr) -> Option<Self> {
-        let comparison = remove_guards(condition);
-        let limit = Limit::of(&comparison);
+    pub fn new(comparison: &Comparison) -> Option<Self> {
+        let limit = Limit::of(&comparison.expr);
         let has_moving_limit = !matches!(limit, Limit::Fixed);
         let (metric, return_share) = match limit {
             Limit::OwnPast(metric) => (metric, BASELINE_RETURN_SHARE),
             Limit::OtherMetric(metric) => (metric, RETURN_SHARE),
-            Limit::Fixed if comparison == *condition => return None,
-            Limit::Fixed => (find_charted_metric(&comparison)?, BASELINE_RETURN_SHARE),
+            Limit::Fixed if !comparison.has_guard => return None,
+            Limit::Fixed => (find_charted_metric(&comparison.expr)?, BASELINE_RETURN_SHARE),
         };
         Some(Self {
             text: format!("avg({})", fill_absent_errors(&metric.to_string())),

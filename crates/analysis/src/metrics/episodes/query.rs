@@ -1,7 +1,7 @@
 //! Writes the one query that reads several rules, and chooses its window.
 
 use super::advance::advance;
-use super::comparison::remove_guards;
+use super::comparison::Comparison;
 use super::movement::MovementCheck;
 use super::ranges::write_quick_condition;
 use super::scope::{Scope, write_names, write_selector};
@@ -14,7 +14,6 @@ use evidence::time::{Micros, Window};
 use ledger::id::TimelineEntryId;
 use ledger::model::event::Direction;
 use ledger::rules::episodes::{AlertRule, Histories, History, RuleQuery};
-use promql_parser::parser::Expr;
 
 /// The label that says to which rules and parts a series belongs.
 const PART_LABEL: &str = "inquest_rule";
@@ -212,9 +211,9 @@ impl Batch {
         if !is_suited {
             return;
         }
-        let condition = parse(&query.condition).ok();
-        let movement = condition.as_ref().and_then(MovementCheck::new);
-        let mut own = list_parts(rule, query, condition.as_ref(), history.through.is_none());
+        let comparison = parse(&query.condition).ok().as_ref().map(Comparison::of);
+        let movement = comparison.as_ref().and_then(MovementCheck::new);
+        let mut own = list_parts(rule, query, comparison.as_ref(), history.through.is_none());
         own.extend(movement.as_ref().map(|check| (Part::Movement, check.text.clone())));
         if self.is_catching_up && !query.condition.contains("timestamp(") {
             for (part, text) in &mut own {
@@ -319,7 +318,7 @@ fn estimate_timestamps(part: Part, text: &str, interval_secs: i64) -> String {
 fn list_parts(
     rule: &AlertRule,
     query: &RuleQuery,
-    condition: Option<&Expr>,
+    comparison: Option<&Comparison>,
     has_level: bool,
 ) -> Vec<(Part, String)> {
     // A matcher cannot select a label that the condition makes itself, so the result is filtered too.
@@ -332,11 +331,11 @@ fn list_parts(
     if let Some(alerts) = alerts.ok().filter(|_| rule.labels.contains_key("alertname")) {
         parts.push((Part::Alerts, format!("max by (alertstate) (timestamp({alerts}))")));
     }
-    if let Some(comparison) = condition.map(remove_guards) {
-        if condition != Some(&comparison) {
-            parts.push((Part::Compared, count(&comparison.to_string())));
+    if let Some(comparison) = comparison {
+        if comparison.has_guard {
+            parts.push((Part::Compared, count(&comparison.expr.to_string())));
         }
-        let quick = write_quick_condition(&comparison);
+        let quick = write_quick_condition(&comparison.expr);
         parts.extend(quick.map(|quick| (Part::Failing, count(&quick))));
     }
     for (position, input) in query.inputs.iter().enumerate() {
