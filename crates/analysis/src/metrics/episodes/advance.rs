@@ -2,6 +2,11 @@
 //!
 //! The rule begins an episode. It ends once the alert has ended and the metric agrees. The newest
 //! samples date both more exactly, within the rule's range.
+//!
+//! [`join_episodes`](evidence::time::join_episodes) needs all the failing times at once, whereas a reading
+//! has only the steps since the last one. This module therefore decides step by step whether the newest
+//! episode is over. It takes the pause that ends an episode from [`find_min_pause_us`], as that
+//! function's callers do.
 
 use super::query::Member;
 use super::steps::{Observation, Reading};

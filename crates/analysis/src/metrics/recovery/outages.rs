@@ -1,4 +1,7 @@
-//! Finds the times in which a line was failing.
+//! Estimates when a line was failing from its own levels, without evaluating a rule.
+//!
+//! An [episode](crate::metrics::episodes) is made of samples that a rule or a chosen level calls failing.
+//! Here the line itself must show what failing means, and a noisy line has no single level for that.
 //!
 //! An outage begins where the level passes the alert's threshold, or else half of the way from normal
 //! to its worst. It ends where the level is near normal for long enough, while the traffic goes on.
