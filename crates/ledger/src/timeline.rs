@@ -19,7 +19,7 @@ pub use layout::{Lane, Layout, Mark, layout};
 
 use crate::id::AnyId;
 use crate::model::actor::Names;
-use crate::model::event::{IncidentState, Occurred, Precision, TimelineEntryKind};
+use crate::model::event::{Occurred, Precision, TimelineEntryKind};
 use crate::model::state::{Retraction, Stamp, State};
 use evidence::time::{Micros, Window};
 pub use lane::is_from_stream;
@@ -157,10 +157,7 @@ impl Item {
 
 /// Once the incident is over, nobody records the end of a span, so it is not called ongoing.
 pub(crate) fn format_occurred(state: &State, occurred: Occurred) -> String {
-    let is_over = state.incident.as_ref().is_some_and(|incident| {
-        incident.state == IncidentState::Resolved || incident.closed.is_some()
-    });
-    if is_over && occurred.open {
+    if state.is_over() && occurred.open {
         let start = Occurred { open: false, ..occurred }.short();
         return format!("from {start}, no end recorded");
     }

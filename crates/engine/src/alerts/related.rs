@@ -26,7 +26,6 @@ use async_trait::async_trait;
 use evidence::telemetry::is_usual_place_label;
 use ledger::decide::transfers::check_merge;
 use ledger::id::{LedgerId, Slug, TimelineEntryId};
-use ledger::model::event::IncidentState;
 use ledger::model::transfers::Transfers;
 use ledger::view::timeline;
 use std::collections::HashSet;
@@ -100,9 +99,8 @@ impl Engine {
     ) -> Result<Relatives, ApiError> {
         let (ledger, state) = self.authorize_incident(session, slug).await?;
         let transfers = state.transfers();
-        let is_ongoing = (state.incident.as_ref())
-            .is_some_and(|found| found.closed.is_none() && found.state != IncidentState::Resolved);
-        let began = state.find_first_firing().or(timeline::onset(&state)).filter(|_| is_ongoing);
+        let began =
+            state.find_first_firing().or(timeline::onset(&state)).filter(|_| !state.is_over());
         let mut relatives = Relatives::default();
         if began.is_none() && state.alert().is_none() && transfers == Transfers::default() {
             return Ok(relatives);

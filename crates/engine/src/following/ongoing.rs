@@ -1,7 +1,6 @@
 //! Says whether an incident goes on. Its status and its episodes decide that, and its age does not.
 
 use evidence::time::Micros;
-use ledger::model::event::IncidentState;
 use ledger::model::state::State;
 use ledger::rules::episodes::{Lane, RuleStatus};
 use ledger::rules::incident_start;
@@ -11,9 +10,7 @@ const WRITE_UP_SECS: i64 = 86_400;
 
 /// Whether the present says anything about the incident, if only that it has recovered.
 pub(crate) fn is_ongoing(state: &State) -> bool {
-    let is_open = (state.incident.as_ref())
-        .is_some_and(|found| found.closed.is_none() && found.state != IncidentState::Resolved);
-    is_open && !state.is_about_past_alert()
+    state.incident.is_some() && !state.is_over() && !state.is_about_past_alert()
 }
 
 /// Whether the incident is ongoing, and its fault may have lasted until `at` or longer.

@@ -4,7 +4,7 @@ use super::check::MAX_SENTENCE_CHARS;
 use super::{Context, Decision};
 use crate::model::event::{Event, IncidentState, SourceMode};
 use crate::model::refusal::Refusal;
-use crate::model::state::{Incident, State};
+use crate::model::state::State;
 use std::collections::BTreeSet;
 
 pub(super) fn set(
@@ -18,13 +18,10 @@ pub(super) fn set(
         let why = "no stream of this incident uses that source";
         return Err(context.missing(why, "Check the source's name."));
     }
-    let has_ended = |incident: &Incident| {
-        incident.closed.is_some() || incident.state == IncidentState::Resolved
-    };
     let why = match mode {
         SourceMode::Normal if state.source_mode(source) == mode => return Ok(Decision::default()),
         SourceMode::Normal => context.optional_text("the reason", why, MAX_SENTENCE_CHARS)?,
-        _ if state.incident.as_deref().is_some_and(has_ended) => {
+        _ if state.is_over() => {
             let why = "the incident is resolved or closed";
             return Err(context.conflict(why, "Use an active incident."));
         }

@@ -340,6 +340,13 @@ impl State {
         self.private_since.is_some()
     }
 
+    /// Whether the incident is resolved or closed.
+    pub fn is_over(&self) -> bool {
+        self.incident.as_ref().is_some_and(|incident| {
+            incident.state == IncidentState::Resolved || incident.closed.is_some()
+        })
+    }
+
     /// The mode that this incident set. Other incidents may restrict the source further.
     pub fn source_mode(&self, name: &str) -> SourceMode {
         let latest = self.lifecycle.iter().rev().find_map(|entry| match &entry.change {

@@ -10,7 +10,6 @@ use evidence::display::shorten;
 use evidence::query::code::{abbreviate, field};
 use evidence::reading::{Data, Line};
 use ledger::id::{EvidenceId, StreamKey};
-use ledger::model::event::IncidentState;
 use ledger::model::state::State;
 use ledger::view::timeline;
 use serde::Serialize;
@@ -194,7 +193,8 @@ pub(in crate::operations) async fn fetch_commits(
     context: &mut Context,
 ) -> Result<Option<Box<LatestScans>>, Problem> {
     context.wait_until(MAX_WAIT_SECS, &|state| !state.is_first_look_running()).await?;
-    if !is_ongoing(&context.state)
+    // Joining an incident that is over must add no evidence to it.
+    if context.state.is_over()
         || choose_code_stream(context, "").is_none()
         || ledger::rules::root_cause(&context.state).is_some()
     {
@@ -217,13 +217,6 @@ pub(in crate::operations) async fn fetch_commits(
         .await?;
     let is_current = context.state.seq == loaded_seq && !scans.result.is_pending;
     Ok(is_current.then(|| Box::new(scans)))
-}
-
-/// Joining an incident that is over must add no evidence to it.
-fn is_ongoing(state: &State) -> bool {
-    state.incident.as_ref().is_some_and(|incident| {
-        incident.closed.is_none() && incident.state != IncidentState::Resolved
-    })
 }
 
 /// `None` if the list is on record or was tried before, or if the query is refused.
