@@ -186,6 +186,8 @@ mod tests {
             ("wanted > ready and changes(updated[10m]) == 0", "wanted > ready"),
             ("(a > 1 and b > 2) or (c > 3 unless d)", "(a > 1) or (c > 3)"),
             ("e:ratio1h > 1 and e:ratio5m > 1 and calls > 9", "e:ratio1h > 1 and e:ratio5m > 1"),
+            ("rate(x[5m]) == 0 and rate(x[1h]) > 0", "rate(x[5m]) == 0"),
+            ("x:rate5m < 1 and x:rate1h > 10", "x:rate5m < 1"),
             ("max(errors > 5 unless maintenance)", "max(errors > 5)"),
             ("(errors > 5 and calls > 9) * team_info", "(errors > 5) * team_info"),
             ("(errors unless maintenance == 1) > 5", "(errors) > 5"),

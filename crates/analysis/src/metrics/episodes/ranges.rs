@@ -3,7 +3,7 @@
 use super::comparison::Limit;
 use crate::metrics::recovery::shorten_ranges;
 use evidence::query::promql::{
-    Threshold, edit_selectors, find_threshold, measure_lookback, selectors,
+    Threshold, edit_selectors, find_threshold, infer_firing_side, measure_lookback, selectors,
 };
 use evidence::time::parse_duration;
 use promql_parser::parser::Expr;
@@ -67,7 +67,13 @@ pub(super) fn find_shortest_window(condition: &Expr) -> Option<&Expr> {
         }
         Vec::from_iter(inputs.iter().map(ToString::to_string))
     };
-    let are_alike = tests.iter().all(|test| list_inputs(test) == list_inputs(shortest));
+    // In `rate(x[5m]) == 0 and rate(x[1h]) > 0`, the longer window is a guard that lapses in the fault.
+    let fires_above = |test: &Expr| {
+        find_threshold(test).map(|limit| !limit.fires_below).or_else(|| infer_firing_side(test))
+    };
+    let are_alike = tests.iter().all(|test| {
+        list_inputs(test) == list_inputs(shortest) && fires_above(test) == fires_above(shortest)
+    });
     let has_longer = tests.iter().any(|test| measure_range(test) > measure_range(shortest));
     (are_alike && has_longer && measure_range(shortest) > 0).then_some(shortest)
 }
