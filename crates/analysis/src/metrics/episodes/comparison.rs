@@ -49,7 +49,7 @@ impl Limit {
 /// The condition without the tests that only say when it may fire. The windows of a burn rate test one
 /// quantity, and so stay together.
 pub(super) fn remove_guards(condition: &Expr) -> Expr {
-    let mut comparison = condition.clone();
+    let mut comparison = remove_far_limit(condition).unwrap_or_else(|| condition.clone());
     match &mut comparison {
         Expr::Paren(paren) => *paren.expr = remove_guards(&paren.expr),
         Expr::Binary(binary) if binary.op.id() == T_LOR => {
@@ -69,6 +69,27 @@ pub(super) fn remove_guards(condition: &Expr) -> Expr {
         }
     }
     comparison
+}
+
+/// A band such as `used > 0.9 < 1` also clears when its fault gets worse, so one limit is a guard. That
+/// is the second, unless the first is zero or precedes the metric, as in `3 <= days < 20`. After a wrong
+/// choice, the comparison also holds before the fault, and the metric's movement decides.
+fn remove_far_limit(band: &Expr) -> Option<Expr> {
+    let Expr::Binary(second) = band else { return None };
+    let Expr::Binary(first) = &*second.lhs else { return None };
+    if !first.op.is_comparison_operator() || !second.op.is_comparison_operator() {
+        return None;
+    }
+    let first_limit = find_threshold(&second.lhs)?;
+    if first_limit.fires_below == find_threshold(band)?.fires_below {
+        return None;
+    }
+    let metric = match first.lhs.value_type() {
+        ValueType::Scalar => &first.rhs,
+        _ if first_limit.value == 0.0 => &first.lhs,
+        _ => return Some(Expr::Binary(first.clone())),
+    };
+    Some(Expr::Binary(BinaryExpr { lhs: metric.clone(), ..second.clone() }))
 }
 
 /// The operand without a guard of its own, as in `(errors unless maintenance == 1) > 5`. An `and` with
@@ -188,6 +209,10 @@ mod tests {
             ("e:ratio1h > 1 and e:ratio5m > 1 and calls > 9", "e:ratio1h > 1 and e:ratio5m > 1"),
             ("rate(x[5m]) == 0 and rate(x[1h]) > 0", "rate(x[5m]) == 0"),
             ("x:rate5m < 1 and x:rate1h > 10", "x:rate5m < 1"),
+            ("used / hard > 0.9 < 1", "used / hard > 0.9"),
+            ("3 <= days < 20", "days < 20"),
+            ("days > 0 < 14", "days < 14"),
+            ("errors > 0 > 5", "errors > 0 > 5"),
             ("max(errors > 5 unless maintenance)", "max(errors > 5)"),
             ("(errors > 5 and calls > 9) * team_info", "(errors > 5) * team_info"),
             ("(errors unless maintenance == 1) > 5", "(errors) > 5"),
