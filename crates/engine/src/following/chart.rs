@@ -118,9 +118,11 @@ impl AlertFollower {
     }
 }
 
-/// The end of the outage behind an alert that resolved at `resolved`.
+/// When the metric recovered from the outage behind an alert that resolved at `resolved`. A person's
+/// confirmation says nothing about the metric, and can be retracted.
 fn find_recovery(outages: &[Episode], resolved: Micros) -> Option<Micros> {
-    outages.iter().rfind(|outage| outage.began < resolved)?.find_recovery()
+    let outage = outages.iter().rfind(|outage| outage.began < resolved)?;
+    outage.find_recovery().filter(|_| !outage.is_confirmed)
 }
 
 /// From the baseline to now, or to the last known time of a fault that is over.
