@@ -351,9 +351,11 @@ impl AlertFollower {
         let list_changes = |state: &State| {
             let ends_quiet =
                 state.list_lanes().is_quiet() && !state.list_lanes_with(histories).is_quiet();
+            let resolved = state.find_all_resolved();
             let to_event = |(id, history): (&TimelineEntryId, &History)| {
                 let recorded = state.find_history(*id).unwrap_or_default();
-                (ends_quiet || has_changed(&recorded, history))
+                let is_disputed = resolved.is_some_and(|at| outlasts(&recorded, history, at));
+                (ends_quiet || is_disputed || has_changed(&recorded, history))
                     .then(|| history.to_change_event(*id, &recorded))
             };
             Vec::from_iter(histories.iter().filter_map(to_event))
@@ -456,6 +458,13 @@ fn shows_only_failure(known: &History, advanced: &History) -> bool {
     advanced.status == RuleStatus::Firing && list_ends(advanced).is_subset(&list_ends(known))
 }
 
+/// Whether `read` is the first to show that the rule still fires after its alerts have `resolved`, as it
+/// does for a silenced sibling. The chat corrects itself only by what is on record.
+fn outlasts(recorded: &History, read: &History, resolved: Micros) -> bool {
+    let is_later = |history: &History| history.through > Some(resolved.plus_secs(EVALUATION_SECS));
+    read.status == RuleStatus::Firing && is_later(read) && !is_later(recorded)
+}
+
 /// Leaves out what changes with every reading, such as the pauses of a noisy fault.
 fn has_changed(recorded: &History, read: &History) -> bool {
     let is_same = |(old, new): (&Episode, &Episode)| {
@@ -478,4 +487,25 @@ fn complete(mut shared: Histories, state: &State, now: Micros) -> Histories {
         (id, usable.unwrap_or_default())
     };
     state.list_alert_rules().into_keys().map(choose).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_rule_that_fires_after_its_alerts_have_resolved_is_recorded_once() {
+        let read_at = |secs, status| {
+            let mut history = History::default();
+            (history.through, history.status) = (Some(Micros::from_secs(secs)), status);
+            history
+        };
+        let is_recorded = |recorded_secs, read| {
+            outlasts(&read_at(recorded_secs, RuleStatus::Firing), &read, Micros::from_secs(1_000))
+        };
+        assert!(is_recorded(0, read_at(1_120, RuleStatus::Firing)));
+        assert!(!is_recorded(0, read_at(1_030, RuleStatus::Firing)));
+        assert!(!is_recorded(0, read_at(1_120, RuleStatus::Clearing)));
+        assert!(!is_recorded(1_120, read_at(1_180, RuleStatus::Firing)));
+    }
 }
