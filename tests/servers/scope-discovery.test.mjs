@@ -22,6 +22,8 @@ const KUBERNETES = crowd((team) => `up namespace=${team} job=${team}-api`);
 const NGINX = pod("ingress-nginx", "controller");
 const route = (namespace, name, status) =>
   `nginx_ingress_controller_requests ${NGINX} ingress=web host=${namespace}.example exported_namespace=${namespace} exported_service=${name} status=${status} probe=to-${namespace}`;
+const TRAEFIK = pod("kube-system", "traefik");
+const backend = (namespace) => `traefik_service_requests_total ${TRAEFIK} exported_service=${namespace}-api-80@kubernetes code=200 probe=to-${namespace}`;
 const sidecar = (namespace, name) => `namespace=${namespace} job=envoy-stats pod=${name}-0 instance=${name}-${namespace}:15090`;
 const GATEWAY = sidecar("istio-system", "istio-ingressgateway");
 const meshCall = (from, namespace, name, status) =>
@@ -102,6 +104,17 @@ const COMPANIES = {
       { labels: "namespace=ingress-nginx host=mail.example", scope: "ingress-nginx mail", probes: "to-mail" },
       { labels: "namespace=ingress-nginx exported_namespace=books-staging exported_service=api", scope: "books-staging ingress-nginx", probes: "to-books-staging" },
       { labels: "namespace=ingress-nginx", edit: { "members[]": '{"namespace":"maps"}' }, scope: "books ingress-nginx maps", probes: "to-books to-maps" },
+    ],
+  },
+  "Traefik among the cluster's own services": {
+    series: [
+      KUBERNETES,
+      [TRAEFIK, pod("kube-system", "coredns"), pod("kube-system", "metrics-server")].map((labels) => `up ${labels}`),
+      ["books", "books-staging", "mail-room"].map((namespace) => [`up ${pod(namespace, "api")}`, backend(namespace)]),
+    ],
+    cases: [
+      { labels: "namespace=kube-system job=traefik exported_service=books-api-80@kubernetes", scope: "books kube-system/traefik", probes: "to-books" },
+      { labels: "namespace=kube-system job=traefik exported_service=mail-room-api-80@kubernetes", scope: "kube-system/traefik mail-room", probes: "to-mail-room" },
     ],
   },
   Istio: {

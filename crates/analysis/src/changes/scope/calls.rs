@@ -151,18 +151,37 @@ impl Surveyor<'_> {
         let metric = listing.describe(&series.name);
         let entry = metric.find_entry(labels);
         let own_namespace = labels.get(&self.census.namespace_label).map(String::as_str);
-        let likely = Vec::from_iter(list_namespace_hints(labels).chain(own_namespace));
+        let stated = self.find_called_namespace(listing, series);
+        let likely = Vec::from_iter(stated.as_deref().into_iter().chain(own_namespace));
+        let prefixes = BTreeSet::from_iter(stated.clone());
         let callee = entry.list_peers(&entry.callee, labels).iter().find_map(|peer| {
             // Normalizing alone would only take the namespace from a DNS name.
-            let extracted =
-                Some(&peer.service).filter(|name| **name != normalize_service(peer.value));
+            let extracted = Some(peer.strip_namespace(&prefixes))
+                .filter(|name| *name != normalize_service(peer.value));
             self.census
                 .resolve(peer.value, &likely)
-                .or_else(|| self.census.resolve(extracted?, &likely))
+                .or_else(|| self.census.resolve(extracted.as_deref()?, &likely))
         })?;
         // A service of that name in another namespace is another team's, or another stage's.
-        let stated = list_namespace_hints(labels).next().zip(callee.namespace.as_deref());
-        stated.is_none_or(|(stated, found)| stated == found).then_some(callee)
+        let namespaces = stated.as_deref().zip(callee.namespace.as_deref());
+        namespaces.is_none_or(|(stated, found)| stated == found).then_some(callee)
+    }
+
+    /// The namespace to which a series of calls goes. It has a label of its own, or else it starts the
+    /// callee's name, as in Traefik's `books-api-80@kubernetes`.
+    pub(super) fn find_called_namespace(
+        &self,
+        listing: &Listing,
+        series: &Series,
+    ) -> Option<String> {
+        if let Some(namespace) = list_namespace_hints(&series.labels).next() {
+            return Some(namespace.to_owned());
+        }
+        let metric = listing.describe(&series.name);
+        let entry = metric.find_entry(&series.labels);
+        let peers = entry.list_peers(&entry.callee, &series.labels);
+        let known = self.census.targets.iter().filter_map(|target| target.part.namespace.as_ref());
+        peers.first()?.find_namespace(known).map(str::to_owned)
     }
 
     fn list_callees(&mut self, listing: &Listing, callers: &[Member]) -> Vec<Call> {

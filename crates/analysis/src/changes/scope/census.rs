@@ -7,8 +7,8 @@ use crate::changes::fetch::promql::{is_identifier, join_matchers, select};
 use crate::framework::places::find_stage;
 use evidence::reading::Reason;
 use evidence::telemetry::{
-    LabelRole, Roles, normalize_service, shorten_instance, strip_port, suggests_place,
-    workload_of_pod,
+    LabelRole, Roles, is_proxy_name, normalize_service, shorten_instance, strip_port,
+    suggests_place, workload_of_pod,
 };
 use ledger::rules::scope::{Member, Place, Scope, match_values};
 use std::collections::{BTreeMap, BTreeSet};
@@ -178,7 +178,15 @@ impl Census {
         let whole = Member::new(part.namespace.as_deref(), None);
         let services = BTreeSet::from_iter(self.list_in(&whole).map(|target| &target.part.service));
         let is_small = services.len() <= max_services;
-        if part.namespace.is_some() && is_small { whole } else { part.clone() }
+        // Some distributions run their ingress among the cluster's own services, where it would pass for
+        // one team's proxy, and everything behind it for that team's callees.
+        let is_ingress_of_cluster =
+            part.namespace.as_deref() == Some("kube-system") && is_proxy_name(part.name());
+        if part.namespace.is_some() && is_small && !is_ingress_of_cluster {
+            whole
+        } else {
+            part.clone()
+        }
     }
 
     /// The namespaces and services that the labels of an alert name.

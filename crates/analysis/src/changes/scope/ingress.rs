@@ -188,8 +188,8 @@ impl Surveyor<'_> {
         if let Some(callee) = self.find_callee(listing, series) {
             return !self.scope.contains(callee);
         }
-        list_namespace_hints(&series.labels).next().is_some_and(|namespace| {
-            self.scope.members.iter().all(|member| member.namespace.as_deref() != Some(namespace))
+        self.find_called_namespace(listing, series).is_some_and(|namespace| {
+            self.scope.members.iter().all(|member| member.namespace.as_ref() != Some(&namespace))
         })
     }
 }

@@ -291,13 +291,23 @@ impl Peer<'_> {
     /// A pattern cannot tell where a namespace with a hyphen ends, as in `my-team-mail-80`. So if it
     /// cut off the start of the value, the longest of these namespaces that fits is cut off instead.
     pub fn strip_namespace(&self, namespaces: &BTreeSet<String>) -> String {
-        let start = self.value.get(..self.position.end).filter(|_| self.position.start > 0);
-        let names = namespaces
-            .iter()
-            .filter_map(|namespace| start?.strip_prefix(namespace.as_str())?.strip_prefix('-'));
-        // The longest namespace leaves the shortest name.
-        let name = names.filter(|name| !name.is_empty()).min_by_key(|name| name.len());
+        let name = (self.find_namespace(namespaces))
+            .and_then(|namespace| self.value.get(namespace.len() + 1..self.position.end));
         name.map_or_else(|| self.service.clone(), normalize_service)
+    }
+
+    /// The longest of the namespaces with which the value starts, if a pattern cut off that start.
+    pub fn find_namespace<'n>(
+        &self,
+        namespaces: impl IntoIterator<Item = &'n String>,
+    ) -> Option<&'n str> {
+        let start = self.value.get(..self.position.end).filter(|_| self.position.start > 0)?;
+        let precedes_name = |namespace: &&str| {
+            let name = start.strip_prefix(*namespace).and_then(|rest| rest.strip_prefix('-'));
+            name.is_some_and(|name| !name.is_empty())
+        };
+        let fitting = namespaces.into_iter().map(String::as_str).filter(precedes_name);
+        fitting.max_by_key(|namespace| namespace.len())
     }
 }
 
