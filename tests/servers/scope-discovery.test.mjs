@@ -106,6 +106,13 @@ const COMPANIES = {
       { labels: "namespace=ingress-nginx", edit: { "members[]": '{"namespace":"maps"}' }, scope: "books ingress-nginx maps", probes: "to-books to-maps" },
     ],
   },
+  "a small cluster whose ingress also serves staging": {
+    series: [`up ${NGINX}`, ["books", "books-staging"].map((namespace) => [`up ${pod(namespace, "api")}`, route(namespace, "api", 200)])],
+    cases: [
+      { labels: "namespace=books", scope: "whole", probes: "to-books" },
+      { labels: "namespace=books-staging", scope: "whole", probes: "to-books-staging" },
+    ],
+  },
   "Traefik among the cluster's own services": {
     series: [
       KUBERNETES,

@@ -93,6 +93,9 @@ impl ScopeSearch {
         } else {
             surveyor.complete_chosen_members();
         }
+        if surveyor.scope.extent == Extent::Whole {
+            surveyor.leave_out_backends_of_other_stages();
+        }
         crate::add_specialist_contents(&mut surveyor);
         surveyor.measure_contents();
         Ok(surveyor.scope)

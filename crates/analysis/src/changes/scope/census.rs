@@ -76,7 +76,8 @@ impl Census {
         let mut all = query_targets(client, search, scope, &kept)?;
         // The label that tells the stages apart may be one that the alert lacks.
         if all.len() > 1 && scope.places.iter().all(|place| find_stage(&place.value).is_none()) {
-            let mut further = list_place_labels(client, search);
+            let mut further = list_labels(client, search).unwrap_or_default();
+            further.retain(|label| suggests_place(label, ""));
             if !further.is_subset(&kept) {
                 kept.append(&mut further);
                 all = query_targets(client, search, scope, &kept)?;
@@ -285,13 +286,16 @@ fn query_targets(
     Ok(all.into_iter().map(|series| series.labels).collect())
 }
 
-fn list_place_labels(client: &mut Client<'_>, search: &ScopeSearch) -> BTreeSet<String> {
+/// The names of all labels of the source. `None` if it does not list them.
+pub(super) fn list_labels(
+    client: &mut Client<'_>,
+    search: &ScopeSearch,
+) -> Option<BTreeSet<String>> {
     let edges = choose_edges(search.windows);
     let params = [("start", edges.start), ("end", edges.end)]
         .map(|(name, at)| (name.to_owned(), at.to_string()));
     let request = Request::List { path: "/api/v1/labels", params: params.into() };
-    let labels: Vec<String> = client.fetch(&request).unwrap_or_default();
-    labels.into_iter().filter(|label| suggests_place(label, "")).collect()
+    client.fetch(&request).ok()
 }
 
 /// Only `target_info` has OpenTelemetry's namespace, unless a team has it copied to every series. It

@@ -5,12 +5,12 @@
 //! search takes the services whose failures rose by about as many.
 
 use super::calls::list_request_counters;
-use super::census::{is_namespace_hint, list_namespace_hints};
+use super::census::{is_namespace_hint, list_labels, list_namespace_hints};
 use super::{MAX_SERVICES_OF_TEAM, Surveyor};
 use crate::changes::fetch::client::Range;
 use crate::changes::fetch::labels::is_named;
 use crate::changes::fetch::promql::{
-    is_identifier, join_matchers, join_with_or, select, tag, write_label,
+    is_identifier, join_matchers, join_with_or, match_none, select, tag, write_label,
 };
 use crate::changes::fetch::samples::SCRAPES_PER_RATE;
 use crate::changes::fetch::series::Series;
@@ -181,6 +181,19 @@ impl Surveyor<'_> {
                     .push(match_values(label, kept.into_iter().map(String::as_str).chain([""])));
             }
         }
+        self.scope.contents.get_or_insert_default().backend_filter = matchers.join(", ");
+    }
+
+    /// A whole environment leaves out staging's namespaces. An ingress or an exporter in another namespace
+    /// still reports on them, under a label such as `exported_namespace`.
+    pub(super) fn leave_out_backends_of_other_stages(&mut self) {
+        let stages = BTreeSet::from_iter(self.census.other_stages.iter().map(String::as_str));
+        if stages.is_empty() || stages.len() > MAX_LISTED_BACKENDS {
+            return;
+        }
+        let labels = list_labels(&mut self.client, self.search).unwrap_or_default();
+        let hints = labels.iter().filter(|label| is_namespace_hint(label));
+        let matchers = Vec::from_iter(hints.map(|label| match_none(label, &stages)));
         self.scope.contents.get_or_insert_default().backend_filter = matchers.join(", ");
     }
 
