@@ -58,6 +58,10 @@ const COMPANIES = {
     series: [service("job=cart instance=a:80", "live"), service("env=staging job=cart instance=b:80", "staging")],
     cases: [{ labels: "job=cart", scope: "whole in prod", probes: "live" }],
   },
+  "an environment that only the alerts name": {
+    series: ["up job=cart instance=a:80", ["www", "blog"].map((site) => `depth job=cart instance=a:80 site=${site} probe=${site}`)],
+    cases: [{ labels: "job=cart deployment_environment=production site=www", scope: "whole in production", probes: "blog www" }],
+  },
   "OpenTelemetry with the namespace on every series": {
     series: [
       crowd((team) => `target_info k8s_namespace_name=${team} job=${team}/api`),

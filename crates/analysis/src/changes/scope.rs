@@ -126,6 +126,7 @@ impl<'a> Surveyor<'a> {
         environment::remove_overruled_places(&mut scope, &search.labels);
         let mut census = Census::take(&mut client, search, &scope)?;
         environment::add_places(&mut scope, &census, &search.labels);
+        environment::add_external_places(&mut scope, &census, &mut client, search);
         census.keep_within(&scope.places);
         environment::add_dropped_places(&mut scope, &mut census, search);
         let stage = environment::find_stage_of_namespace(&scope, &census, search);

@@ -5,7 +5,9 @@
 use super::census::{Census, Target, list_namespace_hints};
 use super::condition::Condition;
 use super::{ScopeSearch, Surveyor};
+use crate::changes::fetch::client::Client;
 use crate::changes::fetch::labels::Labels;
+use crate::changes::fetch::promql::is_identifier;
 use crate::framework::places::find_stage;
 use evidence::telemetry::{LabelRole, PRODUCTION, can_name_place, parse_stage, suggests_place};
 use ledger::rules::scope::{Place, Scope, match_values};
@@ -31,6 +33,34 @@ pub(super) fn add_places(scope: &mut Scope, census: &Census, alert: &Labels) {
     for (label, value) in alert {
         let is_new = scope.places.iter().all(|place| place.label != *label);
         if is_new && census.has_label(label, value) && is_place(census, label, value) {
+            scope.places.push(Place::new(label, value));
+        }
+    }
+}
+
+/// Adds the places that only the alert has, such as the external labels of a Prometheus for one stage.
+/// They leave out no series, but the logs and traces of all stages may share a source.
+pub(super) fn add_external_places(
+    scope: &mut Scope,
+    census: &Census,
+    client: &mut Client<'_>,
+    search: &ScopeSearch,
+) {
+    for (label, value) in &search.labels {
+        let is_new = scope.places.iter().all(|place| place.label != *label);
+        let is_candidate = is_new
+            && is_identifier(label)
+            && !value.is_empty()
+            && suggests_place(label, value)
+            && census.targets.iter().all(|target| !target.labels.contains_key(label));
+        if !is_candidate {
+            continue;
+        }
+        // A label of measurements may mean something else, as Envoy's `cluster_name` does.
+        let text =
+            format!(r#"count({{{label}!="", __name__!="ALERTS", __name__!="ALERTS_FOR_STATE"}})"#);
+        let measured = client.query_instant("", &text, search.windows.incident.end.secs());
+        if measured.is_some_and(|series| series.is_empty()) {
             scope.places.push(Place::new(label, value));
         }
     }
