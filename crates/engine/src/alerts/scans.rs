@@ -4,7 +4,7 @@
 //! scan compares the windows before and after it. So that one slow source does not hold up the
 //! others, a source that has waited ten seconds for the chart is scanned without it: around the
 //! incident's onset if it has one, or else the alert's start. It is scanned again only if the chart
-//! then gives clearly different windows, or the scope turns out to be narrower.
+//! then gives clearly different windows, or the measured scope selects something else.
 
 use super::chart::Timing;
 use super::first_look::{FirstLook, Skip};
@@ -64,7 +64,7 @@ impl FirstLook {
             let early_scope = self.read_scope().await;
             let result = self.scan_windows(turn, target, early_windows).await;
             if are_alike(early_windows, from_chart.clone().await)
-                && early_scope.write_matchers() == self.read_scope().await.write_matchers()
+                && early_scope.selects_same_as(&self.read_scope().await)
             {
                 return result;
             }

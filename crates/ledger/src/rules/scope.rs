@@ -230,6 +230,13 @@ impl Scope {
         named.map(normalize_service).chain(measured.filter(|_| self.is_narrow()).cloned()).collect()
     }
 
+    /// Whether both select the same series, log lines and traces.
+    pub fn selects_same_as(&self, other: &Self) -> bool {
+        self.write_matchers() == other.write_matchers()
+            && self.log_filter == other.log_filter
+            && self.list_services() == other.list_services()
+    }
+
     /// Adds a member in place of its parts. Returns `false` if another member already contains it.
     pub fn add_member(&mut self, member: Member) -> bool {
         if self.members.iter().any(|known| known.contains(&member)) {
@@ -257,5 +264,20 @@ impl State {
 
     pub fn find_recorded_scope(&self) -> Option<Scope> {
         serde_json::from_str(self.attribute(None, Attribute::Scope)?).ok()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn measuring_a_declared_scope_changes_which_lines_it_selects() {
+        let declared = Scope { label_filter: r#"team="books""#.to_owned(), ..Scope::default() };
+        let contents = Contents { services: ["cart".to_owned()].into(), ..Contents::default() };
+        let measured = Scope { contents: Some(contents), ..declared.clone() };
+        assert_eq!(declared.write_matchers(), measured.write_matchers());
+        assert!(!declared.selects_same_as(&measured));
+        assert!(measured.selects_same_as(&Scope { changed_after: 7, ..measured.clone() }));
     }
 }
