@@ -161,6 +161,9 @@ test("an incident that was opened by hand asks first, and a scan without the sco
   const scan = (options) => api.call(`/incidents/${slug}/analyses/queries`, { analysis: "changes", stream: "metrics", ...options });
   await assert.rejects(scan({ scope: "incident" }), /nobody has chosen/);
   assert.deepEqual([(await loadScope(slug)).extent, await site.listRuns(slug)], ["undecided", []]);
+  assert.doesNotMatch((await settle(slug)).sentence, /scope-warning/);
+  await scan({ matchers: 'job="sender"' });
+  assert.match((await settle(slug)).sentence, /scope-warning/);
 
   await change(ada, slug, { "members[]": select("shop") });
   assert.equal((await loadChanges(slug)).scans[0].matchers, 'namespace="shop"');

@@ -35,9 +35,14 @@ pub(crate) fn draw_lines(slug: &Slug, report: &ScopeReport, elsewhere: &Elsewher
 
 fn draw_sentence(ScopeReport { scope, coverage, is_redacted, .. }: &ScopeReport) -> Html {
     if scope.extent == Extent::Undecided {
+        // The logs do not wait for a slow source of metrics, and an agent may scan without the scope.
+        let has_scan = coverage.is_scanned || !coverage.differing_sources.is_empty();
         return html! {
             b { "Where should Inquest look?" }
             " The source is shared, and the labels of this incident do not say which part is meant."
+            @if has_scan {
+                " " span class="scope-warning" { "The leads so far may be another team's." }
+            }
         };
     }
     let is_open = scope.origin == Origin::Alert && !scope.is_measured() && !coverage.is_scanned;

@@ -174,8 +174,11 @@ impl Engine {
         } else if state.alert().is_some_and(|alert| alert.chart.is_none()) {
             sentences.push("The alert was not charted.".to_owned());
         }
-        // A source that could not be scanned either gets one sentence for both, below.
-        if let Some(skip) = omissions.scope.as_ref().filter(|_| omissions.scans.is_empty()) {
+        let mut targets = self.sources.list_scan_targets(state);
+        // A source of metrics that could not be scanned either gets one sentence for both, below.
+        let lacks_metrics = (targets.iter())
+            .any(|target| target.has_metrics && omissions.scans.contains_key(&target.source));
+        if let Some(skip) = omissions.scope.as_ref().filter(|_| !lacks_metrics) {
             sentences.push(format!("The scope could not be measured: {skip}."));
         }
         if let Some(skip) = &omissions.earlier_changes {
@@ -187,7 +190,6 @@ impl Engine {
         if let Err(error) = ranking {
             sentences.push(format!("The scans could not be read: {}.", Skip::from(error.clone())));
         }
-        let mut targets = self.sources.list_scan_targets(state);
         if state.scope().extent == Extent::Undecided {
             sentences.push("The scans wait until somebody chooses where to look.".to_owned());
             targets.clear();
