@@ -13,7 +13,7 @@
 use super::LogScope;
 use super::clause::Clause;
 use super::fields::{Field, Role};
-use crate::framework::places::{Division, Expectation, find_own_stage, find_stage};
+use crate::framework::places::{Division, Expectation, find_own_stage, find_stage, is_named_after};
 use crate::log_explorer::kubernetes::DEPLOY_PHRASES;
 use evidence::query::MAX_QUERY_CHARS;
 use evidence::telemetry::{normalize_service, shorten_instance};
@@ -24,6 +24,8 @@ use std::collections::BTreeSet;
 /// A recorded request holds the selection twice, as a clause and in its annotation. The rest is needed
 /// for the task itself.
 const MAX_CHARS: usize = MAX_QUERY_CHARS / 3;
+/// Staging often runs in the same one of these as production.
+const GEOGRAPHIC_LABELS: [&str; 3] = ["region", "datacenter", "site"];
 
 pub(super) struct Selector<'a> {
     scope: &'a Scope,
@@ -49,7 +51,7 @@ impl<'a> Selector<'a> {
 
     pub fn select(&self, time_field: &str) -> LogScope {
         let mut selected = LogScope {
-            environment: self.select_environment(),
+            environment: Clause::all(self.list_conditions(&[])),
             stage: find_own_stage(self.scope).map(str::to_owned),
             ..LogScope::default()
         };
@@ -78,9 +80,9 @@ impl<'a> Selector<'a> {
         }
         if selected.gap.is_none() {
             selected.services.extend(self.list_residents());
-            selected.gap = self
-                .find_mixed_stages()
-                .filter(|_| is_by_members && selected.environment.is_everything());
+            let may_mix_stages = is_by_members
+                && self.list_conditions(&GEOGRAPHIC_LABELS).iter().all(Clause::is_everything);
+            selected.gap = self.find_mixed_stages().filter(|_| may_mix_stages);
         }
         selected
     }
@@ -120,10 +122,12 @@ impl<'a> Selector<'a> {
         json!(&self.contents.services | &self.list_residents()).to_string().len()
     }
 
-    fn select_environment(&self) -> Clause {
+    /// The conditions of the environment, without those on the fields of the `ignored` labels.
+    fn list_conditions(&self, ignored: &[&str]) -> Vec<Clause> {
         let Contents { other_stages, other_hosts, clients, .. } = &self.contents;
-        let mut conditions =
-            Vec::from_iter(self.list(Role::Place).map(|one| self.match_place(one)));
+        let places = (self.list(Role::Place))
+            .filter(|field| !ignored.iter().any(|label| is_named_after(&field.name, label)));
+        let mut conditions = Vec::from_iter(places.map(|field| self.match_place(field)));
         // A company has many other stages, which need no mention if whole names select the members.
         let is_by_namespace =
             !self.namespaces.is_empty() && clients.is_empty() && self.scope.log_filter.is_empty();
@@ -135,7 +139,7 @@ impl<'a> Selector<'a> {
         for field in self.list(Role::Host) {
             conditions.push(exclude(field, other_hosts, &self.contents.hosts, normalize_host));
         }
-        Clause::all(conditions)
+        conditions
     }
 
     fn match_place(&self, field: &Field) -> Clause {
@@ -267,4 +271,38 @@ fn exclude(
 
 fn normalize_host(host: &str) -> String {
     shorten_instance(host).to_lowercase()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use ledger::rules::scope::Place;
+
+    fn build_place_field(name: &str, values: [&str; 2]) -> Field {
+        Field {
+            role: Role::Place,
+            name: name.to_owned(),
+            exact: Some(name.to_owned()),
+            values: values.map(str::to_owned).into(),
+            is_complete: true,
+            inside: BTreeSet::new(),
+        }
+    }
+
+    #[test]
+    fn a_cluster_may_keep_staging_out_and_a_region_does_not() {
+        for (label, field, has_gap) in
+            [("cluster", "k8s.cluster.name", false), ("region", "cloud.region", true)]
+        {
+            let mut scope = Scope::default();
+            scope.places.push(Place::new(label, "eu"));
+            let fields = [
+                build_place_field(field, ["eu", "us"]),
+                build_place_field("env", ["prod", "staging"]),
+            ];
+            let selected = Selector::new(&scope, &fields).select("@timestamp");
+            assert!(selected.is_selective(), "{label}");
+            assert_eq!(selected.gap.is_some(), has_gap, "{label}");
+        }
+    }
 }
