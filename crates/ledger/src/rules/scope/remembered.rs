@@ -3,7 +3,7 @@
 //! The choice is an event of the incident in which it was made. It is therefore backed up, redacted and
 //! deleted with that incident, and needs no table of its own.
 
-use super::{Contents, Origin, Scope};
+use super::{Contents, Link, Origin, Scope};
 use crate::model::event::{Attribute, Event};
 use crate::model::record::has_redaction_mark;
 use crate::model::state::State;
@@ -115,10 +115,18 @@ impl RuleChoice {
     }
 }
 
-/// Of the contents, only the names of the labels are still true for a later alert.
+/// Of the contents, only the names of the labels are still true for a later alert. Counts of
+/// connections are not.
 fn keep_lasting_parts(scope: &Scope) -> Scope {
+    let mut members = scope.members.clone();
+    for member in &mut members {
+        if let Some(Link::AddsConnections { server, .. }) = &member.link {
+            member.link = Some(Link::Shares(server.clone()));
+        }
+    }
     Scope {
         origin: Origin::Remembered,
+        members,
         contents: scope.contents.as_ref().map(Contents::keep_label_names),
         changed_after: 0,
         before_everything: None,
@@ -157,7 +165,17 @@ impl State {
 
 #[cfg(test)]
 mod tests {
-    use super::RuleKey;
+    use super::{Link, RuleKey, Scope, keep_lasting_parts};
+    use crate::rules::scope::Member;
+
+    #[test]
+    fn a_later_incident_gets_no_counts_of_this_one() {
+        let link = Link::AddsConnections { server: "postgres".to_owned(), before: 3, after: 40 };
+        let mut scope = Scope::default();
+        scope.add_member(Member::new(Some("billing"), None).with_link(link));
+        let remembered = keep_lasting_parts(&scope);
+        assert_eq!(remembered.members[0].link, Some(Link::Shares("postgres".to_owned())));
+    }
 
     fn are_alike(one: &str, other: &str) -> bool {
         let [one, other] = [one, other].map(|text| {
