@@ -4,7 +4,7 @@ use super::AlertFollower;
 use super::course::{Answers, Request};
 use super::is_ongoing;
 use super::measure::{Setup, choose_better_metric};
-use super::subject::{INTERVAL_SECS, Reading, Subject};
+use super::subject::{Reading, Subject};
 use crate::parsing::compute;
 use crate::queries::targets::SourceFacts;
 use analysis::metrics::recovery::Course;
@@ -91,11 +91,8 @@ impl AlertFollower {
             withhold_names(&mut present);
         }
         present.follow_rules(self.load_lanes(&ledger, &state).await?);
-        // A recovery is known only to within a step, so it is not dated just before an action.
-        let done = || state.actions.values().filter_map(|action| Some(action.done.as_ref()?.at));
         for ended in present.outages.iter_mut().filter_map(|outage| outage.ended.as_mut()) {
-            let step = *ended..=ended.plus_secs(INTERVAL_SECS);
-            *ended = done().find(|at| step.contains(at)).unwrap_or(*ended);
+            *ended = state.date_recovery(*ended);
         }
         // The action may have moved to the metric of another rule, or be about to.
         let metric = present.action.and_then(|id| {

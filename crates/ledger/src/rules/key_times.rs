@@ -11,6 +11,7 @@ use super::impact::{has_held, is_alert, list_recoveries};
 use super::{list_fixes, list_impact_periods, milestone_times};
 use crate::model::event::IncidentState;
 use crate::model::state::{LifecycleChange, LifecycleEntry, State};
+use crate::rules::assessment::ESTIMATE_ERROR_SECS;
 use crate::rules::steps::trigger::list_triggers;
 use evidence::time::Micros;
 
@@ -47,6 +48,16 @@ pub fn find_key_times(state: &State) -> KeyTimes {
         alert: alert.or_else(|| Some(state.find_fired_alert()?.started)),
         fix: fixes.iter().filter_map(|action| Some(action.done.as_ref()?.at)).max(),
         impact_ended: find_impact_end(state),
+    }
+}
+
+impl State {
+    /// The time to show for a failure that `stopped`. That is known only to within a scrape, so it is not
+    /// dated just before an action.
+    pub fn date_recovery(&self, stopped: Micros) -> Micros {
+        let possible = stopped..=stopped.plus_secs(ESTIMATE_ERROR_SECS);
+        let mut times = self.actions.values().filter_map(|action| Some(action.done.as_ref()?.at));
+        times.find(|at| possible.contains(at)).unwrap_or(stopped)
     }
 }
 

@@ -96,12 +96,13 @@ fn list_ended_episodes(state: &State) -> Option<Vec<Window>> {
     let onsets = list_onsets(state);
     let mut periods: Vec<Window> = Vec::new();
     for episode in state.list_lanes().list_episodes() {
-        let end = episode.find_recovery()?;
+        let end = state.date_recovery(episode.find_recovery()?);
         let free = periods.last().map(|last| last.end).unwrap_or_default()..end;
         let is_same = |at: &Micros| {
             free.contains(at) && at.secs().abs_diff(episode.began.secs()) <= SAME_START_SECS
         };
-        let start = onsets.iter().map(|onset| onset.at).find(is_same).unwrap_or(episode.began);
+        let onset = onsets.iter().map(|onset| onset.at).find(is_same);
+        let start = onset.unwrap_or(episode.began).max(free.start);
         periods.extend((start.secs() < end.secs()).then_some(Window { start, end }));
     }
     Some(periods)

@@ -293,6 +293,15 @@ fn declining_needs_a_reason_and_does_not_block_completion() {
 }
 
 #[test]
+fn a_recovery_is_not_dated_within_a_scrape_before_an_action() {
+    let mut fixture = Fixture::open();
+    let acted = fixture.now;
+    fixture.execute(&person("max"), done(None, "", acted));
+    let date = |secs| fixture.state.date_recovery(acted.plus_secs(secs)).secs() - acted.secs();
+    assert_eq!([-60, -10, 0, 10].map(date), [-60, 0, 0, 10]);
+}
+
+#[test]
 fn completion_time_cannot_be_in_the_future() {
     let mut fixture = Fixture::open();
     let refusal = fixture
