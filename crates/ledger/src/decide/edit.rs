@@ -7,6 +7,7 @@ use super::{
 };
 use crate::access::authorization::{Act, may};
 use crate::id::AnyId;
+use crate::model::actor::ActorKind;
 use crate::model::command::{ActionCommand, Command};
 use crate::model::event::{Attribute, EntryType, Event, Pin, StatedOutcome};
 use crate::model::linked_runs::AnalysisRequest;
@@ -69,6 +70,9 @@ pub(super) fn set_attributes(
             (Attribute::FurtherOnset, Some(AnyId::MomentId(id))) if value.trim().is_empty() => {
                 onset::withdraw(context.state, id)
             }
+            (Attribute::EntryType, Some(AnyId::MomentId(_))) => {
+                set_entry_type(context, item, value)?
+            }
             (Attribute::SetAside, Some(AnyId::MomentId(id))) => {
                 Vec::from_iter(set_aside::choose(context, id, value)?)
             }
@@ -84,6 +88,25 @@ pub(super) fn set_attributes(
         decision.events.extend(events);
     }
     Ok(decision)
+}
+
+/// The state does not tell an agent from a person, so an agent's Recovery entry gets a mark. The
+/// mark comes first, so that no state in between shows a confirmation.
+fn set_entry_type(
+    context: &Context<'_>,
+    item: Option<AnyId>,
+    value: &str,
+) -> Result<Vec<Event>, Refusal> {
+    let mut events = Vec::from_iter(set_attribute(context, item, Attribute::EntryType, value)?);
+    let is_recovery = matches!(
+        events.first(),
+        Some(Event::AttributeSet { value, .. }) if value == EntryType::Recovery.as_str()
+    );
+    if is_recovery && context.permit.actor().nature == ActorKind::Agent {
+        let (attribute, value) = (Attribute::AgentRecovery, true.to_string());
+        events.insert(0, Event::AttributeSet { item, attribute, value, cites: Vec::new() });
+    }
+    Ok(events)
 }
 
 /// Returns `None` if the value is unchanged.

@@ -15,6 +15,7 @@ mod audiences;
 mod chain;
 mod completeness;
 mod conclusions;
+mod confirmations;
 mod contradictions;
 mod corroboration;
 mod decisions;

@@ -151,6 +151,9 @@ pub enum Attribute {
     RememberedScope,
     /// What has changed in [`Self::Episodes`]. The state has only that attribute, with the change merged in.
     EpisodeChange,
+    /// `true` on a timeline entry, directly before an agent gives it the type Recovery. Such an entry
+    /// confirms no recovery.
+    AgentRecovery,
 }
 
 impl Attribute {
@@ -220,6 +223,7 @@ impl Attribute {
             Self::StoredVersion => "content of a version",
             Self::Transfers => "list of moved alerts",
             Self::AgentAmendment => "amendment by an agent",
+            Self::AgentRecovery => "recovery by an agent's word",
             Self::AlertGaps => "list of incomplete alert groups",
             Self::AlertRule => "alert rule",
             Self::Episodes => "list of episodes",
@@ -294,6 +298,7 @@ impl Attribute {
                 matches!(item, Some(AnyId::HypothesisId(_)))
             }
             Self::EntryType
+            | Self::AgentRecovery
             | Self::MergedInto
             | Self::FurtherOnset
             | Self::ReportedStart
@@ -336,7 +341,7 @@ impl Attribute {
             || matches!(self, Self::FirstPass | Self::FirstPassLeads | Self::PlaybookCheck)
             || matches!(self, Self::SoloStart | Self::Invitations | Self::AgentOwner)
             || matches!(self, Self::StandIn | Self::CoordinatorActive)
-            || matches!(self, Self::StoredVersion | Self::AgentAmendment)
+            || matches!(self, Self::StoredVersion | Self::AgentAmendment | Self::AgentRecovery)
             || matches!(self, Self::Assessment | Self::ReportEdition | Self::Transfers)
             || matches!(self, Self::AlertGaps | Self::ReportedStart)
             || matches!(self, Self::Scope | Self::RememberedScope | Self::EpisodeChange)
