@@ -23,6 +23,8 @@ use evidence::time::{Micros, Window};
 /// A rule with a range of five minutes that must hold for another five fires this late, which can
 /// be after a short impact has ended.
 pub(crate) const MAX_ALERT_DELAY_SECS: i64 = 600;
+/// More periods than this would fill half a page of a report, which therefore only counts them.
+pub(crate) const MAX_LISTED_PERIODS: usize = 12;
 /// The value of [`Attribute::FurtherOnset`].
 pub(crate) const FURTHER_ONSET: &str = "true";
 /// What people see as the name of a further onset.

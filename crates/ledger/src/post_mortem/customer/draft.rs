@@ -18,7 +18,7 @@ use super::{HEADING, find_title};
 use crate::model::event::{Attribute, IncidentState, Occurred, Part, Precision};
 use crate::model::state::{AuthoredText, Incident, State};
 use crate::rules::drafts::{draft_impact_statement, quote_impact_findings};
-use crate::rules::impact::list_onsets;
+use crate::rules::impact::{MAX_LISTED_PERIODS, list_onsets};
 use crate::rules::retraction_impact::RetractionImpact;
 use crate::rules::{
     find_dispute, find_key_times, list_impact_periods, milestone_times, root_causes, state_since,
@@ -118,14 +118,18 @@ fn find_recorded_time(state: &State, at: Micros) -> Occurred {
     Occurred::point(at, recorded.map_or(Precision::About, |time| time.precision))
 }
 
-/// A sentence for each period of impact after the first. `named_day` is updated to the last day
-/// that the sentences name.
+/// A sentence for each period of impact after the first, or one that counts them. `named_day` is
+/// updated to the last day that the sentences name.
 fn describe_relapses(state: &State, named_day: &mut Option<String>) -> Vec<String> {
     let mut write = |occurred: Occurred| {
         let earlier_day = named_day.replace(occurred.at.day());
         format_occurred(occurred, earlier_day.as_deref())
     };
     let (periods, onsets) = (list_impact_periods(state), list_onsets(state));
+    if let Some(last) = periods.last().filter(|_| periods.len() > MAX_LISTED_PERIODS) {
+        let began = write(Occurred::point(last.began, Precision::About));
+        return vec![format!("It began again {} times, most recently {began}.", periods.len() - 1)];
+    }
     let mut sentences = Vec::new();
     for (period, next) in periods.iter().zip(periods.iter().skip(1)) {
         let stopped = period.ended.map(|at| write(find_recorded_time(state, at)));

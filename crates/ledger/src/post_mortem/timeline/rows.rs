@@ -3,6 +3,7 @@
 //! Every milestone, trigger, dated cause, pinned entry, cited change and action has a row. Other entries
 //! fill what room is left: changes before alerts before the rest, and each nearest to the onset first.
 //! Other findings have no row, because when one was recorded says nothing about the incident.
+//! The many relapses of an alert that flaps share one row.
 
 use super::times::TimeFormat;
 use crate::id::{AnyId, FindingId};
@@ -20,7 +21,7 @@ use crate::post_mortem::summary::{list_attempt_details, tag_action};
 use crate::post_mortem::wording::join_sentences;
 use crate::proof::ProofRequest;
 use crate::rules::action_status::pending_actions;
-use crate::rules::impact::FURTHER_ONSET_LABEL;
+use crate::rules::impact::{FURTHER_ONSET_LABEL, MAX_LISTED_PERIODS, list_onsets};
 use crate::rules::steps::StepRole;
 use crate::rules::steps::rows::list_steps;
 use crate::rules::steps::trigger::{Trigger, list_triggers};
@@ -70,6 +71,7 @@ pub(in crate::post_mortem) fn list_rows(
         rows.extend(list_approvals(state));
         rows.extend(list_chosen_periods(state));
     }
+    rows.extend(summarize_relapses(state));
     rows.extend(list_automatic_rows(state));
     rows.sort_by_key(|row| row.occurred.at);
 
@@ -110,10 +112,16 @@ struct Selection<'a> {
 }
 
 fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
-    let periods = list_impact_periods(state);
+    let mut periods = list_impact_periods(state);
+    if periods.len() > MAX_LISTED_PERIODS {
+        periods.clear();
+    }
+    let are_relapses_summarized = summarize_relapses(state).is_some();
     let is_required = |entry: &&TimelineEntry| {
+        let is_summarized = are_relapses_summarized && state.is_further_onset(entry.id);
+        let needs_row = |milestone: &Milestone| *milestone != Milestone::Onset || !is_summarized;
         state.pinned.contains(&entry.id.into())
-            || !state.list_milestones(entry.id).is_empty()
+            || state.list_milestones(entry.id).iter().any(needs_row)
             || periods.iter().skip(1).any(|period| period.began == entry.occurred.at)
             || triggers.iter().any(|trigger| trigger.entry == Some(entry.id))
             || state.entry_type(entry.id) == Some(EntryType::Recovery)
@@ -145,6 +153,16 @@ fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
     }
     entries.extend(others);
     Selection { omitted: total - entries.len(), entries }
+}
+
+/// One row from the first relapse to the last. `None` while each can have its own.
+fn summarize_relapses(state: &State) -> Option<Row> {
+    let onsets = list_onsets(state);
+    let [_, first, .., last] = onsets.as_slice() else { return None };
+    (onsets.len() > MAX_LISTED_PERIODS).then(|| Row {
+        occurred: Occurred { until: Some(last.at), ..Occurred::point(first.at, Precision::About) },
+        ..Row::new(first.at, format!("**{FURTHER_ONSET_LABEL} {} times**", onsets.len() - 1))
+    })
 }
 
 /// A milestone's entry keeps its row, so that the milestone has one.
@@ -300,7 +318,7 @@ fn list_chosen_periods(state: &State) -> Vec<Row> {
         ..Row::new(start, text)
     };
     match state.list_chosen_periods().as_slice() {
-        all @ [first, .., last] if all.len() > MAX_ENTRIES => {
+        all @ [first, .., last] if all.len() > MAX_LISTED_PERIODS => {
             vec![describe(first.start, last.end, format!("**{} periods of impact**", all.len()))]
         }
         all => all

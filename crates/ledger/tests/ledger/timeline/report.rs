@@ -300,6 +300,28 @@ fn a_further_onset_needs_no_recovery_before_it() {
 }
 
 #[test]
+fn the_relapses_of_a_flapping_alert_are_counted_instead_of_listed() {
+    let mut fixture = Fixture::open();
+    fixture.advance_secs(86_400);
+    add_onset(&mut fixture, 0);
+    for flap in 1..=40 {
+        let again = add_entry(&mut fixture, entry_at(1_800 * flap, "Errors again"));
+        let mark = Command::set_attribute(Some(again.into()), Attribute::FurtherOnset, "true");
+        fixture.execute(&person("carla"), mark);
+    }
+    let rows = list_content(&fixture).into_iter().find_map(|content| match content {
+        Content::Timeline(rows) => Some(rows),
+        _ => None,
+    });
+    let texts = Vec::from_iter(rows.expect("a timeline").into_iter().map(|row| row.text.0));
+    assert!(texts.len() < 20, "{texts:?}");
+    assert!(texts.iter().any(|text| text == "**Impact began again 40 times**"), "{texts:?}");
+    let draft = draft_for_customers(&fixture.state);
+    assert_eq!(draft.matches("began again").count(), 1, "{draft}");
+    assert!(draft.contains("began again 40 times"), "{draft}");
+}
+
+#[test]
 fn an_alert_after_a_recovery_starts_a_period_unless_it_is_only_late() {
     let mut fixture = recovered();
     add_alert(&mut fixture, 700);
