@@ -55,7 +55,7 @@ impl Headline {
     }
 }
 
-/// Such as `Alert cleared, but the metric is not back to normal`.
+/// Such as `Alert cleared, but the metric shows no recovery`.
 pub(crate) fn describe_doubt(doubt: Doubt) -> String {
     format!("Alert cleared, but {}", doubt.describe())
 }

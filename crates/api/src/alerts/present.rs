@@ -5,7 +5,7 @@ use evidence::time::Micros;
 use ledger::id::ActionId;
 use ledger::model::state::State;
 use ledger::rules::alert::ReportedAlert;
-use ledger::rules::assessment::{Assessment, Level};
+use ledger::rules::assessment::{Assessment, AveragedRange, Level};
 use ledger::rules::episodes::{AlertState, Lane, Lanes, RuleStatus, Symptom};
 use serde::{Deserialize, Serialize};
 
@@ -316,14 +316,13 @@ impl Present {
         self.value.filter(|_| self.problem.is_none()).map(|value| format_value(value, &self.unit))
     }
 
-    /// A remark while most values since the recovery are averages that still include the outage.
-    fn describe_range(&self, recovered: Micros) -> Option<String> {
+    /// The metric's range, while most values since the recovery still include the outage.
+    fn find_mixed_range(&self, recovered: Micros) -> Option<AveragedRange> {
         let lane = self.lanes.list_counted().next()?;
         // An application's own percentile has no range that could be named.
         let is_mixed = lane.symptom != Symptom::Percentile
             && self.read_at < recovered.plus_secs(2 * lane.lag_secs);
-        let range = format_duration(Micros::from_secs(lane.lag_secs).0);
-        is_mixed.then(|| format!(", with each value covering {range}"))
+        AveragedRange::new(lane.lag_secs).filter(|_| is_mixed)
     }
 
     /// What follows the figure, such as `since about 18:58:04, from 54% at worst`.
@@ -357,7 +356,7 @@ impl Present {
             }
             text = format!("since about {}", time(recovered));
             text.extend(self.worst.map(|worst| format!(", from {} at worst", format(worst))));
-            text.extend(self.describe_range(recovered));
+            text.extend(self.find_mixed_range(recovered).map(AveragedRange::to_suffix));
             return text;
         }
         text.extend(self.normal.map(|normal| format!(", normally {}", format(normal))));

@@ -89,6 +89,32 @@ pub struct Level {
     pub window: Window,
 }
 
+/// The time that each value of a metric covers, as with `rate(…[5m])`.
+#[derive(Clone, Copy, Debug)]
+pub struct AveragedRange {
+    secs: i64,
+}
+
+impl AveragedRange {
+    /// `None` for a metric without a range.
+    pub fn new(secs: i64) -> Option<Self> {
+        (secs > 0).then_some(Self { secs })
+    }
+
+    /// The words that follow a figure, with their comma.
+    pub fn to_suffix(self) -> String {
+        format!(", with each value covering {}", self.format())
+    }
+
+    fn to_remark(self) -> String {
+        format!("each value covers {}", self.format())
+    }
+
+    fn format(self) -> String {
+        format_duration(Micros::from_secs(self.secs).0)
+    }
+}
+
 /// It is stored, so its JSON must stay readable.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -258,7 +284,8 @@ impl Assessment {
             (Some(before), None, _) => format!("{} before the action", format(before.value)),
             (None, ..) => return "no data before the action".to_owned(),
         };
-        text.extend(self.describe_range());
+        let range = self.find_range().filter(|range| self.includes_before(*range));
+        text.extend(range.map(AveragedRange::to_suffix));
         if let Some(requests) = self.requests {
             text += &format!(", over about {} requests", format_value(requests, ""));
         }
@@ -276,13 +303,14 @@ impl Assessment {
         text
     }
 
-    /// A remark for a level after the action that is an average which still includes the time before it.
-    fn describe_range(&self) -> Option<String> {
-        let range_secs = self.rules.as_ref()?.averaged_secs;
-        let includes_before =
-            self.after?.window.start < self.window_before.end.plus_secs(range_secs);
-        let range = format_duration(Micros::from_secs(range_secs).0);
-        (range_secs > 0 && includes_before).then(|| format!(", with each value covering {range}"))
+    fn find_range(&self) -> Option<AveragedRange> {
+        AveragedRange::new(self.rules.as_ref()?.averaged_secs)
+    }
+
+    /// Whether the level after the action is an average that still includes the time before it.
+    fn includes_before(&self, range: AveragedRange) -> bool {
+        let unmixed_from = self.window_before.end.plus_secs(range.secs);
+        self.after.is_some_and(|after| after.window.start < unmixed_from)
     }
 
     /// The caveats to show with the verdict, such as a relapse or an early end of the data.
@@ -290,11 +318,23 @@ impl Assessment {
         let relapse = self
             .failed_again_at
             .map(|at| format!("failed again at about {}", self.format_time(at)));
-        let end = self.data_ended_at.map(|at| format!("the data ends at {}", self.format_time(at)));
-        let lead = self.find_lead_secs().filter(|_| self.judgement == Judgement::Recovered);
-        let lead = lead.map(|_| "the recovery began before the action was recorded".to_owned());
         let details = self.rules.iter().flat_map(|rules| rules.details.clone());
-        details.chain(lead).chain(relapse).chain(end).collect()
+        details.chain(self.describe_lead()).chain(relapse).chain(self.describe_data_end()).collect()
+    }
+
+    /// What limits the trust in the verdict's sentence, such as an early end of the data.
+    pub fn list_limits(&self) -> Vec<String> {
+        let range = self.find_range().map(AveragedRange::to_remark);
+        [self.describe_lead(), self.describe_data_end(), range].into_iter().flatten().collect()
+    }
+
+    fn describe_lead(&self) -> Option<String> {
+        let has_lead = self.judgement == Judgement::Recovered && self.find_lead_secs().is_some();
+        has_lead.then(|| "the recovery began before the action was recorded".to_owned())
+    }
+
+    fn describe_data_end(&self) -> Option<String> {
+        self.data_ended_at.map(|at| format!("the data ends at {}", self.format_time(at)))
     }
 
     /// How long before the action's time the metric recovered, if that is more than the estimate's error.

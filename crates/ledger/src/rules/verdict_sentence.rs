@@ -7,9 +7,8 @@ use crate::model::state::State;
 use crate::rules::assessment::{Assessment, Judgement, format_near};
 use crate::rules::episodes::{Doubt, Symptom};
 use crate::text::{code_span, escape_markdown};
-use evidence::display::{capitalize, format_duration, format_value};
+use evidence::display::{capitalize, format_value};
 use evidence::secrets::mask;
-use evidence::time::Micros;
 
 /// The clauses of the sentence, as plain text. A screen leaves out those that it shows elsewhere.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -97,24 +96,6 @@ impl VerdictSentence {
     }
 }
 
-impl Assessment {
-    /// What limits the trust in its sentence, such as an early end of the data.
-    pub fn list_limits(&self) -> Vec<String> {
-        let mut limits = Vec::new();
-        if self.judgement == Judgement::Recovered && self.find_lead_secs().is_some() {
-            limits.push("the recovery began before the action was recorded".to_owned());
-        }
-        if let Some(end) = self.data_ended_at {
-            limits.push(format!("the data ends at {}", format_near(end, self.window_before.end)));
-        }
-        if let Some(findings) = self.rules.as_ref().filter(|findings| findings.averaged_secs > 0) {
-            let range = format_duration(Micros::from_secs(findings.averaged_secs).0);
-            limits.push(format!("each value covers {range}"));
-        }
-        limits
-    }
-}
-
 fn describe_change(assessment: &Assessment) -> String {
     let format = |value: f64| format_value(value, &assessment.unit);
     let Some(before) = assessment.before else { return "has no data before the action".to_owned() };
@@ -170,7 +151,7 @@ mod tests {
     use crate::id::TimelineEntryId;
     use crate::rules::assessment::Level;
     use crate::rules::episodes::RuleFindings;
-    use evidence::time::Window;
+    use evidence::time::{Micros, Window};
 
     /// The action is at 18:00:00.
     fn at(secs: i64) -> Micros {
