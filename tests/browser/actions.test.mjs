@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { waitForIdle } from "../support/idle.mjs";
 import { serveSamples } from "./prometheus.mjs";
 import { startRoom } from "./stub.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
@@ -28,6 +29,7 @@ after(() => Promise.all([browser?.close(), room?.stop(), prometheus?.stop()]));
 
 const open = (path) => room.open(browser, room.ada, `/i/${room.slug}${path}`);
 const send = (endpoint, fields) => room.ada.send(endpoint, { slug: room.slug, ...fields });
+const loadState = async () => (await (await room.ada.get(`/i/${room.slug}/state`)).json()).state;
 
 test("an action is added, done and measured", async () => {
   const { context, page, complaints } = await open("");
@@ -54,8 +56,12 @@ test("an action is added, done and measured", async () => {
   await dialog(page).getByLabel("Time (UTC)").fill(DONE);
   await submitDialog(dialog(page), "Save");
   await list.getByText("17:41").waitFor();
-  await assert.rejects(room.ben.send("measure-action", { slug: room.slug, action: "A-1" }), /403/);
   await list.getByText("Improved (metric chosen afterwards)").waitFor();
+  // Ben cannot query, so his request keeps the final verdict.
+  const measured = await loadState();
+  await room.ben.send("measure-action", { slug: room.slug, action: "A-1" });
+  const { actions, evidence } = await loadState();
+  assert.deepEqual([actions, evidence], [measured.actions, measured.evidence]);
 
   await list.getByRole("link", { name: "A-1" }).click();
   const drawer = dialog(page, "A-1");
@@ -125,4 +131,13 @@ test("an action that nobody has is taken with one click, and reported done with 
     await context.close();
     assert.deepEqual(complaints, []);
   }
+});
+
+test("somebody who cannot query is refused a measurement if there is no result to reuse", async () => {
+  const sendAsBen = (endpoint, fields) => room.ben.send(endpoint, { slug: room.slug, ...fields });
+  // The stream's owner has not chosen this metric, so the server never measures it by itself.
+  const { ids: [action] } = await sendAsBen("record-action", { text: "Add brokers", at: DONE, metric: "min(requests)", stream: "prometheus", direction: "up" });
+  await waitForIdle(room);
+  await assert.rejects(sendAsBen("measure-action", { action }), /: 403 /);
+  assert.doesNotMatch(JSON.stringify((await loadState()).evidence), /min\(requests\)/);
 });
