@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { buildAlert, startRelatedSite } from "../support/related.mjs";
+import { hydrated } from "./demo.mjs";
 import { findBarriers, launchBrowser } from "./support.mjs";
 import { chooseFromMenu, dialog, submitDialog } from "./ui.mjs";
 
@@ -45,6 +46,7 @@ test("a responder merges a related incident, its member follows, and one alert m
   await ada.page.locator(".notice", { hasText: "This incident was merged into" }).getByRole("link", { name: "Errors" }).click();
   await ada.page.waitForURL(`**/i/${errors}`);
   await ada.page.goto(`${server.address}/i/${errors}/timeline`);
+  await hydrated(ada.page);
   const { id } = (await site.listAlerts(errors))[1];
   await chooseFromMenu(ada.page, `Actions for ${id}`, "Move to its own incident");
   await submitDialog(dialog(ada.page), "Move");
