@@ -84,6 +84,7 @@ test("a useless fix, a real one and a relapse show on the overview, in the chat,
   await recordAction("Roll back again", fixedAgain);
   await see(/0% since.*Roll back again\s*Recovered/);
   await card.getByRole("button", { name: /Record recovery/ }).click();
+  await card.getByRole("button", { name: /Record recovery/ }).waitFor({ state: "detached" });
   await hear(/the effect of A-3.*\nRecovered/);
   await call("/status", { status: "resolved", reason: "The release is withdrawn." });
   const times = (await call("/timeline")).items.filter(({ text }) => /^The (alert's )?metric /.test(text)).map((entry) => entry.occurred_at).sort();
