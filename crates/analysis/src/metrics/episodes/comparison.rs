@@ -168,11 +168,12 @@ fn choose_present_side(binary: &BinaryExpr) -> Option<&Expr> {
     })
 }
 
-/// `restarts_total - restarts_total offset 10m` is an increase, and its counter has no normal level.
+/// `restarts_total - restarts_total offset 10m` is an increase, and its counter has no normal level. A
+/// position in a log, such as a Kafka offset, is a counter too.
 fn is_raw_counter(expr: &Expr) -> bool {
     let is_counter = |selector: &VectorSelector| {
         let name = selector.name.as_deref().unwrap_or_default();
-        name.ends_with("_total") || name.ends_with("_count")
+        ["_total", "_count", "offset"].iter().any(|ending| name.ends_with(ending))
     };
     measure_range(expr) == 0 && selectors(expr).iter().all(is_counter)
 }
@@ -250,6 +251,7 @@ mod tests {
             "rate(errors[1h]) > 1 and rate(errors[5m]) > 1",
             "wanted > ready",
             "restarts_total - restarts_total offset 10m >= 1",
+            "group_current_offset - group_current_offset offset 5m == 0",
         ] {
             assert!(matches!(find_limit(comparison), Limit::Fixed), "{comparison}");
         }
