@@ -289,10 +289,12 @@ impl Follower<'_> {
             progress.traffic =
                 (progress.traffic + weight * (current - progress.traffic)).min(highest);
         }
-        // A series that exists only during its fault has no level once that is over.
-        let (Some(check), Some(level)) = (&self.member.movement, level) else { return false };
+        let Some(check) = &self.member.movement else { return false };
         let better = self.member.rule.metrics.last().map(|metric| metric.direction);
-        let is_unmoved = check.objects(level, progress, better);
+        let is_unmoved = match level {
+            Some(level) => check.objects(level, progress, better),
+            None => check.objects_to_absence(progress),
+        };
         if is_unmoved {
             let lag_secs = check.settling_secs + self.confirming_secs - self.step_secs;
             progress.unmoved_until = Some(seen.secs - lag_secs);

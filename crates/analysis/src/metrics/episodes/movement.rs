@@ -1,13 +1,15 @@
 //! Says whether a rule's metric has moved back, where the rule's clearing does not show that.
 //!
 //! That is so if the limit can move, or if the charted comparison also held before the fault, as
-//! `waiting > 0` does in `waiting > 0 and workers == 0`.
+//! `waiting > 0` does in `waiting > 0 and workers == 0`. A metric with a guard inside it, such as
+//! `sum(errors unless maintenance == 1)`, must also keep a value if it had one before the fault.
 
 use super::comparison::{Comparison, Limit, find_charted_metric};
 use super::ranges::measure_range;
 use crate::metrics::recovery::fill_absent_errors;
 use ledger::model::event::Direction;
 use ledger::rules::episodes::Progress;
+use promql_parser::parser::Expr;
 
 /// A metric that is below an independent limit need only have made this share of its way back.
 const RETURN_SHARE: f64 = 0.5;
@@ -28,6 +30,7 @@ pub(super) struct MovementCheck {
     /// How long that level takes to follow a fix.
     pub settling_secs: i64,
     has_moving_limit: bool,
+    has_inner_guard: bool,
     return_share: f64,
 }
 
@@ -39,15 +42,23 @@ impl MovementCheck {
         let (metric, return_share) = match limit {
             Limit::OwnPast(metric) => (metric, BASELINE_RETURN_SHARE),
             Limit::OtherMetric(metric) => (metric, RETURN_SHARE),
-            Limit::Fixed if !comparison.has_guard => return None,
+            Limit::Fixed if !comparison.has_guard && !has_filter(&comparison.expr) => return None,
             Limit::Fixed => (find_charted_metric(&comparison.expr)?, BASELINE_RETURN_SHARE),
         };
-        Some(Self {
+        let has_inner_guard = has_filter(&metric);
+        (has_moving_limit || comparison.has_guard || has_inner_guard).then(|| Self {
             text: format!("avg({})", fill_absent_errors(&metric.to_string())),
             settling_secs: measure_range(&metric).min(MAX_SETTLING_SECS),
             has_moving_limit,
+            has_inner_guard,
             return_share,
         })
+    }
+
+    /// Whether a metric without a value speaks against a recovery. One that exists only during its fault
+    /// has no normal level.
+    pub fn objects_to_absence(&self, progress: &Progress) -> bool {
+        self.has_inner_guard && progress.normal_level.is_some()
     }
 
     /// Whether a metric that is now at `level` speaks against a recovery. `better` is the direction in
@@ -67,5 +78,31 @@ impl MovementCheck {
             _ => return true,
         };
         improvement <= MIN_IMPROVEMENT_SHARE * failing.abs()
+    }
+}
+
+/// Whether an `and` or an `unless` can remove the expression's series.
+fn has_filter(expr: &Expr) -> bool {
+    let text = expr.to_string();
+    text.contains(" and ") || text.contains(" unless ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use evidence::query::promql::parse;
+
+    #[test]
+    fn a_metric_that_its_own_guard_can_hide_must_keep_its_value() {
+        let objects = |condition: &str, normal_level: Option<f64>| {
+            let mut progress = Progress::default();
+            progress.normal_level = normal_level;
+            let check = MovementCheck::new(&Comparison::of(&parse(condition).unwrap()));
+            check.is_some_and(|check| check.objects_to_absence(&progress))
+        };
+        assert!(objects("sum(waiting unless maintenance == 1) > 100", Some(5.0)));
+        assert!(!objects("count(nodes unless ready == 1) > 0", None));
+        assert!(!objects("waiting > 100 unless maintenance == 1", Some(5.0)));
+        assert!(!objects("rate(errors[1h]) > 1 and rate(errors[5m]) > 1", Some(0.0)));
     }
 }
