@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { until } from "../browser/desk.mjs";
 import { startWatchedSource } from "../support/alerts.mjs";
 import { ACTION as START, HOUR } from "../support/episode-cases.mjs";
+import { waitForTask } from "../support/idle.mjs";
 import { assertNear, describeAlert, listNotifications, listStatuses, RENEWAL_SECS, saysRecovered, startReplay } from "../support/replay.mjs";
 import { startRuleStore } from "../support/rule-store.mjs";
 
@@ -55,6 +56,8 @@ test("following alerts", async (context) => {
         return RULES.many.every((_, index) => source.requests.some(({ query }) => query.includes(`part${index}`)));
       });
       await incident.read();
+      // A request waits only a second for the reading, whose later queries would count in the next round.
+      await waitForTask(replay.server, "live_reading");
       const queries = source.requests.map(({ query }) => query).filter((query) => /orders_total|ALERTS|\bup\b/.test(query));
       context.diagnostic(`${queries.length} queries`);
       assert.ok(queries.length <= 3, queries.join("\n"));
