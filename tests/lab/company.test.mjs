@@ -37,8 +37,10 @@ test("an alert of the shared ingress leads to the team that fails, and to its da
 test("another team's deploy that overloads a shared database is the first place to look next", LIMIT, async (context) => {
   const { server, namespaces } = await open(context, 0);
   assert.deepEqual(namespaces, ["rides", "data"]);
-  const { hasMechanism, foreign, texts } = await judgeLeads(server, company, 0);
-  assert.deepEqual({ hasMechanism, foreign }, { hasMechanism: true, foreign: [] }, texts.join("\n"));
+  const { foreign, texts } = await judgeLeads(server, company, 0);
+  // The overload has two signs: the recorded waits for locks, and the generated connections.
+  const showsOverload = texts.some((text) => /^mariadb .*(row lock|Connections rose)/.test(text));
+  assert.deepEqual({ showsOverload, foreign }, { showsOverload: true, foreign: [] }, texts.join("\n"));
 
   const browser = await launchBrowser();
   context.after(() => browser.close(), LIMIT);

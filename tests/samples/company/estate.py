@@ -14,6 +14,7 @@ STAGING_TRAFFIC = 0.1
 # With this further layer, the first incident of rides is caused by another team's deploy instead of this job.
 SHARED_DATABASE, REPLACED_JOB = "shared-database", "payout"
 CLIENT_METRIC = "mysql_info_schema_processlist_processes_by_host"
+TOTAL_METRIC = "mysql_global_status_threads_connected"
 
 
 def search(method, path, body=None):
@@ -58,20 +59,23 @@ def to_neighbour(text):
     return re.sub(r"\b(kafka-\d+|kafka-exporter(?=\.)|db-01)\b", r"other-\1", text)
 
 
-def share_database(company, target):
-    """Makes the target's database list the pods of the company's culprit. Its last release holds many more connections."""
+def share_database(company, target, block):
+    """Makes the target's database list and count the pods of the company's culprit. Its last release holds many more connections."""
+    pods = [pod for pod in company.culprit.pods if pod.end > METRICS_START]
+    count_connections = lambda pod: 12 if pod.start == company.culprit.deploys[-1] else 2
     labels, _, _ = next(target.series(lambda labels: labels["__name__"] == CLIENT_METRIC))
-    for pod in company.culprit.pods:
-        if pod.end > METRICS_START:
-            connections = 12 if pod.start == company.culprit.deploys[-1] else 2
-            company.add(CLIENT_METRIC, {**labels, "client_host": pod.address}, connections, max(pod.start, METRICS_START), pod.end)
+    for pod in pods:
+        company.add(CLIENT_METRIC, {**labels, "client_host": pod.address}, count_connections(pod), max(pod.start, METRICS_START), pod.end)
+    for labels, times, recorded in target.series(lambda labels: labels["__name__"] == TOTAL_METRIC):
+        added = [sum(count_connections(pod) for pod in pods if pod.start <= at / 1000 < pod.end) for at in times]
+        block.add(labels, block.store(times, [sum(pair) for pair in zip(recorded, added)]))
 
 
 def build(out, recording, layers=LAYERS, seed=1, series=100_000, lines=100_000, scrape=15, deploy_minutes=10):
     """Without layers, the recording is alone."""
     target, block = Recording(recording), Block()
     is_shared = SHARED_DATABASE in layers
-    is_kept = lambda text: not (is_shared and REPLACED_JOB in text)
+    is_kept = lambda text: not (is_shared and (REPLACED_JOB in text or TOTAL_METRIC in text))
     for labels, times, values in target.series(lambda labels: is_kept(str(labels))):
         if layers and labels["__name__"] == "up" and times[0] < target.healthy[0] * 1000 + 20_000:
             past = list(range(times[0], METRICS_START * 1000, -scrape * 1000))[:0:-1]  # Or the start of the recording would be a change.
@@ -87,7 +91,7 @@ def build(out, recording, layers=LAYERS, seed=1, series=100_000, lines=100_000, 
         company.write_metrics(block)
         key = f"{seed}-{series}-{deploy_minutes if company.is_busy else 'quiet'}"
         if is_shared:
-            share_database(company, target)
+            share_database(company, target, block)
             key += "-shared"
             about["culprit"] = {"namespace": company.culprit.team, "service": company.culprit.name}
         logs[f"chatter-{key}-{lines}"] = company.lines(lines)
