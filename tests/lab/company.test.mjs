@@ -51,4 +51,5 @@ test("another team's deploy that overloads a shared database is the first place 
   await likeliest.getByRole("button", { name: `Look there too: ${company.culprit.namespace}/${company.culprit.service}` }).click();
   const showsDeploy = async () => (await page.locator(".overview-leads .answer").allInnerTexts()).some((text) => text.includes(company.culprit.service));
   await until("the other team's deploy", showsDeploy, 120_000);
+  assert.match(await page.locator(".scope-sentence").innerText(), new RegExp(`${company.culprit.service} went from ${before} to ${after} connections`));
 });

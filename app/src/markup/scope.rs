@@ -59,6 +59,12 @@ fn draw_sentence(ScopeReport { scope, coverage, is_redacted, .. }: &ScopeReport)
         _ if coverage.is_scanned => html! { "Inquest looked at " (place) (origin) "." },
         _ => html! { "The next scan looks at " (place) (origin) "." },
     };
+    // A scan of such a service may show only a deploy, which this measurement ties to the incident.
+    for member in scope.members.iter().filter(|_| !is_redacted) {
+        if let Some(link @ Link::AddsConnections { .. }) = &member.link {
+            text += html! { " " b { (member.name()) } " " (link.describe()) "." };
+        }
+    }
     let mut warn = |warning: &str| text += html! { " " span class="scope-warning" { (warning) } };
     if *is_redacted {
         warn("A name within this scope was redacted, so change it before the next scan.");
@@ -131,8 +137,10 @@ fn draw_elsewhere(slug: &Slug, scope: &Scope, period: Window, all: &[Candidate])
 }
 
 fn draw_row(slug: &Slug, scope: &Scope, candidate: &Candidate) -> Html {
-    let mut examples = Vec::from_iter(list_news(candidate).take(MAX_EXAMPLES));
-    examples.extend(list_news(candidate).nth(MAX_EXAMPLES).map(|_| "…"));
+    let own_name = candidate.member.service.as_deref();
+    let mut names = list_news(candidate).filter(|name| Some(*name) != own_name);
+    let mut examples = Vec::from_iter(names.by_ref().take(MAX_EXAMPLES));
+    examples.extend(names.next().map(|_| "…"));
     let (member, seen) = (json!(candidate.member).to_string(), scope.changed_after.to_string());
     let fields = [("members[]", member.as_str()), ("seen_change", seen.as_str())];
     html! {
