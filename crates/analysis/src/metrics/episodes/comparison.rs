@@ -39,6 +39,9 @@ impl Limit {
         if let Some(present) = find_present_operand(comparison) {
             return Self::OwnPast(present.clone());
         }
+        if let Some(metric) = find_metric_with_recorded_limit(comparison) {
+            return Self::OtherMetric(metric.clone());
+        }
         if !has_other_metric(comparison) {
             return Self::Fixed;
         }
@@ -120,6 +123,27 @@ fn is_guarded(binary: &BinaryExpr) -> bool {
 fn is_test(expr: &Expr) -> bool {
     let text = expr.to_string();
     remove_threshold(&text, &[]).is_some_and(|metric| metric != text) || text.starts_with("absent")
+}
+
+/// The left side of `latency > latency:upper_band`. Two plain series are otherwise taken as peers, but
+/// a recording rule may compute its series from the fault itself.
+fn find_metric_with_recorded_limit(comparison: &Expr) -> Option<&Expr> {
+    match comparison {
+        Expr::Paren(paren) => find_metric_with_recorded_limit(&paren.expr),
+        Expr::Binary(binary) if binary.op.id() == T_LOR => {
+            find_metric_with_recorded_limit(&binary.lhs)
+        }
+        Expr::Binary(binary) if binary.op.is_comparison_operator() => {
+            let (Expr::VectorSelector(_), Expr::VectorSelector(limit)) =
+                (&*binary.lhs, &*binary.rhs)
+            else {
+                return None;
+            };
+            let is_ordering = ![T_EQLC, T_NEQ].contains(&binary.op.id());
+            (is_ordering && limit.name.as_ref()?.contains(':')).then_some(&binary.lhs)
+        }
+        _ => None,
+    }
 }
 
 fn has_other_metric(comparison: &Expr) -> bool {
@@ -246,6 +270,10 @@ mod tests {
     fn other_limits_are_fixed_unless_they_are_a_metric() {
         let find_limit = |comparison| Limit::of(&parse(comparison).unwrap());
         assert!(matches!(find_limit("sessions > 0.8 * max_sessions"), Limit::OtherMetric(_)));
+        for band in ["latency > latency:upper", "(latency > x:upper) or (latency < x:lower)"] {
+            let Limit::OtherMetric(metric) = find_limit(band) else { panic!("{band}") };
+            assert_eq!(metric.to_string(), "latency");
+        }
         for comparison in [
             "rate(errors[5m]) / rate(calls[5m]) > 0.05",
             "rate(errors[1h]) > 1 and rate(errors[5m]) > 1",
