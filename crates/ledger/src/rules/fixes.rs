@@ -78,17 +78,18 @@ fn list_helpful_actions(state: &State) -> Vec<&Action> {
         let own: Vec<&Action> = done.drain(..count).collect();
         fixes.extend(choose_fixes(state, &own, period.ended));
     }
-    let is_ongoing = state
+    let is_unmitigated = state
         .incident
         .as_ref()
         .is_none_or(|incident| incident.state == IncidentState::Investigating);
     if let Some(relapse) = find_relapse(state) {
         let is_later = |action: &&Action| done_at(action) > Some(relapse.declared.at);
-        if is_ongoing || done.iter().any(is_later) {
+        if is_unmitigated || done.iter().any(is_later) {
             done.retain(is_later);
         }
     }
-    let end = (!is_ongoing).then(|| find_declared_end(state, &periods).unwrap_or(Micros(i64::MAX)));
+    let end =
+        (!is_unmitigated).then(|| find_declared_end(state, &periods).unwrap_or(Micros(i64::MAX)));
     fixes.extend(choose_fixes(state, &done, end));
     fixes
 }

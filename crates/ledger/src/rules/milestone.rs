@@ -165,9 +165,7 @@ pub fn onset(state: &State) -> Option<Micros> {
 impl State {
     /// When the incident began, if it is resolved or closed.
     pub fn past_onset(&self) -> Option<Micros> {
-        let incident = self.incident.as_ref()?;
-        let is_over = incident.state == IncidentState::Resolved || incident.closed.is_some();
-        is_over.then(|| incident_start(self))
+        self.is_over().then(|| incident_start(self))
     }
 
     /// Makes the times of day that are typed into any field refer to this incident.
