@@ -92,7 +92,7 @@ impl AlertFollower {
         }
         present.follow_rules(self.load_lanes(&ledger, &state).await?);
         for ended in present.outages.iter_mut().filter_map(|outage| outage.ended.as_mut()) {
-            *ended = state.date_recovery(*ended);
+            *ended = state.date_recovery(&present.lanes, *ended);
         }
         // The action may have moved to the metric of another rule, or be about to.
         let metric = present.action.and_then(|id| {

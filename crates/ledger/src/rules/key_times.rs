@@ -11,7 +11,7 @@ use super::impact::{has_held, is_alert, list_recoveries};
 use super::{list_fixes, list_impact_periods, milestone_times};
 use crate::model::event::IncidentState;
 use crate::model::state::{LifecycleChange, LifecycleEntry, State};
-use crate::rules::assessment::ESTIMATE_ERROR_SECS;
+use crate::rules::episodes::Lanes;
 use crate::rules::steps::trigger::list_triggers;
 use evidence::time::Micros;
 
@@ -52,10 +52,13 @@ pub fn find_key_times(state: &State) -> KeyTimes {
 }
 
 impl State {
-    /// The time to show for a failure that `stopped`. That is known only to within a scrape, so it is not
-    /// dated just before an action.
-    pub fn date_recovery(&self, stopped: Micros) -> Micros {
-        let possible = stopped..=stopped.plus_secs(ESTIMATE_ERROR_SECS);
+    /// The time to show for a failure that `stopped`. As in a verdict, a stop that cannot be told from an
+    /// action's own time is not dated before that action.
+    pub fn date_recovery(&self, lanes: &Lanes, stopped: Micros) -> Micros {
+        let mut episodes = lanes.rules.iter().flat_map(|lane| &lane.episodes);
+        let episode = episodes.rfind(|episode| episode.stopped == Some(stopped));
+        let uncertain_secs = episode.copied().unwrap_or_default().measure_uncertainty();
+        let possible = stopped..=stopped.plus_secs(uncertain_secs);
         let mut times = self.actions.values().filter_map(|action| Some(action.done.as_ref()?.at));
         times.find(|at| possible.contains(at)).unwrap_or(stopped)
     }

@@ -95,8 +95,9 @@ pub fn prefers_episodes(state: &State) -> bool {
 fn list_ended_episodes(state: &State) -> Option<Vec<Window>> {
     let onsets = list_onsets(state);
     let mut periods: Vec<Window> = Vec::new();
-    for episode in state.list_lanes().list_episodes() {
-        let end = state.date_recovery(episode.find_recovery()?);
+    let lanes = state.list_lanes();
+    for episode in lanes.list_episodes() {
+        let end = state.date_recovery(&lanes, episode.find_recovery()?);
         let free = periods.last().map(|last| last.end).unwrap_or_default()..end;
         let is_same = |at: &Micros| {
             free.contains(at) && at.secs().abs_diff(episode.began.secs()) <= SAME_START_SECS

@@ -1,5 +1,6 @@
 //! Proposing, approving, recording and measuring actions.
 
+use crate::confirmations::open_unconfirmed;
 use crate::fixture::{Fixture, START, answer, names, person};
 use evidence::query::{Query, QuerySpec};
 use evidence::reading::Outcome;
@@ -297,8 +298,24 @@ fn a_recovery_is_not_dated_within_a_scrape_before_an_action() {
     let mut fixture = Fixture::open();
     let acted = fixture.now;
     fixture.execute(&person("max"), done(None, "", acted));
-    let date = |secs| fixture.state.date_recovery(acted.plus_secs(secs)).secs() - acted.secs();
+    let lanes = fixture.state.list_lanes();
+    let date =
+        |secs| fixture.state.date_recovery(&lanes, acted.plus_secs(secs)).secs() - acted.secs();
     assert_eq!([-60, -10, 0, 10].map(date), [-60, 0, 0, 10]);
+}
+
+#[test]
+fn a_fault_that_comes_in_bursts_is_not_dated_within_a_pause_before_an_action() {
+    let mut fixture = open_unconfirmed();
+    let acted = fixture.now;
+    fixture.execute(&person("max"), done(None, "", acted));
+    let date = |secs| {
+        let (mut lanes, stopped) = (fixture.state.list_lanes(), acted.plus_secs(secs));
+        let episode = &mut lanes.rules[0].episodes[0];
+        (episode.stopped, episode.pause_secs) = (Some(stopped), 60);
+        fixture.state.date_recovery(&lanes, stopped).secs() - acted.secs()
+    };
+    assert_eq!([-120, -60].map(date), [-120, 0]);
 }
 
 #[test]

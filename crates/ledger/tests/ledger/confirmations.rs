@@ -11,7 +11,7 @@ const RULE: TimelineEntryId = TimelineEntryId(1);
 const RECOVERY: TimelineEntryId = TimelineEntryId(2);
 
 /// The alert fired for ten minutes, and its metric is unchanged.
-fn open_unconfirmed() -> Fixture {
+pub fn open_unconfirmed() -> Fixture {
     let mut fixture = Fixture::open();
     let began = fixture.now;
     fixture.advance_secs(600);

@@ -55,7 +55,7 @@ fn describe_rules(state: &State, now: Micros) -> Option<String> {
     let condition = lanes.describe_open().or_else(|| {
         let recovered = format!(
             "no rule holds, and the failure stopped on {}",
-            format_time(state.date_recovery(lanes.find_recovery()?))
+            format_time(state.date_recovery(&lanes, lanes.find_recovery()?))
         );
         Some(match lanes.find_quiet(now) {
             Some(quiet) => format!("{recovered}; {}", quiet.describe_pauses()),

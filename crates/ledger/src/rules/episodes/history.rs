@@ -74,7 +74,7 @@ impl Episode {
 
     /// How long after `stopped` the fault may really have ended. Its last burst can come a whole pause
     /// before its fix.
-    pub(super) fn measure_uncertainty(&self) -> i64 {
+    pub(crate) fn measure_uncertainty(&self) -> i64 {
         self.step_secs.max(ESTIMATE_ERROR_SECS) + self.pause_secs
     }
 
