@@ -28,7 +28,8 @@ export async function testRecording(recording) {
       const server = await openFromAlert({ ...incident, blind_cutoff: toTime(toSecs(incident.end) + DUE_SECS) }, describeMetrics(metrics));
       context.after(() => server.stop());
       const mitigation = incident.mitigation ?? incident.other_events?.find(({ what }) => what.startsWith("Mitigation"));
-      const actions = [mitigation, incident.fix].filter(Boolean);
+      // The fix comes first. While the clock stands, the server takes only one reading, which must be about the last action.
+      const actions = [incident.fix, mitigation].filter(Boolean);
       for (const { time } of actions) await server.rest.call("/actions", { text: "An action", done_at: time });
       const waitForEffect = (index) =>
         until(`the verdict on A-${index + 1}`, async () => {
@@ -37,7 +38,7 @@ export async function testRecording(recording) {
         });
       const effects = await Promise.all(actions.map((_, index) => waitForEffect(index)));
       for (const { summary, change } of effects) context.diagnostic(`${summary}: ${change}`);
-      const [fix, useless] = effects.reverse();
+      const [fix, useless] = effects;
       if (useless) assert.notEqual(useless.outcome, "improved");
       if (toSecs(dataEnd) - toSecs(incident.end) < DUE_SECS && (fix.outcome === "inconclusive" || fix.summary.startsWith("Improved so far"))) return;
       if (await firesAgain(metrics.url, incident, toSecs(incident.end) + DUE_SECS)) return assert.match(fix.summary, /^Recovered (only briefly|for a time)/);
