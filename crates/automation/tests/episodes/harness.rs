@@ -30,7 +30,7 @@ const TIME_LIMIT: Duration = Duration::from_secs(120);
 
 pub async fn run(module: &str, row: &str, mut case: Case) {
     let path = locate_recordings(module).join(name_file(row));
-    let hint = format!("Run `INQUEST_RECORD=1 cargo test --test episodes {row}`.");
+    let hint = format!("Run `INQUEST_RECORD=1 cargo xtask unit {row}`.");
     let input = case.write_input().to_string();
     let digest = hex::encode(Sha256::digest(&input));
     let prometheus = is_recording().then(|| Prometheus::start(&input));

@@ -5,7 +5,7 @@
 //! for the row's series. After adding a row or changing a query, record those answers:
 //!
 //! ```sh
-//! INQUEST_RECORD=1 cargo test --test episodes
+//! INQUEST_RECORD=1 cargo xtask unit tables::
 //! ```
 //!
 //! All times in a row are seconds from 12:00 UTC on 5 October 2026, which is usually the time of
