@@ -162,6 +162,9 @@ async function testBatch(context, scenarios) {
     scenario.incident = replay.follow(listNotifications(job, scenario.spells).filter(({ at }) => !isSilenced || at < ACTION), actions);
   }
   for (const [age, secs] of Object.entries(AGES)) {
+    await replay.playAgenda(ACTION + secs);
+    // A reading that spans the jump would have the rules of before it, and count as current after it.
+    await waitForTask(replay.server, "live_reading", IDLE_LIMIT_MS);
     await replay.playUntil(ACTION + secs);
     await renewReadings(scenarios, replay.server);
     for (const scenario of scenarios) {

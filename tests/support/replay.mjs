@@ -94,18 +94,24 @@ export async function startReplay(context, address, start, keys = "", sourceKeys
     };
   }
 
+  /** Plays what is scheduled until `end`, and leaves the clock at the last of that. */
+  async function playAgenda(end) {
+    while (agenda[0]?.at <= end) {
+      const { at, run } = agenda.shift();
+      await setClock(at);
+      await run();
+    }
+  }
+
   return {
     api,
     server,
     now: () => now,
     /** Schedules an incident's notifications and actions, and returns the incident. */
     follow,
+    playAgenda,
     async playUntil(end) {
-      while (agenda[0]?.at <= end) {
-        const { at, run } = agenda.shift();
-        await setClock(at);
-        await run();
-      }
+      await playAgenda(end);
       await setClock(end);
     },
   };
