@@ -38,8 +38,8 @@ test("another team's deploy that overloads a shared database is the first place 
   const { server, namespaces } = await open(context, 0);
   assert.deepEqual(namespaces, ["rides", "data"]);
   const { foreign, texts } = await judgeLeads(server, company, 0);
-  // The overload has two signs: the recorded waits for locks, and the generated connections.
-  const showsOverload = texts.some((text) => /^mariadb .*(row lock|Connections rose)/.test(text));
+  // The generated connections outrank the recorded waits for locks as the database's lead.
+  const showsOverload = texts.some((text) => /^mariadb .*Connections rose/.test(text));
   assert.deepEqual({ showsOverload, foreign }, { showsOverload: true, foreign: [] }, texts.join("\n"));
 
   const browser = await launchBrowser();
