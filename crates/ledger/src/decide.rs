@@ -39,6 +39,7 @@ mod onset;
 mod prediction;
 mod question;
 mod reopening;
+mod report;
 mod resolution;
 mod retraction;
 mod revision;

@@ -2,6 +2,7 @@
 //! [`record`] stores that event. The events add up to the [`state`].
 
 pub mod actor;
+pub mod authoring;
 pub mod calculations;
 pub mod command;
 pub mod entry;

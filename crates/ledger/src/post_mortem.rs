@@ -1,5 +1,5 @@
-//! The post-mortem, generated from the ledger at any time. It names streams and roles. People
-//! are named only as the authors of notes, in an appendix of the internal version.
+//! The post-mortem, drafted from the ledger and finished by its authors. Generated text names
+//! streams and roles. It names people only as the authors of notes, in an internal appendix.
 //!
 //! [`build_report`] makes the [`report::Report`] that the web page and every export render. The
 //! handover brief, the note and findings files are a plainer [`Document`].
@@ -15,10 +15,12 @@ use std::sync::Arc;
 mod account;
 mod aliases;
 mod appendix;
+mod arrangement;
 mod brief;
 mod closing;
 mod customer;
 mod diff;
+pub mod draft;
 mod evidence_list;
 pub mod evidence_title;
 mod excerpt;
@@ -34,6 +36,7 @@ mod number_marks;
 mod output;
 mod own_sections;
 pub mod pages;
+pub mod placed_figures;
 mod profile;
 pub mod published;
 mod quotes;
@@ -62,7 +65,9 @@ pub use own_sections::SectionTemplate;
 pub use profile::{build, build_report, build_with_number_points, for_profile};
 pub use quotes::Quote;
 pub use sections::heading;
-pub use unmatched::{Doubt, NumberMark, NumberPoints, UnmatchedNumbers};
+pub use unmatched::{
+    Doubt, DoubtfulNumber, NumberMark, NumberPoints, SectionPoint, UnmatchedNumbers,
+};
 
 #[doc(hidden)]
 pub use crate::compat::post_mortem::*;

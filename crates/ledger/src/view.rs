@@ -38,6 +38,7 @@ pub mod pass_summary;
 pub mod prediction;
 pub mod question;
 pub mod question_status;
+mod report_changes;
 pub mod resolution;
 pub mod steps;
 pub mod stream;

@@ -3,7 +3,7 @@
 use super::check::{MAX_PARAGRAPH_CHARS, MAX_SENTENCE_CHARS, MAX_TITLE_CHARS};
 use super::{
     Context, Decision, assignee, conclusion, duplicates, finding_links, incident, onset, question,
-    reopening, resolution, revision, set_aside, steps,
+    reopening, report, resolution, revision, set_aside, steps,
 };
 use crate::access::authorization::{Act, may};
 use crate::id::AnyId;
@@ -29,6 +29,12 @@ pub(super) fn set_attributes(
 ) -> Result<Decision, Refusal> {
     if let Some(id) = item.filter(|id| !context.state.has(*id)) {
         return Err(context.not_found(id));
+    }
+    // These build on the current report, so they must be alone in their command.
+    match (item, values) {
+        (None, [(Attribute::ReportEdit, edit)]) => return report::edit(context, edit),
+        (None, [(Attribute::ReportSuggestion, change)]) => return report::suggest(context, change),
+        _ => {}
     }
     let mut decision = Decision::default();
     for (attribute, value) in values {

@@ -2,47 +2,58 @@
 //! and blob of each published version.
 
 mod appendix;
+mod current;
 mod stored;
 
 use crate::model::event::{Attribute, Part};
-use crate::model::state::{AuthoredText, Published, State};
+use crate::model::state::{AuthoredText, State};
 use std::sync::Arc;
 
 pub use appendix::{Appendix, encode_appendices};
+pub(crate) use current::CurrentVersion;
 pub use stored::StoredVersion;
 
 /// The value of [`Attribute::ReportEdition`] that publishing sets.
 pub(crate) const EDITION: &str = "2";
-/// This value is never stored.
+/// These two values are never stored. They mark a state from which an old version is rebuilt.
 const FIRST_EDITION: &str = "1";
+const EDITION_BEFORE_EDITOR: &str = "2, before the editor";
 
 impl State {
     /// Whether this is the state of a version that was published in the first edition.
     pub(crate) fn is_first_edition(&self) -> bool {
         match self.attribute(None, Attribute::ReportEdition) {
             Some(edition) => edition == FIRST_EDITION,
-            None => self.find_current_version().is_some(),
+            None => self.ends_with_publishing(),
         }
     }
 
-    /// The last published version, if only its signatures were recorded since. `None` if another
-    /// release of Inquest stored that version.
-    pub(crate) fn find_current_version(&self) -> Option<&Published> {
-        let last: &Published = self.published.last()?;
-        let is_latest = last.stamp.seq + last.signed.len() as u64 == self.seq;
-        let stored = self.find_stored_version(last.version);
-        (is_latest && stored.is_none_or(|stored| stored.is_from_this_release())).then_some(last)
+    /// Whether this is the state of a version that must be rebuilt as it was before reports had an
+    /// editor: without figures in its texts or reasoning in its steps.
+    pub fn predates_editor(&self) -> bool {
+        self.is_first_edition()
+            || self.attribute(None, Attribute::ReportEdition) == Some(EDITION_BEFORE_EDITOR)
+    }
+
+    /// Whether only signatures were recorded since the last version was published.
+    fn ends_with_publishing(&self) -> bool {
+        let last = self.published.last();
+        last.is_some_and(|last| last.stamp.seq + last.signed.len() as u64 == self.seq)
     }
 }
 
 /// Prepares the state from which a version was published, so that the rules of its edition apply.
 pub fn restore_edition(state: &mut State) {
     let Some(incident) = &state.incident else { return };
-    if state.attribute(None, Attribute::ReportEdition).is_none() {
-        let (stamp, text) = (incident.opened.clone(), FIRST_EDITION.to_owned());
-        let edition = AuthoredText { stamp, text, cites: Vec::new() };
-        state.attributes.push((Attribute::ReportEdition, Arc::new(edition)));
-    }
+    let edition = match state.attribute(None, Attribute::ReportEdition) {
+        None => FIRST_EDITION,
+        Some(EDITION) if !state.is_report_edited() => EDITION_BEFORE_EDITOR,
+        Some(_) => return,
+    };
+    let (stamp, text) = (incident.opened.clone(), edition.to_owned());
+    let edition = AuthoredText { stamp, text, cites: Vec::new() };
+    state.attributes.retain(|(name, _)| *name != Attribute::ReportEdition);
+    state.attributes.push((Attribute::ReportEdition, Arc::new(edition)));
 }
 
 /// The attribute that holds the root cause or the resolution. Text written for the part itself

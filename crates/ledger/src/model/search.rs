@@ -1,7 +1,8 @@
 //! Extracts the searchable text of events.
 
 use crate::id::AnyId;
-use crate::model::event::{Event, Material};
+use crate::model::authoring::SectionEdits;
+use crate::model::event::{Attribute, Event, Material};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SearchDocument {
@@ -93,6 +94,10 @@ pub fn extract_document(event: &Event) -> Option<SearchDocument> {
         }
         Event::AttributeSet { item, attribute, value, .. } if attribute.is_searchable() => {
             (*item, vec![value])
+        }
+        Event::AttributeSet { attribute: Attribute::ReportSection, value, .. } => {
+            let text = serde_json::from_str::<SectionEdits>(value).ok()?.text?;
+            return (!text.is_empty()).then_some(SearchDocument { thing: None, text });
         }
         Event::ResultDiagnosed(diagnosis) => {
             (Some(diagnosis.evidence.into()), vec![&diagnosis.title, &diagnosis.explanation])

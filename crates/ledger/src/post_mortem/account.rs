@@ -12,6 +12,7 @@ use super::summary::state_hypothesis;
 use super::{Block, timeline, verdicts};
 use crate::id::FindingId;
 use crate::model::actor::Names;
+use crate::model::authoring::SectionKey;
 use crate::model::event::{Part, Profile};
 use crate::model::publication::section_text;
 use crate::model::state::{Hypothesis, State};
@@ -21,84 +22,96 @@ use retractions::Retractions;
 use std::collections::BTreeSet;
 use steps::StepWriter;
 
-const RULED_OUT: &str = "ruled-out";
-const RULED_OUT_HEADING: &str = "Ruled out";
 /// More retracted claims than this would bury the causes that were ruled out.
 const MAX_RETRACTIONS: usize = 3;
 
-/// The part of the internal version that follows page one.
+/// What the record gives for the sections after page one. The outline says which are printed.
 pub(super) struct Account {
     pub sections: Vec<ReportSection>,
+    /// The retracted claims that end "Ruled out", whatever an author types there.
+    pub retracted: Vec<Content>,
     /// The findings whose whole text the sections have. The appendix lists all the others.
     pub quoted: BTreeSet<FindingId>,
 }
 
-pub(super) fn build_internal(state: &State, names: &Names) -> Account {
+/// Only the internal version has retracted claims, and proofs for the causes that were ruled out.
+pub(super) fn build(state: &State, names: &Names, profile: Profile) -> Account {
     let section = |anchor: &str, heading: &str, content: Vec<Content>| {
         ReportSection::new(anchor, heading, Placement::Account, content)
     };
-    let written = |part| build_written(state, part, Placement::Account);
+    let written = |part: Part| {
+        let content = prose_blocks(state.parts.get(&part)).into_iter().map(Content::Block);
+        section(part.anchor(), heading(part), content.collect())
+    };
+    let is_internal = profile == Profile::Internal;
     let causes = explanations(state);
-    let mut writer = StepWriter::new(state, names, Retractions::of(state, names));
+    let retractions =
+        if is_internal { Retractions::of(state, names) } else { Retractions::default() };
+    let mut writer = StepWriter::new(state, names, retractions);
     let mut reasons = BTreeSet::new();
     let mut ruled_out = Vec::from_iter(verdicts::list_ruled_out(state, &mut reasons));
-    ruled_out.extend(writer.list_seen_proofs(&reasons));
+    if is_internal {
+        ruled_out.extend(writer.list_seen_proofs(&reasons));
+    }
     let explanation = if causes.is_empty() {
         writer.list_known_facts(&reasons)
     } else {
         explain(state, &causes, &mut writer)
     };
-    let WrittenAccount { narrative, own_sections } = WrittenAccount::of(state, Placement::Account);
-    let mut sections = vec![
-        narrative,
-        section("proof", name_explanation(state, &causes), explanation),
-        written(Part::Findings),
-    ];
+    let retracted =
+        if is_internal { summarize_retractions(state, names, &explanation) } else { Vec::new() };
     let mut quoted = writer.list_quoted().clone();
     let tests = list_tests(state, &causes, &mut quoted);
     quoted.extend(reasons);
-    let mut retracted: Vec<Content> =
-        writer.into_unplaced_retractions().into_iter().map(Content::Retracted).collect();
-    if retracted.len() <= MAX_RETRACTIONS {
-        ruled_out.append(&mut retracted);
-    } else {
-        let pointer = format!("The appendix has {} claims that were retracted.", retracted.len());
-        ruled_out.push(Content::Block(prose(pointer)));
+    let quoting = [SectionKey::STEPS, SectionKey::TESTS, SectionKey::RULED_OUT];
+    if !quoting.into_iter().all(|key| state.follows_record(key)) {
+        quoted.clear();
     }
-    let undecided = Vec::from_iter(verdicts::list_undecided(state));
-    sections.extend([
-        section("tests", &name_tests(state, &causes), tests),
-        section(RULED_OUT, RULED_OUT_HEADING, ruled_out),
-        section("undecided", "Other hypotheses", undecided),
-        written(Part::NotKnown),
-    ]);
-    let rows = timeline::list_rows(state, names, Profile::Internal);
-    if !rows.is_empty() {
-        sections.push(section("timeline", "Timeline", vec![Content::Timeline(rows)]));
-    }
-    sections.extend(own_sections);
-    let heading = "Appendix: claims that were retracted";
-    sections.push(ReportSection::new("retracted", heading, Placement::Appendix, retracted));
-    Account { sections, quoted }
-}
-
-/// The sections of the management version that continue page one.
-pub(super) fn build_management(state: &State) -> Vec<ReportSection> {
-    let placement = Placement::PageOne;
-    let ruled_out = Vec::from_iter(verdicts::list_ruled_out(state, &mut BTreeSet::new()));
-    let WrittenAccount { narrative, own_sections } = WrittenAccount::of(state, placement);
+    let rows = timeline::list_rows(state, names, profile);
+    let timeline = if rows.is_empty() { Vec::new() } else { vec![Content::Timeline(rows)] };
+    let WrittenAccount { narrative, own_sections } = WrittenAccount::of(state, Placement::Account);
     let mut sections = vec![
         narrative,
-        ReportSection::new(RULED_OUT, RULED_OUT_HEADING, placement, ruled_out),
-        build_written(state, Part::NotKnown, placement),
+        section(SectionKey::STEPS, name_explanation(state, &causes), explanation),
+        written(Part::Findings),
+        section(SectionKey::TESTS, &name_tests(state, &causes), tests),
+        section(SectionKey::RULED_OUT, "Ruled out", ruled_out),
+        section("undecided", "Other hypotheses", Vec::from_iter(verdicts::list_undecided(state))),
+        written(Part::NotKnown),
+        section(SectionKey::TIMELINE, "Timeline", timeline),
     ];
     sections.extend(own_sections);
-    sections
+    Account { sections, retracted, quoted }
 }
 
-fn build_written(state: &State, part: Part, placement: Placement) -> ReportSection {
-    let content = prose_blocks(state.parts.get(&part)).into_iter().map(Content::Block).collect();
-    ReportSection::new(part.anchor(), heading(part), placement, content)
+/// The retracted claims that no printed step has, or their number if there are many.
+fn summarize_retractions(state: &State, names: &Names, steps: &[Content]) -> Vec<Content> {
+    let printed = if state.follows_record(SectionKey::STEPS) { steps } else { &[] };
+    match list_other_retractions(state, names, printed.iter()) {
+        claims if claims.len() <= MAX_RETRACTIONS => claims,
+        claims => {
+            let pointer = format!("The appendix has {} claims that were retracted.", claims.len());
+            vec![Content::Block(prose(pointer))]
+        }
+    }
+}
+
+/// The appendix that keeps every retraction in the internal version, whatever its author removes.
+pub(super) fn append_retractions(state: &State, names: &Names, sections: &mut Vec<ReportSection>) {
+    let printed = sections.iter().flat_map(|section| &section.content);
+    let claims = list_other_retractions(state, names, printed);
+    let heading = "Appendix: claims that were retracted";
+    sections.push(ReportSection::new("retracted", heading, Placement::Appendix, claims));
+}
+
+fn list_other_retractions<'a>(
+    state: &State,
+    names: &Names,
+    printed: impl Iterator<Item = &'a Content>,
+) -> Vec<Content> {
+    let shown = Vec::from_iter(printed.flat_map(Content::list_retracted_claims));
+    let claims = Retractions::of(state, names).into_remaining().into_iter();
+    claims.filter(|claim| !shown.contains(&claim)).map(Content::Retracted).collect()
 }
 
 /// Only steps that a person wrote for a root cause are called "How it happened".

@@ -9,6 +9,7 @@ use super::{
 };
 use crate::id::{AnyId, EvidenceId, FindingId};
 use crate::model::actor::Names;
+use crate::model::authoring::SectionKey;
 use crate::model::event::{Attribute, Material, Part, Profile};
 use crate::model::state::State;
 use crate::proof::{Claim, ProofRequest};
@@ -55,7 +56,8 @@ pub(super) fn to_appendix(section: Section) -> ReportSection {
 /// The anchor of an appendix. Until somebody writes `part`, the appendix takes that part's anchor,
 /// so that links to the part lead somewhere.
 fn choose_anchor(state: &State, part: Part, own: &'static str) -> &'static str {
-    if state.parts.contains_key(&part) { own } else { part.anchor() }
+    let is_typed = state.read_section_edits(&SectionKey::of_part(part)).text.is_some();
+    if is_typed || state.parts.contains_key(&part) { own } else { part.anchor() }
 }
 
 /// The text of a part is on page one, unless a root cause or resolution has replaced it there.
@@ -169,6 +171,7 @@ fn show_evidence(
             ProofRequest::Claim(Claim { evidence, .. }) if evidence.len() == 1 => {
                 shown.extend(evidence.iter().map(|cited| cited.id));
             }
+            ProofRequest::Figure(request) => shown.extend(request.list_evidence().first()),
             ProofRequest::Claim(_) | ProofRequest::Effect(_) => {}
         }
     }

@@ -8,6 +8,7 @@ pub use draft::{CustomerDraft, draft_for_customers};
 use super::format::STATUS;
 use super::report::{Placement, ReportSection};
 use super::sections::{heading, prose, section};
+use crate::model::authoring::SectionKey;
 use crate::model::event::{Attribute, IncidentState, Part, Profile};
 use crate::model::state::{Incident, LifecycleChange, State};
 use crate::text::to_source;
@@ -36,7 +37,9 @@ impl CustomerStatus {
             return Self::NotAccepted;
         };
         let impact = state.parts.get(&Part::Impact).or(state.impact.last());
+        let typed = state.read_section_edits(&SectionKey::IMPACT.into());
         let has_new_impact = match impact {
+            _ if typed.written_at > accepted.stamp.seq => true,
             Some(impact) => impact.stamp.seq > accepted.stamp.seq,
             None => state
                 .list_impact_findings()

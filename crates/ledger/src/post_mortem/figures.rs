@@ -69,7 +69,7 @@ fn measure_overlap(state: &State, id: EvidenceId, time: Window) -> i64 {
         .map_or(0, |window| window.end.min(time.end).secs() - window.start.max(time.start).secs())
 }
 
-fn is_over_time(state: &State, id: EvidenceId) -> bool {
+pub(super) fn is_over_time(state: &State, id: EvidenceId) -> bool {
     let summary = state.evidence.get(&id).and_then(|record| record.summary());
     !state.is_retracted(id)
         && summary.is_some_and(|summary| summary.series > 0 && summary.items > summary.series)
@@ -118,7 +118,7 @@ pub(super) fn is_quoted(state: &State, id: EvidenceId) -> bool {
     })
 }
 
-fn measured_actions(state: &State) -> impl DoubleEndedIterator<Item = &Action> {
+pub(super) fn measured_actions(state: &State) -> impl DoubleEndedIterator<Item = &Action> {
     let actions = state.actions.values().map(|action| &**action);
     actions.filter(|action| action.measured.is_some() && !state.is_retracted(action.id))
 }

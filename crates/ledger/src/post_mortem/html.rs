@@ -2,6 +2,8 @@
 
 mod report;
 
+pub(super) use report::Editing;
+
 use super::format::{SEVERITY, STATUS, format_severity};
 use super::output::{ImageUrls, Numbering, POST_MORTEM, mark_doubts};
 use super::report::Reference;

@@ -1,11 +1,12 @@
-//! The team's own sections, which are written in the text of "What happened".
+//! The sections that a team's template asks for, and those in the text of "What happened".
 //!
-//! Each `## Heading` in that text starts a section. A [`SectionTemplate`] prefills the editor, and
-//! only the sections that somebody answered are stored. So the report does not depend on the
-//! template, and a change to the template alters no report.
+//! Each `## Heading` in either text starts a section. Only the sections that somebody answered are
+//! stored, so a change to the [`SectionTemplate`] alters no report.
 
+use super::draft::TemplateQuestion;
 use super::report::{Placement, ReportSection};
 use super::sections::{heading, prose, section};
+use crate::model::authoring::SectionKey;
 use crate::model::event::Part;
 use crate::model::state::State;
 use crate::text::{citations, one_line};
@@ -29,7 +30,16 @@ impl SectionTemplate {
         Self(markdown.to_owned())
     }
 
-    /// The text for the editor: what was `written`, with the sections that it lacks. Each of those
+    /// The sections that the editor offers.
+    pub(super) fn list_questions(&self) -> Vec<TemplateQuestion> {
+        let to_question = |passage: Passage<'_>| {
+            let heading = one_line(passage.heading?, usize::MAX);
+            Some(TemplateQuestion { heading, text: passage.body.trim().to_owned() })
+        };
+        split(&self.0).into_iter().filter_map(to_question).collect()
+    }
+
+    /// Returns what was `written`, with the sections that it lacks. Each of those
     /// goes before the section that follows it in the template.
     pub fn prefill(&self, written: &str) -> String {
         let mut passages = split(written);
@@ -122,7 +132,7 @@ impl WrittenAccount {
             match passage.heading {
                 None => narrative = passage.body,
                 Some(heading) => {
-                    let anchor = format!("own-section-{}", own_sections.len() + 1);
+                    let anchor = SectionKey::of_own_section(own_sections.len() + 1).to_string();
                     own_sections.push(build(&anchor, &one_line(heading, usize::MAX), passage.body));
                 }
             }

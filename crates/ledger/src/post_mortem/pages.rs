@@ -5,6 +5,7 @@ use crate::model::actor::Names;
 use crate::model::event::{Part, Profile};
 use crate::model::state::State;
 use crate::post_mortem::evidence_title::UNTITLED;
+use crate::post_mortem::published::LaterRetractions;
 use crate::post_mortem::report::Report;
 use crate::post_mortem::{
     Appendix, CustomerDraft, CustomerStatus, Document, ImageUrls, Lint, NumberPoints, ReportMedia,
@@ -70,16 +71,19 @@ pub struct PostMortemPreview {
     /// A chart that needs a title, because the audience may not see its query.
     #[serde(default)]
     pub untitled_chart: Option<EvidenceId>,
+    /// The server fills this in, because it needs the earlier states.
+    #[serde(default)]
+    pub later_retractions: Vec<LaterRetractions>,
 }
 
 /// A preview whose proofs are yet to be loaded.
 pub struct PendingPreview<'a> {
-    state: &'a State,
-    names: &'a Names,
-    report: Report,
-    appendices: Vec<Appendix>,
-    numbers: NumberPoints,
-    customer_draft: Option<CustomerDraft>,
+    pub(super) state: &'a State,
+    pub(super) names: &'a Names,
+    pub(super) report: Report,
+    pub(super) appendices: Vec<Appendix>,
+    pub(super) numbers: NumberPoints,
+    pub(super) customer_draft: Option<CustomerDraft>,
 }
 
 impl<'a> PendingPreview<'a> {
@@ -114,13 +118,19 @@ impl<'a> PendingPreview<'a> {
     }
 
     pub fn render(self, slug: &Slug, viewer: &ActorId, proofs: &Proofs) -> PostMortemPreview {
-        let Self { state, names, report, appendices, numbers, customer_draft } = self;
         let url = format!("/i/{slug}");
-        let image_proofs = proofs.values().filter(|proof| proof.content == ProofContent::Picture);
-        let images =
-            report.list_images(state).into_iter().chain(image_proofs.map(|proof| proof.evidence));
-        let images: ImageUrls = images.map(|id| (id, format!("{url}/{id}/raw"))).collect();
-        let html = report.render_article(ReportMedia { proofs, images: &images }, &url);
+        let images = link_images(&self.report, self.state, proofs, &url);
+        let html = self.report.render_article(ReportMedia { proofs, images: &images }, &url);
+        self.finish(viewer, proofs, html)
+    }
+
+    pub(super) fn finish(
+        self,
+        viewer: &ActorId,
+        proofs: &Proofs,
+        html: String,
+    ) -> PostMortemPreview {
+        let Self { state, names, report, appendices, numbers, customer_draft } = self;
         let page_style = report.to_page_style();
         let secrets = report.describe_secrets();
         let texts_to_reword = report.list_texts_to_reword(state);
@@ -146,9 +156,23 @@ impl<'a> PendingPreview<'a> {
             secrets,
             texts_to_reword,
             untitled_chart: untitled.map(|proof| proof.evidence),
+            later_retractions: Vec::new(),
             gaps: crate::post_mortem::list_gaps(state),
         }
     }
+}
+
+/// The addresses of a report's images on a page of Inquest.
+pub(super) fn link_images(
+    report: &Report,
+    state: &State,
+    proofs: &Proofs,
+    incident_url: &str,
+) -> ImageUrls {
+    let image_proofs = proofs.values().filter(|proof| proof.content == ProofContent::Picture);
+    let images =
+        report.list_images(state).into_iter().chain(image_proofs.map(|proof| proof.evidence));
+    images.map(|id| (id, format!("{incident_url}/{id}/raw"))).collect()
 }
 
 /// The page, and what a caller needs in order to render its document.

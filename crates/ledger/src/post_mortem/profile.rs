@@ -1,20 +1,23 @@
 //! Assembles the post-mortem for an audience.
 
 use super::appendix::{EVIDENCE, to_appendix};
-use super::format::{SEVERITY, STATUS, format_severity};
-use super::report::{Content, Report, ReportSection};
-use super::sections::section;
+use super::arrangement::{Body, Compiler, arrange, join_rows};
+use super::format::{SEVERITY, STATUS, cite, format_severity};
+use super::report::{Content, PlacedProof, Report, ReportSection};
+use super::sections::{prose, section};
 use super::{
     Appendix, Block, DRAFT, Document, NumberPoints, account, aliases, closing, customer,
-    evidence_list, lint, number_marks, references, summary,
+    evidence_list, lint, number_marks, references,
 };
 use crate::model::actor::Names;
+use crate::model::authoring::SectionKey;
 use crate::model::event::{Attribute, Profile};
 use crate::model::state::{Incident, State};
+use crate::proof::ProofRequest;
 use crate::rules::incident_start;
 use crate::rules::titles::find_report_title;
 use crate::text::tokens::{Token, tokenize};
-use crate::text::{Prose, images, to_source};
+use crate::text::{Prose, escape_markdown, images, to_source};
 use crate::view::wording::status_label;
 
 /// Builds the post-mortem; `None` before the incident is opened. Only the internal version has
@@ -39,37 +42,64 @@ pub(super) fn build_report_with(
     numbers: &NumberPoints,
     extra: impl FnOnce(&State) -> Vec<ReportSection>,
 ) -> Option<Report> {
+    let report = assemble(state, names, profile, appendices, numbers, extra)?;
+    Some(Report { sections: join_rows(report.sections), ..report })
+}
+
+/// Like [`build_report_with`], but each row of page one is still a section of its own.
+pub(super) fn assemble(
+    state: &State,
+    names: &Names,
+    profile: Profile,
+    appendices: &[Appendix],
+    numbers: &NumberPoints,
+    extra: impl FnOnce(&State) -> Vec<ReportSection>,
+) -> Option<Report> {
     let incident = state.incident.as_ref()?;
     let appendices = if profile == Profile::Internal { appendices } else { &[] };
     let mut report = start_report(state, incident, profile);
+    report.mark_current_version(state, appendices);
     if appendices.contains(&Appendix::OpenPoints) {
         report.lint = lint(state);
         report.open_points = lint::list_open_points(state, &report.lint, numbers);
     }
     let marked = numbers.mark(state);
     let state = marked.as_ref();
-    report.sections = build_sections(state, names, incident, profile, appendices);
+    let compiler = Compiler { state, names, profile };
+    report.sections = build_sections(compiler, incident, appendices);
     report.sections.extend(extra(state));
-    // Aliases cannot be applied inside charts and images.
-    if profile == Profile::Customer || (profile == Profile::Management && !state.aliases.is_empty())
-    {
-        report.sections.iter_mut().for_each(remove_graphics);
-    }
-    references::resolve(&mut report, state, names, appendices.contains(&Appendix::Evidence));
-    number_marks::merge_reported_marks(&mut report);
+    prepare_for_reader(&mut report, compiler, appendices.contains(&Appendix::Evidence));
     if report.references.is_empty() {
         report.sections.retain(|section| section.anchor != EVIDENCE);
     }
     if appendices.contains(&Appendix::UncitedEvidence) {
         let uncited = evidence_list::list_uncited(state, &report);
         let anchor = Appendix::UncitedEvidence.as_str();
-        report.sections.push(to_appendix(section(anchor, "uncited evidence", uncited)));
+        report.sections.push(ReportSection {
+            key: Some(SectionKey::of_appendix(Appendix::UncitedEvidence)),
+            ..to_appendix(section(anchor, "uncited evidence", uncited))
+        });
     }
     report.sections.retain(|section| !section.content.is_empty());
-    if profile != Profile::Internal {
-        aliases::apply(&mut report, state);
-    }
     Some(report)
+}
+
+/// Resolves the citations, and removes what the audience may not see.
+pub(super) fn prepare_for_reader(
+    report: &mut Report,
+    Compiler { state, names, profile }: Compiler<'_>,
+    has_evidence_appendix: bool,
+) {
+    // Aliases cannot be applied inside charts and images.
+    if profile == Profile::Customer || (profile == Profile::Management && !state.aliases.is_empty())
+    {
+        report.sections.iter_mut().for_each(remove_graphics);
+    }
+    references::resolve(report, state, names, has_evidence_appendix);
+    number_marks::merge_reported_marks(report);
+    if profile != Profile::Internal {
+        aliases::apply(report, state);
+    }
 }
 
 /// [`build_report`] as a [`Document`].
@@ -113,7 +143,7 @@ fn start_report(state: &State, incident: &Incident, profile: Profile) -> Report 
         facts.extend(owner.map(|owner| ("Owner".to_owned(), owner.to_owned())));
         find_report_title(state).unwrap_or(&incident.title).to_owned()
     };
-    let mut report = Report {
+    Report {
         profile,
         title,
         date: incident_start(state).day(),
@@ -124,33 +154,32 @@ fn start_report(state: &State, incident: &Incident, profile: Profile) -> Report 
         open_points: Vec::new(),
         retracted: Vec::new(),
         seq: state.seq,
-    };
-    if let Some(version) = state.find_current_version().filter(|version| version.profile == profile)
-    {
-        report.mark_published(version);
+        is_continuous: state.is_report_edited(),
     }
-    report
 }
 
 fn build_sections(
-    state: &State,
-    names: &Names,
+    compiler: Compiler<'_>,
     incident: &Incident,
-    profile: Profile,
     appendices: &[Appendix],
 ) -> Vec<ReportSection> {
+    let Compiler { state, names, profile } = compiler;
     if profile == Profile::Customer {
         return customer::build_sections(state);
     }
-    let mut sections = summary::build_page_one(state, names, incident, profile);
+    let Body { sections, quoted } = arrange(compiler, incident);
+    let printed = sections.into_iter().filter(|section| section.is_printed_for(profile));
+    let mut sections = Vec::from_iter(printed.map(|section| section.printed));
     if profile == Profile::Management {
-        sections.extend(account::build_management(state));
         return sections;
     }
-    let account = account::build_internal(state, names);
-    sections.extend(account.sections);
+    account::append_retractions(state, names, &mut sections);
     for appendix in Appendix::ALL.into_iter().filter(|appendix| appendices.contains(appendix)) {
-        sections.extend(appendix.build(state, names, &sections, &account.quoted));
+        let edits = state.read_section_edits(&SectionKey::of_appendix(appendix));
+        for mut section in appendix.build(state, names, &sections, &quoted) {
+            compiler.apply_figure_choices(&mut section.content, &edits);
+            sections.push(ReportSection { key: Some(edits.key.clone()), ..section });
+        }
     }
     sections.extend([
         to_appendix(section("redactions", "redactions", closing::list_redactions(state))),
@@ -159,7 +188,18 @@ fn build_sections(
     sections
 }
 
+/// A figure that an author placed leaves its caption and the reason, because the text may refer to it.
 fn remove_graphics(section: &mut ReportSection) {
+    for content in &mut section.content {
+        if let Content::Proof(PlacedProof { request: ProofRequest::Figure(request), .. }) = content
+        {
+            let caption =
+                escape_markdown(&request.figure.caption) + &cite([request.figure.subject]);
+            let text =
+                format!("*This figure is left out, because it may show internal names.* {caption}");
+            *content = Content::Block(prose(text));
+        }
+    }
     section.content.retain(|content| {
         !matches!(
             content,

@@ -7,12 +7,14 @@
 //! For example, if F-3 rests on E-4 and E-7, `H-1 is wrong (E-4:26, F-3)` becomes
 //! `H-1 is wrong (E-4:26, E-7)`, which is printed with `[1, 2]`.
 
+mod beliefs;
 mod cautions;
 mod named;
 mod numbering;
 mod provenance;
 mod samples;
 
+pub(super) use beliefs::Retracted;
 pub(super) use named::name_kind;
 pub(super) use numbering::resolve;
 pub(super) use provenance::{build_reference, place_proof};
@@ -25,7 +27,6 @@ use crate::model::event::{CitationKind, Cite, Profile};
 use crate::model::state::State;
 use crate::post_mortem::evidence_title::title_evidence;
 use crate::rules::evidence_behind;
-use crate::rules::retraction_impact::RetractionImpact;
 use crate::text::tokens::{Token, tokenize};
 use crate::text::{
     Cited, Prose, citations, escape_markdown, one_line, skip_cited_lines, to_source,
@@ -43,9 +44,8 @@ const MAX_QUOTE_CHARS: usize = 120;
 
 /// For a document that is read beside the incident, and so keeps all its IDs.
 pub(super) fn add_cautions(mut document: Document, state: &State, names: &Names) -> Document {
-    let impact = RetractionImpact::of(state);
-    let rewriter =
-        Rewriter { state, names, profile: Profile::Internal, listed: None, impact: &impact };
+    let retracted = &Retracted::of(state);
+    let rewriter = Rewriter { state, names, profile: Profile::Internal, listed: None, retracted };
     for section in &mut document.sections {
         let scope = Scope { lists_retractions: section.anchor == RETRACTIONS, ..Scope::default() };
         section.blocks.iter_mut().for_each(|block| rewriter.rewrite_block(block, scope));
@@ -65,7 +65,7 @@ fn quote_without_asides(state: &State, text: &str, max_chars: usize) -> String {
         names: &Names::default(),
         profile: Profile::Customer,
         listed: Some(&BTreeSet::new()),
-        impact: &RetractionImpact::default(),
+        retracted: &Retracted::default(),
     };
     let mut text = Prose::from(text);
     rewriter.rewrite_text(&mut text, Scope { lists_retractions: true, ..Scope::default() });
@@ -79,7 +79,7 @@ struct Rewriter<'a> {
     profile: Profile,
     /// The IDs that asides keep. `None` keeps all, in a document that is not a post-mortem.
     listed: Option<&'a BTreeSet<AnyId>>,
-    impact: &'a RetractionImpact,
+    retracted: &'a Retracted,
 }
 
 /// The text on either side of an aside, without the punctuation that set the aside off.
@@ -137,7 +137,9 @@ impl Rewriter<'_> {
         let mut out = Vec::new();
         let mut scope = section_scope;
         let mut earlier = BTreeSet::new();
+        let past_beliefs = self.retracted.locate_kept(self.state, rest.make_contiguous());
         while let Some(token) = rest.pop_front() {
+            scope.is_past_belief = past_beliefs.contains(&rest.len());
             let first = match token {
                 Token::Citation(first) => first,
                 Token::Image { id, .. } => {

@@ -8,9 +8,11 @@ mod document;
 mod secrets;
 
 pub(crate) use contents::Piece;
+pub(super) use document::{append_tags, convert_verdict};
 
 use super::{Block, Lint, Section, is_image, mark_published};
 use crate::id::{AnyId, EvidenceId};
+use crate::model::authoring::{FigureSlot, SectionKey};
 use crate::model::event::Profile;
 use crate::model::state::{Published, State};
 use crate::proof::ProofRequest;
@@ -40,6 +42,10 @@ pub struct Report {
     pub retracted: Vec<AnyId>,
     /// Sequence number of the last event included.
     pub seq: u64,
+    /// Whether the account follows page one without a page break. An author's sections need not
+    /// fill that page, or fit on it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_continuous: bool,
 }
 
 impl Report {
@@ -70,6 +76,9 @@ pub struct ReportSection {
     pub heading: String,
     pub placement: Placement,
     pub content: Vec<Content>,
+    /// The section of the outline that this is, or is a part of. Only the editor needs it.
+    #[serde(skip)]
+    pub(crate) key: Option<SectionKey>,
 }
 
 impl ReportSection {
@@ -79,13 +88,19 @@ impl ReportSection {
         placement: Placement,
         content: Vec<Content>,
     ) -> Self {
-        Self { anchor: anchor.to_owned(), heading: heading.to_owned(), placement, content }
+        Self {
+            anchor: anchor.to_owned(),
+            heading: heading.to_owned(),
+            placement,
+            content,
+            key: None,
+        }
     }
 
     /// A section that the handover brief or a findings file could have too.
     pub(crate) fn from_blocks(section: Section, placement: Placement) -> Self {
         let content = section.blocks.into_iter().map(Content::Block).collect();
-        Self { anchor: section.anchor, heading: section.heading, placement, content }
+        Self { anchor: section.anchor, heading: section.heading, placement, content, key: None }
     }
 }
 
@@ -186,6 +201,9 @@ pub struct PlacedProof {
     /// A proof that is higher than this many pixels continues in the appendix.
     #[serde(default)]
     pub max_height: Option<usize>,
+    /// Set if an author can change it.
+    #[serde(skip)]
+    pub(crate) slot: Option<FigureSlot>,
 }
 
 impl PlacedProof {
@@ -216,6 +234,9 @@ pub struct ReportStep {
     /// It ends with citations of all its evidence. Renderers leave out the one that the proof shows.
     pub text: Prose,
     pub tags: Vec<Tag>,
+    /// Why the evidence shows this, as the author of the step's finding wrote it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reasoning: Option<Prose>,
     pub proof: Option<PlacedProof>,
     /// The claims that this step refuted.
     pub retracted: Vec<RetractedClaim>,
@@ -248,6 +269,9 @@ pub struct TimelineRow {
     pub is_minor: bool,
     /// The measured effect of an action.
     pub proof: Option<PlacedProof>,
+    /// Set if an author can leave it out.
+    #[serde(skip)]
+    pub(crate) key: Option<String>,
 }
 
 /// A row of the evidence appendix. All its text is plain, and any of it but the title may be empty.

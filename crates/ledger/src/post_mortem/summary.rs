@@ -15,6 +15,7 @@ use super::sections::{heading, prose, prose_blocks};
 use super::timeline::TimeFormat;
 use super::{KEY_FIGURES, LEAD_CHART, closing, figures, references, timeline};
 use crate::model::actor::Names;
+use crate::model::authoring::SectionKey;
 use crate::model::event::{IncidentState, Milestone, Occurred, Part, Precision, Profile};
 use crate::model::state::{AuthoredText, Incident, State};
 use crate::rules::drafts::{is_unedited_draft, quote_impact_findings, quote_root_causes};
@@ -83,6 +84,15 @@ impl Statement {
     }
 }
 
+/// Whether a generated statement is the command of an action.
+pub(super) fn is_command(state: &State, statement: &Statement) -> bool {
+    let mut commands = state
+        .actions
+        .values()
+        .filter_map(|action| actions::quote_command(action, Profile::Internal));
+    commands.any(|command| command == *statement)
+}
+
 impl SummaryRow {
     fn new(anchor: &str, label: &str, statements: Vec<Statement>) -> Self {
         Self { anchor: anchor.to_owned(), label: label.to_owned(), statements }
@@ -91,7 +101,7 @@ impl SummaryRow {
 
 fn summarize(state: &State, incident: &Incident, profile: Profile) -> Vec<Content> {
     let impact = describe_impact(state, incident);
-    let has_impact = !impact.is_empty();
+    let has_impact = !impact.is_empty() || !state.follows_record(SectionKey::IMPACT);
     let mut rows = vec![SummaryRow::new(Part::Impact.anchor(), heading(Part::Impact), impact)];
     rows.extend(describe_history(state));
     rows.extend(causes::list_rows(state, profile));
@@ -140,6 +150,7 @@ fn describe_resolved_alerts(state: &State) -> Option<SummaryRow> {
 /// Whether page one names a root cause, but not what it did to anybody.
 pub(super) fn lacks_impact(state: &State) -> bool {
     root_cause(state).is_some()
+        && state.follows_record(SectionKey::IMPACT)
         && state
             .incident
             .as_ref()
@@ -175,7 +186,8 @@ pub(super) fn shows_description(sections: &[ReportSection]) -> bool {
 pub(super) fn shows_status(state: &State, sections: &[ReportSection]) -> bool {
     let summary =
         state.incident.as_ref().and_then(|incident| find_written_summary(state, incident));
-    let is_summary = summary.zip(state.stand.last());
+    let is_summary =
+        summary.zip(state.stand.last()).filter(|_| state.follows_record(SectionKey::SUMMARY));
     has_row(sections, STATUS_ROW)
         || is_summary.is_some_and(|(summary, status)| is_same_write(summary, status))
 }
@@ -201,6 +213,7 @@ pub(super) fn has_lost_summary(state: &State) -> bool {
         return false;
     };
     is_finished(incident)
+        && state.follows_record(SectionKey::SUMMARY)
         && find_written_summary(state, incident).is_none()
         && is_overtaken(state, status)
 }

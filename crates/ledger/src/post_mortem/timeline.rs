@@ -1,11 +1,12 @@
 //! The timeline appendix, with its drawings. The modules give the report its own timeline and durations.
 
+mod choices;
 mod durations;
 mod rows;
 mod times;
 
+pub(super) use choices::{list_other_rows, list_rows};
 pub(super) use durations::list_durations;
-pub(super) use rows::list_rows;
 pub(super) use times::TimeFormat;
 
 use super::Block;

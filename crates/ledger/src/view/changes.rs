@@ -15,6 +15,7 @@ use crate::text::{Prose, one_line};
 use crate::view::chip::Chips;
 use crate::view::context::{ReferencedIds, ViewContext, describe_result, evidence_title};
 use crate::view::parts::{Person, ResultKind, count};
+use crate::view::report_changes::describe_report_change;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 
@@ -453,6 +454,11 @@ fn describe_edit_event(context: &ViewContext<'_>, event: &Event) -> Description 
         {
             let name = context.person(&value.as_str().into()).name;
             row(*item, format!("assigned to {name}"), "")
+        }
+        Event::AttributeSet { attribute, value, .. }
+            if attribute.is_keyed() || *attribute == Attribute::ReportOutline =>
+        {
+            row(None, describe_report_change(context, *attribute, value)?, "")
         }
         Event::AttributeSet { attribute: Attribute::StandIn, value, .. } => {
             let coordinator = context.person(&value.as_str().into()).name;

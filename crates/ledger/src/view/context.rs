@@ -30,7 +30,7 @@ impl<'a> ViewContext<'a> {
         Self { state, names, viewer, impact: RetractionImpact::of(state) }
     }
 
-    pub(super) fn person(&self, id: &ActorId) -> Person {
+    pub(crate) fn person(&self, id: &ActorId) -> Person {
         let known = self.names.0.get(id);
         Person {
             id: id.clone(),

@@ -39,7 +39,11 @@ pub(crate) fn describe_act(act: Act<'_>) -> String {
             "handing over command".to_owned()
         }
         Command::Resolve { .. } => "resolving the incident".to_owned(),
-        Command::SetAttributes { item: None, .. } => "editing the incident".to_owned(),
+        Command::SetAttributes { item: None, values } => match values.as_slice() {
+            [(Attribute::ReportEdit, _)] => "editing the post-mortem".to_owned(),
+            [(Attribute::ReportSuggestion, _)] => "suggesting a change".to_owned(),
+            _ => "editing the incident".to_owned(),
+        },
         Command::SetAttributes { item: Some(item), values }
             if matches!(values.as_slice(), [(Attribute::Assignee, _)]) =>
         {

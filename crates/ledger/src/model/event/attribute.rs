@@ -154,6 +154,22 @@ pub enum Attribute {
     /// `true` on a timeline entry, directly before an agent gives it the type Recovery. Such an entry
     /// confirms no recovery.
     AgentRecovery,
+    /// A [`ReportEdit`](crate::model::authoring::ReportEdit). What gets stored is its result, in the
+    /// following attributes.
+    ReportEdit,
+    /// The order, headings and audiences of the post-mortem's [sections](crate::model::authoring).
+    ReportOutline,
+    /// The [`SectionEdits`](crate::model::authoring::SectionEdits) of one section.
+    ReportSection,
+    /// A [`Suggestion`](crate::model::authoring::Suggestion). A command sets it to a
+    /// [`SuggestedChange`](crate::model::authoring::SuggestedChange).
+    ReportSuggestion,
+    /// That a member was asked to review the post-mortem, or has finished.
+    ReviewRequest,
+    /// A published version that nobody has changed since. No event has it, because the fold derives it.
+    CurrentVersion,
+    /// A verdict as a status or summary quoted it. The fold derives it too.
+    QuotedVerdict,
 }
 
 impl Attribute {
@@ -239,6 +255,13 @@ impl Attribute {
             Self::RememberedScope => "scope of the alert rule",
             Self::SetAside => "choice of unrelated episodes",
             Self::ReportedStart => "reported start",
+            Self::ReportEdit => "edit of the report",
+            Self::ReportOutline => "outline of the report",
+            Self::ReportSection => "section of the report",
+            Self::ReportSuggestion => "suggestion",
+            Self::ReviewRequest => "request for a review",
+            Self::CurrentVersion => "current version",
+            Self::QuotedVerdict => "quoted verdict",
             Self::Conclusion => "conclusion",
             Self::DraftConclusion => "draft of the conclusion",
         }
@@ -277,6 +300,13 @@ impl Attribute {
             | Self::Fixes
             | Self::ImpactPeriods
             | Self::ReportTitle
+            | Self::ReportEdit
+            | Self::ReportOutline
+            | Self::ReportSection
+            | Self::ReportSuggestion
+            | Self::ReviewRequest
+            | Self::CurrentVersion
+            | Self::QuotedVerdict
             | Self::StoredVersion
             | Self::PostMortemOwner => item.is_none(),
             Self::Title => item.is_some(),
@@ -346,6 +376,14 @@ impl Attribute {
             || matches!(self, Self::AlertGaps | Self::ReportedStart)
             || matches!(self, Self::Scope | Self::RememberedScope | Self::EpisodeChange)
             || matches!(self, Self::AlertRule | Self::Episodes | Self::Lookback | Self::Level)
+            || matches!(self, Self::ReportEdit | Self::ReportOutline)
+            || matches!(self, Self::CurrentVersion | Self::QuotedVerdict)
+            || self.is_keyed()
+    }
+
+    /// Whether it has one value [for each key](crate::model::authoring).
+    pub(crate) fn is_keyed(self) -> bool {
+        matches!(self, Self::ReportSection | Self::ReportSuggestion | Self::ReviewRequest)
     }
 
     /// Whether a person's new value takes the place of the previous one. The other attributes add up,

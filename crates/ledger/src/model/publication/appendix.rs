@@ -35,7 +35,8 @@ impl Appendix {
         vec![Self::Findings, Self::Evidence, Self::OpenPoints]
     }
 
-    /// The appendices that are selected when the post-mortem's page opens.
+    /// Superseded by [`list_chosen_appendices`](crate::model::state::State::list_chosen_appendices).
+    #[doc(hidden)]
     pub fn preselected() -> Vec<Self> {
         vec![Self::Evidence, Self::OpenPoints]
     }

@@ -1,5 +1,5 @@
 //! Places each retracted claim once: under the step that refuted it, or else under "Ruled out". A claim
-//! that was a step itself always goes there.
+//! that was a step itself always goes there. The appendix has the claims that get neither place.
 
 use crate::id::{AnyId, EvidenceId, FindingId};
 use crate::model::actor::Names;
@@ -13,6 +13,7 @@ use crate::view::context::claim_text;
 use evidence::display::capitalize;
 
 /// The retracted claims that have no place yet, oldest first.
+#[derive(Default)]
 pub(super) struct Retractions<'a>(Vec<(&'a Retraction, RetractedClaim)>);
 
 impl<'a> Retractions<'a> {

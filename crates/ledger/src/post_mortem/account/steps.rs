@@ -16,7 +16,7 @@ use crate::model::state::{Finding, Hypothesis, State};
 use crate::post_mortem::findings::active_findings;
 use crate::post_mortem::format::cite;
 use crate::post_mortem::references::place_proof;
-use crate::post_mortem::report::{Content, PlacedProof, ReportStep, RetractedClaim, Tag, TagTone};
+use crate::post_mortem::report::{Content, PlacedProof, ReportStep, Tag, TagTone};
 use crate::post_mortem::sections::prose;
 use crate::post_mortem::timeline::TimeFormat;
 use crate::post_mortem::wording::{cite_remaining, count_of, to_sentence};
@@ -67,10 +67,6 @@ impl<'a> StepWriter<'a> {
 
     pub fn list_quoted(&self) -> &BTreeSet<FindingId> {
         &self.quoted
-    }
-
-    pub fn into_unplaced_retractions(self) -> Vec<RetractedClaim> {
-        self.retractions.into_remaining()
     }
 
     pub fn explain(&mut self, cause: &Hypothesis) -> Vec<Content> {
@@ -200,6 +196,7 @@ impl<'a> StepWriter<'a> {
                 .unwrap_or_default(),
             text: Prose(single_line(&row.text.0) + &cite(row.source)),
             tags: Vec::new(),
+            reasoning: None,
             proof: row.claim().and_then(|claim| self.place(claim)),
             retracted: Vec::new(),
         };
@@ -217,11 +214,15 @@ impl<'a> StepWriter<'a> {
             let evidence: Vec<EvidenceId> = claim.evidence.iter().map(|cited| cited.id).collect();
             self.retractions.take_refuted_by(self.state, claim.finding, &evidence)
         });
+        let finding = claim.as_ref().and_then(|claim| self.state.findings.get(&claim.finding?));
+        let reasoning = finding.and_then(|finding| finding.reasoning.as_deref());
+        let reasoning = reasoning.filter(|text| !text.is_empty() && !self.state.predates_editor());
         ReportStep {
             role: String::new(),
             time: String::new(),
             text: Prose(text),
             tags,
+            reasoning: reasoning.map(Prose::from),
             proof: claim.and_then(|claim| self.place(claim)),
             retracted: retracted.unwrap_or_default(),
         }

@@ -15,6 +15,7 @@
 //! ```
 
 use super::{HEADING, find_title};
+use crate::model::authoring::SectionKey;
 use crate::model::event::{Attribute, IncidentState, Occurred, Part, Precision};
 use crate::model::state::{AuthoredText, Incident, State};
 use crate::rules::drafts::{draft_impact_statement, quote_impact_findings};
@@ -24,6 +25,7 @@ use crate::rules::{
     find_dispute, find_key_times, list_impact_periods, milestone_times, root_causes, state_since,
 };
 use crate::text::citations;
+use crate::text::figure::find_figures;
 use evidence::time::Micros;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -149,6 +151,12 @@ fn describe_relapses(state: &State, named_day: &mut Option<String>) -> Vec<Strin
 
 /// A statement from before the end is dated, so that its tense and numbers do not read as final.
 fn describe_impact(state: &State, end: Option<End>) -> String {
+    if let Some(mut typed) = state.read_section_edits(&SectionKey::IMPACT.into()).text {
+        for found in find_figures(&typed).into_iter().rev() {
+            typed.replace_range(found.range, "");
+        }
+        return typed;
+    }
     if let Some(written) = state.parts.get(&Part::Impact) {
         return written.text.clone();
     }

@@ -1,7 +1,12 @@
 //! Renders a report as HTML, which `style/features/report.css` lays out.
 
+mod editing;
+
+pub(in crate::post_mortem) use editing::Editing;
+
 use super::{MAX_NOWRAP_CHARS, Writer, format_page_style, render_file};
 use crate::id::AnyId;
+use crate::model::authoring::SectionKey;
 use crate::post_mortem::format::{SEVERITY, STATUS, format_severity};
 use crate::post_mortem::output::{
     CLOSING, CONTINUED_HEADING, Numbering, ProofSupply, ReportExport, ReportMedia, ShownProof,
@@ -10,14 +15,12 @@ use crate::post_mortem::report::{
     Content, PlacedProof, Placement, Reference, Report, ReportSection, ReportStep, RetractedClaim,
     Statement, SummaryRow, Tag, TagTone, TimelineRow, VerdictRow,
 };
-use crate::post_mortem::{Block, DRAFT};
-use crate::proof::{Frame, ProofContent, ProofRequest};
+use crate::post_mortem::{Appendix, Block, DRAFT};
+use crate::proof::{Frame, ProofContent};
 use crate::text::tokens::{Element, Token, tokenize};
 use crate::text::{Resolver, escape_html};
 use crate::view::wording::{MITIGATED, RESOLVED};
 
-/// The anchor of the summary row whose remark leads to the steps.
-const ROOT_CAUSE: &str = "root-cause";
 /// A part with fewer rows would leave most of a page of its own empty.
 const MIN_ROWS_FOR_NEW_PAGE: usize = 8;
 /// A step with its proof is about as tall as this many rows of a table.
@@ -52,6 +55,20 @@ struct ReportWriter<'a> {
     report: &'a Report,
     writer: Writer<'a>,
     proofs: ProofSupply<'a>,
+    editing: Option<Editing<'a>>,
+    /// That of the section which is being rendered.
+    key: Option<&'a SectionKey>,
+}
+
+pub(in crate::post_mortem) struct RenderedArticle {
+    pub header: String,
+    pub parts: Vec<RenderedPart>,
+}
+
+pub(in crate::post_mortem) struct RenderedPart {
+    /// `None` for an appendix that is not in the outline.
+    pub key: Option<SectionKey>,
+    pub html: String,
 }
 
 impl<'a> ReportWriter<'a> {
@@ -60,30 +77,42 @@ impl<'a> ReportWriter<'a> {
         let mut writer = Writer::new(incident_url, media.images, listed);
         writer.numbering = Some(Numbering(&report.references));
         writer.anchored.extend(report.references.iter().map(|row| AnyId::from(row.evidence)));
-        Self { report, writer, proofs: ProofSupply::new(media.proofs) }
+        Self { report, writer, proofs: ProofSupply::new(media.proofs), editing: None, key: None }
     }
 
     fn render(&mut self) -> String {
+        let RenderedArticle { header, parts } = self.render_parts();
+        parts.iter().fold(header, |html, part| html + &part.html)
+    }
+
+    fn render_parts(&mut self) -> RenderedArticle {
         let report = self.report;
-        let mut out = self.render_header();
+        let mut parts = Vec::new();
         let mut placement = Placement::PageOne;
         for section in &report.sections {
-            self.writer.retracted = report.list_flagged(section);
-            let content: String = section
-                .content
-                .iter()
-                .map(|content| self.render_content(section, content))
-                .collect();
+            let content = self.render_contents(section);
             // Its only content was a proof with nothing to show.
             if content.is_empty() {
                 continue;
             }
-            let starts_part = section.placement != placement;
+            let may_break = !report.is_continuous || section.placement == Placement::Appendix;
+            let starts_part = may_break && section.placement != placement;
             placement = section.placement;
-            out.push_str(&self.render_section(section, starts_part, &content));
+            let html = self.render_section(section, starts_part, &content);
+            parts.push(RenderedPart { key: section.key.clone(), html });
         }
-        out.push_str(&self.render_continued_proofs());
-        out + &self.writer.render_open_points(&report.open_points, "sheet-heading")
+        parts.push(RenderedPart { key: None, html: self.render_continued_proofs() });
+        parts.push(RenderedPart {
+            key: Some(SectionKey::of_appendix(Appendix::OpenPoints)),
+            html: self.writer.render_open_points(&report.open_points, "sheet-heading"),
+        });
+        RenderedArticle { header: self.render_header(), parts }
+    }
+
+    fn render_contents(&mut self, section: &'a ReportSection) -> String {
+        self.key = section.key.as_ref();
+        self.writer.retracted = self.report.list_flagged(section);
+        section.content.iter().map(|content| self.render_content(section, content)).collect()
     }
 
     fn render_continued_proofs(&mut self) -> String {
@@ -97,16 +126,12 @@ impl<'a> ReportWriter<'a> {
         self.render_section(&section, false, &content)
     }
 
-    /// The link that opens the editor of a claim's proof. A file has none.
-    fn render_proof_link(&self, placed: Option<&PlacedProof>) -> Option<String> {
-        let placed = placed.filter(|_| self.writer.incident_url.is_some())?;
-        let ProofRequest::Claim(claim) = &placed.request else { return None };
-        let owner = claim.find_owner()?;
-        let label = if claim.is_hidden() { "Change hidden proof" } else { "Change proof" };
-        Some(format!(
-            "<a class=\"change-proof screen-only\" href=\"?dialog=proof&amp;item={owner}\" \
-             aria-label=\"{label} of {owner}\">{label}</a>"
-        ))
+    /// A proof, followed by its controls in the editor.
+    fn render_figure(&self, shown: Option<ShownProof<'_>>, placed: Option<&PlacedProof>) -> String {
+        let placed = placed.filter(|_| shown.is_some());
+        let controls =
+            self.editing.and_then(|editing| editing.render_for_figure(self.key?, placed?));
+        self.render_proof(shown) + &controls.unwrap_or_default()
     }
 
     fn render_header(&self) -> String {
@@ -177,9 +202,7 @@ impl<'a> ReportWriter<'a> {
                 .render_key_figures(figures.iter().map(|figure| (&figure.label, &figure.value))),
             Content::Proof(placed) => {
                 let shown = self.proofs.take(Some(placed));
-                let is_editable = section.placement == Placement::Account;
-                let link = self.render_proof_link(is_editable.then_some(placed));
-                self.render_proof(shown) + &link.unwrap_or_default()
+                self.render_figure(shown, Some(placed))
             }
             Content::Steps(steps) => {
                 let steps: String = steps.iter().map(|step| self.render_step(step)).collect();
@@ -210,7 +233,7 @@ impl<'a> ReportWriter<'a> {
             section.content.iter().any(|content| matches!(content, Content::Steps(_)))
         };
         let steps = match row.anchor.as_str() {
-            ROOT_CAUSE => self.report.sections.iter().find(has_steps),
+            SectionKey::ROOT_CAUSE => self.report.sections.iter().find(has_steps),
             _ => None,
         };
         let statements: String = row
@@ -247,9 +270,11 @@ impl<'a> ReportWriter<'a> {
         let mut tokens = tokenize(&step.text.0);
         append_markup(&mut tokens, step.tags.iter().map(render_tag));
         let evidence = shown.as_ref().map(|shown| shown.proof.evidence);
-        let text = self.writer.render_tokens(tokens, evidence);
-        let link = self.render_proof_link(step.proof.as_ref());
-        let proof = self.render_proof(shown) + &link.unwrap_or_default();
+        let mut text = self.writer.render_tokens(tokens, evidence);
+        if let Some(reasoning) = &step.reasoning {
+            text.push_str(&self.writer.render_tokens(tokenize(&reasoning.0), None));
+        }
+        let proof = self.render_figure(shown, step.proof.as_ref());
         let retracted: String =
             step.retracted.iter().map(|claim| self.render_retracted(claim)).collect();
         format!(
@@ -263,15 +288,13 @@ impl<'a> ReportWriter<'a> {
     fn render_proof(&self, shown: Option<ShownProof<'_>>) -> String {
         let Some(shown) = shown else { return String::new() };
         let evidence = shown.proof.evidence;
-        let is_key_chart = matches!(shown.request, ProofRequest::KeyChart(_))
-            && matches!(shown.proof.content, ProofContent::Chart(_));
         let image_url = match shown.proof.content {
             ProofContent::Picture => self.writer.image_url(evidence),
             _ => None,
         };
         let tags = shown.cautions.iter().map(|caution| render_tag(&caution.tag) + " ");
         let mut html = shown.proof.render_in(&Frame {
-            class: if is_key_chart { "key-chart" } else { "proof" },
+            class: if shown.is_key_chart() { "key-chart" } else { "proof" },
             tags: &tags.collect::<String>(),
             detail: &shown.describe(),
             citation: &self.writer.render_references(&[evidence]),
@@ -308,13 +331,15 @@ impl<'a> ReportWriter<'a> {
     fn render_timeline_row(&mut self, row: &'a TimelineRow) -> String {
         let shown = self.proofs.take(row.proof.as_ref());
         let tags: String = row.tags.iter().map(|tag| format!(" {}", render_tag(tag))).collect();
+        let controls =
+            self.editing.and_then(|editing| editing.render_for_row(row)).unwrap_or_default();
         format!(
             "<tr{}><th scope=\"row\"><p>{}</p></th>\
-             <td><p class=\"markdown\">{}{tags}</p>{}</td></tr>\n",
+             <td><p class=\"markdown\">{}{tags}{controls}</p>{}</td></tr>\n",
             if row.is_minor { " class=\"is-minor\"" } else { "" },
             escape_html(&row.time),
             self.writer.render_inline(&row.text),
-            self.render_proof(shown)
+            self.render_figure(shown, row.proof.as_ref())
         )
     }
 

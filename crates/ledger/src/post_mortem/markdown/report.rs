@@ -1,7 +1,6 @@
 //! Renders a report as Markdown, with the same content as its HTML.
 
 use super::{Writer, render_list};
-use crate::post_mortem::OPEN_POINTS;
 use crate::post_mortem::output::{
     CLOSING, CONTINUED_HEADING, Numbering, ProofSupply, ReportExport, ReportMedia, ShownProof,
 };
@@ -9,6 +8,7 @@ use crate::post_mortem::report::{
     Content, KeyFigure, Reference, Report, ReportSection, ReportStep, RetractedClaim, SummaryRow,
     Tag, TimelineRow, VerdictRow,
 };
+use crate::post_mortem::{KEY_FIGURES, LEAD_CHART, OPEN_POINTS};
 use crate::proof::ProofContent;
 use crate::text::tokens::{Element, Token, tokenize, tokenize_line};
 use crate::text::{Resolver, code_span, escape_markdown, markdown_table};
@@ -79,9 +79,9 @@ impl<'a> ReportWriter<'a> {
             join_blocks(section.content.iter().map(|content| self.render_content(content)));
         // These sections have no heading in HTML, but need one in Markdown.
         let heading = match (section.heading.as_str(), section.content.first()) {
-            ("", Some(Content::KeyFigures(_))) => "Key figures",
-            ("", Some(Content::Proof(_))) => "Key chart",
-            ("", Some(Content::Block(_))) => "Summary",
+            ("", _) if section.anchor == KEY_FIGURES => "Key figures",
+            ("", _) if section.anchor == LEAD_CHART => "Key chart",
+            ("", Some(Content::Block(_) | Content::Proof(_))) => "Summary",
             (heading, _) => heading,
         };
         if content.is_empty() || heading.is_empty() {
@@ -145,8 +145,10 @@ impl<'a> ReportWriter<'a> {
         let mut blocks = vec![
             format!("### {heading}"),
             self.writer.render_tokens(tokens, shown.as_ref().map(|shown| shown.proof.evidence)),
-            self.render_proof(shown),
         ];
+        let reasoning = step.reasoning.iter();
+        blocks.extend(reasoning.map(|text| self.writer.render_tokens(tokenize(&text.0), None)));
+        blocks.push(self.render_proof(shown));
         blocks.extend(step.retracted.iter().map(|claim| self.render_retracted(claim)));
         join_blocks(blocks)
     }

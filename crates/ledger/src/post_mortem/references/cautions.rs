@@ -1,6 +1,7 @@
 //! What a reader must know about a cited item: that it is retracted or disputed, that it depends on
 //! such a claim, or that somebody supplied its evidence.
 
+use super::beliefs::PAST_BELIEF;
 use super::{Rewriter, find_text};
 use crate::id::{AnyId, EvidenceId};
 use crate::model::actor::Names;
@@ -20,6 +21,8 @@ pub(super) struct Scope {
     pub is_flagged: bool,
     /// Whether the text holds despite the retracted claims behind its citations.
     pub is_cleared: bool,
+    /// Whether the author has kept the sentence as what was believed at the time.
+    pub is_past_belief: bool,
     /// Whether the proof beneath the text says who supplied its evidence.
     pub shows_supplier: bool,
 }
@@ -122,7 +125,7 @@ impl Rewriter<'_> {
     }
 
     pub(super) fn is_affected(&self, id: AnyId) -> bool {
-        self.is_retracted(id) || self.impact.for_item(id).is_some()
+        self.is_retracted(id) || self.retracted.impact.for_item(id).is_some()
     }
 
     /// Names the retracted claims, so that the warning cannot be taken to be about the sentence
@@ -130,7 +133,7 @@ impl Rewriter<'_> {
     fn describe_retracted_support(&self, ids: &[AnyId], scope: Scope) -> Option<String> {
         let (mut names, mut has_other_support) = (Vec::new(), false);
         for &id in ids {
-            let claims = match self.impact.for_item(id) {
+            let claims = match self.retracted.impact.for_item(id) {
                 // The renderer marks a retracted ID.
                 None if self.is_retracted(id) && !self.keeps(id) => vec![id],
                 Some(warning) if !scope.is_flagged => {
@@ -147,6 +150,9 @@ impl Rewriter<'_> {
                     names.push(name);
                 }
             }
+        }
+        if scope.is_past_belief && !names.is_empty() {
+            return Some(PAST_BELIEF.to_owned());
         }
         let extent = if has_other_support { "in part " } else { "" };
         (!names.is_empty()).then(|| format!("based {extent}on {}", names.join(" and ")))
@@ -183,6 +189,10 @@ impl Rewriter<'_> {
             let Some(mut sourcing) = self.state.find_notable_sourcing(id, self.names) else {
                 continue;
             };
+            // The reference says which person supplied it, so the sentence need not.
+            if self.has_numbers() && !sourcing.is_by_agent() && !self.state.predates_editor() {
+                continue;
+            }
             sourcing.is_direct &= is_in_sentence || self.keeps(id);
             let may_name = !scope.lists_retractions && !self.is_retracted(id);
             let text = if self.has_numbers() {

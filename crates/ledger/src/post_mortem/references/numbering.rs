@@ -14,7 +14,7 @@
 //! [`Report::references`], which is in order of first mention.
 
 use super::cautions::Scope;
-use super::{Rewriter, build_reference};
+use super::{Retracted, Rewriter, build_reference};
 use crate::id::{AnyId, EvidenceId};
 use crate::model::actor::Names;
 use crate::model::state::State;
@@ -24,7 +24,6 @@ use crate::post_mortem::report::{
     Content, Piece, Placement, Report, ReportSection, ReportStep, RetractedClaim,
 };
 use crate::proof::ProofRequest;
-use crate::rules::retraction_impact::RetractionImpact;
 use crate::text::citations;
 use std::collections::BTreeSet;
 
@@ -45,18 +44,18 @@ pub(in crate::post_mortem) fn resolve(
         report.sections.iter().filter(|section| section.placement == Placement::Appendix);
     let mut listed_in_appendices = numbered.clone();
     listed_in_appendices.extend(appendices.flat_map(ReportSection::row_ids));
-    let impact = RetractionImpact::of(state);
+    let retracted = &Retracted::of(state);
     for section in &mut report.sections {
         let is_appendix = section.placement == Placement::Appendix;
         // These are the IDs that an aside may keep. The main text keeps only numbered evidence, and
         // an appendix also keeps the items that have a row in an appendix.
         let listed = Some(if is_appendix { &listed_in_appendices } else { &numbered });
-        Rewriter { state, names, profile: report.profile, listed, impact: &impact }
+        Rewriter { state, names, profile: report.profile, listed, retracted }
             .rewrite_section(section);
     }
     if has_evidence_appendix {
         let listed = Some(&listed_in_appendices);
-        let rewriter = Rewriter { state, names, profile: report.profile, listed, impact: &impact };
+        let rewriter = Rewriter { state, names, profile: report.profile, listed, retracted };
         let named = rewriter.tabulate_named(report);
         report.sections.push(named);
     }
@@ -78,6 +77,7 @@ pub(in crate::post_mortem) fn resolve(
 pub(super) fn list_proof_evidence(state: &State, request: &ProofRequest) -> Vec<EvidenceId> {
     match request {
         ProofRequest::Claim(claim) => claim.evidence.iter().map(|cited| cited.id).collect(),
+        ProofRequest::Figure(request) => request.list_evidence(),
         ProofRequest::KeyChart(id) => vec![*id],
         ProofRequest::Effect(id) => {
             let measured = state.actions.get(id).and_then(|action| action.measured.as_ref());
@@ -133,6 +133,9 @@ impl Rewriter<'_> {
         let is_flagged = step.tags.iter().any(|tag| DEPENDENCY_FLAG.contains(&tag.text));
         let scope = Scope { is_flagged, shows_supplier: shown.len() == 1, ..Scope::default() };
         self.rewrite_text(&mut step.text, scope);
+        if let Some(reasoning) = &mut step.reasoning {
+            self.rewrite_text(reasoning, Scope { shows_supplier: false, ..scope });
+        }
         step.retracted.iter_mut().for_each(|claim| self.rewrite_retracted(claim));
     }
 

@@ -42,7 +42,14 @@ pub(in crate::post_mortem) fn place_proof(
         cautions
             .extend(tag_result(state, record).into_iter().map(|tag| caution(tag, String::new())));
     }
-    PlacedProof { request, cautions, is_fallback: false, is_of_hypothesis: false, max_height: None }
+    PlacedProof {
+        request,
+        cautions,
+        is_fallback: false,
+        is_of_hypothesis: false,
+        max_height: None,
+        slot: None,
+    }
 }
 
 pub(in crate::post_mortem) fn build_reference(

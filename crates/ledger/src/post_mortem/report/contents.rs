@@ -1,6 +1,6 @@
 //! Visits the texts and proofs of a report in reading order.
 
-use super::{Content, PlacedProof, Report, ReportSection, RetractedClaim, Tag};
+use super::{Content, PlacedProof, Report, ReportSection, RetractedClaim, Statement, Tag};
 use crate::id::AnyId;
 use crate::post_mortem::Block;
 use crate::proof::ProofRequest;
@@ -53,10 +53,7 @@ impl ReportSection {
     }
 
     pub(crate) fn texts(&self) -> impl Iterator<Item = &Prose> {
-        self.pieces().filter_map(|piece| match piece {
-            Piece::Text(text) => Some(text),
-            Piece::Proof(_) => None,
-        })
+        self.content.iter().flat_map(Content::texts)
     }
 
     pub(crate) fn texts_mut(&mut self) -> impl Iterator<Item = &mut Prose> {
@@ -81,6 +78,31 @@ impl ReportSection {
 }
 
 impl Content {
+    pub(crate) fn texts(&self) -> impl Iterator<Item = &Prose> {
+        self.pieces().into_iter().filter_map(|piece| match piece {
+            Piece::Text(text) => Some(text),
+            Piece::Proof(_) => None,
+        })
+    }
+
+    /// The statements in the rows of page one.
+    pub(crate) fn statements(&self) -> impl Iterator<Item = &Statement> {
+        let rows = if let Self::Summary(rows) = self { rows.as_slice() } else { &[] };
+        rows.iter().flat_map(|row| &row.statements)
+    }
+
+    pub(crate) fn list_retracted_claims(&self) -> Vec<&RetractedClaim> {
+        match self {
+            Self::Retracted(claim) => vec![claim],
+            Self::Steps(steps) => steps.iter().flat_map(|step| &step.retracted).collect(),
+            _ => Vec::new(),
+        }
+    }
+
+    pub(crate) fn is_table(&self) -> bool {
+        matches!(self, Self::Timeline(_) | Self::Block(Block::Table { .. }))
+    }
+
     pub(crate) fn pieces(&self) -> Vec<Piece<'_>> {
         let mut pieces = Vec::new();
         match self {
@@ -97,6 +119,7 @@ impl Content {
             Self::Steps(steps) => {
                 for step in steps {
                     pieces.push(Piece::Text(&step.text));
+                    pieces.extend(step.reasoning.iter().map(Piece::Text));
                     pieces.extend(step.proof.iter().map(Piece::Proof));
                     let retracted = step.retracted.iter().flat_map(RetractedClaim::texts);
                     pieces.extend(retracted.map(Piece::Text));
@@ -133,6 +156,7 @@ impl Content {
                 let mut texts = Vec::new();
                 for step in steps {
                     texts.push(&mut step.text);
+                    texts.extend(&mut step.reasoning);
                     texts.extend(step.retracted.iter_mut().flat_map(RetractedClaim::texts_mut));
                 }
                 texts
@@ -152,10 +176,16 @@ impl Content {
         match self {
             Self::Block(Block::Heading(text)) => texts.push(text),
             Self::Summary(rows) => {
-                for statement in rows.iter_mut().flat_map(|row| &mut row.statements) {
-                    texts.extend(statement.tag.iter_mut().map(Tag::text_mut));
-                    texts.push(&mut statement.remark);
+                for row in rows {
+                    texts.push(&mut row.label);
+                    for statement in &mut row.statements {
+                        texts.extend(statement.tag.iter_mut().map(Tag::text_mut));
+                        texts.push(&mut statement.remark);
+                    }
                 }
+            }
+            Self::Timeline(rows) => {
+                texts.extend(rows.iter_mut().flat_map(|row| &mut row.tags).map(Tag::text_mut));
             }
             Self::Verdicts { rows, .. } => {
                 texts.extend(rows.iter_mut().flat_map(|row| &mut row.tag).map(Tag::text_mut));

@@ -88,6 +88,7 @@ impl Converter<'_> {
             format!("Step {number}: {}", details.join(", "))
         };
         let mut blocks = vec![Block::Heading(heading), prose(append_tags(&step.text, &step.tags))];
+        blocks.extend(step.reasoning.clone().map(Block::Prose));
         blocks.extend(step.proof.as_ref().and_then(|proof| self.convert_proof(proof)));
         blocks.extend(step.retracted.iter().map(convert_retracted));
         blocks
@@ -106,6 +107,12 @@ impl Converter<'_> {
         let (of, evidence) = match &proof.request {
             ProofRequest::Claim(claim) if claim.is_hidden() => return None,
             ProofRequest::Claim(claim) => self.choose_item(&claim.apply_view())?,
+            ProofRequest::Figure(request) => {
+                // The caption has the figure's settings too, so that a comparison shows their change.
+                let caption = Prose(escape_markdown(&request.figure.to_markdown()));
+                let of = request.list_evidence().first().copied().map(AnyId::from);
+                return Some(Block::Chart { of: of.unwrap_or(request.figure.subject), caption });
+            }
             ProofRequest::KeyChart(id) => (AnyId::from(*id), *id),
             ProofRequest::Effect(id) => {
                 let (.., after) = self.state.actions.get(id)?.measured.as_ref()?;
@@ -147,7 +154,10 @@ fn format_tag(tag: &Tag) -> String {
     format!("**{}.**", escape_markdown(&tag.text))
 }
 
-fn append_tags<'a>(text: &Prose, tags: impl IntoIterator<Item = &'a Tag>) -> String {
+pub(in crate::post_mortem) fn append_tags<'a>(
+    text: &Prose,
+    tags: impl IntoIterator<Item = &'a Tag>,
+) -> String {
     tags.into_iter().fold(text.0.clone(), |text, tag| format!("{text} {}", format_tag(tag)))
 }
 
@@ -159,7 +169,7 @@ fn convert_statement(statement: &Statement) -> Vec<Block> {
     blocks
 }
 
-fn convert_verdict(row: &VerdictRow) -> [String; 2] {
+pub(in crate::post_mortem) fn convert_verdict(row: &VerdictRow) -> [String; 2] {
     let tag = row.tag.as_ref().map(format_tag).unwrap_or_default();
     [row.subject.0.clone(), format!("{tag} {}", row.reason.0).trim().to_owned()]
 }

@@ -1,7 +1,8 @@
 //! Finds likely secrets in the texts that people wrote for a report. Their words are never changed,
 //! so the preview warns of them instead.
 
-use super::Report;
+use super::{Content, Report};
+use crate::proof::ProofRequest;
 use evidence::secrets::{Masker, mask};
 
 impl Report {
@@ -24,6 +25,14 @@ impl Report {
                 "" => "in the summary".to_owned(),
                 heading => format!("under “{}”", mask(heading)),
             };
+            for content in &section.content {
+                let Content::Summary(rows) = content else { continue };
+                rows.iter().for_each(|row| check(&row.label, "in a heading"));
+            }
+            for proof in section.proofs() {
+                let ProofRequest::Figure(request) = &proof.request else { continue };
+                check(&request.figure.caption, "in a caption");
+            }
             section.texts().for_each(|text| check(&text.0, &place));
         }
         for reference in &self.references {

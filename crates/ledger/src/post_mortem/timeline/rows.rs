@@ -15,8 +15,7 @@ use crate::model::state::{Action, LifecycleChange, State, TimelineEntry};
 use crate::model::webhook::is_notification;
 use crate::post_mortem::account::{quote_step, tag_dispute};
 use crate::post_mortem::format::with_citations;
-use crate::post_mortem::references::place_proof;
-use crate::post_mortem::report::{Tag, TagTone, TimelineRow};
+use crate::post_mortem::report::{Tag, TagTone};
 use crate::post_mortem::summary::{list_attempt_details, tag_action};
 use crate::post_mortem::wording::join_sentences;
 use crate::proof::ProofRequest;
@@ -30,41 +29,60 @@ use crate::rules::{
     are_alike, are_fixes_drafted, explanations, find_key_times, incident_start, is_change,
     list_done_actions, list_fixes, list_impact_periods, milestone_times, root_causes, ruled_out_at,
 };
-use crate::text::{Prose, escape_markdown, single_line};
+use crate::text::{escape_markdown, single_line};
 use crate::timeline::{is_entry_cited, list_cited_changes};
 use evidence::time::Micros;
+use std::collections::BTreeMap;
 
 /// With the automatic rows, this many entries fill about half a page.
 const MAX_ENTRIES: usize = 12;
 
-struct Row {
-    occurred: Occurred,
-    text: String,
-    tags: Vec<Tag>,
-    is_minor: bool,
-    effect: Option<ProofRequest>,
+pub(super) struct Row {
+    /// Identifies the row to an author's choice, so it stays when the row is reworded or corrected.
+    pub key: String,
+    /// `None` for a trigger that has no time.
+    pub occurred: Option<Occurred>,
+    pub text: String,
+    pub tags: Vec<Tag>,
+    pub is_minor: bool,
+    pub effect: Option<ProofRequest>,
 }
 
 impl Row {
-    fn new(at: Micros, text: String) -> Self {
-        let occurred = TimeFormat::to_occurred(at);
-        Self { occurred, text, tags: Vec::new(), is_minor: false, effect: None }
+    fn undated(key: impl ToString, text: String) -> Self {
+        let key = key.to_string();
+        Self { key, occurred: None, text, tags: Vec::new(), is_minor: false, effect: None }
+    }
+
+    fn new(key: impl ToString, at: Micros, text: String) -> Self {
+        Self { occurred: Some(TimeFormat::to_occurred(at)), ..Self::undated(key, text) }
+    }
+
+    fn spanning(key: impl ToString, start: Micros, end: Micros, text: String) -> Self {
+        let occurred = Occurred { until: Some(end), ..Occurred::point(start, Precision::About) };
+        Self { occurred: Some(occurred), ..Self::undated(key, text) }
+    }
+
+    pub fn at(&self) -> Option<Micros> {
+        self.occurred.map(|occurred| occurred.at)
     }
 }
 
-/// Oldest first. A last row without a time counts the entries that are left out.
-pub(in crate::post_mortem) fn list_rows(
-    state: &State,
-    names: &Names,
-    profile: Profile,
-) -> Vec<TimelineRow> {
+/// What the timeline has unless an author chooses otherwise.
+pub(super) struct Proposal<'a> {
+    pub rows: Vec<Row>,
+    /// The entries that got no row, the most important first.
+    pub omitted: Vec<&'a TimelineEntry>,
+}
+
+pub(super) fn propose_rows(state: &State, profile: Profile) -> Proposal<'_> {
     let triggers = list_triggers(state);
     let Selection { entries, omitted } = select_entries(state, &triggers);
-    let mut rows: Vec<Row> =
-        entries.into_iter().map(|entry| describe_entry(state, &triggers, entry)).collect();
+    let mut rows = list_undated_triggers(state);
+    rows.extend(entries.into_iter().map(|entry| describe_entry(state, &triggers, entry)));
     let unlisted = triggers.iter().filter(|trigger| trigger.entry.is_none());
     rows.extend(unlisted.filter_map(|trigger| describe_unlisted_trigger(state, trigger)));
-    rows.extend(list_actions(state));
+    rows.extend(list_actions(state, profile));
     if !state.is_first_edition() {
         rows.extend(list_scanned_changes(state, &triggers));
         add_causes(state, &mut rows);
@@ -73,33 +91,30 @@ pub(in crate::post_mortem) fn list_rows(
     }
     rows.extend(summarize_relapses(state));
     rows.extend(list_automatic_rows(state));
-    rows.sort_by_key(|row| row.occurred.at);
-
-    let format = TimeFormat::choose(state, rows.iter().map(|row| row.occurred));
-    let to_timeline_row = |row: Row| TimelineRow {
-        time: format.format(row.occurred),
-        text: Prose(row.text),
-        tags: row.tags,
-        is_minor: row.is_minor,
-        proof: row.effect.map(|request| place_proof(state, names, profile, request)),
-    };
-    let dated = rows.into_iter().map(to_timeline_row);
-    list_undated_triggers(state).into_iter().chain(dated).chain(count_omitted(omitted)).collect()
+    number_equal_keys(&mut rows);
+    Proposal { rows, omitted }
 }
 
-/// These rows come first, since a trigger precedes its impact.
-fn list_undated_triggers(state: &State) -> Vec<TimelineRow> {
+/// Tells apart rows that have no ID of their own, such as two changes within one second.
+fn number_equal_keys(rows: &mut [Row]) {
+    let mut counts = BTreeMap::<String, usize>::new();
+    for row in rows {
+        let count = counts.entry(row.key.clone()).or_default();
+        *count += 1;
+        if *count > 1 {
+            row.key = format!("{}-{count}", row.key);
+        }
+    }
+}
+
+fn list_undated_triggers(state: &State) -> Vec<Row> {
     let mut rows = Vec::new();
     for cause in explanations(state) {
         for (step, row) in state.steps(cause.id).iter().zip(list_steps(state, cause)) {
             if step.is_undated_trigger(state) && !row.is_flagged {
-                rows.push(TimelineRow {
-                    time: "Undated".to_owned(),
-                    text: Prose(quote_step(state, step, &row)),
-                    tags: tag_trigger(state, step.finding),
-                    is_minor: false,
-                    proof: None,
-                });
+                let key = format!("trigger-{}", step.finding.map_or(cause.id.into(), AnyId::from));
+                let tags = tag_trigger(state, step.finding);
+                rows.push(Row { tags, ..Row::undated(key, quote_step(state, step, &row)) });
             }
         }
     }
@@ -108,7 +123,7 @@ fn list_undated_triggers(state: &State) -> Vec<TimelineRow> {
 
 struct Selection<'a> {
     entries: Vec<&'a TimelineEntry>,
-    omitted: usize,
+    omitted: Vec<&'a TimelineEntry>,
 }
 
 fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
@@ -130,13 +145,12 @@ fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
     let current = state.timeline_entries().filter(|entry| !state.is_retracted(entry.id));
     let actions = list_done_actions(state);
     let distinct = current.filter(|entry| !repeats_an_action(state, &actions, entry));
-    let (mut entries, mut others): (Vec<&TimelineEntry>, Vec<&TimelineEntry>) =
+    let (mut entries, others): (Vec<&TimelineEntry>, Vec<&TimelineEntry>) =
         distinct.partition(is_required);
-    let total = entries.len() + others.len();
 
     // Imported chat messages and log lines are left out until someone pins them or sets their entry
     // type.
-    others.retain(|entry| {
+    let (mut others, imported): (Vec<_>, Vec<_>) = others.into_iter().partition(|entry| {
         entry.told.is_empty()
             || entry.kind != TimelineEntryKind::Moment
             || state.entry_type(entry.id).is_some()
@@ -148,21 +162,18 @@ fn select_entries<'a>(state: &'a State, triggers: &[Trigger]) -> Selection<'a> {
     });
     let room = MAX_ENTRIES.saturating_sub(entries.len());
     // Counting a single entry would take as much room as showing it.
-    if others.len() > room + 1 {
-        others.truncate(room);
-    }
+    let mut omitted = if others.len() > room + 1 { others.split_off(room) } else { Vec::new() };
+    omitted.extend(imported);
     entries.extend(others);
-    Selection { omitted: total - entries.len(), entries }
+    Selection { entries, omitted }
 }
 
 /// One row from the first relapse to the last. `None` while each can have its own.
 fn summarize_relapses(state: &State) -> Option<Row> {
     let onsets = list_onsets(state);
     let [_, first, .., last] = onsets.as_slice() else { return None };
-    (onsets.len() > MAX_LISTED_PERIODS).then(|| Row {
-        occurred: Occurred { until: Some(last.at), ..Occurred::point(first.at, Precision::About) },
-        ..Row::new(first.at, format!("**{FURTHER_ONSET_LABEL} {} times**", onsets.len() - 1))
-    })
+    let text = format!("**{FURTHER_ONSET_LABEL} {} times**", onsets.len() - 1);
+    (onsets.len() > MAX_LISTED_PERIODS).then(|| Row::spanning("relapses", first.at, last.at, text))
 }
 
 /// A milestone's entry keeps its row, so that the milestone has one.
@@ -174,7 +185,7 @@ fn repeats_an_action(state: &State, actions: &[&Action], entry: &TimelineEntry) 
     state.list_milestones(entry.id).is_empty() && actions.iter().any(is_same)
 }
 
-fn describe_entry(state: &State, triggers: &[Trigger], entry: &TimelineEntry) -> Row {
+pub(super) fn describe_entry(state: &State, triggers: &[Trigger], entry: &TimelineEntry) -> Row {
     let mut tags = Vec::new();
     let trigger = triggers.iter().find(|trigger| trigger.entry == Some(entry.id));
     if let Some(trigger) = trigger {
@@ -194,8 +205,13 @@ fn describe_entry(state: &State, triggers: &[Trigger], entry: &TimelineEntry) ->
         tags.push(Tag::new("Recovery", TagTone::Good));
     }
     // "Ongoing" would be out of date by the time the report is read.
-    let occurred = Occurred { open: false, ..entry.occurred };
-    Row { occurred, text: word_entry(state, entry), tags, is_minor: is_ruled_out, effect: None }
+    let occurred = Some(Occurred { open: false, ..entry.occurred });
+    Row {
+        occurred,
+        tags,
+        is_minor: is_ruled_out,
+        ..Row::undated(entry.id, word_entry(state, entry))
+    }
 }
 
 /// The webhook's entries end with the alert's labels, which its summary makes redundant.
@@ -247,7 +263,8 @@ fn describe_unlisted_trigger(state: &State, trigger: &Trigger) -> Option<Row> {
             && step.at.is_none_or(|at| at == trigger.at)
     })?;
     let text = single_line(&StepText::of(state, &step)?.text);
-    Some(Row { tags: tag_trigger(state, step.finding), ..Row::new(trigger.at, text) })
+    let key = format!("trigger-{}", trigger.id);
+    Some(Row { tags: tag_trigger(state, step.finding), ..Row::new(key, trigger.at, text) })
 }
 
 /// Adds the Cause steps that have a time, unless a row already says the same.
@@ -256,8 +273,9 @@ fn add_causes(state: &State, rows: &mut Vec<Row>) {
         for (step, shown) in state.steps(cause.id).iter().zip(list_steps(state, cause)) {
             let Some(at) = step.at else { continue };
             let text = quote_step(state, step, &shown);
-            let is_same =
-                |row: &Row| row.occurred.at.secs() == at.secs() && are_alike(&row.text, &text);
+            let is_same = |row: &Row| {
+                row.at().map(Micros::secs) == Some(at.secs()) && are_alike(&row.text, &text)
+            };
             if step.role != StepRole::Cause || shown.is_flagged || rows.iter().any(is_same) {
                 continue;
             }
@@ -267,19 +285,21 @@ fn add_causes(state: &State, rows: &mut Vec<Row>) {
                 Tag::new("Cause", TagTone::Bad)
             };
             let tags = std::iter::once(role).chain(tag_dispute(state, step.finding)).collect();
-            rows.push(Row { tags, ..Row::new(at, text) });
+            let key = format!("cause-{}", step.finding.map_or(cause.id.into(), AnyId::from));
+            rows.push(Row { tags, ..Row::new(key, at, text) });
         }
     }
 }
 
-fn list_actions(state: &State) -> Vec<Row> {
+fn list_actions(state: &State, profile: Profile) -> Vec<Row> {
     let fixes = list_fixes(state);
     let describe = |action: &Action| {
         let text = format!("{} ({})", single_line(&action.text), action.id);
-        let mut row = Row::new(action.done.as_ref()?.at, text);
+        let mut row = Row::new(action.id, action.done.as_ref()?.at, text);
         if fixes.iter().all(|fix| fix.id != action.id) {
-            row.text =
-                join_sentences([row.text].into_iter().chain(list_attempt_details(state, action)));
+            row.text = join_sentences(
+                [row.text].into_iter().chain(list_attempt_details(state, action, profile)),
+            );
         } else if are_fixes_drafted(state) {
             row.tags.push(Tag::new("Fix, not confirmed", TagTone::Doubtful));
         } else {
@@ -297,7 +317,10 @@ fn list_actions(state: &State) -> Vec<Row> {
 fn list_scanned_changes(state: &State, triggers: &[Trigger]) -> Vec<Row> {
     let mut changes = list_cited_changes(state);
     changes.retain(|change| triggers.iter().all(|trigger| trigger.at.secs() != change.at.secs()));
-    changes.into_iter().map(|change| Row::new(change.at, change.text)).collect()
+    changes
+        .into_iter()
+        .map(|change| Row::new(format!("change-{}", change.at.secs()), change.at, change.text))
+        .collect()
 }
 
 /// An action that is done has its own row, and nobody reviewed one that was added as a to-do.
@@ -305,6 +328,7 @@ fn list_approvals(state: &State) -> impl Iterator<Item = Row> {
     pending_actions(state).filter(|action| !action.is_added_as_to_do()).filter_map(|action| {
         let (approval, ..) = action.decided.as_ref()?;
         Some(Row::new(
+            format!("approval-{}", action.id),
             approval.at,
             format!("Approved: {} ({})", single_line(&action.text), action.id),
         ))
@@ -313,9 +337,8 @@ fn list_approvals(state: &State) -> impl Iterator<Item = Row> {
 
 /// Periods that would crowd out the rest share one row.
 fn list_chosen_periods(state: &State) -> Vec<Row> {
-    let describe = |start: Micros, end: Micros, text: String| Row {
-        occurred: Occurred { until: Some(end), ..Occurred::point(start, Precision::About) },
-        ..Row::new(start, text)
+    let describe = |start: Micros, end: Micros, text: String| {
+        Row::spanning(format!("period-{}", start.secs()), start, end, text)
     };
     match state.list_chosen_periods().as_slice() {
         all @ [first, .., last] if all.len() > MAX_LISTED_PERIODS => {
@@ -337,15 +360,19 @@ fn list_automatic_rows(state: &State) -> Vec<Row> {
         && state.list_chosen_periods().is_empty()
     {
         let basis = state.qualify_onset().map(|basis| format!(" ({basis})")).unwrap_or_default();
-        rows.push(Row::new(at, format!("**Impact began**{basis}")));
+        rows.push(Row::new("onset", at, format!("**Impact began**{basis}")));
     }
     if let Some(alert) = state.find_fired_alert()
         && !state.timeline_entries().any(|entry| entry.occurred.at.secs() == alert.started.secs())
     {
-        rows.push(Row::new(alert.started, format!("Alert {}", escape_markdown(&alert.name))));
+        rows.push(Row::new(
+            "alert",
+            alert.started,
+            format!("Alert {}", escape_markdown(&alert.name)),
+        ));
     }
     let marks = root_causes(state).into_iter().filter_map(|cause| Some(cause.cause.as_ref()?.0.at));
-    rows.extend(marks.min().map(|at| Row::new(at, "Root cause marked".to_owned())));
+    rows.extend(marks.min().map(|at| Row::new("root-cause", at, "Root cause marked".to_owned())));
     for entry in &state.lifecycle {
         let text = match entry.change {
             LifecycleChange::Status(IncidentState::Investigating)
@@ -359,22 +386,7 @@ fn list_automatic_rows(state: &State) -> Vec<Row> {
             },
             _ => continue,
         };
-        rows.push(Row::new(entry.at, text));
+        rows.push(Row::new(format!("status-{}", entry.stamp.seq), entry.at, text));
     }
     rows
-}
-
-fn count_omitted(count: usize) -> Option<TimelineRow> {
-    let text = match count {
-        0 => return None,
-        1 => "1 more entry is on record.".to_owned(),
-        _ => format!("{count} more entries are on record."),
-    };
-    Some(TimelineRow {
-        time: String::new(),
-        text: Prose(text),
-        tags: Vec::new(),
-        is_minor: true,
-        proof: None,
-    })
 }

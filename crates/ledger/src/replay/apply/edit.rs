@@ -3,6 +3,7 @@
 use super::links::{link_all, unlink_all};
 use super::{Touched, get_mut, not_found};
 use crate::id::AnyId;
+use crate::model::authoring::make_room_for;
 use crate::model::event::{Attribute, Cite, Event};
 use crate::model::state::{AuthoredText, Stamp, State};
 use crate::rules::retraction_impact;
@@ -19,6 +20,12 @@ pub(super) fn apply(state: &mut State, stamp: &Stamp, event: &Event) -> Result<T
             let (item, attribute) = (*item, Attribute::Episodes);
             let merged = Event::AttributeSet { item, attribute, value, cites: Vec::new() };
             return apply(state, stamp, &merged);
+        }
+        Event::AttributeSet { item: None, attribute, value, cites } if attribute.is_keyed() => {
+            if make_room_for(&mut state.attributes, *attribute, value) {
+                let (stamp, text, cites) = (stamp.clone(), value.clone(), cites.clone());
+                state.attributes.push((*attribute, Arc::new(AuthoredText { stamp, text, cites })));
+            }
         }
         Event::AttributeSet { item, attribute, value, cites } => {
             let attributes = match item {

@@ -1,0 +1,57 @@
+//! Decides the edits of the post-mortem. Each one applies to the current state, and stores the whole
+//! outline or section that results.
+
+mod outline;
+mod sections;
+mod suggestions;
+
+pub(super) use suggestions::suggest;
+
+use super::{Context, Decision};
+use crate::model::authoring::ReportEdit;
+use crate::model::event::Event;
+use crate::model::refusal::Refusal;
+use serde::de::DeserializeOwned;
+
+pub(super) fn edit(context: &Context<'_>, json: &str) -> Result<Decision, Refusal> {
+    let events: Vec<Event> = match parse(context, json)? {
+        ReportEdit::Write { section, text, base, basis } => {
+            return sections::write(context, &section, &text, base, &basis);
+        }
+        ReportEdit::Restore { section, base } => sections::restore(context, &section, base)?,
+        ReportEdit::ShowRow { row, is_shown } => sections::show_row(context, &row, is_shown)?,
+        ReportEdit::ChangeFigure { section, slot, figure } => {
+            sections::change_figure(context, &section, &slot, &figure)?
+        }
+        ReportEdit::KeepAsPastBelief { section, belief } => {
+            sections::keep_as_past_belief(context, &section, belief)?
+        }
+        ReportEdit::Add { heading, text, before } => {
+            let key = outline::name_next_section(context);
+            let mut events = outline::add(context, &key, &heading, before.as_ref())?;
+            events.extend(sections::set_text(context, &key, &text, "")?);
+            events
+        }
+        ReportEdit::Rename { section, heading } => outline::rename(context, &section, &heading)?,
+        ReportEdit::Move { section, before } => outline::place(context, &section, before.as_ref())?,
+        ReportEdit::Include { section, is_included } => {
+            outline::include(context, &section, is_included)?
+        }
+        ReportEdit::ShowToManagement { section, is_shown } => {
+            outline::change_entry(context, &section, |entry| entry.is_for_management = is_shown)?
+        }
+        ReportEdit::Accept { suggestion, text, base, basis } => {
+            suggestions::accept(context, &suggestion, text.as_deref(), base, &basis)?
+        }
+        ReportEdit::Dismiss { suggestion } => suggestions::dismiss(context, &suggestion),
+        ReportEdit::AskForReview { reviewer } => suggestions::ask_for_review(context, reviewer)?,
+        ReportEdit::FinishReview => suggestions::finish_review(context),
+    };
+    Ok(Decision { events, hint: None })
+}
+
+fn parse<T: DeserializeOwned>(context: &Context<'_>, json: &str) -> Result<T, Refusal> {
+    serde_json::from_str(json).map_err(|error| {
+        context.invalid(format!("the change cannot be read: {error}"), "Reload the page.")
+    })
+}

@@ -1,0 +1,167 @@
+//! Decides suggestions for the post-mortem, and requests to review it.
+
+use super::{outline, parse, sections};
+use crate::decide::check::MAX_SENTENCE_CHARS;
+use crate::decide::{Context, Decision};
+use crate::id::ActorId;
+use crate::model::authoring::{
+    ReviewRequest, SectionKey, SuggestedChange, Suggestion, remove, store,
+};
+use crate::model::event::{Attribute, Event, Role};
+use crate::model::refusal::Refusal;
+
+/// This allows a whole draft and a round of remarks, and stops an agent that is caught in a loop.
+const MAX_OPEN_SUGGESTIONS: usize = 60;
+
+pub(in crate::decide) fn suggest(context: &Context<'_>, json: &str) -> Result<Decision, Refusal> {
+    let mut suggestion = read_suggestion(context, parse(context, json)?)?;
+    let mut events = Vec::new();
+    if let Some(earlier) = find_superseded(context, &suggestion) {
+        // The new text gets a new key, so that nobody accepts words which they have not read.
+        events.push(remove(Attribute::ReportSuggestion, &earlier.key));
+        suggestion.section = earlier.section;
+    } else {
+        require_room(context)?;
+    }
+    sections::check_report_size(context, &suggestion.section, &suggestion.text)?;
+    events.push(store(Attribute::ReportSuggestion, &suggestion));
+    Ok(Decision { events, hint: None })
+}
+
+fn read_suggestion(context: &Context<'_>, change: SuggestedChange) -> Result<Suggestion, Refusal> {
+    let text = sections::read_text(context, &change.text)?;
+    let remark = context.optional_text("the remark", &change.remark, MAX_SENTENCE_CHARS)?;
+    if text.is_empty() && (remark.is_empty() || change.section.is_none()) {
+        let next_step = "Give a text, or a remark on an existing section.";
+        return Err(context.invalid("the suggestion has no text", next_step));
+    }
+    let Some(section) = change.section else {
+        let before = change.before.unwrap_or_else(|| SectionKey::TIMELINE.into());
+        return Ok(Suggestion {
+            heading: outline::require_heading(context, &change.heading)?,
+            before: Some(outline::find_entry(context, &before)?.key),
+            remark,
+            ..offer(context, outline::name_next_section(context), text)
+        });
+    };
+    let heading = outline::read_heading(context, &change.heading)?;
+    let mut suggestion = Suggestion { remark, ..offer(context, section, text) };
+    match find_proposal(context, &suggestion.section) {
+        Some(proposal) => {
+            suggestion.heading = heading.unwrap_or(proposal.heading);
+            suggestion.before = proposal.before;
+        }
+        None => {
+            outline::find_entry(context, &suggestion.section)?;
+            suggestion.heading = heading.unwrap_or_default();
+        }
+    }
+    Ok(suggestion)
+}
+
+fn offer(context: &Context<'_>, section: SectionKey, text: String) -> Suggestion {
+    let key = (context.state.seq + 1).to_string();
+    Suggestion { key, section, heading: String::new(), before: None, text, remark: String::new() }
+}
+
+fn list_open(context: &Context<'_>) -> impl Iterator<Item = Suggestion> {
+    context.state.list_suggestions().into_iter().map(|open| open.value)
+}
+
+/// The open suggestion that would add `section` to the outline.
+fn find_proposal(context: &Context<'_>, section: &SectionKey) -> Option<Suggestion> {
+    list_open(context).find(|open| open.section == *section && open.before.is_some())
+}
+
+/// The text that the same author offered for the same section before.
+fn find_superseded(context: &Context<'_>, new: &Suggestion) -> Option<Suggestion> {
+    let open = context.state.list_suggestions().into_iter();
+    let own = open.filter(|open| open.stamp.by == context.permit.actor().id);
+    own.map(|open| open.value).find(|old| {
+        let are_new_sections = old.before.is_some() && new.before.is_some();
+        let is_same = old.section == new.section || are_new_sections && old.heading == new.heading;
+        is_same && !old.text.is_empty() && !new.text.is_empty()
+    })
+}
+
+fn require_room(context: &Context<'_>) -> Result<(), Refusal> {
+    if list_open(context).count() < MAX_OPEN_SUGGESTIONS {
+        return Ok(());
+    }
+    let why = format!("the report already has {MAX_OPEN_SUGGESTIONS} open suggestions");
+    Err(context.conflict(why, "A person must accept or dismiss some of them first."))
+}
+
+/// Keeps the later of two texts that were written for one section at the same time.
+pub(super) fn keep_conflicting_text(
+    context: &Context<'_>,
+    section: &SectionKey,
+    text: String,
+) -> Result<Decision, Refusal> {
+    if text.is_empty() || require_room(context).is_err() {
+        return Err(sections::refuse_as_changed(context, section));
+    }
+    let hint = format!(
+        "“{}” was changed while you were writing. Your text is kept beneath it as a suggestion.",
+        context.state.name_section(section)
+    );
+    let suggestion = offer(context, section.clone(), text);
+    Ok(Decision { events: vec![store(Attribute::ReportSuggestion, &suggestion)], hint: Some(hint) })
+}
+
+pub(super) fn accept(
+    context: &Context<'_>,
+    key: &str,
+    reworded: Option<&str>,
+    base: Option<u64>,
+    basis: &str,
+) -> Result<Vec<Event>, Refusal> {
+    let Some(suggestion) = list_open(context).find(|open| open.key == key) else {
+        let why = "the suggestion has been settled or replaced meanwhile";
+        return Err(context.conflict(why, "Read the section again."));
+    };
+    let Suggestion { section, heading, text, .. } = &suggestion;
+    if text.is_empty() {
+        let why = "a remark has no text to accept";
+        return Err(context.invalid(why, "Edit the section, and then dismiss the remark."));
+    }
+    sections::require_seen(context, section, base)?;
+    let current = context.state.read_outline();
+    let mut events = if current.find(section).is_some() {
+        outline::change_entry(context, section, |entry| {
+            entry.is_removed = false;
+            if !heading.is_empty() {
+                entry.heading = Some(heading.clone());
+            }
+        })?
+    } else {
+        outline::add(context, section, heading, current.find_successor(&suggestion).as_ref())?
+    };
+    events.extend(sections::set_text(context, section, reworded.unwrap_or(text), basis)?);
+    events.push(remove(Attribute::ReportSuggestion, key));
+    Ok(events)
+}
+
+pub(super) fn dismiss(context: &Context<'_>, key: &str) -> Vec<Event> {
+    let is_open = list_open(context).any(|open| open.key == key);
+    Vec::from_iter(is_open.then(|| remove(Attribute::ReportSuggestion, key)))
+}
+
+pub(super) fn ask_for_review(
+    context: &Context<'_>,
+    reviewer: ActorId,
+) -> Result<Vec<Event>, Refusal> {
+    let asked_by = context.permit.actor().id.clone();
+    let member = context.state.members.get(&reviewer);
+    if reviewer == asked_by || member.is_none_or(|member| member.role == Role::Reader) {
+        let why = "a reviewer must be another member who may write to the incident";
+        return Err(context.invalid(why, "Choose such a member, or invite one on People."));
+    }
+    Ok(vec![store(Attribute::ReviewRequest, &ReviewRequest { key: reviewer, asked_by })])
+}
+
+pub(super) fn finish_review(context: &Context<'_>) -> Vec<Event> {
+    let reviewer = &context.permit.actor().id;
+    let is_asked = context.state.list_reviewers().iter().any(|asked| asked.value == *reviewer);
+    Vec::from_iter(is_asked.then(|| remove(Attribute::ReviewRequest, &reviewer.0)))
+}

@@ -1,0 +1,146 @@
+//! The commands that change the post-mortem, or offer a change.
+
+use super::{PastBelief, SectionKey};
+use crate::id::{ActorId, AnyId};
+use crate::model::command::Command;
+use crate::model::event::{Attribute, Part};
+use crate::model::state::State;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+/// A change that only a person may make. It is the value of [`Attribute::ReportEdit`].
+///
+/// A `base` is the last event that the person saw. A `basis` is
+/// [that of the section](crate::post_mortem::draft::DraftSection::basis) which they saw, or empty.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum ReportEdit {
+    /// Replaces the text of a section. If somebody wrote another text after `base`, theirs stays,
+    /// this one becomes a suggestion, and the result has a hint that says so.
+    Write {
+        section: SectionKey,
+        text: String,
+        base: Option<u64>,
+        #[serde(default)]
+        basis: String,
+    },
+    /// Makes a section follow the record again, with all its figures and rows.
+    Restore {
+        section: SectionKey,
+        base: Option<u64>,
+    },
+    /// Adds a section for the team in front of `before`, or else at the end.
+    Add {
+        heading: String,
+        text: String,
+        before: Option<SectionKey>,
+    },
+    /// An empty heading restores the one that Inquest gives.
+    Rename {
+        section: SectionKey,
+        heading: String,
+    },
+    /// Puts a section in front of `before`, or else at the end.
+    Move {
+        section: SectionKey,
+        before: Option<SectionKey>,
+    },
+    /// Removes a section or an appendix, or brings it back. A removed section keeps its text.
+    Include {
+        section: SectionKey,
+        is_included: bool,
+    },
+    ShowToManagement {
+        section: SectionKey,
+        is_shown: bool,
+    },
+    /// Adds a row to the timeline, or leaves it out.
+    ShowRow {
+        row: String,
+        is_shown: bool,
+    },
+    /// Replaces a figure with the Markdown in `figure`, or removes it if that is empty.
+    ChangeFigure {
+        section: SectionKey,
+        slot: FigureSlot,
+        figure: String,
+    },
+    KeepAsPastBelief {
+        section: SectionKey,
+        belief: PastBelief,
+    },
+    /// Makes a suggestion the text of its section. `text` is the person's rewording of it.
+    Accept {
+        suggestion: String,
+        text: Option<String>,
+        base: Option<u64>,
+        #[serde(default)]
+        basis: String,
+    },
+    Dismiss {
+        suggestion: String,
+    },
+    /// Puts a task into the inbox of another member.
+    AskForReview {
+        reviewer: ActorId,
+    },
+    /// Ends the review that the person was asked for.
+    FinishReview,
+}
+
+/// Identifies a figure within its section.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum FigureSlot {
+    /// The figure that Inquest placed for this item, or its replacement.
+    Generated(AnyId),
+    /// A figure in the typed text, counted from 0, as that text was at the event `written_at`.
+    Typed { position: usize, written_at: u64 },
+}
+
+impl ReportEdit {
+    pub fn to_command(&self) -> Command {
+        Command::set_attribute(None, Attribute::ReportEdit, json!(self).to_string())
+    }
+
+    /// The edits that make the report print the text of `part`, where an author has replaced or
+    /// removed its sections.
+    pub fn list_for_part(state: &State, part: Part, base: Option<u64>) -> Vec<Self> {
+        let prints_part = |key: &SectionKey| {
+            *key == SectionKey::of_part(part) || part == Part::WhatHappened && key.is_own_section()
+        };
+        let mut edits = Vec::new();
+        for entry in state.read_outline().entries.iter().filter(|entry| prints_part(&entry.key)) {
+            if state.read_section_edits(&entry.key).text.is_some() {
+                edits.push(Self::Restore { section: entry.key.clone(), base });
+            }
+            if entry.is_removed {
+                edits.push(Self::Include { section: entry.key.clone(), is_included: true });
+            }
+        }
+        edits
+    }
+}
+
+/// Offers a text or a remark for a section. Agents may do this too. A text replaces the one that its
+/// author offered for the same section before.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct SuggestedChange {
+    /// `None` suggests a new section, which needs a heading.
+    pub section: Option<SectionKey>,
+    pub heading: String,
+    /// A new section goes in front of this one, or else in front of the timeline.
+    pub before: Option<SectionKey>,
+    pub text: String,
+    pub remark: String,
+}
+
+impl SuggestedChange {
+    pub fn to_command(&self) -> Command {
+        Command::set_attribute(None, Attribute::ReportSuggestion, json!(self).to_string())
+    }
+}

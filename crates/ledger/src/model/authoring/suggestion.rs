@@ -1,0 +1,55 @@
+//! What agents and reviewers offer for the post-mortem, and who has been asked to review it.
+
+use super::{SectionKey, Stamped};
+use crate::id::ActorId;
+use crate::model::event::Attribute;
+use crate::model::state::State;
+use serde::{Deserialize, Serialize};
+
+/// The value of [`Attribute::ReportSuggestion`]. No report prints it until a person accepts it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Suggestion {
+    /// Identifies the suggestion within its incident.
+    pub key: String,
+    pub section: SectionKey,
+    /// The heading of a new section, or another heading for an existing one. May be empty.
+    #[serde(default)]
+    pub heading: String,
+    /// The section in front of which a new one goes.
+    #[serde(default)]
+    pub before: Option<SectionKey>,
+    /// Markdown that would replace the section's text. It is empty for a mere remark.
+    #[serde(default)]
+    pub text: String,
+    /// A message to the author, which is never printed. May be empty.
+    #[serde(default)]
+    pub remark: String,
+}
+
+/// The value of [`Attribute::ReviewRequest`].
+#[derive(Serialize, Deserialize)]
+pub(crate) struct ReviewRequest {
+    /// The reviewer.
+    pub key: ActorId,
+    pub asked_by: ActorId,
+}
+
+impl State {
+    /// The suggestions that nobody has accepted or dismissed, the oldest first.
+    pub fn list_suggestions(&self) -> Vec<Stamped<'_, Suggestion>> {
+        self.list_keyed(Attribute::ReportSuggestion).collect()
+    }
+
+    /// The people who were asked to review the report, and have neither finished nor signed it since.
+    pub fn list_reviewers(&self) -> Vec<Stamped<'_, ActorId>> {
+        let has_signed = |asked: &Stamped<'_, ActorId>| {
+            let mut signatures = self.published.iter().flat_map(|version| &version.signed);
+            signatures.any(|signed| signed.by == asked.value && signed.seq > asked.stamp.seq)
+        };
+        self.list_keyed::<ReviewRequest>(Attribute::ReviewRequest)
+            .map(|Stamped { stamp, value }| Stamped { stamp, value: value.key })
+            .filter(|asked| !has_signed(asked))
+            .collect()
+    }
+}

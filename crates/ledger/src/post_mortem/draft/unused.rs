@@ -1,0 +1,54 @@
+//! Lists what is on record but not in the report, so that an omission is the author's decision.
+
+use super::{DraftSection, UnusedItem};
+use crate::id::AnyId;
+use crate::model::state::State;
+use crate::post_mortem::evidence_title::title_evidence;
+use crate::post_mortem::figures::{is_over_time, list_pinned, measured_actions};
+use crate::post_mortem::findings::active_findings;
+use crate::post_mortem::format::cite;
+use crate::post_mortem::wording::to_sentence;
+use crate::text::figure::{Figure, find_figures};
+use crate::text::{citations, one_line};
+use std::collections::BTreeSet;
+
+/// About three lines of the list.
+const MAX_LABEL_CHARS: usize = 120;
+
+/// The findings come first, then the measured actions, and then the pinned and the cited charts.
+pub(super) fn list_unused(state: &State, sections: &[DraftSection]) -> Vec<UnusedItem> {
+    let sources = || {
+        sections.iter().filter(|section| !section.is_removed).map(|section| section.source.as_str())
+    };
+    let cited = BTreeSet::from_iter(sources().flat_map(citations).map(|(id, _)| id));
+    let findings = active_findings(state).filter(|finding| !cited.contains(&finding.id.into()));
+    let mut items = Vec::from_iter(findings.map(|finding| {
+        let sentence = to_sentence(&finding.text);
+        UnusedItem {
+            id: finding.id.into(),
+            label: one_line(&sentence, MAX_LABEL_CHARS),
+            markdown: format!("{}{}.", sentence.trim_end_matches('.'), cite([finding.id])),
+        }
+    }));
+    items.extend(measured_actions(state).map(|action| {
+        let label = format!("Effect: {}", one_line(&action.text, MAX_LABEL_CHARS));
+        offer_figure(action.id.into(), label)
+    }));
+    let charts =
+        state.evidence.keys().copied().filter(|id| {
+            state.cited_by.contains_key(&AnyId::from(*id)) && is_over_time(state, *id)
+        });
+    let ids = list_pinned(state).into_iter().chain(charts).filter(|id| !state.is_retracted(*id));
+    let records = ids.filter_map(|id| state.evidence.get(&id));
+    items.extend(
+        records.map(|record| offer_figure(record.id.into(), title_evidence(state, record))),
+    );
+    let mut seen =
+        BTreeSet::from_iter(sources().flat_map(find_figures).map(|found| found.figure.subject));
+    items.retain(|item| seen.insert(item.id));
+    items
+}
+
+fn offer_figure(id: AnyId, label: String) -> UnusedItem {
+    UnusedItem { id, label, markdown: Figure::new(id).to_markdown() }
+}

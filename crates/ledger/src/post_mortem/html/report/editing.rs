@@ -1,0 +1,66 @@
+//! Renders a report for its editor: section by section, and with controls on figures and rows.
+
+use super::{RenderedArticle, ReportWriter};
+use crate::model::authoring::{FigureSlot, SectionKey};
+use crate::model::state::State;
+use crate::post_mortem::draft::DraftControls;
+use crate::post_mortem::output::ReportMedia;
+use crate::post_mortem::placed_figures::describe_as_figure;
+use crate::post_mortem::report::{PlacedProof, Report, ReportSection, TimelineRow};
+use crate::text::figure::find_figures;
+use crate::text::one_line;
+
+/// This many characters tell the controls of two rows apart for a screen reader.
+const MAX_ROW_LABEL_CHARS: usize = 60;
+
+#[derive(Clone, Copy)]
+pub(in crate::post_mortem) struct Editing<'a> {
+    pub state: &'a State,
+    pub controls: &'a dyn DraftControls,
+}
+
+impl Report {
+    pub(in crate::post_mortem) fn render_for_editor(
+        &self,
+        media: ReportMedia<'_>,
+        incident_url: &str,
+        editing: Editing<'_>,
+    ) -> RenderedArticle {
+        let writer = ReportWriter::new(self, media, Some(incident_url));
+        ReportWriter { editing: Some(editing), ..writer }.render_parts()
+    }
+
+    /// The content of a section that is not part of the report, with the report's numbering.
+    pub(in crate::post_mortem) fn render_suggestion(
+        &self,
+        suggested: &ReportSection,
+        media: ReportMedia<'_>,
+        incident_url: &str,
+    ) -> String {
+        ReportWriter::new(self, media, Some(incident_url)).render_contents(suggested)
+    }
+}
+
+impl Editing<'_> {
+    pub(super) fn render_for_figure(
+        self,
+        key: &SectionKey,
+        placed: &PlacedProof,
+    ) -> Option<String> {
+        let slot = placed.slot.as_ref()?;
+        let figure = match slot {
+            FigureSlot::Generated(_) => describe_as_figure(self.state, &placed.request)?,
+            // The printed caption may have marks on its numbers, which its author did not type.
+            FigureSlot::Typed { position, .. } => {
+                let text = self.state.read_section_edits(key).text?;
+                find_figures(&text).into_iter().nth(*position)?.figure
+            }
+        };
+        Some(self.controls.render_for_figure(key, slot, &figure))
+    }
+
+    pub(super) fn render_for_row(self, row: &TimelineRow) -> Option<String> {
+        let label = one_line(&row.text.0, MAX_ROW_LABEL_CHARS);
+        Some(self.controls.render_for_row(row.key.as_ref()?, &label))
+    }
+}
