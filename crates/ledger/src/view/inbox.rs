@@ -19,6 +19,7 @@ use std::cmp::Reverse;
 
 mod decisions;
 mod replies;
+mod report;
 mod tasks;
 
 /// About three lines. It applies to notes and comments, which can be pages long.
@@ -47,7 +48,7 @@ pub struct Message {
     pub test: Option<QuestionId>,
 }
 
-/// Tasks come first, the most urgent at the top.
+/// The investigation's tasks come first, the most urgent at the top.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Kind {
@@ -84,12 +85,16 @@ pub enum Kind {
     DisputeEnded,
     /// A member set the status while the viewer, as coordinator, was away.
     StandIn,
+    /// The viewer was asked to review the post-mortem.
+    ReportReview,
+    /// Suggestions for the post-mortem await a decision.
+    ReportSuggestions,
 }
 
 impl Kind {
     /// A task counts until it is done, and news until it is read.
     pub fn is_task(self) -> bool {
-        self <= Self::OthersJoined
+        self <= Self::OthersJoined || matches!(self, Self::ReportReview | Self::ReportSuggestions)
     }
 
     /// Whether the investigation waits for this task.

@@ -1,6 +1,6 @@
 //! What waits for the viewer.
 
-use super::{Inbox, Kind, Message};
+use super::{Inbox, Kind, Message, report};
 use crate::access::agents::list_queryable;
 use crate::access::solo::is_idle_opener;
 use crate::id::AnyId;
@@ -12,11 +12,11 @@ use crate::view::chip::newest_head;
 use crate::view::header::{collect_pending, viewer_role};
 use crate::view::question_status::{StatusKind, find_results, find_status};
 
-/// Most urgent first, and then oldest first. A closed incident has none.
+/// Most urgent first, and then oldest first. A closed incident has only those of its post-mortem.
 pub(super) fn list(inbox: &Inbox<'_>) -> Vec<Message> {
     let state = inbox.state;
     if state.incident.as_ref().is_none_or(|incident| incident.closed.is_some()) {
-        return Vec::new();
+        return report::list(inbox);
     }
     let mut tasks: Vec<Message> =
         pending_actions(state).filter_map(|action| find_action_task(inbox, action)).collect();
@@ -27,6 +27,7 @@ pub(super) fn list(inbox: &Inbox<'_>) -> Vec<Message> {
     tasks.extend(repairs);
     tasks.extend(list_predictions(inbox));
     tasks.extend(find_arrival(inbox));
+    tasks.extend(report::list(inbox));
     tasks.sort_by_key(|task| (task.kind, task.seq));
     tasks
 }
