@@ -77,6 +77,8 @@ const TOOLS = {
   propose_action: [WRITERS, { text }],
   add_timeline_entry: [WRITERS, { text, at: window.from }],
   set_source_mode: [COORDINATORS, { stream, mode: "normal" }],
+  get_outline: [READERS],
+  suggest_section: [WRITERS, { section: "summary", text }],
   write_note: [COORDINATORS, { text }],
   record_conclusion: [COORDINATORS, async () => ({ hypothesis: (await owner.call("/hypotheses", hypothesis)).hypothesis.id, steps: [{ role: "cause", text }], summary: text })],
   start_pass: [COORDINATORS, { title: text }],

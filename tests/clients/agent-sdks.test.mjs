@@ -47,13 +47,14 @@ const COORDINATOR_CALLS = [
   ["write_note", { text, section: "summary" }],
   ["write_steps", { id: "H-1", steps: [{ role: "trigger", text, at: window.from }] }],
   ["record_conclusion", { hypothesis: "H-1", steps: [{ role: "cause", text }], summary: text }],
+  ["suggest_section", { section: "summary", text }],
   ["end_pass", { conclusion: text }],
   ["set_onset", { at: window.from }],
   ["dismiss_agents", {}],
   ["set_source_mode", { stream, mode: "normal" }],
 ];
 const READER_CALLS = [
-  ...["get_instructions", "get_briefing", "list_traps"].map((name) => [name, {}]),
+  ...["get_instructions", "get_briefing", "get_outline", "list_traps"].map((name) => [name, {}]),
   ...["changes", "leadership", "request_path", "consumer_groups", "playbooks", "traces", "trace"].map((name) => [`analyze_${name}`, {}]),
   ["wait_for_questions", { wait_secs: 0 }],
   ["get_evidence", { id: "E-1" }],

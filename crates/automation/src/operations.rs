@@ -24,6 +24,7 @@ mod numbers;
 mod queries;
 mod questions;
 mod related;
+mod report;
 mod results;
 pub(crate) mod seats;
 mod source;
@@ -88,6 +89,7 @@ fn list_groups(analyses: &[Descriptor]) -> Vec<(&'static str, Vec<Operation>)> {
         ("Hypotheses", conclusion::operations()),
         ("Actions and timeline", actions::operations()),
         ("Note", note::operations()),
+        ("Post-mortem", report::operations()),
         ("Lists and search", items::operations()),
     ]
 }
