@@ -39,8 +39,10 @@ impl Support {
                 AnyId::EvidenceId(evidence) => {
                     support.evidence.push(evidence);
                     // The queue has only the first line of a range.
-                    let lines = cited_lines(&claim.text, id).into_iter().skip(1);
-                    support.lines.extend(lines.map(|line| (evidence, line)));
+                    if claim.text.contains(&format!("{id}:")) {
+                        let lines = cited_lines(&claim.text, id).into_iter().skip(1);
+                        support.lines.extend(lines.map(|line| (evidence, line)));
+                    }
                 }
                 AnyId::FindingId(finding) => {
                     support.findings.extend(list_claims_of(state, id).into_iter().next());
@@ -135,8 +137,16 @@ pub fn list_claims(state: &State) -> Vec<(Place, Claim)> {
     let is_retracted = |id: &AnyId| state.is_retracted(*id);
     for id in items.filter(|id| !is_retracted(id)) {
         claims.extend(list_claims_of(state, id).into_iter().map(|claim| (Place::Thing(id), claim)));
+        claims.extend(find_reasoning(state, id).map(|claim| (Place::Thing(id), claim)));
     }
     claims
+}
+
+/// The reasoning of a finding, which its step prints.
+fn find_reasoning(state: &State, id: AnyId) -> Option<Claim> {
+    let AnyId::FindingId(finding) = id else { return None };
+    let text = state.findings.get(&finding)?.reasoning.clone()?;
+    (!state.predates_editor()).then(|| Claim { text, cites: vec![id] })
 }
 
 /// The summaries and the written sections. They cite only what their text names.

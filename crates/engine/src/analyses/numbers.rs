@@ -8,22 +8,26 @@
 
 mod analyses;
 mod indexes;
+mod passages;
+mod points;
 
 pub(crate) use indexes::IndexCache;
 
-use crate::parsing::{FairQueue, check_reads, track_reads};
+use crate::parsing::{FairQueue, track_reads};
 use crate::requests::refusal::refuse;
 use crate::tasks::spawn_blocking;
 use crate::{Engine, failed};
-use analysis::checked_numbers::{Check, Cited, Support, has_measurements, list_claims};
+use analysis::checked_numbers::{Check, Cited, Support, has_measurements};
 use api::backend::Session;
 use api::error::ApiError;
-use api::numbers::{CheckedNumber, Claim, Numbers, Reason, TracedNumber};
+use api::numbers::{CheckedNumber, Claim, Numbers, TracedNumber};
 use async_trait::async_trait;
 use ledger::id::{LedgerId, Slug};
 use ledger::model::actor::Names;
 use ledger::model::state::State;
-use ledger::post_mortem::{Doubt, NumberMark, NumberPoints, Place, UnmatchedNumbers};
+use ledger::post_mortem::{NumberPoints, UnmatchedNumbers};
+use passages::Passage;
+use points::ReportCheck;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::OnceCell;
@@ -35,8 +39,6 @@ const MAX_CLAIMS: usize = 50;
 const MAX_TEXT_BYTES: usize = 100_000;
 /// How many cited findings are checked for computed numbers that a claim may repeat.
 const MAX_FINDINGS: usize = 30;
-/// Each mark holds a copy of its text. Further numbers of a text are still open points.
-const MAX_MARKS: usize = 100;
 /// After this, the numbers of a request are reported as unsearched.
 const MAX_WAIT: Duration = Duration::from_secs(10);
 /// An export waits longer than `MAX_WAIT`, because a file cannot be reloaded.
@@ -80,11 +82,7 @@ impl Numbers for Engine {
         let deadline = Instant::now() + MAX_WAIT;
         let mut results = Vec::new();
         for claim in claims {
-            let traced = run_until(deadline, self.trace_claim(&ledger, &state, claim)).await;
-            results.push(match traced {
-                Some(numbers) => numbers?,
-                None => list_as_unsearched(&state, claim).await?,
-            });
+            results.push(self.trace_passages(&ledger, &state, claim, deadline).await?);
         }
         Ok(results)
     }
@@ -112,6 +110,30 @@ impl Numbers for Engine {
 }
 
 impl Engine {
+    /// The numbers of a claim's prose and captions, in reading order.
+    async fn trace_passages(
+        &self,
+        ledger: &LedgerId,
+        state: &Arc<State>,
+        claim: &Claim,
+        deadline: Instant,
+    ) -> Result<Vec<TracedNumber>, ApiError> {
+        let mut all = Vec::new();
+        for Passage { offset, claim } in passages::split(state, claim) {
+            let mut numbers =
+                match run_until(deadline, self.trace_claim(ledger, state, &claim)).await {
+                    Some(numbers) => numbers?,
+                    None => list_as_unsearched(state, &claim).await?,
+                };
+            for traced in &mut numbers {
+                traced.number.offset += offset;
+            }
+            all.extend(numbers);
+        }
+        all.sort_by_key(|traced| traced.number.offset);
+        Ok(all)
+    }
+
     /// A check that has begun outlives its caller, so that the next one finds the indexes cached.
     async fn trace_claim(
         &self,
@@ -157,7 +179,8 @@ impl Engine {
     ) -> Result<NumberPoints, ApiError> {
         let names = OnceCell::new();
         let checker = Checker { engine: self, ledger, state, names: &names };
-        let (points, _) = track_reads(checker.check_all(Instant::now() + max_wait)).await;
+        let check = ReportCheck::new(checker, Instant::now() + max_wait);
+        let (points, _) = track_reads(check.run()).await;
         points
     }
 }
@@ -190,29 +213,6 @@ struct Checker<'a> {
 impl<'a> Checker<'a> {
     async fn load_names(self) -> Result<&'a Names, ApiError> {
         self.names.get_or_try_init(|| self.engine.load_incident_names(self.state)).await
-    }
-
-    async fn check_all(self, deadline: Instant) -> Result<NumberPoints, ApiError> {
-        let mut points = NumberPoints::default();
-        for (place, claim) in list_claims(self.state) {
-            let support = Support::of(self.state, &claim);
-            if support.evidence.is_empty() || !has_measurements(&claim.text) {
-                continue;
-            }
-            let checking = async {
-                let _permit = CHECKS.reserve(self.ledger, CHECK_MIB).await?;
-                self.check(&claim.text, support).await
-            };
-            match run_until(deadline, checking).await.transpose()? {
-                // After a failed read, a missing number may be in the evidence that was not read.
-                Some(check) if check.is_conclusive() || check_reads().is_ok() => {
-                    add_points(&mut points, place, &claim.text, check);
-                }
-                _ => points.unsearched.push(place),
-            }
-        }
-        points.unsearched.dedup();
-        Ok(points)
     }
 
     /// Also looks for the unmatched numbers in the incident's other evidence.
@@ -263,31 +263,6 @@ impl<'a> Checker<'a> {
         }
         let (wider, _) = run_check(text, cited).await?;
         Ok(check.extend(wider))
-    }
-}
-
-/// Adds the absent and the reported numbers of one text. One that is merely not traced is an open
-/// point, but gets no mark.
-fn add_points(points: &mut NumberPoints, place: Place, text: &str, check: Check) {
-    let max_marks = points.marks.len() + MAX_MARKS;
-    for traced in check.into_traced() {
-        let doubt = match traced.reason {
-            Some(Reason::Absent) => Doubt::Absent,
-            Some(Reason::Reported) => Doubt::Reported,
-            _ => continue,
-        };
-        let is_marked = doubt == Doubt::Reported || traced.is_contradicted();
-        let number = traced.number;
-        if is_marked && points.marks.len() < max_marks {
-            points.marks.push(NumberMark::new(place, text, number.offset, &number.text, doubt));
-        }
-        let list =
-            if doubt == Doubt::Absent { &mut points.unmatched } else { &mut points.reported };
-        match list.last_mut().filter(|point| point.place == place) {
-            Some(point) if point.numbers.contains(&number.text) => {}
-            Some(point) => point.numbers.push(number.text),
-            None => list.push(UnmatchedNumbers { place, numbers: vec![number.text] }),
-        }
     }
 }
 

@@ -3,12 +3,13 @@
 //! Marking the source lets a mark follow its number into every quote, step and caption.
 
 use super::report::Report;
-use super::{Doubt, NumberMark, NumberPoints, Place};
+use super::{Doubt, DoubtfulNumber, NumberMark, NumberPoints, Place};
 use crate::id::AnyId;
 use crate::model::event::Attribute;
 use crate::model::publication::attribute_for;
 use crate::model::state::{Attributes, AuthoredText, State};
 use crate::rules::steps::Step;
+use crate::text::figure::find_figures;
 use crate::text::{Prose, skip_cited_lines};
 use std::borrow::Cow;
 use std::cmp::Reverse;
@@ -24,7 +25,21 @@ impl NumberPoints {
         };
         for marks in self.marks.chunk_by(is_same_text) {
             if let Some(NumberMark { place, text, .. }) = marks.first() {
-                MarkedText { text, marks }.apply(marked.to_mut(), *place);
+                let to_number =
+                    |mark: &NumberMark| DoubtfulNumber::new(&mark.number, mark.offset, mark.doubt);
+                let numbers = Vec::from_iter(marks.iter().map(to_number));
+                MarkedText { text, numbers: &numbers }.apply(marked.to_mut(), *place);
+            }
+        }
+        for checked in &self.sections {
+            let numbers = checked.numbers.as_deref().unwrap_or_default();
+            if numbers.iter().any(|number| number.is_marked)
+                && let edits = state.read_section_edits(&checked.key)
+                && edits.written_at == checked.written_at
+                && let Some(text) = &edits.text
+            {
+                let text = MarkedText { text, numbers }.write(Syntax::Markdown);
+                marked.to_mut().replace_section_text(&checked.key, text);
             }
         }
         marked
@@ -62,7 +77,7 @@ fn merge_in_line(line: &str, mark: &str) -> String {
 /// A checked text. One that has changed since the check is left as it is.
 struct MarkedText<'a> {
     text: &'a str,
-    marks: &'a [NumberMark],
+    numbers: &'a [DoubtfulNumber],
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -95,7 +110,10 @@ impl MarkedText<'_> {
             AnyId::FindingId(id) => {
                 self.mark_hypotheses_named_after(state);
                 let finding = state.findings.get_mut(&id).map(Arc::make_mut);
-                finding.into_iter().map(|finding| &mut finding.text).collect()
+                finding
+                    .into_iter()
+                    .flat_map(|finding| finding.reasoning.iter_mut().chain([&mut finding.text]))
+                    .collect()
             }
             AnyId::HypothesisId(id) => {
                 let hypothesis = state.hypotheses.get_mut(&id).map(Arc::make_mut);
@@ -149,14 +167,19 @@ impl MarkedText<'_> {
     }
 
     fn write(&self, syntax: Syntax) -> String {
-        let mut remarks: Vec<(usize, Doubt)> =
-            self.marks.iter().filter_map(|mark| Some((find_end(mark)?, mark.doubt))).collect();
+        let marked = self.numbers.iter().filter(|number| number.is_marked);
+        let mut remarks: Vec<(usize, Doubt)> = marked
+            .filter_map(|number| Some((find_end(self.text, number)?, number.doubt)))
+            .collect();
         // From the end, so that the earlier positions stay valid.
         remarks.sort_by_key(|(end, _)| Reverse(*end));
         remarks.dedup();
-        let emphasis = if syntax == Syntax::Markdown { "**" } else { "" };
+        let figures = find_figures(self.text);
         let mut text = self.text.to_owned();
         for (end, doubt) in remarks {
+            let is_in_caption =
+                figures.iter().any(|found| found.range.start < end && end < found.range.end);
+            let emphasis = if syntax == Syntax::Markdown && !is_in_caption { "**" } else { "" };
             text.insert_str(end, &format!(" {emphasis}({}){emphasis}", doubt.label()));
         }
         text
@@ -164,10 +187,10 @@ impl MarkedText<'_> {
 }
 
 /// The end of the number or, as in "9-fold", of the word that it starts.
-fn find_end(mark: &NumberMark) -> Option<usize> {
-    let rest = mark.text.get(mark.offset..)?.strip_prefix(mark.number.as_str())?;
+fn find_end(text: &str, number: &DoubtfulNumber) -> Option<usize> {
+    let rest = text.get(number.offset..)?.strip_prefix(number.text.as_str())?;
     let rest = rest.trim_start_matches(|letter: char| letter.is_alphanumeric() || letter == '-');
-    Some(mark.text.len() - rest.len())
+    Some(text.len() - rest.len())
 }
 
 fn find(attributes: &mut Attributes, wanted: Attribute) -> Option<&mut Arc<AuthoredText>> {

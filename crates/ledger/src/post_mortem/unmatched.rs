@@ -1,8 +1,18 @@
 //! Open points that depend on stored evidence, and so are found by the server.
 
+mod sections;
+
+pub(super) use sections::CheckedSection;
+pub use sections::SectionPoint;
+
 use super::Place;
+use super::lint::keep_printed;
 use crate::id::AnyId;
+use crate::model::state::State;
 use serde::{Deserialize, Serialize};
+
+/// Each mark holds a copy of its text. Further numbers of a text are still open points.
+const MAX_MARKS: usize = 100;
 
 /// What the check of all texts leaves open.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -17,6 +27,29 @@ pub struct NumberPoints {
     /// Each occurrence of a contradicted or reported number. Those of one text are adjacent.
     #[serde(default)]
     pub marks: Vec<NumberMark>,
+    /// The typed sections that have an open point.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) sections: Vec<CheckedSection>,
+}
+
+/// A number that the cited evidence lacks, or that only an agent typed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct DoubtfulNumber {
+    /// As written, with its unit.
+    pub text: String,
+    /// Where it starts in its text, in bytes.
+    pub offset: usize,
+    pub doubt: Doubt,
+    /// Whether documents mark it, besides listing it as an open point.
+    pub is_marked: bool,
+}
+
+impl DoubtfulNumber {
+    /// A number that is marked.
+    pub fn new(text: &str, offset: usize, doubt: Doubt) -> Self {
+        Self { text: text.to_owned(), offset, doubt, is_marked: true }
+    }
 }
 
 /// A number that documents mark where it stands.
@@ -58,6 +91,49 @@ impl Doubt {
 }
 
 impl NumberPoints {
+    /// Adds the marks and the points of a text. `numbers` is `None` if they could not be checked.
+    ///
+    /// What an author has replaced in the report gives no point, but is marked for other documents.
+    pub fn add_text(
+        &mut self,
+        state: &State,
+        place: Place,
+        text: &str,
+        numbers: Option<Vec<DoubtfulNumber>>,
+    ) {
+        if numbers.as_ref().is_some_and(Vec::is_empty) {
+            return;
+        }
+        let printed = keep_printed(state, place, text);
+        let Some(mut numbers) = numbers else {
+            if !printed.trim().is_empty() && self.unsearched.last() != Some(&place) {
+                self.unsearched.push(place);
+            }
+            return;
+        };
+        for number in numbers.iter().filter(|number| number.is_marked).take(MAX_MARKS) {
+            self.marks.push(NumberMark::new(
+                place,
+                text,
+                number.offset,
+                &number.text,
+                number.doubt,
+            ));
+        }
+        numbers.retain(|number| printed.as_bytes().get(number.offset) != Some(&b' '));
+        for number in numbers {
+            let list = match number.doubt {
+                Doubt::Absent => &mut self.unmatched,
+                Doubt::Reported => &mut self.reported,
+            };
+            match list.last_mut().filter(|point| point.place == place) {
+                Some(point) if point.numbers.contains(&number.text) => {}
+                Some(point) => point.numbers.push(number.text),
+                None => list.push(UnmatchedNumbers { place, numbers: vec![number.text] }),
+            }
+        }
+    }
+
     /// The place and the message of each point, the unmatched ones first.
     pub fn list(&self) -> impl Iterator<Item = (Place, String)> {
         let unsearched = self.unsearched.iter().map(|place| {

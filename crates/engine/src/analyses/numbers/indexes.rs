@@ -2,6 +2,7 @@
 
 use super::Checker;
 use super::analyses::Settings;
+use super::points::{self, ResultCache};
 use crate::files::{Corrections, StoredFile};
 use crate::parsing::replies::Parsable;
 use crate::parsing::{
@@ -41,18 +42,24 @@ pub(super) enum Input {
     },
 }
 
-pub(crate) struct IndexCache(ParseCache<Input, Vec<Arc<Index>>>);
+pub(crate) struct IndexCache {
+    indexes: ParseCache<Input, Vec<Arc<Index>>>,
+    /// What searching them gave for each text of a post-mortem.
+    pub(super) results: ResultCache,
+}
 
 impl IndexCache {
     pub fn new() -> Self {
-        Self(ParseCache::with_weigher(CACHE_BYTES, |indexes: &Vec<Arc<Index>>| {
+        let indexes = ParseCache::with_weigher(CACHE_BYTES, |indexes: &Vec<Arc<Index>>| {
             let bytes = indexes.iter().map(|index| index.size_bytes()).sum::<usize>();
             u32::try_from(bytes + size_of::<Index>()).unwrap_or(u32::MAX)
-        }))
+        });
+        Self { indexes, results: points::build_cache() }
     }
 
     pub fn clear(&self) {
-        self.0.clear();
+        self.indexes.clear();
+        self.results.invalidate_all();
     }
 }
 
@@ -63,7 +70,7 @@ impl Checker<'_> {
         input: Input,
         build: impl Future<Output = Result<Vec<Arc<Index>>, ApiError>>,
     ) -> Result<Vec<Arc<Index>>, ApiError> {
-        let IndexCache(cache) = &self.engine.0.indexes;
+        let IndexCache { indexes: cache, .. } = &self.engine.0.indexes;
         cache.get_or_parse(self.ledger, self.state, id, input, build).await
     }
 

@@ -5,16 +5,18 @@
 //! absent one make the line `The impact has numbers that were not found in its evidence: 705; it states
 //! numbers without citing evidence.`
 
-use super::{Lint, Place, list_gaps};
+use super::{Lint, Place, WordingFault, list_gaps};
 use crate::id::AnyId;
 use crate::model::event::{IncidentState, Milestone};
 use crate::model::state::{FollowUp, State};
 use crate::post_mortem::references::{name_kind, summarize_item};
+use crate::post_mortem::unmatched::CheckedSection;
 use crate::post_mortem::{Doubt, NumberPoints};
 use crate::text::{escape_markdown, one_line};
 
 /// Enough to recognize an item, on one printed line with its point.
 const MAX_EXCERPT_CHARS: usize = 70;
+const UNCITED: &str = "states numbers without citing evidence";
 
 /// Plain text: first the sections, then the items in the order of their IDs.
 pub(in crate::post_mortem) fn list_open_points(
@@ -50,7 +52,8 @@ pub(in crate::post_mortem) fn list_open_points(
     }
     points.0.sort_by_key(|(place, _)| if let Place::Thing(id) = place { Some(*id) } else { None });
     let lines = points.0.iter().map(|(place, faults)| write_line(state, *place, faults));
-    lines.chain(general).chain(count_unplanned_follow_ups(state)).collect()
+    let typed = numbers.sections.iter().map(write_section_line);
+    typed.chain(lines).chain(general).chain(count_unplanned_follow_ups(state)).collect()
 }
 
 /// What is open at each place, as the rest of a sentence about it.
@@ -78,7 +81,7 @@ fn find_place(lint: &Lint) -> Option<Place> {
 
 fn describe_fault(lint: &Lint, place: Place) -> String {
     if matches!(lint, Lint::UncitedNumber { .. }) {
-        return "states numbers without citing evidence".to_owned();
+        return UNCITED.to_owned();
     }
     // Every message starts with its place.
     let message = lint.message();
@@ -88,6 +91,16 @@ fn describe_fault(lint: &Lint, place: Place) -> String {
         Some(zero) => format!("cites{zero}"),
         None => fault.to_owned(),
     }
+}
+
+fn write_section_line(section: &CheckedSection) -> String {
+    let mut faults = section.describe_numbers();
+    if section.wording.iter().any(WordingFault::is_about_number) {
+        faults.push(UNCITED.to_owned());
+    }
+    let others = section.wording.iter().filter(|fault| !fault.is_about_number());
+    faults.extend(others.map(WordingFault::describe));
+    format!("{} {}.", section.label, faults.join("; it "))
 }
 
 fn write_line(state: &State, place: Place, faults: &[String]) -> String {
