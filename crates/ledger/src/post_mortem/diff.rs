@@ -2,7 +2,9 @@
 
 use super::{Block, DRAFT, Document, Section};
 use crate::text::{Prose, escape_markdown};
+use pulldown_cmark::{Event, Options, Parser};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Difference {
@@ -14,12 +16,18 @@ pub struct Difference {
     pub now: Option<Prose>,
 }
 
-/// Lists differences in document order. Rows are matched by their first cell, prose by its full
-/// text.
+/// Lists differences in document order. Rows are matched by their first cell, paragraphs by
+/// their full text.
 pub fn diff(before: &Document, now: &Document) -> Vec<Difference> {
     let mut differences = compare_headers(before, now);
+    differences.extend(compare_order(before, now));
     for section in &now.sections {
         let old = before.sections.iter().find(|old| old.anchor == section.anchor);
+        if let Some(old) = old.filter(|old| old.heading != section.heading) {
+            let [was, now] =
+                [old, section].map(|named| Some(Prose(escape_markdown(&named.heading))));
+            differences.push(Difference { section: "Heading".to_owned(), was, now });
+        }
         compare(
             section,
             &old.map(split_section).unwrap_or_default(),
@@ -59,6 +67,39 @@ fn compare_headers(before: &Document, now: &Document) -> Vec<Difference> {
     rows
 }
 
+/// Compares the order of the sections that both documents have.
+fn compare_order(before: &Document, now: &Document) -> Option<Difference> {
+    let find_position =
+        |section: &Section| before.sections.iter().position(|old| old.anchor == section.anchor);
+    let name = |sections: &[&Section]| {
+        let headings = Vec::from_iter(sections.iter().map(|section| section.heading.as_str()));
+        Some(Prose(escape_markdown(&headings.join(", "))))
+    };
+    let mut seen = BTreeSet::new();
+    let mut shared = Vec::from_iter(&now.sections);
+    shared.retain(|section| find_position(section).is_some_and(|position| seen.insert(position)));
+    let now = name(&shared);
+    shared.sort_by_key(|section| find_position(section));
+    let was = name(&shared);
+    (was != now).then(|| Difference { section: "Order of the sections".to_owned(), was, now })
+}
+
+/// A list, a table or a block of code stays whole.
+fn split_paragraphs(text: &str) -> Vec<&str> {
+    let mut paragraphs = Vec::new();
+    let mut end = 0;
+    for (event, range) in Parser::new_ext(text, Options::ENABLE_TABLES).into_offset_iter() {
+        if matches!(event, Event::Start(_)) && range.start >= end {
+            paragraphs.extend(text.get(end..range.end));
+            end = range.end;
+        }
+    }
+    paragraphs.extend(text.get(end..));
+    let trimmed =
+        paragraphs.into_iter().map(|paragraph| paragraph.trim_start_matches('\n').trim_end());
+    trimmed.filter(|paragraph| !paragraph.is_empty()).collect()
+}
+
 /// The matching key and the text of a row or paragraph.
 type Piece = (String, String);
 
@@ -70,9 +111,14 @@ fn split_section(section: &Section) -> Vec<Piece> {
             Block::Drawing { .. } => {}
             // A step has its role and its time only in its heading.
             Block::Heading(text) => pieces.push((text.clone(), escape_markdown(text))),
-            Block::Prose(Prose(text)) | Block::Chart { caption: Prose(text), .. } => {
-                pieces.push((text.clone(), text.clone()))
+            Block::Prose(Prose(text)) => {
+                pieces.extend(
+                    split_paragraphs(text)
+                        .into_iter()
+                        .map(|paragraph| (paragraph.to_owned(), paragraph.to_owned())),
+                );
             }
+            Block::Chart { caption: Prose(text), .. } => pieces.push((text.clone(), text.clone())),
             Block::Table { rows, .. } => {
                 for row in rows {
                     let name = row.first().map(|cell| cell.0.clone()).unwrap_or_default();

@@ -8,6 +8,7 @@ use crate::id::{AnyId, FindingId};
 use crate::model::event::Attribute;
 use crate::model::state::{Hypothesis, State};
 use crate::rules::root_causes;
+use crate::rules::stale::find_elimination;
 use crate::rules::steps::{Step, StepRole};
 use crate::text::{escape_markdown, headline, skip_cited_lines};
 
@@ -96,13 +97,31 @@ pub fn derive_title(state: &State, hypothesis: &Hypothesis) -> Option<String> {
     Some(headline(&cause, MAX_TITLE_CHARS))
 }
 
-/// The title that a person gave the report, or else that of its first conclusion. It names a cause, so
-/// it applies only while a conclusion stands.
+/// The title that a person gave the report, or else that of its first conclusion. It may name a
+/// cause, so it lapses when the last conclusion falls.
 pub(crate) fn find_report_title(state: &State) -> Option<&str> {
     let mut concluded = root_causes(state);
     concluded.retain(|cause| state.find_conclusion(cause.id).is_some());
-    let given = state.attribute(None, Attribute::ReportTitle).filter(|_| !concluded.is_empty());
-    given.or_else(|| concluded.iter().find_map(|cause| state.title(cause.id)))
+    let given = state
+        .authored_attribute(None, Attribute::ReportTitle)
+        .filter(|title| !concluded.is_empty() || follows_all_conclusions(state, title.stamp.seq));
+    given
+        .map(|title| title.text.as_str())
+        .or_else(|| concluded.iter().find_map(|cause| state.title(cause.id)))
+}
+
+/// Whether every conclusion, if there was any, had fallen before the event `seq`.
+fn follows_all_conclusions(state: &State, seq: u64) -> bool {
+    let mut concluded =
+        state.hypotheses.values().filter(|cause| state.find_conclusion(cause.id).is_some());
+    concluded.all(|cause| {
+        let retracted = state.retraction_of(cause.id).map(|retraction| &retraction.stamp);
+        let eliminated = find_elimination(state, cause).map(|lapse| lapse.stamp);
+        let reduced = state
+            .authored_attribute(Some(cause.id.into()), Attribute::ContributingFactor)
+            .map(|role| &role.stamp);
+        [retracted, eliminated, reduced].into_iter().flatten().any(|fall| fall.seq < seq)
+    })
 }
 
 /// Plain text. A title that was shortened ends in an ellipsis.

@@ -1,6 +1,7 @@
 //! The row "Fix", and the rows of the actions that are not known to be one.
 
 use super::causes::tag_unconfirmed;
+use crate::model::authoring::SectionKey;
 use crate::model::event::{Attribute, Part, Profile};
 use crate::model::publication::section_text;
 use crate::model::state::{Action, State};
@@ -11,6 +12,7 @@ use crate::post_mortem::sections::heading;
 use crate::post_mortem::timeline::TimeFormat;
 use crate::post_mortem::wording::{count_of, join_sentences};
 use crate::rules::action_status::{ActionStatus, OutcomeCaveat, judge_action, pending_actions};
+use crate::rules::assessment::{Assessment, Judgement};
 use crate::rules::verdict_sentence::VerdictSentence;
 use crate::rules::{
     MeasurementStage, are_fixes_drafted, list_done_actions, list_fixes, measurement_stage,
@@ -71,13 +73,22 @@ pub(super) fn list_rows(state: &State, profile: Profile) -> Vec<SummaryRow> {
     ]
 }
 
-/// Without a fix, page one says what was tried. So does the management version, which has no timeline.
+/// Without a fix, page one says what was tried. So does a report without a timeline.
 fn leaves_attempts_to_timeline(state: &State) -> bool {
-    !state.is_first_edition() && !list_fixes(state).is_empty()
+    !state.is_first_edition()
+        && !list_fixes(state).is_empty()
+        && !state.is_section_removed(SectionKey::TIMELINE)
 }
 
 /// The note on the outcome and the command of an attempt, unless page one has them.
-pub(in crate::post_mortem) fn list_attempt_details(state: &State, action: &Action) -> Vec<String> {
+pub(in crate::post_mortem) fn list_attempt_details(
+    state: &State,
+    action: &Action,
+    profile: Profile,
+) -> Vec<String> {
+    if profile != Profile::Internal {
+        return Vec::new();
+    }
     let note = state.attribute(Some(action.id.into()), Attribute::OutcomeNote).map(single_line);
     let details = Vec::from_iter(note.into_iter().chain(action.command.lines().map(code_span)));
     if details.is_empty() || leaves_attempts_to_timeline(state) { details } else { Vec::new() }
@@ -93,7 +104,10 @@ fn mark_as_draft(mut statement: Statement) -> Statement {
 }
 
 /// Only the internal version has commands.
-fn quote_command(action: &Action, profile: Profile) -> Option<Statement> {
+pub(in crate::post_mortem) fn quote_command(
+    action: &Action,
+    profile: Profile,
+) -> Option<Statement> {
     let lines: Vec<String> = action.command.lines().map(code_span).collect();
     (profile == Profile::Internal && !lines.is_empty()).then(|| Statement::new(lines.join("\n")))
 }
@@ -170,6 +184,22 @@ fn describe_action(state: &State, action: &Action, profile: Profile) -> Statemen
     }
 }
 
+/// An undoubted recovery gets one time, which is when the failure stopped.
+fn explain_briefly(state: &State, assessment: &Assessment) -> VerdictSentence {
+    let sentence = VerdictSentence::new(state, assessment);
+    let is_plain = assessment.judgement == Judgement::Recovered
+        && assessment.rules.as_ref().is_none_or(|rules| rules.doubt.is_none())
+        && !state.predates_editor();
+    match assessment.recovered_at.filter(|_| is_plain) {
+        // Values from before the recovery would need a time of their own.
+        Some(at) if assessment.after.is_some_and(|after| after.window.end < at) => {
+            sentence.without_rules().without_values()
+        }
+        Some(_) => sentence.without_rules(),
+        None => sentence,
+    }
+}
+
 /// The metric of an action and its values. `None` for the medians of several series.
 fn describe_values(state: &State, action: &Action) -> Option<String> {
     let (_, before, after) = action.measured.as_ref()?;
@@ -178,7 +208,7 @@ fn describe_values(state: &State, action: &Action) -> Option<String> {
     let format = |median: &str| Headline::new(median, unit.as_str()).rounded().phrase();
     let title = title_without_query(state, record);
     if let Some(assessment) = state.find_assessment(action) {
-        return Some(format!("{title}: {}.", VerdictSentence::new(state, &assessment).to_clause()));
+        return Some(format!("{title}: {}.", explain_briefly(state, &assessment).to_clause()));
     }
     if before.series.len() > 1 || before.median.is_empty() || after.median.is_empty() {
         return None;

@@ -1,6 +1,7 @@
 //! The rows "Trigger", "Root cause" and "Contributing".
 
 use crate::id::FindingId;
+use crate::model::authoring::SectionKey;
 use crate::model::event::{Part, Profile};
 use crate::model::publication::section_text;
 use crate::model::state::{Hypothesis, State};
@@ -10,13 +11,14 @@ use crate::post_mortem::report::{Statement, SummaryRow, Tag, TagTone};
 use crate::post_mortem::sections::heading;
 use crate::post_mortem::verdicts::choose_result;
 use crate::post_mortem::wording::{cite_remaining, count_of, join_sentences};
+use crate::rules::action_status::{ActionStatus, judge_action};
 use crate::rules::steps::StepRole;
 use crate::rules::steps::rows::{list_shown_steps, list_steps};
 use crate::rules::titles::{self, is_copy_of_finding};
 use crate::rules::{
     HypothesisState, TestResult, contributing_factors, evidence_behind, explanations,
-    find_key_times, has_tested_rival, is_candidate, root_causes, state_of, supporting_findings,
-    test_result,
+    find_key_times, has_tested_rival, is_candidate, list_fixes, root_causes, state_of,
+    supporting_findings, test_result,
 };
 use crate::text::{escape_markdown, single_line};
 use evidence::display::format_duration;
@@ -185,7 +187,7 @@ fn describe_cause(state: &State, cause: &Hypothesis, profile: Profile) -> Statem
     }
     let written = list_shown_steps(state, cause.id);
     let steps = written.iter().filter(|step| !step.is_retracted(state)).count();
-    if steps > 1 && profile == Profile::Internal {
+    if steps > 1 && profile == Profile::Internal && state.follows_record(SectionKey::STEPS) {
         remarks.push(format!("Explained in {steps} steps."));
     }
     remarks.push(describe_tests(state, cause));
@@ -198,6 +200,15 @@ fn describe_cause(state: &State, cause: &Hypothesis, profile: Profile) -> Statem
     };
     let text = state_hypothesis(state, cause) + &cite([cause.id]);
     Statement { tag, remark: join_sentences(remarks), ..Statement::new(text) }
+}
+
+/// Whether a fix cites this cause, and the metric then showed a lasting improvement.
+fn has_measured_fix(state: &State, cause: &Hypothesis) -> bool {
+    list_fixes(state).into_iter().any(|fix| {
+        fix.cites.iter().any(|cite| cite.id == cause.id.into())
+            && fix.measured.is_some()
+            && judge_action(state, fix).choose_shown_status() == ActionStatus::Improved
+    })
 }
 
 /// For example, `Passed 1 test; 1 test only fits earlier evidence.`
@@ -213,6 +224,10 @@ fn describe_tests(state: &State, cause: &Hypothesis) -> String {
         }
     }
     let mut parts = vec![match passed {
+        0 if has_measured_fix(state, cause) && !state.predates_editor() => {
+            "A measured improvement followed its repair, but it has not passed a test of its own"
+                .to_owned()
+        }
         0 => "It has not passed a test that could have proved it wrong".to_owned(),
         _ => format!("Passed {}", count_of(passed, "test", "tests")),
     }];
