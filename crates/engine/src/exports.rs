@@ -9,6 +9,7 @@ mod leadership;
 mod post_mortem;
 pub(crate) mod proofs;
 pub(crate) mod render;
+pub(crate) mod retractions;
 mod steps;
 mod stored_markup;
 mod titles;
@@ -29,12 +30,13 @@ use ledger::id::{AnyId, HypothesisId, LedgerId, Slug, StreamKey};
 use ledger::model::actor::Names;
 use ledger::model::event::Profile;
 use ledger::model::state::State;
+use ledger::post_mortem::published::LaterRetractions;
 use ledger::post_mortem::report::Report;
 use ledger::post_mortem::{
     Appendix, Charts, Document, ExportOptions, brief_as_of, build, build_with_number_points,
     findings_file_with_names, markdown, running_note_with_names,
 };
-use ledger::proof::{Claim, Proof, Proofs};
+use ledger::proof::{Claim, Proof, ProofRequest, Proofs};
 use ledger::view::steps::StepsView;
 use proofs::ProofOptions;
 use std::collections::BTreeMap;
@@ -73,7 +75,7 @@ impl Exports for Engine {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
         self.title_references(&ledger, state, report).await;
         let requests = report.list_proof_requests();
-        let options = ProofOptions { needs_svg: false, hides_queries: report.hides_queries() };
+        let options = ProofOptions::for_report(report, state);
         Ok(self.load_proofs(&ledger, state, &requests, options).await)
     }
 
@@ -85,7 +87,28 @@ impl Exports for Engine {
         claim: Claim,
     ) -> Result<Option<Proof>, ApiError> {
         let (ledger, _) = self.authorize_incident(session, slug).await?;
-        require_reads(async { Ok(self.prove_draft(&ledger, state, claim).await) }).await
+        let request = ProofRequest::Claim(claim);
+        require_reads(async { Ok(self.prove_draft(&ledger, state, &request).await) }).await
+    }
+
+    async fn preview_figure(
+        &self,
+        session: &Session,
+        slug: &Slug,
+        state: &State,
+        request: ProofRequest,
+    ) -> Result<Option<Proof>, ApiError> {
+        let (ledger, _) = self.authorize_incident(session, slug).await?;
+        require_reads(async { Ok(self.prove_draft(&ledger, state, &request).await) }).await
+    }
+
+    async fn list_later_retractions(
+        &self,
+        session: &Session,
+        slug: &Slug,
+    ) -> Result<Vec<LaterRetractions>, ApiError> {
+        let (ledger, state) = self.authorize_incident(session, slug).await?;
+        self.find_later_retractions(&ledger, &state).await
     }
 
     async fn load_post_mortem_excerpts(

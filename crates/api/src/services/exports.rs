@@ -6,8 +6,9 @@ use crate::error::ApiError;
 use async_trait::async_trait;
 use ledger::id::{AnyId, HypothesisId, Slug};
 use ledger::model::state::State;
+use ledger::post_mortem::published::LaterRetractions;
 use ledger::post_mortem::report::Report;
-use ledger::proof::{Claim, Proof, Proofs};
+use ledger::proof::{Claim, Proof, ProofRequest, Proofs};
 use ledger::view::steps::StepsView;
 
 #[async_trait]
@@ -48,6 +49,24 @@ pub trait Exports {
         _claim: Claim,
     ) -> Result<Option<Proof>, ApiError> {
         Ok(None)
+    }
+    /// The proof of a figure that is still being edited.
+    async fn preview_figure(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+        _state: &State,
+        _request: ProofRequest,
+    ) -> Result<Option<Proof>, ApiError> {
+        Ok(None)
+    }
+    /// The published versions that rest on a claim which has since been retracted, oldest first.
+    async fn list_later_retractions(
+        &self,
+        _session: &Session,
+        _slug: &Slug,
+    ) -> Result<Vec<LaterRetractions>, ApiError> {
+        Ok(Vec::new())
     }
     /// The lines, rows and pasted texts that the internal post-mortem quotes.
     async fn load_post_mortem_excerpts(

@@ -53,7 +53,8 @@ impl Engine {
             // An export prints only their text, which is in `open_points`.
             report.lint.clear();
             let requests = report.list_proof_requests();
-            let options = ProofOptions { needs_svg: true, hides_queries: report.hides_queries() };
+            let options =
+                ProofOptions { needs_svg: true, ..ProofOptions::for_report(&report, &drafted) };
             let proofs = self.load_proofs(ledger, &drafted, &requests, options).await.into_iter();
             let proofs =
                 proofs.map(|(request, proof)| AnsweredRequest { request, proof }).collect();

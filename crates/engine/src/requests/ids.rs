@@ -18,7 +18,7 @@ pub fn ledger_of(actor: &ActorId, command: &CommandId) -> LedgerId {
 }
 
 /// The actor id of Inquest itself: start-up, the runner of queries, the command line.
-pub const SYSTEM: &str = "inquest";
+pub const SYSTEM: &str = ledger::model::actor::SYSTEM_ACTOR;
 
 /// Generates a unique command ID.
 pub fn command() -> CommandId {

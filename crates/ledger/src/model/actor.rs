@@ -8,6 +8,9 @@ use std::collections::BTreeMap;
 #[doc(hidden)]
 pub use crate::compat::actor::*;
 
+/// The author of the events that Inquest records by itself.
+pub const SYSTEM_ACTOR: &str = "inquest";
+
 /// An authenticated caller.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Actor {

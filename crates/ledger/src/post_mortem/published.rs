@@ -9,13 +9,16 @@
 //! keeps its statements: an alert starts no period of impact, and no outdated status stands in for
 //! the summary.
 
+mod current;
 mod earlier;
 mod earlier_evidence;
 mod earlier_proofs;
 mod stored;
+mod support;
 
 pub use crate::model::publication::StoredVersion;
 pub use earlier_proofs::restore_proofs;
+pub use support::{LaterRetractions, list_support};
 
 use super::report::Report;
 use super::{Appendix, CustomerDraft, NumberPoints, profile};

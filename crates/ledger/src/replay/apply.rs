@@ -4,9 +4,10 @@
 //! dangling reference, a duplicate ID) is reported as a [`Problem`]. Problem messages are part of
 //! the serialized state, so their wording is fixed.
 
-use crate::model::event::{Cite, Event};
+use crate::model::event::{Attribute, Cite, Event, Part};
 use crate::model::record::LedgerEvent;
 use crate::model::state::{AuthoredText, Incident, Problem, Stamp, State};
+use crate::rules::drafts::find_quoted_verdict;
 use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::sync::Arc;
@@ -31,6 +32,7 @@ mod stream;
 mod timeline_entry;
 mod touched;
 mod trap;
+mod versions;
 
 pub use crate::model::entry::{Content, Entry};
 pub use touched::Touched;
@@ -56,9 +58,11 @@ pub fn apply(state: &mut State, entry: &Entry) -> Touched {
     }
     state.seq = entry.seq;
     state.at = state.at.max(entry.at);
+    versions::track(state, entry);
     let folded = match &entry.event {
         Content::Event(event) => {
             let stamp = Stamp { seq: entry.seq, at: entry.at, by: entry.actor.clone() };
+            remember_quoted_verdict(state, &stamp, event);
             match apply_event(state, &stamp, event) {
                 Ok(touched) => touched | lifecycle::record(state, &stamp, event),
                 Err(what) => report_problem(state, entry.seq, event.kind(), what),
@@ -81,6 +85,19 @@ pub fn apply(state: &mut State, entry: &Entry) -> Touched {
         }
     };
     touched | folded
+}
+
+/// Lets an accepted draft be recognized after a later measurement has reworded its verdict.
+fn remember_quoted_verdict(state: &mut State, stamp: &Stamp, event: &Event) {
+    if let Event::StandWritten { text, .. } | Event::PartWritten { part: Part::Summary, text, .. } =
+        event
+        && let Some(verdict) = find_quoted_verdict(state, text)
+    {
+        state
+            .attributes
+            .retain(|(name, old)| *name != Attribute::QuotedVerdict || old.text != verdict);
+        state.attributes.push((Attribute::QuotedVerdict, sign_text(stamp, &verdict, &[])));
+    }
 }
 
 fn report_problem(state: &mut State, seq: u64, kind: &str, what: String) -> Touched {

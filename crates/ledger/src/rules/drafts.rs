@@ -101,11 +101,25 @@ pub fn draft_resolution(state: &State) -> Option<String> {
 }
 
 /// Whether `text` is today's draft of the status, or its first sentences, without any edit. Then it
-/// only quotes the explanation and the latest action.
+/// only quotes the explanation and the latest action, perhaps with the verdict of its own time.
 pub(crate) fn is_unedited_draft(state: &State, text: &str) -> bool {
     let Some(draft) = draft_status(state, &RetractionImpact::of(state), None) else { return false };
-    let rest = draft.text.strip_prefix(text);
+    let rest = draft.text.strip_prefix(remove_quoted_verdict(state, text));
     rest.is_some_and(|rest| rest.is_empty() || (text.ends_with('.') && rest.starts_with(' ')))
+}
+
+/// The sentence with today's verdict on the latest action, if `text` ends with it as a draft does.
+pub(crate) fn find_quoted_verdict(state: &State, text: &str) -> Option<String> {
+    let (action, _) = find_latest_done(state)?;
+    let (_, ending) = text.rsplit_once(&format!("Done: {} ", quote_action(action)))?;
+    (ending.strip_suffix('.')? == describe_verdict(state, action)).then(|| ending.to_owned())
+}
+
+fn remove_quoted_verdict<'a>(state: &State, text: &'a str) -> &'a str {
+    let verdicts = state.attributes.iter().filter(|(name, _)| *name == Attribute::QuotedVerdict);
+    let mut starts =
+        verdicts.filter_map(|(_, verdict)| text.strip_suffix(&format!(" {}", verdict.text)));
+    starts.find(|start| start.ends_with(").") && !state.predates_editor()).unwrap_or(text)
 }
 
 /// The sentence that announces a hypothesis as the root cause.

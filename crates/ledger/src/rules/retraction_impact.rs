@@ -239,7 +239,8 @@ fn depends_on(state: &State, citing: AnyId, cited: AnyId) -> bool {
             .any(|cite| cite.id == cited && cite.how == CitationKind::RestsOn)
 }
 
-fn supports(state: &State, id: AnyId) -> BTreeSet<AnyId> {
+/// The items that `id` rests on directly.
+pub(crate) fn supports(state: &State, id: AnyId) -> BTreeSet<AnyId> {
     let mut supports = supporting_ids(&cites(state, id));
     if let AnyId::HypothesisId(id) = id
         && let Some(hypothesis) = state.hypotheses.get(&id)
