@@ -33,6 +33,7 @@ import { measureParsing } from "./parsing.mjs";
 import { measureNumbers } from "./numbers.mjs";
 import { measurePatterns } from "./patterns.mjs";
 import { measureReaders } from "./readers.mjs";
+import { measureReport } from "./report.mjs";
 import { measureScale } from "./scale.mjs";
 import { measureTally } from "./tally.mjs";
 import { measureTraces } from "./traces.mjs";
@@ -366,7 +367,7 @@ await prometheus.stop();
 const parts = [
   measureCluster, measureMcp, measureWrites, measureNumbers, measureScale, measureHistory, measureReaders, measurePatterns, measureGit,
   measureChanges, measureParsing, measureAlerts, measureFirstPass, measureFirstScreen, measureFollowing, measureLeadership, measureLookback, measureTally, measureTraces,
-  measureFirstLookCpu, measureCompany, measureGrowth,
+  measureFirstLookCpu, measureCompany, measureGrowth, measureReport,
 ];
 for (const measure of parts) {
   // One failure must not lose the other figures.

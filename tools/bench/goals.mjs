@@ -39,6 +39,8 @@ export const GOALS = {
   listAndSearchMs: under(50),
   timelineMs: under(100),
   chartZoomMs: under(100),
+  reportSaveMs: atMost(300),
+  reportExportMs: under(3000),
 
   writeMs: under(10),
   deliveryMs: atMost(100),
